@@ -191,7 +191,7 @@ pub(super) struct Check {
     /// Check only subjects with uncommitted changes.
     ///
     /// A subject has changed if its files, their imports or its history differ from the last commit. With --staged, only staged
-    /// changes count.
+    /// changes count. Requires a protoward.toml.
     #[arg(long)]
     pub(super) affected: bool,
 
@@ -210,7 +210,7 @@ pub(super) struct Check {
 pub(super) struct Audit {
     /// Required compatibility, such as FULL (default).
     ///
-    /// BACKWARD: each version can read data of the previous one. FORWARD: the previous version can read data of the next one.
+    /// BACKWARD: each version can read data from the previous one. FORWARD: each version can read data from the next one.
     /// FULL: both. Add _TRANSITIVE to compare each version with all earlier ones, for example FULL_TRANSITIVE.
     /// Case-insensitive; `-` and `_` are interchangeable.
     #[arg(long, value_name = "STRATEGY", default_value = "FULL", hide_default_value = true)]
@@ -263,7 +263,7 @@ pub(super) struct Inspect {
 
 /// Create a protoward.toml with the default settings.
 ///
-/// Comments in the file explain more settings. Existing files are never changed.
+/// Comments in the file describe other settings. Existing files are never changed.
 #[derive(Debug, Args)]
 #[command(after_long_help = INIT_EXAMPLES)]
 pub(super) struct Init {
@@ -305,8 +305,8 @@ pub(super) struct HistoryArgs {
 
     /// Compare only this message and the types it uses.
     ///
-    /// Use this for the message type of a topic. Can be repeated. By default, all messages are compared. Schema data from a
-    /// registry specifies its own root message.
+    /// Use this for the message type of a topic. Can be repeated. By default, all messages and services are compared. Schema
+    /// data from a registry specifies its own root message.
     #[arg(long, value_name = "MESSAGE")]
     pub(super) root: Vec<String>,
 
@@ -356,7 +356,7 @@ pub(super) struct Inputs {
 
     /// Input type: proto, descriptor-set, native, registry or avro.
     ///
-    /// Applies to all inputs. By default, the type is detected from the content and the name.
+    /// Applies to all inputs. By default, the type is detected from the content, then the file name.
     #[arg(long, value_name = "TYPE", value_parser = one_of(InputType::ALL, InputType::name), ignore_case = true, hide_possible_values = true, hide_short_help = true)]
     pub(super) input_type: Option<InputType>,
 
@@ -449,7 +449,7 @@ Examples:
   Would the next commit break anything under proto/?
     protoward check proto --against git:HEAD --staged
 
-  Can the new schema read the data of all releases?
+  Can the new schema read data from all releases?
     protoward check order.proto --against 'git:v*' \\
         --strategy BACKWARD_TRANSITIVE
 
@@ -465,7 +465,7 @@ Examples:
   Which version broke the previous one?
     protoward audit history/
 
-  Could every version read the data of all earlier ones?
+  Could every version read data from all earlier ones?
     protoward audit history/ --strategy backward-transitive
 
   Check all releases of a repository, or of a file in it:

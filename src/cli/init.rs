@@ -33,6 +33,6 @@ pub(super) fn run(args: &Init, streams: &mut Streams<'_>) -> Exit {
         },
     };
     // If stderr is closed, nobody can see the message.
-    let _ = writeln!(streams.stderr, "error: {problem}; `protoward init --print` shows a new file");
+    let _ = writeln!(streams.stderr, "error: {problem}; `protoward init --print` shows the defaults");
     Exit::Usage
 }

@@ -52,8 +52,9 @@ pub fn check(
         // In git, both sides are the same files, so everything may have been replaced.
         if found.have_nothing_in_common() && !input.label.contains("git:") && files.broken().is_empty() {
             let existing = version_name(&input.label, input.version);
-            let message =
-                format!("has no message or service in common with {existing}, so nothing was compared");
+            let message = format!(
+                "the schema has no message or service in common with {existing}, so nothing was compared"
+            );
             let error = InputError::new("nothing-in-common", &proposed.label, message);
             collector.subject.add_errors([error.help(
                 "name an older version of the same schema; if its message was renamed, add `--root NEW_NAME`",

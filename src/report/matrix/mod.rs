@@ -140,7 +140,7 @@ fn reason(standing: &Standing, pair: &Pair, versions: &[String]) -> String {
             let [old, new] = [pair.writer.min(pair.reader), pair.writer.max(pair.reader)];
             format!("{} clients cannot call {}", versions[old], versions[new])
         }
-        Verdict::Incompatible => format!("{reader} cannot read data of {writer}"),
+        Verdict::Incompatible => format!("{reader} cannot read data from {writer}"),
         _ => format!("{reader} cannot be compared with {writer}"),
     };
     let change = finding.map(|it| format!("\n  {}", words::escape_control(&it.message())));

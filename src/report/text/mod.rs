@@ -203,7 +203,7 @@ pub fn write_details(report: &Report, out: &mut dyn io::Write) -> io::Result<()>
         let notes = subject.denied_notes().filter_map(|it| it.element.as_ref().zip(it.accepting_entry()));
         for (element, entry) in findings.chain(notes) {
             let element = words::escape_control(element);
-            writeln!(out, "to accept the change of `{element}`, add to protoward.toml:\n\n{entry}")?;
+            writeln!(out, "to accept the change to `{element}`, add this to protoward.toml:\n\n{entry}")?;
         }
     }
     Ok(())
