@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use protoward::compare::{Contract, Encoding};
 use protoward::history::{Note, Strategy, Subject, files};
-use protoward::notes::of_topic;
+use protoward::notes::{Readers, of_topic};
 use protoward::source::{Input, InputType, StoredSchema};
 
 use crate::support;
@@ -36,7 +36,7 @@ pub(crate) fn check(history: &[&str], proposed: &str, strategy: Strategy) -> Sub
             &proposed,
             &history,
             &BTreeSet::new(),
-            [strategy != Strategy::Backward, true],
+            Readers { old: strategy != Strategy::Backward, new: true },
         ));
         return subject;
     }
@@ -300,7 +300,12 @@ fn a_topic_has_notes_on_all_types_that_its_root_uses() {
                enum Status { NO = 0; OPEN = 1; }";
     let is = "message Order { Line line = 1; Status status = 2; } message Line { int32 sku = 1; }
               enum Status { NO = 0; } message Free { } enum Other { NONE = 0; }";
-    let notes = of_topic(&topic(is), &[topic(&format!("{was} {rest}"))], &BTreeSet::new(), [true; 2]);
+    let notes = of_topic(
+        &topic(is),
+        &[topic(&format!("{was} {rest}"))],
+        &BTreeSet::new(),
+        Readers { old: true, new: true },
+    );
     let elements: Vec<&str> = notes.iter().filter_map(|note| note.element.as_deref()).collect();
     assert_eq!(elements, ["shop.Line", "shop.Status"]);
 }
@@ -314,7 +319,7 @@ fn key_value_schemas_have_notes() {
         &pair(3, lean, VOUCHER),
         &[pair(1, id, CARD), pair(2, id, NO_CARD)],
         &BTreeSet::new(),
-        [true; 2],
+        Readers { old: true, new: true },
     );
     let elements: Vec<&str> = notes.iter().filter_map(|note| note.element.as_deref()).collect();
     assert_eq!(elements, ["shop.Id", "shop.Order.voucher"]);

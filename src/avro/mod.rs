@@ -18,6 +18,9 @@ mod schema;
 pub use parse::Names;
 pub use schema::Schema;
 
+/// What the writer has in a [`Problem`] about a member that is read as another one. No type can have this name.
+pub const UNION_MEMBER: &str = "union member";
+
 /// Why a text is not a schema.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ParseError {
@@ -111,7 +114,7 @@ pub fn unreadable_values(writer: &Schema, reader: &Schema) -> Vec<Problem> {
     let problem = |SilentChange { kind, element, old, new, places }| {
         let (kind, writer) = match kind {
             SilentKind::ScaleChanged => (ProblemKind::Misread, old),
-            SilentKind::MemberConfused => (ProblemKind::Misread, "member".to_owned()),
+            SilentKind::MemberConfused => (ProblemKind::Misread, UNION_MEMBER.to_owned()),
             _ => (ProblemKind::UnknownSymbol, "present".to_owned()),
         };
         Problem { kind, element, writer, reader: new, reason: None, places: places.map(Some) }

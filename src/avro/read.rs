@@ -28,7 +28,7 @@ pub(super) struct Walk<'a> {
     pub(super) reached: Vec<usize>,
     known: HashMap<[TypeId; 2], usize>,
     /// Where each pair of records is used.
-    uses: Vec<(Place, usize)>,
+    pub(super) uses: Vec<(Place, usize)>,
     /// Pairs of enums and of types with properties, which may have changed silently.
     pub(super) leaves: Vec<(Place, [TypeId; 2])>,
     pub(super) faults: Vec<Fault>,
@@ -57,7 +57,8 @@ pub(super) struct Place {
     pub(super) fields: [Option<usize>; 2],
     /// Whether only records are in between.
     is_direct: bool,
-    in_union: bool,
+    /// The writer's union whose member the reader has to choose a type for.
+    pub(super) union: Option<TypeId>,
 }
 
 pub(super) struct Fault {
@@ -97,7 +98,7 @@ impl<'a> Walk<'a> {
             steps: 0,
             depth: 0,
         };
-        walk.visit(types, Place { pair: 0, fields: [None; 2], is_direct: true, in_union: false });
+        walk.visit(types, Place { pair: 0, fields: [None; 2], is_direct: true, union: None });
         walk.keep_reached();
         walk
     }
@@ -127,7 +128,7 @@ impl<'a> Walk<'a> {
             }
             (Kind::Union(members), _) => {
                 for member in members {
-                    self.visit([*member, types[1]], Place { in_union: true, ..inside });
+                    self.visit([*member, types[1]], Place { union: Some(types[0]), ..inside });
                 }
                 return true;
             }
@@ -162,7 +163,7 @@ impl<'a> Walk<'a> {
             }
             _ => {}
         }
-        let kind = if place.in_union { FaultKind::UnionMember } else { FaultKind::Type };
+        let kind = if place.union.is_some() { FaultKind::UnionMember } else { FaultKind::Type };
         self.faults.push(Fault { place, kind });
         false
     }
@@ -213,7 +214,7 @@ impl<'a> Walk<'a> {
         let mut new: HashMap<&str, usize> = read.iter().enumerate().map(|(at, it)| (&*it.name, at)).collect();
         for (at, field) in written.iter().enumerate() {
             let other = new.remove(&*field.name);
-            let place = Place { pair, fields: [Some(at), other], is_direct: true, in_union: false };
+            let place = Place { pair, fields: [Some(at), other], is_direct: true, union: None };
             if let Some(other) = other {
                 let fits = self.visit([field.target, read[other].target], place);
                 self.pairs[pair].is_unfit |= !fits;
@@ -222,7 +223,7 @@ impl<'a> Walk<'a> {
             }
         }
         for (at, field) in read.iter().enumerate().filter(|(_, field)| new.contains_key(&*field.name)) {
-            let place = Place { pair, fields: [None, Some(at)], is_direct: true, in_union: false };
+            let place = Place { pair, fields: [None, Some(at)], is_direct: true, union: None };
             let kind = match &field.default {
                 None => FaultKind::MissingDefault,
                 Some(default) if !self.defaults.check(default, field.target) => {
@@ -261,6 +262,7 @@ impl<'a> Walk<'a> {
             self.uses.iter().filter(|(place, pair)| place.is_direct && place.pair > 0 && endless[*pair]);
         self.faults.extend(uses.map(|(place, _)| Fault { place: *place, kind: FaultKind::Endless }));
         self.faults.retain(|fault| is_reached[fault.place.pair] || fault.kind == FaultKind::BadDefault);
+        self.uses.retain(|(place, _)| is_reached[place.pair]);
         self.leaves.retain(|(place, _)| is_reached[place.pair]);
     }
 }

@@ -117,16 +117,11 @@ pub(super) fn silent_changes(
     let Ok(renamed) = aliases::apply(old, new) else { return Vec::new() };
     let old = renamed.as_ref().unwrap_or(old);
     let walk = Walk::new(old, new);
-    let records = walk.reached.iter().filter(|pair| **pair > 0).map(|pair| walk.pairs[*pair].types);
-    let unions = old
-        .types
-        .iter()
-        .filter_map(|it| if let Kind::Union(members) = &it.kind { Some(members) } else { None });
-    let names = unions.map(|members| members.iter().filter_map(|id| old.types[*id].full_name()));
-    let alternatives = names.filter(|names| names.clone().count() > 1).flatten().collect();
-    let renamed = records.flat_map(|types| {
+    let confused = confused_members([old, new], &walk);
+    let renamed = walk.reached.iter().filter(|pair| **pair > 0).flat_map(|pair| {
+        let types = walk.pairs[*pair].types;
         let found = [&old.types[types[0]], &new.types[types[1]]];
-        renamed_record(found, &alternatives).into_iter().chain(renamed_fields([old, new], found))
+        renamed_record(found, confused.contains(pair)).into_iter().chain(renamed_fields([old, new], found))
     });
     let mut seen = HashSet::new();
     let leaves = walk.leaves.iter().filter(|(_, types)| seen.insert(*types));
@@ -143,15 +138,25 @@ pub(super) fn silent_changes(
     changes
 }
 
-/// `alternatives` are the old types that share a union with other named types.
-fn renamed_record([old, new]: [&Type; 2], alternatives: &HashSet<&str>) -> Option<SilentChange> {
+/// The pairs in which a member of a union is read as a record that the same union contains.
+fn confused_members([old, new]: [&Schema; 2], walk: &Walk<'_>) -> HashSet<usize> {
+    let mut members = HashSet::new();
+    for (id, found) in old.types.iter().enumerate() {
+        if let Kind::Union(types) = &found.kind {
+            members.extend(types.iter().map(|member| (Some(id), old.types[*member].full_name())));
+        }
+    }
+    let is_member = |(place, pair): &&(Place, usize)| {
+        members.contains(&(place.union, new.types[walk.pairs[*pair].types[1]].full_name()))
+    };
+    walk.uses.iter().filter(is_member).map(|(_, pair)| *pair).collect()
+}
+
+fn renamed_record([old, new]: [&Type; 2], is_confused: bool) -> Option<SilentChange> {
     let places = [old.at, new.at];
     let [old, name] = [old, new].map(|found| found.full_name().unwrap_or_default());
-    let (kind, element) = if alternatives.contains(old) && alternatives.contains(name) {
-        (SilentKind::MemberConfused, old)
-    } else {
-        (SilentKind::RecordRenamed, name)
-    };
+    let (kind, element) =
+        if is_confused { (SilentKind::MemberConfused, old) } else { (SilentKind::RecordRenamed, name) };
     (old != name).then(|| SilentChange {
         kind,
         element: element.to_owned(),

@@ -11,7 +11,8 @@ use crate::compare::{Contract, Encoding};
 use crate::exit::Exit;
 use crate::report::text;
 use crate::source::{
-    Input, InputError, Options, Repositories, all_schemas, avro_files, follows_proposed, load_history_of,
+    Input, InputError, Options, Proposed, Repositories, all_schemas, avro_files, follows_proposed,
+    load_history_of,
 };
 
 /// The versions of a schema.
@@ -27,10 +28,10 @@ pub(super) struct History {
 }
 
 impl History {
-    /// Reads a history, and adds what was read and skipped to `log`. `git:REF` means the path of `proposed` at REF.
+    /// Reads a history, and adds what was read and skipped to `log`.
     pub(super) fn read(
         args: &[String],
-        proposed: Option<&str>,
+        proposed: Proposed<'_>,
         options: &Options<'_>,
         log: &mut Vec<String>,
     ) -> Self {
@@ -77,7 +78,9 @@ impl History {
         let is_everything = args.versions.iter().any(|arg| follows_proposed(arg));
         let everything = is_everything.then(|| all_schemas(Path::new("."), &Repositories::default()).ok());
         let options = args.inputs.options(stdin);
-        let mut history = Self::read(&args.versions, everything.flatten().as_deref(), &options, &mut log);
+        let everything = everything.flatten();
+        let proposed = Proposed { argument: everything.as_deref(), files: None };
+        let mut history = Self::read(&args.versions, proposed, &options, &mut log);
         history.notes.extend(exclude(&args.exclude, history.versions.iter_mut().flatten()));
         history.notes.extend(history.unchecked(args.contract));
         if is_everything && !avro_files(&options).is_empty() {

@@ -62,7 +62,7 @@ fn inspect(name: &str, input: Result<Input, InputError>, roots: &[String], exit:
                 *exit = Exit::Usage;
                 out.errors.extend(error.each());
             }
-            let files = files.top().iter().map(|file| InspectedSchema::of_file(files, *file));
+            let files = files.top().into_iter().map(|file| InspectedSchema::of_file(files, file));
             out.schemas.extend(files);
             return out;
         }

@@ -7,7 +7,8 @@ use std::path::Path;
 use foldhash::{HashMap, HashMapExt, HashSet, HashSetExt};
 
 use crate::schema::{
-    ElementId, EnumId, Field, FileId, MessageId, Method, Pool, ServiceId, Target, is_short_for, simple_name,
+    ElementId, EnumId, Field, File, FileId, MessageId, Method, Pool, ServiceId, Target, is_short_for,
+    simple_name,
 };
 use crate::source::{FileSet, is_test_or_third_party, shared_parts};
 
@@ -57,8 +58,9 @@ impl Matches {
     /// Matches messages by full name and file, then by full name, then by the longest common end of the full name: a renamed
     /// package or a moved message must not hide a change. Messages that both sides only import are left out.
     pub fn new(existing: &FileSet, proposed: &FileSet) -> Self {
+        let sides = [existing, proposed].map(|files| Side::new(files, existing));
         let (old_pool, new_pool) = (&**existing.pool(), &**proposed.pool());
-        let (old, new) = (messages(existing), messages(proposed));
+        let (old, new) = (sides[0].messages(), sides[1].messages());
         let mut pairs = match_names(&old, &new);
         remove_unrelated([old_pool, new_pool], &mut pairs);
         let mut is_matched = vec![false; old_pool.messages.len()];
@@ -70,8 +72,8 @@ impl Matches {
             .iter()
             .filter(|it| it.is_own && !is_matched[it.id as usize] && is_removed(it, &names, proposed));
         let removed = removed.map(|it| MessageId(it.id)).collect();
-        let services = match_services(existing, proposed);
-        let enums = match_names(&enums(existing), &enums(proposed));
+        let services = match_services(&sides);
+        let enums = match_names(&sides[0].enums(), &sides[1].enums());
         let enums = enums.into_iter().map(|(old, new)| [EnumId(old), EnumId(new)]).collect();
         let start =
             |(old, new): &(u32, u32)| Start { pair: [MessageId(*old), MessageId(*new)], replaced: None };
@@ -86,49 +88,74 @@ struct Named<'p> {
     /// Its index in the pool.
     id: u32,
     name: &'p str,
-    package: &'p str,
-    file: &'p str,
+    file: &'p File,
     /// Whether its file belongs to the input, and is not only imported.
     is_own: bool,
+    /// Whether the existing version has the same file, which was not read.
+    is_skipped: bool,
 }
 
-fn messages(files: &FileSet) -> Vec<Named<'_>> {
-    let messages = (0..).zip(&files.pool().messages).filter(|(_, message)| !message.map_entry);
-    named(files, messages.map(|(id, message)| (id, &*message.name, message.file)))
+/// The existing or the proposed files.
+struct Side<'p> {
+    files: &'p FileSet,
+    is_skipped: Vec<bool>,
 }
 
-fn enums(files: &FileSet) -> Vec<Named<'_>> {
-    named(files, (0..).zip(&files.pool().enums).map(|(id, found)| (id, &*found.name, found.file)))
-}
+impl<'p> Side<'p> {
+    fn new(files: &'p FileSet, existing: &FileSet) -> Self {
+        Self {
+            files,
+            is_skipped: files.pool().files.iter().map(|file| existing.is_skipped(&file.name)).collect(),
+        }
+    }
 
-fn services(files: &FileSet) -> Vec<Named<'_>> {
-    named(files, (0..).zip(&files.pool().services).map(|(id, service)| (id, &*service.name, service.file)))
-}
+    fn messages(&self) -> Vec<Named<'p>> {
+        let messages = (0..).zip(&self.files.pool().messages).filter(|(_, message)| !message.map_entry);
+        self.named(messages.map(|(id, message)| (id, &*message.name, message.file)))
+    }
 
-/// Leaves out the declarations of files with errors, which are incomplete.
-fn named<'p>(files: &'p FileSet, declared: impl Iterator<Item = (u32, &'p str, FileId)>) -> Vec<Named<'p>> {
-    let complete = declared.filter(|(_, _, file)| !files.pool()[*file].is_broken);
-    let named = complete.map(|(id, name, file)| {
-        let declared_in = &files.pool()[file];
-        Named { id, name, package: &declared_in.package, file: &declared_in.name, is_own: files.is_own(file) }
-    });
-    named.collect()
+    fn enums(&self) -> Vec<Named<'p>> {
+        self.named((0..).zip(&self.files.pool().enums).map(|(id, found)| (id, &*found.name, found.file)))
+    }
+
+    fn services(&self) -> Vec<Named<'p>> {
+        self.named((0..).zip(&self.files.pool().services).map(|(id, it)| (id, &*it.name, it.file)))
+    }
+
+    /// Leaves out the declarations of files with errors, which are incomplete.
+    fn named(&self, declared: impl Iterator<Item = (u32, &'p str, FileId)>) -> Vec<Named<'p>> {
+        let pool = self.files.pool();
+        let mut out = Vec::with_capacity(declared.size_hint().1.unwrap_or_default());
+        out.extend(declared.filter(|(_, _, file)| !pool[*file].is_broken).map(|(id, name, file)| {
+            let (is_own, is_skipped) = (self.files.is_own(file), self.is_skipped[file.0 as usize]);
+            Named { id, name, file: &pool[file], is_own, is_skipped }
+        }));
+        out
+    }
 }
 
 impl<'p> Named<'p> {
+    fn path(&self) -> &'p str {
+        &self.file.name
+    }
+
+    fn package(&self) -> &'p str {
+        &self.file.package
+    }
+
     fn is_test(&self) -> bool {
-        is_test_or_third_party(self.file, self.package)
+        is_test_or_third_party(self.path(), self.package())
     }
 
     /// The name without the package.
     fn local(&self) -> &'p str {
-        self.name.strip_prefix(self.package).unwrap_or(self.name).trim_start_matches('.')
+        self.name.strip_prefix(self.package()).unwrap_or(self.name).trim_start_matches('.')
     }
 
     /// Whether a change from another version matters. Not if both sides only import it. The built-in files are also in many
     /// repositories, perhaps in another version.
     fn is_relevant(&self, old: &Self) -> bool {
-        match self.package {
+        match self.package() {
             "google.protobuf" => old.is_own && self.is_own,
             _ => old.is_own || self.is_own,
         }
@@ -147,7 +174,10 @@ impl<'p> Named<'p> {
 /// Returns pairs of an old and a new id. Declarations that both sides only import are left out.
 fn match_names(old: &[Named<'_>], new: &[Named<'_>]) -> Vec<(u32, u32)> {
     let mut pairs = Vec::with_capacity(new.len());
-    let packages = [old, new].map(own_packages);
+    let packages = LazyCell::new(|| {
+        let skipped = files(new).filter(|file| file[0].is_skipped);
+        [own_packages(files(old).chain(skipped)), own_packages(files(new))]
+    });
     let (old, new) = match_unmoved(old, new, &mut pairs);
     let mut by_end: HashMap<&str, [Vec<&Named<'_>>; 2]> = HashMap::new();
     let mut by_name: HashMap<&str, [Vec<&Named<'_>>; 2]> = HashMap::new();
@@ -162,15 +192,15 @@ fn match_names(old: &[Named<'_>], new: &[Named<'_>]) -> Vec<(u32, u32)> {
                 .extend(rest.into_iter().filter(|it| it.is_own));
         }
     }
-    for [old, new] in by_end.into_values() {
+    for [old, new] in by_end.into_values().filter(|[old, new]| !old.is_empty() && !new.is_empty()) {
         match_similar(&old, &new, &packages, &mut pairs);
     }
     pairs.sort_unstable_by_key(|(_, new)| *new);
     pairs
 }
 
-fn own_packages<'p>(declared: &[Named<'p>]) -> HashSet<&'p str> {
-    files(declared).filter(|file| file[0].is_own).map(|file| file[0].package).collect()
+fn own_packages<'n>(files: impl Iterator<Item = &'n [Named<'n>]>) -> HashSet<&'n str> {
+    files.filter(|file| file[0].is_own).map(|file| file[0].package()).collect()
 }
 
 /// The declarations of each file.
@@ -185,10 +215,10 @@ fn match_unmoved<'n, 'p>(
     new: &'n [Named<'p>],
     pairs: &mut Vec<(u32, u32)>,
 ) -> (Vec<&'n Named<'p>>, Vec<&'n Named<'p>>) {
-    let mut old_files: HashMap<&str, &[Named<'p>]> = files(old).map(|file| (file[0].file, file)).collect();
+    let mut old_files: HashMap<&str, &[Named<'p>]> = files(old).map(|file| (file[0].path(), file)).collect();
     let (mut old_left, mut new_left) = (Vec::new(), Vec::new());
-    for file in files(new) {
-        let was = old_files.remove(file[0].file).unwrap_or_default();
+    for file in files(new).filter(|file| !file[0].is_skipped) {
+        let was = old_files.remove(file[0].path()).unwrap_or_default();
         let same = was.iter().zip(file).take_while(|(was, is)| was.name == is.name).count();
         let matched = was.iter().zip(file).take(same).filter(|(was, is)| is.is_relevant(was));
         pairs.extend(matched.map(|(was, is)| (was.id, is.id)));
@@ -206,22 +236,21 @@ fn match_copies<'n, 'p>(
     [mut old, mut new]: [Vec<&'n Named<'p>>; 2],
     pairs: &mut Vec<(u32, u32)>,
 ) -> [Vec<&'n Named<'p>>; 2] {
-    let mut by_file: HashMap<&str, &Named<'_>> = old.iter().map(|it| (it.file, *it)).collect();
+    let mut by_file: HashMap<&str, &Named<'_>> = old.iter().map(|it| (it.path(), *it)).collect();
     new.retain(|new| {
-        let found = by_file.get(new.file).copied().filter(|old| new.is_relevant(old));
+        let found = by_file.get(new.path()).copied().filter(|old| new.is_relevant(old));
         pairs.extend(found.map(|old| (old.id, new.id)));
-        found.and_then(|old| by_file.remove(old.file)).is_none()
+        found.and_then(|old| by_file.remove(old.path())).is_none()
     });
-    old.retain(|it| by_file.contains_key(it.file));
+    old.retain(|it| by_file.contains_key(it.path()));
     let mut candidates: Vec<_> = if old.len().saturating_mul(new.len()) > MAX_CANDIDATES {
-        // So many files are moved together, and keep their order.
-        old.iter().zip(&new).collect()
+        by_end_of_path(&old, &new)
     } else {
         old.iter().flat_map(|old| new.iter().map(move |new| (old, new))).collect()
     };
     candidates.retain(|(old, new)| new.is_relevant(old));
     candidates.sort_by_cached_key(|(old, new)| {
-        (old.is_test() != new.is_test(), Reverse(shared_parts(Path::new(old.file), Path::new(new.file))))
+        (old.is_test() != new.is_test(), Reverse(shared_parts(Path::new(old.path()), Path::new(new.path()))))
     });
     let (mut seen_old, mut seen_new) = (HashSet::new(), HashSet::new());
     for adds_copies in [false, true] {
@@ -238,6 +267,18 @@ fn match_copies<'n, 'p>(
     [old, new]
 }
 
+/// Pairs copies quickly: by the names of their files and directories, and the others in order, because they were moved together.
+fn by_end_of_path<'a, 'n, 'p>(
+    old: &'a [&'n Named<'p>],
+    new: &'a [&'n Named<'p>],
+) -> Vec<(&'a &'n Named<'p>, &'a &'n Named<'p>)> {
+    let end = |it: &Named<'p>| it.path().rsplit('/').take(2).collect::<Vec<_>>();
+    let by_end: HashMap<_, _> = old.iter().map(|it| (end(it), it)).collect();
+    let is_unique = by_end.len() == old.len();
+    let similar = new.iter().filter(|_| is_unique).filter_map(|it| Some((*by_end.get(&end(it))?, it)));
+    similar.chain(old.iter().zip(new)).collect()
+}
+
 /// Matches names that have the same last part, the most similar ones first. If several are equally similar, none of them is
 /// matched. Names in different packages are only matched if the package was renamed: the old one is gone, and the new one is new.
 fn match_similar(
@@ -250,8 +291,8 @@ fn match_similar(
         return;
     }
     let may_match = |old: &Named<'_>, new: &Named<'_>| {
-        old.package == new.package
-            || !new_packages.contains(old.package) && !old_packages.contains(new.package)
+        old.package() == new.package()
+            || !new_packages.contains(old.package()) && !old_packages.contains(new.package())
     };
     let both = old.iter().flat_map(|old| new.iter().map(move |new| (old, new)));
     let both = both.filter(|(old, new)| may_match(old, new));
@@ -302,25 +343,29 @@ fn remove_unrelated([existing, proposed]: [&Pool; 2], pairs: &mut Vec<(u32, u32)
 
 /// The names of declarations in files that did not have them before.
 fn moved_names<'p>(old: &[Named<'_>], new: &[Named<'p>]) -> HashSet<&'p str> {
-    let known: HashSet<(&str, &str)> = old.iter().map(|it| (it.file, it.name)).collect();
-    new.iter().filter(|it| !known.contains(&(it.file, it.name))).map(|it| it.name).collect()
+    let known: HashSet<(&str, &str)> = old.iter().map(|it| (it.path(), it.name)).collect();
+    new.iter()
+        .filter(|it| !it.is_skipped && !known.contains(&(it.path(), it.name)))
+        .map(|it| it.name)
+        .collect()
 }
 
 /// Whether a declaration without a counterpart was removed. Otherwise, its file only has errors now, or several copies became one.
 /// A copy that was there before does not count: it may be an old version.
 fn is_removed(old: &Named<'_>, moved_names: &HashSet<&str>, proposed: &FileSet) -> bool {
-    let is_broken = || proposed.broken().binary_search_by(|file| (*file.name).cmp(old.file)).is_ok();
+    let is_broken = || proposed.broken().binary_search_by(|file| (*file.name).cmp(old.path())).is_ok();
     old.is_own && !moved_names.contains(old.name) && !is_broken()
 }
 
-fn match_services(existing: &FileSet, proposed: &FileSet) -> Vec<(ServiceId, Option<ServiceId>)> {
-    let (old, mut new) = (services(existing), services(proposed));
+fn match_services(sides: &[Side<'_>; 2]) -> Vec<(ServiceId, Option<ServiceId>)> {
+    let (old, mut new, proposed) = (sides[0].services(), sides[1].services(), sides[1].files);
     // A new copy among the tests does not replace a service, unless its whole file was moved there.
     let files: HashSet<&str> = proposed.pool().files.iter().map(|file| &*file.name).collect();
+    let existing = || old.iter().chain(new.iter().filter(|it| it.is_skipped));
     let in_use: HashSet<&str> =
-        old.iter().filter(|it| !it.is_test() && files.contains(it.file)).map(|it| it.name).collect();
-    let known: HashSet<_> = old.iter().map(|it| (it.file, it.name)).collect();
-    new.retain(|it| !it.is_test() || !in_use.contains(it.name) || known.contains(&(it.file, it.name)));
+        existing().filter(|it| !it.is_test() && files.contains(it.path())).map(|it| it.name).collect();
+    let known: HashSet<_> = existing().map(|it| (it.path(), it.name)).collect();
+    new.retain(|it| !it.is_test() || !in_use.contains(it.name) || known.contains(&(it.path(), it.name)));
     let pairs = match_names(&old, &new);
     let matched: HashSet<u32> = pairs.iter().map(|(old, _)| *old).collect();
     let names = moved_names(&old, &new);

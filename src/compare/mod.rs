@@ -12,6 +12,7 @@ mod walk;
 
 use foldhash::HashMap;
 
+use crate::parallel;
 use crate::rules::{
     Compared, DeclarationPair, Facts, Impact, Impacts, Rule, Side, Verdict, comparison_limit_exceeded,
     enum_value_not_readable, fields, root_message_changed,
@@ -104,7 +105,17 @@ pub fn can_read_files(
 ) -> Reading {
     let mut progress = Progress::with_limit(HOSTILE_LIMIT);
     let scope = if contract == Contract::Wire { Scope::Wire } else { Scope::Files };
-    let compared = walk::walk([writer, reader], starts, scope, &mut progress);
+    let (compared, unsupported) = parallel::join(
+        starts.len() > 1_000,
+        || walk::walk([writer, reader], starts, scope, &mut progress),
+        || {
+            if contract == Contract::Wire {
+                Vec::new()
+            } else {
+                unsupported_changes([writer, reader], starts)
+            }
+        },
+    );
     let mut violations = progress.violations;
     for pair in enums.iter().filter(|pair| !compared.enums.contains(*pair)) {
         let found = walk::unreadable_values([writer, reader], *pair);
@@ -128,15 +139,18 @@ pub fn can_read_files(
     }
     if contract == Contract::Wire {
         violations.retain(|violation| violation.impact != Some(Impact::None));
-        return Reading { violations, work: None };
     }
-    for Start { pair, .. } in starts.iter().filter(|start| start.replaced.is_none()) {
-        if matching::is_changed([writer, reader], *pair) {
-            let found = support::scan_pair([writer, reader], *pair);
-            violations.extend(found.into_iter().map(|it| Violation { messages: Some(*pair), ..it }));
-        }
-    }
+    violations.extend(unsupported);
     Reading { violations, work: None }
+}
+
+/// Finds unsupported constructs in the messages that changed.
+fn unsupported_changes(pools: [&Pool; 2], starts: &[Start]) -> Vec<Violation> {
+    let pairs = starts.iter().filter(|start| start.replaced.is_none()).map(|start| start.pair);
+    let scan = |pair| {
+        support::scan_pair(pools, pair).into_iter().map(move |it| Violation { messages: Some(pair), ..it })
+    };
+    pairs.filter(|pair| matching::is_changed(pools, *pair)).flat_map(scan).collect()
 }
 
 /// The result of a comparison.

@@ -5,6 +5,9 @@ use crate::compare::Violation;
 use crate::rules::{Change, Facts, NewField, fields, next_number};
 use crate::schema::{ElementId, Field, File, Message, MessageId, Pool, Target, simple_name};
 
+/// The difference between two types if one of them is unknown.
+pub(super) const ONLY_NAMES: &str = "only the names can be compared, because a type cannot be found";
+
 /// Returns the full name of the changed declaration, and the change. If the proposed schema still has the declaration, the name
 /// is taken from there. Keys and values of maps have the name of the map field. `pools` are the existing and the proposed one.
 pub(super) fn describe(violation: &Violation, direction: Direction, pools: [&Pool; 2]) -> (String, Change) {
@@ -121,7 +124,7 @@ fn describe_use(violation: &Violation, inner: Change, pools: [&Pool; 2], users: 
     };
     let is_missing = |side: usize| matches!(inner.declarations[side], Some(ElementId::Message(id)) if pools[side].is_incomplete(id));
     let difference = if is_missing(0) || is_missing(1) {
-        "only the names can be compared, because a type cannot be found".to_owned()
+        ONLY_NAMES.to_owned()
     } else {
         (violation.rule.message)(&Change { element, ..inner })
     };

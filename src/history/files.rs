@@ -57,7 +57,7 @@ pub fn check(
             );
             let error = InputError::new("nothing-in-common", &proposed.label, message);
             collector.subject.add_errors([error.help(
-                "name an older version of the same schema; if its message was renamed, add `--root NEW_NAME`",
+                "name an older version of the same schema; if its message was renamed, add `--root NEW_NAME --contract wire`",
             )]);
         }
         matches = Some(found);
@@ -181,7 +181,7 @@ pub(super) fn compare(
         let enums: Vec<_> = shared_enums.iter().map(|pair| direction.existing_first(*pair)).collect();
         can_read_files([writer, reader], &starts, &enums, contract, encoding)
     };
-    let is_identical = pools[0] == pools[1];
+    let is_identical = existing.is_identical(proposed);
     let mut readings = match *strategy.directions() {
         _ if is_identical => strategy.directions().iter().map(|_| Reading::default()).collect(),
         [one, other] => {

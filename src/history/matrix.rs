@@ -34,7 +34,7 @@ pub struct Pair {
     pub writer: usize,
     /// The index of the reader in the versions.
     pub reader: usize,
-    /// The first finding. `None` if one of the two could not be read.
+    /// The first finding that affects values, or else the first one. `None` if one of the two could not be read.
     pub finding: Option<Finding>,
 }
 
@@ -104,8 +104,13 @@ impl Matrix {
                 Direction::Forward => (later, earlier, Strategy::Forward),
             };
             let check = versions.check(later, earlier, strategy);
-            let finding =
-                check.and_then(|check| check.findings.into_iter().find(|finding| finding.verdict == worst));
+            let finding = check.and_then(|check| {
+                check
+                    .findings
+                    .into_iter()
+                    .filter(|finding| finding.verdict == worst)
+                    .min_by_key(Finding::is_policy)
+            });
             Pair { writer, reader, finding }
         });
         Standing { strategy, verdict: worst, pair }

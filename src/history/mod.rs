@@ -84,6 +84,8 @@ pub struct Subject {
     pub encoding: Encoding,
     /// Whether the broker accepts the schema without comparing its fields.
     pub ignores_fields: bool,
+    /// Whether the history contains schemas as Pulsar's registry stores them.
+    pub is_registered: bool,
     /// The version that the registry would reuse instead of adding one.
     pub reused_version: Option<u64>,
     /// Which commit the schema is compared with, and why, if the user did not name it.
@@ -123,6 +125,7 @@ impl Subject {
             contract: Contract::Pulsar,
             encoding: Encoding::Binary,
             ignores_fields: false,
+            is_registered: false,
             reused_version: None,
             compared_with: None,
             files: 0,
@@ -288,10 +291,16 @@ impl Finding {
             ));
         }
         match self.rule.filter(|_| self.own_help.is_none()) {
-            Some(_) if self.change.difference.is_some() => Some(self.change.type_help()),
+            Some(_) if self.change.difference.as_deref() == Some(element::ONLY_NAMES) => Some("check the name of the type; to compare its contents, add the directory with its file: `-I DIR`".to_owned()),
+Some(_) if self.change.difference.is_some() => Some(self.change.type_help()),
             Some(rule) => Some((rule.help)(&self.change)),
             None => self.own_help.map(str::to_owned),
         }
+    }
+
+    /// Whether only Pulsar's contract rejects the change.
+    pub fn is_policy(&self) -> bool {
+        self.occurrences.iter().all(|it| it.impact == Some(Impact::None))
     }
 
     /// Short texts beside the existing and the proposed line. Empty if there is nothing to say.

@@ -78,5 +78,7 @@ fn implied_root(inputs: &[&Input]) -> Option<String> {
     }
     let only = |input: &Input| <[String; 1]>::try_from(input.roots()).ok().map(|[root]| root);
     let (last, earlier) = inputs.split_last()?;
-    only(last).or_else(|| only(earlier.iter().rfind(|input| input.names_its_root())?))
+    let is_avro = |input: &Input| input.topic(None).is_ok_and(|schema| schema.schema_type().is_avro());
+    let registered = || earlier.iter().rfind(|input| input.names_its_root()).filter(|input| !is_avro(input));
+    only(last).or_else(|| only(registered()?))
 }

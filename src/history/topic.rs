@@ -46,31 +46,29 @@ impl TopicCheck<'_> {
             None => self.run_checker(&mut collector),
         }
         let mut subject = collector.finish();
-        for finding in subject.findings.iter_mut().filter(|finding| self.is_registered(finding)) {
-            finding.own_help = Some(
-                "the latest version has this field, too: remove it and reserve its number, or use a strategy without `_TRANSITIVE`",
-            );
-        }
+        self.help_with_registered_fields(&mut subject.findings);
         subject
     }
 
-    /// Whether the latest version already has a changed field, so that undoing the change would break that version.
-    fn is_registered(&self, finding: &Finding) -> bool {
-        let ([_, .., latest], Some(ElementId::Field(id, at, _))) =
-            (self.existing, finding.change.declarations[1])
-        else {
-            return false;
-        };
-        let (Ok(old), Ok(new)) = (latest.reconstruct(), self.proposed.reconstruct()) else { return false };
-        let (message, latest) = (&new.pool()[id], Some(version(latest)));
-        let field = &message.fields[at as usize];
-        !field.required
-            && finding.occurrences.iter().all(|it| it.existing != latest)
-            && old
-                .pool()
-                .messages
-                .iter()
-                .any(|it| it.name == message.name && it.field(field.number).is_some())
+    /// If the latest version already has a changed field, undoing the change would break that version.
+    fn help_with_registered_fields(&self, findings: &mut [Finding]) {
+        let ([_, .., latest], [_, ..]) = (self.existing, &*findings) else { return };
+        let (Ok(old), Ok(new)) = (latest.reconstruct(), self.proposed.reconstruct()) else { return };
+        let by_name: foldhash::HashMap<_, _> = old.pool().messages.iter().map(|it| (&it.name, it)).collect();
+        let latest = Some(version(latest));
+        for finding in findings.iter_mut().filter(|it| it.occurrences.iter().all(|it| it.existing != latest))
+        {
+            let Some(ElementId::Field(id, at, _)) = finding.change.declarations[1] else { continue };
+            let message = &new.pool()[id];
+            let field = &message.fields[at as usize];
+            if !field.required
+                && by_name.get(&message.name).is_some_and(|it| it.field(field.number).is_some())
+            {
+                finding.own_help = Some(
+                    "the latest version has this field, too: remove it and reserve its number, or use a strategy without `_TRANSITIVE`",
+                );
+            }
+        }
     }
 
     fn run_operation(&self, collector: &mut Collector, operation: Operation) {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 
 use super::{Note, Subject};
 use crate::schema::element::Aspect;
@@ -19,15 +19,24 @@ pub fn report_unknown_types(proposed: &FileSet, existing: &[&Input], subject: &m
     let declared: Vec<_> = existing
         .clone()
         .filter(|_| !used.is_empty())
-        .map(|(input, files)| (input, declared(files)))
+        .map(|(input, files)| {
+            let types = declared(files).chain(declared(proposed).filter(|(_, file)| files.is_skipped(file)));
+            (input, files, users(files.pool()), types.collect::<HashMap<_, _>>())
+        })
         .collect();
-    for (name, user) in used {
+    let mut reported = HashSet::default();
+    for ((name, file), user) in used {
         let place = || proposed.locate(user);
         // As in Protobuf, the name may lack the package of the message or service that uses it.
         let scopes =
             || std::iter::successors(Some(scope(proposed.pool(), user)), |it| Some(it.rsplit_once('.')?.0));
         let full_names = || scopes().map(|scope| format!("{scope}.{name}")).chain([name.to_owned()]);
-        let found = declared.iter().rev().find_map(|(input, types)| {
+        // The file may have lacked the type before, too.
+        let mut newly_unknown = declared
+            .iter()
+            .rev()
+            .filter(|(_, old, used, _)| !old.is_skipped(file) && !used.contains_key(&(name, file)));
+        let found = newly_unknown.find_map(|(input, _, _, types)| {
             full_names()
                 .find_map(|name| types.get(&*name))
                 .map(|file| (version_name(&input.label, input.version), file))
@@ -37,7 +46,7 @@ pub fn report_unknown_types(proposed: &FileSet, existing: &[&Input], subject: &m
             continue;
         };
         // The errors of the file are the reason.
-        if proposed.broken().iter().any(|broken| *broken.name == **file) {
+        if proposed.broken().iter().any(|broken| *broken.name == **file) || !reported.insert(name) {
             continue;
         }
         let message = format!("cannot find `{}`, which exists in {version}", wording::cut(name));
@@ -65,8 +74,8 @@ pub fn report_unknown_types(proposed: &FileSet, existing: &[&Input], subject: &m
     });
 }
 
-/// The unknown types of a schema, each with the first field or method that uses it.
-fn users(pool: &Pool) -> BTreeMap<&str, ElementId> {
+/// The unknown types of a schema, by name and file, each with the first field or method there that uses it.
+fn users(pool: &Pool) -> BTreeMap<(&str, &str), ElementId> {
     let count = pool.unknown_types().count();
     let first = pool.messages.len() - count;
     let mut out = BTreeMap::new();
@@ -75,7 +84,7 @@ fn users(pool: &Pool) -> BTreeMap<&str, ElementId> {
     }
     let mut add = |target: MessageId, user: ElementId| {
         if target.0 as usize >= first {
-            out.entry(&*pool[target].name).or_insert(user);
+            out.entry((&*pool[target].name, &*pool[pool.file(user)].name)).or_insert(user);
         }
     };
     for id in pool.message_ids() {
@@ -105,16 +114,15 @@ fn scope(pool: &Pool, user: ElementId) -> &str {
 }
 
 /// The full names of the types in an input, and their files. Leaves out excluded and third-party files.
-fn declared(files: &FileSet) -> HashMap<&str, &str> {
+fn declared(files: &FileSet) -> impl Iterator<Item = (&str, &str)> {
     let pool = files.pool();
     let messages = pool.messages.iter().map(|message| (&*message.name, message.file));
     let types = messages.chain(pool.enums.iter().map(|found| (&*found.name, found.file)));
-    let declared = types.filter_map(|(name, id)| {
+    types.filter_map(move |(name, id)| {
         let file = &pool[id];
         let is_left_out = file.is_broken
             || is_test_or_third_party(&file.name, &file.package)
             || files.excluded().contains(&id);
         (!is_left_out).then_some((name, &*file.name))
-    });
-    declared.collect()
+    })
 }

@@ -2,16 +2,12 @@
 
 use foldhash::HashSet;
 
-use super::Note;
+use super::{Note, Readers};
 use crate::avro::{SilentChange, SilentKind, silent_changes};
 use crate::source::StoredSchema;
 
 /// Compares the proposed schema with the latest version. A symbol matters only to readers that lack it.
-pub(super) fn notes(
-    latest: &StoredSchema,
-    proposed: &StoredSchema,
-    [has_old_readers, has_new_readers]: [bool; 2],
-) -> Vec<Note> {
+pub(super) fn notes(latest: &StoredSchema, proposed: &StoredSchema, readers: Readers) -> Vec<Note> {
     let (Ok(old), Ok(new)) = (latest.avro(), proposed.avro()) else { return Vec::new() };
     let note = |SilentChange { kind, element, old, new, places }: SilentChange| {
         let name = element.rsplit_once('.').map_or("", |(name, _)| name);
@@ -49,14 +45,12 @@ pub(super) fn notes(
         Note { location, ..Note::new("AVRO_VALUES_AFFECTED", element, message, help.to_owned()) }
     };
     let matters = |change: &SilentChange| match change.kind {
-        SilentKind::SymbolAdded => has_old_readers,
-        SilentKind::SymbolRemoved | SilentKind::SymbolReplaced | SilentKind::MemberConfused => {
-            has_new_readers
-        }
+        SilentKind::SymbolAdded => readers.old,
+        SilentKind::SymbolRemoved | SilentKind::SymbolReplaced | SilentKind::MemberConfused => readers.new,
         _ => true,
     };
     let mut out: Vec<Note> = silent_changes(&old, &new).into_iter().filter(matters).map(note).collect();
-    if has_old_readers {
+    if readers.old {
         let known: HashSet<_> = out.iter().filter_map(|note| note.element.clone()).collect();
         let more = silent_changes(&new, &old).into_iter().filter_map(|it| for_old_readers(it, proposed));
         out.extend(more.filter(|note| !note.element.as_ref().is_some_and(|it| known.contains(it))));

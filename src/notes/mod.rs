@@ -5,15 +5,16 @@
 
 mod avro;
 mod changes;
+mod removed;
 mod replaced;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use foldhash::{HashMap, HashMapExt};
+use foldhash::HashMap;
 
 use crate::compare::{Matches, Scan};
-use crate::schema::{ElementId, EnumId, Field, Message, MessageId, Pool, Target, simple_name};
+use crate::schema::{ElementId, EnumId, MessageId, Pool, Target};
 use crate::source::{FileSet, Input, Location, StoredSchema, version_name};
 use changes::Change;
 
@@ -149,7 +150,7 @@ pub fn of_files(
         changes::find(latest.pool(), new, messages, matches.enums.iter().copied(), !older.is_empty());
     let pool = |it: &Input| Some((version_name(&it.label, it.version), Arc::clone(it.files()?.pool())));
     changes::search(&mut changes, older.iter().copied().rev().filter_map(pool));
-    let mut out = removed_messages(latest.pool(), new, &matches.removed);
+    let mut out = removed::notes(latest, proposed, matches);
     out.extend(renamed_packages(latest.pool(), proposed, matches));
     out.extend(replaced::notes(latest.pool(), proposed, matches));
     out.extend(notes(&changes, reported, &|element| proposed.locate(element)));
@@ -180,44 +181,21 @@ fn renamed_packages(existing: &Pool, proposed: &FileSet, matches: &Matches) -> V
     renamed.into_iter().map(note).collect()
 }
 
-/// Notes about removed messages, except those inside other removed messages.
-fn removed_messages(existing: &Pool, proposed: &Pool, removed: &[MessageId]) -> Vec<Note> {
-    let mut by_simple_name: HashMap<&str, Vec<&Message>> = HashMap::new();
-    for message in proposed.messages.iter().filter(|_| !removed.is_empty()) {
-        by_simple_name.entry(simple_name(&message.name)).or_default().push(message);
-    }
-    let named = |name: &str| by_simple_name.get(simple_name(name)).into_iter().flatten();
-    let is_whole = |id: &MessageId| {
-        let parent = existing[*id].parent.map(|parent| &existing[parent].name);
-        parent.is_none_or(|parent| named(parent).any(|message| message.name == *parent))
-    };
-    let note = |id: &MessageId| {
-        let Message { name, fields, .. } = &existing[*id];
-        let is_successor = |other: &&&Message| {
-            let is_same = |(one, other): (&Field, &Field)| {
-                one.number == other.number && one.name == other.name && one.kind == other.kind
-            };
-            !fields.is_empty()
-                && other.fields.len() == fields.len()
-                && other.fields.iter().zip(fields).all(is_same)
-        };
-        let successor = named(name).find(is_successor);
-        let successor =
-            successor.map_or(String::new(), |it| format!(", but `{}` has the same fields", it.name));
-        let help = "keep it as long as stored data or other programs use it";
-        let message = format!("message `{name}` was removed{successor}");
-        Note::new("MESSAGE_REMOVED", name.to_string(), message, help.to_owned())
-    };
-    removed.iter().filter(|id| is_whole(id)).map(note).collect()
+/// Who reads data from other versions.
+#[derive(Clone, Copy, Debug)]
+pub struct Readers {
+    /// Whether old readers get new data.
+    pub old: bool,
+    /// Whether new readers get old data.
+    pub new: bool,
 }
 
 /// Notes about the messages and enums that the root message of a topic reaches. `history` contains all versions, oldest first.
-/// `readers` says whether old readers get new data, and whether new readers get old data.
 pub fn of_topic(
     proposed: &StoredSchema,
     history: &[StoredSchema],
     reported: &BTreeSet<&str>,
-    readers: [bool; 2],
+    readers: Readers,
 ) -> Vec<Note> {
     if let Some(components) = proposed.components() {
         let notes = components.iter().enumerate().flat_map(|(at, proposed)| {

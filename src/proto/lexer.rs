@@ -4,10 +4,11 @@
 
 use std::borrow::Cow;
 
-use memchr::memchr;
+use memchr::{memchr, memchr3};
 
 use super::{Diagnostic, Span};
 use crate::schema::defaults::unescape;
+use crate::schema::is_word;
 
 /// What a token is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -51,10 +52,6 @@ pub(super) struct Lexer<'a> {
     pub(super) errors: Vec<Diagnostic>,
     /// Whether the rest of the source is skipped. Errors at its end are only consequences.
     pub(super) is_closed: bool,
-}
-
-fn is_word(byte: u8) -> bool {
-    byte.is_ascii_alphanumeric() || byte == b'_'
 }
 
 impl<'a> Lexer<'a> {
@@ -256,8 +253,7 @@ impl<'a> Lexer<'a> {
         let errors = self.errors.len();
         loop {
             let rest = &self.text[self.at..];
-            let end = |&byte: &u8| byte == quote || matches!(byte, b'\\' | b'\n');
-            self.at += rest.iter().position(end).unwrap_or(rest.len());
+            self.at += memchr3(quote, b'\\', b'\n', rest).unwrap_or(rest.len());
             match self.peek() {
                 b'\\' => {
                     self.at += 1;

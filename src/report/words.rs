@@ -192,6 +192,11 @@ pub(super) fn verdict(subject: &Subject) -> String {
         _ if subject.notes.iter().any(|note| note.topic == Some("AVRO_VALUES_AFFECTED")) => {
             "; some values are affected".to_owned()
         }
+        _ if subject.comparisons.is_empty()
+            && subject.compared_with.as_ref().is_some_and(|it| !it.starts_with("nothing")) =>
+        {
+            "; there was nothing to compare".to_owned()
+        }
         _ if subject.ignores_fields => "; fields were not compared".to_owned(),
         Ok(order) if !subject.comparisons.is_empty() && subject.reused_version.is_none() => {
             format!("; {order}")

@@ -1,6 +1,7 @@
 #![doc = include_str!("avro_value_not_readable.md")]
 
 use super::{Change, Rule};
+use crate::avro::UNION_MEMBER;
 
 /// The rule.
 pub static RULE: Rule = Rule {
@@ -14,8 +15,8 @@ pub static RULE: Rule = Rule {
 
 fn message(Change { element, existing, proposed, .. }: &Change) -> String {
     match (&**existing, &**proposed) {
-        ("member", other) => format!("`{element}` was removed from a union, so it is read as `{other}`"),
-        (other, "member") => {
+        (UNION_MEMBER, other) => format!("`{element}` was removed from a union, so it is read as `{other}`"),
+        (other, UNION_MEMBER) => {
             format!("`{element}` was added to a union, and old readers read it as `{other}`")
         }
         (_, "absent") => format!("symbol `{element}` was removed, and the enum has no default"),
@@ -26,7 +27,9 @@ fn message(Change { element, existing, proposed, .. }: &Change) -> String {
 
 fn help(change: &Change) -> String {
     let help = match (&*change.existing, &*change.proposed) {
-        ("member", _) | (_, "member") => "keep all members, and upgrade readers before writers use a new one",
+        (UNION_MEMBER, _) | (_, UNION_MEMBER) => {
+            "keep all members, and upgrade readers before writers use a new one"
+        }
         (_, "absent") => "keep the symbol, or give the enum a `default` to read instead",
         ("absent", _) => "give the enum a `default` first, and add the symbol in a later version",
         _ => "keep the scale or unit, and add a new field with a default",

@@ -17,14 +17,15 @@ use super::fields::FieldType;
 use super::link::LinkError;
 use super::{
     Enum, EnumId, EnumValue, Field, File, FileId, Import, ImportKind, Message, MessageId, Method, Oneof,
-    Reserved, Service, Target, Unsupported, sort_key, to_u32,
+    Reserved, Service, Target, Unsupported, is_word, sort_key, to_u32,
 };
 
 /// What one file declares. The ids of its messages count from the start of the file.
 #[derive(Debug)]
 pub struct Declarations {
     pub(super) file: File,
-    pub(super) messages: Vec<Message>,
+    #[expect(clippy::vec_box, reason = "they are moved to the pool")]
+    pub(super) messages: Vec<Box<Message>>,
     pub(super) enums: Vec<Enum>,
     pub(super) services: Vec<Service>,
     pub(super) extensions: Vec<Extension>,
@@ -85,6 +86,7 @@ impl Declarations {
                 imports: imports(file),
                 language: features::unsupported_language(file),
                 features: features::unsupported(raw),
+                has_extensions: false,
                 is_broken: false,
                 error,
             },
@@ -104,6 +106,7 @@ impl Declarations {
             path: Vec::new(),
         };
         declarations.add_file(file, features.merge(raw));
+        declarations.file.has_extensions = !declarations.extensions.is_empty();
         declarations
     }
 
@@ -112,10 +115,19 @@ impl Declarations {
         &self.file.name
     }
 
+    /// The package.
+    pub fn package(&self) -> &str {
+        &self.file.package
+    }
+
     /// Replaces the text of each import with the name of the file that it means. Imports without a file are missing.
     pub fn resolve_imports(&mut self, file_of: impl Fn(&str) -> Option<Arc<str>>) {
         for import in &mut self.file.imports {
             match file_of(&import.path) {
+                // Sharing the name saves memory.
+                Some(name) if name == import.written => {
+                    (import.path, import.written) = (Arc::clone(&name), name);
+                }
                 Some(name) => import.path = name,
                 None => import.is_missing = true,
             }
@@ -207,7 +219,7 @@ impl Declarations {
             let is_message_set = message.message_set_wire_format;
             self.extension_ranges.insert(id, ExtensionRanges { starts, ends, is_message_set });
         }
-        self.messages.push(Message {
+        self.messages.push(Box::new(Message {
             name: Arc::clone(&name),
             file: FileId(0),
             parent,
@@ -225,7 +237,7 @@ impl Declarations {
                 message.reserved_ranges.iter().map(|(first, end)| (*first, end.saturating_sub(1))),
                 &message.reserved_names,
             ),
-        });
+        }));
         let members = (0..).zip(&message.fields).map(|(at, it)| ([2, at], &*it.name));
         let members = members.chain((0..).zip(&message.extensions).map(|(at, it)| ([6, at], &*it.name)));
         let types = message.messages.iter().map(|it| &*it.name);
@@ -387,8 +399,8 @@ impl Declarations {
 
     fn check_name(&mut self, part: &[i32], name: &str) {
         let mut bytes = name.bytes();
-        let is_valid = bytes.next().is_some_and(|byte| byte.is_ascii_alphabetic() || byte == b'_')
-            && bytes.all(|byte| byte.is_ascii_alphanumeric() || byte == b'_');
+        let is_valid =
+            bytes.next().is_some_and(|byte| byte.is_ascii_alphabetic() || byte == b'_') && bytes.all(is_word);
         if !is_valid {
             self.error(part, format!("{name:?} is not a valid name: use letters, digits and underscores"));
         }
@@ -439,7 +451,10 @@ fn imports(file: &FileDescriptor<'_>) -> Vec<Import> {
     let options = file.option_dependencies.iter().map(|path| (path, ImportKind::Option));
     loaded
         .chain(options)
-        .map(|(path, kind)| Import { path: path.as_ref().into(), kind, is_missing: false })
+        .map(|(path, kind)| {
+            let path: Arc<str> = path.as_ref().into();
+            Import { written: Arc::clone(&path), path, kind, is_missing: false }
+        })
         .collect()
 }
 

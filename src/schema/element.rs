@@ -146,7 +146,7 @@ impl Pool {
 }
 
 /// The path of a message in its file. `messages` contains all messages of the file or of the whole pool.
-pub(super) fn message_path(messages: &[Message], id: MessageId) -> Vec<i32> {
+pub(super) fn message_path(messages: &[Box<Message>], id: MessageId) -> Vec<i32> {
     let message = &messages[id.0 as usize];
     match message.parent {
         Some(parent) => with(message_path(messages, parent), &[3, index(message.index)]),
@@ -155,7 +155,7 @@ pub(super) fn message_path(messages: &[Message], id: MessageId) -> Vec<i32> {
 }
 
 /// The path of an enum in its file.
-pub(super) fn enum_path(messages: &[Message], enumeration: &Enum) -> Vec<i32> {
+pub(super) fn enum_path(messages: &[Box<Message>], enumeration: &Enum) -> Vec<i32> {
     match enumeration.parent {
         Some(parent) => with(message_path(messages, parent), &[4, index(enumeration.index)]),
         None => vec![5, index(enumeration.index)],

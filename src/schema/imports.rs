@@ -31,7 +31,7 @@ pub(super) fn sort(mut files: Vec<Declarations>, root: Option<&str>) -> Vec<Decl
         while let Some((file, next)) = open.last_mut() {
             let (file, at) = (*file, *next);
             *next += 1;
-            let Some(Import { path: import, kind, is_missing }) =
+            let Some(Import { path: import, kind, is_missing, .. }) =
                 files[file].file.imports.get(at).filter(is_used)
             else {
                 is_sorted[file] = Some(true);

@@ -51,15 +51,9 @@ impl LinkError {
 /// How many errors of one file are reported.
 const MAX_ERRORS: usize = 100;
 
-impl Declarations {
-    /// The directory where the imports of this file probably start, if it is at `path`: `proto` for `proto/shop/order.proto` with
-    /// the package `shop`. `None` if the directories are not named after the package.
-    pub fn import_root<'p>(&self, path: &'p str) -> Option<&'p str> {
-        import_root(path, &self.file.package)
-    }
-}
-
-fn import_root<'p>(path: &'p str, package: &str) -> Option<&'p str> {
+/// The directory where the imports of a file probably start: `proto` for `proto/shop/order.proto` with the package `shop`. `None` if
+/// the directories are not named after the package.
+pub fn import_root<'p>(path: &'p str, package: &str) -> Option<&'p str> {
     let directory = path.rsplit_once('/').map_or("", |(directory, _)| directory);
     package.rsplit('.').filter(|part| !part.is_empty()).try_fold(directory, |directory, part| {
         let (parent, name) = directory.rsplit_once('/').unwrap_or(("", directory));
@@ -82,8 +76,7 @@ pub fn link(files: Vec<Declarations>, root: Option<&str>) -> (Pool, Vec<LinkErro
         messages += to_u32(file.messages.len());
         enums += to_u32(file.enums.len());
     }
-    let unknown = unknown_types(&files, &visible, &names, messages);
-    let resolver = Resolver::new(&names, &packages, unknown, &mut files);
+    let resolver = Resolver::new(&names, &packages, &visible, &mut files);
     parallel::for_each(&mut files, MANY, |(at, file)| resolver.resolve(to_u32(at), file));
     let Resolver { enums, unknown, .. } = resolver;
     drop(names);
@@ -92,21 +85,27 @@ pub fn link(files: Vec<Declarations>, root: Option<&str>) -> (Pool, Vec<LinkErro
     (pool, errors)
 }
 
+/// For each file, whether it may use types from a missing import.
+fn lack_imports(files: &[Declarations], visible: &[Vec<u32>]) -> Vec<bool> {
+    let is_lost = |import: &Import| import.is_missing && import.kind == ImportKind::Public;
+    let passes_on: Vec<bool> = files.iter().map(|file| file.file.imports.iter().any(is_lost)).collect();
+    let lacks = |(file, visible): (&Declarations, &Vec<u32>)| {
+        file.file.imports.iter().any(|import| import.is_missing)
+            || visible.iter().any(|other| passes_on[*other as usize])
+    };
+    files.iter().zip(visible).map(lacks).collect()
+}
+
 /// Finds the types that no file declares, in files with missing imports. Their ids follow those of all other messages.
 fn unknown_types(
     files: &[Declarations],
-    visible: &[Vec<u32>],
+    lacks_imports: &[bool],
     names: &Names<'_>,
-    first: u32,
 ) -> BTreeMap<Box<str>, MessageId> {
+    let first = to_u32(files.iter().map(|file| file.messages.len()).sum());
     let mut unknown = BTreeMap::new();
     for (at, file) in (0..).zip(files) {
-        let is_lost = |import: &Import| import.is_missing && import.kind == ImportKind::Public;
-        let lacks_types = file.file.imports.iter().any(|import| import.is_missing)
-            || visible[at as usize]
-                .iter()
-                .any(|other| files[*other as usize].file.imports.iter().any(is_lost));
-        if lacks_types {
+        if lacks_imports[at as usize] {
             let is_typo = |name: &str| name.starts_with(char::is_lowercase) && nearest_scalar(name).is_some();
             let is_unknown =
                 |(name, scope): &(&str, &str)| names.resolve(at, name, scope).is_none() && !is_typo(name);
@@ -160,6 +159,8 @@ struct Resolver<'a> {
     unknown: BTreeMap<Box<str>, MessageId>,
     /// The ids from this one on belong to them.
     first_unknown: MessageId,
+    /// Whether each file may use them.
+    lacks_imports: Vec<bool>,
     /// The import paths of the files.
     files: Vec<Box<str>>,
     packages: &'a [Box<str>],
@@ -177,12 +178,14 @@ impl<'a> Resolver<'a> {
     fn new(
         names: &'a Names<'a>,
         packages: &'a [Box<str>],
-        unknown: BTreeMap<Box<str>, MessageId>,
+        visible: &[Vec<u32>],
         files: &mut [Declarations],
     ) -> Self {
+        let lacks_imports = lack_imports(files, visible);
         let mut resolver = Self {
             names,
-            unknown,
+            unknown: unknown_types(files, &lacks_imports, names),
+            lacks_imports,
             first_unknown: MessageId(0),
             packages,
             files: files.iter().map(|file| file.file.name.clone()).collect(),
@@ -322,7 +325,10 @@ impl<'a> Resolver<'a> {
     }
 
     fn target(&self, file: u32, name: &str, scope: &str, part: i32) -> Result<Target, LinkError> {
-        let unknown = || self.unknown.get(name.trim_start_matches('.')).map(|id| Target::Message(*id));
+        let unknown = || {
+            let id = self.unknown.get(name.trim_start_matches('.'))?;
+            self.lacks_imports[file as usize].then_some(Target::Message(*id))
+        };
         let Some(target) = self.names.resolve(file, name, scope).or_else(unknown) else {
             let text = format!("uses `{name}`, which is not declared here or in any imported file");
             return Err(LinkError { help: self.help(file, name, scope), ..self.error(file, part, text) });
@@ -421,6 +427,10 @@ fn join(files: Vec<Declarations>, enums: Vec<Enum>, imports: &[Vec<u32>]) -> (Po
         pool.files.push(file);
         all_errors.extend(errors);
     }
+    // If numbers conflict, the result must not depend on the order of imports.
+    for fields in extensions.values_mut() {
+        fields.sort_by_key(|(_, file, _)| &pool[*file].name);
+    }
     let extended = extensions.into_iter().map(|(id, fields)| ExtendedMessage::new(id, &pool[id], fields));
     pool.extended = extended.collect();
     (pool, all_errors)
@@ -434,10 +444,10 @@ impl Pool {
         }
         let file = FileId(to_u32(self.files.len()));
         self.files.push(File { is_broken: true, ..File::default() });
-        self.messages.extend(unknown.into_keys().map(|name| Message {
-            name: name.into(),
-            file,
-            ..Message::default()
-        }));
+        self.messages.extend(
+            unknown
+                .into_keys()
+                .map(|name| Box::new(Message { name: name.into(), file, ..Message::default() })),
+        );
     }
 }

@@ -12,6 +12,7 @@ pub mod decode;
 pub mod defaults;
 pub mod descriptor;
 pub mod element;
+mod equality;
 pub mod features;
 mod fields;
 mod imports;
@@ -70,7 +71,8 @@ pub struct Pool {
     /// Files. Imports come before the files that import them.
     pub files: Vec<File>,
     /// Messages. Nested messages come after the message that contains them.
-    pub messages: Vec<Message>,
+    /// Boxed, so that linking need not copy them.
+    pub messages: Vec<Box<Message>>,
     /// Enums.
     pub enums: Vec<Enum>,
     /// Services.
@@ -150,7 +152,11 @@ impl Pool {
 
     /// The top-level messages of a file in declaration order.
     pub fn top_level(&self, file: FileId) -> impl Iterator<Item = MessageId> + '_ {
-        self.message_ids().filter(move |id| self[*id].file == file && self[*id].parent.is_none())
+        self.messages_of(file).filter(|id| self[*id].parent.is_none())
+    }
+
+    fn messages_of(&self, file: FileId) -> impl Iterator<Item = MessageId> + use<> {
+        in_file(&self.messages, file, |it| it.file).map(|at| MessageId(to_u32(at)))
     }
 }
 
@@ -169,6 +175,8 @@ pub struct File {
     pub language: Option<Unsupported>,
     /// A feature of the file that the contract does not cover.
     pub features: Option<Box<Unsupported>>,
+    /// Whether it declares extension fields.
+    pub has_extensions: bool,
     /// Whether the file has errors. Its messages are incomplete, so only their names are compared.
     pub is_broken: bool,
     /// Why the reference runtime cannot build the file or one of its imports. It also rejects some editions that
@@ -179,8 +187,10 @@ pub struct File {
 /// An import of a file.
 #[derive(Debug, PartialEq)]
 pub struct Import {
-    /// The import path.
+    /// The name of the imported file.
     pub path: Arc<str>,
+    /// The path in the import statement.
+    pub written: Arc<str>,
     /// The keyword after `import`, if there is one.
     pub kind: ImportKind,
     /// Whether the file was not found or has syntax errors. Types that it may declare are known only by their names.
@@ -448,6 +458,11 @@ define_id!(
 define_id!(EnumId, Enum, enums, "The index of an enum in [`Pool::enums`].");
 define_id!(ServiceId, Service, services, "The index of a service in [`Pool::services`].");
 
+/// The indices of the declarations of a file.
+fn in_file<T>(all: &[T], file: FileId, file_of: fn(&T) -> FileId) -> std::ops::Range<usize> {
+    all.partition_point(|it| file_of(it) < file)..all.partition_point(|it| file_of(it) <= file)
+}
+
 /// The last part of a full name.
 pub fn simple_name(name: &str) -> &str {
     name.bytes().rposition(|byte| byte == b'.').map_or(name, |dot| &name[dot + 1..])
@@ -456,6 +471,19 @@ pub fn simple_name(name: &str) -> &str {
 /// Whether a name is the end of a full name, or all of it: `type.Date` may mean `google.type.Date`.
 pub fn is_short_for(name: &str, full_name: &str) -> bool {
     full_name.strip_suffix(name).is_some_and(|rest| rest.is_empty() || rest.ends_with('.'))
+}
+
+/// Whether a byte may be part of a name. A table is faster than comparisons, whose results are hard to predict.
+pub(crate) fn is_word(byte: u8) -> bool {
+    static TABLE: [bool; 256] = {
+        let (mut table, mut byte) = ([false; 256], 0u8);
+        while byte.is_ascii() {
+            table[byte as usize] = byte.is_ascii_alphanumeric() || byte == b'_';
+            byte += 1;
+        }
+        table
+    };
+    TABLE[usize::from(byte)]
 }
 
 /// Puts equal names next to each other. This is faster than alphabetical order, because numbers decide most comparisons.

@@ -18,7 +18,7 @@ use super::{InputError, Options};
 pub(super) struct AvroChanges {
     /// The schemas to check.
     pub(super) changed: BTreeSet<PathBuf>,
-    /// Deleted schemas whose types no other file defines.
+    /// Deleted schemas that no new file is compared with.
     pub(super) deleted: BTreeSet<PathBuf>,
 }
 
@@ -31,18 +31,17 @@ impl AvroChanges {
         proposed: &FileTree,
         options: &Options<'_>,
     ) -> Result<(), InputError> {
-        let differing = old.differing(proposed.snapshot())?;
+        let repository = &old.repository;
+        let (differing, all) = (old.differing(proposed.snapshot())?, repository.files(proposed.snapshot())?);
         let hidden = if proposed.snapshot().is_none() {
-            old.repository.unwatched().unwrap_or_default()
+            repository.unwatched().unwrap_or_default()
         } else {
             Vec::new()
         };
-        let mut differing: Vec<&Path> = differing
-            .split('\0')
-            .chain(hidden.iter().map(String::as_str))
-            .map(Path::new)
-            .filter(|file| is_avro(file))
-            .collect();
+        // Git may not track new files yet.
+        let new = all.split('\0').filter(|file| is_avro(file) && !old.exists(Path::new(file)));
+        let differing = differing.split('\0').chain(hidden.iter().map(String::as_str)).chain(new);
+        let mut differing: BTreeSet<&Path> = differing.filter(|file| is_avro(file)).map(Path::new).collect();
         // Git also lists files that were only touched.
         let on_disk = |file: &Path| read_file(&old.on_disk(file)?, "", options.max_size).ok();
         differing.retain(|file| {
@@ -55,26 +54,21 @@ impl AvroChanges {
         let is_inside = |file: &&Path| file.starts_with(directory);
         let (mut changed, deleted): (Vec<&Path>, Vec<_>) =
             differing.iter().partition(|file| is.files.contains_key(**file));
-        if !deleted.is_empty() {
-            // They may have been moved to files that git does not track yet.
-            changed
-                .extend(is.files.keys().map(PathBuf::as_path).filter(|file| !was.files.contains_key(*file)));
-        }
         changed.retain(is_inside);
         // A type that is checked in its own file is not reported again for each schema that uses it.
         let checked: HashSet<&String> = changed
             .iter()
             .filter(|file| was.files.contains_key(**file))
             .flat_map(|file| is.defined_by(file))
+            .filter(|name| was.defining(name).eq(is.defining(name)))
             .collect();
         let others = differing.iter().flat_map(|file| [was.defined_by(file), is.defined_by(file)]).flatten();
         let others = others.filter(|name| !checked.contains(name) && was.defining(name).next().is_some());
         changed.extend(users(&is, others.collect()).into_iter().filter(is_inside));
+        let new = changed.iter().filter(|file| !was.files.contains_key(**file));
+        let moved: HashSet<&Path> = new.filter_map(|file| predecessor(file, &was, &is)).collect();
         self.changed.extend(changed.into_iter().map(Path::to_owned));
-        let is_lost = |file: &&Path| {
-            was.files.contains_key(*file)
-                && was.defined_by(file).iter().all(|name| is.defining(name).next().is_none())
-        };
+        let is_lost = |file: &&Path| was.files.contains_key(*file) && !moved.contains(file);
         self.deleted.extend(deleted.into_iter().filter(is_inside).filter(is_lost).map(Path::to_owned));
         Ok(())
     }
@@ -102,8 +96,19 @@ pub(super) fn old_path(
     options: &Options<'_>,
 ) -> Option<PathBuf> {
     let [was, is] = indexes(old, proposed, options).ok()?;
-    let deleted = was.defining(is.defined_by(path).first()?).filter(|file| !is.files.contains_key(*file));
-    deleted.max_by_key(|file| shared_parts(file, path)).cloned()
+    predecessor(path, &was, &is).map(Path::to_owned)
+}
+
+fn predecessor<'i>(path: &Path, was: &'i AvroIndex, is: &AvroIndex) -> Option<&'i Path> {
+    let types = is.defined_by(path);
+    // If a file was split, none of its parts replaces it.
+    let is_replaced = |file: &&PathBuf| {
+        !is.files.contains_key(*file) && (types.len() > 1 || was.defined_by(file).len() == 1)
+    };
+    was.defining(types.first()?)
+        .filter(is_replaced)
+        .max_by_key(|file| shared_parts(file, path))
+        .map(PathBuf::as_path)
 }
 
 fn indexes(

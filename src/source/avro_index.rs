@@ -1,6 +1,6 @@
 //! Which `.avsc` file defines which type. Avro has no import statement: build tools parse several files together.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -15,6 +15,9 @@ use super::stored_schema::AvroFile;
 use super::{InputError, Options};
 use crate::avro::Names;
 
+/// How often the files of one index may be imported. Each schema is parsed with its imports, so long chains take quadratic time.
+const MAX_IMPORTS: usize = 100_000;
+
 /// The indexes by their directory and commit. Each is built once, however many schemas need it.
 #[derive(Debug, Default)]
 pub struct AvroIndexes(RefCell<HashMap<(PathBuf, String), Rc<AvroIndex>>>);
@@ -27,6 +30,9 @@ pub(super) struct AvroIndex {
     /// Files with errors have no names.
     pub(super) files: BTreeMap<PathBuf, Names>,
     by_name: HashMap<String, Vec<PathBuf>>,
+    /// The texts of small files, which take longer to read than to parse.
+    texts: HashMap<PathBuf, Vec<u8>>,
+    imports: Cell<usize>,
 }
 
 impl AvroIndex {
@@ -72,8 +78,9 @@ impl AvroIndex {
                 let path = index.top.join(&file);
                 // A link may lead out of the repository.
                 if tree.exists(&path) && !tree.is_link(&path) {
-                    let names = Names::of(&tree.read(&path, "", options.max_size).unwrap_or_default())
-                        .unwrap_or_default();
+                    let text = tree.read(&path, "", options.max_size).unwrap_or_default();
+                    let names = Names::of(&text).unwrap_or_default();
+                    index.texts.extend((text.len() < 4096).then(|| (file.clone(), text)));
                     for name in &names.defined {
                         index.by_name.entry(name.clone()).or_default().push(file.clone());
                     }
@@ -121,7 +128,14 @@ pub(super) fn imports(
         missing.extend_from_slice(&index.files[file].missing);
         let path =
             if tree.snapshot().is_some() { file.clone() } else { relative_to_here(&index.top.join(file)) };
-        let bytes = tree.read(&path, &input, options.max_size)?;
+        if index.imports.replace(index.imports.get() + 1) >= MAX_IMPORTS {
+            let message = format!("the Avro schemas use other files more than {MAX_IMPORTS} times");
+            return Err(
+                InputError::new("too-many-files", &input, message).help("check fewer schemas at a time")
+            );
+        }
+        let bytes =
+            index.texts.get(file).cloned().map_or_else(|| tree.read(&path, &input, options.max_size), Ok)?;
         size += bytes.len() as u64;
         if size > options.max_size.bytes() {
             return Err(options.max_size.exceeded(None, &input));

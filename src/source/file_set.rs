@@ -25,13 +25,14 @@ pub struct FileSet {
     own: Vec<FileId>,
     /// For each file of the pool, whether it is in `own`.
     is_own: Vec<bool>,
-    /// Own files that no other own file imports. Root messages are usually in them.
-    top: Vec<FileId>,
+
     source_map: SourceMap,
     /// Files with errors, sorted by name.
     broken: Vec<BrokenFile>,
     /// Own files that were excluded.
     excluded: Vec<FileId>,
+    /// The names of own files that were not read, because the proposed schema has the same ones.
+    pub(super) skipped: HashSet<Arc<str>>,
 }
 
 /// A file that cannot be compared.
@@ -54,11 +55,11 @@ pub(super) enum SourceMap {
 /// The text of a source. Positions are not stored: the text is parsed again if one is needed.
 pub(super) struct SourceText {
     /// The path as shown to the user.
-    pub(super) path: String,
+    pub(super) path: Box<str>,
     /// The text, unless it can be read from disk again.
-    pub(super) bytes: Option<Vec<u8>>,
+    bytes: Option<Box<[u8]>>,
     /// Where to read it, unless that is `path`.
-    on_disk: Option<PathBuf>,
+    on_disk: Option<Box<Path>>,
     /// Boxed, because most texts are never parsed again.
     parsed: OnceLock<Box<(Vec<u8>, Outline, Lines)>>,
 }
@@ -73,14 +74,6 @@ impl FileSet {
             .map(|(at, _)| FileId(at))
             .collect();
         ids.sort_by(|one, other| pool[*one].name.cmp(&pool[*other].name));
-        let imported: HashSet<&str> =
-            ids.iter().flat_map(|id| &pool[*id].imports).map(|import| &*import.path).collect();
-        let mut top: Vec<FileId> =
-            ids.iter().copied().filter(|id| !imported.contains(&*pool[*id].name)).collect();
-        if top.is_empty() {
-            // All files import each other in a cycle.
-            top.extend(ids.last());
-        }
         let mut is_own = vec![false; pool.files.len()];
         for id in &ids {
             is_own[id.0 as usize] = true;
@@ -88,11 +81,11 @@ impl FileSet {
         Self {
             own: ids,
             is_own,
-            top,
             source_map,
             pool: Arc::new(pool),
             broken: Vec::new(),
             excluded: Vec::new(),
+            skipped: HashSet::default(),
         }
     }
 
@@ -118,7 +111,7 @@ impl FileSet {
     /// Treats the files of a package and its subpackages as if they were only imported. `*` in the pattern stands for any text.
     /// Returns whether there is such a package.
     pub(super) fn exclude(&mut self, pattern: &str) -> bool {
-        let Self { pool, own, is_own, top, .. } = self;
+        let Self { pool, own, is_own, .. } = self;
         let patterns = [pattern, &format!("{pattern}.*")];
         let is_it = |package: &str| patterns.iter().any(|pattern| wording::matches(pattern, package));
         let is_excluded = |id: &FileId| is_it(&pool[*id].package);
@@ -127,13 +120,32 @@ impl FileSet {
             self.excluded.push(*id);
         }
         own.retain(|id| !is_excluded(id));
-        top.retain(|id| !is_excluded(id));
+
         pool.files.iter().any(|file| is_it(&file.package))
     }
 
     /// Own files that were excluded.
     pub fn excluded(&self) -> &[FileId] {
         &self.excluded
+    }
+
+    /// Whether some files were not read, because the proposed schema has the same ones.
+    pub fn is_partial(&self) -> bool {
+        !self.skipped.is_empty()
+    }
+
+    /// Whether a file is among those.
+    pub fn is_skipped(&self, name: &str) -> bool {
+        self.skipped.contains(name)
+    }
+
+    /// Whether the proposed schema has the same files and declarations.
+    pub fn is_identical(&self, proposed: &Self) -> bool {
+        if !self.is_partial() {
+            return self.pool == proposed.pool;
+        }
+        let count = |it: &Self| it.own.len() + it.excluded.len() + it.skipped.len();
+        count(self) == count(proposed) && self.pool.is_part_of(&proposed.pool)
     }
 
     /// The files that cannot be compared.
@@ -174,9 +186,17 @@ impl FileSet {
         &self.own
     }
 
-    /// Own files that no other own file imports.
-    pub fn top(&self) -> &[FileId] {
-        &self.top
+    /// Own files that no other own file imports. Root messages are usually in them.
+    pub fn top(&self) -> Vec<FileId> {
+        let imports = self.own.iter().flat_map(|id| &self.pool[*id].imports);
+        let imported: HashSet<&str> = imports.map(|import| &*import.path).collect();
+        let mut top: Vec<FileId> =
+            self.own.iter().copied().filter(|id| !imported.contains(&*self.pool[*id].name)).collect();
+        if top.is_empty() {
+            // All files import each other in a cycle.
+            top.extend(self.own.last());
+        }
+        top
     }
 
     /// The position of a declaration, if it is known.
@@ -200,7 +220,7 @@ impl FileSet {
 
     /// The top-level messages that may be the root: those of files that no other file imports.
     pub(super) fn roots(&self) -> Vec<MessageId> {
-        self.top.iter().flat_map(|file| self.pool.top_level(*file)).collect()
+        self.top().iter().flat_map(|file| self.pool.top_level(*file)).collect()
     }
 
     /// Finds a root message by its full name, or by an alias that the broker accepts, such as `Order` or `.Order` for
@@ -230,13 +250,13 @@ impl FileSet {
             [only] => return Ok(only),
             [] => {}
         }
-        let aliased = || self.top.iter().find_map(|file| pool.find_root_in(*file, name));
+        let aliased = || self.top().iter().find_map(|file| pool.find_root_in(*file, name));
         named.first().copied().or_else(aliased).ok_or_else(|| self.unknown_root(name, input))
     }
 
     fn no_root(&self, roots: &[MessageId], input: &str) -> InputError {
-        let files = wording::list(self.top.iter().map(|file| &*self.pool[*file].name));
-        let declare = if self.top.len() == 1 { "declares" } else { "declare" };
+        let files = wording::list(self.top().iter().map(|file| &*self.pool[*file].name));
+        let declare = if self.top().len() == 1 { "declares" } else { "declare" };
         if roots.is_empty() {
             return InputError::new("no-root", input, format!("{files} {declare} no message"));
         }
@@ -279,17 +299,17 @@ impl SourceMap {
 
 impl SourceText {
     pub(super) fn new(path: String, bytes: Option<Vec<u8>>) -> Self {
-        Self { path, bytes, on_disk: None, parsed: OnceLock::new() }
+        Self { path: path.into(), bytes: bytes.map(Into::into), on_disk: None, parsed: OnceLock::new() }
     }
 
     /// The text of a file in a commit that is the same on disk.
     pub(super) fn unchanged(path: String, on_disk: PathBuf) -> Self {
-        Self { on_disk: Some(on_disk), ..Self::new(path, None) }
+        Self { on_disk: Some(on_disk.into()), ..Self::new(path, None) }
     }
 
     /// Reads the text from disk, unless it is known.
     pub(super) fn try_read(&self, input: &str, max_size: MaxSize) -> Result<Cow<'_, [u8]>, InputError> {
-        let path = || self.on_disk.as_deref().unwrap_or(Path::new(&self.path));
+        let path = || self.on_disk.as_deref().unwrap_or(Path::new(&*self.path));
         match &self.bytes {
             Some(bytes) => Ok(Cow::Borrowed(bytes)),
             None => Ok(Cow::Owned(read_file(path(), input, max_size)?)),

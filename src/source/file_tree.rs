@@ -81,7 +81,7 @@ impl FileTree {
                 }
             }
         }
-        names.sort();
+        names.sort_unstable();
         Ok(names)
     }
 

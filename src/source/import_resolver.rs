@@ -21,6 +21,10 @@ use super::file_set::SourceText;
 use super::file_tree::FileTree;
 use super::paths::{absolute_path, is_in_git_directory, path_below, relative_to, repository_top};
 use super::{InputError, MaxSize, Options, Repositories};
+use crate::proto;
+
+/// For fewer files, asking git what has changed takes longer than reading them all from git.
+pub(super) const MANY_FILES: usize = 200;
 
 /// Where a file or directory is.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -32,10 +36,14 @@ pub(super) struct Place {
 }
 
 impl Place {
+    fn new(tree: usize, directory: &str, file: &str) -> Self {
+        let path = if directory.is_empty() { file.into() } else { [directory, "/", file].concat().into() };
+        Self { tree, path }
+    }
+
     /// A file in this directory.
     pub(super) fn join(&self, file: &str) -> Self {
-        let path = if self.path.is_empty() { file.into() } else { [&self.path, "/", file].concat().into() };
-        Self { path, ..*self }
+        Self::new(self.tree, &self.path, file)
     }
 }
 
@@ -51,7 +59,7 @@ pub(super) struct ImportResolver<'a> {
     index: OnceCell<Option<Rc<FileIndex>>>,
     /// The files that were looked up, and where they are. `None` if there is no such file.
     files: RefCell<HashMap<Place, Option<Place>>>,
-    /// For files in a commit: those that differ on disk. The others can be read there, which is faster. `None` if that is not
+    /// For files in git: those that differ on disk. The others can be read there, which is faster. `None` if that is not
     /// known.
     changed: OnceCell<HashSet<String>>,
     /// Directories on disk without symbolic links.
@@ -77,7 +85,7 @@ impl Tree {
     /// Where to read a file.
     fn path(&self, file: &str) -> PathBuf {
         match &self.working {
-            Some(working) if *working == self.top => file.into(),
+            Some(working) if working.as_os_str() == self.top.as_os_str() => file.into(),
             Some(working) => relative_to(working, &self.top.join(file)),
             None => self.top.join(file),
         }
@@ -150,15 +158,18 @@ impl<'a> ImportResolver<'a> {
 
     /// Prepares for reading these files, so that they are not looked up again.
     pub(super) fn add_files(&self, files: &[(String, Place)]) {
-        /// For fewer files, asking git what has changed takes longer than reading them from git.
-        const MANY: usize = 200;
-        if let (FileTree::Git(snapshot), MANY..) = (&self.trees[0].files, files.len())
-            && let Some(changed) = snapshot.changed_on_disk()
+        if let (FileTree::Git(snapshot), MANY_FILES..) = (&self.trees[0].files, files.len())
+            && let Some(changed) = snapshot.changed_in(None)
         {
             // It is empty until now.
             let _ = self.changed.set(changed);
         }
         self.files.borrow_mut().extend(files.iter().map(|(_, file)| (file.clone(), Some(file.clone()))));
+    }
+
+    /// Frees the memory of earlier lookups.
+    pub(super) fn forget_files(&self) {
+        self.files.take();
     }
 
     /// A file or directory of the input. Fails if its path is not UTF-8.
@@ -192,19 +203,21 @@ impl<'a> ImportResolver<'a> {
     }
 
     /// The file that an import in the file `from` means. Standard input and registry responses have no place. `root` is the
-    /// directory where the imports of the file probably start.
+    /// directory where the imports of the file probably start. Only `-I` directories can replace built-in files.
     pub(super) fn find(&self, import: &str, from: Option<&Place>, root: Option<&str>) -> Option<Place> {
         if !is_import_path(import) {
             return None;
         }
+        if proto::bundled(import).is_some() {
+            return self.find_in_directories(import);
+        }
         let top = Place { tree: 0, path: Arc::default() };
         let from = from.unwrap_or(&top);
         let nearby = || {
-            let directories = root
-                .into_iter()
-                .chain(directories(&from.path))
-                .map(|path| Place { path: path.into(), ..*from });
-            directories.filter_map(|directory| self.file(&directory, import)).find(|found| found != from)
+            let directories = root.into_iter().chain(directories(&from.path));
+            directories
+                .filter_map(|directory| self.file(Place::new(from.tree, directory, import)))
+                .find(|found| found != from)
         };
         let in_repository = || {
             let index = self.index().filter(|index| from.tree > 0 || index.contains(&from.path))?;
@@ -215,18 +228,17 @@ impl<'a> ImportResolver<'a> {
     }
 
     /// The file that an import means in the `-I` directories.
-    pub(super) fn find_in_directories(&self, import: &str) -> Option<Place> {
-        self.directories.iter().find_map(|directory| self.file(directory, import))
+    fn find_in_directories(&self, import: &str) -> Option<Place> {
+        self.directories.iter().find_map(|directory| self.file(directory.join(import)))
     }
 
-    /// The file that an import means in a directory. Behind a symbolic link, this is the file that it leads to: otherwise, the
+    /// The file at a place, if there is one. Behind a symbolic link, this is the file that it leads to: otherwise, the
     /// file could be read twice. It must be in one of the trees.
-    fn file(&self, directory: &Place, import: &str) -> Option<Place> {
-        let file = directory.join(import);
+    fn file(&self, file: Place) -> Option<Place> {
         if let Some(known) = self.files.borrow().get(&file) {
             return known.clone();
         }
-        let found = if is_import_path(import) { self.find_file(&file) } else { None };
+        let found = self.find_file(&file);
         self.files.borrow_mut().insert(file, found.clone());
         found
     }
@@ -299,8 +311,11 @@ fn top_of(directory: &Path, options: &Options<'_>) -> PathBuf {
 
 /// Whether an import path stays inside the directories.
 pub(super) fn is_import_path(name: &str) -> bool {
-    let stays = |part: &str| !part.is_empty() && part != "." && part != "..";
-    name.split('/').all(stays) && !name.contains(['\\', '\0']) && !Path::new(name).is_absolute()
+    let stays = |part: &[u8]| !matches!(part, b"" | b"." | b"..");
+    let bytes = name.as_bytes();
+    bytes.split(|byte| *byte == b'/').all(stays)
+        && memchr::memchr2(b'\\', 0, bytes).is_none()
+        && !Path::new(name).is_absolute()
 }
 
 #[cfg(test)]

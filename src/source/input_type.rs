@@ -5,7 +5,7 @@ use std::fmt;
 use std::path::Path;
 
 use super::descriptor_set::{is_descriptor_set, is_truncated_set};
-use super::{InputError, native, registry};
+use super::{InputError, native, response};
 use crate::wording;
 
 /// What an input is.
@@ -106,7 +106,7 @@ fn detect_object(bytes: &[u8], input: &str) -> Result<InputType, InputError> {
     let (mut keys, mut message) = (HashSet::<&str>::new(), None);
     let text = native::to_utf8(bytes);
     let read = native::each_member(&text, |key, value| {
-        let mut known = native::KEYS.iter().chain(&registry::KEYS).chain(&OTHERS);
+        let mut known = native::KEYS.iter().chain(&response::KEYS).chain(&OTHERS);
         keys.extend(known.find(|known| **known == key));
         if matches!(key, "reason" | "message") && message.is_none() {
             message = native::text_of(value.get()).ok().flatten();
@@ -115,7 +115,7 @@ fn detect_object(bytes: &[u8], input: &str) -> Result<InputType, InputError> {
     let has_any = |names: &[&str]| names.iter().any(|name| keys.contains(name));
     if read.is_err() {
         // A list is always a response.
-        let is_list = text.windows(registry::LIST.len()).any(|part| part == registry::LIST.as_bytes());
+        let is_list = text.windows(response::LIST.len()).any(|part| part == response::LIST.as_bytes());
         return Ok(if is_list { InputType::Registry } else { InputType::Native });
     }
     if has_any(&native::KEYS) {
@@ -137,7 +137,7 @@ fn detect_object(bytes: &[u8], input: &str) -> Result<InputType, InputError> {
         )
         .help("check the name of the topic or subject, and that you may read it"));
     }
-    if has_any(&registry::KEYS) { Ok(InputType::Registry) } else { Err(no_schema(input)) }
+    if has_any(&response::KEYS) { Ok(InputType::Registry) } else { Err(no_schema(input)) }
 }
 
 #[cfg(test)]

@@ -5,7 +5,7 @@ use std::path::Path;
 use super::argument::{GitArg, split_tree};
 use super::file_tree::FileTree;
 use super::reader::{Reader, load_directory};
-use super::{Input, InputError, Loaded, Options, git, load_git};
+use super::{Input, InputError, Loaded, Options, Proposed, git, load_git};
 
 /// Loads a proposed schema: a file, `-`, a directory of sources, or any of them at a git revision, `git:REF:PATH`.
 pub fn load_proposed(argument: &str, options: &Options<'_>) -> Result<Input, InputError> {
@@ -17,13 +17,13 @@ pub fn load_proposed(argument: &str, options: &Options<'_>) -> Result<Input, Inp
 }
 
 /// Loads a history. A directory contains one version per numbered name; `tree:DIR` and a file are one version; a registry
-/// response can contain several. `git:REF` without a path means the path of `proposed`, an argument of [`load_proposed`].
+/// response can contain several.
 ///
 /// Fails if a directory cannot be listed or contains no version. If a single version cannot be loaded, its error
 /// takes its place.
 pub fn load_history_of(
     argument: &str,
-    proposed: Option<&str>,
+    proposed: Proposed<'_>,
     options: &Options<'_>,
 ) -> Result<Loaded, InputError> {
     let (is_tree, place) = split_tree(argument);
@@ -41,7 +41,7 @@ pub fn load_history_of(
 
 /// Like [`load_history_of`], without a proposed schema.
 pub fn load_history(argument: &str, options: &Options<'_>) -> Result<Loaded, InputError> {
-    load_history_of(argument, None, options)
+    load_history_of(argument, Proposed::default(), options)
 }
 
 /// Loads a file, standard input, or a directory of sources from disk.

@@ -1,5 +1,6 @@
 //! Loads schemas from git: `git:REF`, `git:REF:PATH`, `git:A...B`, `git:A..B`, `git:v*`, and `git:` for the index.
 
+use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
@@ -9,7 +10,7 @@ use super::file_tree::FileTree;
 use super::git::{self, Repository, Snapshot, is_avro};
 use super::paths::relative_to_here;
 use super::reader::{Reader, load_directory};
-use super::{Input, InputError, Loaded, Options, version_name};
+use super::{Input, InputError, Loaded, Options, Proposed, version_name};
 
 /// Reads one schema.
 pub(super) fn load_proposed(
@@ -34,7 +35,7 @@ pub(super) fn load_proposed(
 /// Reads the earlier versions of a schema. An argument without a path means the path of the proposed schema, which may be new.
 pub(super) fn load_history(
     arg: &GitArg<'_>,
-    proposed: Option<&str>,
+    Proposed { argument: proposed, files }: Proposed<'_>,
     is_tree: bool,
     options: &Options<'_>,
 ) -> Result<Loaded, InputError> {
@@ -60,6 +61,8 @@ pub(super) fn load_history(
     if let (Some(latest), Some(proposed), None) = (snapshots.last(), proposed, arg.path) {
         out.notes.extend(moved_into(&path, latest, proposed));
     }
+    let files = files.filter(|_| snapshots.len() == 1 && arg.path.is_none() && old_paths[0] == path);
+    let files = files.and_then(|files| Some((files, tree_of(proposed?, &repository).ok()?)));
     let mut missing = None;
     // The names of the newest versions that lack the path.
     let mut lacking = Vec::new();
@@ -74,7 +77,8 @@ pub(super) fn load_history(
                 // As on disk, a directory contains one version per file. But the directory of a proposed schema is one version.
                 let has_versions =
                     !is_tree && !arg.is_list() && arg.path.is_some() && snapshot.is_dir(&old_path);
-                let reader = Reader::new(options, FileTree::Git(Rc::new(snapshot)));
+                let mut reader = Reader::new(options, FileTree::Git(Rc::new(snapshot)));
+                reader.proposed.clone_from(&files);
                 if has_versions {
                     return load_directory(&reader, &old_path, &label);
                 }
@@ -187,10 +191,18 @@ pub fn with_changed_avro(
             found.add(&path, &old, &tree, options)?;
         }
     }
-    notes
-        .extend(found.deleted.iter().map(|file| format!("the Avro schema `{}` was deleted", file.display())));
+    notes.extend(
+        found
+            .deleted
+            .iter()
+            .map(|file| format!("the Avro schema `{}` was deleted, so it is not compared", file.display())),
+    );
     let changed = found.changed.iter().map(|file| match (&in_git, &repository.top) {
-        (None, Some(top)) => relative_to_here(&top.join(file)).display().to_string(),
+        (None, Some(top)) => {
+            let path = relative_to_here(&top.join(file)).display().to_string();
+            // A file may have a name such as `git:main:a.avsc`.
+            if path.starts_with("git:") || path.starts_with("tree:") { format!("./{path}") } else { path }
+        }
         _ => format!("{}:{}", arg.name(), file.display()),
     });
     Ok(Some(has_sources.then(|| directory.to_owned()).into_iter().chain(changed).collect()))
@@ -202,14 +214,20 @@ fn moved_into(directory: &Path, old: &Snapshot, proposed: &str) -> Option<String
         return None;
     }
     let tree = tree_of(proposed, &old.repository).ok()?;
-    let differing = old.differing(tree.snapshot()).ok()?;
-    let mut sources = differing.split('\0').filter(|file| git::is_source(file)).map(Path::new);
+    let (differing, all) =
+        (old.differing(tree.snapshot()).ok()?, old.repository.files(tree.snapshot()).ok()?);
+    let [differing, mut all] =
+        [&differing, &all].map(|files| files.split('\0').filter(|file| git::is_source(file)).map(Path::new));
     let exists = |file: &Path| match tree.snapshot() {
         Some(snapshot) => snapshot.exists(file),
         None => old.on_disk(file).is_some_and(|file| file.exists()),
     };
-    let added = sources.clone().find(|file| file.starts_with(directory) && !old.exists(file))?.display();
-    let deleted = sources.find(|file| !file.starts_with(directory) && !exists(file))?.display();
+    let deleted = differing.filter(|file| !file.starts_with(directory) && !exists(file));
+    let deleted: HashMap<_, _> = deleted.map(|file| (file.file_name(), file)).collect();
+    let added = all.find(|file| {
+        deleted.contains_key(&file.file_name()) && file.starts_with(directory) && !old.exists(file)
+    })?;
+    let (added, deleted) = (added.display(), deleted[&added.file_name()].display());
     Some(format!(
         "`{added}` is new, and `{deleted}` was deleted: to compare moved files, check a directory that contains both"
     ))

@@ -10,8 +10,9 @@
 //! | `read`, `git`, `file_tree` | read files from disk and from git |
 //! | `file_set`, `stored_schema` | what was read: linked files, or one version of a topic's schema |
 //! | `sources` | reads `.proto` files, with the imports that `import_resolver` and `file_index` find |
+//! | `unaffected` | finds the files whose old versions need not be read |
 //! | `descriptor_set` | reads descriptor sets; `source_info` finds positions in them |
-//! | `native`, `registry` | read native schema data and registry responses |
+//! | `native`, `response`, `registry` | read native schema data and registry responses |
 //! | `avro_index`, `avro_changes` | find the `.avsc` files that another one uses, and those that changed |
 //! | `input_type` | detects what a file contains |
 //! | `directory` | finds the versions or the sources in a directory |
@@ -30,11 +31,13 @@ mod file_tree;
 mod source_info;
 mod file_set;
 mod import_resolver;
+mod unaffected;
 mod sources;
 mod descriptor_set;
 mod base_64;
 mod native;
 mod stored_schema;
+mod response;
 mod registry;
 mod input_type;
 mod directory;
@@ -83,6 +86,15 @@ pub struct Options<'a> {
     pub repositories: Repositories,
     /// What is already known about `.avsc` files.
     pub avro_indexes: AvroIndexes,
+}
+
+/// The proposed schema that a history belongs to.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Proposed<'a> {
+    /// Its argument, whose path `git:REF` stands for.
+    pub argument: Option<&'a str>,
+    /// Its files, if all of them are compared with a single version. That version may then lack files that no change affects.
+    pub files: Option<&'a FileSet>,
 }
 
 /// One version of a schema.

@@ -53,9 +53,11 @@ pub fn is_test_or_third_party(path: &str, package: &str) -> bool {
 
 /// How many parts two paths share, and how many of those are at their ends. A moved file usually keeps most of them.
 pub fn shared_parts(one: &Path, other: &Path) -> (usize, usize) {
-    let anywhere = one.iter().filter(|part| other.iter().any(|it| it == *part));
-    let at_end = one.iter().rev().zip(other.iter().rev()).take_while(|(one, other)| one == other);
-    (anywhere.count(), at_end.count())
+    /// Keeps very deep paths from taking long.
+    const LAST_PARTS: usize = 16;
+    let [one, other] = [one, other].map(|path| path.iter().rev().take(LAST_PARTS).collect::<Vec<_>>());
+    let anywhere = one.iter().filter(|part| other.contains(part));
+    (anywhere.count(), one.iter().zip(&other).take_while(|(one, other)| one == other).count())
 }
 
 /// A relative path without `.` and `..`. `None` if it leaves the directory where it starts.

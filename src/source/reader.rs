@@ -1,17 +1,18 @@
 //! Reads the versions of schemas from disk or from git.
 
-use std::collections::HashMap;
 use std::path::Path;
 use std::sync::Arc;
 
+use foldhash::{HashMap, HashSet};
+
 use super::directory::{self, VersionPath};
-use super::file_set::SourceText;
+use super::file_set::{FileSet, SourceText};
 use super::file_tree::FileTree;
-use super::import_resolver::ImportResolver;
+use super::import_resolver::{ImportResolver, MANY_FILES, Place};
 use super::sources::{self, Own};
 use super::stored_schema::AvroFile;
 use super::{Content, Input, InputError, InputType, Loaded, Options, StoredSchema};
-use super::{avro_index, descriptor_set, registry};
+use super::{avro_index, descriptor_set, registry, unaffected};
 use crate::wording;
 
 /// Loads the versions in a directory.
@@ -53,6 +54,8 @@ fn is_package(input: &Input) -> bool {
 pub(super) struct Reader<'a, 's> {
     options: &'a Options<'s>,
     pub(super) file_tree: FileTree,
+    /// The proposed version of the same directory, and where it was read.
+    pub(super) proposed: Option<(&'a FileSet, FileTree)>,
     /// The version number, if the file name has one.
     version: Option<u64>,
 }
@@ -60,7 +63,7 @@ pub(super) struct Reader<'a, 's> {
 impl<'a, 's> Reader<'a, 's> {
     /// Reads a schema without a version number.
     pub(super) fn new(options: &'a Options<'s>, file_tree: FileTree) -> Self {
-        Self { options, file_tree, version: None }
+        Self { options, file_tree, proposed: None, version: None }
     }
 
     pub(super) fn stdin(&self) -> Result<Loaded, InputError> {
@@ -93,7 +96,9 @@ impl<'a, 's> Reader<'a, 's> {
         let place = resolver.place(directory, &label)?;
         let load = |files: Vec<_>| {
             resolver.add_files(&files);
-            let files = sources::load(Own::Files(files), &resolver, self.options.max_size, &label)?;
+            let unaffected = self.unaffected(&files, &place, &resolver).unwrap_or_default();
+            let files =
+                sources::load(Own::Files(files, unaffected), &resolver, self.options.max_size, &label)?;
             Ok(self.loaded(&label, Content::Files(Arc::new(files))))
         };
         if let Some(files) = resolver.known_sources(&place) {
@@ -116,6 +121,21 @@ impl<'a, 's> Reader<'a, 's> {
             input.notes.push(format!("{label}: skipped {skipped}"));
         }
         Ok(loaded)
+    }
+
+    /// The names of the files in a directory that are the same in the proposed version, with all their imports.
+    fn unaffected(
+        &self,
+        files: &[(String, Place)],
+        directory: &Place,
+        resolver: &ImportResolver<'_>,
+    ) -> Option<HashSet<Arc<str>>> {
+        let (proposed, tree) = self.proposed.as_ref().filter(|_| files.len() >= MANY_FILES)?;
+        let changed = self.file_tree.snapshot()?.changed_in(tree.snapshot())?;
+        // A file with another place is behind a symbolic link.
+        let is_unchanged =
+            |name: &str, place: &Place| *place == directory.join(name) && !changed.contains(&*place.path);
+        Some(unaffected::find(proposed, files, resolver, is_unchanged))
     }
 
     /// Turns the bytes of a file into inputs. Standard input has no path.

@@ -15,6 +15,7 @@ use super::{InputError, MaxSize};
 use crate::parallel;
 use crate::proto::{self, Diagnostic, Lines, Span};
 use crate::schema::decode::{MAX_DECLARED, TOO_MANY};
+use crate::schema::link::import_root;
 use crate::schema::{Declarations, link};
 use crate::wording;
 
@@ -26,8 +27,8 @@ const BATCH: usize = 512;
 
 /// The sources that an input consists of, each with its name in the [`Pool`](crate::schema::Pool).
 pub(super) enum Own {
-    /// Files in a repository or on disk.
-    Files(Vec<(String, Place)>),
+    /// Files in a repository or on disk, and the names of those to skip unless another one imports them.
+    Files(Vec<(String, Place)>, HashSet<Arc<str>>),
     /// A file that was already read.
     File(String, Place, SourceText),
     /// The texts of a registry response or of standard input by import path, and the one to check.
@@ -51,6 +52,7 @@ pub(super) fn load(
         given: HashMap::new(),
         names: HashMap::new(),
         taken: HashSet::new(),
+        skipped: HashSet::new(),
         size: 0,
         declared: 0,
         files: Vec::new(),
@@ -60,14 +62,22 @@ pub(super) fn load(
     let mut queue = VecDeque::from(loader.queue(own)?);
     loader.files.reserve(queue.len());
     loader.texts.reserve(queue.len());
-    let names: Vec<Arc<str>> = queue.iter().map(|file| file.name.clone()).collect();
+    let names: Vec<Arc<str>> = loader.taken.iter().cloned().collect();
     while !queue.is_empty() {
         let imported = loader.read(queue.drain(..queue.len().min(BATCH)).collect())?;
         imported.into_iter().rev().for_each(|file| queue.push_front(file));
     }
     // Linking needs the most memory.
     drop((queue, loader.names, loader.taken));
-    link_sources(loader.files, loader.texts, loader.errors, &names, input)
+    import_resolver.forget_files();
+    let mut files = link_sources(loader.files, loader.texts, loader.errors, &names, input);
+    files.skipped = loader.skipped;
+    if files.is_partial() || files.own().iter().any(|file| !files.pool()[*file].is_broken) {
+        return Ok(files);
+    }
+    Err(files
+        .error()
+        .unwrap_or_else(|| InputError::new("no-schema", input, "has only links out of the repository")))
 }
 
 /// A file to read.
@@ -99,6 +109,8 @@ struct Loader<'s, 'r> {
     names: HashMap<Place, Arc<str>>,
     /// All names, including those of files without a place.
     taken: HashSet<Arc<str>>,
+    /// Own files that nothing has needed so far.
+    skipped: HashSet<Arc<str>>,
     /// The total size of the files in bytes.
     size: u64,
     /// The total number of declarations.
@@ -112,12 +124,26 @@ struct Loader<'s, 'r> {
 impl Loader<'_, '_> {
     fn queue(&mut self, own: Own) -> Result<Vec<Unread>, InputError> {
         let files = match own {
-            Own::Files(files) => {
-                let text = |(name, place): (String, Place)| {
-                    let text = self.import_resolver.text(&place, self.input)?;
-                    Ok(Unread { name: name.into(), text: Some(text), place: Some(place), from: None })
-                };
-                files.into_iter().map(text).collect::<Result<Vec<_>, _>>()?
+            Own::Files(files, skipped) => {
+                let mut unread = Vec::with_capacity(files.len() - skipped.len());
+                self.names.reserve(files.len());
+                self.taken.reserve(files.len());
+                for (name, place) in files {
+                    if let Some(name) = skipped.get(&*name) {
+                        self.taken.insert(Arc::clone(name));
+                        self.names.insert(place, Arc::clone(name));
+                    } else {
+                        let text = self.import_resolver.text(&place, self.input)?;
+                        unread.push(Unread {
+                            name: name.into(),
+                            text: Some(text),
+                            place: Some(place),
+                            from: None,
+                        });
+                    }
+                }
+                self.skipped = skipped;
+                unread
             }
             Own::File(name, place, text) => {
                 vec![Unread { name: name.into(), text: Some(text), place: Some(place), from: None }]
@@ -175,7 +201,7 @@ impl Loader<'_, '_> {
             return Ok(());
         }
         let mut found = HashMap::with_capacity(parsed.imports.len());
-        let root = place.as_ref().and_then(|place| parsed.declarations.import_root(&place.path));
+        let root = place.as_ref().and_then(|place| import_root(&place.path, parsed.declarations.package()));
         for (import, span) in parsed.imports {
             let name = self.import(&import, (place.as_ref(), root), (&name, span), new)?;
             found.extend(name.map(|name| (import, name)));
@@ -203,30 +229,31 @@ impl Loader<'_, '_> {
             new.push(Unread { name: import.into(), text: Some(text), place: None, from });
             return Ok(Some(import.into()));
         }
-        let is_bundled = proto::bundled(import).is_some();
-        let found = if is_bundled {
-            self.import_resolver.find_in_directories(import)
-        } else {
-            self.import_resolver.find(import, place, root)
-        };
-        let Some(found) = found else {
+        let Some(found) = self.import_resolver.find(import, place, root) else {
+            let is_bundled = proto::bundled(import).is_some();
             if is_bundled && self.taken.insert(import.into()) {
                 new.push(Unread { name: import.into(), text: None, place: None, from });
             }
             return Ok(is_bundled.then(|| import.into()));
         };
-        if let Some(name) = self.names.get(&found) {
-            return Ok(Some(name.clone()));
-        }
-        // The same import may mean different files in different directories.
-        let numbered = (2..).map(|number| format!("{import} ({number})").into());
-        let mut names = [import.into(), found.path.clone()].into_iter().chain(numbered);
-        let name = names.find(|name| !self.taken.contains(name)).unwrap_or_default();
-        self.taken.insert(name.clone());
-        self.names.insert(found.clone(), name.clone());
+        let name = match self.names.get(&found) {
+            Some(name) if self.skipped.remove(name) => name.clone(),
+            Some(name) => return Ok(Some(name.clone())),
+            None => self.add_name(import, &found),
+        };
         let text = self.import_resolver.text(&found, self.input)?;
         new.push(Unread { name: name.clone(), text: Some(text), place: Some(found), from });
         Ok(Some(name))
+    }
+
+    /// Names an imported file. The same import may mean different files in different directories.
+    fn add_name(&mut self, import: &str, file: &Place) -> Arc<str> {
+        let numbered = (2..).map(|number| format!("{import} ({number})").into());
+        let mut names = [import.into(), file.path.clone()].into_iter().chain(numbered);
+        let name = names.find(|name| !self.taken.contains(name)).unwrap_or_default();
+        self.taken.insert(name.clone());
+        self.names.insert(file.clone(), name.clone());
+        name
     }
 
     /// Reports an unreadable file at the import statement for it.
@@ -245,7 +272,7 @@ fn link_sources(
     errors: Vec<BrokenFile>,
     own: &[Arc<str>],
     input: &str,
-) -> Result<FileSet, InputError> {
+) -> FileSet {
     if !errors.is_empty() {
         let broken: HashSet<&str> = errors.iter().map(|it| &*it.name).collect();
         let file_of = |import: &str| (!broken.contains(import)).then(|| import.into());
@@ -256,12 +283,7 @@ fn link_sources(
     let (pool, link_errors) = link(files, None);
     let mut files = FileSet::new(pool, own, SourceMap::Sources(texts));
     files.add_errors(errors, link_errors, input);
-    if files.own().iter().any(|file| !files.pool()[*file].is_broken) {
-        return Ok(files);
-    }
-    Err(files
-        .error()
-        .unwrap_or_else(|| InputError::new("no-schema", input, "has only links out of the repository")))
+    files
 }
 
 /// Reads and parses one file. A file without a text is built in.

@@ -85,7 +85,7 @@ enum Data {
     /// Data of any other type.
     Other(Vec<u8>),
     /// An Avro schema, and then those whose types it uses.
-    AvroFile(Vec<AvroFile>),
+    AvroFiles(Vec<AvroFile>),
     /// The stored bytes, and the schemas of the key and the value.
     KeyValue(Vec<u8>, Box<[StoredSchema; 2]>),
 }
@@ -122,7 +122,7 @@ impl StoredSchema {
 
     /// Like [`avro_file`](Self::avro_file), but valid or not.
     pub(super) fn avro_text(label: &str, version: Option<u64>, files: Vec<AvroFile>) -> Self {
-        Self::new(label, version, SchemaType::named("AVRO"), Data::AvroFile(files))
+        Self::new(label, version, SchemaType::named("AVRO"), Data::AvroFiles(files))
     }
 
     /// A pair of schemas. The stored data is the length and the bytes of each (contract, section 8).
@@ -169,7 +169,7 @@ impl StoredSchema {
     pub fn data(&self) -> Option<&[u8]> {
         match &self.stored.data {
             Data::Native(bytes) | Data::Other(bytes) | Data::KeyValue(bytes, _) => Some(bytes),
-            Data::Files(..) | Data::AvroFile(..) => None,
+            Data::Files(..) | Data::AvroFiles(..) => None,
         }
     }
 
@@ -190,14 +190,14 @@ impl StoredSchema {
                 let (one, another) = (one.pool(), another.pool());
                 one[*root].name == another[*other_root].name && (Arc::ptr_eq(one, another) || one == another)
             }
-            (Data::AvroFile(_), Data::AvroFile(_)) => self.avro_texts() == other.avro_texts(),
+            (Data::AvroFiles(_), Data::AvroFiles(_)) => self.avro_texts() == other.avro_texts(),
             _ => self.is_stored_as(other),
         }
     }
 
     /// Whether both can be schemas of the same topic.
     pub fn has_type_of(&self, other: &Self) -> bool {
-        let is_file = |it: &Self| matches!(it.stored.data, Data::AvroFile(..));
+        let is_file = |it: &Self| matches!(it.stored.data, Data::AvroFiles(..));
         self.schema_type() == other.schema_type()
             || is_file(self) && other.schema_type().is_avro()
             || is_file(other) && self.schema_type().is_avro()
@@ -216,12 +216,15 @@ impl StoredSchema {
         };
         avro::Schema::parse_all(&texts, strict_defaults).map_err(|error| {
             let at = position(bytes, u32::try_from(error.at).unwrap_or(u32::MAX));
-            unreadable(format!("{} (line {}, column {})", error.message, at.line, at.column), None)
+            let (line, column) = self
+                .avro_location(error.at)
+                .map_or((at.line, at.column), |at| (at.line as usize, at.column as usize));
+            unreadable(format!("{} (line {line}, column {column})", error.message), None)
         })
     }
 
     pub(super) fn avro_files(&self) -> &[AvroFile] {
-        if let Data::AvroFile(files) = &self.stored.data { files } else { &[] }
+        if let Data::AvroFiles(files) = &self.stored.data { files } else { &[] }
     }
 
     fn avro_texts(&self) -> Vec<&[u8]> {
@@ -267,7 +270,7 @@ impl StoredSchema {
                     None => Ok(Schema::new(Arc::clone(pool), *root)),
                 }
             }
-            Data::Other(_) | Data::AvroFile(..) | Data::KeyValue(..) => {
+            Data::Other(_) | Data::AvroFiles(..) | Data::KeyValue(..) => {
                 let why = format!(
                     "a schema of type {} has no root message",
                     wording::cut(self.schema_type().name())
@@ -287,7 +290,7 @@ impl StoredSchema {
                 self.stored.source_info.get_or_init(|| SourceInfo::new(set())).locate(&place)
             }
             Data::Files(files, _) => files.locate(part),
-            Data::Other(_) | Data::AvroFile(..) | Data::KeyValue(..) => None,
+            Data::Other(_) | Data::AvroFiles(..) | Data::KeyValue(..) => None,
         }
     }
 }

@@ -142,3 +142,53 @@ fn edits_count_even_if_git_ignores_them() {
     s.write("repo/ORDER.AVSC", &record("Order", "string"));
     s.check("repo", &[]).is(1, &[BREAK]);
 }
+
+#[test]
+fn a_nearer_copy_counts_even_if_it_is_untracked_and_the_original_was_edited() {
+    let s = Scratch::with_repository();
+    s.commit(&[("a/cart.avsc", &record("Cart", "Order")), ("lib/order.avsc", &record("Order", "int"))]);
+    s.write("repo/a/order.avsc", &record("Order", "string"));
+    s.check("repo", &[]).is(1, &[BREAK]);
+    s.write("repo/lib/order.avsc", &(record("Order", "int") + "\n"));
+    s.check("repo", &[]).is(1, &[BREAK]);
+}
+
+#[test]
+#[cfg(unix)]
+fn a_file_name_is_not_a_revision() {
+    let s = Scratch::with_repository();
+    s.commit(&[("git:HEAD:c.avsc", &record("Order", "int")), ("c.avsc", &record("User", "int"))]);
+    s.check("repo", &["--strategy", "BOGUS"]).is(2, &["BOGUS"]);
+    s.write("repo/git:HEAD:c.avsc", &record("Order", "string"));
+    s.write(&format!("repo/{}", s.git("repo", &["rev-parse", "HEAD^{tree}"])), "");
+    s.check("repo", &[]).is(1, &[BREAK]);
+}
+
+#[test]
+fn merged_and_split_files_are_mentioned() {
+    let s = Scratch::with_repository();
+    let (order, user) = (record("Order", "int"), record("User", "string"));
+    s.commit(&[("order.avsc", &order), ("user.avsc", &user)]);
+    s.git("repo", &["rm", "-q", "order.avsc", "user.avsc"]);
+    s.write("repo/all.avsc", &format!("[{order}, {user}]"));
+    s.check("repo", &["--strategy", "BACKWARD"]).is(0, &["`user.avsc` was deleted"]);
+    s.commit(&[]);
+    s.git("repo", &["rm", "-q", "all.avsc"]);
+    s.write("repo/order.avsc", &order);
+    s.write("repo/user.avsc", &user);
+    s.check("repo", &[]).is(0, &["`all.avsc` was deleted", "nothing to compare"]);
+}
+
+#[test]
+fn members_of_a_union_may_replace_each_other_elsewhere() {
+    let s = Scratch::with_repository();
+    let union = format!("[{}, {}]", record("A", "int"), record("B", "int"));
+    let schema = |name: &str| {
+        let fields =
+            format!(r#"{{"name": "u", "type": {union}}}, {{"name": "f", "type": ["null", "shop.{name}"]}}"#);
+        format!(r#"{{"type": "record", "name": "R", "fields": [{fields}]}}"#)
+    };
+    s.commit(&[("r.avsc", &schema("A"))]);
+    s.write("repo/r.avsc", &schema("B"));
+    s.check("repo", &["--contract", "wire"]).is(0, &[]).lacks("union");
+}

@@ -3,6 +3,7 @@
 mod avro;
 #[cfg(unix)]
 mod base;
+mod changes;
 mod fetching;
 mod index;
 mod moved;

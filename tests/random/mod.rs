@@ -7,6 +7,7 @@ mod fuzz;
 mod laws;
 mod reference;
 mod relative;
+mod repository;
 mod soundness;
 mod sources;
 

@@ -187,6 +187,14 @@ impl Job {
         refuse_useless_root(&option, proposed.iter().chain(existing))
     }
 
+    /// Returns an error for an unknown strategy if there is no schema whose check could report it.
+    pub(super) fn refuse_unknown_strategy(&self) -> Result<(), String> {
+        if self.proposed.is_empty() && self.strategy.parse::<Strategy>().is_err() {
+            return Err(unknown_strategy(&self.strategy));
+        }
+        Ok(())
+    }
+
     /// Checks a proposed schema: its files, or each topic that was asked for.
     pub(super) fn check(&self, proposed: &Input, history: &History) -> Result<Vec<Subject>, String> {
         let strategy = self.strategy.parse::<Strategy>();
@@ -339,7 +347,8 @@ impl Job {
                     let strategy = self.strategy.parse::<Strategy>();
                     let has =
                         |direction| strategy.as_ref().is_ok_and(|it| it.directions().contains(&direction));
-                    let readers = [Direction::Forward, Direction::Backward].map(has);
+                    let readers =
+                        notes::Readers { old: has(Direction::Forward), new: has(Direction::Backward) };
                     subject.notes.extend(notes::of_topic(proposed, &registered, &reported, readers));
                 }
                 subject
@@ -348,6 +357,7 @@ impl Job {
         let name = found.proposed.ok().as_ref().and_then(topic::root_name);
         subject.root = name.or(root.map(str::to_owned));
         subject.version = proposed.version;
+        subject.is_registered = all.iter().any(|input| input.names_its_root());
         subject.add_errors(found.errors.iter().flat_map(InputError::each));
         subject
     }

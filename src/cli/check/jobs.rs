@@ -30,7 +30,7 @@ pub(super) struct Jobs {
 }
 
 impl Jobs {
-    pub(super) fn new(args: &Check) -> Result<Self, Error> {
+    pub(super) fn new(args: &Check, options: &Options<'_>) -> Result<Self, Error> {
         let project = match &args.config {
             Some(path) => Some(Project::read(path)?),
             None if args.no_config => None,
@@ -38,11 +38,12 @@ impl Jobs {
         };
         let mut out = if let Some(project) = project {
             // The staged settings apply to the next commit.
-            let project = if args.staged { project.staged(&Options::default())? } else { project };
+            let is_staged = args.staged && repository_top(&project.base).is_some();
+            let project = if is_staged { project.staged(options)? } else { project };
             let config = config::parse(&project.bytes, &project.file).map_err(Error::Settings)?;
             let mut all = select(args, &config, &project)?;
             let file = &project.file;
-            if args.staged && staged_if_tracked(file, &Options::default())? == *file {
+            if is_staged && staged_if_tracked(file, options)? == *file {
                 all[0].notes.push(Note::about_run(format!(
                     "`{file}` is used, but will not be committed: run `git add {file}`"
                 )));
@@ -53,9 +54,9 @@ impl Jobs {
             let job = Job::new(args, args.proposed.clone(), &Settings::default(), Path::new(""));
             Self { all: vec![job], ..Self::default() }
         };
-        let options = Options::default();
+
         out.choose_base(&options.repositories)?;
-        out.all.iter_mut().try_for_each(|job| job.add_changed_avro(&options))?;
+        out.all.iter_mut().try_for_each(|job| job.add_changed_avro(options))?;
         Ok(out)
     }
 

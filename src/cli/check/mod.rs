@@ -19,8 +19,8 @@ use crate::history::{Note, Operation, Report, Subject, Verdict, accept, files};
 use crate::parallel;
 use crate::report::{self, Format, Style, text};
 use crate::source::{
-    Changes, Input, InputError, Options, RepoPaths, Stdin, follows_proposed, load_proposed, readable, staged,
-    staged_if_tracked,
+    Changes, Input, InputError, Options, Proposed, RepoPaths, Repositories, Stdin, follows_proposed,
+    load_proposed, readable, staged, staged_if_tracked,
 };
 use job::Job;
 use jobs::Jobs;
@@ -89,13 +89,15 @@ fn check(
     streams: &mut Streams<'_>,
     terminal: Terminal,
 ) -> Result<(Report, Vec<String>), Error> {
-    let jobs = Jobs::new(args)?;
+    let options = Options::default();
+    let jobs = Jobs::new(args, &options)?;
     refuse_conflicts(args, &jobs)?;
     let changes = if args.affected { jobs.changes(args.staged)? } else { None };
     let mut report = Report::default();
     let mut files: Vec<String> = jobs.file.iter().cloned().collect();
     let mut covered = Vec::new();
-    for result in run_jobs(&jobs.all, changes.as_ref(), streams, terminal.stderr && !args.output.quiet) {
+    let shows_progress = terminal.stderr && !args.output.quiet;
+    for result in run_jobs(&jobs.all, changes.as_ref(), options.repositories, streams, shows_progress) {
         let Outcome { report: found, files: read, partly_compared } = result?;
         covered.extend(read.iter().filter(|file| !partly_compared.contains(*file)).cloned());
         report.subjects.extend(found.subjects);
@@ -146,6 +148,7 @@ fn check(
 
 /// Returns an error if options conflict.
 fn refuse_conflicts(args: &Check, jobs: &Jobs) -> Result<(), String> {
+    jobs.all.iter().try_for_each(Job::refuse_unknown_strategy)?;
     if args.no_auto_update && jobs.all.iter().any(|job| job.operation != Some(Operation::Register)) {
         return Err("--no-auto-update requires `--as register`".to_owned());
     }
@@ -182,13 +185,15 @@ fn refuse_conflicts(args: &Check, jobs: &Jobs) -> Result<(), String> {
 fn run_jobs(
     jobs: &[Job],
     changes: Option<&Changes>,
+    repositories: Repositories,
     streams: &mut Streams<'_>,
     shows_progress: bool,
 ) -> Vec<Result<Outcome, String>> {
     if let [job] = jobs {
-        return vec![run_job(job, changes, Stdin::new(streams.stdin), true)];
+        let options = Options { repositories, ..job.options(Stdin::new(streams.stdin)) };
+        return vec![run_job(job, changes, &options, true)];
     }
-    let run = |job| run_job(job, changes, Stdin::default(), false);
+    let run = |job: &Job| run_job(job, changes, &job.options(Stdin::default()), false);
     if !parallel::is_available() || rayon::current_num_threads() == 1 {
         // With a single thread, waiting for other jobs would never end.
         return jobs.iter().map(run).collect();
@@ -214,19 +219,23 @@ fn run_jobs(
     results.into_iter().flatten().collect()
 }
 
-fn run_job(job: &Job, changes: Option<&Changes>, stdin: Stdin<'_>, is_last: bool) -> Result<Outcome, String> {
-    let options = job.options(stdin);
+fn run_job(
+    job: &Job,
+    changes: Option<&Changes>,
+    options: &Options<'_>,
+    is_last: bool,
+) -> Result<Outcome, String> {
     let (mut proposed, mut against) = (job.proposed.clone(), job.against.clone());
     if job.staged {
         proposed = proposed.iter().map(|path| staged(path)).collect();
         // Files that are not in git, such as a registry's response, are read from the working tree.
-        against = against.into_iter().map(|arg| staged_if_tracked(&arg, &options).unwrap_or(arg)).collect();
+        against = against.into_iter().map(|arg| staged_if_tracked(&arg, options).unwrap_or(arg)).collect();
     }
     if let Some(changes) = changes {
         // If something is missing, a change may be the reason.
         let is_incomplete =
             |input: &Input| input.files().is_some_and(|files| files.pool().unknown_types().next().is_some());
-        let is_changed = |arg: &String| match load_proposed(arg, &options) {
+        let is_changed = |arg: &String| match load_proposed(arg, options) {
             Ok(input) => is_incomplete(&input) || input.paths().into_iter().any(|file| changes.touch(file)),
             Err(_) => true,
         };
@@ -241,7 +250,7 @@ fn run_job(job: &Job, changes: Option<&Changes>, stdin: Stdin<'_>, is_last: bool
             });
         }
     }
-    let (histories, inputs, reading) = read(job, &proposed, &against, &options);
+    let (histories, inputs, reading) = read(job, &proposed, &against, options);
     let read = histories.iter().flat_map(History::files).chain(inputs.iter().flat_map(files_of));
     let files = read.chain(job.inputs().cloned()).collect();
     job.refuse_useless_root(&inputs, &histories)?;
@@ -317,21 +326,28 @@ fn read(
 ) -> (Vec<History>, Vec<Result<Input, InputError>>, Vec<String>) {
     // `git:REF` means the path of the proposed schema, so each schema has its own history.
     let histories = if against.iter().any(|arg| follows_proposed(arg)) { proposed.len() } else { 1 };
-    let read_histories = |options: &Options<'_>| {
+    let read_histories = |options: &Options<'_>, inputs: &[Result<Input, InputError>]| {
         let mut log = Vec::new();
-        let mut read = |path: &String| History::read(against, Some(path), options, &mut log);
-        (proposed.iter().take(histories).map(&mut read).collect::<Vec<_>>(), log)
+        let read = |(at, path): (usize, &String)| {
+            let files = inputs.get(at).and_then(|input| Some(&**input.as_ref().ok()?.files()?));
+            History::read(against, Proposed { argument: Some(path), files }, options, &mut log)
+        };
+        (proposed.iter().enumerate().take(histories).map(read).collect::<Vec<_>>(), log)
     };
     let read_proposed =
-        |options: &Options<'_>| proposed.iter().map(|path| load_proposed(path, options)).collect();
-    // If the schema is large, both sides are read at the same time. Standard input can be read only once.
-    let are_large =
-        proposed.iter().chain(against).all(|arg| arg != "-") && proposed.iter().any(|arg| is_large(arg));
-    let ((mut histories, mut log), mut inputs): (_, Vec<Result<Input, InputError>>) = if are_large {
+        |options: &Options<'_>| proposed.iter().map(|path| load_proposed(path, options)).collect::<Vec<_>>();
+    let is_directory_in_git = matches!(against, [only] if follows_proposed(only))
+        && !proposed.iter().all(|arg| Path::new(arg).is_file());
+    let reads_stdin = proposed.iter().chain(against).any(|arg| arg == "-");
+    let ((mut histories, mut log), mut inputs) = if is_directory_in_git && !job.is_about_topics() {
+        // The proposed files show which old ones are needed.
+        let inputs = read_proposed(options);
+        (read_histories(options, &inputs), inputs)
+    } else if !reads_stdin && proposed.iter().any(|arg| is_large(arg)) {
         let options = || job.options(Stdin::default());
-        parallel::join(true, || read_histories(&options()), || read_proposed(&options()))
+        parallel::join(true, || read_histories(&options(), &[]), || read_proposed(&options()))
     } else {
-        (read_histories(options), read_proposed(options))
+        (read_histories(options, &[]), read_proposed(options))
     };
     for ((path, input), history) in proposed.iter().zip(&mut inputs).zip(histories.iter().cycle()) {
         if let Err(error) = input {

@@ -140,6 +140,9 @@ fn reason(standing: &Standing, pair: &Pair, versions: &[String]) -> String {
             let [old, new] = [pair.writer.min(pair.reader), pair.writer.max(pair.reader)];
             format!("{} clients cannot call {}", versions[old], versions[new])
         }
+        Verdict::Incompatible if finding.is_some_and(Finding::is_policy) => format!(
+            "Pulsar rejects {reader} as a reader of {writer}, but no value is affected (see `--contract wire`)"
+        ),
         Verdict::Incompatible => format!("{reader} cannot read data from {writer}"),
         _ => format!("{reader} cannot be compared with {writer}"),
     };

@@ -9,7 +9,7 @@ use super::entries::{self, Entry, What};
 use super::{BOLD, CYAN, RED, Style, YELLOW, color_of, words};
 use crate::compare::Contract;
 use crate::history::{Checker, Finding, Operation, Report, Subject, Verdict};
-use crate::rules::Impact;
+
 use crate::wording;
 use diagnostic::write_entry;
 pub use diagnostic::write_error;
@@ -66,11 +66,11 @@ fn is_unsupported(finding: &Finding) -> bool {
 
 /// What the other contract would change. Users who ask for the result of a broker need that of Pulsar's contract.
 fn wire_contract(report: &Report) -> Option<String> {
-    let is_broker = |it: &Subject| it.operation != Operation::Test || it.checker != Checker::Advanced;
+    let is_broker =
+        |it: &Subject| it.is_registered || it.operation != Operation::Test || it.checker != Checker::Advanced;
     let subjects = report.subjects.iter().filter(|it| it.contract == Contract::Pulsar && !is_broker(it));
     let findings: Vec<&Finding> = subjects.flat_map(Subject::open_findings).collect();
-    let is_policy = |it: &&&Finding| it.occurrences.iter().all(|it| it.impact == Some(Impact::None));
-    let policy = findings.iter().filter(is_policy).count();
+    let policy = findings.iter().filter(|it| it.is_policy()).count();
     let unsupported = findings.iter().filter(|it| is_unsupported(it)).count();
     let verb = if policy == 1 { "affects" } else { "affect" };
     let accepts = format!("accepts {} that {verb} no value", words::count(policy, "change"));
@@ -145,7 +145,8 @@ pub(super) fn line(entry: &Entry<'_>, style: Style) -> String {
 fn write_verdict(subject: &Subject, style: Style, out: &mut dyn io::Write) -> io::Result<()> {
     let text = words::verdict(subject);
     let (head, rest) = text.split_at(text.find(" (").unwrap_or(text.len()));
-    let rule = subject.open_findings().filter_map(|finding| finding.rule).map(|rule| rule.id).min();
+    let rules = subject.open_findings().filter_map(|finding| finding.rule);
+    let rule = rules.map(|rule| (rule.verdict != Verdict::Incompatible, rule.id)).min().map(|(_, id)| id);
     let more = rule.map_or(String::new(), |rule| format!(". Details: protoward explain {rule}"));
     writeln!(out, "{}{rest}{more}", style.paint(head, color_of(subject.verdict())))
 }

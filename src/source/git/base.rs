@@ -66,7 +66,9 @@ impl Base {
             proposed = Some(String::new());
             description.push_str(", without unstaged changes because this is a sparse checkout");
         }
-        let notes = commit.as_ref().map_or(Ok(Vec::new()), |commit| changed_pointers(&repository, commit))?;
+        let notes = commit
+            .as_ref()
+            .map_or(Ok(Vec::new()), |commit| changed_links_and_submodules(&repository, commit))?;
         let against = commit.map(|commit| format!("git:{commit}"));
         Ok(Self { proposed, against, description, notes })
     }
@@ -99,7 +101,7 @@ pub fn all_schemas(directory: &Path, repositories: &Repositories) -> Result<Stri
 
 /// Schemas in submodules belong to other repositories, and those behind symbolic links are compared where they really are. So
 /// nothing is found if one of these points to something else now.
-fn changed_pointers(repository: &Repository, commit: &str) -> Result<Vec<String>, InputError> {
+fn changed_links_and_submodules(repository: &Repository, commit: &str) -> Result<Vec<String>, InputError> {
     let args = [
         "diff",
         "--raw",
@@ -108,6 +110,7 @@ fn changed_pointers(repository: &Repository, commit: &str) -> Result<Vec<String>
         "--ignore-submodules=dirty",
         "--end-of-options",
         commit,
+        "--",
     ];
     // `:OLD_MODE NEW_MODE OLD_ID NEW_ID STATUS<tab>PATH`
     let changed = |line: &str| {

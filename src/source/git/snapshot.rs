@@ -190,16 +190,19 @@ impl Snapshot {
     pub(in super::super) fn differing(&self, other: Option<&Self>) -> Result<Rc<str>, InputError> {
         let mut args = vec!["diff", "--name-only", "--no-renames", "-z"];
         args.extend(self.tree());
-        args.extend(other.map(|it| it.tree().unwrap_or("--cached")));
+        if let Some(other) = other {
+            args.extend(other.tree());
+            args.extend(self.tree().and(other.tree()).is_none().then_some("--cached"));
+        }
+        args.push("--");
         self.repository.try_output(&args)?.ok_or_else(|| missing_object(&self.name))
     }
 
-    /// The files that may differ between a commit and the work tree. `None` if that is not known.
-    pub(in super::super) fn changed_on_disk(&self) -> Option<HashSet<String>> {
-        self.repository.top.as_ref()?;
-        self.tree()?;
-        let changed = self.differing(None).ok()?;
-        Some(changed.split('\0').map(str::to_owned).chain(self.repository.unwatched()?).collect())
+    /// Like [`Self::differing`], with the files on disk that git does not look at. `None` if they are not known.
+    pub(in super::super) fn changed_in(&self, other: Option<&Self>) -> Option<HashSet<String>> {
+        let changed = self.differing(other).ok()?;
+        let unwatched = if other.is_none() { self.repository.unwatched()? } else { Vec::new() };
+        Some(changed.split('\0').map(str::to_owned).chain(unwatched).collect())
     }
 
     /// Where the work tree has the file.

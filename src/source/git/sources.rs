@@ -10,6 +10,7 @@ use super::super::file_index::FileIndex;
 use super::super::paths::{is_in_git_directory, path_below, relative_to_here};
 use super::repository::{Repositories, Repository, missing_object};
 use super::snapshot::Snapshot;
+use crate::parallel;
 
 /// The sources below a directory, as paths from there: those that git tracks, and new ones that it does not ignore. `None` if git
 /// cannot list them.
@@ -62,8 +63,10 @@ fn read_work_tree(repository: &Repository) -> Option<FileIndex> {
     let top = repository.top.as_ref()?;
     let listed = repository.files(None).ok()?;
     let (mut files, mut links, mut unreadable) = (Vec::new(), Vec::new(), Vec::new());
-    for path in listed.split('\0').filter(|path| is_source(path)) {
-        match top.join(path).symlink_metadata() {
+    let paths = listed.split('\0').filter(|path| is_source(path)).collect();
+    let with_type = |path| (path, top.join(path).symlink_metadata().map(|found| found.file_type()));
+    for (path, file_type) in parallel::map::<&str, _>(paths, 1_000, with_type) {
+        match file_type {
             Ok(found) if found.is_file() => files.push(path.to_owned()),
             Ok(found) if found.is_symlink() => {
                 let real = top.join(path).canonicalize().ok().filter(|real| real.is_file());
