@@ -42,7 +42,7 @@ complete -c protoward -n "__fish_protoward_using_subcommand check" -l contract -
 wire\t''"
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l encoding -d 'How values are encoded: binary (default) or json' -r -f -a "binary\t''
 json\t''"
-complete -c protoward -n "__fish_protoward_using_subcommand check" -l exclude -d 'Leave out unstable packages: \'acme.*.v1alpha1\'' -r
+complete -c protoward -n "__fish_protoward_using_subcommand check" -l exclude -d 'Leave out packages or paths: \'acme.*.v1alpha1\'' -r
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l as -d 'Act as a registry: test, register or consume' -r -f -a "test\t''
 register\t''
 consume\t''"
@@ -95,7 +95,7 @@ complete -c protoward -n "__fish_protoward_using_subcommand audit" -l contract -
 wire\t''"
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l encoding -d 'How values are encoded: binary (default) or json' -r -f -a "binary\t''
 json\t''"
-complete -c protoward -n "__fish_protoward_using_subcommand audit" -l exclude -d 'Leave out unstable packages: \'acme.*.v1alpha1\'' -r
+complete -c protoward -n "__fish_protoward_using_subcommand audit" -l exclude -d 'Leave out packages or paths: \'acme.*.v1alpha1\'' -r
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -s I -l proto-path -d 'Search this directory for imports first' -r -f -a "(__fish_complete_directories)"
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l input-type -d 'Input type: proto, descriptor-set, native, registry or avro' -r -f -a "proto\t''
 descriptor-set\t''
@@ -117,7 +117,7 @@ complete -c protoward -n "__fish_protoward_using_subcommand matrix" -l contract 
 wire\t''"
 complete -c protoward -n "__fish_protoward_using_subcommand matrix" -l encoding -d 'How values are encoded: binary (default) or json' -r -f -a "binary\t''
 json\t''"
-complete -c protoward -n "__fish_protoward_using_subcommand matrix" -l exclude -d 'Leave out unstable packages: \'acme.*.v1alpha1\'' -r
+complete -c protoward -n "__fish_protoward_using_subcommand matrix" -l exclude -d 'Leave out packages or paths: \'acme.*.v1alpha1\'' -r
 complete -c protoward -n "__fish_protoward_using_subcommand matrix" -s I -l proto-path -d 'Search this directory for imports first' -r -f -a "(__fish_complete_directories)"
 complete -c protoward -n "__fish_protoward_using_subcommand matrix" -l input-type -d 'Input type: proto, descriptor-set, native, registry or avro' -r -f -a "proto\t''
 descriptor-set\t''

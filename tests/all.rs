@@ -28,6 +28,7 @@ mod random;
 mod reference;
 mod registries;
 mod report;
+mod responses;
 mod services;
 mod source;
 mod support;

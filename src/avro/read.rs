@@ -158,7 +158,8 @@ impl<'a> Walk<'a> {
                 return true;
             }
             (Kind::Primitive(a), Kind::Primitive(b)) if a == b || a.promotes_to(*b) => {
-                self.leaves.extend((!w.properties.is_empty()).then_some((place, types)));
+                self.leaves
+                    .extend((!w.properties.is_empty() || !r.properties.is_empty()).then_some((place, types)));
                 return true;
             }
             _ => {}

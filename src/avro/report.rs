@@ -5,7 +5,7 @@ use std::collections::HashSet;
 use super::aliases::{self, Refusal};
 use super::json::Value;
 use super::read::{Fault, FaultKind, Place, Walk};
-use super::schema::{Kind, Schema, Type, TypeId};
+use super::schema::{Kind, Primitive, Schema, Type, TypeId};
 use super::{Problem, ProblemKind, SilentChange, SilentKind};
 use crate::wording::shorten;
 
@@ -229,15 +229,18 @@ fn scale_change(found: [&Type; 2], new: &Schema, walk: &Walk<'_>, place: Place) 
     })
 }
 
-/// A decimal or time type as text, and its scale or unit.
+/// A decimal, time or string type as text, and what its values mean: the scale or unit.
 fn scale(found: &Type) -> Option<(String, &str)> {
     let number = |key| match found.property(key).map(|json| &json.value) {
         Some(Value::Integer(text)) => &**text,
         _ => "0",
     };
+    if matches!(found.kind, Kind::Primitive(Primitive::String)) {
+        return Some(("string".to_owned(), "text"));
+    }
     let Value::String(name) = &found.property("logicalType")?.value else { return None };
-    if let Some((_, unit @ ("millis" | "micros" | "nanos"))) = name.rsplit_once('-') {
-        return Some((name.to_string(), unit));
+    if matches!(name.rsplit('-').next(), Some("date" | "millis" | "micros" | "nanos")) {
+        return Some((name.to_string(), name.trim_start_matches("local-")));
     }
     let is_decimal = &**name == "decimal";
     let scale = number("scale");

@@ -136,11 +136,11 @@ pub(super) struct Check {
     #[arg(long, value_name = "ENCODING", value_parser = one_of(Encoding::ALL, Encoding::name), ignore_case = true, hide_possible_values = true)]
     pub(super) encoding: Option<Encoding>,
 
-    /// Leave out unstable packages: 'acme.*.v1alpha1'.
+    /// Leave out packages or paths: 'acme.*.v1alpha1'.
     ///
-    /// Includes their subpackages. `*` stands for any text. Types in these packages are still compared where other packages use
-    /// them. Can be repeated.
-    #[arg(long, value_name = "PACKAGE", hide_short_help = true)]
+    /// Includes their subpackages. With a `/`, this is a path in the checked directory: `drafts/`, `./template.proto`. `*` stands for
+    /// any text. Excluded types are still compared where others use them. Can be repeated.
+    #[arg(long, value_name = "PATTERN", hide_short_help = true)]
     pub(super) exclude: Vec<String>,
 
     /// Act as a registry: test, register or consume.
@@ -183,8 +183,7 @@ pub(super) struct Check {
 
     /// Treat notes as errors: --deny MESSAGE_REMOVED.
     ///
-    /// Notes do not fail the check otherwise. `--deny notes` stands for all of them, and `protoward explain` lists them. Can be
-    /// repeated.
+    /// Notes do not fail the check otherwise. `--deny notes` stands for all that `protoward explain` lists. Can be repeated.
     #[arg(long, value_name = "NOTE", value_parser = denied(), ignore_case = true, hide_possible_values = true)]
     pub(super) deny: Vec<&'static str>,
 
@@ -326,11 +325,11 @@ pub(super) struct HistoryArgs {
     #[arg(value_parser = one_of(Encoding::ALL, Encoding::name), ignore_case = true, hide_possible_values = true)]
     pub(super) encoding: Encoding,
 
-    /// Leave out unstable packages: 'acme.*.v1alpha1'.
+    /// Leave out packages or paths: 'acme.*.v1alpha1'.
     ///
-    /// Includes their subpackages. `*` stands for any text. Types in these packages are still compared where other packages use
-    /// them. Can be repeated.
-    #[arg(long, value_name = "PACKAGE", hide_short_help = true)]
+    /// Includes their subpackages. With a `/`, this is a path in the checked directory: `drafts/`, `./template.proto`. `*` stands for
+    /// any text. Excluded types are still compared where others use them. Can be repeated.
+    #[arg(long, value_name = "PATTERN", hide_short_help = true)]
     pub(super) exclude: Vec<String>,
 
     #[command(flatten)]

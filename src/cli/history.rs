@@ -12,7 +12,7 @@ use crate::exit::Exit;
 use crate::report::text;
 use crate::source::{
     Input, InputError, Options, Proposed, Repositories, all_schemas, avro_files, follows_proposed,
-    load_history_of,
+    load_history_of, version_name,
 };
 
 /// The versions of a schema.
@@ -83,6 +83,7 @@ impl History {
         let mut history = Self::read(&args.versions, proposed, &options, &mut log);
         history.notes.extend(exclude(&args.exclude, history.versions.iter_mut().flatten()));
         history.notes.extend(history.unchecked(args.contract));
+        history.notes.extend(history.only_latest());
         if is_everything && !avro_files(&options).is_empty() {
             history.notes.push(
                 "only `.proto` files are compared; for an Avro schema, name its file: `git:REF:order.avsc`"
@@ -106,6 +107,18 @@ impl History {
         (is_legacy && contract == Contract::Pulsar).then(|| note.to_owned())
     }
 
+    /// A note if the only version is not the first one, as in a response with the latest version.
+    pub(super) fn only_latest(&self) -> Option<String> {
+        let [Ok(only)] = &self.versions[..] else { return None };
+        let is_from_pulsar =
+            only.names_its_root() && only.topic(None).is_ok_and(|schema| schema.data().is_some());
+        // Pulsar counts from 0, but the names of files usually start with 1.
+        let first = u64::from(!is_from_pulsar || !version_name(&only.label, only.version).ends_with(')'));
+        let how = if is_from_pulsar { ": `pulsar-admin schemas get --all-version`" } else { "" };
+        let number = only.version.filter(|number| *number > first)?;
+        Some(format!("the history contains only version {number}; if there are earlier ones, add them{how}"))
+    }
+
     /// All files, whether they could be read or not.
     pub(super) fn files(&self) -> Vec<String> {
         let unread = self.errors.iter().map(|error| error.input.clone());
@@ -118,7 +131,7 @@ impl History {
     }
 }
 
-/// Leaves out packages. Returns a note for each pattern that matches none.
+/// Leaves out packages and paths. Returns a note for each pattern that matches none.
 pub(super) fn exclude<'a>(patterns: &[String], inputs: impl Iterator<Item = &'a mut Input>) -> Vec<String> {
     let mut is_used = vec![false; patterns.len()];
     for input in inputs {
@@ -128,7 +141,10 @@ pub(super) fn exclude<'a>(patterns: &[String], inputs: impl Iterator<Item = &'a 
     }
     let unused = patterns.iter().zip(is_used).filter(|(_, is_used)| !is_used);
     unused
-        .map(|(pattern, _)| format!("no package matches `{pattern}`, so `--exclude` has no effect"))
+        .map(|(pattern, _)| {
+            let what = if pattern.contains('/') { "path in the checked directory" } else { "package" };
+            format!("no {what} matches `{pattern}`, so `--exclude` has no effect")
+        })
         .collect()
 }
 

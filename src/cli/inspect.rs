@@ -7,7 +7,7 @@ use super::{Streams, Terminal, usage_error};
 use crate::exit::Exit;
 use crate::report::inspect::{InspectedSchema, Inspection, write, write_details, write_json};
 use crate::report::text::write_error;
-use crate::source::{Input, InputError, Unreadable, load_proposed};
+use crate::source::{Input, InputError, SchemaType, StoredSchema, Unreadable, load_proposed};
 
 pub(super) fn run(args: &Inspect, streams: &mut Streams<'_>, terminal: Terminal) -> Exit {
     let options = args.inputs.options(streams.stdin);
@@ -51,10 +51,7 @@ fn inspect(name: &str, input: Result<Input, InputError>, roots: &[String], exit:
     out.input.clone_from(&input.label);
     out.candidates = input.roots();
     out.notes.clone_from(&input.notes);
-    if input.topic(None).is_ok_and(|schema| schema.schema_type().is_avro()) {
-        out.unsupported.push("this is an Avro schema, and only Protobuf schemas can be shown".to_owned());
-        return out;
-    }
+
     let has_one_root = input.names_its_root() || roots.is_empty() && out.candidates.len() == 1;
     let roots: Vec<Option<&str>> = match input.files() {
         Some(files) if !has_one_root && roots.is_empty() => {
@@ -69,8 +66,14 @@ fn inspect(name: &str, input: Result<Input, InputError>, roots: &[String], exit:
         _ if has_one_root || roots.is_empty() => vec![None],
         _ => roots.iter().map(|root| Some(&**root)).collect(),
     };
-    for root in roots {
-        match input.topic(root).map(|schema| InspectedSchema::of_topic(&schema)) {
+    let parts = |root| match input.topic(root) {
+        Ok(schema) if schema.components().is_some() => {
+            schema.components().into_iter().flatten().cloned().map(Ok).collect()
+        }
+        other => vec![other],
+    };
+    for schema in roots.into_iter().flat_map(parts) {
+        match schema.map(|schema| describe(&schema)) {
             Ok(Ok(schema)) => out.schemas.push(schema),
             Ok(Err(Unreadable { unsupported: true, why })) => out.unsupported.push(why),
             Ok(Err(Unreadable { why, .. })) => {
@@ -93,4 +96,16 @@ fn inspect(name: &str, input: Result<Input, InputError>, roots: &[String], exit:
         }
     }
     out
+}
+
+fn describe(schema: &StoredSchema) -> Result<InspectedSchema, Unreadable> {
+    let what = match schema.schema_type() {
+        found if *found == SchemaType::PROTOBUF_NATIVE => return InspectedSchema::of_topic(schema),
+        found if found.is_avro() => "an Avro schema".to_owned(),
+        found => format!("a schema of type {found}"),
+    };
+    Err(Unreadable {
+        unsupported: true,
+        why: format!("this is {what}, and only Protobuf schemas can be shown"),
+    })
 }

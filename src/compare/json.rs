@@ -9,7 +9,7 @@ use crate::rules::{
     Facts, Impact, Rule, fields, json_enum_value_renamed, json_form_changed, json_name_changed,
 };
 use crate::schema::element::Aspect;
-use crate::schema::{ElementId, EnumId, Field, Kind, MessageId, Pool, Target};
+use crate::schema::{ElementId, EnumId, MessageId, Pool, Target};
 
 /// The rules that apply only to JSON.
 pub(super) const RULES: [&Rule; 3] =
@@ -29,6 +29,7 @@ pub(super) fn changed_names(
             out.push(Violation { replaced, ..violation });
             continue;
         }
+        out.extend(reused_names(pools, pair).map(|it| Violation { replaced, ..it }));
         let names = OnceCell::new();
         for (at, field) in (0..).zip(&reader[pair[1]].fields) {
             let Some(written) = writer[pair[0]].position(field.number) else { continue };
@@ -59,25 +60,32 @@ pub(super) fn changed_names(
     out
 }
 
+/// Finds fields that have the same name only in JSON, and different forms.
+fn reused_names(pools: [&Pool; 2], pair: [MessageId; 2]) -> impl Iterator<Item = Violation> {
+    let [written, read] = [0, 1].map(|side| {
+        let other = &pools[1 - side][pair[1 - side]];
+        let fields = (0..)
+            .zip(&pools[side][pair[side]].fields)
+            .filter(move |(_, field)| other.field(field.number).is_none());
+        fields.map(move |(at, field)| (ElementId::Field(pair[side], at, Aspect::Whole), field))
+    });
+    let written: HashMap<_, _> = written.map(|(id, field)| (field.json_name(), (id, field))).collect();
+    read.filter_map(move |(id, field)| {
+        let (written_id, written) =
+            written.get(&field.json_name()).filter(|(_, it)| it.name != field.name)?;
+        let facts = json_form_changed::check_fields(written, field)?;
+        Some(violation(&json_form_changed::RULE, facts, [*written_id, id], pair))
+    })
+}
+
 /// Adds the impact of changes that affect no value in binary, but its form in JSON: `"PAID"` is no number, and a list needs brackets.
 pub(super) fn add_impacts(pools: [&Pool; 2], violations: &mut [Violation]) {
     for violation in violations.iter_mut().filter(|it| it.impact == Some(Impact::None)) {
         if RULES.contains(&violation.rule) {
             violation.impact = Some(Impact::Refused);
         }
-        let form = |field: &Field| {
-            let form = match field.kind {
-                Kind::Message | Kind::Group => 0,
-                Kind::Enum => 1,
-                Kind::String => 2,
-                Kind::Bytes => 3,
-                Kind::Bool => 4,
-                _ => 5,
-            };
-            (form, field.repeated, field.map)
-        };
-        if fields(pools, violation.declarations).is_some_and(|[writer, reader]| form(writer) != form(reader))
-        {
+        let fields = fields(pools, violation.declarations);
+        if fields.is_some_and(|[writer, reader]| json_form_changed::check_fields(writer, reader).is_some()) {
             violation.impact = Some(Impact::Refused);
         }
     }

@@ -46,7 +46,7 @@ pub struct Settings {
     pub contract: Option<Contract>,
     /// `encoding`.
     pub encoding: Option<Encoding>,
-    /// `exclude`: patterns for packages.
+    /// `exclude`: patterns for packages and paths.
     pub exclude: Option<Vec<String>>,
     /// `as`.
     pub operation: Option<Operation>,

@@ -120,7 +120,9 @@ pub fn accept(subjects: &mut [Subject], accepted: &[AcceptedBreak]) -> Vec<Note>
             if let Some(first) = all.as_ref().and_then(|all| all.first()) {
                 finding.allowed = Some(accepted[*first].reason.clone());
             }
-            all.iter().flatten().for_each(|at| is_used[*at] = true);
+            for (entry, is_used) in accepted.iter().zip(&mut is_used).filter(|_| all.is_some()) {
+                *is_used |= finding.occurrences.iter().any(|it| entry.covers(finding, it));
+            }
         }
         for note in &mut subject.notes {
             let is_it = |it: &AcceptedBreak| {

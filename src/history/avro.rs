@@ -2,7 +2,7 @@
 
 use super::collect::Collector;
 use super::topic::{comparisons, not_reconstructed, version};
-use super::{Comparison, Finding, Occurrence, Strategy, Verdict};
+use super::{Comparison, Direction, Finding, Occurrence, Strategy, Verdict};
 use crate::avro::{Problem, ProblemKind, can_read, unreadable_values};
 use crate::compare::Contract;
 use crate::rules::{
@@ -33,7 +33,7 @@ pub(super) fn compare(
     let Some(new) = parsed.pop() else { return };
     // A registry would not let users accept the change.
     let released = existing.last().filter(|latest| latest.version.is_none() && latest.is_identical(proposed));
-    for (existing, old) in existing.iter().zip(parsed).rev() {
+    for (age, (existing, old)) in existing.iter().zip(parsed).rev().enumerate() {
         // The broker looks at the other direction first.
         let mut comparisons: Vec<Comparison> = comparisons(existing, component, strategy).collect();
         comparisons.reverse();
@@ -52,7 +52,10 @@ pub(super) fn compare(
                 comparison.verdict = if is_undecided { Verdict::Undecided } else { Verdict::Incompatible };
             }
             for problem in problems {
-                let mut finding = finding(problem, [existing, proposed], &comparison, strategy);
+                let is_older = age > 0 && component.is_none();
+                let own_help = help(&problem, existing, comparison.direction, is_older);
+                let mut finding =
+                    Finding { own_help, ..finding(problem, [existing, proposed], &comparison, strategy) };
                 finding.released_in = released.map(|latest| version_name(&latest.label, None));
                 collector.merge(finding.identity(), finding);
             }
@@ -61,12 +64,44 @@ pub(super) fn compare(
     }
 }
 
+/// What to do if the rule's usual advice does not work. `is_older` says that the version is not the latest.
+fn help(
+    problem: &Problem,
+    existing: &StoredSchema,
+    direction: Direction,
+    is_older: bool,
+) -> Option<&'static str> {
+    Some(match (problem.kind, direction) {
+        _ if problem.reason.is_some_and(|reason| reason.starts_with("aliases")) => {
+            "remove the aliases, and keep the old names"
+        }
+        (ProblemKind::UnknownSymbol | ProblemKind::MissingDefault, Direction::Forward) if is_older => {
+            "only older versions are affected: once no reader uses them, use a strategy without `_TRANSITIVE`"
+        }
+        (ProblemKind::MissingDefault, Direction::Backward) if existing.schema_type().name() == "JSON" => {
+            "add a `default` that fits the type; if the field was renamed, keep the old name, which the JSON data contains"
+        }
+        _ => return None,
+    })
+}
+
+/// Why a registry rejects a union.
+const UNION: &str = "an AVRO schema cannot be a union";
+
+/// The broker's line for a schema that is not valid.
+pub(super) fn invalid_line(schema: &StoredSchema, why: &Unreadable) -> String {
+    match &*why.why {
+        UNION => "Avro schema typed [UNION] is not supported".to_owned(),
+        _ => format!("Invalid schema definition data for {} schema", schema.schema_type()),
+    }
+}
+
 /// Whether a registry accepts a schema as such. A file has the type of the registered schemas.
 pub(super) fn validate(schema: &StoredSchema, registered: &[StoredSchema]) -> Result<(), Unreadable> {
     let typed = if schema.data().is_some() { Some(schema) } else { registered.last() };
     let is_avro = typed.is_some_and(|it| it.schema_type().name() == "AVRO" && it.data().is_some());
     if schema.avro()?.is_union() && is_avro {
-        return Err(Unreadable { unsupported: false, why: "an AVRO schema cannot be a union".to_owned() });
+        return Err(Unreadable { unsupported: false, why: UNION.to_owned() });
     }
     Ok(())
 }
@@ -131,6 +166,7 @@ fn finding(
         facts: Some(facts),
         impact: Some(if kind == ProblemKind::Misread { Impact::Misread } else { Impact::Refused }),
         text: Some(broker_line(strategy)),
+        is_whole_line: true,
         location: old_place.and_then(|at| existing.avro_location(at)),
         ..Occurrence::before_comparison(strategy.name())
     };

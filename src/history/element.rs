@@ -207,7 +207,12 @@ fn type_name(pool: &Pool, file: &File, field: &Field) -> String {
         Target::Scalar => field.kind.name().to_lowercase(),
         Target::Enum(target) => in_package(&pool[target].name),
         Target::Message(entry) if field.map => {
-            let types = pool[entry].fields.iter().map(|field| type_name(pool, file, field));
+            // Handwritten entries may contain themselves.
+            let types = pool[entry]
+                .fields
+                .iter()
+                .filter(|field| !field.map)
+                .map(|field| type_name(pool, file, field));
             format!("map<{}>", types.collect::<Vec<_>>().join(", "))
         }
         Target::Message(target) => in_package(&pool[target].name),

@@ -378,6 +378,8 @@ pub struct Occurrence {
     pub evidence: Option<Evidence>,
     /// What the broker prints after the rule if there are no facts.
     pub text: Option<String>,
+    /// Whether the broker prints only this text, without a rule or version, as it does for Avro.
+    pub is_whole_line: bool,
     /// The position in the existing schema, if it is known.
     pub location: Option<Location>,
 }
@@ -398,6 +400,7 @@ impl Occurrence {
             impact: None,
             evidence: None,
             text: None,
+            is_whole_line: false,
             location: None,
         }
     }

@@ -1,5 +1,7 @@
 //! Finds the root message of a topic in each version, even if it was renamed.
 
+use foldhash::HashSet;
+
 use crate::schema::simple_name;
 use crate::source::{Input, InputError, StoredSchema};
 
@@ -47,16 +49,17 @@ fn finder(inputs: &[&Input], root: Option<&str>) -> impl Fn(&Input) -> Result<St
     let exists =
         root.is_none() || inputs.iter().any(|it| !it.names_its_root() && it.topic(wanted.as_deref()).is_ok());
     let is_implied = root.is_none();
+    let latest = inputs.last().map(|input| (*input).clone());
     move |input| {
         input.topic(wanted.as_deref()).or_else(|error| {
             let Some(wanted) = wanted.as_ref().filter(|_| exists && error.kind == "unknown-root") else {
                 return Err(error);
             };
-            // The message was renamed: use the one with the same simple name, or the only one there is.
+            // The message was renamed: use the one with the same simple name, the only one, or the only one that is gone.
             let mut moved = input.roots().into_iter().filter(|it| simple_name(it) == simple_name(wanted));
             match (moved.next(), moved.next()) {
                 (Some(only), None) => input.topic(Some(&only)),
-                _ => input.topic(None),
+                _ => input.topic(only_removed(input, latest.as_ref()).as_deref()),
             }
             .map_err(|_| {
                 if is_implied {
@@ -81,4 +84,10 @@ fn implied_root(inputs: &[&Input]) -> Option<String> {
     let is_avro = |input: &Input| input.topic(None).is_ok_and(|schema| schema.schema_type().is_avro());
     let registered = || earlier.iter().rfind(|input| input.names_its_root()).filter(|input| !is_avro(input));
     only(last).or_else(|| only(registered()?))
+}
+
+fn only_removed(input: &Input, latest: Option<&Input>) -> Option<String> {
+    let kept: HashSet<String> = latest?.roots().into_iter().collect();
+    let mut removed = input.roots().into_iter().filter(|root| !kept.contains(root));
+    removed.next().filter(|_| removed.next().is_none())
 }

@@ -47,7 +47,29 @@ impl TopicCheck<'_> {
         }
         let mut subject = collector.finish();
         self.help_with_registered_fields(&mut subject.findings);
+        self.add_notes(&mut subject);
         subject
+    }
+
+    /// Explains results that may be surprising.
+    fn add_notes(&self, subject: &mut Subject) {
+        let is_undecided = |it: &Finding| it.verdict == Verdict::Undecided && it.rule.is_some();
+        if self.operation.is_some() && subject.findings.iter().any(is_undecided) {
+            subject.notes.push(Note::about_run("the broker rejects a schema that it cannot compare"));
+        }
+        let types = |schema: &StoredSchema| {
+            Some(schema.components()?.each_ref().map(|it| it.schema_type().name()).join(" / "))
+        };
+        if let (Some(was), Some(is)) = (self.registered.last().and_then(types), types(self.proposed))
+            && was != is
+            && subject.findings.is_empty()
+        {
+            subject.comparisons.iter_mut().for_each(|comparison| comparison.identical = false);
+            subject.ignores_fields = true;
+            subject.notes.push(Note::about_run(format!(
+                "the types changed from {was} to {is}: the broker accepts this, but readers may fail"
+            )));
+        }
     }
 
     /// If the latest version already has a changed field, undoing the change would break that version.
@@ -195,6 +217,9 @@ impl TopicCheck<'_> {
                 Some(_) => {
                     "pass the key and the value together, in the JSON that you would upload (see docs/pulsar.md)"
                 }
+                None if was.is_legacy() && proposed.data().is_none() => {
+                    "pass the Avro schema that the client generates: `Schema.PROTOBUF(Order.class).getSchemaInfo()`; or compare with the old `.proto` file"
+                }
                 None => "keep the schema type, or use a new topic",
             };
             let mut finding = self.refusal(&text, Some(help), Some(first));
@@ -278,7 +303,10 @@ impl TopicCheck<'_> {
         strategy: Strategy,
     ) {
         if strategy == Strategy::AlwaysIncompatible {
-            return collector.push(rejection(&rules::always_incompatible::RULE, strategy.name()));
+            let may_be_known = self.operation == Some(Operation::Register) && proposed.data().is_none();
+            let own_help = may_be_known.then_some("an already registered schema is still accepted: to find out, check the client's schema data, not its source");
+            return collector
+                .push(Finding { own_help, ..rejection(&rules::always_incompatible::RULE, strategy.name()) });
         }
         let mut reconstructed: Option<Result<Schema, Unreadable>> = None;
         for existing in existing {
@@ -379,13 +407,20 @@ pub(super) fn not_reconstructed(
     } else {
         (&rules::schema_reconstruction_failed::RULE, "invalid native descriptor")
     };
+    let is_avro = schema.schema_type().is_avro();
     let occurrence = Occurrence {
         existing: existing.map(version),
-        text: Some(text.to_owned()),
+        text: Some(if is_avro { avro::invalid_line(schema, why) } else { text.to_owned() }),
+        is_whole_line: is_avro,
         ..Occurrence::before_comparison("")
     };
     let label = readable(&schema.label);
     let mut finding = Finding::before_comparison(Some(rule), label, &why.why, occurrence);
+    if existing.is_some() && !why.unsupported {
+        finding.own_help = Some(
+            "the broker cannot read this version either: use a new topic, or delete the topic's schema if no data depends on it",
+        );
+    }
     // A response can contain several versions.
     let name = version_name(label, schema.version);
     name.strip_prefix(label).unwrap_or_default().clone_into(&mut finding.change.existing);

@@ -41,7 +41,9 @@ pub fn report_unknown_types(proposed: &FileSet, existing: &[&Input], subject: &m
                 .find_map(|name| types.get(&*name))
                 .map(|file| (version_name(&input.label, input.version), file))
         });
-        let Some((version, file)) = found else {
+        let Some((version, file)) =
+            found.filter(|_| !proposed.excluded().contains(&proposed.pool().file(user)))
+        else {
             unknown.entry(name).or_insert_with(place);
             continue;
         };

@@ -37,8 +37,8 @@ pub(super) fn notes(latest: &StoredSchema, proposed: &StoredSchema, readers: Rea
                 "add the old name to its `aliases`: some readers compare names",
             ),
             SilentKind::ScaleChanged => (
-                format!("the scale of `{element}` changed from {old} to {new}"),
-                "keep it: readers apply their own scale, so old values change",
+                format!("`{element}` changed from {old} to {new}"),
+                "keep it: readers apply their own scale or unit, so old values change",
             ),
         };
         let location = proposed.avro_location(places[1]);

@@ -146,6 +146,7 @@ pub fn of_files(
 ) -> Vec<Note> {
     let new = &**proposed.pool();
     let messages = matches.starts.iter().filter(|start| start.replaced.is_none()).map(|start| start.pair);
+    let messages = messages.filter(|pair| !new.is_incomplete(pair[1]));
     let mut changes =
         changes::find(latest.pool(), new, messages, matches.enums.iter().copied(), !older.is_empty());
     let pool = |it: &Input| Some((version_name(&it.label, it.version), Arc::clone(it.files()?.pool())));
@@ -164,7 +165,7 @@ fn renamed_packages(existing: &Pool, proposed: &FileSet, matches: &Matches) -> V
     for start in matches.starts.iter().filter(|start| start.replaced.is_none()) {
         let [was, is] = [existing[start.pair[0]].file, new[start.pair[1]].file];
         let packages = [&*existing[was].package, &*new[is].package];
-        if packages[0] != packages[1] {
+        if packages[0] != packages[1] && !existing[was].is_broken && !new[is].is_broken {
             renamed.entry(packages).or_insert(start.pair[1]);
         }
     }

@@ -19,7 +19,7 @@ pub(super) fn notes(existing: &FileSet, proposed: &FileSet, matches: &Matches) -
         matches.starts.iter().filter(|it| it.replaced.is_none()).map(|it| it.pair[1]).collect();
     let wanted: HashSet<&str> = matches.removed.iter().map(|id| simple_name(&old[*id].name)).collect();
     // A successor has the same fields. It has the same simple name, or it is new in the same file.
-    let (mut moved, mut renamed) = (HashMap::default(), HashMap::default());
+    let (mut moved, mut renamed, mut added) = (HashMap::default(), HashMap::default(), HashMap::default());
     for id in new.message_ids().rev().filter(|id| !new[*id].fields.is_empty() && !new[*id].map_entry) {
         let (name, file) = (simple_name(&new[id].name), &*new[new[id].file].name);
         if wanted.contains(name) {
@@ -27,6 +27,7 @@ pub(super) fn notes(existing: &FileSet, proposed: &FileSet, matches: &Matches) -
         }
         if !matched.contains(&id) && !existing.is_skipped(file) {
             renamed.insert((file, shape(&new[id])), id);
+            added.extend(proposed.is_own(new[id].file).then_some((name, &new[id].name)));
         }
     }
     let note = |message: &Message| {
@@ -35,8 +36,11 @@ pub(super) fn notes(existing: &FileSet, proposed: &FileSet, matches: &Matches) -
         let file = if let [only] = proposed.own() { &*new[*only].name } else { file };
         let successor =
             renamed.get(&(file, shape(message))).or_else(|| moved.get(&(simple_name(name), shape(message))));
-        let but =
-            successor.map_or(String::new(), |id| format!(", but `{}` has the same fields", new[*id].name));
+        let but = match (successor, added.get(simple_name(name))) {
+            (Some(id), _) => format!(", but `{}` has the same fields", new[*id].name),
+            (None, Some(other)) => format!(", and the new `{other}` has different fields"),
+            (None, None) => String::new(),
+        };
         let place = successor
             .map(|id| ElementId::Message(*id))
             .or_else(|| files.get(file).map(|id| ElementId::File(*id)));

@@ -84,7 +84,17 @@ impl<'a> Parser<'a> {
             b"extensions" => self.extensions(message),
             b"reserved" => self.reserved(&mut message.reserved_ranges, &mut message.reserved_names, [9, 10]),
             b"extend" => self.extend(&mut message.extensions, &mut message.messages, [6, 3]),
-            b"option" => self.option_statement(b"message_set_wire_format", options),
+            b"option" => {
+                self.next();
+                if self.allows_entries && self.word() == b"map_entry" {
+                    let mut entry = Options::default();
+                    self.option(b"map_entry", &mut entry)?;
+                    message.map_entry = entry.flag == Some(true);
+                } else {
+                    self.option(b"message_set_wire_format", options)?;
+                }
+                self.semicolon()
+            }
             b"oneof" => self.oneof(message),
             _ if self.take(b';') => Some(()),
             _ => self.message_field(message, Parent::Message, None),

@@ -64,6 +64,13 @@ pub fn parse<'a>(name: &'a str, text: &'a [u8]) -> Parsed<'a> {
     parser::Parser::new(text, None).file(name).0
 }
 
+/// Like [`parse`], for a text that a registry printed from a descriptor. It may spell out the entries of maps.
+pub fn parse_generated<'a>(name: &'a str, text: &'a [u8]) -> Parsed<'a> {
+    let mut parser = parser::Parser::new(text, None);
+    parser.allows_entries = true;
+    parser.file(name).0
+}
+
 /// Finds the spans of all elements. If the file has errors, some are missing.
 pub fn spans(text: &[u8]) -> Spans {
     parser::Parser::new(text, Some(Spans::default())).file("").1.unwrap_or_default()

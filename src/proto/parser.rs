@@ -30,6 +30,8 @@ pub(super) struct Parser<'a> {
     pub(super) spans: Option<Spans>,
     /// Whether the contents of messages are skipped, for [`super::Outline`].
     pub(super) skips_messages: bool,
+    /// Whether entries of maps may be declared like other messages.
+    pub(super) allows_entries: bool,
     /// How many messages contain the current element.
     pub(super) depth: u32,
     /// Whether the next message or enum is `local`.
@@ -58,6 +60,7 @@ impl<'a> Parser<'a> {
             path: Vec::new(),
             spans,
             skips_messages: false,
+            allows_entries: false,
             depth: 0,
             is_local: false,
             declared: 0,
@@ -322,7 +325,7 @@ impl<'a> Parser<'a> {
             self.stop();
         } else if text.starts_with(b"{{") {
             message = "unexpected `{{`".into();
-            help = "if this is a template, use the file that it generates".into();
+            help = "if this is a template, check the file that it generates, or leave it out: `--exclude ./PATH`".into();
             self.stop();
         }
         let help = Some(help).filter(|help| !help.is_empty());

@@ -28,8 +28,7 @@ pub fn write(report: &Report, out: &mut dyn io::Write) -> io::Result<()> {
 /// The broker's line for an occurrence.
 pub(super) fn line(rule: Option<&Rule>, occurrence: &Occurrence) -> String {
     let mut out = String::new();
-    // Avro's messages are not Pulsar's own.
-    if let (Some(text), Some(_)) = (&occurrence.text, occurrence.direction) {
+    if let (Some(text), true) = (&occurrence.text, occurrence.is_whole_line) {
         return text.clone();
     }
     if let Some(rule) = rule {

@@ -1,6 +1,6 @@
 #![doc = include_str!("avro_type_not_readable.md")]
 
-use super::Rule;
+use super::{Change, Rule};
 
 /// The rule.
 pub static RULE: Rule = Rule {
@@ -9,6 +9,15 @@ pub static RULE: Rule = Rule {
     page: include_str!("avro_type_not_readable.md"),
     labels: |change| super::labels(&change.existing, &change.proposed),
     message: |change| format!("`{}` changed from {} to {}", change.element, change.existing, change.proposed),
-    help: |change| format!("keep the type, and add a new field for {}, with a default", change.proposed),
+    help,
     ..Rule::DEFAULT
 };
+
+fn help(Change { element, existing, proposed, .. }: &Change) -> String {
+    if element == proposed || element == existing {
+        return "keep the type, or use a new topic".to_owned();
+    }
+    let are_named = existing.contains('.') && proposed.contains('.');
+    let alias = if are_named { "; if it was only renamed, add the old name to its `aliases`" } else { "" };
+    format!("keep the type, and add a new field for {proposed}, with a default{alias}")
+}

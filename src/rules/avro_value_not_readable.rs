@@ -32,7 +32,7 @@ fn help(change: &Change) -> String {
         }
         (_, "absent") => "keep the symbol, or give the enum a `default` to read instead",
         ("absent", _) => "give the enum a `default` first, and add the symbol in a later version",
-        _ => "keep the scale or unit, and add a new field with a default",
+        _ => "keep the type, and add a new field with a default",
     };
     help.to_owned()
 }

@@ -107,7 +107,7 @@ impl Declarations {
         };
         declarations.add_file(file, features.merge(raw));
         declarations.file.has_extensions = !declarations.extensions.is_empty();
-        declarations
+        Self { path: Vec::new(), ..declarations }
     }
 
     /// The import path.
@@ -177,7 +177,7 @@ impl Declarations {
         if file.public_dependencies.iter().any(|at| !(0..imports).contains(at)) {
             self.error(&[10], "a public import does not exist".to_owned());
         }
-        let package: Arc<str> = file.package.as_ref().into();
+        let package = Arc::clone(&self.file.package);
         for (at, message) in (0..).zip(&file.messages) {
             self.inside([4, at], |it| it.add_message(message, &package, None, at, features));
         }

@@ -1,5 +1,7 @@
 //! Identifies the elements of a schema, and finds them in descriptors when a report needs a line.
 
+use std::sync::Arc;
+
 use super::{Enum, EnumId, Field, FileId, Message, MessageId, Pool, ServiceId, Target};
 
 /// An element of a schema that a finding points at.
@@ -42,7 +44,7 @@ pub enum Aspect {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DescriptorPath {
     /// The import path of the file.
-    pub file: Box<str>,
+    pub file: Arc<str>,
     /// For example, `[4, 0, 2, 1, 3]` is the number of the second field of the first message.
     pub path: Vec<i32>,
     /// For anything inside a map entry: the length of the entry's path, and the path of the map field. Descriptor sets

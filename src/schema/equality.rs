@@ -2,7 +2,7 @@
 
 use foldhash::HashMap;
 
-use super::{Enum, Field, FileId, Message, Method, Pool, Service, Target, in_file};
+use super::{Enum, Field, File, FileId, Message, Method, Pool, Service, Target, in_file};
 
 impl Pool {
     /// Whether another pool has all files of this one, with the same declarations.
@@ -13,7 +13,7 @@ impl Pool {
         let mut files = (0..).map(FileId).zip(&self.files).filter(|(_, file)| !file.name.is_empty());
         files.all(|(id, file)| {
             ids.get(&*file.name).is_some_and(|&same| {
-                *file == other[same]
+                file_facts(file) == file_facts(&other[same])
                     && self.message_facts(id).eq(other.message_facts(same))
                     && self.enum_facts(id).eq(other.enum_facts(same))
                     && self.service_facts(id).eq(other.service_facts(same))
@@ -47,4 +47,10 @@ impl Pool {
         services
             .map(move |Service { name, methods, .. }| (name, methods.iter().map(facts).collect::<Vec<_>>()))
     }
+}
+
+/// Leaves out the error, whose help depends on which other files were read.
+fn file_facts(file: &File) -> impl PartialEq {
+    let File { package, dialect, imports, language, features, has_extensions, is_broken, .. } = file;
+    (package, dialect, imports, language, features, has_extensions, is_broken)
 }

@@ -24,7 +24,7 @@ use crate::parallel;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LinkError {
     /// The import path of the file.
-    pub file: Box<str>,
+    pub file: Arc<str>,
     /// The element, as `google.protobuf.SourceCodeInfo` identifies it; empty for the whole file.
     pub path: Vec<i32>,
     /// What is wrong.
@@ -67,7 +67,7 @@ pub fn link(files: Vec<Declarations>, root: Option<&str>) -> (Pool, Vec<LinkErro
     const MANY: usize = 64;
     let mut files = sort(files, root);
     let (imports, visible) = visible_files(&mut files);
-    let packages: Vec<Box<str>> = files.iter().map(|file| file.file.package.clone()).collect();
+    let packages: Vec<Arc<str>> = files.iter().map(|file| file.file.package.clone()).collect();
     let count = files.iter().map(|file| file.messages.len() + file.enums.len()).sum();
     let mut names = Names::new(&packages, &visible, count);
     let (mut messages, mut enums) = (0, 0);
@@ -162,8 +162,8 @@ struct Resolver<'a> {
     /// Whether each file may use them.
     lacks_imports: Vec<bool>,
     /// The import paths of the files.
-    files: Vec<Box<str>>,
-    packages: &'a [Box<str>],
+    files: Vec<Arc<str>>,
+    packages: &'a [Arc<str>],
     /// All enums, which are needed for default values.
     enums: Vec<Enum>,
     /// Whether each message is the entry of a map.
@@ -177,7 +177,7 @@ impl<'a> Resolver<'a> {
     /// Collects what the files need to know about each other.
     fn new(
         names: &'a Names<'a>,
-        packages: &'a [Box<str>],
+        packages: &'a [Arc<str>],
         visible: &[Vec<u32>],
         files: &mut [Declarations],
     ) -> Self {

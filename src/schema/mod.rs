@@ -164,11 +164,11 @@ impl Pool {
 #[derive(Debug, std::default::Default, PartialEq)]
 pub struct File {
     /// The import path.
-    pub name: Box<str>,
+    pub name: Arc<str>,
     /// The package, or an empty string.
-    pub package: Box<str>,
+    pub package: Arc<str>,
     /// The usual name of its syntax or edition: `proto2`, `proto3`, `edition 2023`.
-    pub dialect: Box<str>,
+    pub dialect: EcoString,
     /// Imports in source order, except that every `import option` comes last.
     pub imports: Vec<Import>,
     /// The syntax or edition, if the contract does not cover it.

@@ -37,7 +37,7 @@ pub(super) struct Names<'a> {
 
 impl<'a> Names<'a> {
     /// Creates an empty table for files with these packages and about `count` names.
-    pub(super) fn new(packages: &'a [Box<str>], visible: &'a [Vec<u32>], count: usize) -> Self {
+    pub(super) fn new(packages: &'a [Arc<str>], visible: &'a [Vec<u32>], count: usize) -> Self {
         let mut numbers: HashMap<&str, u32> = HashMap::new();
         for package in packages.iter().flat_map(|package| prefixes(package)) {
             let next = to_u32(numbers.len());

@@ -14,7 +14,7 @@ use super::read::read_file;
 use super::source_info::SourceInfo;
 use crate::proto::{Lines, Outline, Span};
 use crate::schema::element::DescriptorPath;
-use crate::schema::{ElementId, FileId, LinkError, MessageId, Pool};
+use crate::schema::{ElementId, File, FileId, LinkError, MessageId, Pool};
 use crate::wording;
 
 /// Linked files.
@@ -39,7 +39,7 @@ pub struct FileSet {
 #[derive(Debug)]
 pub struct BrokenFile {
     /// Its name in the pool.
-    pub name: Box<str>,
+    pub name: Arc<str>,
     /// What is wrong with it, in the order of the text.
     pub errors: Vec<InputError>,
 }
@@ -91,7 +91,7 @@ impl FileSet {
 
     /// Adds the errors of files that could not be parsed or linked.
     pub(super) fn add_errors(&mut self, parsed: Vec<BrokenFile>, linked: Vec<LinkError>, input: &str) {
-        let mut broken: BTreeMap<Box<str>, Vec<InputError>> =
+        let mut broken: BTreeMap<Arc<str>, Vec<InputError>> =
             parsed.into_iter().map(|file| (file.name, file.errors)).collect();
         for error in linked {
             // After many broken files, one error of each is enough. But none may be left out: the others are compared.
@@ -101,27 +101,31 @@ impl FileSet {
                 errors.push(link_error(error, &self.source_map, input));
             }
         }
-        let file = |(name, mut errors): (Box<str>, Vec<InputError>)| {
+        let file = |(name, mut errors): (Arc<str>, Vec<InputError>)| {
             errors.sort_by_key(|error| error.location.as_ref().map(|at| (at.line, at.column)));
             BrokenFile { name, errors }
         };
         self.broken = broken.into_iter().map(file).collect();
     }
 
-    /// Treats the files of a package and its subpackages as if they were only imported. `*` in the pattern stands for any text.
-    /// Returns whether there is such a package.
+    /// Treats the files of a package and its subpackages, or those at a path, as if they were only imported. `*` in the pattern stands
+    /// for any text. Returns whether there are such files.
     pub(super) fn exclude(&mut self, pattern: &str) -> bool {
-        let Self { pool, own, is_own, .. } = self;
-        let patterns = [pattern, &format!("{pattern}.*")];
-        let is_it = |package: &str| patterns.iter().any(|pattern| wording::matches(pattern, package));
-        let is_excluded = |id: &FileId| is_it(&pool[*id].package);
+        let Self { pool, own, is_own, broken, .. } = self;
+        let is_path = pattern.contains('/');
+        let pattern = pattern.trim_start_matches("./").trim_end_matches('/');
+        let patterns = [pattern, &format!("{pattern}{}*", if is_path { '/' } else { '.' })];
+        let matches = |text: &str| patterns.iter().any(|pattern| wording::matches(pattern, text));
+        let is_it = |file: &File| matches(if is_path { &file.name } else { &file.package });
+        let broken_count = broken.extract_if(.., |file| is_path && matches(&file.name)).count();
+        let is_excluded = |id: &FileId| is_it(&pool[*id]);
         for id in own.iter().filter(|id| is_excluded(id)) {
             is_own[id.0 as usize] = false;
             self.excluded.push(*id);
         }
         own.retain(|id| !is_excluded(id));
 
-        pool.files.iter().any(|file| is_it(&file.package))
+        broken_count > 0 || pool.files.iter().any(is_it)
     }
 
     /// Own files that were excluded.

@@ -133,10 +133,10 @@ impl<'a> ImportResolver<'a> {
     /// Adds an `-I` directory. A commit may lack it.
     fn add_directory(&mut self, path: &Path, input: &str) -> Result<(), InputError> {
         let inside = match &self.trees[0].files {
-            // A submodule is another repository, of which only the files on disk are available.
-            FileTree::Git(snapshot) => {
-                snapshot.inside(path).filter(|path| snapshot.submodule(path).is_none())
-            }
+            // Submodules and ignored directories are only available on disk.
+            FileTree::Git(snapshot) => snapshot
+                .inside(path)
+                .filter(|path| snapshot.submodule(path).is_none() && !snapshot.is_ignored(path)),
             // A symbolic link may lead out of the repository.
             FileTree::Disk => {
                 let real = path.canonicalize().ok().filter(|real| real.is_dir());
@@ -224,7 +224,17 @@ impl<'a> ImportResolver<'a> {
             let path = index.find(import, if from.tree == 0 { &from.path } else { "" })?;
             Some(Place { tree: 0, path: path.into() })
         };
-        self.find_in_directories(import).or_else(nearby).or_else(in_repository)
+        let own = || nearby().or_else(in_repository);
+        match (self.find_in_directories(import), self.trees[0].files.snapshot()) {
+            // If the file has left the repository since the commit, today's version must not replace the old one.
+            (Some(outside), Some(snapshot)) if outside.tree > 0 => {
+                let has_left = |it: &Place| {
+                    it.tree == 0 && snapshot.on_disk(Path::new(&*it.path)).is_some_and(|path| !path.exists())
+                };
+                own().filter(has_left).or(Some(outside))
+            }
+            (found, _) => found.or_else(own),
+        }
     }
 
     /// The file that an import means in the `-I` directories.

@@ -102,7 +102,7 @@ fn no_schema(input: &str) -> InputError {
 
 /// The type of a JSON object. If it is broken, native data is the default, because a broker may have stored it.
 fn detect_object(bytes: &[u8], input: &str) -> Result<InputType, InputError> {
-    const OTHERS: [&str; 5] = ["file", "reason", "error_code", "fields", "symbols"];
+    const OTHERS: [&str; 6] = ["$schema", "file", "reason", "error_code", "fields", "symbols"];
     let (mut keys, mut message) = (HashSet::<&str>::new(), None);
     let text = native::to_utf8(bytes);
     let read = native::each_member(&text, |key, value| {
@@ -123,6 +123,10 @@ fn detect_object(bytes: &[u8], input: &str) -> Result<InputType, InputError> {
     }
     if has_any(&["fields", "symbols"]) {
         return Ok(InputType::Avro);
+    }
+    if has_any(&["$schema"]) {
+        return Err(InputError::new("unsupported-input", input, "JSON Schema is not supported")
+            .help("pass a Protobuf or Avro schema"));
     }
     if has_any(&["file"]) {
         let help = "pass a binary one: `buf build -o image.binpb`, `protoc --include_imports -o FILE`";

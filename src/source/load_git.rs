@@ -44,19 +44,9 @@ pub(super) fn load_history(
     let snapshots = git::find(&repository, arg, &path, &mut out.notes)?;
     // The repository has no commit yet.
     out.is_new = snapshots.is_empty();
-    let old_paths = if arg.path.is_none() {
-        let mut paths = git::follow_renames(&snapshots, &path, revision)?;
-        for (old, old_path) in
-            snapshots.iter().zip(&mut paths).filter(|(old, _)| is_avro(&path) && !old.exists(&path))
-        {
-            let tree = tree_of(proposed.unwrap_or_default(), &repository)?;
-            if let Some(found) = avro_changes::old_path(&path, old, &tree, options) {
-                *old_path = found;
-            }
-        }
-        paths
-    } else {
-        vec![path.clone(); snapshots.len()]
+    let old_paths = match (arg.path, proposed) {
+        (None, Some(proposed)) => old_paths(&snapshots, &path, (proposed, revision), options)?,
+        _ => vec![path.clone(); snapshots.len()],
     };
     if let (Some(latest), Some(proposed), None) = (snapshots.last(), proposed, arg.path) {
         out.notes.extend(moved_into(&path, latest, proposed));
@@ -66,7 +56,8 @@ pub(super) fn load_history(
     let mut missing = None;
     // The names of the newest versions that lack the path.
     let mut lacking = Vec::new();
-    for (snapshot, old_path) in snapshots.into_iter().zip(old_paths) {
+    let ages = (0..snapshots.len()).rev();
+    for ((snapshot, old_path), age) in snapshots.into_iter().zip(old_paths).zip(ages) {
         let label = snapshot.shown(&old_path);
         match snapshot.try_exists(&old_path) {
             Ok(true) => {
@@ -89,11 +80,16 @@ pub(super) fn load_history(
                     }
                     // Otherwise, the error could never be corrected.
                     Err(error) if error.kind == "syntax" && is_avro(&path) && arg.path.is_none() => {
-                        out.notes.push(format!(
-                            "not compared with `{label}`, which has errors: {}",
-                            error.message
-                        ));
+                        out.notes.push(not_compared(&label, &error));
                         out.is_new = true;
+                    }
+                    Err(error) if ["syntax", "link"].contains(&error.kind) && age > 0 => {
+                        out.notes.push(not_compared(&label, &error));
+                    }
+                    Err(error) if ["syntax", "link"].contains(&error.kind) && arg.path.is_none() => {
+                        out.inputs.push(Err(error.help(
+                            "the old version has errors, so compare with an earlier one: `--against git:REF`",
+                        )));
                     }
                     version => out.add(version),
                 }
@@ -111,16 +107,8 @@ pub(super) fn load_history(
             }
         }
     }
-    if let [first, newer @ ..] = &lacking[..]
-        && !out.inputs.is_empty()
-    {
-        let what = if arg.is_pattern() { "tag" } else { "commit" };
-        let who = match newer.len() {
-            0 => format!("{first} does"),
-            1 => format!("{first} and 1 newer {what} do"),
-            count => format!("{first} and {count} newer {what}s do"),
-        };
-        out.notes.push(format!("{who} not contain `{}`", path.display()));
+    if !out.inputs.is_empty() {
+        out.notes.extend(lacking_note(&lacking, arg, &path));
     }
     if out.is_new && out.inputs.is_empty() && !out.skipped.is_empty() {
         out.notes.push(format!("all schemas are new: there are none in {}", arg.place()));
@@ -137,6 +125,42 @@ pub(super) fn load_history(
         ));
     }
     Ok(out)
+}
+
+/// The path that a proposed schema had in each snapshot.
+fn old_paths(
+    snapshots: &[Snapshot],
+    path: &Path,
+    (proposed, revision): (&str, &str),
+    options: &Options<'_>,
+) -> Result<Vec<PathBuf>, InputError> {
+    let mut paths = git::follow_renames(snapshots, path, revision)?;
+    for (old, old_path) in
+        snapshots.iter().zip(&mut paths).filter(|(old, _)| is_avro(path) && !old.exists(path))
+    {
+        if let Some(found) = avro_changes::old_path(path, old, &tree_of(proposed, &old.repository)?, options)
+        {
+            *old_path = found;
+        }
+    }
+    Ok(paths)
+}
+
+/// A note about a commit with errors, which nobody can correct.
+fn not_compared(label: &str, error: &InputError) -> String {
+    format!("not compared with `{label}`, which has errors: {}", error.message)
+}
+
+/// A note about the newest versions, if they lack a path.
+fn lacking_note(versions: &[String], arg: &GitArg<'_>, path: &Path) -> Option<String> {
+    let (first, newer) = versions.split_first()?;
+    let what = if arg.is_pattern() { "tag" } else { "commit" };
+    let who = match newer.len() {
+        0 => format!("{first} does"),
+        1 => format!("{first} and 1 newer {what} do"),
+        count => format!("{first} and {count} newer {what}s do"),
+    };
+    Some(format!("{who} not contain `{}`", path.display()))
 }
 
 /// The repository, the path in it, and the revision of the proposed schema.

@@ -152,8 +152,7 @@ impl Input {
         }
     }
 
-    /// Leaves out the files of a package and its subpackages. `*` in the pattern stands for any text. Returns whether there is such
-    /// a package.
+    /// Leaves out the files of a package and its subpackages, or those at a path. Returns whether there are such files.
     pub fn exclude(&mut self, pattern: &str) -> bool {
         match &mut self.content {
             Content::Files(files) => Arc::get_mut(files).is_some_and(|files| files.exclude(pattern)),

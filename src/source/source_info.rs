@@ -45,7 +45,7 @@ impl SourceInfo {
 
     /// The position of a declaration, or of the innermost declaration around it that has one.
     pub(super) fn locate(&self, wanted: &DescriptorPath) -> Option<Location> {
-        let file = self.files.get_or_init(|| self.files()).get(&wanted.file)?;
+        let file = self.files.get_or_init(|| self.files()).get(&*wanted.file)?;
         let locations = file.locations.get_or_init(|| self.locations(file.range.clone()));
         let nearest = |path: &[i32], shortest: usize| {
             let mut lengths = (shortest..=path.len()).rev();
@@ -59,7 +59,7 @@ impl SourceInfo {
             None => nearest(&wanted.path, 1),
         };
         let [line, column, end_line, end_column] = found?.map(|n| n.saturating_add(1));
-        Some(Location { file: wanted.file.clone(), line, column, end_line, end_column, text: None })
+        Some(Location { file: (*wanted.file).into(), line, column, end_line, end_column, text: None })
     }
 
     fn files(&self) -> HashMap<Box<str>, FileInfo> {

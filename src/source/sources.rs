@@ -163,7 +163,7 @@ impl Loader<'_, '_> {
     fn read(&mut self, files: Vec<Unread>) -> Result<Vec<Unread>, InputError> {
         let (max_size, input) = (self.max_size, self.input);
         let parsed = parallel::map(files, 8, |file| {
-            let parsed = parse(&file.name, file.text.as_ref(), max_size, input);
+            let parsed = parse(&file, max_size, input);
             (file, parsed)
         });
         let mut new = Vec::new();
@@ -197,7 +197,7 @@ impl Loader<'_, '_> {
             if self.errors.len() >= MAX_ERRORS {
                 errors.truncate(1);
             }
-            self.errors.push(BrokenFile { name: (*name).into(), errors });
+            self.errors.push(BrokenFile { name, errors });
             return Ok(());
         }
         let mut found = HashMap::with_capacity(parsed.imports.len());
@@ -287,17 +287,14 @@ fn link_sources(
 }
 
 /// Reads and parses one file. A file without a text is built in.
-fn parse(
-    name: &str,
-    text: Option<&SourceText>,
-    max_size: MaxSize,
-    input: &str,
-) -> Result<ParsedFile, InputError> {
+fn parse(file: &Unread, max_size: MaxSize, input: &str) -> Result<ParsedFile, InputError> {
+    let (name, text) = (&*file.name, file.text.as_ref());
     let bytes = match text {
         Some(text) => text.try_read(input, max_size)?,
         None => Cow::Borrowed(proto::bundled(name).unwrap_or_default().as_bytes()),
     };
-    let parsed = proto::parse(name, &bytes);
+    let parsed =
+        if file.place.is_some() { proto::parse(name, &bytes) } else { proto::parse_generated(name, &bytes) };
     if parsed.declared > MAX_DECLARED {
         return Err(too_many(input));
     }

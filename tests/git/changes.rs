@@ -32,3 +32,65 @@ fn a_type_that_was_missing_before_is_no_error() {
     s.write("repo/new.proto", &user.replace("User", "New"));
     s.check("repo", &[]).is(2, &["cannot find `ci.Rec`", "new.proto:1:"]);
 }
+
+const USER: &str = "import 'lib/rec.proto'; message User { optional ci.Rec rec = 1; } service S { rpc Get(User) returns (ci.Rec); }";
+
+#[test]
+fn a_file_that_left_the_repository_is_compared_with_its_old_version() {
+    let s = Scratch::with_repository();
+    s.commit(&[("lib/rec.proto", &rec("int32")), ("user.proto", USER), (".gitignore", "deps")]);
+    s.git("repo", &["rm", "-qr", "lib"]);
+    s.check("repo", &[]).is(2, &["cannot find `ci.Rec`"]).lacks("PACKAGE_RENAMED");
+    for directory in ["../other", "deps"] {
+        s.write(&format!("repo/{directory}/lib/rec.proto"), &rec("string"));
+        s.check("repo", &["-I", directory]).is(1, &["from int32 to string"]);
+        s.check("repo", &["-I", directory, "--staged"]).is(1, &["from int32 to string"]);
+    }
+}
+
+#[test]
+fn templates_and_directories_can_be_excluded() {
+    let s = Scratch::with_repository();
+    s.commit(&[("drafts/rec.proto", &rec("int32")), ("user.proto", "message User {}")]);
+    s.write("repo/new.proto", "message {{name}} {}");
+    s.check("repo", &[]).is(2, &["`--exclude ./PATH`"]);
+    s.write("repo/drafts/rec.proto", &rec("string"));
+    s.check("repo", &["--exclude", "./new.proto"]).is(1, &[]).lacks("template");
+    s.check("repo", &["--exclude", "./new.proto", "--exclude", "drafts/"]).is(0, &["1 excluded file"]);
+}
+
+#[test]
+fn a_renamed_root_is_compared_with_the_only_message_that_is_gone() {
+    let s = Scratch::with_repository();
+    s.commit(&[("rec.proto", &(rec("int32") + "message Z {}"))]);
+    s.write("repo/rec.proto", &(rec("string").replace("Rec", "Record") + "message Z {}"));
+    s.check("repo", &["--root", "ci.Record", "--contract", "wire"]).is(1, &["from int32 to string"]);
+}
+
+#[test]
+fn json_identifies_fields_by_name() {
+    let s = Scratch::with_repository();
+    let check = |body: &str| {
+        s.write("repo/rec.proto", &rec("int32").replace("int32 a = 1;", body));
+        s.check("repo", &["--encoding=json", "--contract=wire", "--strategy=BACKWARD"])
+    };
+    s.commit(&[("rec.proto", &rec("int32"))]);
+    check("bool b = 2 [json_name = 'a'];")
+        .is(1, &["`ci.Rec.b` has the JSON name of `a`, but contains a boolean instead of a number"]);
+    check("int32 b = 2 [json_name = 'a'];").is(0, &[]);
+    check("enum E { Z = 0; } E a = 1;").is(0, &[]);
+}
+
+#[test]
+fn a_release_is_not_compared_with_broken_tags_or_pre_releases() {
+    let s = Scratch::with_repository();
+    for (tag, field) in [("v1", "int32"), ("v2", "="), ("v3", "int32"), ("v4-rc1", "string"), ("v4", "int32")]
+    {
+        s.commit(&[("rec.proto", &rec(field))]);
+        s.git("repo", &["tag", tag]);
+    }
+    let args = ["--against", "git:v*", "--strategy", "FULL_TRANSITIVE"];
+    s.check_with("repo", &args, &[("CI_COMMIT_TAG", "v4")])
+        .is(0, &["not compared with `git:v2:", "2 versions"]);
+    s.check("repo", &["--against", "git:v2"]).is(2, &["compare with an earlier one"]);
+}

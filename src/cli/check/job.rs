@@ -40,7 +40,7 @@ pub(super) struct Job {
     checker: Checker,
     pub(super) contract: Contract,
     pub(super) encoding: Encoding,
-    /// Patterns for packages to leave out.
+    /// Patterns for packages and paths to leave out.
     pub(super) exclude: Vec<String>,
     /// The topics of notes that fail the check, or `notes` for all.
     deny: Vec<&'static str>,
@@ -225,7 +225,14 @@ impl Job {
             subject.add_errors(history.all_errors());
             subject.compared_with = self.compared_with.clone().or_else(|| self.merge_base(history));
             subject.notes.extend(history.notes.iter().map(Note::about_run));
-            subject.notes.extend(history.unchecked(self.contract).map(Note::about_run));
+            if subject.findings.is_empty() {
+                subject.notes.extend(history.unchecked(self.contract).map(Note::about_run));
+            }
+            let may_be_registered =
+                self.operation == Some(Operation::Register) && !subject.findings.is_empty();
+            if may_be_registered || self.strategy.parse().is_ok_and(Strategy::is_transitive) {
+                subject.notes.extend(history.only_latest().map(Note::about_run));
+            }
             let is_new = history.is_new || self.against.is_empty();
             if history.versions.is_empty() && !is_new && self.operation.is_none() {
                 subject.add_errors([self.nothing_to_compare_with()]);
@@ -305,7 +312,9 @@ impl Job {
         InputError::new("empty-history", &history, "there is no version to compare with").help(
             match self.contract {
                 Contract::Pulsar => "if this is the first version, a registry accepts it: `--as register`",
-                Contract::Wire => "if this is the first version, add it to the history",
+                Contract::Wire => {
+                    "if this is the first version, register it, or add it to the history as version 1"
+                }
             },
         )
     }

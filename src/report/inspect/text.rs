@@ -126,7 +126,7 @@ fn write_files(files: &[File], style: Style, out: &mut dyn io::Write) -> io::Res
     for file in files {
         let package = if file.package.is_empty() { "no package" } else { &file.package };
         let [file_name, file_dialect, package] =
-            [&file.name, &file.dialect, package].map(words::escape_control);
+            [&*file.name, &*file.dialect, package].map(words::escape_control);
         writeln!(out, "  {file_name:name$}  {file_dialect:dialect$}  {package}")?;
         let mut start = "    imports ";
         for import in &file.imports {

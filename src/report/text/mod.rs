@@ -205,6 +205,15 @@ pub fn write_details(report: &Report, out: &mut dyn io::Write) -> io::Result<()>
         for (element, entry) in findings.chain(notes) {
             let element = words::escape_control(element);
             writeln!(out, "to accept the change to `{element}`, add this to protoward.toml:\n\n{entry}")?;
+            if let (Some(name), [_, _, ..]) =
+                (subject.name.as_ref().filter(|name| **name != subject.proposed), &report.subjects[..])
+            {
+                writeln!(
+                    out,
+                    "# Or only for `{}`: as [[subject.allow]], below that subject.\n",
+                    words::escape_control(name)
+                )?;
+            }
         }
     }
     Ok(())

@@ -87,7 +87,7 @@ fn commit(repository: &Repository, arg: &GitArg<'_>, revision: &str) -> Result<S
 /// The tags that match a pattern, in version order: `v1.9`, `v1.10-rc1`, `v1.10`.
 ///
 /// In the build of a tag, this leaves out tags at the checked commit, which would be compared with itself, and later ones. Those
-/// have a higher version, or contain the commit.
+/// have a higher version, or contain the commit. A final release is only compared with other final ones.
 fn tags(
     repository: &Rc<Repository>,
     arg: &GitArg<'_>,
@@ -105,6 +105,12 @@ fn tags(
     let mut tags: Vec<_> = tags.map(|(tree, tag)| (Release::parse(tag), tag, tree)).collect();
     if let Some(current) = current.as_deref().and_then(Release::parse) {
         tags.retain(|(release, ..)| !release.as_ref().is_some_and(|it| it.is_at_least(&current)));
+        let is_final = |(release, ..): &(Option<Release<'_>>, _, _)| {
+            !release.as_ref().is_some_and(Release::is_prerelease)
+        };
+        if !current.is_prerelease() && tags.iter().any(is_final) {
+            tags.retain(is_final);
+        }
     }
     tags.sort();
     if tags.is_empty() {

@@ -94,6 +94,14 @@ impl Snapshot {
         self.repository.sources(self.tree().unwrap_or(":"), || self.read_sources())
     }
 
+    /// Whether a directory exists on disk, but git knows no file in it, as with downloaded dependencies.
+    pub(in super::super) fn is_ignored(&self, directory: &Path) -> bool {
+        let lacks_it = |files: Rc<str>| !files.split('\0').any(|file| Path::new(file).starts_with(directory));
+        !self.exists(directory)
+            && self.on_disk(directory).is_some_and(|path| path.is_dir())
+            && self.repository.files(None).is_ok_and(lacks_it)
+    }
+
     fn read_sources(&self) -> Option<FileIndex> {
         let args = match self.tree() {
             Some(tree) => vec!["ls-tree", "-r", "-z", "--full-tree", tree],

@@ -69,7 +69,7 @@ impl<'t> Release<'t> {
         Some(Self { prefix, parts, tag })
     }
 
-    fn is_prerelease(&self) -> bool {
+    pub(super) fn is_prerelease(&self) -> bool {
         self.parts.iter().any(|(_, is_release, _)| !is_release)
     }
 

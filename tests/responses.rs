@@ -1,0 +1,86 @@
+//! Checks against saved responses from registries.
+
+use serde_json::{Value, json};
+
+use crate::support::scratch::{Output, Scratch};
+
+fn check(name: &str, proposed: &str, history: &Value, options: &[&str]) -> Output {
+    let s = Scratch::new();
+    s.write(name, proposed);
+    s.write("history.json", &history.to_string());
+    s.check(".", &[&[name, "--against", "history.json"], options].concat())
+}
+
+fn record(field: &Value) -> String {
+    json!({"type": "record", "name": "R", "fields": [{"name": "a", "type": field}]}).to_string()
+}
+
+fn proto(body: &str) -> String {
+    format!("syntax = 'proto3'; message M {{ {body} }}")
+}
+
+fn confluent(body: &str) -> Value {
+    json!({"schemaType": "PROTOBUF", "schema": proto(body)})
+}
+
+#[test]
+fn a_response_may_spell_out_the_entry_of_a_map() {
+    let history = confluent(
+        "repeated AEntry a = 1; message AEntry { option map_entry = true; string key = 1; int32 value = 2; }",
+    );
+    check("m.proto", &proto("map<string, int32> a = 1;"), &history, &[]).is(0, &[]).lacks("note");
+    check("m.proto", &proto("map<string, bytes> a = 1;"), &history, &[]).is(1, &["from int32 to bytes"]);
+}
+
+#[test]
+fn an_entry_may_contain_itself() {
+    let endless = confluent(
+        "repeated E a = 1; message E { option map_entry = true; string key = 1; repeated E value = 2; }",
+    );
+    check("m.json", &endless.to_string(), &confluent("int32 a = 1;"), &[]).is(1, &["`M.a`"]);
+}
+
+#[test]
+fn a_transitive_strategy_needs_more_than_the_latest_version() {
+    let schema = record(&json!("int"));
+    let history = |version| json!({"version": version, "type": "AVRO", "data": schema});
+    check("r.avsc", &schema, &history(1), &["--strategy=FULL_TRANSITIVE"]).is(0, &["only version 1"]);
+    check("r.avsc", &schema, &history(0), &["--strategy=FULL_TRANSITIVE"]).is(0, &[]).lacks("only version");
+    check("r.avsc", &schema, &history(1), &[]).is(0, &[]).lacks("only version");
+}
+
+#[test]
+fn logical_types_must_keep_their_meaning() {
+    let logical = |name, logical| json!({"type": name, "logicalType": logical, "precision": 9});
+    for (old, new, exit) in [
+        (logical("int", "date"), logical("long", "timestamp-millis"), 1),
+        (logical("long", "time-micros"), logical("long", "timestamp-micros"), 1),
+        (json!("string"), logical("bytes", "decimal"), 1),
+        (logical("bytes", "decimal"), json!("string"), 1),
+        (json!("string"), logical("string", "uuid"), 0),
+        (json!("long"), logical("long", "timestamp-millis"), 0),
+    ] {
+        check(
+            "r.avsc",
+            &record(&new),
+            &json!({"schema": record(&old)}),
+            &["--contract=wire", "--strategy=BACKWARD"],
+        )
+        .is(exit, &[]);
+    }
+}
+
+#[test]
+fn the_broker_has_its_own_words_for_invalid_avro_schemas() {
+    let upload = json!({"type": "JSON", "schema": record(&json!("nothing"))}).to_string();
+    let output = check("r.json", &upload, &json!([]), &["--as=register", "--format=broker"]);
+    assert!(output.text.starts_with("Invalid schema definition data for JSON schema\n"), "{output:?}");
+}
+
+#[test]
+fn a_new_key_type_is_mentioned_although_the_broker_accepts_it() {
+    let pair = |key| json!({"type": "KEY_VALUE", "data": {"key": "", "value": ""}, "properties": {"key.schema.type": key}});
+    check("r.json", &pair("INT64").to_string(), &pair("STRING"), &["--as=test"])
+        .is(0, &["from STRING / BYTES to INT64 / BYTES"])
+        .lacks("nothing has changed");
+}
