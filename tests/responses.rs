@@ -38,6 +38,8 @@ fn an_entry_may_contain_itself() {
         "repeated E a = 1; message E { option map_entry = true; string key = 1; repeated E value = 2; }",
     );
     check("m.json", &endless.to_string(), &confluent("int32 a = 1;"), &[]).is(1, &["`M.a`"]);
+    let endless = confluent("repeated E a = 1; message E { option map_entry = true; E value = 2; }");
+    check("m.json", &endless.to_string(), &confluent("map<string, int32> a = 1;"), &[]).is(1, &[]);
 }
 
 #[test]

@@ -21,6 +21,9 @@ pub use schema::Schema;
 /// What the writer has in a [`Problem`] about a member that is read as another one. No type can have this name.
 pub const UNION_MEMBER: &str = "union member";
 
+/// How a [`ParseError`] about an unknown type ends.
+pub const NOT_DEFINED: &str = "is not defined";
+
 /// Why a text is not a schema.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ParseError {

@@ -3,12 +3,12 @@
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
-use super::ParseError;
 use super::defaults::{Defaults, Rule};
 use super::json::{self, Json, Members, Value};
 use super::names::{is_name, is_namespace, java_float};
 use super::object::{Object, error};
 use super::schema::{Field, Kind, Name, Order, Primitive, Schema, Type, TypeId};
+use super::{NOT_DEFINED, ParseError};
 use crate::wording;
 
 /// Keys with a meaning. All others are properties.
@@ -317,7 +317,7 @@ impl Parser {
                 let nearest = wording::nearest(name, self.complete.keys().map(|name| &**name));
                 let hint = nearest.map(|name| format!("; did you mean `{}`?", wording::cut(name)));
                 let name = wording::cut(name);
-                return error(found.at, format!("type `{name}` is not defined{}", hint.unwrap_or_default()));
+                return error(found.at, format!("type `{name}` {NOT_DEFINED}{}", hint.unwrap_or_default()));
             };
             targets[id] = *target;
         }

@@ -110,7 +110,7 @@ pub(super) struct Check {
     /// Check only this message and the types it uses.
     ///
     /// Use this for the message type of a topic. Can be repeated. By default, all messages and services are checked. Schema
-    /// data from a registry specifies its own root message.
+    /// data from Pulsar specifies its own root message.
     #[arg(long, value_name = "MESSAGE")]
     pub(super) root: Vec<String>,
 
@@ -242,7 +242,7 @@ pub(super) struct Inspect {
 
     /// Show only this message and the types it uses.
     ///
-    /// Can be repeated. By default, all messages are shown. Schema data from a registry specifies its own root message.
+    /// Can be repeated. By default, all messages are shown. Schema data from Pulsar specifies its own root message.
     #[arg(long, value_name = "MESSAGE")]
     pub(super) root: Vec<String>,
 
@@ -305,7 +305,7 @@ pub(super) struct HistoryArgs {
     /// Compare only this message and the types it uses.
     ///
     /// Use this for the message type of a topic. Can be repeated. By default, all messages and services are compared. Schema
-    /// data from a registry specifies its own root message.
+    /// data from Pulsar specifies its own root message.
     #[arg(long, value_name = "MESSAGE")]
     pub(super) root: Vec<String>,
 

@@ -29,7 +29,9 @@ pub(super) fn changed_names(
             out.push(Violation { replaced, ..violation });
             continue;
         }
-        out.extend(reused_names(pools, pair).map(|it| Violation { replaced, ..it }));
+        if replaced.is_none() {
+            out.extend(reused_names(pools, pair));
+        }
         let names = OnceCell::new();
         for (at, field) in (0..).zip(&reader[pair[1]].fields) {
             let Some(written) = writer[pair[0]].position(field.number) else { continue };

@@ -353,8 +353,7 @@ fn moved_names<'p>(old: &[Named<'_>], new: &[Named<'p>]) -> HashSet<&'p str> {
 /// Whether a declaration without a counterpart was removed. Otherwise, its file only has errors now, or several copies became one.
 /// A copy that was there before does not count: it may be an old version.
 fn is_removed(old: &Named<'_>, moved_names: &HashSet<&str>, proposed: &FileSet) -> bool {
-    let is_broken = || proposed.broken().binary_search_by(|file| (*file.name).cmp(old.path())).is_ok();
-    old.is_own && !moved_names.contains(old.name) && !is_broken()
+    old.is_own && !moved_names.contains(old.name) && !proposed.is_broken(old.path())
 }
 
 fn match_services(sides: &[Side<'_>; 2]) -> Vec<(ServiceId, Option<ServiceId>)> {

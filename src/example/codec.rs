@@ -190,7 +190,9 @@ impl<'a> Codec<'a> {
         let fields = self.fields_of(id, &message.descriptor()).into_iter().filter_map(|field| {
             let key = if keys == Keys::Names { field.name.to_string() } else { field.number.to_string() };
             // An entry of a map always has a key and a value.
-            let value = if self.pool[id].map_entry && self.is_map {
+            // Handwritten entries may contain themselves.
+            let is_entry = matches!(field.target, Target::Message(inner) if self.pool[inner].map_entry);
+            let value = if self.pool[id].map_entry && self.is_map && !is_entry {
                 message.get_field_by_number(field.number.cast_unsigned())?
             } else {
                 get(message, field)?

@@ -72,6 +72,7 @@ fn help(
     is_older: bool,
 ) -> Option<&'static str> {
     Some(match (problem.kind, direction) {
+        (ProblemKind::TooComplex, _) => "use fewer records in unions, or nest types less deeply",
         _ if problem.reason.is_some_and(|reason| reason.starts_with("aliases")) => {
             "remove the aliases, and keep the old names"
         }

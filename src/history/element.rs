@@ -211,6 +211,7 @@ fn type_name(pool: &Pool, file: &File, field: &Field) -> String {
             let types = pool[entry]
                 .fields
                 .iter()
+                .take(2)
                 .filter(|field| !field.map)
                 .map(|field| type_name(pool, file, field));
             format!("map<{}>", types.collect::<Vec<_>>().join(", "))

@@ -31,7 +31,7 @@ pub fn check(
     let Some(files) = proposed.files() else { return subject };
     let pool = &**files.pool();
     let is_own = |file: FileId| files.is_own(file) && !pool[file].is_broken;
-    subject.excluded = files.excluded().len();
+    subject.excluded = files.excluded();
     subject.files = files.own().iter().filter(|file| is_own(**file)).count();
     subject.messages = pool.messages.iter().filter(|it| !it.map_entry && is_own(it.file)).count();
     subject.services = pool.services.iter().filter(|it| is_own(it.file)).count();
@@ -55,10 +55,9 @@ pub fn check(
             let message = format!(
                 "the schema has no message or service in common with {existing}, so nothing was compared"
             );
+            let wire = if contract == Contract::Wire { "" } else { " --contract wire" };
             let error = InputError::new("nothing-in-common", &proposed.label, message);
-            collector.subject.add_errors([error.help(
-                "name an older version of the same schema; if its message was renamed, add `--root NEW_NAME --contract wire`",
-            )]);
+            collector.subject.add_errors([error.help(format!("name an older version of the same schema; if its message was renamed, add `--root NEW_NAME{wire}`"))]);
         }
         matches = Some(found);
     }
@@ -120,12 +119,11 @@ fn add_releases(latest: &Input, proposed: &Pool, matches: &Matches, findings: &m
 /// nobody can use it there.
 fn report_broken(proposed: &FileSet, compared: &[&Input], subject: &mut Subject) {
     let existing = || compared.iter().filter_map(|input| Some((input.files()?, &input.label)));
-    let is_broken =
-        |files: &FileSet, name: &str| files.broken().binary_search_by(|file| (*file.name).cmp(name)).is_ok();
+
     let mut unchanged = Vec::new();
     for file in proposed.broken() {
         let text = proposed.text(&file.name);
-        let is_same = |old: &FileSet| is_broken(old, &file.name) && old.text(&file.name) == text;
+        let is_same = |old: &FileSet| old.is_broken(&file.name) && old.text(&file.name) == text;
         if text.is_some() && existing().any(|(old, _)| is_same(old)) {
             unchanged.push(file);
         } else {
@@ -150,7 +148,7 @@ fn report_broken(proposed: &FileSet, compared: &[&Input], subject: &mut Subject)
             old.broken().iter().partition(|file| old.text(&file.name).is_some());
         errors.extend(others.into_iter().flat_map(|file| file.errors.iter().cloned()));
         let corrected: Vec<&BrokenFile> =
-            sources.into_iter().filter(|file| !is_broken(proposed, &file.name)).collect();
+            sources.into_iter().filter(|file| !proposed.is_broken(&file.name)).collect();
         let help = "to find breaks in them, compare with the last version without errors: `--against`";
         add_note(&corrected, &version_name(label, None), help);
     }

@@ -1,12 +1,13 @@
 //! Reports types that no file declares. Only their names are compared.
 
+use std::cell::LazyCell;
 use std::collections::BTreeMap;
 
 use foldhash::{HashMap, HashSet};
 
 use super::{Note, Subject};
 use crate::schema::element::Aspect;
-use crate::schema::{ElementId, MessageId, Pool, ServiceId, Target};
+use crate::schema::{ElementId, MessageId, Pool, ServiceId, Target, simple_name};
 use crate::source::{FileSet, Input, InputError, Location, is_test_or_third_party, version_name};
 use crate::wording;
 
@@ -16,12 +17,11 @@ pub fn report_unknown_types(proposed: &FileSet, existing: &[&Input], subject: &m
     let mut unknown: BTreeMap<&str, Option<Location>> = BTreeMap::new();
     let used = users(proposed.pool());
     let existing = existing.iter().filter_map(|input| Some((*input, &**input.files()?)));
-    let declared: Vec<_> = existing
+    let older: Vec<_> = existing
         .clone()
         .filter(|_| !used.is_empty())
         .map(|(input, files)| {
-            let types = declared(files).chain(declared(proposed).filter(|(_, file)| files.is_skipped(file)));
-            (input, files, users(files.pool()), types.collect::<HashMap<_, _>>())
+            (input, files, users(files.pool()), LazyCell::new(|| declaring_files(files, proposed)))
         })
         .collect();
     let mut reported = HashSet::default();
@@ -32,7 +32,7 @@ pub fn report_unknown_types(proposed: &FileSet, existing: &[&Input], subject: &m
             || std::iter::successors(Some(scope(proposed.pool(), user)), |it| Some(it.rsplit_once('.')?.0));
         let full_names = || scopes().map(|scope| format!("{scope}.{name}")).chain([name.to_owned()]);
         // The file may have lacked the type before, too.
-        let mut newly_unknown = declared
+        let mut newly_unknown = older
             .iter()
             .rev()
             .filter(|(_, old, used, _)| !old.is_skipped(file) && !used.contains_key(&(name, file)));
@@ -41,19 +41,20 @@ pub fn report_unknown_types(proposed: &FileSet, existing: &[&Input], subject: &m
                 .find_map(|name| types.get(&*name))
                 .map(|file| (version_name(&input.label, input.version), file))
         });
-        let Some((version, file)) =
-            found.filter(|_| !proposed.excluded().contains(&proposed.pool().file(user)))
+        let Some((version, file)) = found.filter(|_| !proposed.is_excluded(proposed.pool().file(user)))
         else {
             unknown.entry(name).or_insert_with(place);
             continue;
         };
         // The errors of the file are the reason.
-        if proposed.broken().iter().any(|broken| *broken.name == **file) || !reported.insert(name) {
+        if proposed.is_broken(file) || !reported.insert((*file, simple_name(name))) {
             continue;
         }
         let message = format!("cannot find `{}`, which exists in {version}", wording::cut(name));
-        let help = "restore its file, correct the name or the import, or add the directory with the file: `-I DIR`; if another \
-                    repository has it now, leave out its package: `--exclude PACKAGE`";
+        let help = format!(
+            "it was in `{file}`: restore that file, correct the name or the import, or add `-I DIR`; if another \
+             repository has it now, leave out its package: `--exclude PACKAGE`"
+        );
         let error = InputError::new("missing-type", &subject.proposed, message).help(help);
         subject.add_errors([InputError { location: place(), ..error }]);
     }
@@ -115,6 +116,14 @@ fn scope(pool: &Pool, user: ElementId) -> &str {
     }
 }
 
+/// The file of each type in an existing version. Of several copies, one that has errors now explains the most.
+fn declaring_files<'f>(existing: &'f FileSet, proposed: &'f FileSet) -> HashMap<&'f str, &'f str> {
+    let skipped = declared(proposed).filter(|(_, file)| existing.is_skipped(file));
+    let mut types: Vec<_> = declared(existing).chain(skipped).collect();
+    types.sort_by_cached_key(|(_, file)| (proposed.is_broken(file), *file));
+    types.into_iter().collect()
+}
+
 /// The full names of the types in an input, and their files. Leaves out excluded and third-party files.
 fn declared(files: &FileSet) -> impl Iterator<Item = (&str, &str)> {
     let pool = files.pool();
@@ -122,9 +131,8 @@ fn declared(files: &FileSet) -> impl Iterator<Item = (&str, &str)> {
     let types = messages.chain(pool.enums.iter().map(|found| (&*found.name, found.file)));
     types.filter_map(move |(name, id)| {
         let file = &pool[id];
-        let is_left_out = file.is_broken
-            || is_test_or_third_party(&file.name, &file.package)
-            || files.excluded().contains(&id);
+        let is_left_out =
+            file.is_broken || is_test_or_third_party(&file.name, &file.package) || files.is_excluded(id);
         (!is_left_out).then_some((name, &*file.name))
     })
 }

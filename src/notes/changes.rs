@@ -50,6 +50,11 @@ impl<'p> Type<'p> {
         }
     }
 
+    /// The name, and whether it is an enum.
+    fn key(&self) -> (String, bool) {
+        (self.name.to_owned(), matches!(self.element, ElementId::Enum(_)))
+    }
+
     /// The number and name of each member.
     fn members(&self) -> impl Iterator<Item = (i32, &'p str)> + use<'p> {
         let fields = self.fields.iter().map(|field| (field.number, &*field.name));
@@ -123,8 +128,8 @@ pub(super) fn find<'p>(
 pub(super) fn search(changes: &mut [Change<'_>], older: impl Iterator<Item = (String, Arc<Pool>)>) {
     let has_additions =
         |it: &&mut Change<'_>| it.new.members().any(|(number, name)| !it.old_members.has(number, name));
-    let mut by_name: HashMap<&str, &mut Change<'_>> =
-        changes.iter_mut().filter(has_additions).map(|change| (change.old.name, change)).collect();
+    let mut by_name: HashMap<_, &mut Change<'_>> =
+        changes.iter_mut().filter(has_additions).map(|change| (change.old.key(), change)).collect();
     if by_name.is_empty() {
         return;
     }
@@ -132,7 +137,7 @@ pub(super) fn search(changes: &mut [Change<'_>], older: impl Iterator<Item = (St
         let messages = pool.message_ids().map(|id| Type::of_message(&pool, id));
         let enums = (0..).zip(&pool.enums).map(|(at, _)| Type::of_enum(&pool, EnumId(at)));
         for found in messages.chain(enums) {
-            let Some(change) = by_name.get_mut(found.name) else { continue };
+            let Some(change) = by_name.get_mut(&found.key()) else { continue };
             for (number, name) in found.members() {
                 change.older_names.entry(number).or_insert_with(|| (name.to_owned(), version.clone()));
                 if !change.older_numbers.contains_key(name) {

@@ -46,7 +46,7 @@ pub static NOTE_KINDS: &[NoteKind] = &[
     },
     NoteKind {
         id: TYPE_REPLACED,
-        summary: "a field or method uses a different message, which lacks some fields",
+        summary: "a field or method uses a different type, which lacks some fields or values",
         page: include_str!("type_replaced.md"),
     },
     NoteKind {

@@ -15,44 +15,36 @@ pub(super) fn notes(existing: &FileSet, proposed: &FileSet, matches: &Matches) -
     let names: HashSet<&str> = new.messages.iter().map(|message| &*message.name).collect();
     let files: HashMap<&str, FileId> =
         new.files.iter().map(|file| &*file.name).zip((0..).map(FileId)).collect();
-    let matched: HashSet<MessageId> =
-        matches.starts.iter().filter(|it| it.replaced.is_none()).map(|it| it.pair[1]).collect();
-    let wanted: HashSet<&str> = matches.removed.iter().map(|id| simple_name(&old[*id].name)).collect();
-    // A successor has the same fields. It has the same simple name, or it is new in the same file.
-    let (mut moved, mut renamed, mut added) = (HashMap::default(), HashMap::default(), HashMap::default());
-    for id in new.message_ids().rev().filter(|id| !new[*id].fields.is_empty() && !new[*id].map_entry) {
-        let (name, file) = (simple_name(&new[id].name), &*new[new[id].file].name);
-        if wanted.contains(name) {
-            moved.insert((name, shape(&new[id])), id);
-        }
-        if !matched.contains(&id) && !existing.is_skipped(file) {
-            renamed.insert((file, shape(&new[id])), id);
-            added.extend(proposed.is_own(new[id].file).then_some((name, &new[id].name)));
-        }
-    }
+    let successors = Successors::new(existing, proposed, matches);
     let note = |message: &Message| {
-        let (name, file) = (&message.name, &*old[message.file].name);
         // Two single files may have different names.
-        let file = if let [only] = proposed.own() { &*new[*only].name } else { file };
-        let successor =
-            renamed.get(&(file, shape(message))).or_else(|| moved.get(&(simple_name(name), shape(message))));
-        let but = match (successor, added.get(simple_name(name))) {
-            (Some(id), _) => format!(", but `{}` has the same fields", new[*id].name),
-            (None, Some(other)) => format!(", and the new `{other}` has different fields"),
-            (None, None) => String::new(),
+        let file = if let [only] = proposed.own() {
+            Some(*only)
+        } else {
+            files.get(&*old[message.file].name).copied()
         };
-        let place = successor
-            .map(|id| ElementId::Message(*id))
-            .or_else(|| files.get(file).map(|id| ElementId::File(*id)));
-
-        let help = "keep it as long as stored data or other programs use it".to_owned();
-        let note = Note::new(
-            "MESSAGE_REMOVED",
-            name.to_string(),
-            format!("message `{name}` was removed{but}"),
-            help,
-        );
-        Note { location: place.and_then(|place| proposed.locate(place)), ..note }
+        let successor = successors.find(message, file);
+        let (rest, help) = match successor.map(|id| &new[id]) {
+            Some(it) if shape(it) == shape(message) => (
+                format!(", but `{}` has the same fields", it.name),
+                "keep the name if the message is the type of a topic, or is sent in a `google.protobuf.Any`"
+                    .to_owned(),
+            ),
+            Some(it) => (
+                format!(", and the new `{}` has different fields", it.name),
+                format!(
+                    "if it was renamed or moved, compare the two: `--root {}` with the contract `wire`",
+                    it.name
+                ),
+            ),
+            None => (String::new(), "keep it as long as stored data or other programs use it".to_owned()),
+        };
+        let place = successor.map(ElementId::Message).or(file.map(ElementId::File));
+        let text = format!("message `{}` was removed{rest}", message.name);
+        Note {
+            location: place.and_then(|place| proposed.locate(place)),
+            ..Note::new("MESSAGE_REMOVED", message.name.to_string(), text, help)
+        }
     };
     let removed = matches.removed.iter().map(|id| &old[*id]);
     let mut notes: Vec<Note> = removed
@@ -63,6 +55,57 @@ pub(super) fn notes(existing: &FileSet, proposed: &FileSet, matches: &Matches) -
     notes
 }
 
-fn shape(message: &Message) -> Vec<(i32, &str, &str)> {
-    message.fields.iter().map(|field| (field.number, &*field.name, field.kind.name())).collect()
+/// The new messages, which may be removed ones under another name.
+struct Successors<'p>(HashMap<Clue<'p>, MessageId>);
+
+/// What a message and its successor may have in common.
+#[derive(PartialEq, Eq, Hash)]
+enum Clue<'p> {
+    Fields(Option<FileId>, Shape<'p>),
+    SimpleName(&'p str),
+    FirstField(Option<FileId>, &'p str),
+}
+
+impl<'p> Successors<'p> {
+    fn new(existing: &FileSet, proposed: &'p FileSet, matches: &Matches) -> Self {
+        let pool = &**proposed.pool();
+        let matched: HashSet<MessageId> =
+            matches.starts.iter().filter(|it| it.replaced.is_none()).map(|it| it.pair[1]).collect();
+        let is_new = |id: &MessageId| {
+            let Message { file, map_entry, .. } = pool[*id];
+            !matched.contains(id)
+                && !map_entry
+                && proposed.is_own(file)
+                && !pool[file].is_broken
+                && !existing.is_skipped(&pool[file].name)
+        };
+        let new = pool.message_ids().rev().filter(is_new);
+        Self(new.flat_map(|id| clues(&pool[id], Some(pool[id].file)).map(move |clue| (clue, id))).collect())
+    }
+
+    fn find(&self, removed: &'p Message, file: Option<FileId>) -> Option<MessageId> {
+        clues(removed, file).find_map(|clue| self.0.get(&clue).copied())
+    }
+}
+
+/// The best clue comes first. Messages without fields have none.
+fn clues(message: &Message, file: Option<FileId>) -> impl Iterator<Item = Clue<'_>> {
+    message.fields.first().into_iter().flat_map(move |first| {
+        [
+            Clue::Fields(file, shape(message)),
+            Clue::SimpleName(simple_name(&message.name)),
+            Clue::FirstField(file, &first.name),
+        ]
+    })
+}
+
+/// The number, name and type of each field, and whether it is repeated.
+type Shape<'p> = Vec<(i32, &'p str, &'p str, bool)>;
+
+fn shape(message: &Message) -> Shape<'_> {
+    message
+        .fields
+        .iter()
+        .map(|field| (field.number, &*field.name, field.kind.name(), field.repeated))
+        .collect()
 }

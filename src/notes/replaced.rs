@@ -1,56 +1,72 @@
-//! Notes about fields and methods whose new message type lacks fields of the old one.
+//! Notes about fields and methods whose new type lacks fields or values of the old one.
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 
 use super::{Note, TYPE_REPLACED};
 use crate::compare::{Matches, Start};
 use crate::rules::json_form_changed;
 use crate::schema::element::Aspect;
-use crate::schema::{ElementId, Field, Message, MessageId, Pool, Target};
+use crate::schema::{ElementId, Enum, Field, Message, Pool, Target};
 use crate::source::FileSet;
 use crate::wording;
 
 pub(super) fn notes(old: &Pool, proposed: &FileSet, matches: &Matches) -> Vec<Note> {
     let new = &**proposed.pool();
     // Many fields may use the same large messages.
-    let mut lists: HashMap<[MessageId; 2], String> = HashMap::default();
-    let note = |(user, pair): (ElementId, [MessageId; 2])| {
-        let (was, is) = (&old[pair[0]], &new[pair[1]]);
-        if was.name == is.name || new.is_incomplete(pair[1]) {
-            return None;
-        }
-        let list = lists.entry(pair).or_insert_with(|| lacking_fields(was, is));
+    let mut known: HashMap<[Target; 2], Option<String>> = HashMap::default();
+    let note = |(user, pair): (ElementId, [Target; 2])| {
+        let change = known.entry(pair).or_insert_with(|| describe([old, new], pair)).as_ref()?;
         let element = new.full_name(user);
-        let difference = match json_form_changed::check(was, is) {
-            Some(_) if list.is_empty() && !old.is_incomplete(pair[0]) => {
-                "may have a different meaning".to_owned()
-            }
-            _ if list.is_empty() => return None,
-            _ => format!("lacks {list}"),
-        };
-        let message = format!("`{element}` changed from `{}` to `{}`, which {difference}", was.name, is.name);
-        let help = "keep the old type as long as other programs rely on its fields".to_owned();
+        let message = format!("`{element}` changed {change}");
+        let help = "keep the old type as long as other programs rely on it".to_owned();
         Some(Note { location: proposed.locate(user), ..Note::new(TYPE_REPLACED, element, message, help) })
     };
     unmatched_types([old, new], matches).into_iter().filter_map(note).collect()
 }
 
-/// The proposed fields and methods whose message is not matched with the old one, and both messages.
-fn unmatched_types([old, new]: [&Pool; 2], matches: &Matches) -> Vec<(ElementId, [MessageId; 2])> {
+/// Describes the change from one type to another, unless the new type has everything that the old one had.
+fn describe([old, new]: [&Pool; 2], pair: [Target; 2]) -> Option<String> {
+    let (was, is, lacking, has_other_form) = match pair {
+        [Target::Message(was), Target::Message(is)] if !new.is_incomplete(is) => {
+            let has_other_form =
+                !old.is_incomplete(was) && json_form_changed::check(&old[was], &new[is]).is_some();
+            (&old[was].name, &new[is].name, lacking_fields(&old[was], &new[is]), has_other_form)
+        }
+        [Target::Enum(was), Target::Enum(is)] => {
+            (&old[was].name, &new[is].name, lacking_values(&old[was], &new[is]), false)
+        }
+        _ => return None,
+    };
+    let difference = if lacking.is_empty() {
+        has_other_form.then(|| "may have a different meaning".to_owned())?
+    } else {
+        format!("lacks {lacking}")
+    };
+    (was != is).then(|| format!("from `{was}` to `{is}`, which {difference}"))
+}
+
+/// The proposed fields and methods whose type is not matched with the old one, and both types.
+fn unmatched_types([old, new]: [&Pool; 2], matches: &Matches) -> Vec<(ElementId, [Target; 2])> {
     let mut predecessors = vec![None; new.messages.len()];
     for Start { pair, .. } in matches.starts.iter().filter(|start| start.replaced.is_none()) {
         predecessors[pair[1].0 as usize] = Some(pair[0]);
     }
+    let enums: HashSet<_> = matches.enums.iter().collect();
+    let is_matched = |pair: [Target; 2]| match pair {
+        [Target::Message(was), Target::Message(is)] => predecessors[is.0 as usize] == Some(was),
+        [Target::Enum(was), Target::Enum(is)] => enums.contains(&[was, is]),
+        _ => true,
+    };
     let mut out = Vec::new();
     for Start { pair, replaced } in &matches.starts {
         if let Some([_, method]) = replaced {
-            out.push((*method, *pair));
+            out.push((*method, pair.map(Target::Message)));
             continue;
         }
         for (at, field) in (0..).zip(&new[pair[1]].fields) {
-            if let Some(is) = message_of(new, field)
-                && let Some(was) = old[pair[0]].field(field.number).and_then(|field| message_of(old, field))
-                && predecessors[is.0 as usize] != Some(was)
+            if let Some(is) = type_of(new, field)
+                && let Some(was) = old[pair[0]].field(field.number).and_then(|field| type_of(old, field))
+                && !is_matched([was, is])
             {
                 out.push((ElementId::Field(pair[1], at, Aspect::Type), [was, is]));
             }
@@ -61,16 +77,32 @@ fn unmatched_types([old, new]: [&Pool; 2], matches: &Matches) -> Vec<(ElementId,
     out
 }
 
-/// The message that a field uses. For a map, that of its values.
-fn message_of(pool: &Pool, field: &Field) -> Option<MessageId> {
-    let message = |field: &Field| if let Target::Message(id) = field.target { Some(id) } else { None };
-    let id = message(field)?;
-    if field.map { message(pool[id].field(2)?) } else { Some(id) }
+/// The message or enum that a field uses. For a map, that of its values.
+fn type_of(pool: &Pool, field: &Field) -> Option<Target> {
+    match field.target {
+        Target::Scalar => None,
+        Target::Message(entry) if field.map => Some(pool[entry].field(2)?.target),
+        target => Some(target),
+    }
+}
+
+fn lacking_values(was: &Enum, is: &Enum) -> String {
+    let lacking = was
+        .values
+        .iter()
+        .filter(|it| is.value_named(&it.name).is_none() && !is.reserved.has_number(it.number));
+    first_names(lacking.map(|value| &*value.name))
 }
 
 fn lacking_fields(was: &Message, is: &Message) -> String {
     let is_kept = |field: &Field| {
         is.reserved.has_number(field.number) || is.field(field.number).is_some_and(|it| it.name == field.name)
     };
-    wording::list(was.fields.iter().filter(|field| !is_kept(field)).map(|field| &*field.name))
+    first_names(was.fields.iter().filter(|field| !is_kept(field)).map(|field| &*field.name))
+}
+
+/// Does not count the other names: a large type may be replaced by many small ones.
+fn first_names<'n>(mut names: impl Iterator<Item = &'n str>) -> String {
+    let list = wording::list(names.by_ref().take(8));
+    if names.next().is_some() { list + ", among others" } else { list }
 }

@@ -86,7 +86,7 @@ impl<'a> Parser<'a> {
             b"extend" => self.extend(&mut message.extensions, &mut message.messages, [6, 3]),
             b"option" => {
                 self.next();
-                if self.allows_entries && self.word() == b"map_entry" {
+                if self.allows_entries && self.depth > 1 && self.word() == b"map_entry" {
                     let mut entry = Options::default();
                     self.option(b"map_entry", &mut entry)?;
                     message.map_entry = entry.flag == Some(true);

@@ -17,6 +17,7 @@ pub(super) fn input(label: &str) -> String {
         "-" => "standard input".to_owned(),
         "" => "an unnamed input".to_owned(),
         _ => match label.strip_prefix("git::") {
+            Some("") => "staged files".to_owned(),
             Some(path) => format!("staged {}", escape_control(path)),
             None => escape_control(label),
         },

@@ -8,10 +8,17 @@ pub static RULE: Rule = Rule {
     summary: "an Avro type changed to one that cannot read the old values",
     page: include_str!("avro_type_not_readable.md"),
     labels: |change| super::labels(&change.existing, &change.proposed),
-    message: |change| format!("`{}` changed from {} to {}", change.element, change.existing, change.proposed),
+    message,
     help,
     ..Rule::DEFAULT
 };
+
+fn message(Change { element, existing, proposed, .. }: &Change) -> String {
+    match proposed.strip_prefix(existing).filter(|reason| reason.starts_with(" (")) {
+        Some(reason) => format!("`{element}` cannot be read{reason}"),
+        None => format!("`{element}` changed from {existing} to {proposed}"),
+    }
+}
 
 fn help(Change { element, existing, proposed, .. }: &Change) -> String {
     if element == proposed || element == existing {

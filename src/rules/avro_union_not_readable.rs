@@ -9,6 +9,8 @@ pub static RULE: Rule = Rule {
     page: include_str!("avro_union_not_readable.md"),
     labels: |change| super::labels(&change.existing, &change.proposed),
     message: |change| format!("`{}` changed from {} to {}", change.element, change.existing, change.proposed),
-    help: |_| "keep all members of the union, and upgrade readers before writers use a new one".to_owned(),
+    help: |_| {
+        "keep all members of the union, and upgrade readers before writers use a new one; a renamed type needs `aliases`".to_owned()
+    },
     ..Rule::DEFAULT
 };

@@ -12,7 +12,7 @@ use super::{Declarations, Default, Enum, Field, RareFacts, Target};
 /// Everything that determines the type of a field. If the type has a name, this is kept until the name is resolved.
 #[derive(Debug)]
 pub(super) struct FieldType {
-    pub(super) name: Option<EcoString>,
+    pub(super) name: Option<Box<str>>,
     kind: Option<Kind>,
     packed_option: Option<bool>,
     /// Boxed, because it is rare.

@@ -404,6 +404,10 @@ fn join(files: Vec<Declarations>, enums: Vec<Enum>, imports: &[Vec<u32>]) -> (Po
             message.parent = message.parent.map(|id| MessageId(id.0 + first));
         }
         for service in &mut services {
+            if !errors.is_empty() {
+                // Their types may not have been resolved.
+                service.methods.clear();
+            }
             service.file = FileId(at);
         }
         let mut map_fields = Vec::new();

@@ -61,8 +61,15 @@ impl AvroIndex {
         {
             return Some((index, inside));
         }
-        let list = || tree.list(&directory, "").into_iter().flatten().map(|(name, ..)| name.into()).collect();
-        Some((Self::build((directory.clone(), String::new()), tree, options, list), path.file_name()?.into()))
+        Some((Self::of_directory(&directory, options), path.file_name()?.into()))
+    }
+
+    /// The files directly in a directory on disk.
+    fn of_directory(directory: &Path, options: &Options<'_>) -> Rc<Self> {
+        let list = || {
+            FileTree::Disk.list(directory, "").into_iter().flatten().map(|(name, ..)| name.into()).collect()
+        };
+        Self::build((directory.to_owned(), String::new()), &FileTree::Disk, options, list)
     }
 
     fn build(
@@ -103,8 +110,8 @@ impl AvroIndex {
     }
 }
 
-/// The nearest files that define what a schema lacks, directly or indirectly. A type that no file defines is reported when the
-/// schema is parsed.
+/// The nearest files that define what a schema lacks, directly or indirectly. The `-I` directories come last. A type that no file
+/// defines is reported when the schema is parsed.
 pub(super) fn imports(
     text: &[u8],
     path: &Path,
@@ -118,10 +125,15 @@ pub(super) fn imports(
     let distance = |file: &&PathBuf| {
         (Reverse(file.iter().zip(&from).take_while(|(one, other)| one == other).count()), file.iter().count())
     };
+    let others: Vec<_> =
+        options.proto_paths.iter().map(|path| AvroIndex::of_directory(path, options)).collect();
+    let indexes = || [(&index, tree)].into_iter().chain(others.iter().map(|other| (other, &FileTree::Disk)));
     let mut known: HashSet<&String> = defined.iter().collect();
     let (mut imports, mut size, input) = (Vec::new(), 0, tree.shown(path));
     while let Some(name) = missing.pop() {
-        let Some(file) = index.defining(&name).filter(|_| !known.contains(&name)).min_by_key(distance) else {
+        let found = indexes()
+            .find_map(|(index, tree)| Some((index, tree, index.defining(&name).min_by_key(distance)?)));
+        let Some((index, tree, file)) = found.filter(|_| !known.contains(&name)) else {
             continue;
         };
         known.extend(&index.files[file].defined);

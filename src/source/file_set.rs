@@ -29,8 +29,8 @@ pub struct FileSet {
     source_map: SourceMap,
     /// Files with errors, sorted by name.
     broken: Vec<BrokenFile>,
-    /// Own files that were excluded.
-    excluded: Vec<FileId>,
+    /// The files that were excluded, and whether each was an own file.
+    excluded: HashMap<FileId, bool>,
     /// The names of own files that were not read, because the proposed schema has the same ones.
     pub(super) skipped: HashSet<Arc<str>>,
 }
@@ -84,7 +84,7 @@ impl FileSet {
             source_map,
             pool: Arc::new(pool),
             broken: Vec::new(),
-            excluded: Vec::new(),
+            excluded: HashMap::default(),
             skipped: HashSet::default(),
         }
     }
@@ -118,43 +118,55 @@ impl FileSet {
         let matches = |text: &str| patterns.iter().any(|pattern| wording::matches(pattern, text));
         let is_it = |file: &File| matches(if is_path { &file.name } else { &file.package });
         let broken_count = broken.extract_if(.., |file| is_path && matches(&file.name)).count();
-        let is_excluded = |id: &FileId| is_it(&pool[*id]);
-        for id in own.iter().filter(|id| is_excluded(id)) {
-            is_own[id.0 as usize] = false;
-            self.excluded.push(*id);
+        for (id, _) in (0..).zip(&pool.files).filter(|(_, file)| is_it(file)) {
+            self.excluded.entry(FileId(id)).or_insert(std::mem::take(&mut is_own[id as usize]));
         }
-        own.retain(|id| !is_excluded(id));
+        own.retain(|id| is_own[id.0 as usize]);
 
         broken_count > 0 || pool.files.iter().any(is_it)
     }
 
-    /// Own files that were excluded.
-    pub fn excluded(&self) -> &[FileId] {
-        &self.excluded
+    /// How many own files were excluded.
+    pub fn excluded(&self) -> usize {
+        self.excluded.values().filter(|was_own| **was_own).count()
+    }
+
+    /// Whether an own or imported file was excluded.
+    pub fn is_excluded(&self, file: FileId) -> bool {
+        self.excluded.contains_key(&file)
     }
 
     /// Whether some files were not read, because the proposed schema has the same ones.
-    pub fn is_partial(&self) -> bool {
+    pub(super) fn has_skipped_files(&self) -> bool {
         !self.skipped.is_empty()
     }
 
-    /// Whether a file is among those.
+    /// Whether a file was not read, because the proposed schema has the same one.
     pub fn is_skipped(&self, name: &str) -> bool {
         self.skipped.contains(name)
     }
 
     /// Whether the proposed schema has the same files and declarations.
     pub fn is_identical(&self, proposed: &Self) -> bool {
-        if !self.is_partial() {
+        if !self.has_skipped_files() {
             return self.pool == proposed.pool;
         }
-        let count = |it: &Self| it.own.len() + it.excluded.len() + it.skipped.len();
+        // Built-in files are only there if they are imported.
+        let count = |it: &Self| {
+            let ids = (0..).map(FileId).take(it.pool.files.len());
+            ids.filter_map(|id| it.path(id)).count() + it.skipped.len()
+        };
         count(self) == count(proposed) && self.pool.is_part_of(&proposed.pool)
     }
 
     /// The files that cannot be compared.
     pub fn broken(&self) -> &[BrokenFile] {
         &self.broken
+    }
+
+    /// Whether the file with this name has errors.
+    pub fn is_broken(&self, name: &str) -> bool {
+        self.broken.binary_search_by(|file| (*file.name).cmp(name)).is_ok()
     }
 
     /// All errors of all files, if there are any.

@@ -96,9 +96,8 @@ impl<'a, 's> Reader<'a, 's> {
         let place = resolver.place(directory, &label)?;
         let load = |files: Vec<_>| {
             resolver.add_files(&files);
-            let unaffected = self.unaffected(&files, &place, &resolver).unwrap_or_default();
-            let files =
-                sources::load(Own::Files(files, unaffected), &resolver, self.options.max_size, &label)?;
+            let skipped = self.files_to_skip(&files, &place, &resolver).unwrap_or_default();
+            let files = sources::load(Own::Files(files, skipped), &resolver, self.options.max_size, &label)?;
             Ok(self.loaded(&label, Content::Files(Arc::new(files))))
         };
         if let Some(files) = resolver.known_sources(&place) {
@@ -124,7 +123,7 @@ impl<'a, 's> Reader<'a, 's> {
     }
 
     /// The names of the files in a directory that are the same in the proposed version, with all their imports.
-    fn unaffected(
+    fn files_to_skip(
         &self,
         files: &[(String, Place)],
         directory: &Place,
@@ -135,7 +134,7 @@ impl<'a, 's> Reader<'a, 's> {
         // A file with another place is behind a symbolic link.
         let is_unchanged =
             |name: &str, place: &Place| *place == directory.join(name) && !changed.contains(&*place.path);
-        Some(unaffected::find(proposed, files, resolver, is_unchanged))
+        Some(unaffected::files_to_skip(proposed, files, resolver, is_unchanged))
     }
 
     /// Turns the bytes of a file into inputs. Standard input has no path.

@@ -72,7 +72,7 @@ pub(super) fn load(
     import_resolver.forget_files();
     let mut files = link_sources(loader.files, loader.texts, loader.errors, &names, input);
     files.skipped = loader.skipped;
-    if files.is_partial() || files.own().iter().any(|file| !files.pool()[*file].is_broken) {
+    if files.has_skipped_files() || files.own().iter().any(|file| !files.pool()[*file].is_broken) {
         return Ok(files);
     }
     Err(files
@@ -293,6 +293,7 @@ fn parse(file: &Unread, max_size: MaxSize, input: &str) -> Result<ParsedFile, In
         Some(text) => text.try_read(input, max_size)?,
         None => Cow::Borrowed(proto::bundled(name).unwrap_or_default().as_bytes()),
     };
+    // Texts without a place come from a registry, perhaps through standard input.
     let parsed =
         if file.place.is_some() { proto::parse(name, &bytes) } else { proto::parse_generated(name, &bytes) };
     if parsed.declared > MAX_DECLARED {

@@ -115,6 +115,7 @@ impl StoredSchema {
             Ok(_) => Ok(schema),
             Err(error) => Err(InputError {
                 location: schema.avro_location(error.at),
+help: (version.is_none() && error.message.ends_with(avro::NOT_DEFINED)).then(|| "add an `.avsc` file that defines it to the repository, or name the directory of such a file: `-I DIR`".to_owned()),
                 ..InputError::new("syntax", label, error.message)
             }),
         }

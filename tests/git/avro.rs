@@ -192,3 +192,13 @@ fn members_of_a_union_may_replace_each_other_elsewhere() {
     s.write("repo/r.avsc", &schema("B"));
     s.check("repo", &["--contract", "wire"]).is(0, &[]).lacks("union");
 }
+
+#[test]
+fn types_may_come_from_an_import_directory() {
+    let s = Scratch::with_repository();
+    s.commit(&[("cart.avsc", &record("Cart", "int"))]);
+    s.write("repo/cart.avsc", &record("Cart", "Order"));
+    s.write("other/order.avsc", &record("Order", "int"));
+    s.check("repo", &[]).is(2, &["`-I DIR`"]);
+    s.check("repo", &["-I", "../other"]).is(1, &["from int to shop.Order"]);
+}

@@ -94,3 +94,35 @@ fn a_release_is_not_compared_with_broken_tags_or_pre_releases() {
         .is(0, &["not compared with `git:v2:", "2 versions"]);
     s.check("repo", &["--against", "git:v2"]).is(2, &["compare with an earlier one"]);
 }
+
+#[test]
+fn a_replaced_enum_and_a_renamed_message_with_other_fields_are_mentioned() {
+    let s = Scratch::with_repository();
+    let text = |field| rec(field) + "enum Zone { UP = 0; } enum Disk { CREATING = 0; }";
+    s.commit(&[("rec.proto", &text("Zone"))]);
+    s.write("repo/rec.proto", &text("Disk"));
+    s.check("repo", &[]).is(0, &["from `ci.Zone` to `ci.Disk`, which lacks `UP`"]);
+    s.write("repo/rec.proto", &text("string").replace("Rec", "Record"));
+    s.check("repo", &[]).is(0, &["the new `ci.Record` has different fields", "`--root ci.Record`"]);
+}
+
+#[test]
+fn a_package_that_was_only_imported_can_be_excluded() {
+    let s = Scratch::with_repository();
+    s.commit(&[("lib/rec.proto", &rec("int32")), ("user.proto", USER)]);
+    s.git("repo", &["rm", "-qr", "lib"]);
+    s.check("repo", &["user.proto"]).is(2, &["it was in `lib/rec.proto`"]);
+    s.check("repo", &["user.proto", "--exclude", "ci"]).is(0, &["only its name"]);
+}
+
+#[test]
+fn a_clone_of_one_branch_can_find_the_default_branch() {
+    let s = Scratch::with_repository();
+    s.commit(&[("rec.proto", &rec("int32"))]);
+    s.git("repo", &["branch", "feature"]);
+    s.git(".", &["clone", "-q", "--single-branch", "-b", "feature", "repo", "clone"]);
+    let help = s.check("clone", &[]).text;
+    let command = help.split('`').nth(1).expect("a command");
+    assert!(s.command("sh", "clone").args(["-c", command]).output().expect("a shell").status.success());
+    s.check("clone", &[]).is(0, &[]);
+}

@@ -65,12 +65,31 @@ fn write(scratch: &Scratch, files: &[Choices]) {
     }
 }
 
-#[test]
-fn skipping_unaffected_files_changes_nothing() {
+fn large_repository() -> Scratch {
     let scratch = Scratch::with_repository();
     for at in 0..200 {
         scratch.write(&format!("repo/a/more/{at}.proto"), &format!("message More{at} {{}}"));
     }
+    scratch
+}
+
+#[test]
+fn extensions_affect_files_that_do_not_import_them() {
+    let scratch = large_repository();
+    scratch.commit(&[("broken.proto", "service S { rpc Get(X) returns (X); }")]);
+    scratch.check("repo", &[]).is(0, &["nothing has changed"]);
+    let import = "import 'google/protobuf/descriptor.proto';";
+    let extension =
+        |kind| format!("{import} extend google.protobuf.FileOptions {{ optional {kind} e = 5000; }}");
+    let user = format!("{import} message U {{ optional google.protobuf.FileDescriptorProto file = 1; }}");
+    scratch.commit(&[("e.proto", &extension("int32")), ("u.proto", &user)]);
+    scratch.write("repo/e.proto", &extension("string"));
+    scratch.check("repo", &["--contract=wire"]).is(1, &["from int32 to string"]);
+}
+
+#[test]
+fn skipping_unaffected_files_changes_nothing() {
+    let scratch = large_repository();
     let mut files = [[0; 10]; FILES];
     let mut change = |random: &mut Random, count: usize| {
         for (at, choices) in files.iter().enumerate() {

@@ -336,10 +336,10 @@ fn read(
     };
     let read_proposed =
         |options: &Options<'_>| proposed.iter().map(|path| load_proposed(path, options)).collect::<Vec<_>>();
-    let is_directory_in_git = matches!(against, [only] if follows_proposed(only))
+    let may_skip_files = matches!(against, [only] if follows_proposed(only))
         && !proposed.iter().all(|arg| Path::new(arg).is_file());
     let reads_stdin = proposed.iter().chain(against).any(|arg| arg == "-");
-    let ((mut histories, mut log), mut inputs) = if is_directory_in_git && !job.is_about_topics() {
+    let ((mut histories, mut log), mut inputs) = if may_skip_files && !job.is_about_topics() {
         // The proposed files show which old ones are needed.
         let inputs = read_proposed(options);
         (read_histories(options, &inputs), inputs)

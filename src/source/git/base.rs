@@ -360,8 +360,10 @@ fn no_default_branch(remote: Option<&str>) -> InputError {
     let error = error("cannot find the default branch");
     match remote {
         Some(remote) => {
-            let remote = quote(remote);
-            error.help(format!("find it with `git fetch {remote} && git remote set-head {remote} --auto`"))
+            let (refs, remote) = (quote(&format!("+refs/heads/*:refs/remotes/{remote}/*")), quote(remote));
+            error.help(format!(
+                "find it with `git fetch {remote} {refs} && git remote set-head {remote} --auto`"
+            ))
         }
         None => error.help("name the branch to compare with: `--against git:BRANCH...`"),
     }
