@@ -86,3 +86,26 @@ fn a_new_key_type_is_mentioned_although_the_broker_accepts_it() {
         .is(0, &["from STRING / BYTES to INT64 / BYTES"])
         .lacks("nothing has changed");
 }
+
+#[test]
+fn a_file_has_the_type_of_the_latest_version() {
+    let schema = record(&json!("int"));
+    let history = json!([{"type": "JSON", "data": schema}, {"type": "AVRO", "data": record(&json!("long"))}]);
+    check("r.avsc", &schema, &history, &["--as=register"]).is(1, &[]).lacks("already registered");
+    check("r.avsc", &schema, &history, &["--strategy=FORWARD_TRANSITIVE"]).is(1, &["JSON"]);
+}
+
+#[test]
+fn aliases_do_not_help_readers_of_json() {
+    let schema = record(&json!("int"));
+    let renamed = schema.replace(r#""a""#, r#""b", "aliases": ["a"]"#);
+    check("r.avsc", &renamed, &json!({"type": "JSON", "data": schema}), &["--strategy=BACKWARD"])
+        .is(0, &["aliases do not apply to JSON data"]);
+}
+
+#[test]
+fn an_unsupported_version_in_the_registry_is_named_as_the_cause() {
+    let history = json!({"schemaType": "PROTOBUF", "schema": "message M { extensions 5; }"});
+    check("m.proto", "message M {}", &history, &["--as=register"])
+        .is(3, &["a registered version is the cause"]);
+}

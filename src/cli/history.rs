@@ -11,8 +11,8 @@ use crate::compare::{Contract, Encoding};
 use crate::exit::Exit;
 use crate::report::text;
 use crate::source::{
-    Input, InputError, Options, Proposed, Repositories, all_schemas, avro_files, follows_proposed,
-    load_history_of, version_name,
+    BEHIND_RELEASE, Input, InputError, Options, Proposed, Repositories, all_schemas, avro_files,
+    follows_proposed, load_history_of, version_name,
 };
 
 /// The versions of a schema.
@@ -81,6 +81,7 @@ impl History {
         let everything = everything.flatten();
         let proposed = Proposed { argument: everything.as_deref(), files: None };
         let mut history = Self::read(&args.versions, proposed, &options, &mut log);
+        history.notes.retain(|note| !note.starts_with(BEHIND_RELEASE));
         history.notes.extend(exclude(&args.exclude, history.versions.iter_mut().flatten()));
         history.notes.extend(history.unchecked(args.contract));
         history.notes.extend(history.only_latest());

@@ -97,10 +97,18 @@ pub(super) fn invalid_line(schema: &StoredSchema, why: &Unreadable) -> String {
     }
 }
 
-/// Whether a registry accepts a schema as such. A file has the type of the registered schemas.
+/// The schema whose type a proposed one has. An `.avsc` file has no type of its own, and takes that of the topic.
+pub(super) fn typed<'s>(proposed: &'s StoredSchema, registered: &'s [StoredSchema]) -> &'s StoredSchema {
+    registered
+        .last()
+        .filter(|latest| proposed.data().is_none() && latest.has_type_of(proposed))
+        .unwrap_or(proposed)
+}
+
+/// Whether a registry accepts a schema as such.
 pub(super) fn validate(schema: &StoredSchema, registered: &[StoredSchema]) -> Result<(), Unreadable> {
-    let typed = if schema.data().is_some() { Some(schema) } else { registered.last() };
-    let is_avro = typed.is_some_and(|it| it.schema_type().name() == "AVRO" && it.data().is_some());
+    let typed = typed(schema, registered);
+    let is_avro = typed.schema_type().name() == "AVRO" && typed.data().is_some();
     if schema.avro()?.is_union() && is_avro {
         return Err(Unreadable { unsupported: false, why: UNION.to_owned() });
     }
@@ -118,7 +126,7 @@ pub(super) fn find_equal<'s>(
     }
     let parse = |schema: &'s StoredSchema| schema.parse_avro(true).map_err(|why| (schema, why));
     let new = parse(proposed)?;
-    for known in registered.iter().filter(|known| known.has_type_of(proposed)) {
+    for known in registered.iter().filter(|known| known.has_type_of(typed(proposed, registered))) {
         if parse(known)?.equals(&new) {
             return Ok(Some(known));
         }

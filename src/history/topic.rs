@@ -55,7 +55,11 @@ impl TopicCheck<'_> {
     fn add_notes(&self, subject: &mut Subject) {
         let is_undecided = |it: &Finding| it.verdict == Verdict::Undecided && it.rule.is_some();
         if self.operation.is_some() && subject.findings.iter().any(is_undecided) {
-            subject.notes.push(Note::about_run("the broker rejects a schema that it cannot compare"));
+            let is_old = |it: &Occurrence| it.schema() == Some("existing");
+            let help = subject.findings.iter().flat_map(|it| &it.occurrences).any(is_old).then(|| "a registered version is the cause: check with `--contract wire` instead of `--as`, then upload once with the strategy ALWAYS_COMPATIBLE".to_owned());
+            subject
+                .notes
+                .push(Note { help, ..Note::about_run("the broker rejects a schema that it cannot compare") });
         }
         let types = |schema: &StoredSchema| {
             Some(schema.components()?.each_ref().map(|it| it.schema_type().name()).join(" / "))
@@ -208,16 +212,20 @@ impl TopicCheck<'_> {
             return;
         }
         let proposed = self.proposed;
-        let has_same_type = |it: &&StoredSchema| it.has_type_of(proposed);
+        let typed = avro::typed(proposed, self.registered);
+        let has_same_type = |it: &&StoredSchema| it.has_type_of(typed);
         let (existing, others): (Vec<_>, Vec<_>) = existing.iter().partition(has_same_type);
         if let Some(first) = others.first() {
-            let (was, is) = (first.schema_type(), proposed.schema_type());
+            let (was, is) = (first.schema_type(), typed.schema_type());
             let text = format!("Incompatible schema: exists schema type {was}, new schema type {is}");
             let help = match first.components() {
                 Some(_) => {
                     "pass the key and the value together, in the JSON that you would upload (see docs/pulsar.md)"
                 }
-                None if was.is_legacy() && proposed.data().is_none() => {
+                None if was.is_legacy()
+                    && *is == SchemaType::PROTOBUF_NATIVE
+                    && proposed.data().is_none() =>
+                {
                     "pass the Avro schema that the client generates: `Schema.PROTOBUF(Order.class).getSchemaInfo()`; or compare with the old `.proto` file"
                 }
                 None => "keep the schema type, or use a new topic",

@@ -6,9 +6,13 @@ use super::{Note, Readers};
 use crate::avro::{SilentChange, SilentKind, silent_changes};
 use crate::source::StoredSchema;
 
+const KEEP_NAME: &str = "keep the old name, which the data contains";
+
 /// Compares the proposed schema with the latest version. A symbol matters only to readers that lack it.
 pub(super) fn notes(latest: &StoredSchema, proposed: &StoredSchema, readers: Readers) -> Vec<Note> {
     let (Ok(old), Ok(new)) = (latest.avro(), proposed.avro()) else { return Vec::new() };
+    // Readers of JSON look for names, and know nothing about aliases.
+    let is_json = latest.schema_type().name() == "JSON";
     let note = |SilentChange { kind, element, old, new, places }: SilentChange| {
         let name = element.rsplit_once('.').map_or("", |(name, _)| name);
         let (message, help) = match kind {
@@ -26,7 +30,7 @@ pub(super) fn notes(latest: &StoredSchema, proposed: &StoredSchema, readers: Rea
             ),
             SilentKind::FieldRenamed => (
                 format!("field `{name}.{old}` was replaced by `{new}`, so its values are lost"),
-                "if it was renamed, add the old name to its `aliases`",
+                if is_json { KEEP_NAME } else { "if it was renamed, add the old name to its `aliases`" },
             ),
             SilentKind::MemberConfused => (
                 format!("`{old}` was removed from a union, so it is read as `{new}`"),
@@ -50,28 +54,34 @@ pub(super) fn notes(latest: &StoredSchema, proposed: &StoredSchema, readers: Rea
         _ => true,
     };
     let mut out: Vec<Note> = silent_changes(&old, &new).into_iter().filter(matters).map(note).collect();
-    if readers.old {
+    if readers.old || is_json {
         let known: HashSet<_> = out.iter().filter_map(|note| note.element.clone()).collect();
-        let more = silent_changes(&new, &old).into_iter().filter_map(|it| for_old_readers(it, proposed));
+        let more =
+            silent_changes(&new, &old).into_iter().filter_map(|it| for_old_readers(it, proposed, is_json));
         out.extend(more.filter(|note| !note.element.as_ref().is_some_and(|it| known.contains(it))));
     }
     out
 }
 
 /// A note about a change from the proposed schema back to the old one, if the other direction does not show it.
-fn for_old_readers(change: SilentChange, proposed: &StoredSchema) -> Option<Note> {
+fn for_old_readers(change: SilentChange, proposed: &StoredSchema, is_json: bool) -> Option<Note> {
     let SilentChange { kind, element, old: is, new: was, places } = change;
+    let (why, help) = if is_json {
+        ("aliases do not apply to JSON data", KEEP_NAME)
+    } else {
+        ("old readers only know the old name", "upgrade all readers first")
+    };
     let (message, element) = match kind {
         // Only the reader's aliases count.
         SilentKind::FieldRenamed => (
-            format!("field `{element}` was renamed to `{is}`, but old readers only know the old name"),
+            format!("field `{element}` was renamed to `{is}`, but {why}"),
             format!("{}.{is}", element.rsplit_once('.')?.0),
         ),
-        SilentKind::MemberConfused => {
+        SilentKind::MemberConfused if !is_json => {
             (format!("`{is}` was added to a union, and old readers read it as `{was}`"), element)
         }
         _ => return None,
     };
-    let note = Note::new("AVRO_VALUES_AFFECTED", element, message, "upgrade all readers first".to_owned());
+    let note = Note::new("AVRO_VALUES_AFFECTED", element, message, help.to_owned());
     Some(Note { location: proposed.avro_location(places[0]), ..note })
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use foldhash::{HashMap, HashMapExt};
+use foldhash::{HashMap, HashMapExt, HashSet};
 
 use super::Note;
 use crate::rules::next_number;
@@ -51,8 +51,8 @@ impl<'p> Type<'p> {
     }
 
     /// The name, and whether it is an enum.
-    fn key(&self) -> (String, bool) {
-        (self.name.to_owned(), matches!(self.element, ElementId::Enum(_)))
+    fn key(&self) -> (&'p str, bool) {
+        (self.name, matches!(self.element, ElementId::Enum(_)))
     }
 
     /// The number and name of each member.
@@ -128,16 +128,21 @@ pub(super) fn find<'p>(
 pub(super) fn search(changes: &mut [Change<'_>], older: impl Iterator<Item = (String, Arc<Pool>)>) {
     let has_additions =
         |it: &&mut Change<'_>| it.new.members().any(|(number, name)| !it.old_members.has(number, name));
-    let mut by_name: HashMap<_, &mut Change<'_>> =
-        changes.iter_mut().filter(has_additions).map(|change| (change.old.key(), change)).collect();
-    if by_name.is_empty() {
+    let mut changes: Vec<_> = changes.iter_mut().filter(has_additions).collect();
+    let wanted: HashSet<&str> = changes.iter().map(|change| change.old.name).collect();
+    if wanted.is_empty() {
         return;
     }
     for (version, pool) in older {
         let messages = pool.message_ids().map(|id| Type::of_message(&pool, id));
         let enums = (0..).zip(&pool.enums).map(|(at, _)| Type::of_enum(&pool, EnumId(at)));
-        for found in messages.chain(enums) {
-            let Some(change) = by_name.get_mut(&found.key()) else { continue };
+        let types: Vec<_> = messages.chain(enums).filter(|found| wanted.contains(found.name)).collect();
+        // Other files may have unrelated copies.
+        let by_file: HashMap<_, _> = types.iter().map(|it| ((it.key(), &it.file.name), it)).collect();
+        let by_name: HashMap<_, _> = types.iter().map(|it| (it.key(), it)).collect();
+        for change in &mut changes {
+            let (key, file) = (change.old.key(), change.old.file);
+            let Some(found) = by_file.get(&(key, &file.name)).or_else(|| by_name.get(&key)) else { continue };
             for (number, name) in found.members() {
                 change.older_names.entry(number).or_insert_with(|| (name.to_owned(), version.clone()));
                 if !change.older_numbers.contains_key(name) {

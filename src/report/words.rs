@@ -3,7 +3,7 @@
 use std::collections::HashSet;
 
 use super::{broker, impact};
-use crate::history::{Finding, Strategy, Subject, UsedBy, Verdict, Version};
+use crate::history::{Finding, Operation, Strategy, Subject, UsedBy, Verdict, Version};
 use crate::source::{Location, version_name};
 
 /// `1 version`, `2 versions`.
@@ -199,6 +199,8 @@ pub(super) fn verdict(subject: &Subject) -> String {
             "; there was nothing to compare".to_owned()
         }
         _ if subject.ignores_fields => "; fields were not compared".to_owned(),
+        // Only one direction is checked for a consumer.
+        _ if subject.operation == Operation::Consume => String::new(),
         Ok(order) if !subject.comparisons.is_empty() && subject.reused_version.is_none() => {
             format!("; {order}")
         }

@@ -11,6 +11,6 @@ pub static RULE: Rule = Rule {
     message: |change| {
         format!("`{}`{} is not a valid schema: {}", change.element, change.existing, change.proposed)
     },
-    help: |_| "generate the schema again from its sources; the broker cannot read it either".to_owned(),
+    help: |_| "correct the schema, or generate it again; the broker cannot read it either".to_owned(),
     ..Rule::DEFAULT
 };

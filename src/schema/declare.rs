@@ -115,6 +115,13 @@ impl Declarations {
         &self.file.name
     }
 
+    /// Uses an existing copy of the import path, which saves memory.
+    #[must_use]
+    pub fn with_name(mut self, name: &Arc<str>) -> Self {
+        self.file.name = Arc::clone(name);
+        self
+    }
+
     /// The package.
     pub fn package(&self) -> &str {
         &self.file.package

@@ -46,7 +46,7 @@ impl<'a> GitArg<'a> {
 
     pub(super) fn missing_path(&self) -> InputError {
         InputError::new("no-path", self.text, "names no file or directory")
-            .help(format!("add its path: `{}:PATH`", self.name()))
+            .help(format!("add a path, or `.` for the working directory: `{}:PATH`", self.name()))
     }
 }
 

@@ -55,7 +55,9 @@ pub use argument::{follows_proposed, staged};
 pub use avro_index::{AvroIndexes, avro_files};
 pub use error::{InputError, Location};
 pub use file_set::{BrokenFile, FileSet};
-pub use git::{Base, Repositories, all_schemas, is_hook, repository_sources, untracked_source};
+pub use git::{
+    BEHIND_RELEASE, Base, Repositories, all_schemas, is_hook, repository_sources, untracked_source,
+};
 pub use input_type::InputType;
 pub use load::{load_history, load_history_of, load_proposed};
 pub use load_git::{moved_source, with_changed_avro};

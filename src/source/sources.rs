@@ -300,7 +300,7 @@ fn parse(file: &Unread, max_size: MaxSize, input: &str) -> Result<ParsedFile, In
         return Err(too_many(input));
     }
     Ok(ParsedFile {
-        declarations: Declarations::of(&parsed.file),
+        declarations: Declarations::of(&parsed.file).with_name(&file.name),
         imports: parsed.imports.iter().map(|(path, span)| (path.to_string(), *span)).collect(),
         errors: syntax_errors(&parsed.errors, &bytes, text.map_or(name, |text| &text.path), input),
         size: bytes.len(),

@@ -126,3 +126,18 @@ fn a_clone_of_one_branch_can_find_the_default_branch() {
     assert!(s.command("sh", "clone").args(["-c", command]).output().expect("a shell").status.success());
     s.check("clone", &[]).is(0, &[]);
 }
+
+#[test]
+fn floating_tags_are_skipped_and_newer_releases_are_mentioned() {
+    let s = Scratch::with_repository();
+    s.commit(&[("rec.proto", &rec("int32"))]);
+    s.git("repo", &["tag", "v1.0"]);
+    s.commit(&[("s.proto", "message M {} service S { rpc Get(M) returns (M); }")]);
+    s.git("repo", &["tag", "v1.1"]);
+    s.git("repo", &["tag", "v1"]);
+    s.run("repo", &["audit", "git:v*"], &[]).is(0, &[]);
+    s.git("repo", &["switch", "-qc", "feature", "v1.0"]);
+    s.commit(&[]);
+    s.check("repo", &["--against", "git:v*"]).is(1, &["this branch does not contain `v1.1`"]);
+    s.run("repo", &["audit", "git:v*"], &[]).is(0, &[]).lacks("this branch");
+}

@@ -247,7 +247,7 @@ fn a_release_is_not_compared_with_its_own_shorter_tag() {
     s.git("repo", &["tag", "v2"]);
     s.check_with("repo", &[], &[("CI_COMMIT_TAG", "v2.0.0")]).is(1, &["v1.0.0, the previous release"]);
     s.git("repo", &["checkout", "-q", "v1.0.0"]);
-    s.check("repo", &["--against", "git:v*"]).is(1, &["is older than `v2`"]);
+    s.check("repo", &["--against", "git:v*"]).is(1, &["does not contain `v2`"]);
 }
 
 #[test]

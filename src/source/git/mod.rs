@@ -19,6 +19,7 @@ pub use base::{Base, all_schemas};
 pub use repository::Repositories;
 pub(super) use repository::Repository;
 use repository::missing_object;
+pub use revision::BEHIND_RELEASE;
 pub(super) use revision::find;
 pub(super) use snapshot::Snapshot;
 pub(super) use sources::{is_avro, is_source, work_tree_sources};

@@ -1,5 +1,6 @@
 //! Finds the commits that a revision names. If one is missing, suggests the `git fetch` command that gets it.
 
+use std::collections::HashSet;
 use std::iter;
 use std::path::Path;
 use std::rc::Rc;
@@ -84,6 +85,9 @@ fn commit(repository: &Repository, arg: &GitArg<'_>, revision: &str) -> Result<S
     }
 }
 
+/// The start of a note that matters only if the current branch is checked.
+pub const BEHIND_RELEASE: &str = "this branch does not contain";
+
 /// The tags that match a pattern, in version order: `v1.9`, `v1.10-rc1`, `v1.10`.
 ///
 /// In the build of a tag, this leaves out tags at the checked commit, which would be compared with itself, and later ones. Those
@@ -113,6 +117,12 @@ fn tags(
         }
     }
     tags.sort();
+    // Some projects move `v1` to the latest of `v1.0`, `v1.1` and so on.
+    let floating: HashSet<(&str, &str)> = tags
+        .iter()
+        .flat_map(|&(_, tag, tree)| tag.match_indices('.').map(move |(dot, _)| (&tag[..dot], tree)))
+        .collect();
+    tags.retain(|&(_, tag, tree)| tree.is_empty() || !floating.contains(&(tag, tree)));
     if tags.is_empty() {
         let message = format!("no {earlier}tag matches `{}`", wording::cut(arg.revision));
         let error = InputError::new("missing-ref", arg.text, message);
@@ -125,22 +135,24 @@ fn tags(
         });
     }
     if current.is_none() {
-        let format = "--format=%(refname:strip=2)";
-        let later = repository.output(&[
+        let unmerged = repository.output(&[
             "tag",
             "--list",
-            format,
-            "--contains",
-            "HEAD",
+            "--format=%(refname:strip=2)",
             "--no-merged",
             "HEAD",
             "--",
             arg.revision,
         ])?;
-        let list = wording::list(later.lines());
-        notes.extend(
-            (!list.is_empty()).then(|| format!("the commit that is checked out is older than {list}")),
-        );
+        let latest = tags.last().map(|(_, tag, _)| *tag).filter(|tag| unmerged.lines().any(|it| it == *tag));
+        notes.extend(latest.map(|tag| {
+            format!(
+                "{BEHIND_RELEASE} `{tag}`: until it does, whatever that release added counts as removed here"
+            )
+        }));
+    }
+    if repository.is_shallow()? {
+        notes.push(format!("tags may be missing, because {}", fetch_history(repository)?));
     }
     let snapshots = tags.into_iter().map(|(_, tag, tree)| {
         let name = format!("git:{tag}");
