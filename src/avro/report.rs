@@ -121,7 +121,9 @@ pub(super) fn silent_changes(
     let renamed = walk.reached.iter().filter(|pair| **pair > 0).flat_map(|pair| {
         let types = walk.pairs[*pair].types;
         let found = [&old.types[types[0]], &new.types[types[1]]];
-        renamed_record(found, confused.contains(pair)).into_iter().chain(renamed_fields([old, new], found))
+        let is_confused = confused.contains(pair) && found[0].full_name() != found[1].full_name();
+        let fields = if is_confused { Vec::new() } else { renamed_fields([old, new], found) };
+        renamed_record(found, is_confused).into_iter().chain(fields)
     });
     let mut seen = HashSet::new();
     let leaves = walk.leaves.iter().filter(|(_, types)| seen.insert(*types));

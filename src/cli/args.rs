@@ -138,8 +138,9 @@ pub(super) struct Check {
 
     /// Leave out packages or paths: 'acme.*.v1alpha1'.
     ///
-    /// Includes their subpackages. With a `/`, this is a path in the checked directory: `drafts/`, `./template.proto`. `*` stands for
-    /// any text. Excluded types are still compared where others use them. Can be repeated.
+    /// Includes their subpackages. With a `/`, this is a path in the repository or the checked directory:
+    /// `drafts/`, `./template.proto`. `*` stands for any text.
+    /// Excluded types are still compared where others use them. Can be repeated.
     #[arg(long, value_name = "PATTERN", hide_short_help = true)]
     pub(super) exclude: Vec<String>,
 
@@ -327,8 +328,9 @@ pub(super) struct HistoryArgs {
 
     /// Leave out packages or paths: 'acme.*.v1alpha1'.
     ///
-    /// Includes their subpackages. With a `/`, this is a path in the checked directory: `drafts/`, `./template.proto`. `*` stands for
-    /// any text. Excluded types are still compared where others use them. Can be repeated.
+    /// Includes their subpackages. With a `/`, this is a path in the repository or the checked directory:
+    /// `drafts/`, `./template.proto`. `*` stands for any text.
+    /// Excluded types are still compared where others use them. Can be repeated.
     #[arg(long, value_name = "PATTERN", hide_short_help = true)]
     pub(super) exclude: Vec<String>,
 

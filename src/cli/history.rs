@@ -143,7 +143,7 @@ pub(super) fn exclude<'a>(patterns: &[String], inputs: impl Iterator<Item = &'a 
     let unused = patterns.iter().zip(is_used).filter(|(_, is_used)| !is_used);
     unused
         .map(|(pattern, _)| {
-            let what = if pattern.contains('/') { "path in the checked directory" } else { "package" };
+            let what = if pattern.contains('/') { "path" } else { "package" };
             format!("no {what} matches `{pattern}`, so `--exclude` has no effect")
         })
         .collect()

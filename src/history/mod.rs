@@ -22,7 +22,7 @@ use std::sync::Arc;
 
 use crate::compare::{Contract, Encoding, Work};
 use crate::example::{Evidence, Example};
-use crate::rules::{Change, Facts, Impact, Rule, Side};
+use crate::rules::{Change, Facts, Impact, Rule, Side, type_changed};
 use crate::source::{Fingerprint, InputError, Location, RepoPaths};
 
 pub use crate::notes::Note;
@@ -291,8 +291,10 @@ impl Finding {
             ));
         }
         match self.rule.filter(|_| self.own_help.is_none()) {
-            Some(_) if self.change.difference.as_deref() == Some(element::ONLY_NAMES) => Some("check the name of the type; to compare its contents, add the directory with its file: `-I DIR`".to_owned()),
-Some(_) if self.change.difference.is_some() => Some(self.change.type_help()),
+            Some(_) if self.change.difference.as_deref() == Some(element::ONLY_NAMES) => {
+                Some(type_changed::UNKNOWN_TYPE_HELP.to_owned())
+            }
+            Some(_) if self.change.difference.is_some() => Some(self.change.type_help()),
             Some(rule) => Some((rule.help)(&self.change)),
             None => self.own_help.map(str::to_owned),
         }

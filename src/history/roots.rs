@@ -55,20 +55,12 @@ fn finder(inputs: &[&Input], root: Option<&str>) -> impl Fn(&Input) -> Result<St
             let Some(wanted) = wanted.as_ref().filter(|_| exists && error.kind == "unknown-root") else {
                 return Err(error);
             };
-            // The message was renamed: use the one with the same simple name, the only one, or the only one that is gone.
+            // The message was renamed: use the one that is gone, the one with the same simple name, or the only one there is.
             let mut moved = input.roots().into_iter().filter(|it| simple_name(it) == simple_name(wanted));
-            match (moved.next(), moved.next()) {
-                (Some(only), None) => input.topic(Some(&only)),
-                _ => input.topic(only_removed(input, latest.as_ref()).as_deref()),
-            }
-            .map_err(|_| {
+let moved = moved.next().filter(|_| moved.next().is_none());
+input.topic(old_name(wanted, input, latest.as_ref()).or(moved).as_deref()).map_err(|_| {
                 if is_implied {
-                    error.help(
-                        "another version has this root message; if it was renamed, choose one with `--root`",
-                    )
-                } else {
-                    error
-                }
+                    error.help("another version has this root message; if it was renamed, choose one with `--root`") } else if input.files().is_some_and(|files| files.own().len() > 1) { error.help("this version lacks it; if it was renamed, name its new and its old file: `NEW.proto --against git:REF:OLD.proto`") } else { error }
             })
         })
     }
@@ -86,8 +78,16 @@ fn implied_root(inputs: &[&Input]) -> Option<String> {
     only(last).or_else(|| only(registered()?))
 }
 
-fn only_removed(input: &Input, latest: Option<&Input>) -> Option<String> {
-    let kept: HashSet<String> = latest?.roots().into_iter().collect();
-    let mut removed = input.roots().into_iter().filter(|root| !kept.contains(root));
-    removed.next().filter(|_| removed.next().is_none())
+/// Among the top-level messages that the latest version lacks, the only one with the same simple name, or else the only one.
+fn old_name(wanted: &str, input: &Input, latest: Option<&Input>) -> Option<String> {
+    let (old, new) = (input.files()?, latest?.files()?.pool());
+    let kept: HashSet<&str> = new.messages.iter().map(|message| &*message.name).collect();
+    let own = old.pool().messages.iter().filter(|it| it.parent.is_none() && old.is_own(it.file));
+    let removed = own.map(|message| &*message.name).filter(|name| !kept.contains(name));
+    let (alike, others): (Vec<&str>, Vec<_>) =
+        removed.partition(|name| simple_name(name) == simple_name(wanted));
+    match (&alike[..], &others[..]) {
+        ([only], _) | ([], [only]) => Some((*only).to_owned()),
+        _ => None,
+    }
 }

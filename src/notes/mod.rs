@@ -215,6 +215,9 @@ pub fn of_topic(
         return notes;
     }
     let (Ok(old), Ok(new)) = (latest.reconstruct(), proposed.reconstruct()) else { return Vec::new() };
+    let renamed = removed::renamed_root(&old, &new).filter(|_| !reported.contains(new.root_name()));
+    let renamed =
+        renamed.map(|note| Note { location: proposed.locate(ElementId::Message(new.root())), ..note });
     let existing = Scan::of(old.pool(), &[old.root()]).messages;
     let mut reached = Scan::of(new.pool(), &[new.root()]).messages;
     let (old, new) = (old.pool(), new.pool());
@@ -234,7 +237,7 @@ pub fn of_topic(
         Some((version_name(&it.label, it.version), it.reconstruct().ok()?.pool().clone()))
     };
     changes::search(&mut changes, older.iter().rev().filter_map(pool));
-    notes(&changes, reported, &|element| proposed.locate(element))
+    renamed.into_iter().chain(notes(&changes, reported, &|element| proposed.locate(element))).collect()
 }
 
 fn notes(

@@ -4,8 +4,18 @@ use foldhash::{HashMap, HashSet};
 
 use super::Note;
 use crate::compare::Matches;
-use crate::schema::{ElementId, FileId, Message, MessageId, simple_name};
+use crate::schema::{ElementId, FileId, Message, MessageId, Schema, simple_name};
 use crate::source::FileSet;
+
+const KEEP_NAME: &str =
+    "keep the name if the message is the type of a topic, or is sent in a `google.protobuf.Any`";
+
+/// A note if the root message of a topic has a new name.
+pub(super) fn renamed_root(existing: &Schema, proposed: &Schema) -> Option<Note> {
+    let [was, is] = [existing, proposed].map(Schema::root_name);
+    let text = format!("message `{was}` was replaced by `{is}`");
+    (was != is).then(|| Note::new("MESSAGE_REMOVED", was.to_owned(), text, KEEP_NAME.to_owned()))
+}
 
 pub(super) fn notes(existing: &FileSet, proposed: &FileSet, matches: &Matches) -> Vec<Note> {
     if matches.removed.is_empty() {
@@ -25,11 +35,9 @@ pub(super) fn notes(existing: &FileSet, proposed: &FileSet, matches: &Matches) -
         };
         let successor = successors.find(message, file);
         let (rest, help) = match successor.map(|id| &new[id]) {
-            Some(it) if shape(it) == shape(message) => (
-                format!(", but `{}` has the same fields", it.name),
-                "keep the name if the message is the type of a topic, or is sent in a `google.protobuf.Any`"
-                    .to_owned(),
-            ),
+            Some(it) if shape(it) == shape(message) => {
+                (format!(", but `{}` has the same fields", it.name), KEEP_NAME.to_owned())
+            }
             Some(it) => (
                 format!(", and the new `{}` has different fields", it.name),
                 format!(

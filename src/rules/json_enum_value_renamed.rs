@@ -16,7 +16,12 @@ pub static RULE: Rule = Rule {
     }),
     labels: |change| super::labels(&format!("`{}`", change.existing), &format!("`{}`", change.proposed)),
     message: |change| format!("value `{}` was renamed to `{}`", change.existing, change.element),
-    help: |change| format!("keep `{}`, and add `{}` after it as an alias", change.existing, change.proposed),
+    help: |change| {
+        format!(
+            "keep `{}`, and add `{}` after it as an alias (`option allow_alias = true;`)",
+            change.existing, change.proposed
+        )
+    },
     ..Rule::DEFAULT
 };
 

@@ -17,6 +17,10 @@ pub static RULE: Rule = Rule {
     ..Rule::DEFAULT
 };
 
+/// What to do if one of two types cannot be found.
+pub const UNKNOWN_TYPE_HELP: &str =
+    "check the name of the type; to compare its contents, add the directory with its file: `-I DIR`";
+
 /// The types differ. A message with the delimited encoding has the type `GROUP`.
 fn check(writer: &Field, reader: &Field) -> Option<Facts> {
     (writer.kind != reader.kind).then(|| Facts::change(writer.kind.name(), reader.kind.name()))
@@ -31,7 +35,8 @@ fn help(change: &Change) -> String {
     let suffix = match &*change.proposed {
         "STRING" => "_text".to_owned(),
         "MESSAGE" | "GROUP" | "ENUM" => "_v2".to_owned(),
-        name if name.contains(char::is_lowercase) => "_v2".to_owned(),
+        // Types are named only if one of them is unknown.
+        name if name.contains(char::is_lowercase) => return UNKNOWN_TYPE_HELP.to_owned(),
         scalar => format!("_{}", type_name(scalar)),
     };
     change.keep_and_add(&suffix)

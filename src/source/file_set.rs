@@ -33,6 +33,8 @@ pub struct FileSet {
     excluded: HashMap<FileId, bool>,
     /// The names of own files that were not read, because the proposed schema has the same ones.
     pub(super) skipped: HashSet<Arc<str>>,
+    /// What the paths of own files have before their names, from the top of the repository.
+    pub(super) prefix: String,
 }
 
 /// A file that cannot be compared.
@@ -86,6 +88,7 @@ impl FileSet {
             broken: Vec::new(),
             excluded: HashMap::default(),
             skipped: HashSet::default(),
+            prefix: String::new(),
         }
     }
 
@@ -111,13 +114,14 @@ impl FileSet {
     /// Treats the files of a package and its subpackages, or those at a path, as if they were only imported. `*` in the pattern stands
     /// for any text. Returns whether there are such files.
     pub(super) fn exclude(&mut self, pattern: &str) -> bool {
-        let Self { pool, own, is_own, broken, .. } = self;
+        let Self { pool, own, is_own, broken, prefix, .. } = self;
         let is_path = pattern.contains('/');
         let pattern = pattern.trim_start_matches("./").trim_end_matches('/');
         let patterns = [pattern, &format!("{pattern}{}*", if is_path { '/' } else { '.' })];
         let matches = |text: &str| patterns.iter().any(|pattern| wording::matches(pattern, text));
-        let is_it = |file: &File| matches(if is_path { &file.name } else { &file.package });
-        let broken_count = broken.extract_if(.., |file| is_path && matches(&file.name)).count();
+        let has_path = |name: &str| matches(name) || matches(&format!("{prefix}{name}"));
+        let is_it = |file: &File| if is_path { has_path(&file.name) } else { matches(&file.package) };
+        let broken_count = broken.extract_if(.., |file| is_path && has_path(&file.name)).count();
         for (id, _) in (0..).zip(&pool.files).filter(|(_, file)| is_it(file)) {
             self.excluded.entry(FileId(id)).or_insert(std::mem::take(&mut is_own[id as usize]));
         }

@@ -35,6 +35,17 @@ pub(super) enum Own {
     Texts(String, HashMap<String, SourceText>),
 }
 
+impl Own {
+    /// What the paths of the files have before their names.
+    fn prefix(&self) -> Option<&str> {
+        match self {
+            Self::Files(files, _) => files.iter().find_map(|(name, place)| place.path.strip_suffix(name)),
+            Self::File(name, place, _) => place.path.strip_suffix(name),
+            Self::Texts(..) => None,
+        }
+    }
+}
+
 /// Reads sources and everything that they import.
 ///
 /// Missing imports are no errors: if a type is missing, only its name is compared. Fails if none of the own files can be
@@ -59,6 +70,7 @@ pub(super) fn load(
         texts: HashMap::new(),
         errors: Vec::new(),
     };
+    let prefix = own.prefix().unwrap_or_default().to_owned();
     let mut queue = VecDeque::from(loader.queue(own)?);
     loader.files.reserve(queue.len());
     loader.texts.reserve(queue.len());
@@ -71,7 +83,7 @@ pub(super) fn load(
     drop((queue, loader.names, loader.taken));
     import_resolver.forget_files();
     let mut files = link_sources(loader.files, loader.texts, loader.errors, &names, input);
-    files.skipped = loader.skipped;
+    (files.skipped, files.prefix) = (loader.skipped, prefix);
     if files.has_skipped_files() || files.own().iter().any(|file| !files.pool()[*file].is_broken) {
         return Ok(files);
     }

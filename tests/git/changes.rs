@@ -57,6 +57,8 @@ fn templates_and_directories_can_be_excluded() {
     s.write("repo/drafts/rec.proto", &rec("string"));
     s.check("repo", &["--exclude", "./new.proto"]).is(1, &[]).lacks("template");
     s.check("repo", &["--exclude", "./new.proto", "--exclude", "drafts/"]).is(0, &["1 excluded file"]);
+    s.write("repo/drafts/more.proto", "message More {}");
+    s.check("repo/drafts", &[".", "--exclude", "drafts/rec.proto"]).is(0, &["1 excluded file"]);
 }
 
 #[test]
@@ -140,4 +142,13 @@ fn floating_tags_are_skipped_and_newer_releases_are_mentioned() {
     s.commit(&[]);
     s.check("repo", &["--against", "git:v*"]).is(1, &["this branch does not contain `v1.1`"]);
     s.run("repo", &["audit", "git:v*"], &[]).is(0, &[]).lacks("this branch");
+}
+
+#[test]
+fn a_root_may_move_out_of_an_imported_file() {
+    let s = Scratch::with_repository();
+    s.commit(&[("lib/rec.proto", &rec("int32")), ("user.proto", "import 'lib/rec.proto'; message User {}")]);
+    s.write("repo/lib/rec.proto", &rec("string").replace("ci", "shop"));
+    s.check("repo", &["--root=shop.Rec", "--contract=wire"])
+        .is(1, &["from int32 to string", "`ci.Rec` was replaced by `shop.Rec`"]);
 }
