@@ -92,7 +92,8 @@ fn a_file_has_the_type_of_the_latest_version() {
     let schema = record(&json!("int"));
     let history = json!([{"type": "JSON", "data": schema}, {"type": "AVRO", "data": record(&json!("long"))}]);
     check("r.avsc", &schema, &history, &["--as=register"]).is(1, &[]).lacks("already registered");
-    check("r.avsc", &schema, &history, &["--strategy=FORWARD_TRANSITIVE"]).is(1, &["JSON"]);
+    check("r.avsc", &schema, &history, &["--strategy=FORWARD_TRANSITIVE"])
+        .is(1, &["JSON", "only older versions"]);
 }
 
 #[test]
@@ -107,5 +108,11 @@ fn aliases_do_not_help_readers_of_json() {
 fn an_unsupported_version_in_the_registry_is_named_as_the_cause() {
     let history = json!({"schemaType": "PROTOBUF", "schema": "message M { extensions 5; }"});
     check("m.proto", "message M {}", &history, &["--as=register"])
-        .is(3, &["a registered version is the cause"]);
+        .is(3, &["a registered version has this construct"]);
+}
+
+#[test]
+fn an_invalid_default_in_the_first_version_gets_a_note() {
+    let schema = record(&json!("int")).replace(r#""a""#, r#""a", "default": null"#);
+    check("r.avsc", &schema, &json!([]), &["--as=register"]).is(0, &["then rejects every registration"]);
 }

@@ -104,7 +104,7 @@ impl History {
             self.versions.iter().flatten().rfind(|input| input.names_its_root())?.topic(None).ok()?;
         let is_legacy =
             latest.components().into_iter().flatten().chain([&latest]).any(|it| it.schema_type().is_legacy());
-        let note = "by default, brokers accept any change to a legacy PROTOBUF schema; to compare its fields, use `--contract wire`";
+        let note = "by default, brokers accept any change to a legacy PROTOBUF schema; to compare its fields, use `--contract wire` without `--as`";
         (is_legacy && contract == Contract::Pulsar).then(|| note.to_owned())
     }
 

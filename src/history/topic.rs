@@ -53,10 +53,19 @@ impl TopicCheck<'_> {
 
     /// Explains results that may be surprising.
     fn add_notes(&self, subject: &mut Subject) {
+        let is_accepted_avro = subject.findings.is_empty() && self.proposed.schema_type().is_avro();
+        if self.operation == Some(Operation::Register)
+            && is_accepted_avro
+            && let Err(Unreadable { why, .. }) = self.proposed.parse_avro(true)
+        {
+            subject.notes.push(Note::about_run(format!(
+                "the broker stores this first version, but then rejects every registration: {why}"
+            )));
+        }
         let is_undecided = |it: &Finding| it.verdict == Verdict::Undecided && it.rule.is_some();
         if self.operation.is_some() && subject.findings.iter().any(is_undecided) {
             let is_old = |it: &Occurrence| it.schema() == Some("existing");
-            let help = subject.findings.iter().flat_map(|it| &it.occurrences).any(is_old).then(|| "a registered version is the cause: check with `--contract wire` instead of `--as`, then upload once with the strategy ALWAYS_COMPATIBLE".to_owned());
+            let help = subject.findings.iter().flat_map(|it| &it.occurrences).any(is_old).then(|| "a registered version has this construct: leave it out of the new one, check with `--contract wire` instead of `--as`, then upload once with the strategy ALWAYS_COMPATIBLE".to_owned());
             subject
                 .notes
                 .push(Note { help, ..Note::about_run("the broker rejects a schema that it cannot compare") });
@@ -195,7 +204,7 @@ impl TopicCheck<'_> {
         }
         if proposed.data().is_none() && !is_avro && !registered.is_empty() {
             let text = "cannot tell whether this schema is already registered: only its client knows the stored bytes";
-            let help = "compare the client's registered schema data instead of its source";
+            let help = "check the client's schema data instead of its source: in Java, save `schema.getSchemaInfo().getSchema()` to a file";
             collector.push(Finding { verdict: Verdict::Undecided, ..self.refusal(text, Some(help), None) });
         } else {
             let text = "Schema not found and schema auto updating is disabled.";
@@ -219,6 +228,9 @@ impl TopicCheck<'_> {
             let (was, is) = (first.schema_type(), typed.schema_type());
             let text = format!("Incompatible schema: exists schema type {was}, new schema type {is}");
             let help = match first.components() {
+                _ if self.registered.last().is_some_and(|latest| latest.has_type_of(typed)) => {
+                    "only older versions have another type: use a strategy without `_TRANSITIVE`, or a new topic"
+                }
                 Some(_) => {
                     "pass the key and the value together, in the JSON that you would upload (see docs/pulsar.md)"
                 }

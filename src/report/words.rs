@@ -3,6 +3,7 @@
 use std::collections::HashSet;
 
 use super::{broker, impact};
+use crate::compare::Encoding;
 use crate::history::{Finding, Operation, Strategy, Subject, UsedBy, Verdict, Version};
 use crate::source::{Location, version_name};
 
@@ -87,7 +88,13 @@ pub(super) fn details(subject: &Subject, finding: &Finding) -> Vec<(&'static str
     let mut out = Vec::new();
     out.extend(finding.change.difference.as_deref().map(|text| ("difference", escape_control(text))));
     out.extend(finding.allowed.as_deref().map(|text| ("accepted", escape_control(text))));
-    out.extend(impact::lines(finding));
+    let impacts = impact::lines(finding);
+    // Examples look like JSON.
+    let has_example = impacts.iter().any(|(_, text)| text.contains('{'));
+    out.extend(impacts);
+    if has_example && subject.encoding == Encoding::Json {
+        out.push(("note", "the examples show what happens to binary data".to_owned()));
+    }
     out.extend(other_versions(finding).map(|text| ("also affects", text)));
     out.extend(finding.used_by.as_ref().and_then(users).map(|text| ("used by", text)));
     out.extend(subject.root.as_ref().and_then(|_| path(finding)).map(|text| ("path", text)));

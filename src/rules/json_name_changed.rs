@@ -14,7 +14,12 @@ pub static RULE: Rule = Rule {
     }),
     labels: |change| super::labels(&quoted(&change.existing), &quoted(&change.proposed)),
     message,
-    help: |change| format!("keep the JSON name: `[json_name = \"{}\"]`", change.existing),
+    help: |change| {
+        format!(
+            "keep the JSON name, unless another field has it now: `[json_name = \"{}\"]`",
+            change.existing
+        )
+    },
     ..Rule::DEFAULT
 };
 

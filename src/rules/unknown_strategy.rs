@@ -8,6 +8,9 @@ pub static RULE: Rule = Rule {
     summary: "the strategy does not exist",
     page: include_str!("unknown_strategy.md"),
     message: |change| format!("there is no strategy `{}`", change.element),
-    help: |_| "use BACKWARD, FORWARD or FULL, or one of them with _TRANSITIVE".to_owned(),
+    help: |change| match &*change.element {
+        "UNDEFINED" => "use the strategy that the topic inherits from its namespace or the broker".to_owned(),
+        _ => "use BACKWARD, FORWARD or FULL, or one of them with _TRANSITIVE".to_owned(),
+    },
     ..Rule::DEFAULT
 };

@@ -98,7 +98,9 @@ fn write_signs(matrix: &Matrix, style: Style, out: &mut dyn io::Write) -> io::Re
     let used = SIGNS.iter().filter(|(result, ..)| matrix.has(*result));
     let signs: Vec<String> =
         used.map(|(_, sign, meaning, color)| format!("{} {meaning}", style.paint(sign, *color))).collect();
-    writeln!(out, "\n{}\n", signs.join("   "))
+    let mut findings = matrix.standings.iter().filter_map(|it| it.pair.as_ref()?.finding.as_ref());
+    let calls = if findings.any(is_service) { "   (calls that fail count in both directions)" } else { "" };
+    writeln!(out, "\n{}{calls}\n", signs.join("   "))
 }
 
 fn write_strategies(matrix: &Matrix, style: Style, out: &mut dyn io::Write) -> io::Result<()> {
@@ -131,9 +133,6 @@ fn write_strategies(matrix: &Matrix, style: Style, out: &mut dyn io::Write) -> i
 fn reason(standing: &Standing, pair: &Pair, versions: &[String]) -> String {
     let (writer, reader) = (&versions[pair.writer], &versions[pair.reader]);
     let finding = pair.finding.as_ref();
-    let is_service = |it: &Finding| {
-        matches!(it.change.declarations[0], Some(ElementId::Service(_) | ElementId::Method(..)))
-    };
     let versions = match standing.verdict {
         // Whatever the strategy is, services are checked for older clients.
         Verdict::Incompatible if finding.is_some_and(is_service) => {
@@ -148,6 +147,10 @@ fn reason(standing: &Standing, pair: &Pair, versions: &[String]) -> String {
     };
     let change = finding.map(|it| format!("\n  {}", words::escape_control(&it.message())));
     versions + &change.unwrap_or_default()
+}
+
+fn is_service(finding: &Finding) -> bool {
+    matches!(finding.change.declarations[0], Some(ElementId::Service(_) | ElementId::Method(..)))
 }
 
 fn names(strategies: &[Strategy]) -> String {
