@@ -116,3 +116,17 @@ fn an_invalid_default_in_the_first_version_gets_a_note() {
     let schema = record(&json!("int")).replace(r#""a""#, r#""a", "default": null"#);
     check("r.avsc", &schema, &json!([]), &["--as=register"]).is(0, &["then rejects every registration"]);
 }
+
+#[test]
+fn promotions_that_round_get_a_note() {
+    let promote = |old: &str| {
+        check(
+            "r.avsc",
+            &record(&json!("double")),
+            &json!({"schema": record(&json!(old))}),
+            &["--strategy=BACKWARD"],
+        )
+    };
+    promote("long").is(0, &["from long to double, which cannot hold every old value"]);
+    promote("int").is(0, &[]).lacks("note");
+}

@@ -99,6 +99,8 @@ pub enum SilentKind {
     RecordRenamed,
     /// The scale of a decimal or the unit of a time changed.
     ScaleChanged,
+    /// A type was promoted to one that cannot hold all of its values.
+    Inexact,
 }
 
 /// Everything that keeps `reader` from reading what `writer` wrote. Empty if it can (sections 4 to 6).

@@ -29,7 +29,7 @@ pub(super) struct Walk<'a> {
     known: HashMap<[TypeId; 2], usize>,
     /// Where each pair of records is used.
     pub(super) uses: Vec<(Place, usize)>,
-    /// Pairs of enums and of types with properties, which may have changed silently.
+    /// Pairs of enums, promoted types and types with properties, which may have changed silently.
     pub(super) leaves: Vec<(Place, [TypeId; 2])>,
     pub(super) faults: Vec<Fault>,
     /// Whether the walk ended early.
@@ -158,8 +158,10 @@ impl<'a> Walk<'a> {
                 return true;
             }
             (Kind::Primitive(a), Kind::Primitive(b)) if a == b || a.promotes_to(*b) => {
-                self.leaves
-                    .extend((!w.properties.is_empty() || !r.properties.is_empty()).then_some((place, types)));
+                self.leaves.extend(
+                    (a != b || !w.properties.is_empty() || !r.properties.is_empty())
+                        .then_some((place, types)),
+                );
                 return true;
             }
             _ => {}

@@ -129,7 +129,7 @@ pub(super) fn silent_changes(
     let leaves = walk.leaves.iter().filter(|(_, types)| seen.insert(*types));
     let changed = leaves.flat_map(|(place, types)| {
         let found = [&old.types[types[0]], &new.types[types[1]]];
-        changed_symbols(found, is_wanted).into_iter().chain(scale_change(found, new, &walk, *place))
+        changed_symbols(found, is_wanted).into_iter().chain(value_change(found, new, &walk, *place))
     });
     let mut seen = HashSet::new();
     let changes = renamed
@@ -212,8 +212,13 @@ fn changed_symbols([old, new]: [&Type; 2], is_wanted: fn(SilentKind) -> bool) ->
     removed.chain(added.map(|symbol| change(SilentKind::SymbolAdded, symbol, "absent", symbol))).collect()
 }
 
-fn scale_change(found: [&Type; 2], new: &Schema, walk: &Walk<'_>, place: Place) -> Option<SilentChange> {
-    let [(old, scale), (text, new_scale)] = [scale(found[0])?, scale(found[1])?];
+fn value_change(found: [&Type; 2], new: &Schema, walk: &Walk<'_>, place: Place) -> Option<SilentChange> {
+    let (kind, [old, text]) = match found.map(scale) {
+        [Some((old, scale)), Some((new, new_scale))] if scale != new_scale => {
+            (SilentKind::ScaleChanged, [old, new])
+        }
+        _ => (SilentKind::Inexact, inexact_promotion(found)?.map(str::to_owned)),
+    };
     let record = walk.pairs[place.pair].types[1];
     let field = place.fields[1].map(|field| &new.types[record].kind.fields()[field]);
     let (element, place) = match (found[1].full_name(), field) {
@@ -221,14 +226,14 @@ fn scale_change(found: [&Type; 2], new: &Schema, walk: &Walk<'_>, place: Place) 
         (None, Some(field)) => (format!("{}.{}", new.describe(record), field.name), field.at),
         (None, None) => (new.describe(new.root), found[1].at),
     };
-    let kind = SilentKind::ScaleChanged;
-    (scale != new_scale).then_some(SilentChange {
-        kind,
-        element,
-        old,
-        new: text,
-        places: [found[0].at, place],
-    })
+    Some(SilentChange { kind, element, old, new: text, places: [found[0].at, place] })
+}
+
+/// The names of two types if Avro reads one as the other, although some values change.
+fn inexact_promotion([old, new]: [&Type; 2]) -> Option<[&'static str; 2]> {
+    let (Kind::Primitive(old), Kind::Primitive(new)) = (&old.kind, &new.kind) else { return None };
+    let names = [old.name(), new.name()];
+    matches!(names, ["int" | "long", "float"] | ["long", "double"] | ["bytes", "string"]).then_some(names)
 }
 
 /// A decimal, time or string type as text, and what its values mean: the scale or unit.

@@ -40,6 +40,10 @@ pub(super) fn notes(latest: &StoredSchema, proposed: &StoredSchema, readers: Rea
                 format!("record `{old}` was renamed to `{new}`"),
                 "add the old name to its `aliases`: some readers compare names",
             ),
+            SilentKind::Inexact => (
+                format!("`{element}` changed from {old} to {new}, which cannot hold every old value exactly"),
+                "keep the type unless you know that all values fit",
+            ),
             SilentKind::ScaleChanged => (
                 format!("`{element}` changed from {old} to {new}"),
                 "keep it: readers apply their own scale or unit, so old values change",
@@ -50,7 +54,10 @@ pub(super) fn notes(latest: &StoredSchema, proposed: &StoredSchema, readers: Rea
     };
     let matters = |change: &SilentChange| match change.kind {
         SilentKind::SymbolAdded => readers.old,
-        SilentKind::SymbolRemoved | SilentKind::SymbolReplaced | SilentKind::MemberConfused => readers.new,
+        SilentKind::Inexact
+        | SilentKind::SymbolRemoved
+        | SilentKind::SymbolReplaced
+        | SilentKind::MemberConfused => readers.new,
         _ => true,
     };
     let mut out: Vec<Note> = silent_changes(&old, &new).into_iter().filter(matters).map(note).collect();

@@ -8,7 +8,7 @@ use foldhash::{HashMap, HashMapExt, HashSet};
 use super::Note;
 use crate::rules::next_number;
 use crate::schema::element::Aspect;
-use crate::schema::{ElementId, EnumId, EnumValue, Field, File, MessageId, Pool, Reserved};
+use crate::schema::{ElementId, EnumId, EnumValue, Field, File, MessageId, Pool, Reserved, Schema};
 use crate::source::Location;
 use crate::wording;
 
@@ -121,6 +121,12 @@ pub(super) fn find<'p>(
     let local_name = |it: &Type<'p>| it.name.strip_prefix(&*it.file.package);
     let pairs = messages.chain(enums).filter(|(old, new)| local_name(old) == local_name(new));
     pairs.filter_map(|(old, new)| Change::new(old, new, has_older)).collect()
+}
+
+/// Like [`find`], for a root message with a new name.
+pub(super) fn of_root([latest, proposed]: [&Schema; 2], has_older: bool) -> Option<Change<'_>> {
+    let [old, new] = [latest, proposed].map(|schema| Type::of_message(schema.pool(), schema.root()));
+    Change::new(old, new, has_older)
 }
 
 /// Looks up earlier uses of numbers and names. `older` are the versions before the latest, newest first. They are only read if

@@ -218,6 +218,7 @@ pub fn of_topic(
     let renamed = removed::renamed_root(&old, &new).filter(|_| !reported.contains(new.root_name()));
     let renamed =
         renamed.map(|note| Note { location: proposed.locate(ElementId::Message(new.root())), ..note });
+    let root = renamed.as_ref().and_then(|_| changes::of_root([&old, &new], !older.is_empty()));
     let existing = Scan::of(old.pool(), &[old.root()]).messages;
     let mut reached = Scan::of(new.pool(), &[new.root()]).messages;
     let (old, new) = (old.pool(), new.pool());
@@ -233,6 +234,7 @@ pub fn of_topic(
     let enums = enums.into_iter().filter_map(|id| Some([*old_enums.get(&*new[id].name)?, id]));
     let messages = reached.iter().filter_map(|id| Some([*by_name.get(&*new[*id].name)?, *id]));
     let mut changes = changes::find(old, new, messages, enums, !older.is_empty());
+    changes.extend(root);
     let pool = |it: &StoredSchema| {
         Some((version_name(&it.label, it.version), it.reconstruct().ok()?.pool().clone()))
     };

@@ -208,6 +208,11 @@ pub(super) fn verdict(subject: &Subject) -> String {
         _ if subject.ignores_fields => "; fields were not compared".to_owned(),
         // Only one direction is checked for a consumer.
         _ if subject.operation == Operation::Consume => String::new(),
+        _ if subject.services > 0
+            && subject.strategy.parse().is_ok_and(|it: Strategy| it.directions().len() == 1) =>
+        {
+            "; clients and servers both read, so services need FULL".to_owned()
+        }
         Ok(order) if !subject.comparisons.is_empty() && subject.reused_version.is_none() => {
             format!("; {order}")
         }

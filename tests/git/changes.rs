@@ -151,4 +151,6 @@ fn a_root_may_move_out_of_an_imported_file() {
     s.write("repo/lib/rec.proto", &rec("string").replace("ci", "shop"));
     s.check("repo", &["--root=shop.Rec", "--contract=wire"])
         .is(1, &["from int32 to string", "`ci.Rec` was replaced by `shop.Rec`"]);
+    s.write("repo/lib/rec.proto", "package shop; message Rec {}");
+    s.check("repo", &["--root=shop.Rec", "--contract=wire"]).is(0, &["FIELD_NOT_RESERVED"]);
 }
