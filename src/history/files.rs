@@ -99,13 +99,17 @@ fn add_releases(latest: &Input, proposed: &Pool, matches: &Matches, findings: &m
     let Some(files) = latest.files().filter(|_| !released.is_empty()) else { return };
     let pairs: HashMap<MessageId, MessageId> =
         matches.starts.iter().map(|it| (it.pair[1], it.pair[0])).collect();
+    // Imported messages are not matched.
+    let by_name: HashMap<&str, MessageId> =
+        files.pool().message_ids().map(|id| (&*files.pool()[id].name, id)).collect();
     for finding in &mut released {
         let is_there = match finding.change.declarations[1] {
-            Some(ElementId::Field(id, at, _)) => {
-                pairs.get(&proposed.without_extensions(id)).is_some_and(|old| {
+            Some(ElementId::Field(id, at, _)) => pairs
+                .get(&proposed.without_extensions(id))
+                .or_else(|| by_name.get(&*proposed[id].name))
+                .is_some_and(|old| {
                     files.pool()[*old].field(proposed[id].fields[at as usize].number).is_some()
-                })
-            }
+                }),
             // Restoring a method or service breaks nothing.
             _ => finding
                 .rule

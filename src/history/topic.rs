@@ -436,7 +436,9 @@ pub(super) fn not_reconstructed(
     };
     let label = readable(&schema.label);
     let mut finding = Finding::before_comparison(Some(rule), label, &why.why, occurrence);
-    if existing.is_some() && !why.unsupported {
+    if existing.is_some() && is_avro && schema.data().is_none() {
+        finding.own_help = Some("download this version again, with the schemas that it references");
+    } else if existing.is_some() && !why.unsupported {
         finding.own_help = Some(
             "the broker cannot read this version either: use a new topic, or delete the topic's schema if no data depends on it",
         );

@@ -192,33 +192,33 @@ pub(super) fn verdict(subject: &Subject) -> String {
     let others = [(subject.excluded, "excluded file"), (subject.findings.len(), "accepted break")];
     let others = others.into_iter().filter(|(number, _)| *number > 0);
     let others = others.fold(String::new(), |text, (number, what)| text + ", " + &count(number, what));
-    let order = match subject.strategy.parse().map(Strategy::upgrade_order) {
-        _ if !subject.findings.is_empty() => String::new(),
-        _ if !subject.comparisons.is_empty() && subject.comparisons.iter().all(|it| it.identical) => {
-            "; nothing has changed".to_owned()
-        }
-        _ if subject.notes.iter().any(|note| note.topic == Some("AVRO_VALUES_AFFECTED")) => {
-            "; some values are affected".to_owned()
-        }
-        _ if subject.comparisons.is_empty()
-            && subject.compared_with.as_ref().is_some_and(|it| !it.starts_with("nothing")) =>
-        {
-            "; there was nothing to compare".to_owned()
-        }
-        _ if subject.ignores_fields => "; fields were not compared".to_owned(),
+    let outlook = outlook(subject).map_or(String::new(), |text| format!("; {text}"));
+    format!("{name}compatible{what}{scope}{others}{outlook}")
+}
+
+/// What a compatible result means for the upgrade.
+fn outlook(subject: &Subject) -> Option<&'static str> {
+    let has_note =
+        |end: &str| subject.notes.iter().any(|note| note.topic.is_some_and(|it| it.ends_with(end)));
+    let is_compared = !subject.comparisons.is_empty();
+    let has_base = subject.compared_with.as_ref().is_some_and(|it| !it.starts_with("nothing"));
+    Some(match subject.strategy.parse::<Strategy>().ok()? {
+        _ if !subject.findings.is_empty() => return None,
+        _ if is_compared && subject.comparisons.iter().all(|it| it.identical) => "nothing has changed",
+        _ if has_note("AVRO_VALUES_AFFECTED") => "some values are affected",
+        _ if has_note("TYPE_REPLACED") || has_note("NUMBER_REUSED") => "some values may be affected",
+        _ if !is_compared && has_base => "there was nothing to compare",
+        _ if subject.ignores_fields => "fields were not compared",
         // Only one direction is checked for a consumer.
-        _ if subject.operation == Operation::Consume => String::new(),
-        _ if subject.services > 0
-            && subject.strategy.parse().is_ok_and(|it: Strategy| it.directions().len() == 1) =>
-        {
-            "; clients and servers both read, so services need FULL".to_owned()
+        _ if !is_compared || subject.reused_version.is_some() || subject.operation == Operation::Consume => {
+            return None;
         }
-        Ok(order) if !subject.comparisons.is_empty() && subject.reused_version.is_none() => {
-            format!("; {order}")
+        strategy if subject.services == 0 => strategy.upgrade_order(),
+        strategy if strategy.directions().len() == 1 => {
+            "clients and servers both read, so services need FULL"
         }
-        _ => String::new(),
-    };
-    format!("{name}compatible{what}{scope}{others}{order}")
+        _ => "upgrade in any order, but servers first for new methods",
+    })
 }
 
 /// How many problems of each kind there are: `3 breaking changes, 1 error`. Empty if there are none.

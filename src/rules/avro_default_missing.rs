@@ -13,7 +13,9 @@ pub static RULE: Rule = Rule {
     },
     message,
     help: |change| match &*change.existing {
-        "absent" => "add a `default` that fits the type, or `aliases` if the field was renamed".to_owned(),
+        "absent" => {
+            "add `aliases` if the field was renamed, or else a `default` that fits the type".to_owned()
+        }
         _ => "keep the field, or give it a `default` and update all readers before you remove it".to_owned(),
     },
     ..Rule::DEFAULT

@@ -88,7 +88,7 @@ pub(super) fn load_history(
                     }
                     Err(error) if ["syntax", "link"].contains(&error.kind) && arg.path.is_none() => {
                         out.inputs.push(Err(error.help(
-                            "the old version has errors, so compare with an earlier one: `--against git:REF`",
+                            "the old version has errors, so compare with an earlier one: `--against git:REF`; to repair it, skip this check once",
                         )));
                     }
                     version => out.add(version),

@@ -154,3 +154,14 @@ fn a_root_may_move_out_of_an_imported_file() {
     s.write("repo/lib/rec.proto", "package shop; message Rec {}");
     s.check("repo", &["--root=shop.Rec", "--contract=wire"]).is(0, &["FIELD_NOT_RESERVED"]);
 }
+
+#[test]
+fn a_released_break_in_an_import_cannot_be_undone() {
+    let s = Scratch::with_repository();
+    let user = "import 'lib/rec.proto'; message User { optional ci.Rec rec = 1; }";
+    for field in ["int32", "string"] {
+        s.commit(&[("lib/rec.proto", &rec(field)), ("user.proto", user)]);
+    }
+    let args = ["user.proto", "--strategy=FULL_TRANSITIVE", "--against", "git:HEAD~", "git:HEAD"];
+    s.check("repo", &args).is(1, &["HEAD already contains this change"]);
+}
