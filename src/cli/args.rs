@@ -138,9 +138,8 @@ pub(super) struct Check {
 
     /// Leave out packages or paths: 'acme.*.v1alpha1'.
     ///
-    /// Includes their subpackages. With a `/`, this is a path in the repository or the checked directory:
-    /// `drafts/`, `./template.proto`. `*` stands for any text.
-    /// Excluded types are still compared where others use them. Can be repeated.
+    /// Packages include their subpackages. A pattern with a `/` is a path in the repository or the checked directory: `drafts/`,
+    /// `./template.proto`. `*` matches any text. Excluded types are still compared where others use them. Can be repeated.
     #[arg(long, value_name = "PATTERN", hide_short_help = true)]
     pub(super) exclude: Vec<String>,
 
@@ -184,7 +183,8 @@ pub(super) struct Check {
 
     /// Treat notes as errors: --deny MESSAGE_REMOVED.
     ///
-    /// Notes do not fail the check otherwise. `--deny notes` stands for all that `protoward explain` lists. Can be repeated.
+    /// By default, notes do not fail the check. Use `--deny notes` to fail on every note that `protoward explain` lists. Can be
+    /// repeated.
     #[arg(long, value_name = "NOTE", value_parser = denied(), ignore_case = true, hide_possible_values = true)]
     pub(super) deny: Vec<&'static str>,
 
@@ -328,9 +328,8 @@ pub(super) struct HistoryArgs {
 
     /// Leave out packages or paths: 'acme.*.v1alpha1'.
     ///
-    /// Includes their subpackages. With a `/`, this is a path in the repository or the checked directory:
-    /// `drafts/`, `./template.proto`. `*` stands for any text.
-    /// Excluded types are still compared where others use them. Can be repeated.
+    /// Packages include their subpackages. A pattern with a `/` is a path in the repository or the checked directory: `drafts/`,
+    /// `./template.proto`. `*` matches any text. Excluded types are still compared where others use them. Can be repeated.
     #[arg(long, value_name = "PATTERN", hide_short_help = true)]
     pub(super) exclude: Vec<String>,
 

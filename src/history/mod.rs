@@ -14,6 +14,7 @@ pub mod matrix;
 pub mod roots;
 pub mod strategy;
 pub mod topic;
+mod topic_help;
 mod unknown;
 mod users;
 mod versions;

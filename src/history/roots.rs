@@ -55,13 +55,12 @@ fn finder(inputs: &[&Input], root: Option<&str>) -> impl Fn(&Input) -> Result<St
             let Some(wanted) = wanted.as_ref().filter(|_| exists && error.kind == "unknown-root") else {
                 return Err(error);
             };
-            // The message was renamed: use the one that is gone, the one with the same simple name, or the only one there is.
+            // The message may have been renamed or moved.
             let mut moved = input.roots().into_iter().filter(|it| simple_name(it) == simple_name(wanted));
-let moved = moved.next().filter(|_| moved.next().is_none());
-input.topic(old_name(wanted, input, latest.as_ref()).or(moved).as_deref()).map_err(|_| {
-                if is_implied {
-                    error.help("another version has this root message; if it was renamed, choose one with `--root`") } else if input.files().is_some_and(|files| files.own().len() > 1) { error.help("this version lacks it; if it was renamed, name its new and its old file: `NEW.proto --against git:REF:OLD.proto`") } else { error }
-            })
+            let moved = moved.next().filter(|_| moved.next().is_none());
+            input
+                .topic(old_name(wanted, input, latest.as_ref()).or(moved).as_deref())
+                .map_err(|_| with_help(error, input, is_implied))
         })
     }
 }
@@ -90,4 +89,16 @@ fn old_name(wanted: &str, input: &Input, latest: Option<&Input>) -> Option<Strin
         ([only], _) | ([], [only]) => Some((*only).to_owned()),
         _ => None,
     }
+}
+
+/// Says what to do if a version lacks the root message.
+fn with_help(error: InputError, input: &Input, is_implied: bool) -> InputError {
+    let help = if is_implied {
+        "another version has this root message; if it was renamed, choose one with `--root`"
+    } else if input.files().is_some_and(|files| files.own().len() > 1) {
+        "if it was renamed, name both files: `NEW.proto --against git:REF:OLD.proto`"
+    } else {
+        return error;
+    };
+    error.help(help)
 }

@@ -7,7 +7,7 @@ use super::strategy::{Checker, Operation, Strategy, compares_all};
 use super::{Comparison, Direction, Finding, Note, Occurrence, Subject, Verdict, Version};
 use crate::compare::{Contract, Encoding, Reading, Start, can_read, can_read_files};
 use crate::rules::{self, Rule};
-use crate::schema::{ElementId, Schema};
+use crate::schema::Schema;
 use crate::source::{SchemaType, StoredSchema, Unreadable, readable, version_name};
 
 /// A check of one schema against the versions of a topic.
@@ -49,61 +49,6 @@ impl TopicCheck<'_> {
         self.help_with_registered_fields(&mut subject.findings);
         self.add_notes(&mut subject);
         subject
-    }
-
-    /// Explains results that may be surprising.
-    fn add_notes(&self, subject: &mut Subject) {
-        let is_accepted_avro = subject.findings.is_empty() && self.proposed.schema_type().is_avro();
-        if self.operation == Some(Operation::Register)
-            && is_accepted_avro
-            && let Err(Unreadable { why, .. }) = self.proposed.parse_avro(true)
-        {
-            subject.notes.push(Note::about_run(format!(
-                "the broker stores this first version, but then rejects every registration: {why}"
-            )));
-        }
-        let is_undecided = |it: &Finding| it.verdict == Verdict::Undecided && it.rule.is_some();
-        if self.operation.is_some() && subject.findings.iter().any(is_undecided) {
-            let is_old = |it: &Occurrence| it.schema() == Some("existing");
-            let help = subject.findings.iter().flat_map(|it| &it.occurrences).any(is_old).then(|| "a registered version has this construct: leave it out of the new one, check with `--contract wire` instead of `--as`, then upload once with the strategy ALWAYS_COMPATIBLE".to_owned());
-            subject
-                .notes
-                .push(Note { help, ..Note::about_run("the broker rejects a schema that it cannot compare") });
-        }
-        let types = |schema: &StoredSchema| {
-            Some(schema.components()?.each_ref().map(|it| it.schema_type().name()).join(" / "))
-        };
-        if let (Some(was), Some(is)) = (self.registered.last().and_then(types), types(self.proposed))
-            && was != is
-            && subject.findings.is_empty()
-        {
-            subject.comparisons.iter_mut().for_each(|comparison| comparison.identical = false);
-            subject.ignores_fields = true;
-            subject.notes.push(Note::about_run(format!(
-                "the types changed from {was} to {is}: the broker accepts this, but readers may fail"
-            )));
-        }
-    }
-
-    /// If the latest version already has a changed field, undoing the change would break that version.
-    fn help_with_registered_fields(&self, findings: &mut [Finding]) {
-        let ([_, .., latest], [_, ..]) = (self.existing, &*findings) else { return };
-        let (Ok(old), Ok(new)) = (latest.reconstruct(), self.proposed.reconstruct()) else { return };
-        let by_name: foldhash::HashMap<_, _> = old.pool().messages.iter().map(|it| (&it.name, it)).collect();
-        let latest = Some(version(latest));
-        for finding in findings.iter_mut().filter(|it| it.occurrences.iter().all(|it| it.existing != latest))
-        {
-            let Some(ElementId::Field(id, at, _)) = finding.change.declarations[1] else { continue };
-            let message = &new.pool()[id];
-            let field = &message.fields[at as usize];
-            if !field.required
-                && by_name.get(&message.name).is_some_and(|it| it.field(field.number).is_some())
-            {
-                finding.own_help = Some(
-                    "the latest version has this field, too: remove it and reserve its number, or use a strategy without `_TRANSITIVE`",
-                );
-            }
-        }
     }
 
     fn run_operation(&self, collector: &mut Collector, operation: Operation) {

@@ -11,7 +11,7 @@ use crate::rules::Impact;
 
 /// A line for each impact, with its keyword. Of several versions, the newest of those with the worst impact is shown.
 pub(super) fn lines(finding: &Finding) -> Vec<(&'static str, String)> {
-    if finding.occurrences.iter().all(|it| it.impact == Some(Impact::None)) {
+    if finding.is_policy() {
         let text = "no value is affected, but Pulsar's contract rejects the change";
         return vec![("policy", text.to_owned())];
     }

@@ -31,16 +31,11 @@ impl AvroChanges {
         proposed: &FileTree,
         options: &Options<'_>,
     ) -> Result<(), InputError> {
-        let repository = &old.repository;
-        let (differing, all) = (old.differing(proposed.snapshot())?, repository.files(proposed.snapshot())?);
-        let hidden = if proposed.snapshot().is_none() {
-            repository.unwatched().unwrap_or_default()
-        } else {
-            Vec::new()
-        };
+        let listed = old.changed_in(proposed.snapshot())?;
+        let all = old.repository.files(proposed.snapshot())?;
         // Git may not track new files yet.
         let new = all.split('\0').filter(|file| is_avro(file) && !old.exists(Path::new(file)));
-        let differing = differing.split('\0').chain(hidden.iter().map(String::as_str)).chain(new);
+        let differing = listed.iter().map(String::as_str).chain(new);
         let mut differing: BTreeSet<&Path> = differing.filter(|file| is_avro(file)).map(Path::new).collect();
         // Git also lists files that were only touched.
         let on_disk = |file: &Path| read_file(&old.on_disk(file)?, "", options.max_size).ok();

@@ -111,8 +111,8 @@ impl FileSet {
         self.broken = broken.into_iter().map(file).collect();
     }
 
-    /// Treats the files of a package and its subpackages, or those at a path, as if they were only imported. `*` in the pattern stands
-    /// for any text. Returns whether there are such files.
+    /// Treats the files of a package and its subpackages, or those at a path, as if they were only imported. `*` in the pattern
+    /// matches any text. Returns whether there are such files.
     pub(super) fn exclude(&mut self, pattern: &str) -> bool {
         let Self { pool, own, is_own, broken, prefix, .. } = self;
         let is_path = pattern.contains('/');
@@ -140,11 +140,6 @@ impl FileSet {
         self.excluded.contains_key(&file)
     }
 
-    /// Whether some files were not read, because the proposed schema has the same ones.
-    pub(super) fn has_skipped_files(&self) -> bool {
-        !self.skipped.is_empty()
-    }
-
     /// Whether a file was not read, because the proposed schema has the same one.
     pub fn is_skipped(&self, name: &str) -> bool {
         self.skipped.contains(name)
@@ -152,7 +147,7 @@ impl FileSet {
 
     /// Whether the proposed schema has the same files and declarations.
     pub fn is_identical(&self, proposed: &Self) -> bool {
-        if !self.has_skipped_files() {
+        if self.skipped.is_empty() {
             return self.pool == proposed.pool;
         }
         // Built-in files are only there if they are imported.
@@ -275,8 +270,9 @@ impl FileSet {
     }
 
     fn no_root(&self, roots: &[MessageId], input: &str) -> InputError {
-        let files = wording::list(self.top().iter().map(|file| &*self.pool[*file].name));
-        let declare = if self.top().len() == 1 { "declares" } else { "declare" };
+        let top = self.top();
+        let files = wording::list(top.iter().map(|file| &*self.pool[*file].name));
+        let declare = if top.len() == 1 { "declares" } else { "declare" };
         if roots.is_empty() {
             return InputError::new("no-root", input, format!("{files} {declare} no message"));
         }

@@ -159,7 +159,7 @@ impl<'a> ImportResolver<'a> {
     /// Prepares for reading these files, so that they are not looked up again.
     pub(super) fn add_files(&self, files: &[(String, Place)]) {
         if let (FileTree::Git(snapshot), MANY_FILES..) = (&self.trees[0].files, files.len())
-            && let Some(changed) = snapshot.changed_in(None)
+            && let Ok(changed) = snapshot.changed_in(None)
         {
             // It is empty until now.
             let _ = self.changed.set(changed);

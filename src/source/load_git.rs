@@ -146,7 +146,7 @@ fn old_paths(
     Ok(paths)
 }
 
-/// A note about a commit with errors, which nobody can correct.
+/// Errors in an old commit cannot be fixed, so they only get a note.
 fn not_compared(label: &str, error: &InputError) -> String {
     format!("not compared with `{label}`, which has errors: {}", error.message)
 }

@@ -93,7 +93,7 @@ pub struct Options<'a> {
 /// The proposed schema that a history belongs to.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Proposed<'a> {
-    /// Its argument, whose path `git:REF` stands for.
+    /// Its command-line argument. `git:REF` uses the same path.
     pub argument: Option<&'a str>,
     /// Its files, if all of them are compared with a single version. That version may then lack files that no change affects.
     pub files: Option<&'a FileSet>,

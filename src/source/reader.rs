@@ -130,7 +130,7 @@ impl<'a, 's> Reader<'a, 's> {
         resolver: &ImportResolver<'_>,
     ) -> Option<HashSet<Arc<str>>> {
         let (proposed, tree) = self.proposed.as_ref().filter(|_| files.len() >= MANY_FILES)?;
-        let changed = self.file_tree.snapshot()?.changed_in(tree.snapshot())?;
+        let changed = self.file_tree.snapshot()?.changed_in(tree.snapshot()).ok()?;
         // A file with another place is behind a symbolic link.
         let is_unchanged =
             |name: &str, place: &Place| *place == directory.join(name) && !changed.contains(&*place.path);

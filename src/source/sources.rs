@@ -84,7 +84,7 @@ pub(super) fn load(
     import_resolver.forget_files();
     let mut files = link_sources(loader.files, loader.texts, loader.errors, &names, input);
     (files.skipped, files.prefix) = (loader.skipped, prefix);
-    if files.has_skipped_files() || files.own().iter().any(|file| !files.pool()[*file].is_broken) {
+    if !files.skipped.is_empty() || files.own().iter().any(|file| !files.pool()[*file].is_broken) {
         return Ok(files);
     }
     Err(files

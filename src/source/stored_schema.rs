@@ -111,11 +111,13 @@ impl StoredSchema {
         files: Vec<AvroFile>,
     ) -> Result<Self, InputError> {
         let schema = Self::avro_text(label, version, files);
+        let help = "add the `.avsc` file that defines it to the repository, or name its directory: `-I DIR`";
         match avro::Schema::parse_all(&schema.avro_texts(), false) {
             Ok(_) => Ok(schema),
             Err(error) => Err(InputError {
                 location: schema.avro_location(error.at),
-help: (version.is_none() && error.message.ends_with(avro::NOT_DEFINED)).then(|| "add an `.avsc` file that defines it to the repository, or name the directory of such a file: `-I DIR`".to_owned()),
+                help: (version.is_none() && error.message.ends_with(avro::NOT_DEFINED))
+                    .then(|| help.to_owned()),
                 ..InputError::new("syntax", label, error.message)
             }),
         }

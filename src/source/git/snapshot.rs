@@ -198,11 +198,13 @@ impl Snapshot {
         self.repository.try_output(&args)?.ok_or_else(|| missing_object(&self.name))
     }
 
-    /// Like [`Self::differing`], with the files on disk that git does not look at. `None` if they are not known.
-    pub(in super::super) fn changed_in(&self, other: Option<&Self>) -> Option<HashSet<String>> {
-        let changed = self.differing(other).ok()?;
-        let unwatched = if other.is_none() { self.repository.unwatched()? } else { Vec::new() };
-        Some(changed.split('\0').map(str::to_owned).chain(unwatched).collect())
+    /// Like [`Self::differing`], with the files on disk that git does not look at.
+    pub(in super::super) fn changed_in(&self, other: Option<&Self>) -> Result<HashSet<String>, InputError> {
+        let changed = self.differing(other)?;
+        let unwatched = if other.is_none() { self.repository.unwatched() } else { Some(Vec::new()) };
+        let unwatched =
+            unwatched.ok_or_else(|| InputError::new("no-index", "git", "cannot read the index"))?;
+        Ok(changed.split('\0').map(str::to_owned).chain(unwatched).collect())
     }
 
     /// Where the work tree has the file.
