@@ -19,17 +19,26 @@ pub(crate) fn map<T: Send, R: Send>(
     if items.len() < many || !is_available() {
         items.into_iter().map(work).collect()
     } else {
-        items.into_par_iter().map(work).collect()
+        // Small tasks keep a few large items from holding up the others.
+        items.into_par_iter().with_max_len(many).map(work).collect()
     }
 }
 
-/// Runs two tasks, in parallel if they are large.
-pub(crate) fn join<A: Send, B: Send>(
+/// Runs two tasks, in parallel if they are large. The second one stays on this thread.
+pub(crate) fn join<A: Send, B>(
     are_large: bool,
     one: impl FnOnce() -> A + Send,
-    other: impl FnOnce() -> B + Send,
+    other: impl FnOnce() -> B,
 ) -> (A, B) {
-    if are_large && is_available() { rayon::join(one, other) } else { (one(), other()) }
+    if !are_large || !is_available() {
+        return (one(), other());
+    }
+    let mut first = None;
+    let second = rayon::in_place_scope(|scope| {
+        scope.spawn(|_| first = Some(one()));
+        other()
+    });
+    (first.expect("the scope waits for its task"), second)
 }
 
 /// Changes all items in place, in parallel if there are at least `many`. `work` also gets the index of the item.

@@ -3,6 +3,9 @@
 //! Everything that depends on other files is checked when the schema is linked.
 
 use std::borrow::Cow;
+use std::hash::BuildHasher as _;
+
+use foldhash::fast::FixedState;
 
 use super::Diagnostic;
 use super::lexer::MAX_ERRORS;
@@ -11,7 +14,6 @@ use super::parser::{Parser, index};
 use super::span::Span;
 use crate::schema::descriptor::{EnumDescriptor, FieldDescriptor, FileDescriptor, MessageDescriptor};
 use crate::schema::features::Features;
-use crate::schema::sort_key;
 
 impl Parser<'_> {
     pub(super) fn check_file(&mut self, file: &FileDescriptor<'_>) {
@@ -141,7 +143,10 @@ impl Parser<'_> {
     /// Reports names that are declared twice in a scope. Each name comes with its path inside the current element, padded
     /// with zeros.
     fn check_names(&mut self, mut names: Vec<(&str, [i32; 5])>) {
-        names.sort_unstable_by_key(|&(name, path)| (sort_key(name), path));
+        if have_different_hashes(names.iter().map(|(name, _)| *name)) {
+            return;
+        }
+        names.sort_unstable_by_key(|&(name, path)| (name.len(), name, path));
         for pair in names.windows(2).filter(|pair| pair[0].0 == pair[1].0) {
             let [(name, first), (_, second)] = [pair[0], pair[1]];
             let is_enum_value = |path: [i32; 5]| path[4] == 1 && path[0] != 6;
@@ -172,6 +177,18 @@ impl Parser<'_> {
             self.errors_by_path.push((paths, Diagnostic { span, message: message.into(), help }));
         }
     }
+}
+
+/// Shows quickly that a few names differ. If this fails, they may still be different.
+fn have_different_hashes<'n>(mut names: impl Iterator<Item = &'n str>) -> bool {
+    let mut seen = [0u64; 64];
+    names.all(|name| {
+        let hash = FixedState::default().hash_one(name);
+        let (word, bit) = (&mut seen[(hash >> 58) as usize], 1 << (hash % 64));
+        let is_new = *word & bit == 0;
+        *word |= bit;
+        is_new
+    })
 }
 
 #[cfg(test)]

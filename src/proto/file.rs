@@ -40,7 +40,7 @@ impl<'a> Parser<'a> {
             self.check_file(&file);
         }
         let errors = self.errors();
-        (Parsed { file, imports: self.imports, errors, declared: self.declared }, self.spans)
+        (Parsed { file, imports: self.imports.concat(), errors, declared: self.declared }, self.spans)
     }
 
     /// All errors in source order.
@@ -198,7 +198,9 @@ impl<'a> Parser<'a> {
         let (path, span) = self.string();
         self.semicolon()?;
         let path = lossy(path);
-        if path.contains('\\') || path.split('/').any(|part| matches!(part, "" | "." | "..")) {
+        if path.contains('\\')
+            || path.as_bytes().split(|byte| *byte == b'/').any(|part| matches!(part, b"" | b"." | b".."))
+        {
             let help = "write the path from an import directory, with single forward slashes";
             self.report(span, format!("invalid import path \"{path}\""), help);
         }
@@ -212,9 +214,9 @@ impl<'a> Parser<'a> {
             b"option" => (&mut file.option_dependencies, 15),
             _ => (&mut file.dependencies, 3),
         };
-        list.push(path.clone());
+        list.push(path);
         self.mark(&[number, index(list.len() - 1)], span);
-        self.imports.push((path, span));
+        self.imports[usize::from(kind == b"option")].push(span);
         Some(())
     }
 

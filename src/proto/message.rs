@@ -367,11 +367,14 @@ fn add_synthetic_oneofs(message: &mut MessageDescriptor<'_>) {
         names.filter(|name| name.starts_with(['_', 'X'])).cloned().collect();
     for field in message.fields.iter_mut().filter(|field| field.proto3_optional) {
         let underscore = if field.name.starts_with('_') { "" } else { "_" };
-        let mut name = format!("{underscore}{}", field.name);
+        let mut name = [underscore, &field.name].concat();
         while used.contains(&*name) {
             name.insert(0, 'X');
         }
-        used.insert(name.clone().into());
+        // Without such names, each field leads to a different one.
+        if !used.is_empty() {
+            used.insert(name.clone().into());
+        }
         field.oneof_index = Some(index(message.oneofs.len()));
         message.oneofs.push(OneofDescriptor { name: name.into(), ..OneofDescriptor::default() });
     }

@@ -51,8 +51,8 @@ pub struct Diagnostic {
 pub struct Parsed<'a> {
     /// The descriptor. It is incomplete if there are errors.
     pub file: FileDescriptor<'a>,
-    /// The path and position of each import.
-    pub imports: Vec<(Cow<'a, str>, Span)>,
+    /// The position of each import. Those with `import option` come last.
+    pub imports: Vec<Span>,
     /// What is wrong with the file, in source order.
     pub errors: Vec<Diagnostic>,
     /// How many elements the file declares, such as messages and fields. Long names count more than once.

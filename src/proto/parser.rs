@@ -42,8 +42,8 @@ pub(super) struct Parser<'a> {
     pub(super) is_incomplete: bool,
     /// Errors whose spans are looked up at the end, with the paths of the two elements that cause them.
     pub(super) errors_by_path: Vec<([Vec<i32>; 2], Diagnostic)>,
-    /// The path and position of each import.
-    pub(super) imports: Vec<(Cow<'a, str>, Span)>,
+    /// The positions of ordinary imports, and of those with `import option`.
+    pub(super) imports: [Vec<Span>; 2],
 }
 
 impl<'a> Parser<'a> {
@@ -66,7 +66,7 @@ impl<'a> Parser<'a> {
             declared: 0,
             is_incomplete: false,
             errors_by_path: Vec::new(),
-            imports: Vec::new(),
+            imports: Default::default(),
         }
     }
 

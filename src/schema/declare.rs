@@ -17,7 +17,7 @@ use super::fields::FieldType;
 use super::link::LinkError;
 use super::{
     Enum, EnumId, EnumValue, Field, File, FileId, Import, ImportKind, Message, MessageId, Method, Oneof,
-    Reserved, Service, Target, Unsupported, is_word, sort_key, to_u32,
+    Reserved, Service, Target, Unsupported, is_word, to_u32,
 };
 
 /// What one file declares. The ids of its messages count from the start of the file.
@@ -42,6 +42,8 @@ pub struct Declarations {
     pub(super) errors: Vec<LinkError>,
     /// The edition whose defaults apply.
     pub(super) edition: i32,
+    /// Whether the parser has already checked the names of members.
+    is_source: bool,
     /// The element that is being read, as `google.protobuf.SourceCodeInfo` identifies it.
     path: Vec<i32>,
 }
@@ -70,6 +72,15 @@ pub(super) struct Extension {
 impl Declarations {
     /// Collects what a file declares. Errors are kept and reported by [`link`](super::link).
     pub fn of(file: &FileDescriptor<'_>) -> Self {
+        Self::new(file, file.name.as_ref().into(), false)
+    }
+
+    /// Like [`Self::of`], for a file from the parser.
+    pub fn of_source(file: &FileDescriptor<'_>, name: &Arc<str>) -> Self {
+        Self::new(file, Arc::clone(name), true)
+    }
+
+    fn new(file: &FileDescriptor<'_>, name: Arc<str>, is_source: bool) -> Self {
         let edition = features::edition_of(file);
         let mut features = Features::defaults(edition);
         features.java_utf8_validation = edition == PROTO2 && file.java_string_check_utf8 == Some(true);
@@ -80,7 +91,7 @@ impl Declarations {
         });
         let mut declarations = Self {
             file: File {
-                name: file.name.as_ref().into(),
+                name,
                 package: file.package.as_ref().into(),
                 dialect: features::dialect(file).into(),
                 imports: imports(file),
@@ -103,6 +114,7 @@ impl Declarations {
             local: Vec::new(),
             errors: Vec::new(),
             edition,
+            is_source,
             path: Vec::new(),
         };
         declarations.add_file(file, features.merge(raw));
@@ -115,30 +127,14 @@ impl Declarations {
         &self.file.name
     }
 
-    /// Uses an existing copy of the import path, which saves memory.
-    #[must_use]
-    pub fn with_name(mut self, name: &Arc<str>) -> Self {
-        self.file.name = Arc::clone(name);
-        self
-    }
-
     /// The package.
     pub fn package(&self) -> &str {
         &self.file.package
     }
 
-    /// Replaces the text of each import with the name of the file that it means. Imports without a file are missing.
-    pub fn resolve_imports(&mut self, file_of: impl Fn(&str) -> Option<Arc<str>>) {
-        for import in &mut self.file.imports {
-            match file_of(&import.path) {
-                // Sharing the name saves memory.
-                Some(name) if name == import.written => {
-                    (import.path, import.written) = (Arc::clone(&name), name);
-                }
-                Some(name) => import.path = name,
-                None => import.is_missing = true,
-            }
-        }
+    /// The imports, so that they can be resolved.
+    pub fn imports(&mut self) -> &mut [Import] {
+        &mut self.file.imports
     }
 
     /// The names of types that fields, methods and extensions use, each with the name of the scope around it.
@@ -421,18 +417,33 @@ impl Declarations {
         types: impl Iterator<Item = &'n str>,
         scope: &str,
     ) {
+        if self.is_source {
+            return;
+        }
         let mut names = Vec::with_capacity(members.size_hint().0 + types.size_hint().0);
         names.extend(types.map(|name| (name, [0; 2])));
         for (path, name) in members {
             self.check_name(&[path[0], path[1], 1], name);
             names.push((name, path));
         }
-        names.sort_unstable_by_key(|&(name, path)| (sort_key(name), path));
+        names.sort_unstable_by_key(|&(name, path)| (name.len(), name, path));
         for pair in names.windows(2) {
             let (name, path) = pair[1];
             if name == pair[0].0 && path != [0; 2] {
                 self.error(&[path[0], path[1], 1], format!("`{name}` is already declared in `{scope}`"));
             }
+        }
+    }
+}
+
+impl Import {
+    /// Sets the name of the file that the import means. Without a file, the import is missing.
+    pub fn resolve(&mut self, file: Option<Arc<str>>) {
+        match file {
+            // Sharing the name saves memory.
+            Some(name) if name == self.written => (self.path, self.written) = (Arc::clone(&name), name),
+            Some(name) => self.path = name,
+            None => self.is_missing = true,
         }
     }
 }

@@ -55,10 +55,14 @@ const MAX_ERRORS: usize = 100;
 /// the directories are not named after the package.
 pub fn import_root<'p>(path: &'p str, package: &str) -> Option<&'p str> {
     let directory = path.rsplit_once('/').map_or("", |(directory, _)| directory);
-    package.rsplit('.').filter(|part| !part.is_empty()).try_fold(directory, |directory, part| {
-        let (parent, name) = directory.rsplit_once('/').unwrap_or(("", directory));
-        (name == part).then_some(parent)
-    })
+    if package.is_empty() {
+        return Some(directory);
+    }
+    let (root, rest) = directory.split_at_checked(directory.len().checked_sub(package.len())?)?;
+    if !rest.bytes().eq(package.bytes().map(|byte| if byte == b'.' { b'/' } else { byte })) {
+        return None;
+    }
+    if root.is_empty() { Some(root) } else { root.strip_suffix('/') }
 }
 
 /// Links a root file and everything that it imports, or all files if there is no root.
@@ -79,8 +83,8 @@ pub fn link(files: Vec<Declarations>, root: Option<&str>) -> (Pool, Vec<LinkErro
     let resolver = Resolver::new(&names, &packages, &visible, &mut files);
     parallel::for_each(&mut files, MANY, |(at, file)| resolver.resolve(to_u32(at), file));
     let Resolver { enums, unknown, .. } = resolver;
-    drop(names);
-    let (mut pool, errors) = join(files, enums, &imports);
+    let ((), (mut pool, errors)) =
+        parallel::join(files.len() >= MANY, || drop(names), || join(files, enums, &imports));
     pool.add_unknown(unknown);
     (pool, errors)
 }

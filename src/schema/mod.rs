@@ -486,11 +486,6 @@ pub(crate) fn is_word(byte: u8) -> bool {
     TABLE[usize::from(byte)]
 }
 
-/// Puts equal names next to each other. This is faster than alphabetical order, because numbers decide most comparisons.
-pub(crate) fn sort_key(name: &str) -> impl Ord {
-    (name.len(), name.bytes().next_back(), name)
-}
-
 /// Converts a length or index. The limits on input are far below the maximum.
 pub(crate) fn to_u32(length: usize) -> u32 {
     u32::try_from(length).unwrap_or(u32::MAX)

@@ -106,7 +106,7 @@ impl<'a> Names<'a> {
         if let Some(absolute) = name.strip_prefix('.') {
             return self.find_type(file, absolute);
         }
-        let first = name.split('.').next().unwrap_or(name);
+        let first = name.bytes().position(|byte| byte == b'.').map_or(name, |dot| &name[..dot]);
         let hash = self.symbols.hasher().hash_one(first);
         for scope in prefixes(scope) {
             if !self.endings.contains(&(hash ^ (scope.len() + 1 + first.len()) as u64)) {

@@ -73,21 +73,28 @@ struct Tree {
     top: PathBuf,
     /// On disk, the working directory, if paths are shown relative to it.
     working: Option<PathBuf>,
+    /// What the paths of all files start with, unless the working directory is below the top.
+    prefix: Option<PathBuf>,
 }
 
 impl Tree {
     /// Paths are shown relative to the working directory if the path that the user typed is relative.
     fn on_disk(top: PathBuf, typed: &Path) -> Self {
         let working = if typed.is_absolute() { None } else { env::current_dir().ok() };
-        Self { files: FileTree::Disk, top, working }
+        let prefix = match &working {
+            Some(working) if *working == top => Some(PathBuf::new()),
+            Some(working) if !working.starts_with(&top) => Some(relative_to(working, &top)),
+            _ => None,
+        };
+        Self { files: FileTree::Disk, top, working, prefix }
     }
 
     /// Where to read a file.
     fn path(&self, file: &str) -> PathBuf {
-        match &self.working {
-            Some(working) if working.as_os_str() == self.top.as_os_str() => file.into(),
-            Some(working) => relative_to(working, &self.top.join(file)),
-            None => self.top.join(file),
+        match (&self.prefix, &self.working) {
+            (Some(prefix), _) => prefix.join(file),
+            (None, Some(working)) => relative_to(working, &self.top.join(file)),
+            (None, None) => self.top.join(file),
         }
     }
 
@@ -111,7 +118,9 @@ impl<'a> ImportResolver<'a> {
         input: &str,
     ) -> Result<Self, InputError> {
         let tree = match file_tree {
-            FileTree::Git(_) => Tree { files: file_tree.clone(), top: PathBuf::new(), working: None },
+            FileTree::Git(_) => {
+                Tree { files: file_tree.clone(), top: PathBuf::new(), working: None, prefix: None }
+            }
             FileTree::Disk => Tree::on_disk(top_of(directory, options), directory),
         };
         let mut out = Self {

@@ -8,6 +8,7 @@ use super::argument::{GitArg, split_tree};
 use super::avro_changes::{self, AvroChanges};
 use super::file_tree::FileTree;
 use super::git::{self, Repository, Snapshot, is_avro};
+use super::import_resolver::MANY_FILES;
 use super::paths::relative_to_here;
 use super::reader::{Reader, load_directory};
 use super::{Input, InputError, Loaded, Options, Proposed, version_name};
@@ -125,6 +126,24 @@ pub(super) fn load_history(
         ));
     }
     Ok(out)
+}
+
+/// Starts the git commands that the history of a large directory needs, so that they run while the directory is read. Errors
+/// are reported when the history is read.
+pub fn prepare_history(against: &str, proposed: &str, options: &Options<'_>) {
+    let is_large = |files: Rc<str>, directory: &Path| {
+        let mut sources =
+            files.split('\0').filter(|it| git::is_source(it) && Path::new(it).starts_with(directory));
+        sources.nth(MANY_FILES).is_some()
+    };
+    if Path::new(split_tree(proposed).1).is_dir()
+        && let Some(arg) = GitArg::parse(split_tree(against).1)
+        && let Ok((repository, path, _)) = locate(&arg, Some(proposed), options)
+        && repository.files(None).is_ok_and(|files| is_large(files, &path))
+        && let Ok([only]) = git::find(&repository, &arg, &path, &mut Vec::new()).as_deref()
+    {
+        only.prepare();
+    }
 }
 
 /// The path that a proposed schema had in each snapshot.

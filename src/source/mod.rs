@@ -60,7 +60,7 @@ pub use git::{
 };
 pub use input_type::InputType;
 pub use load::{load_history, load_history_of, load_proposed};
-pub use load_git::{moved_source, with_changed_avro};
+pub use load_git::{moved_source, prepare_history, with_changed_avro};
 pub use paths::{RepoPaths, is_test_or_third_party, repository_top, shared_parts};
 pub use project::{Changes, Project, staged_if_tracked, under};
 pub use read::{MaxSize, Stdin};

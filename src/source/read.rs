@@ -31,11 +31,11 @@ pub(super) fn read_file(path: &Path, input: &str, max_size: MaxSize) -> Result<V
     }
     // Allocates exactly the size of the file, because many texts stay in memory.
     let size = usize::try_from(metadata.len()).unwrap_or(0);
-    read_all(&mut fs::File::open(path).map_err(failed)?, Vec::with_capacity(size), input, path, max_size)
+    read_all(fs::File::open(path).map_err(failed)?, Vec::with_capacity(size), input, path, max_size)
 }
 
 fn read_all(
-    reader: &mut dyn Read,
+    reader: impl Read,
     mut bytes: Vec<u8>,
     input: &str,
     path: &Path,

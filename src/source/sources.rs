@@ -71,16 +71,13 @@ pub(super) fn load(
         errors: Vec::new(),
     };
     let prefix = own.prefix().unwrap_or_default().to_owned();
-    let mut queue = VecDeque::from(loader.queue(own)?);
+    let queue = VecDeque::from(loader.queue(own)?);
     loader.files.reserve(queue.len());
     loader.texts.reserve(queue.len());
     let names: Vec<Arc<str>> = loader.taken.iter().cloned().collect();
-    while !queue.is_empty() {
-        let imported = loader.read(queue.drain(..queue.len().min(BATCH)).collect())?;
-        imported.into_iter().rev().for_each(|file| queue.push_front(file));
-    }
+    loader.read(queue)?;
     // Linking needs the most memory.
-    drop((queue, loader.names, loader.taken));
+    drop((loader.names, loader.taken));
     import_resolver.forget_files();
     let mut files = link_sources(loader.files, loader.texts, loader.errors, &names, input);
     (files.skipped, files.prefix) = (loader.skipped, prefix);
@@ -105,7 +102,8 @@ struct Unread {
 /// A file that was read and parsed.
 struct ParsedFile {
     declarations: Declarations,
-    imports: Vec<(String, Span)>,
+    /// The positions of the imports.
+    imports: Vec<Span>,
     errors: Vec<InputError>,
     size: usize,
     declared: usize,
@@ -171,15 +169,30 @@ impl Loader<'_, '_> {
         Ok(files)
     }
 
-    /// Reads files, and returns their imports that are not known yet.
-    fn read(&mut self, files: Vec<Unread>) -> Result<Vec<Unread>, InputError> {
+    /// Reads files and their imports. While one batch is parsed, the imports of the previous one are looked up.
+    fn read(&mut self, mut queue: VecDeque<Unread>) -> Result<(), InputError> {
         let (max_size, input) = (self.max_size, self.input);
-        let parsed = parallel::map(files, 8, |file| {
-            let parsed = parse(&file, max_size, input);
-            (file, parsed)
-        });
+        let mut parsed = Vec::new();
+        while !queue.is_empty() || !parsed.is_empty() {
+            let batch: Vec<Unread> = queue.drain(..queue.len().min(BATCH)).collect();
+            let (next, imported) = parallel::join(
+                !batch.is_empty() && !parsed.is_empty(),
+                || parallel::map(batch, 8, |file| (parse(&file, max_size, input), file)),
+                || self.add_all(parsed),
+            );
+            imported?.into_iter().rev().for_each(|file| queue.push_front(file));
+            parsed = next;
+        }
+        Ok(())
+    }
+
+    /// Returns the imports that are not known yet.
+    fn add_all(
+        &mut self,
+        files: Vec<(Result<ParsedFile, InputError>, Unread)>,
+    ) -> Result<Vec<Unread>, InputError> {
         let mut new = Vec::new();
-        for (file, parsed) in parsed {
+        for (parsed, file) in files {
             let parsed = parsed.map_err(|error| self.cannot_import(error, &file))?;
             self.add(file, parsed, &mut new)?;
         }
@@ -212,14 +225,12 @@ impl Loader<'_, '_> {
             self.errors.push(BrokenFile { name, errors });
             return Ok(());
         }
-        let mut found = HashMap::with_capacity(parsed.imports.len());
+
         let root = place.as_ref().and_then(|place| import_root(&place.path, parsed.declarations.package()));
-        for (import, span) in parsed.imports {
-            let name = self.import(&import, (place.as_ref(), root), (&name, span), new)?;
-            found.extend(name.map(|name| (import, name)));
-        }
         let mut declarations = parsed.declarations;
-        declarations.resolve_imports(|import| found.get(import).cloned());
+        for (import, span) in declarations.imports().iter_mut().zip(parsed.imports) {
+            import.resolve(self.import(&import.written, (place.as_ref(), root), (&name, span), new)?);
+        }
         self.files.push(declarations);
         Ok(())
     }
@@ -232,21 +243,24 @@ impl Loader<'_, '_> {
         (from, span): (&Arc<str>, Span),
         new: &mut Vec<Unread>,
     ) -> Result<Option<Arc<str>>, InputError> {
-        let from = Some((Arc::clone(from), span));
+        let from = || Some((Arc::clone(from), span));
         if place.is_none() && self.taken.contains(import) {
             return Ok(Some(import.into()));
         }
         if let Some(text) = self.given.remove(import) {
             self.taken.insert(import.into());
-            new.push(Unread { name: import.into(), text: Some(text), place: None, from });
+            new.push(Unread { name: import.into(), text: Some(text), place: None, from: from() });
             return Ok(Some(import.into()));
         }
         let Some(found) = self.import_resolver.find(import, place, root) else {
-            let is_bundled = proto::bundled(import).is_some();
-            if is_bundled && self.taken.insert(import.into()) {
-                new.push(Unread { name: import.into(), text: None, place: None, from });
+            if proto::bundled(import).is_none() {
+                return Ok(None);
             }
-            return Ok(is_bundled.then(|| import.into()));
+            if !self.taken.contains(import) {
+                self.taken.insert(import.into());
+                new.push(Unread { name: import.into(), text: None, place: None, from: from() });
+            }
+            return Ok(self.taken.get(import).cloned());
         };
         let name = match self.names.get(&found) {
             Some(name) if self.skipped.remove(name) => name.clone(),
@@ -254,7 +268,7 @@ impl Loader<'_, '_> {
             None => self.add_name(import, &found),
         };
         let text = self.import_resolver.text(&found, self.input)?;
-        new.push(Unread { name: name.clone(), text: Some(text), place: Some(found), from });
+        new.push(Unread { name: name.clone(), text: Some(text), place: Some(found), from: from() });
         Ok(Some(name))
     }
 
@@ -287,9 +301,8 @@ fn link_sources(
 ) -> FileSet {
     if !errors.is_empty() {
         let broken: HashSet<&str> = errors.iter().map(|it| &*it.name).collect();
-        let file_of = |import: &str| (!broken.contains(import)).then(|| import.into());
-        for file in &mut files {
-            file.resolve_imports(file_of);
+        for import in files.iter_mut().flat_map(Declarations::imports) {
+            import.is_missing |= broken.contains(&*import.path);
         }
     }
     let (pool, link_errors) = link(files, None);
@@ -312,8 +325,8 @@ fn parse(file: &Unread, max_size: MaxSize, input: &str) -> Result<ParsedFile, In
         return Err(too_many(input));
     }
     Ok(ParsedFile {
-        declarations: Declarations::of(&parsed.file).with_name(&file.name),
-        imports: parsed.imports.iter().map(|(path, span)| (path.to_string(), *span)).collect(),
+        declarations: Declarations::of_source(&parsed.file, &file.name),
+        imports: parsed.imports,
         errors: syntax_errors(&parsed.errors, &bytes, text.map_or(name, |text| &text.path), input),
         size: bytes.len(),
         declared: parsed.declared,

@@ -6,9 +6,9 @@ use foldhash::{HashMap, HashSet};
 
 use super::file_set::FileSet;
 use super::import_resolver::{ImportResolver, Place};
-use crate::proto;
 use crate::schema::link::import_root;
 use crate::schema::{FileId, Import, Pool, Target};
+use crate::{parallel, proto};
 
 /// Where the old version of a file is.
 #[derive(Clone, Copy, PartialEq)]
@@ -26,10 +26,11 @@ pub(super) fn files_to_skip(
     is_unchanged: impl Fn(&str, &Place) -> bool,
 ) -> HashSet<Arc<str>> {
     let old = old_files.iter().map(|(name, place)| (&**name, is_unchanged(name, place).then_some(place)));
-    let mut skipped = unaffected(proposed, &old.collect(), resolver);
     let pool = proposed.pool();
+    let (extensions, mut skipped) =
+        parallel::join(true, || involve_extensions(pool), || unaffected(proposed, &old.collect(), resolver));
     // A needed file needs its imports, too. Otherwise, a type that it starts to use would look new. They come before it.
-    for (file, has_extensions) in pool.files.iter().zip(involve_extensions(pool)).rev() {
+    for (file, has_extensions) in pool.files.iter().zip(extensions).rev() {
         // Imports of a built-in file use such a copy without looking it up, so it would never be read.
         let replaces_built_in = proto::bundled(&file.name).is_some();
         if has_extensions || replaces_built_in || !skipped.contains_key(&*file.name) {

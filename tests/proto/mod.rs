@@ -40,10 +40,9 @@ impl Sources {
             self.missing.push(name.to_owned());
             return;
         };
-        let imports: Vec<String> =
-            parse(name, &text).imports.iter().map(|import| import.0.to_string()).collect();
-        for import in imports {
-            self.add(&import, find);
+        let file = parse(name, &text).file;
+        for import in file.dependencies.iter().chain(&file.option_dependencies) {
+            self.add(import, find);
         }
         self.files.push((name.to_owned(), text));
     }

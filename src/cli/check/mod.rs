@@ -20,7 +20,7 @@ use crate::parallel;
 use crate::report::{self, Format, Style, text};
 use crate::source::{
     Changes, Input, InputError, Options, Proposed, RepoPaths, Repositories, Stdin, follows_proposed,
-    load_proposed, readable, staged, staged_if_tracked,
+    load_proposed, prepare_history, readable, staged, staged_if_tracked,
 };
 use job::Job;
 use jobs::Jobs;
@@ -340,12 +340,18 @@ fn read(
         && !proposed.iter().all(|arg| Path::new(arg).is_file());
     let reads_stdin = proposed.iter().chain(against).any(|arg| arg == "-");
     let ((mut histories, mut log), mut inputs) = if may_skip_files && !job.is_about_topics() {
+        for path in proposed {
+            prepare_history(&against[0], path, options);
+        }
         // The proposed files show which old ones are needed.
         let inputs = read_proposed(options);
         (read_histories(options, &inputs), inputs)
     } else if !reads_stdin && proposed.iter().any(|arg| is_large(arg)) {
-        let options = || job.options(Stdin::default());
-        parallel::join(true, || read_histories(&options(), &[]), || read_proposed(&options()))
+        parallel::join(
+            true,
+            || read_histories(&job.options(Stdin::default()), &[]),
+            || read_proposed(options),
+        )
     } else {
         (read_histories(options, &[]), read_proposed(options))
     };

@@ -10,6 +10,7 @@ use std::io::{self, BufRead, BufReader, Read, Write};
 use std::path::{Path, PathBuf};
 use std::process::{Child, ChildStdout, Command, Output, Stdio};
 use std::rc::Rc;
+use std::thread::{self, JoinHandle};
 
 use super::super::file_index::FileIndex;
 use super::super::{InputError, MaxSize};
@@ -22,6 +23,9 @@ const REPOSITORY_VARIABLES: [&str; 5] =
 /// Environment variables that point a hook to the index and to new objects.
 const HOOK_VARIABLES: [&str; 3] =
     ["GIT_INDEX_FILE", "GIT_OBJECT_DIRECTORY", "GIT_ALTERNATE_OBJECT_DIRECTORIES"];
+
+/// Lists the files of the index, each with a letter for its state.
+pub(super) const LIST_WITH_MARKS: &[&str] = &["ls-files", "-v", "-z"];
 
 /// The open repositories, by the directories from which they were found.
 #[derive(Debug, Default)]
@@ -39,6 +43,8 @@ pub(in super::super) struct Repository {
     object_reader: RefCell<Option<(Child, BufReader<ChildStdout>)>>,
     /// What git printed, by its arguments.
     outputs: RefCell<HashMap<String, Option<Rc<str>>>>,
+    /// Commands that run in the background, by their arguments.
+    started: RefCell<HashMap<String, JoinHandle<Result<Output, InputError>>>>,
     /// Folders of commits by the ids of their trees, and those of the index by `:` and their paths.
     folders: RefCell<HashMap<Rc<str>, Rc<Folder>>>,
     /// The sources of commits by the ids of their trees, those of the index by `:`, and those in the work tree by an empty id.
@@ -94,6 +100,7 @@ impl Repository {
             is_hook,
             object_reader: RefCell::default(),
             outputs: RefCell::default(),
+            started: RefCell::default(),
             folders: RefCell::default(),
             sources: RefCell::default(),
         })
@@ -111,6 +118,18 @@ impl Repository {
         command
     }
 
+    /// Runs git in the background, because its output will be needed later.
+    pub(super) fn start(&self, args: &[&str]) {
+        let (key, mut command) = (args.join("\0"), self.command(args));
+        let mut started = self.started.borrow_mut();
+        if !self.outputs.borrow().contains_key(&key)
+            && !started.contains_key(&key)
+            && let Ok(thread) = thread::Builder::new().spawn(move || run(&mut command, "git"))
+        {
+            started.insert(key, thread);
+        }
+    }
+
     /// The output of git. Empty if git fails.
     pub(super) fn output(&self, args: &[&str]) -> Result<Rc<str>, InputError> {
         Ok(self.try_output(args)?.unwrap_or_default())
@@ -122,7 +141,8 @@ impl Repository {
         if let Some(known) = self.outputs.borrow().get(&key) {
             return Ok(known.clone());
         }
-        let output = run(&mut self.command(args), "git")?;
+        let finished = self.started.borrow_mut().remove(&key).and_then(|thread| thread.join().ok());
+        let output = finished.unwrap_or_else(|| run(&mut self.command(args), "git"))?;
         let text = output.status.success().then(|| String::from_utf8_lossy(&output.stdout).into());
         self.outputs.borrow_mut().insert(key, text.clone());
         Ok(text)
@@ -159,7 +179,7 @@ impl Repository {
 
     /// The files that `git diff` does not look at, because they are marked with `--assume-unchanged` or `--skip-worktree`.
     pub(in super::super) fn unwatched(&self) -> Option<Vec<String>> {
-        let tagged = self.try_output(&["ls-files", "-v", "-z"]).ok()??;
+        let tagged = self.try_output(LIST_WITH_MARKS).ok()??;
         let marked = tagged.split('\0').filter(|file| !file.starts_with("H "));
         Some(marked.filter_map(|file| file.get(2..)).map(str::to_owned).collect())
     }

@@ -11,7 +11,7 @@ use foldhash::HashSet;
 use super::super::argument::local_path;
 use super::super::paths::{path_below, relative_to_here};
 use super::super::{InputError, MaxSize};
-use super::repository::{Repository, missing_object};
+use super::repository::{LIST_WITH_MARKS, Repository, missing_object};
 
 /// The maximum number of symbolic links in a path, as on Linux.
 const MAX_LINKS: usize = 40;
@@ -188,6 +188,10 @@ impl Snapshot {
 
     /// The files that may differ in another snapshot, or else in the work tree, separated by NUL.
     pub(in super::super) fn differing(&self, other: Option<&Self>) -> Result<Rc<str>, InputError> {
+        self.repository.try_output(&self.diff_command(other))?.ok_or_else(|| missing_object(&self.name))
+    }
+
+    fn diff_command<'s>(&'s self, other: Option<&'s Self>) -> Vec<&'s str> {
         let mut args = vec!["diff", "--name-only", "--no-renames", "-z"];
         args.extend(self.tree());
         if let Some(other) = other {
@@ -195,7 +199,21 @@ impl Snapshot {
             args.extend(self.tree().and(other.tree()).is_none().then_some("--cached"));
         }
         args.push("--");
-        self.repository.try_output(&args)?.ok_or_else(|| missing_object(&self.name))
+        args
+    }
+
+    pub(super) fn list_command(&self) -> Vec<&str> {
+        match self.tree() {
+            Some(tree) => vec!["ls-tree", "-r", "-z", "--full-tree", tree],
+            None => vec!["ls-files", "--stage", "-z"],
+        }
+    }
+
+    /// Starts listing the files, and comparing them with the work tree.
+    pub(in super::super) fn prepare(&self) {
+        for command in [&self.list_command(), &self.diff_command(None), LIST_WITH_MARKS] {
+            self.repository.start(command);
+        }
     }
 
     /// Like [`Self::differing`], with the files on disk that git does not look at.

@@ -103,11 +103,7 @@ impl Snapshot {
     }
 
     fn read_sources(&self) -> Option<FileIndex> {
-        let args = match self.tree() {
-            Some(tree) => vec!["ls-tree", "-r", "-z", "--full-tree", tree],
-            None => vec!["ls-files", "--stage", "-z"],
-        };
-        let output = self.repository.try_output(&args).ok()??;
+        let output = self.repository.try_output(&self.list_command()).ok()??;
         let (mut files, mut links) = (Vec::new(), Vec::new());
         // `MODE … TAB PATH` for each file.
         for (mode, path) in output.split('\0').filter_map(|file| file.split_once('\t')) {
