@@ -140,7 +140,8 @@ pub(super) fn silent_changes(
     changes
 }
 
-/// The pairs in which a member of a union is read as a record that the same union contains.
+/// The pairs in which a member of a union is read as a different record: one that the same union contains, or one with mostly
+/// other fields.
 fn confused_members([old, new]: [&Schema; 2], walk: &Walk<'_>) -> HashSet<usize> {
     let mut members = HashSet::new();
     for (id, found) in old.types.iter().enumerate() {
@@ -151,7 +152,18 @@ fn confused_members([old, new]: [&Schema; 2], walk: &Walk<'_>) -> HashSet<usize>
     let is_member = |(place, pair): &&(Place, usize)| {
         members.contains(&(place.union, new.types[walk.pairs[*pair].types[1]].full_name()))
     };
-    walk.uses.iter().filter(is_member).map(|(_, pair)| *pair).collect()
+    let is_unrelated = |pair: &usize| {
+        let [was, is] = walk.pairs[*pair].types;
+        let [was, is] = [old.types[was].kind.fields(), new.types[is].kind.fields()];
+        let names: HashSet<&str> = was.iter().map(|field| &*field.name).collect();
+        let shared = is.iter().filter(|field| names.contains(&*field.name)).count();
+        !(was.is_empty() && is.is_empty()) && 2 * shared <= was.len().min(is.len())
+    };
+    let mut confused: HashSet<usize> =
+        walk.uses.iter().filter_map(|(place, pair)| place.union.map(|_| *pair)).collect();
+    confused.retain(is_unrelated);
+    confused.extend(walk.uses.iter().filter(is_member).map(|(_, pair)| *pair));
+    confused
 }
 
 fn renamed_record([old, new]: [&Type; 2], is_confused: bool) -> Option<SilentChange> {

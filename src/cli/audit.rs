@@ -11,10 +11,11 @@ use crate::source::InputError;
 pub(super) fn run(args: &Audit, streams: &mut Streams<'_>, terminal: Terminal) -> Exit {
     let input = parse_strategy(&args.strategy)
         .and_then(|strategy| Ok((strategy, History::from_args(&args.history, streams.stdin)?)));
-    let (strategy, (history, reading)) = match input {
+    let (strategy, (mut history, reading)) = match input {
         Ok(input) => input,
         Err(message) => return usage_error(&message, streams),
     };
+    history.add_avro_notes(strategy);
     let HistoryArgs { root, contract, encoding, .. } = &args.history;
     let versions = Versions::of_each(&history.versions, root, *contract, *encoding);
     let audits = versions.iter().map(|versions| audit::audit(versions, strategy));

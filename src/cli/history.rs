@@ -1,6 +1,6 @@
 //! Reads the earlier versions of a schema, and writes the results of commands about a whole history.
 
-use std::collections::HashSet;
+use std::collections::{BTreeSet, HashSet};
 use std::io::Read;
 use std::path::Path;
 
@@ -9,6 +9,8 @@ use super::output::files_of;
 use super::{Streams, Terminal};
 use crate::compare::{Contract, Encoding};
 use crate::exit::Exit;
+use crate::history::Strategy;
+use crate::notes;
 use crate::report::text;
 use crate::source::{
     BEHIND_RELEASE, Input, InputError, Options, Proposed, Repositories, all_schemas, avro_files,
@@ -61,6 +63,7 @@ impl History {
             out.notes.extend(loaded.notes);
             out.is_new |= loaded.is_new;
         }
+        out.notes.extend(out.out_of_order());
         let mut seen = HashSet::new();
         out.notes.retain(|note| seen.insert(note.clone()));
         out
@@ -96,6 +99,32 @@ impl History {
             refuse_useless_root("--root", &history.versions)?;
         }
         Ok((history, log))
+    }
+
+    /// Adds a note for each Avro version that affects values, even if readers can read them.
+    pub(super) fn add_avro_notes(&mut self, strategy: Strategy) {
+        let stored = self.versions.iter().flatten().filter(|input| input.names_its_root());
+        let schemas: Vec<_> = stored.filter_map(|input| input.topic(None).ok()).collect();
+        for pair in schemas
+            .windows(2)
+            .filter(|pair| pair[1].schema_type().is_avro() || pair[1].components().is_some())
+        {
+            let found = notes::of_topic(&pair[1], &pair[..1], &BTreeSet::new(), strategy.readers());
+            let found = found.iter().filter(|note| note.topic == Some(notes::AVRO_VALUES_AFFECTED));
+            let version = version_name(&pair[1].label, pair[1].version);
+            self.notes.extend(found.map(|note| format!("{version} affects values: {}", note.message)));
+        }
+    }
+
+    /// A note if the version numbers start again, as in the responses for two topics.
+    fn out_of_order(&self) -> Option<String> {
+        let numbered: Vec<&Input> =
+            self.versions.iter().flatten().filter(|it| it.version.is_some()).collect();
+        let pair = numbered.windows(2).find(|pair| pair[0].version >= pair[1].version)?;
+        let [first, second] = [pair[0], pair[1]].map(|it| version_name(&it.label, it.version));
+        Some(format!(
+            "{second} is treated as newer than {first}: name the oldest version first, and only one topic at a time"
+        ))
     }
 
     /// A note if the contract accepts any change of these schemas.
@@ -143,8 +172,13 @@ pub(super) fn exclude<'a>(patterns: &[String], inputs: impl Iterator<Item = &'a 
     let unused = patterns.iter().zip(is_used).filter(|(_, is_used)| !is_used);
     unused
         .map(|(pattern, _)| {
-            let what = if pattern.contains('/') { "path" } else { "package" };
-            format!("no {what} matches `{pattern}`, so `--exclude` has no effect")
+            if pattern.contains('/') {
+                format!("no path matches `{pattern}`, so it excludes nothing")
+            } else {
+                format!(
+                    "no package matches `{pattern}`, so it excludes nothing; for a path, write `./{pattern}`"
+                )
+            }
         })
         .collect()
 }

@@ -7,11 +7,12 @@ use super::{Streams, Terminal, usage_error};
 use crate::exit::Exit;
 use crate::report::inspect::{InspectedSchema, Inspection, write, write_details, write_json};
 use crate::report::text::write_error;
-use crate::source::{Input, InputError, SchemaType, StoredSchema, Unreadable, load_proposed};
+use crate::source::{Input, InputError, SchemaType, StoredSchema, Unreadable, load_all};
 
 pub(super) fn run(args: &Inspect, streams: &mut Streams<'_>, terminal: Terminal) -> Exit {
     let options = args.inputs.options(streams.stdin);
-    let inputs: Vec<_> = args.input.iter().map(|input| load_proposed(input, &options)).collect();
+    let (names, inputs): (Vec<_>, Vec<_>) =
+        args.input.iter().flat_map(|name| std::iter::repeat(name).zip(load_all(name, &options))).unzip();
     drop(options);
     let useless = if args.root.is_empty() { Ok(()) } else { refuse_useless_root("--root", &inputs) };
     let files: Vec<String> = inputs.iter().flat_map(files_of).collect();
@@ -19,7 +20,7 @@ pub(super) fn run(args: &Inspect, streams: &mut Streams<'_>, terminal: Terminal)
         return usage_error(&message, streams);
     }
     let mut exit = Exit::Compatible;
-    let inputs = args.input.iter().zip(inputs);
+    let inputs = names.into_iter().zip(inputs);
     let inspections: Vec<_> =
         inputs.map(|(name, input)| inspect(name, input, &args.root, &mut exit)).collect();
     let (mut details, mut result) = (Vec::new(), Vec::new());

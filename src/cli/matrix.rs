@@ -5,7 +5,7 @@ use super::history::{self, History};
 use super::{Streams, Terminal, usage_error};
 use crate::exit::Exit;
 use crate::history::matrix::Matrix;
-use crate::history::{Verdict, Versions};
+use crate::history::{Strategy, Verdict, Versions};
 use crate::report::matrix::{write, write_json};
 use crate::source::InputError;
 
@@ -13,7 +13,7 @@ use crate::source::InputError;
 const MAX_VERSIONS: usize = 10_000;
 
 pub(super) fn run(Args { history: args }: &Args, streams: &mut Streams<'_>, terminal: Terminal) -> Exit {
-    let (history, reading) = match History::from_args(args, streams.stdin) {
+    let (mut history, reading) = match History::from_args(args, streams.stdin) {
         Ok(input) => input,
         Err(message) => return usage_error(&message, streams),
     };
@@ -22,6 +22,7 @@ pub(super) fn run(Args { history: args }: &Args, streams: &mut Streams<'_>, term
         let message = format!("too many versions: {count}, the maximum is {MAX_VERSIONS}");
         return usage_error(&message, streams);
     }
+    history.add_avro_notes(Strategy::Full);
     let versions = Versions::of_each(&history.versions, &args.root, args.contract, args.encoding);
     let matrices: Vec<Matrix> = versions.iter().map(Matrix::new).collect();
     let unread: Vec<InputError> = history.errors.iter().flat_map(InputError::each).collect();

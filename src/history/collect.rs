@@ -164,18 +164,34 @@ impl Collector {
             let error = InputError::new("too-many-findings", &self.subject.proposed, message);
             self.subject.add_errors([error.help("check one directory at a time to see them")]);
         }
-        // Several fields of a message need different new numbers.
-        let mut last_numbers: HashMap<String, i32> = HashMap::new();
-        for change in self.subject.findings.iter_mut().map(|finding| &mut finding.change) {
-            let message = change.element.rsplit_once('.').map_or("", |(message, _)| message).to_owned();
-            let Some(new) = &mut change.new_field else { continue };
-            let number = match last_numbers.get(&message) {
-                Some(last) => next_number(*last),
-                None => Some(new.number),
-            };
-            new.number = number.unwrap_or(new.number);
-            last_numbers.insert(message, new.number);
-        }
+        self.subject.suggest_numbers([]);
         self.subject
+    }
+}
+
+impl Subject {
+    /// Gives suggested fields numbers that differ from each other, and that none of these versions has used.
+    pub fn suggest_numbers(&mut self, versions: impl IntoIterator<Item = Arc<Pool>>) {
+        let fields = self
+            .findings
+            .iter_mut()
+            .filter_map(|it| Some((it.element.rsplit_once('.')?.0, it.change.new_field.as_mut()?)));
+        let fields: Vec<_> = fields.collect();
+        if fields.is_empty() {
+            return;
+        }
+        let mut highest: HashMap<&str, i32> = fields.iter().map(|(message, _)| (*message, 0)).collect();
+        for pool in versions {
+            for message in &pool.messages {
+                if let (Some(highest), Some(last)) = (highest.get_mut(&*message.name), message.fields.last())
+                {
+                    *highest = last.number.max(*highest);
+                }
+            }
+        }
+        for (message, field) in fields {
+            field.number = field.number.max(next_number(highest[message]).unwrap_or_default());
+            highest.insert(message, field.number);
+        }
     }
 }

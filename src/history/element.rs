@@ -5,9 +5,6 @@ use crate::compare::Violation;
 use crate::rules::{Change, Facts, NewField, fields, next_number};
 use crate::schema::{ElementId, Field, File, Message, MessageId, Pool, Target, simple_name};
 
-/// The difference between two types if one of them is unknown.
-pub(super) const ONLY_NAMES: &str = "only the names can be compared, because a type cannot be found";
-
 /// Returns the full name of the changed declaration, and the change. If the proposed schema still has the declaration, the name
 /// is taken from there. Keys and values of maps have the name of the map field. `pools` are the existing and the proposed one.
 pub(super) fn describe(violation: &Violation, direction: Direction, pools: [&Pool; 2]) -> (String, Change) {
@@ -123,8 +120,9 @@ fn describe_use(violation: &Violation, inner: Change, pools: [&Pool; 2], users: 
         [shown(was), shown(is)]
     };
     let is_missing = |side: usize| matches!(inner.declarations[side], Some(ElementId::Message(id)) if pools[side].is_incomplete(id));
-    let difference = if is_missing(0) || is_missing(1) {
-        ONLY_NAMES.to_owned()
+    let has_unknown_type = is_missing(0) || is_missing(1);
+    let difference = if has_unknown_type {
+        "only the names can be compared, because a type cannot be found".to_owned()
     } else {
         (violation.rule.message)(&Change { element, ..inner })
     };
@@ -133,6 +131,7 @@ fn describe_use(violation: &Violation, inner: Change, pools: [&Pool; 2], users: 
         proposed,
         old_name: (old_name != simple_name(&names[1])).then(|| old_name.to_owned()),
         difference: Some(difference),
+        has_unknown_type,
         new_field: match users[0] {
             ElementId::Field(message, ..) => new_field(pools, message, map.or(Some(users[1]))),
             _ => None,

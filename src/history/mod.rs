@@ -292,9 +292,7 @@ impl Finding {
             ));
         }
         match self.rule.filter(|_| self.own_help.is_none()) {
-            Some(_) if self.change.difference.as_deref() == Some(element::ONLY_NAMES) => {
-                Some(type_changed::UNKNOWN_TYPE_HELP.to_owned())
-            }
+            Some(_) if self.change.has_unknown_type => Some(type_changed::UNKNOWN_TYPE_HELP.to_owned()),
             Some(_) if self.change.difference.is_some() => Some(self.change.type_help()),
             Some(rule) => Some((rule.help)(&self.change)),
             None => self.own_help.map(str::to_owned),

@@ -74,6 +74,10 @@ fn implied_root(inputs: &[&Input]) -> Option<String> {
     let (last, earlier) = inputs.split_last()?;
     let is_avro = |input: &Input| input.topic(None).is_ok_and(|schema| schema.schema_type().is_avro());
     let registered = || earlier.iter().rfind(|input| input.names_its_root()).filter(|input| !is_avro(input));
+    if is_avro(last) {
+        // Any message shows that the types differ.
+        return earlier.iter().rfind(|input| !input.names_its_root())?.roots().into_iter().next();
+    }
     only(last).or_else(|| only(registered()?))
 }
 

@@ -5,6 +5,8 @@ use std::str::FromStr;
 
 use super::Direction;
 
+use crate::notes::Readers;
+
 /// Which readers must understand which writers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Strategy {
@@ -61,6 +63,12 @@ impl Strategy {
             Self::Forward | Self::ForwardTransitive => &[Direction::Forward],
             Self::Full | Self::FullTransitive => &[Direction::Backward, Direction::Forward],
         }
+    }
+
+    /// Who has to read data from other versions.
+    pub fn readers(self) -> Readers {
+        let has = |direction| self.directions().contains(&direction);
+        Readers { old: has(Direction::Forward), new: has(Direction::Backward) }
     }
 
     /// Whether all versions are compared, and not only the latest.

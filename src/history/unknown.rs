@@ -9,7 +9,7 @@ use super::{Note, Subject};
 use crate::schema::element::Aspect;
 use crate::schema::{ElementId, MessageId, Pool, ServiceId, Target, simple_name};
 use crate::source::{FileSet, Input, InputError, Location, is_test_or_third_party, version_name};
-use crate::wording;
+use crate::{proto, wording};
 
 /// Adds a note about missing types. A type that an existing version declares is an error: its file was removed, or its name or
 /// import is wrong. Third-party files may be replaced by others that are not in the repository.
@@ -51,10 +51,14 @@ pub fn report_unknown_types(proposed: &FileSet, existing: &[&Input], subject: &m
             continue;
         }
         let message = format!("cannot find `{}`, which exists in {version}", wording::cut(name));
-        let help = format!(
-            "it was in `{file}`: restore that file, correct the name or the import, or add `-I DIR`; if another \
-             repository has it now, leave out its package: `--exclude PACKAGE`"
-        );
+        let help = if proto::bundled(file).is_some() {
+            format!("add `import \"{file}\";`")
+        } else {
+            format!(
+                "it was in `{file}`: restore that file, correct the name or the import, or add `-I DIR`; if another \
+                 repository has it now, leave out its package: `--exclude PACKAGE`"
+            )
+        };
         let error = InputError::new("missing-type", &subject.proposed, message).help(help);
         subject.add_errors([InputError { location: place(), ..error }]);
     }
@@ -68,7 +72,7 @@ pub fn report_unknown_types(proposed: &FileSet, existing: &[&Input], subject: &m
     }
     let names = if unknown.len() == 1 { "its name is" } else { "their names are" };
     let list = wording::list(unknown.keys().copied());
-    let help = "to compare the contents, add the directory with the missing files: `-I DIR`";
+    let help = "unless a name or an import is wrong, add the directory with the missing files: `-I DIR`";
     subject.notes.push(Note {
         // Today's files cannot stand in for those that only an older version lacks.
         help: proposed.pool().unknown_types().next().map(|_| help.to_owned()),

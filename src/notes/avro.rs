@@ -2,7 +2,7 @@
 
 use foldhash::HashSet;
 
-use super::{Note, Readers};
+use super::{AVRO_VALUES_AFFECTED, Note, Readers};
 use crate::avro::{SilentChange, SilentKind, silent_changes};
 use crate::source::StoredSchema;
 
@@ -38,7 +38,7 @@ pub(super) fn notes(latest: &StoredSchema, proposed: &StoredSchema, readers: Rea
             ),
             SilentKind::RecordRenamed => (
                 format!("record `{old}` was renamed to `{new}`"),
-                "add the old name to its `aliases`: some readers compare names",
+                "if it is the same record, add the old name to its `aliases`; otherwise, keep the old one",
             ),
             SilentKind::Inexact => (
                 format!("`{element}` changed from {old} to {new}, which cannot hold every old value exactly"),
@@ -50,7 +50,7 @@ pub(super) fn notes(latest: &StoredSchema, proposed: &StoredSchema, readers: Rea
             ),
         };
         let location = proposed.avro_location(places[1]);
-        Note { location, ..Note::new("AVRO_VALUES_AFFECTED", element, message, help.to_owned()) }
+        Note { location, ..Note::new(AVRO_VALUES_AFFECTED, element, message, help.to_owned()) }
     };
     let matters = |change: &SilentChange| match change.kind {
         SilentKind::SymbolAdded => readers.old,
@@ -89,6 +89,6 @@ fn for_old_readers(change: SilentChange, proposed: &StoredSchema, is_json: bool)
         }
         _ => return None,
     };
-    let note = Note::new("AVRO_VALUES_AFFECTED", element, message, help.to_owned());
+    let note = Note::new(AVRO_VALUES_AFFECTED, element, message, help.to_owned());
     Some(Note { location: proposed.avro_location(places[0]), ..note })
 }

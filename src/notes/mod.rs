@@ -32,6 +32,9 @@ pub struct NoteKind {
 /// The topic that is left out if the new type is a breaking change.
 pub const TYPE_REPLACED: &str = "TYPE_REPLACED";
 
+/// The topic of all notes about Avro schemas.
+pub const AVRO_VALUES_AFFECTED: &str = "AVRO_VALUES_AFFECTED";
+
 /// All topics.
 pub static NOTE_KINDS: &[NoteKind] = &[
     NoteKind {
@@ -60,7 +63,7 @@ pub static NOTE_KINDS: &[NoteKind] = &[
         page: include_str!("enum_value_renamed.md"),
     },
     NoteKind {
-        id: "AVRO_VALUES_AFFECTED",
+        id: AVRO_VALUES_AFFECTED,
         summary: "the registry accepts a change to an Avro schema that affects values",
         page: include_str!("avro_values_affected.md"),
     },
@@ -183,7 +186,7 @@ fn renamed_packages(existing: &Pool, proposed: &FileSet, matches: &Matches) -> V
 }
 
 /// Who reads data from other versions.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Default)]
 pub struct Readers {
     /// Whether old readers get new data.
     pub old: bool,

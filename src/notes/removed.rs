@@ -28,7 +28,7 @@ pub(super) fn notes(existing: &FileSet, proposed: &FileSet, matches: &Matches) -
     let successors = Successors::new(existing, proposed, matches);
     let note = |message: &Message| {
         // Two single files may have different names.
-        let file = if let [only] = proposed.own() {
+        let file = if let ([_], [only]) = (existing.own(), proposed.own()) {
             Some(*only)
         } else {
             files.get(&*old[message.file].name).copied()

@@ -45,6 +45,21 @@ pub(super) fn all<'a>(report: &'a Report) -> Vec<Entry<'a>> {
     entries.filter(is_new).collect()
 }
 
+/// The entries of each subject, for people: without those that an earlier subject with the same root has at the same place.
+pub(super) fn without_repeats(report: &Report) -> Vec<Vec<Entry<'_>>> {
+    let mut first_subjects = HashMap::new();
+    let mut is_first = |subject: usize, entry: &Entry<'_>| {
+        let (place, root) = match (entry.what, entry.location()) {
+            (What::Error(error), at) => (at.map_or_else(|| error.input.clone(), words::position), None),
+            (_, Some(at)) => (words::position(at), entry.subject.root.clone()),
+            (_, None) => (entry.input().to_owned(), entry.subject.root.clone()),
+        };
+        *first_subjects.entry((place, root, entry.word(), entry.title())).or_insert(subject) == subject
+    };
+    let subjects = report.subjects.iter().enumerate();
+    subjects.map(|(at, subject)| of(subject).filter(|entry| is_first(at, entry)).collect()).collect()
+}
+
 /// The entries of one subject.
 pub(super) fn of(subject: &Subject) -> impl Iterator<Item = Entry<'_>> {
     let entry = move |what, level| Entry { subject, what, level };

@@ -17,6 +17,6 @@ pub fn write(report: &Report, style: Style, out: &mut dyn io::Write) -> io::Resu
         What::Error(_) => true,
         What::Note(_) => entry.level == Level::Error,
     };
-    let entries = entries::all(report);
+    let entries = entries::without_repeats(report).concat();
     entries.iter().filter(is_shown).try_for_each(|entry| writeln!(out, "{}", text::line(entry, style)))
 }

@@ -20,7 +20,7 @@ pub(super) fn input(label: &str) -> String {
         _ => match label.strip_prefix("git::") {
             Some("") => "staged files".to_owned(),
             Some(path) => format!("staged {}", escape_control(path)),
-            None => escape_control(label),
+            None => escape_control(label.strip_suffix(':').unwrap_or(label)),
         },
     }
 }

@@ -8,11 +8,15 @@ pub static RULE: Rule = Rule {
     summary: "an Avro field is missing from the data, and has no default",
     page: include_str!("avro_default_missing.md"),
     labels: |change| match &*change.existing {
+        _ if has_invalid_default(change) => [String::new(), "new field".to_owned()],
         "absent" => [String::new(), "new field without a default".to_owned()],
         _ => ["no default".to_owned(), String::new()],
     },
     message,
     help: |change| match &*change.existing {
+        _ if has_invalid_default(change) => {
+            "correct the `default`; `null` needs a union that starts with `\"null\"`".to_owned()
+        }
         "absent" => {
             "add `aliases` if the field was renamed, or else a `default` that fits the type".to_owned()
         }
@@ -21,9 +25,14 @@ pub static RULE: Rule = Rule {
     ..Rule::DEFAULT
 };
 
+/// In this case, the type is followed by a reason in parentheses.
+fn has_invalid_default(change: &Change) -> bool {
+    change.existing == "absent" && change.proposed.contains(" (")
+}
+
 fn message(change: &Change) -> String {
     match &*change.existing {
-        "absent" if change.proposed.ends_with(')') => {
+        _ if has_invalid_default(change) => {
             format!("the default of the new field `{}` does not fit its type", change.element)
         }
         "absent" => format!("new field `{}` has no default", change.element),

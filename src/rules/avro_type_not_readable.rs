@@ -27,7 +27,8 @@ fn help(Change { element, existing, proposed, .. }: &Change) -> String {
     if element == proposed || element == existing {
         return "keep the type, or use a new topic".to_owned();
     }
-    let are_named = existing.contains('.') && proposed.contains('.');
+    let are_named =
+        [existing, proposed].iter().all(|name| name.contains('.') || name.starts_with(char::is_uppercase));
     let alias = if are_named { "; if it was only renamed, add the old name to its `aliases`" } else { "" };
     format!("keep the type, and add a new field for {proposed}, with a default{alias}")
 }

@@ -204,6 +204,8 @@ pub struct Change {
     pub old_name: Option<String>,
     /// If a field or method now uses a different message or enum, the worst difference between the old and the new one.
     pub difference: Option<String>,
+    /// Whether one of these two types cannot be found.
+    pub has_unknown_type: bool,
     /// Whether the file changed from proto2 to proto3, which has no defaults, required fields and closed enums.
     pub became_proto3: bool,
     /// A field that could be added instead.

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
 
-use foldhash::{HashMap, HashMapExt};
+use foldhash::{HashMap, HashMapExt, HashSet};
 
 use super::declare::{Declarations, Extension, ExtensionRanges, full_name};
 use super::element::{enum_path, index, message_path};
@@ -89,12 +89,35 @@ pub fn link(files: Vec<Declarations>, root: Option<&str>) -> (Pool, Vec<LinkErro
     (pool, errors)
 }
 
+/// Common imports that define options, and their packages. Repositories often lack them.
+const OPTION_FILES: [(&str, &str); 8] = [
+    ("buf/validate/validate.proto", "buf.validate."),
+    ("gogoproto/gogo.proto", "gogoproto."),
+    ("google/api/annotations.proto", "google.api."),
+    ("google/api/client.proto", "google.api."),
+    ("google/api/field_behavior.proto", "google.api."),
+    ("google/api/resource.proto", "google.api."),
+    ("protoc-gen-openapiv2/options/annotations.proto", "grpc.gateway.protoc_gen_openapiv2.options."),
+    ("validate/validate.proto", "validate."),
+];
+
+/// Whether an import cannot declare any type that a file uses.
+fn is_only_for_options(import: &str, file: &Declarations) -> bool {
+    OPTION_FILES.iter().find(|(path, _)| *path == import).is_some_and(|(_, package)| {
+        // In a related package, names can be shorter.
+        package.split('.').next() != file.package().split('.').next()
+            && !file.used_types().any(|(name, _)| name.trim_start_matches('.').starts_with(package))
+    })
+}
+
 /// For each file, whether it may use types from a missing import.
 fn lack_imports(files: &[Declarations], visible: &[Vec<u32>]) -> Vec<bool> {
     let is_lost = |import: &Import| import.is_missing && import.kind == ImportKind::Public;
     let passes_on: Vec<bool> = files.iter().map(|file| file.file.imports.iter().any(is_lost)).collect();
     let lacks = |(file, visible): (&Declarations, &Vec<u32>)| {
-        file.file.imports.iter().any(|import| import.is_missing)
+        let missing = file.file.imports.iter().filter(|import| import.is_missing);
+        let missing: HashSet<&str> = missing.map(|import| &*import.path).collect();
+        missing.iter().any(|import| !is_only_for_options(import, file))
             || visible.iter().any(|other| passes_on[*other as usize])
     };
     files.iter().zip(visible).map(lacks).collect()

@@ -116,6 +116,10 @@ impl InputError {
             return Self::not_utf8(input, &shown);
         }
         let missing = Self::new("missing-file", input, "no such file");
+        if shown.contains("://") {
+            return missing
+                .help("protoward works offline: download the schemas first, for example with `curl -f`");
+        }
         if !directory.is_dir() {
             return missing.help(format!("the directory `{}` does not exist", directory.display()));
         }

@@ -54,6 +54,10 @@ impl InputType {
         if is_descriptor_set(bytes) {
             return Ok(Self::DescriptorSet);
         }
+        if path.and_then(Path::extension).is_some_and(|extension| extension == "avdl") {
+            return Err(InputError::new("unsupported-input", input, "Avro IDL is not supported")
+                .help("convert it to `.avsc` files: `avro-tools idl2schemata`"));
+        }
         let named = path.and_then(Self::of_name);
         if named == Some(Self::Avro) {
             return Ok(Self::Avro);

@@ -5,7 +5,7 @@ use std::path::Path;
 use super::argument::{GitArg, split_tree};
 use super::file_tree::FileTree;
 use super::reader::{Reader, load_directory};
-use super::{Input, InputError, Loaded, Options, Proposed, git, load_git};
+use super::{Input, InputError, Loaded, Options, Proposed, git, load_git, version_name};
 
 /// Loads a proposed schema: a file, `-`, a directory of sources, or any of them at a git revision, `git:REF:PATH`.
 pub fn load_proposed(argument: &str, options: &Options<'_>) -> Result<Input, InputError> {
@@ -13,6 +13,20 @@ pub fn load_proposed(argument: &str, options: &Options<'_>) -> Result<Input, Inp
     match GitArg::parse(place) {
         Some(arg) => load_git::load_proposed(&arg, is_tree, options),
         None => load(argument, options)?.only(argument),
+    }
+}
+
+/// Like [`load_proposed`], but returns all versions of a registry response, each with its number in its label.
+pub fn load_all(argument: &str, options: &Options<'_>) -> Vec<Result<Input, InputError>> {
+    if GitArg::parse(split_tree(argument).1).is_some() {
+        return vec![load_proposed(argument, options)];
+    }
+    let numbered = |input: Input| Input { label: version_name(&input.label, input.version), ..input };
+    match load(argument, options) {
+        Ok(loaded) if loaded.inputs.len() > 1 => {
+            loaded.inputs.into_iter().map(|it| it.map(numbered)).collect()
+        }
+        loaded => vec![loaded.and_then(|loaded| loaded.only(argument))],
     }
 }
 

@@ -56,10 +56,10 @@ pub use avro_index::{AvroIndexes, avro_files};
 pub use error::{InputError, Location};
 pub use file_set::{BrokenFile, FileSet};
 pub use git::{
-    BEHIND_RELEASE, Base, Repositories, all_schemas, is_hook, repository_sources, untracked_source,
+    BEHIND_RELEASE, Base, Repositories, all_schemas, is_hook, is_sparse, repository_sources, untracked_source,
 };
 pub use input_type::InputType;
-pub use load::{load_history, load_history_of, load_proposed};
+pub use load::{load_all, load_history, load_history_of, load_proposed};
 pub use load_git::{moved_source, prepare_history, with_changed_avro};
 pub use paths::{RepoPaths, is_test_or_third_party, repository_top, shared_parts};
 pub use project::{Changes, Project, staged_if_tracked, under};
@@ -140,6 +140,17 @@ impl Input {
         match &self.content {
             Content::Stored(_) => None,
             Content::Files(files) => Some(files),
+        }
+    }
+
+    /// The Protobuf declarations. A pair of a key and a value may have two sets, and an Avro schema has none.
+    pub fn pools(&self) -> Vec<Arc<Pool>> {
+        match &self.content {
+            Content::Files(files) => vec![Arc::clone(files.pool())],
+            Content::Stored(schema) => {
+                let parts = schema.components().into_iter().flatten().chain([schema]);
+                parts.filter_map(|part| Some(Arc::clone(part.reconstruct().ok()?.pool()))).collect()
+            }
         }
     }
 

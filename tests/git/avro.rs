@@ -202,3 +202,20 @@ fn types_may_come_from_an_import_directory() {
     s.check("repo", &[]).is(2, &["`-I DIR`"]);
     s.check("repo", &["-I", "../other"]).is(1, &["from int to shop.Order"]);
 }
+
+#[test]
+fn an_unrelated_member_of_a_union_is_no_rename() {
+    let s = Scratch::with_repository();
+    let union = |name, field| {
+        format!(
+            r#"["null", {{"type": "record", "name": "{name}", "fields": [{{"name": "{field}", "type": "int", "default": 0}}]}}]"#
+        )
+    };
+    s.commit(&[("old.avsc", &union("Deleted", "why")), ("other.avsc", &union("Refunded", "sum"))]);
+    s.commit(&[("renamed.avsc", &union("Removed", "why"))]);
+    s.check("repo", &["other.avsc", "--against=old.avsc", "--contract=wire"]).is(1, &["union"]);
+    s.check("repo", &["renamed.avsc", "--against=old.avsc", "--contract=wire"]).is(0, &["was renamed"]);
+    for command in ["audit", "matrix"] {
+        s.run("repo", &[command, "old.avsc", "other.avsc"], &[]).is(0, &["is read as `Refunded`"]);
+    }
+}

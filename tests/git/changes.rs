@@ -165,3 +165,90 @@ fn a_released_break_in_an_import_cannot_be_undone() {
     let args = ["user.proto", "--strategy=FULL_TRANSITIVE", "--against", "git:HEAD~", "git:HEAD"];
     s.check("repo", &args).is(1, &["HEAD already contains this change"]);
 }
+
+#[test]
+fn a_sparse_checkout_neither_removes_files_nor_hides_edits() {
+    let s = Scratch::with_repository();
+    s.commit(&[("in/rec.proto", &rec("int32")), ("out/s.proto", "service S {}")]);
+    s.git("repo", &["sparse-checkout", "set", "in"]);
+    s.check("repo", &["--against", "git:HEAD"]).is(0, &["2 files"]);
+    s.write("repo/in/rec.proto", &rec("string"));
+    s.check("repo", &[]).is(2, &["sparse checkout", "git add"]);
+    s.check("repo", &["--staged"]).is(0, &[]);
+    s.git("repo", &["add", "in"]);
+    s.check("repo", &[]).is(1, &["1 breaking change"]);
+}
+
+#[test]
+fn missing_options_do_not_excuse_a_missing_type() {
+    let s = Scratch::with_repository();
+    let file = |fields| format!("import 'google/api/resource.proto'; message M {{ {fields} }}");
+    s.commit(&[("m.proto", &file(""))]);
+    s.write("repo/m.proto", &file("optional google.protobuf.FieldMask mask = 1;"));
+    s.check("repo", &[]).is(2, &["google/protobuf/field_mask.proto"]);
+    s.write("repo/m.proto", &file("optional google.api.ResourceDescriptor resource = 1;"));
+    s.check("repo", &[]).is(0, &["only its name"]);
+}
+
+#[test]
+fn a_removed_message_is_not_shown_in_an_unrelated_file() {
+    let s = Scratch::with_repository();
+    s.commit(&[("rec.proto", &rec("int32")), ("other.proto", "message Other {}")]);
+    s.git("repo", &["rm", "rec.proto"]);
+    s.check("repo", &[]).is(0, &["MESSAGE_REMOVED"]).lacks("other.proto");
+}
+
+#[test]
+fn tag_builds_see_through_floating_tags() {
+    let s = Scratch::with_repository();
+    for (field, tag) in [("int32", "v1.0.0"), ("string", "v1.1.0")] {
+        s.commit(&[("rec.proto", &rec(field))]);
+        s.git("repo", &["tag", tag]);
+    }
+    s.git("repo", &["tag", "v1"]);
+    s.git("repo", &["tag", "v1.1"]);
+    s.commit(&[]);
+    s.check_with("repo", &[], &[("TAG_NAME", "v1.1.0"), ("BRANCH_NAME", "v1.1.0")]).is(1, &["v1.0.0"]);
+    s.check("repo", &["git:v1.1.0", "--against", "git:v1.0.0"]).is(1, &["TYPE_CHANGED"]);
+    s.git("repo", &["switch", "-qc", "backport", "v1.0.0"]);
+    s.commit(&[("README", "")]);
+    let args = ["--against", "git:v*", "--strategy=FULL_TRANSITIVE"];
+    s.check_with("repo", &args, &[("CI_COMMIT_TAG", "v1.0.1")]).is(0, &[]);
+}
+
+#[test]
+fn a_suggested_number_is_unused_in_all_versions() {
+    let s = Scratch::with_repository();
+    for more in ["optional bool removed = 7;", ""] {
+        s.commit(&[("m.proto", &format!("message M {{ optional int32 id = 1; {more} }}"))]);
+    }
+    s.write("repo/m.proto", "message M { optional string id = 1; }");
+    for scope in ["m.proto", "--root=M"] {
+        s.check("repo", &[scope, "--against", "git:HEAD~", "git:HEAD"]).is(1, &["id_text = 8;"]);
+    }
+}
+
+#[test]
+fn a_break_in_two_subjects_is_printed_once() {
+    let s = Scratch::with_repository();
+    let settings = "subject = [{ name = 'one' }, { name = 'two', against = 'git:HEAD' }]";
+    s.commit(&[("rec.proto", &rec("int32")), ("protoward.toml", settings)]);
+    s.write("repo/rec.proto", &rec("string"));
+    for format in ["--format=text", "--format=short"] {
+        let output = s.check("repo", &[format, "-v"]);
+        for part in ["error[TYPE_CHANGED]", "[[allow]]"] {
+            assert_eq!(output.text.matches(part).count(), 1, "{}", output.text);
+        }
+    }
+}
+
+#[test]
+fn habits_from_other_tools_get_advice() {
+    let s = Scratch::with_repository();
+    s.commit(&[("rec.proto", &rec("int32")), ("a.avdl", "protocol P {}")]);
+    for (against, advice) in
+        [(".git#branch=main", "`git:main`"), ("http://registry/a", "curl"), ("a.avdl", "`.avsc`")]
+    {
+        s.check("repo", &["rec.proto", "--against", against]).is(2, &[advice]);
+    }
+}

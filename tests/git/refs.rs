@@ -201,7 +201,7 @@ fn git_inputs_need_a_repository_and_a_path() {
     s.check("repo", &[&path, "--against", "git:HEAD"])
         .is(2, &["is not in a git repository", "--against OLD.proto"]);
     s.check("repo", &["-", "--against", "git:HEAD"]).is(2, &["names no file or directory", "git:HEAD:PATH"]);
-    s.check("repo", &["git:HEAD", "--against", "git:HEAD"]).is(2, &["git:HEAD:PATH"]);
+    s.check("repo", &["git:HEAD", "--against", "git:HEAD:."]).is(2, &["git:HEAD:PATH"]);
     for arg in ["-", "git:HEAD:rec.proto"] {
         s.check("repo", &[arg, "--staged", "--against", "git:HEAD"]).is(2, &["--staged", arg]);
     }

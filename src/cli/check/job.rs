@@ -9,8 +9,8 @@ use super::super::unknown_strategy;
 use crate::compare::{Contract, Encoding};
 use crate::config::{Config, Settings, SubjectConfig};
 use crate::history::{
-    AcceptedBreak, Checker, Direction, Note, Operation, Strategy, Subject, files, report_unknown_types,
-    roots, strategy, topic,
+    AcceptedBreak, Checker, Note, Operation, Strategy, Subject, files, report_unknown_types, roots, strategy,
+    topic,
 };
 use crate::notes;
 use crate::report::Format;
@@ -222,6 +222,7 @@ impl Job {
         for subject in &mut subjects {
             let mut is_new = |note: &Note| seen.insert((note.topic, note.element.clone()));
             subject.notes.retain(|note| note.topic.is_none() || is_new(note));
+            subject.suggest_numbers(history.versions.iter().flatten().flat_map(Input::pools));
             subject.add_errors(history.all_errors());
             subject.compared_with = self.compared_with.clone().or_else(|| self.merge_base(history));
             subject.notes.extend(history.notes.iter().map(Note::about_run));
@@ -242,7 +243,7 @@ impl Job {
             && self.name.is_some()
             && proposed.files().is_some_and(|files| files.pool().files.is_empty())
         {
-            let text = "the schemas of this subject were deleted: also remove it from protoward.toml";
+            let text = "the schemas of this subject were deleted: if nothing uses them any more, also remove it from protoward.toml";
             first.notes.push(Note::about_run(text));
         }
         if let (Some(files), Some(first)) = (proposed.files(), subjects.first_mut()) {
@@ -300,7 +301,7 @@ impl Job {
         self.is_everything && (self.staged || is_hook())
     }
 
-    /// Which commit `git:main...` stands for.
+    /// Which commit `git:main...` means.
     fn merge_base(&self, history: &History) -> Option<String> {
         let ([against], [Ok(base)]) = (&self.against[..], &history.versions[..]) else { return None };
         let branch = against.strip_prefix("git:")?.strip_suffix("...")?;
@@ -353,11 +354,7 @@ impl Job {
                     && history.versions.last().is_some_and(Result::is_ok)
                 {
                     let reported = subject.findings.iter().map(|finding| &*finding.element).collect();
-                    let strategy = self.strategy.parse::<Strategy>();
-                    let has =
-                        |direction| strategy.as_ref().is_ok_and(|it| it.directions().contains(&direction));
-                    let readers =
-                        notes::Readers { old: has(Direction::Forward), new: has(Direction::Backward) };
+                    let readers = self.strategy.parse().map(Strategy::readers).unwrap_or_default();
                     subject.notes.extend(notes::of_topic(proposed, &registered, &reported, readers));
                 }
                 subject

@@ -12,8 +12,8 @@ use crate::history::{AcceptedBreak, Note};
 use crate::schema::FileId;
 use crate::source::{
     Base, Changes, InputError, Location, Options, Project, RepoPaths, Repositories, all_schemas, avro_files,
-    follows_proposed, is_same_file, load_proposed, repository_sources, repository_top, staged_if_tracked,
-    under,
+    follows_proposed, is_same_file, is_sparse, load_proposed, repository_sources, repository_top,
+    staged_if_tracked, under,
 };
 use crate::wording;
 
@@ -56,6 +56,7 @@ impl Jobs {
         };
 
         out.choose_base(&options.repositories)?;
+        out.choose_files(&options.repositories)?;
         out.all.iter_mut().try_for_each(|job| job.add_changed_avro(options))?;
         Ok(out)
     }
@@ -90,6 +91,19 @@ impl Jobs {
             }
             job.against.extend(base.against.clone());
             job.compared_with = Some(base.description.clone());
+        }
+        Ok(())
+    }
+
+    /// `git:REF` without a path means all schemas in that revision. In a sparse checkout, only the index has all files.
+    fn choose_files(&mut self, repositories: &Repositories) -> Result<(), InputError> {
+        let directory = Path::new(".").join(&self.base);
+        for job in self.all.iter_mut().filter(|job| job.against.iter().all(|arg| follows_proposed(arg))) {
+            for revision in job.proposed.iter_mut().filter(|arg| follows_proposed(arg)) {
+                revision.push(':');
+            }
+            job.staged = job.staged
+                || job.proposed.iter().all(|arg| is_path(arg)) && is_sparse(&directory, repositories)?;
         }
         Ok(())
     }
@@ -203,9 +217,14 @@ fn select(args: &Check, config: &Config, project: &Project) -> Result<Vec<Job>, 
     Ok(jobs)
 }
 
+/// Whether an argument names something on disk.
+pub(super) fn is_path(arg: &str) -> bool {
+    arg != "-" && !arg.trim_start_matches("tree:").starts_with("git:")
+}
+
 /// Whether an argument is a path that does not exist.
 fn is_missing(arg: &str) -> bool {
-    arg != "-" && !arg.starts_with("tree:") && !arg.starts_with("git:") && !Path::new(arg).exists()
+    is_path(arg) && !arg.starts_with("tree:") && !Path::new(arg).exists()
 }
 
 fn unknown_subject(arg: &str, config: &Config) -> String {

@@ -23,7 +23,7 @@ use crate::source::{
     load_proposed, prepare_history, readable, staged, staged_if_tracked,
 };
 use job::Job;
-use jobs::Jobs;
+use jobs::{Jobs, is_path};
 use progress::Progress;
 
 /// The reason why nothing was checked.
@@ -174,8 +174,8 @@ fn refuse_conflicts(args: &Check, jobs: &Jobs) -> Result<(), String> {
             return Err(format!("two reports would be written to `{}`", output.display()));
         }
     }
-    let is_unstaged = |arg: &&String| *arg == "-" || arg.trim_start_matches("tree:").starts_with("git:");
-    match jobs.all.iter().flat_map(|job| &job.proposed).find(is_unstaged) {
+
+    match jobs.all.iter().flat_map(|job| &job.proposed).find(|arg| !is_path(arg)) {
         Some(arg) if args.staged => Err(format!("--staged requires paths in the working tree, not `{arg}`")),
         _ => Ok(()),
     }
@@ -393,6 +393,10 @@ fn write_report(report: &Report, args: &Check, streams: &mut Streams<'_>, termin
     }
     if args.format == Format::Broker && !args.output.quiet {
         let _ = text::write_notes(report, style, &mut details);
+        if report.subjects.iter().any(|subject| subject.name.is_some()) {
+            // The broker's lines do not name their topics.
+            let _ = text::write_summary(report, style, &mut details);
+        }
     }
     let exit = exit(report);
     let result = render(args.format, report, args.output.style(terminal));

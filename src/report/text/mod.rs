@@ -2,7 +2,7 @@
 
 mod diagnostic;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashSet};
 use std::io;
 
 use super::entries::{self, Entry, What};
@@ -33,6 +33,15 @@ pub fn write(report: &Report, style: Style, out: &mut dyn io::Write) -> io::Resu
     if let Some(hint) = wire_contract(report) {
         writeln!(out, "{}: {hint}\n", style.paint("help", CYAN))?;
     }
+    write_summary(report, style, out)
+}
+
+/// Writes the result of each subject, and the total.
+///
+/// # Errors
+///
+/// If `out` cannot be written.
+pub fn write_summary(report: &Report, style: Style, out: &mut dyn io::Write) -> io::Result<()> {
     report.subjects.iter().try_for_each(|subject| write_verdict(subject, style, out))?;
     write_total(report, style, out)
 }
@@ -43,8 +52,8 @@ pub fn write(report: &Report, style: Style, out: &mut dyn io::Write) -> io::Resu
 ///
 /// If `out` cannot be written.
 pub fn write_findings(report: &Report, style: Style, out: &mut dyn io::Write) -> io::Result<()> {
-    for subject in &report.subjects {
-        let findings = entries::of(subject).filter(|entry| matches!(entry.what, What::Finding(_)));
+    for entries in entries::without_repeats(report) {
+        let findings = entries.into_iter().filter(|entry| matches!(entry.what, What::Finding(_)));
         let (accepted, mut open): (Vec<_>, Vec<_>) =
             findings.partition(|it| it.level == entries::Level::Notice);
         open.sort_by_key(|entry| entry.level);
@@ -90,12 +99,12 @@ fn wire_contract(report: &Report) -> Option<String> {
 ///
 /// If `out` cannot be written.
 pub fn write_notes(report: &Report, style: Style, out: &mut dyn io::Write) -> io::Result<()> {
-    for subject in &report.subjects {
+    for entries in entries::without_repeats(report) {
         let mut topics: BTreeMap<Option<&str>, Vec<Entry<'_>>> = BTreeMap::new();
         let is_shown = |it: &Entry<'_>| {
             matches!(it.what, What::Note(_)) && (!style.quiet || it.level == entries::Level::Error)
         };
-        for entry in entries::of(subject).filter(is_shown) {
+        for entry in entries.into_iter().filter(is_shown) {
             topics.entry(entry.rule()).or_default().push(entry);
         }
         for (topic, notes) in topics {
@@ -187,6 +196,7 @@ pub fn write_errors(report: &Report, style: Style, out: &mut dyn io::Write) -> i
 /// If `out` cannot be written.
 pub fn write_details(report: &Report, out: &mut dyn io::Write) -> io::Result<()> {
     write_reading(&report.reading, out)?;
+    let mut seen = HashSet::new();
     for subject in &report.subjects {
         for comparison in &subject.comparisons {
             let existing = words::version(&comparison.existing);
@@ -202,7 +212,7 @@ pub fn write_details(report: &Report, out: &mut dyn io::Write) -> io::Result<()>
         }
         let findings = subject.open_findings().filter_map(|it| Some((&it.element, it.accepting_entry()?)));
         let notes = subject.denied_notes().filter_map(|it| it.element.as_ref().zip(it.accepting_entry()));
-        for (element, entry) in findings.chain(notes) {
+        for (element, entry) in findings.chain(notes).filter(|(_, entry)| seen.insert(entry.clone())) {
             let element = words::escape_control(element);
             writeln!(out, "to accept the change to `{element}`, add this to protoward.toml:\n\n{entry}")?;
             if let (Some(name), [_, _, ..]) =

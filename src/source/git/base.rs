@@ -36,7 +36,7 @@ const COMMITS_BEFORE: [&str; 2] = ["CI_COMMIT_BEFORE_SHA", "GIT_PREVIOUS_SUCCESS
 /// What to check in a repository, and what to compare it with.
 #[derive(Clone, Debug)]
 pub struct Base {
-    /// The revision to check, unless it is the work tree. Empty for the index.
+    /// The revision to check, unless it is the work tree.
     pub proposed: Option<String>,
     /// The argument for the commit to compare with, such as `git:71aa48a`. `None` if everything is new.
     pub against: Option<String>,
@@ -60,12 +60,9 @@ impl Base {
             event: github_event(),
         };
         // With pre-commit, a branch that is not checked out can be pushed.
-        let mut proposed = variable("PRE_COMMIT_TO_REF");
-        let (commit, mut description) = search.run(proposed.as_deref())?;
-        if proposed.is_none() && is_sparse(&repository)? {
-            proposed = Some(String::new());
-            description.push_str(", without unstaged changes because this is a sparse checkout");
-        }
+        let proposed = variable("PRE_COMMIT_TO_REF");
+        let (commit, description) = search.run(proposed.as_deref())?;
+
         let notes = commit
             .as_ref()
             .map_or(Ok(Vec::new()), |commit| changed_links_and_submodules(&repository, commit))?;
@@ -139,11 +136,26 @@ fn changed_links_and_submodules(repository: &Repository, commit: &str) -> Result
     Ok(repository.output(&args)?.lines().filter_map(changed).collect())
 }
 
-/// Whether the work tree lacks files of the index.
-fn is_sparse(repository: &Repository) -> Result<bool, InputError> {
-    let is_set = || repository.try_output(&["config", "--get", "core.sparseCheckout"]);
-    Ok(repository.git_dir.join("info/sparse-checkout").exists()
-        && is_set()?.is_some_and(|value| value.trim() == "true"))
+/// Whether the work tree lacks files, so that the index has to be checked instead.
+///
+/// # Errors
+///
+/// If that would miss changes to a schema.
+pub fn is_sparse(directory: &Path, repositories: &Repositories) -> Result<bool, InputError> {
+    let Ok(repository) = Repository::open(directory, ".", repositories) else { return Ok(false) };
+    if !repository.git_dir.join("info/sparse-checkout").exists()
+        || repository.output(&["config", "--bool", "core.sparseCheckout"])?.trim() != "true"
+    {
+        return Ok(false);
+    }
+    let edited = repository.output(&["ls-files", "-z", "--modified"])?;
+    let Some(file) = edited.split('\0').find(|file| is_source(file) || is_avro(file)) else {
+        return Ok(true);
+    };
+    let message =
+        format!("in a sparse checkout, only staged changes can be checked, but `{file}` has others");
+    Err(InputError::new("unstaged", ".", message)
+        .help("stage them with `git add -u`, or ignore them with `--staged`"))
 }
 
 /// The remote, unless nothing was ever pushed to it or fetched from it.
@@ -246,13 +258,16 @@ impl Search<'_> {
         };
         let tags = self.repository.output(&["for-each-ref", "--format=%(refname:strip=2)", "refs/tags"])?;
         // Some projects also tag v2.1.0 as `v2` and `v2.1`.
-        let later = self.repository.output(&["tag", "--format=%(refname:strip=2)", "--contains", head])?;
+        let tagged = self.commit(&format!("refs/tags/{tag}"))?.unwrap_or_else(|| head.to_owned());
+        let later = self.repository.output(&["tag", "--format=%(refname:strip=2)", "--contains", &tagged])?;
         let is_alias = |other: &str| tag.starts_with(other) && later.lines().any(|it| it == other);
         let Some(Release { tag: previous, .. }) = current.previous(tags.lines().filter(|it| !is_alias(it)))
         else {
             let fetch = fetch_tags(self.repository, self.remote.as_deref().unwrap_or("origin"))?;
-            let help =
-                format!("fetch all tags with `{fetch}`; for the first release, use `--against git:HEAD~1`");
+            let help = format!(
+                "fetch all tags with `{fetch}`; if it is a pre-release or has another prefix, use `--against git:TAG`; \
+                 for the first release, use `--against git:HEAD~1`"
+            );
             return Err(error(format!("cannot find the release before `{tag}`")).help(help));
         };
         Ok((Some(previous.to_owned()), format!("{previous}, the previous release")))

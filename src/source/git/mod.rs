@@ -15,7 +15,7 @@ use super::argument::GitArg;
 use super::paths::{absolute_path, path_below};
 use super::{InputError, MaxSize};
 use crate::wording;
-pub use base::{Base, all_schemas};
+pub use base::{Base, all_schemas, is_sparse};
 pub use repository::Repositories;
 pub(super) use repository::Repository;
 use repository::missing_object;
@@ -131,12 +131,15 @@ fn nearest_path(snapshot: &Snapshot, path: &Path) -> Option<PathBuf> {
 
 /// Adds a hint to the error for a missing file if its name is a revision: `main` instead of `git:main`.
 pub(super) fn suggest_git(error: InputError, arg: &str, repositories: &Repositories) -> InputError {
+    // This is how `buf` names revisions.
+    let in_buf = arg.split_once(".git#").and_then(|(_, rest)| rest.split([',', '=']).nth(1));
+    let arg = in_buf.unwrap_or(arg);
     let is_revision = || {
         let repository = Repository::open(Path::new("."), arg, repositories).ok()?;
         let revision = arg.split(':').next()?.split("..").next()?;
         repository.object_id(&format!("{revision}^{{commit}}")).ok()?
     };
-    if error.kind == "missing-file" && is_revision().is_some() {
+    if error.kind == "missing-file" && (in_buf.is_some() || is_revision().is_some()) {
         error.help(format!("did you mean `git:{arg}`?"))
     } else {
         error

@@ -107,6 +107,12 @@ fn tags(
     let tags = repository.output(&args)?;
     let tags = tags.lines().filter_map(|line| line.split_once(' '));
     let mut tags: Vec<_> = tags.map(|(tree, tag)| (Release::parse(tag), tag, tree)).collect();
+    // Some projects move `v1` to the latest of `v1.0`, `v1.1` and so on.
+    let floating: HashSet<(&str, &str)> = tags
+        .iter()
+        .flat_map(|&(_, tag, tree)| tag.match_indices('.').map(move |(dot, _)| (&tag[..dot], tree)))
+        .collect();
+    tags.retain(|&(_, tag, tree)| tree.is_empty() || !floating.contains(&(tag, tree)));
     if let Some(current) = current.as_deref().and_then(Release::parse) {
         tags.retain(|(release, ..)| !release.as_ref().is_some_and(|it| it.is_at_least(&current)));
         let is_final = |(release, ..): &(Option<Release<'_>>, _, _)| {
@@ -117,12 +123,6 @@ fn tags(
         }
     }
     tags.sort();
-    // Some projects move `v1` to the latest of `v1.0`, `v1.1` and so on.
-    let floating: HashSet<(&str, &str)> = tags
-        .iter()
-        .flat_map(|&(_, tag, tree)| tag.match_indices('.').map(move |(dot, _)| (&tag[..dot], tree)))
-        .collect();
-    tags.retain(|&(_, tag, tree)| tree.is_empty() || !floating.contains(&(tag, tree)));
     if tags.is_empty() {
         let message = format!("no {earlier}tag matches `{}`", wording::cut(arg.revision));
         let error = InputError::new("missing-ref", arg.text, message);

@@ -37,7 +37,12 @@ pub(super) fn variable(name: &str) -> Option<String> {
 
 /// The tag that is being built. The clone may lack it.
 pub(super) fn current_tag() -> Option<String> {
-    TAG_BUILDS.iter().find_map(|(name, start)| Some(variable(name)?.strip_prefix(start)?.to_owned()))
+    // Other scripts use `TAG_NAME`, too.
+    let in_jenkins = || variable("TAG_NAME").filter(|tag| Some(tag) == variable("BRANCH_NAME").as_ref());
+    TAG_BUILDS
+        .iter()
+        .find_map(|(name, start)| Some(variable(name)?.strip_prefix(start)?.to_owned()))
+        .or_else(in_jenkins)
 }
 
 /// A tag that contains a version number. Tags are sorted like this: `v1.9`, `v1.10-rc1`, `v1.10`, `v1.10.1`.
