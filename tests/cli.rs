@@ -110,7 +110,7 @@ fn output_replaces_an_old_file() {
 
 #[test]
 fn an_unwritable_output_file_is_an_error() {
-    let file = scratch("unwritable").join("no/such/directory");
+    let file = scratch("unwritable");
     let ended = protoward().args(SAFE).arg("--output").arg(file).output().expect("the program ends");
     assert_eq!(ended.status.code(), Some(2));
     assert!(String::from_utf8_lossy(&ended.stderr).contains("cannot write to"));

@@ -36,7 +36,7 @@ pub(crate) fn check(history: &[&str], proposed: &str, strategy: Strategy) -> Sub
             &proposed,
             &history,
             &BTreeSet::new(),
-            Readers { old: strategy != Strategy::Backward, new: true },
+            Readers { old: strategy != Strategy::Backward, new: true, is_transitive: false },
         ));
         return subject;
     }
@@ -300,12 +300,8 @@ fn a_topic_has_notes_on_all_types_that_its_root_uses() {
                enum Status { NO = 0; OPEN = 1; }";
     let is = "message Order { Line line = 1; Status status = 2; } message Line { int32 sku = 1; }
               enum Status { NO = 0; } message Free { } enum Other { NONE = 0; }";
-    let notes = of_topic(
-        &topic(is),
-        &[topic(&format!("{was} {rest}"))],
-        &BTreeSet::new(),
-        Readers { old: true, new: true },
-    );
+    let notes =
+        of_topic(&topic(is), &[topic(&format!("{was} {rest}"))], &BTreeSet::new(), Strategy::Full.readers());
     let elements: Vec<&str> = notes.iter().filter_map(|note| note.element.as_deref()).collect();
     assert_eq!(elements, ["shop.Line", "shop.Status"]);
 }
@@ -319,7 +315,7 @@ fn key_value_schemas_have_notes() {
         &pair(3, lean, VOUCHER),
         &[pair(1, id, CARD), pair(2, id, NO_CARD)],
         &BTreeSet::new(),
-        Readers { old: true, new: true },
+        Strategy::Full.readers(),
     );
     let elements: Vec<&str> = notes.iter().filter_map(|note| note.element.as_deref()).collect();
     assert_eq!(elements, ["shop.Id", "shop.Order.voucher"]);
@@ -384,7 +380,7 @@ fn renamed_avro_fields_need_an_alias() {
     let old = with(r#""a""#);
     assert_eq!(helps(&[&old], &with(r#""b""#)), ["if it was renamed, add the old name to its `aliases`"]);
     let new = with(r#""b", "aliases": ["a"]"#);
-    assert_eq!(helps(&[&old], &new), ["upgrade all readers first"]);
+    assert_eq!(helps(&[&old], &new), ["keep the old name, or upgrade readers first and use BACKWARD"]);
     assert_eq!(check(&[&old], &new, Strategy::Backward).notes, []);
 }
 

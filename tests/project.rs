@@ -175,7 +175,8 @@ fn one_run_can_write_several_reports() {
     scratch.check("repo", &["--report", "xml=a"]).is(2, &["xml"]);
     scratch.check("repo", &["--report", "json"]).is(2, &["FORMAT=FILE"]);
     scratch.check("repo", &["--report", "json=protoward.toml"]).is(2, &["would overwrite"]);
-    scratch.check("repo", &["--report", "json=no/such/a.json"]).is(2, &["cannot write"]);
+    scratch.check("repo", &["--report", "json=new/a.json"]).lacks("cannot write");
+    scratch.check("repo", &["--report", "json=new/a.json/b"]).is(2, &["cannot write"]);
 }
 
 #[test]

@@ -80,6 +80,18 @@ pub(super) enum Order {
 }
 
 impl Schema {
+    /// The schema as readers of JSON use it: they do not know the defaults of enums.
+    #[must_use]
+    pub fn for_json(&self) -> Self {
+        let mut schema = self.clone();
+        for found in &mut schema.types {
+            if let Kind::Enum { default, .. } = &mut found.kind {
+                *default = None;
+            }
+        }
+        schema
+    }
+
     /// Whether the schema is a union at the top level.
     pub fn is_union(&self) -> bool {
         matches!(self.types[self.root].kind, Kind::Union(_))

@@ -91,8 +91,8 @@ pub(super) struct Check {
     /// left its target, the one before the push, or the previous tag.
     ///
     /// In git, `git:REF` is the same path at a branch, tag or commit, and `git:REF:PATH` is another path. `git:REF...` is the
-    /// commit where HEAD branched off from REF. `git:A..B` stands for A and every commit after it up to B that changed the path,
-    /// `git:v*` for all matching tags in version order, and `git:` for the staged files.
+    /// commit where HEAD branched off from REF. `git:A..B` is A and every commit after it up to B that changed the path.
+    /// `git:v*` is all matching tags in version order, without pre-releases; `git:v1.4..v*` starts at v1.4. `git:` is the staged files.
     ///
     /// A directory contains one file or directory per version, in numeric order: `1.proto`, `v2.proto`, `0003-add-note.binpb`.
     /// Use `tree:DIR` if all files in DIR are a single version.
@@ -298,8 +298,8 @@ pub(super) struct HistoryArgs {
     /// A directory contains one file or directory per version, in numeric order: `1.proto`, `v2.proto`, `0003-add-note.binpb`.
     /// Use `tree:DIR` if all files in DIR are a single version.
     ///
-    /// In git, `git:REF:FILE` is one version. `git:A..B:PATH` stands for A and every commit after it up to B that changed PATH, and
-    /// `git:v*:PATH` for all matching tags in version order. Without a path, all `.proto` files are compared.
+    /// In git, `git:REF:FILE` is one version. `git:A..B:PATH` is A and every commit after it up to B that changed PATH, and
+    /// `git:v*:PATH` is all matching tags in version order, without pre-releases. Without a path, all `.proto` files are compared.
     #[arg(required = true, value_name = "HISTORY", value_hint = ValueHint::AnyPath)]
     pub(super) versions: Vec<String>,
 

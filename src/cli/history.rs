@@ -112,7 +112,9 @@ impl History {
             let found = notes::of_topic(&pair[1], &pair[..1], &BTreeSet::new(), strategy.readers());
             let found = found.iter().filter(|note| note.topic == Some(notes::AVRO_VALUES_AFFECTED));
             let version = version_name(&pair[1].label, pair[1].version);
-            self.notes.extend(found.map(|note| format!("{version} affects values: {}", note.message)));
+            self.notes.extend(found.map(|note| {
+                format!("{version} affects values, even where the rules accept it: {}", note.message)
+            }));
         }
     }
 

@@ -74,9 +74,9 @@ pub(super) fn print(result: &[u8], exit: Exit, streams: &mut Streams<'_>) -> Exi
     }
 }
 
-/// Writes a result to a file.
+/// Writes a result to a file, and creates its directory if necessary.
 pub(super) fn save(result: &[u8], path: &Path, exit: Exit, streams: &mut Streams<'_>) -> Exit {
-    match fs::write(path, result) {
+    match path.parent().map_or(Ok(()), fs::create_dir_all).and_then(|()| fs::write(path, result)) {
         Err(error) => fail(&path.display().to_string(), &error, streams),
         Ok(()) => exit,
     }

@@ -40,7 +40,9 @@ pub(super) fn compare(
         for mut comparison in comparisons {
             let [writer, reader] = comparison.direction.existing_first([&old, &new]);
             let problems = if collector.subject.contract == Contract::Wire {
-                [can_read(writer, reader), unreadable_values(writer, reader)].concat()
+                let for_json = (existing.schema_type().name() == "JSON").then(|| reader.for_json());
+                [can_read(writer, reader), unreadable_values(writer, for_json.as_ref().unwrap_or(reader))]
+                    .concat()
             } else if existing.schema_type().is_legacy() || proposed.schema_type().is_legacy() {
                 collector.subject.ignores_fields = true;
                 Vec::new()
@@ -81,6 +83,12 @@ fn help(
         }
         (ProblemKind::MissingDefault, Direction::Backward) if existing.schema_type().name() == "JSON" => {
             "add a `default` that fits the type; if the field was renamed, keep the old name, which the JSON data contains"
+        }
+        (ProblemKind::UnknownSymbol, _) if existing.schema_type().name() == "JSON" => {
+            "keep all symbols; to add one, upgrade readers first (BACKWARD): a `default` does not apply to JSON data"
+        }
+        (ProblemKind::UnreadableUnionMember, Direction::Forward) => {
+            "keep the type; to add a member, upgrade readers first and use BACKWARD"
         }
         _ => return None,
     })

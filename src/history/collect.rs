@@ -6,7 +6,7 @@ use std::sync::Arc;
 use foldhash::{HashMap, HashMapExt, HashSet, HashSetExt};
 
 use super::element::describe;
-use super::{Comparison, Finding, Occurrence, Strategy, Subject, Verdict};
+use super::{Comparison, Finding, Occurrence, Report, Strategy, Subject, Verdict};
 use crate::compare::{Reading, Violation};
 use crate::example::Evidence;
 use crate::rules::{Facts, next_number};
@@ -166,6 +166,23 @@ impl Collector {
         }
         self.subject.suggest_numbers([]);
         self.subject
+    }
+}
+
+impl Report {
+    /// Suggests the same new field for a change in all subjects. The highest number is unused in all of their histories.
+    pub fn agree_on_numbers(&mut self) {
+        let findings = self.subjects.iter_mut().flat_map(|subject| &mut subject.findings);
+        let mut fields: Vec<_> = findings
+            .filter_map(|it| Some((&it.element, &mut it.change.new_field.as_mut()?.number)))
+            .collect();
+        fields.sort_unstable();
+        for same in fields.chunk_by_mut(|one, other| one.0 == other.0) {
+            let highest = *same[same.len() - 1].1;
+            for (_, number) in same {
+                **number = highest;
+            }
+        }
     }
 }
 

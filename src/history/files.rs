@@ -70,6 +70,7 @@ pub fn check(
     let mut subject = collector.finish();
     if let (Some(matches), Some(latest)) = (&matches, compared.last()) {
         add_releases(latest, pool, matches, &mut subject.findings);
+        add_copies(latest, pool, matches, &mut subject.findings);
     }
     if let (Some(matches), Some((latest, older))) = (matches, history.split_last())
         && let Some(latest) = latest.files()
@@ -116,6 +117,21 @@ fn add_releases(latest: &Input, proposed: &Pool, matches: &Matches, findings: &m
                 .is_none_or(|rule| ![&method_removed::RULE, &service_removed::RULE].contains(&rule)),
         };
         finding.released_in = is_there.then(|| version_name(&latest.label, latest.version));
+    }
+}
+
+/// Finds out which removed services are still declared in another file.
+fn add_copies(latest: &Input, proposed: &Pool, matches: &Matches, findings: &mut [Finding]) {
+    let Some(old) = latest.files().map(|files| files.pool()) else { return };
+    let removed = matches.services.iter().filter(|(_, new)| new.is_none()).map(|(id, _)| &old[*id]);
+    let removed: HashMap<&str, &str> = removed.map(|it| (&*it.name, &*old[it.file].name)).collect();
+    let kept = proposed.services.iter().map(|it| (&*it.name, &proposed[it.file]));
+    let kept = kept.filter(|(name, file)| {
+        removed.contains_key(name) && !is_test_or_third_party(&file.name, &file.package)
+    });
+    let files: HashMap<_, _> = kept.map(|(name, file)| (name, [removed[name], &file.name])).collect();
+    for finding in findings.iter_mut().filter(|it| it.rule == Some(&service_removed::RULE)) {
+        finding.change.copies = files.get(&*finding.element).map(|files| files.map(str::to_owned));
     }
 }
 

@@ -68,7 +68,11 @@ impl Strategy {
     /// Who has to read data from other versions.
     pub fn readers(self) -> Readers {
         let has = |direction| self.directions().contains(&direction);
-        Readers { old: has(Direction::Forward), new: has(Direction::Backward) }
+        Readers {
+            old: has(Direction::Forward),
+            new: has(Direction::Backward),
+            is_transitive: self.is_transitive(),
+        }
     }
 
     /// Whether all versions are compared, and not only the latest.

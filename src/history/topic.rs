@@ -383,6 +383,11 @@ pub(super) fn not_reconstructed(
     let mut finding = Finding::before_comparison(Some(rule), label, &why.why, occurrence);
     if existing.is_some() && is_avro && schema.data().is_none() {
         finding.own_help = Some("download this version again, with the schemas that it references");
+    } else if schema.data().is_some_and(|data| memchr::memmem::find(data, b"urn:jsonschema:").is_some()) {
+        finding.own_help = Some(
+            "this is Jackson's old format; a broker with `schemaJsonAllowLegacyJacksonFormat` lets any \
+             Avro-style schema replace it, unless the strategy is transitive",
+        );
     } else if existing.is_some() && !why.unsupported {
         finding.own_help = Some(
             "the broker cannot read this version either: use a new topic, or delete the topic's schema if no data depends on it",

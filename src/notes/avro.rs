@@ -4,15 +4,39 @@ use foldhash::HashSet;
 
 use super::{AVRO_VALUES_AFFECTED, Note, Readers};
 use crate::avro::{SilentChange, SilentKind, silent_changes};
-use crate::source::StoredSchema;
+use crate::source::{StoredSchema, version_name};
 
 const KEEP_NAME: &str = "keep the old name, which the data contains";
 
-/// Compares the proposed schema with the latest version. A symbol matters only to readers that lack it.
-pub(super) fn notes(latest: &StoredSchema, proposed: &StoredSchema, readers: Readers) -> Vec<Note> {
-    let (Ok(old), Ok(new)) = (latest.avro(), proposed.avro()) else { return Vec::new() };
+/// Compares the proposed schema with the latest version. Of the differences from older ones, only those count that the latest one
+/// does not have, as when an alias is removed.
+pub(super) fn notes(
+    latest: &StoredSchema,
+    older: &[StoredSchema],
+    proposed: &StoredSchema,
+    readers: Readers,
+) -> Vec<Note> {
+    let mut out = between(latest, proposed, readers);
+    let mut seen: HashSet<_> = out.iter().map(|note| note.element.clone()).collect();
+    for version in older.iter().rev().filter(|_| readers.is_transitive) {
+        let known: HashSet<_> =
+            between(version, latest, readers).into_iter().map(|note| note.message).collect();
+        for note in between(version, proposed, readers) {
+            if !known.contains(&note.message) && seen.insert(note.element.clone()) {
+                let name = version_name(&version.label, version.version);
+                out.push(Note { message: format!("since {name}, {}", note.message), ..note });
+            }
+        }
+    }
+    out
+}
+
+/// Compares two versions. A symbol matters only to readers that lack it.
+fn between(existing: &StoredSchema, proposed: &StoredSchema, readers: Readers) -> Vec<Note> {
+    let (Ok(old), Ok(new)) = (existing.avro(), proposed.avro()) else { return Vec::new() };
     // Readers of JSON look for names, and know nothing about aliases.
-    let is_json = latest.schema_type().name() == "JSON";
+    let is_json = existing.schema_type().name() == "JSON";
+    let [old, new] = [old, new].map(|schema| if is_json { schema.for_json().into() } else { schema });
     let note = |SilentChange { kind, element, old, new, places }: SilentChange| {
         let name = element.rsplit_once('.').map_or("", |(name, _)| name);
         let (message, help) = match kind {
@@ -25,7 +49,7 @@ pub(super) fn notes(latest: &StoredSchema, proposed: &StoredSchema, readers: Rea
                 "keep it if readers have to tell the two apart",
             ),
             SilentKind::SymbolAdded => (
-                format!("symbol `{new}` was added to enum `{name}`, which had no default"),
+                format!("symbol `{new}` was added to enum `{name}`"),
                 "upgrade all readers before a writer uses it: old readers fail on it",
             ),
             SilentKind::FieldRenamed => (
@@ -76,7 +100,7 @@ fn for_old_readers(change: SilentChange, proposed: &StoredSchema, is_json: bool)
     let (why, help) = if is_json {
         ("aliases do not apply to JSON data", KEEP_NAME)
     } else {
-        ("old readers only know the old name", "upgrade all readers first")
+        ("old readers only know the old name", "keep the old name, or upgrade readers first and use BACKWARD")
     };
     let (message, element) = match kind {
         // Only the reader's aliases count.
@@ -84,6 +108,9 @@ fn for_old_readers(change: SilentChange, proposed: &StoredSchema, is_json: bool)
             format!("field `{element}` was renamed to `{is}`, but {why}"),
             format!("{}.{is}", element.rsplit_once('.')?.0),
         ),
+        SilentKind::RecordRenamed if !is_json => {
+            (format!("record `{was}` was renamed to `{is}`, but {why}"), is)
+        }
         SilentKind::MemberConfused if !is_json => {
             (format!("`{is}` was added to a union, and old readers read it as `{was}`"), element)
         }

@@ -192,6 +192,8 @@ pub struct Readers {
     pub old: bool,
     /// Whether new readers get old data.
     pub new: bool,
+    /// Whether this applies to all versions, and not only the latest.
+    pub is_transitive: bool,
 }
 
 /// Notes about the messages and enums that the root message of a topic reaches. `history` contains all versions, oldest first.
@@ -213,7 +215,7 @@ pub fn of_topic(
         return Vec::new();
     }
     if proposed.schema_type().is_avro() {
-        let mut notes = avro::notes(latest, proposed, readers);
+        let mut notes = avro::notes(latest, older, proposed, readers);
         notes.retain(|note| note.element.as_deref().is_none_or(|element| !reported.contains(element)));
         return notes;
     }

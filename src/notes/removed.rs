@@ -22,7 +22,7 @@ pub(super) fn notes(existing: &FileSet, proposed: &FileSet, matches: &Matches) -
         return Vec::new();
     }
     let (old, new) = (&**existing.pool(), &**proposed.pool());
-    let names: HashSet<&str> = new.messages.iter().map(|message| &*message.name).collect();
+    let names: HashMap<&str, FileId> = new.messages.iter().map(|it| (&*it.name, it.file)).collect();
     let files: HashMap<&str, FileId> =
         new.files.iter().map(|file| &*file.name).zip((0..).map(FileId)).collect();
     let successors = Successors::new(existing, proposed, matches);
@@ -33,7 +33,10 @@ pub(super) fn notes(existing: &FileSet, proposed: &FileSet, matches: &Matches) -
         } else {
             files.get(&*old[message.file].name).copied()
         };
-        let successor = successors.find(message, file);
+        let copy = names.get(&*message.name).map(|other| {
+            format!(" from `{}`, but `{}` has a copy", old[message.file].name, new[*other].name)
+        });
+        let successor = successors.find(message, file).filter(|_| copy.is_none());
         let (rest, help) = match successor.map(|id| &new[id]) {
             Some(it) if shape(it) == shape(message) => {
                 (format!(", but `{}` has the same fields", it.name), KEEP_NAME.to_owned())
@@ -45,7 +48,10 @@ pub(super) fn notes(existing: &FileSet, proposed: &FileSet, matches: &Matches) -
                     it.name
                 ),
             ),
-            None => (String::new(), "keep it as long as stored data or other programs use it".to_owned()),
+            None => (
+                copy.unwrap_or_default(),
+                "keep it as long as stored data or other programs use it".to_owned(),
+            ),
         };
         let place = successor.map(ElementId::Message).or(file.map(ElementId::File));
         let text = format!("message `{}` was removed{rest}", message.name);
@@ -56,7 +62,7 @@ pub(super) fn notes(existing: &FileSet, proposed: &FileSet, matches: &Matches) -
     };
     let removed = matches.removed.iter().map(|id| &old[*id]);
     let mut notes: Vec<Note> = removed
-        .filter(|it| it.parent.is_none_or(|parent| names.contains(&*old[parent].name)))
+        .filter(|it| it.parent.is_none_or(|parent| names.contains_key(&*old[parent].name)))
         .map(note)
         .collect();
     notes.sort_by(|one, other| one.element.cmp(&other.element));

@@ -10,7 +10,7 @@ pub static RULE: Rule = Rule {
     labels: |change| match &*change.existing {
         _ if has_invalid_default(change) => [String::new(), "new field".to_owned()],
         "absent" => [String::new(), "new field without a default".to_owned()],
-        _ => ["no default".to_owned(), String::new()],
+        _ => ["no valid default".to_owned(), String::new()],
     },
     message,
     help: |change| match &*change.existing {
@@ -20,7 +20,10 @@ pub static RULE: Rule = Rule {
         "absent" => {
             "add `aliases` if the field was renamed, or else a `default` that fits the type".to_owned()
         }
-        _ => "keep the field, or give it a `default` and update all readers before you remove it".to_owned(),
+        _ => {
+            "keep the field, or first give it a valid `default`; if readers are upgraded first, use BACKWARD"
+                .to_owned()
+        }
     },
     ..Rule::DEFAULT
 };
@@ -36,6 +39,6 @@ fn message(change: &Change) -> String {
             format!("the default of the new field `{}` does not fit its type", change.element)
         }
         "absent" => format!("new field `{}` has no default", change.element),
-        _ => format!("field `{}` was removed, but readers have no default for it", change.element),
+        _ => format!("field `{}` was removed, but readers have no valid default for it", change.element),
     }
 }

@@ -19,8 +19,8 @@ fn message(Change { element, existing, proposed, .. }: &Change) -> String {
         (other, UNION_MEMBER) => {
             format!("`{element}` was added to a union, and old readers read it as `{other}`")
         }
-        (_, "absent") => format!("symbol `{element}` was removed, and the enum has no default"),
-        ("absent", _) => format!("symbol `{element}` was added, and the enum had no default"),
+        (_, "absent") => format!("symbol `{element}` was removed, so new readers fail on old data"),
+        ("absent", _) => format!("symbol `{element}` was added, and old readers fail on it"),
         _ => format!("`{element}` changed from {existing} to {proposed}"),
     }
 }

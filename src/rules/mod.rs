@@ -208,6 +208,8 @@ pub struct Change {
     pub has_unknown_type: bool,
     /// Whether the file changed from proto2 to proto3, which has no defaults, required fields and closed enums.
     pub became_proto3: bool,
+    /// If a removed service is also declared elsewhere, the file that lost it and the one that still has it.
+    pub copies: Option<[String; 2]>,
     /// A field that could be added instead.
     pub new_field: Option<NewField>,
 }

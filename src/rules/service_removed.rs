@@ -23,6 +23,9 @@ fn labels(change: &Change) -> [String; 2] {
 
 fn message(change: &Change) -> String {
     let Change { element, proposed, .. } = change;
+    if let Some([removed, _]) = &change.copies {
+        return format!("service `{element}` was removed from `{removed}`");
+    }
     match &**proposed {
         "absent" => format!("service `{element}` was removed"),
         _ => format!("service `{element}` was renamed to `{proposed}`"),
@@ -30,6 +33,9 @@ fn message(change: &Change) -> String {
 }
 
 fn help(change: &Change) -> String {
+    if let Some([removed, kept]) = &change.copies {
+        return format!("`{kept}` has a copy; if that is what the server uses, add `--exclude ./{removed}`");
+    }
     match &*change.proposed {
         "absent" => "keep it, marked as deprecated, until no client calls it any more".to_owned(),
         now => format!("keep it beside `{now}` until no client calls it any more"),

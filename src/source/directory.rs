@@ -57,7 +57,10 @@ pub(super) fn versions(file_tree: &FileTree, directory: &Path, input: &str) -> R
     let quoted = |names: &[String]| wording::list(names.iter().map(String::as_str));
     if !unnumbered.is_empty() {
         let message = format!("no version number in the name of {}", quoted(&unnumbered));
-        let help = if found.is_empty() {
+        let is_source = |name: &String| InputType::of_name(Path::new(name)) == Some(InputType::Proto);
+        let help = if !unnumbered.iter().any(is_source) {
+            "if the files belong to different topics, pass one at a time".to_owned()
+        } else if found.is_empty() {
             format!("for a directory of sources that is one version, use `tree:{input}`")
         } else {
             "move files that the versions share into a subdirectory".to_owned()

@@ -219,3 +219,36 @@ fn an_unrelated_member_of_a_union_is_no_rename() {
         s.run("repo", &[command, "old.avsc", "other.avsc"], &[]).is(0, &["is read as `Refunded`"]);
     }
 }
+
+#[test]
+fn an_alias_only_helps_readers_that_have_it() {
+    let s = Scratch::with_repository();
+    let record = |name, aliases| {
+        format!(r#"{{"type": "record", "name": "{name}", "aliases": {aliases}, "fields": []}}"#)
+    };
+    s.commit(&[
+        ("h/1.avsc", &record("C", "[]")),
+        ("h/2.avsc", &record("D", r#"["C"]"#)),
+        ("new.avsc", &record("D", "[]")),
+    ]);
+    let check = |new, old, strategy| {
+        s.check("repo", &[new, "--against", old, "--deny=notes", "--strategy", strategy])
+    };
+    check("h/2.avsc", "h/1.avsc", "BACKWARD").is(0, &[]);
+    check("h/2.avsc", "h/1.avsc", "FULL").is(1, &["old readers only know the old name"]);
+    check("new.avsc", "h", "BACKWARD").is(0, &[]);
+    check("new.avsc", "h", "BACKWARD_TRANSITIVE").is(1, &["`C` was renamed to `D`", "1.avsc"]);
+}
+
+#[test]
+fn readers_of_json_ignore_the_default_of_an_enum() {
+    let s = Scratch::with_repository();
+    let schema =
+        |symbols| format!(r#"{{"type": "enum", "name": "E", "symbols": {symbols}, "default": "A"}}"#);
+    s.write("repo/new.avsc", &schema(r#"["A"]"#));
+    for (kind, exit) in [("AVRO", 0), ("JSON", 1)] {
+        let response = serde_json::json!({"version": 0, "type": kind, "data": schema(r#"["A", "B"]"#)});
+        s.write("repo/old.json", &response.to_string());
+        s.check("repo", &["new.avsc", "--against=old.json", "--contract=wire"]).is(exit, &[]);
+    }
+}

@@ -169,7 +169,10 @@ fn a_released_break_in_an_import_cannot_be_undone() {
 #[test]
 fn a_sparse_checkout_neither_removes_files_nor_hides_edits() {
     let s = Scratch::with_repository();
-    s.commit(&[("in/rec.proto", &rec("int32")), ("out/s.proto", "service S {}")]);
+    s.commit(&[
+        ("in/rec.proto", &rec("int32")),
+        ("out/s.proto", "message M {} service S { rpc Get(M) returns (M); }"),
+    ]);
     s.git("repo", &["sparse-checkout", "set", "in"]);
     s.check("repo", &["--against", "git:HEAD"]).is(0, &["2 files"]);
     s.write("repo/in/rec.proto", &rec("string"));
@@ -226,6 +229,8 @@ fn a_suggested_number_is_unused_in_all_versions() {
     for scope in ["m.proto", "--root=M"] {
         s.check("repo", &[scope, "--against", "git:HEAD~", "git:HEAD"]).is(1, &["id_text = 8;"]);
     }
+    s.write("repo/protoward.toml", "subject = [{ name = 'one' }, { name = 'two', against = 'git:HEAD~' }]");
+    s.check("repo", &[]).is(1, &["id_text = 8;"]).lacks("id_text = 2;");
 }
 
 #[test]
@@ -251,4 +256,30 @@ fn habits_from_other_tools_get_advice() {
     {
         s.check("repo", &["rec.proto", "--against", against]).is(2, &[advice]);
     }
+}
+
+#[test]
+fn patterns_skip_pre_releases_and_can_start_at_a_tag() {
+    let s = Scratch::with_repository();
+    for (field, tag) in [("bool", "v1.9"), ("int32", "v1.10"), ("string", "v1.11-rc1")] {
+        s.commit(&[("rec.proto", &rec(field))]);
+        s.git("repo", &["tag", tag]);
+    }
+    s.write("repo/rec.proto", &rec("int32"));
+    let check = |against| s.check("repo", &["--strategy=FULL_TRANSITIVE", "--against", against]);
+    check("git:v*").is(1, &["from bool", "pre-release `v1.11-rc1`"]);
+    check("git:v1.10..v*").is(0, &["compared with v1.10"]);
+    check("git:v*-rc*").is(1, &["from string"]);
+    check("git:v1.8..v*").is(2, &["`v1.8`"]);
+    check("git:1.10").is(2, &["did you mean `v1.10`?"]);
+}
+
+#[test]
+fn a_removed_copy_names_the_other_one() {
+    let s = Scratch::with_repository();
+    let text = "message M {} service S { rpc Get(M) returns (M); }";
+    s.commit(&[("proto/a.proto", text), ("web/a.proto", text)]);
+    s.git("repo", &["rm", "web/a.proto"]);
+    s.check("repo", &[]).is(1, &["`proto/a.proto` has a copy", "`--exclude ./web/a.proto`"]);
+    s.check("repo", &["--exclude", "./web/a.proto"]).is(0, &[]);
 }

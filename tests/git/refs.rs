@@ -70,9 +70,9 @@ fn tags_in_version_order() {
     let all =
         s.check("repo", &["rec.proto", "--against", "git:v*", "--strategy", "BACKWARD_TRANSITIVE", "-v"]);
     let read: Vec<&str> = all.text.lines().filter_map(|line| line.strip_prefix("existing: ")).collect();
-    let expected = ["git:v1.2.0", "git:v1.9.0", "git:v1.10.0-rc1", "git:v1.10.0"];
+    let expected = ["git:v1.2.0", "git:v1.9.0", "git:v1.10.0"];
     assert_eq!(read, expected.map(|tag| format!("{tag}:rec.proto")), "{}", all.text);
-    all.is(1, &["compared with 4 versions"]);
+    all.is(1, &["compared with 3 versions"]);
     s.check("repo", &["rec.proto", "--against", "git:x*"]).is(2, &["no tag matches `x*`"]);
     // A version before the file was there is skipped.
     s.commit(&[("late.proto", &rec("int32"))]);
@@ -80,7 +80,7 @@ fn tags_in_version_order() {
     s.check("repo", &["late.proto", "--against", "git:v*", "-v"])
         .is(0, &["git:v2:late.proto", "skipped: git:v1.9.0:late.proto"]);
     s.check("repo", &["git:v*:rec.proto", "--against", "git:v2"])
-        .is(2, &["5 versions", "only one can be checked"]);
+        .is(2, &["4 versions", "only one can be checked"]);
 }
 
 #[test]

@@ -104,6 +104,7 @@ fn check(
         report.reading.extend(found.reading);
         files.extend(read);
     }
+    report.agree_on_numbers();
     let unused = accept(&mut report.subjects, &jobs.allow);
     if let Some(first) = report
         .subjects
@@ -138,7 +139,7 @@ fn check(
             (false, _) if jobs.all.iter().any(|job| job.proposed.is_empty()) => "no Avro schema was edited",
             (false, _) => "the repository has no schemas",
             (true, true) => "no subject has staged changes",
-            (true, false) => "no subject has uncommitted changes",
+            (true, false) => "no subject has uncommitted changes; for commits, leave out `--affected`",
         };
         // If stderr is closed, nobody can see the message.
         let _ = writeln!(streams.stderr, "note: nothing to check: {why}");

@@ -266,7 +266,7 @@ impl Search<'_> {
             let fetch = fetch_tags(self.repository, self.remote.as_deref().unwrap_or("origin"))?;
             let help = format!(
                 "fetch all tags with `{fetch}`; if it is a pre-release or has another prefix, use `--against git:TAG`; \
-                 for the first release, use `--against git:HEAD~1`"
+                 for the first release, use `--against git:HEAD`"
             );
             return Err(error(format!("cannot find the release before `{tag}`")).help(help));
         };

@@ -132,14 +132,16 @@ fn nearest_path(snapshot: &Snapshot, path: &Path) -> Option<PathBuf> {
 /// Adds a hint to the error for a missing file if its name is a revision: `main` instead of `git:main`.
 pub(super) fn suggest_git(error: InputError, arg: &str, repositories: &Repositories) -> InputError {
     // This is how `buf` names revisions.
-    let in_buf = arg.split_once(".git#").and_then(|(_, rest)| rest.split([',', '=']).nth(1));
-    let arg = in_buf.unwrap_or(arg);
+    let meant = arg.split_once(".git#").and_then(|(_, rest)| rest.split([',', '=']).nth(1));
+    // Without a shell, quotes stay in the argument.
+    let meant = meant.or_else(|| arg.trim_matches(['\'', '"']).strip_prefix("git:"));
+    let arg = meant.unwrap_or(arg);
     let is_revision = || {
         let repository = Repository::open(Path::new("."), arg, repositories).ok()?;
         let revision = arg.split(':').next()?.split("..").next()?;
         repository.object_id(&format!("{revision}^{{commit}}")).ok()?
     };
-    if error.kind == "missing-file" && (in_buf.is_some() || is_revision().is_some()) {
+    if error.kind == "missing-file" && (meant.is_some() || is_revision().is_some()) {
         error.help(format!("did you mean `git:{arg}`?"))
     } else {
         error

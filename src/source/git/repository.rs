@@ -319,8 +319,10 @@ fn no_repository(directory: &Path, output: &Output, input: &str) -> InputError {
         return InputError::new("no-repository", input, format!("git failed: {why}"));
     }
     let message = format!("`{}` is not in a git repository", canonical(directory).display());
-    InputError::new("no-repository", input, message)
-        .help("run protoward inside the repository, or name the older version: `--against OLD.proto`")
+    InputError::new("no-repository", input, message).help(
+        "run protoward inside the repository, or name the older version: `--against OLD.proto`; \
+         to check a whole history, use `protoward audit`",
+    )
 }
 
 fn canonical(path: &Path) -> PathBuf {

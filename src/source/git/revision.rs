@@ -88,81 +88,106 @@ fn commit(repository: &Repository, arg: &GitArg<'_>, revision: &str) -> Result<S
 /// The start of a note that matters only if the current branch is checked.
 pub const BEHIND_RELEASE: &str = "this branch does not contain";
 
-/// The tags that match a pattern, in version order: `v1.9`, `v1.10-rc1`, `v1.10`.
+/// A tag, and the id of its tree. A tag of a tag has none.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Tag<'t> {
+    release: Option<Release<'t>>,
+    name: &'t str,
+    tree: &'t str,
+}
+
+impl Tag<'_> {
+    fn is_prerelease(&self) -> bool {
+        self.release.as_ref().is_some_and(Release::is_prerelease)
+    }
+}
+
+/// The tags that match a pattern, in version order. `v1.4..v*` starts at `v1.4`.
 ///
 /// In the build of a tag, this leaves out tags at the checked commit, which would be compared with itself, and later ones. Those
-/// have a higher version, or contain the commit. A final release is only compared with other final ones.
+/// have a higher version, or contain the commit.
 fn tags(
     repository: &Rc<Repository>,
     arg: &GitArg<'_>,
     notes: &mut Vec<String>,
 ) -> Result<Vec<Snapshot>, InputError> {
+    let (first, pattern) = arg.revision.split_once("..").unwrap_or(("", arg.revision));
     let current = current_tag();
-    let (earlier, is_earlier) =
-        if current.is_some() { ("earlier ", &["--no-contains", "HEAD"][..]) } else { ("", &[][..]) };
     // Prints the tree of each tag, so that git does not have to run again for each of them.
     let mut args = vec!["tag", "--list", "--format=%(tree)%(*tree) %(refname:strip=2)"];
-    args.extend(is_earlier);
-    args.extend(["--", arg.revision]);
-    let tags = repository.output(&args)?;
-    let tags = tags.lines().filter_map(|line| line.split_once(' '));
-    let mut tags: Vec<_> = tags.map(|(tree, tag)| (Release::parse(tag), tag, tree)).collect();
-    // Some projects move `v1` to the latest of `v1.0`, `v1.1` and so on.
-    let floating: HashSet<(&str, &str)> = tags
-        .iter()
-        .flat_map(|&(_, tag, tree)| tag.match_indices('.').map(move |(dot, _)| (&tag[..dot], tree)))
-        .collect();
-    tags.retain(|&(_, tag, tree)| tree.is_empty() || !floating.contains(&(tag, tree)));
-    if let Some(current) = current.as_deref().and_then(Release::parse) {
-        tags.retain(|(release, ..)| !release.as_ref().is_some_and(|it| it.is_at_least(&current)));
-        let is_final = |(release, ..): &(Option<Release<'_>>, _, _)| {
-            !release.as_ref().is_some_and(Release::is_prerelease)
-        };
-        if !current.is_prerelease() && tags.iter().any(is_final) {
-            tags.retain(is_final);
-        }
-    }
-    tags.sort();
-    if tags.is_empty() {
-        let message = format!("no {earlier}tag matches `{}`", wording::cut(arg.revision));
-        let error = InputError::new("missing-ref", arg.text, message);
-        return Err(match main_remote(repository)? {
-            Some(remote) => {
-                let command = fetch_tags(repository, &remote)?;
-                error.help(format!("fetch the tags of `{remote}` with `{command}`"))
-            }
-            None => error,
+    args.extend(current.iter().flat_map(|_| ["--no-contains", "HEAD"]));
+    args.extend(["--", pattern]);
+    let listed = repository.output(&args)?;
+    let mut tags = releases(&listed, current.as_deref().and_then(Release::parse).as_ref(), notes);
+    if !first.is_empty() {
+        commit(repository, arg, first)?;
+        let first = Release::parse(first);
+        tags.retain(|tag| {
+            tag.release.as_ref().zip(first.as_ref()).is_some_and(|(it, first)| it.is_at_least(first))
         });
     }
-    if current.is_none() {
-        let unmerged = repository.output(&[
-            "tag",
-            "--list",
-            "--format=%(refname:strip=2)",
-            "--no-merged",
-            "HEAD",
-            "--",
-            arg.revision,
-        ])?;
-        let latest = tags.last().map(|(_, tag, _)| *tag).filter(|tag| unmerged.lines().any(|it| it == *tag));
-        notes.extend(latest.map(|tag| {
-            format!(
-                "{BEHIND_RELEASE} `{tag}`: until it does, whatever that release added counts as removed here"
-            )
-        }));
+    let Some(latest) = tags.last() else { return Err(no_tag(repository, arg, current.is_some())?) };
+    if current.is_none()
+        && !repository.output(&["tag", "--list", "--no-merged", "HEAD", "--", latest.name])?.is_empty()
+    {
+        let tag = latest.name;
+        notes.push(format!(
+            "{BEHIND_RELEASE} `{tag}`: until it does, whatever that release added counts as removed here"
+        ));
     }
     if repository.is_shallow()? {
         notes.push(format!("tags may be missing, because {}", fetch_history(repository)?));
     }
-    let snapshots = tags.into_iter().map(|(_, tag, tree)| {
+    let snapshots = tags.into_iter().map(|Tag { name: tag, tree, .. }| {
         let name = format!("git:{tag}");
         match tree {
-            // A tag of a tag.
             "" => snapshot(repository, arg, name, &format!("refs/tags/{tag}")),
             tree => Ok(Snapshot::of_tree(repository, name, tree)),
         }
     });
     snapshots.collect()
+}
+
+/// Chooses the tags to compare with from lines of `TREE NAME`. Pre-releases count only if one is being built, or if there is nothing
+/// else.
+fn releases<'t>(listed: &'t str, current: Option<&Release<'_>>, notes: &mut Vec<String>) -> Vec<Tag<'t>> {
+    let tags = listed.lines().filter_map(|line| line.split_once(' '));
+    let mut tags: Vec<_> =
+        tags.map(|(tree, name)| Tag { release: Release::parse(name), name, tree }).collect();
+    tags.sort();
+    // Some projects move `v1` to the latest of `v1.0`, `v1.1` and so on.
+    let floating: HashSet<(&str, &str)> = tags
+        .iter()
+        .filter(|tag| !tag.is_prerelease())
+        .flat_map(|&Tag { name, tree, .. }| name.match_indices('.').map(move |(dot, _)| (&name[..dot], tree)))
+        .collect();
+    tags.retain(|tag| tag.tree.is_empty() || !floating.contains(&(tag.name, tag.tree)));
+    tags.retain(|tag| {
+        !tag.release.as_ref().zip(current).is_some_and(|(it, current)| it.is_at_least(current))
+    });
+    if !current.is_some_and(Release::is_prerelease)
+        && tags.iter().any(|tag| tag.release.is_some() && !tag.is_prerelease())
+    {
+        if let Some(Tag { name, .. }) = tags.last().filter(|tag| current.is_none() && tag.is_prerelease()) {
+            notes.push(format!("the pre-release `{name}` is skipped: to include it, add `git:{name}`"));
+        }
+        tags.retain(|tag| !tag.is_prerelease());
+    }
+    tags
+}
+
+/// The error for a pattern that matches no tag.
+fn no_tag(repository: &Repository, arg: &GitArg<'_>, is_tag_build: bool) -> Result<InputError, InputError> {
+    let earlier = if is_tag_build { "earlier " } else { "" };
+    let message = format!("no {earlier}tag matches `{}`", wording::cut(arg.revision));
+    let mut help = match main_remote(repository)? {
+        Some(remote) => format!("fetch the tags of `{remote}` with `{}`", fetch_tags(repository, &remote)?),
+        None => "list the tags with `git tag`".to_owned(),
+    };
+    if is_tag_build {
+        help.push_str("; for the first release of a series, use `--against git:HEAD`");
+    }
+    Ok(InputError::new("missing-ref", arg.text, message).help(help))
 }
 
 /// The commit where two branches separated.
@@ -231,6 +256,10 @@ fn missing_revision(
 ) -> Result<InputError, InputError> {
     let message = format!("unknown revision `{}`", wording::cut(revision));
     let error = InputError::new("missing-ref", arg.text, message);
+    let other = revision.strip_prefix('v').map_or_else(|| format!("v{revision}"), str::to_owned);
+    if repository.object_id(&format!("refs/tags/{other}"))?.is_some() {
+        return Ok(error.help(format!("did you mean `{other}`?")));
+    }
     let Some(remote) = main_remote(repository)?.filter(|_| !revision.starts_with('-')) else {
         return Ok(error);
     };
