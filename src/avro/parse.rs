@@ -81,7 +81,7 @@ pub struct Names {
 impl Names {
     /// `None` if the text is not a schema.
     pub fn of(text: &[u8]) -> Option<Self> {
-        let Parser { schema: Schema { types, root }, complete, .. } = Parser::of(&[text]).ok()?;
+        let Parser { schema: Schema { types, root, .. }, complete, .. } = Parser::of(&[text]).ok()?;
         let top = if let Kind::Union(members) = &types[root].kind { &**members } else { &[root] };
         let defined = top.iter().filter_map(|id| types[*id].full_name()).map(str::to_owned);
         let missing = types.iter().filter_map(|found| match &found.kind {
@@ -110,7 +110,8 @@ impl Parser {
             kind: Kind::Primitive(primitive),
         };
         let types = Primitive::ALL.map(primitive).into();
-        let mut parser = Self { schema: Schema { types, root: 0 }, complete: HashMap::new(), names: 0 };
+        let mut parser =
+            Self { schema: Schema { types, root: 0, is_json: false }, complete: HashMap::new(), names: 0 };
         let mut start = 0;
         for text in texts {
             let root = parser.add_text(text, start).or_else(|why| error(start + why.at, why.message))?;

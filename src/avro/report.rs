@@ -1,11 +1,11 @@
 //! Describes what a walk found, once for each declaration.
 
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 
 use super::aliases::{self, Refusal};
 use super::json::Value;
 use super::read::{Fault, FaultKind, Place, Walk};
-use super::schema::{Kind, Primitive, Schema, Type, TypeId};
+use super::schema::{Field, Kind, Primitive, Schema, Type, TypeId};
 use super::{Problem, ProblemKind, SilentChange, SilentKind};
 use crate::wording::shorten;
 
@@ -114,7 +114,8 @@ pub(super) fn silent_changes(
     new: &Schema,
     is_wanted: fn(SilentKind) -> bool,
 ) -> Vec<SilentChange> {
-    let Ok(renamed) = aliases::apply(old, new) else { return Vec::new() };
+    let renamed = if new.is_json { Ok(None) } else { aliases::apply(old, new) };
+    let Ok(renamed) = renamed else { return Vec::new() };
     let old = renamed.as_ref().unwrap_or(old);
     let walk = Walk::new(old, new);
     let confused = confused_members([old, new], &walk);
@@ -154,6 +155,14 @@ fn confused_members([old, new]: [&Schema; 2], walk: &Walk<'_>) -> HashSet<usize>
     };
     let is_unrelated = |pair: &usize| {
         let [was, is] = walk.pairs[*pair].types;
+        if old.types[was]
+            .name
+            .iter()
+            .flat_map(|name| &name.aliases)
+            .any(|alias| Some(&**alias) == new.types[is].full_name())
+        {
+            return false;
+        }
         let [was, is] = [old.types[was].kind.fields(), new.types[is].kind.fields()];
         let names: HashSet<&str> = was.iter().map(|field| &*field.name).collect();
         let shared = is.iter().filter(|field| names.contains(&*field.name)).count();
@@ -182,12 +191,24 @@ fn renamed_record([old, new]: [&Type; 2], is_confused: bool) -> Option<SilentCha
 
 fn renamed_fields(schemas: [&Schema; 2], records: [&Type; 2]) -> Vec<SilentChange> {
     let fields = records.map(|record| record.kind.fields());
-    let names = fields.map(|fields| fields.iter().map(|field| &*field.name).collect::<HashSet<_>>());
-    let pairs = fields[0].iter().zip(fields[1]).filter(|(was, is)| {
-        !names[1].contains(&*was.name)
-            && !names[0].contains(&*is.name)
-            && schemas[0].describe(was.target) == schemas[1].describe(is.target)
-    });
+    let by_name =
+        fields.map(|fields| fields.iter().map(|field| (&*field.name, field)).collect::<HashMap<_, _>>());
+    // These aliases had no effect, but they show what was meant.
+    let aliased = |side: usize| {
+        let others = &by_name[1 - side];
+        fields[side].iter().filter_map(move |field| {
+            Some((field, *field.aliases.iter().find_map(|alias| others.get(&**alias))?))
+        })
+    };
+    let is_renamed = |(was, is): &(&Field, &Field)| {
+        !by_name[1].contains_key(&*was.name) && !by_name[0].contains_key(&*is.name)
+    };
+    let in_place = fields[0]
+        .iter()
+        .zip(fields[1])
+        .filter(is_renamed)
+        .filter(|(was, is)| schemas[0].describe(was.target) == schemas[1].describe(is.target));
+    let pairs = aliased(0).chain(aliased(1).map(|(is, was)| (was, is))).filter(is_renamed).chain(in_place);
     let changes = pairs.map(|(was, is)| SilentChange {
         kind: SilentKind::FieldRenamed,
         element: format!("{}.{}", records[1].full_name().unwrap_or_default(), is.name),

@@ -9,6 +9,8 @@ use super::json::{Json, Members};
 pub struct Schema {
     pub(super) types: Vec<Type>,
     pub(super) root: TypeId,
+    /// Whether its readers ignore aliases.
+    pub(super) is_json: bool,
 }
 
 /// An index into [`Schema::types`].
@@ -80,10 +82,10 @@ pub(super) enum Order {
 }
 
 impl Schema {
-    /// The schema as readers of JSON use it: they do not know the defaults of enums.
+    /// The schema as readers of JSON use it: they know neither aliases nor the defaults of enums.
     #[must_use]
     pub fn for_json(&self) -> Self {
-        let mut schema = self.clone();
+        let mut schema = Self { is_json: true, ..self.clone() };
         for found in &mut schema.types {
             if let Kind::Enum { default, .. } = &mut found.kind {
                 *default = None;

@@ -76,7 +76,15 @@ pub(super) fn print(result: &[u8], exit: Exit, streams: &mut Streams<'_>) -> Exi
 
 /// Writes a result to a file, and creates its directory if necessary.
 pub(super) fn save(result: &[u8], path: &Path, exit: Exit, streams: &mut Streams<'_>) -> Exit {
-    match path.parent().map_or(Ok(()), fs::create_dir_all).and_then(|()| fs::write(path, result)) {
+    // Through a new directory, `..` could lead to an input without being noticed.
+    let is_plain =
+        |directory: &&Path| !directory.iter().skip_while(|part| *part == "..").any(|part| part == "..");
+    match path
+        .parent()
+        .filter(is_plain)
+        .map_or(Ok(()), fs::create_dir_all)
+        .and_then(|()| fs::write(path, result))
+    {
         Err(error) => fail(&path.display().to_string(), &error, streams),
         Ok(()) => exit,
     }

@@ -40,7 +40,7 @@ pub(super) fn compare(
         for mut comparison in comparisons {
             let [writer, reader] = comparison.direction.existing_first([&old, &new]);
             let problems = if collector.subject.contract == Contract::Wire {
-                let for_json = (existing.schema_type().name() == "JSON").then(|| reader.for_json());
+                let for_json = (existing.schema_type().is_json()).then(|| reader.for_json());
                 [can_read(writer, reader), unreadable_values(writer, for_json.as_ref().unwrap_or(reader))]
                     .concat()
             } else if existing.schema_type().is_legacy() || proposed.schema_type().is_legacy() {
@@ -81,10 +81,13 @@ fn help(
         (ProblemKind::UnknownSymbol | ProblemKind::MissingDefault, Direction::Forward) if is_older => {
             "only older versions are affected: once no reader uses them, use a strategy without `_TRANSITIVE`"
         }
-        (ProblemKind::MissingDefault, Direction::Backward) if existing.schema_type().name() == "JSON" => {
+        (ProblemKind::MissingDefault, Direction::Backward) if existing.schema_type().is_json() => {
             "add a `default` that fits the type; if the field was renamed, keep the old name, which the JSON data contains"
         }
-        (ProblemKind::UnknownSymbol, _) if existing.schema_type().name() == "JSON" => {
+        (ProblemKind::MissingDefault, Direction::Backward) if is_older => {
+            "older versions lack this field, so it needs a `default`, or its old name in `aliases`"
+        }
+        (ProblemKind::UnknownSymbol, _) if existing.schema_type().is_json() => {
             "keep all symbols; to add one, upgrade readers first (BACKWARD): a `default` does not apply to JSON data"
         }
         (ProblemKind::UnreadableUnionMember, Direction::Forward) => {

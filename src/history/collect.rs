@@ -1,6 +1,7 @@
 //! Collects the results of a subject. The same change is one finding, with all versions and directions in which it affects
 //! readers.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use foldhash::{HashMap, HashMapExt, HashSet, HashSetExt};
@@ -172,15 +173,25 @@ impl Collector {
 impl Report {
     /// Suggests the same new field for a change in all subjects. The highest number is unused in all of their histories.
     pub fn agree_on_numbers(&mut self) {
-        let findings = self.subjects.iter_mut().flat_map(|subject| &mut subject.findings);
-        let mut fields: Vec<_> = findings
-            .filter_map(|it| Some((&it.element, &mut it.change.new_field.as_mut()?.number)))
-            .collect();
-        fields.sort_unstable();
-        for same in fields.chunk_by_mut(|one, other| one.0 == other.0) {
-            let highest = *same[same.len() - 1].1;
-            for (_, number) in same {
-                **number = highest;
+        let mut messages: HashMap<_, BTreeMap<&str, Vec<&mut i32>>> = HashMap::new();
+        for finding in self.subjects.iter_mut().flat_map(|subject| &mut subject.findings) {
+            if let (Some((message, name)), Some(field)) =
+                (finding.element.rsplit_once('.'), &mut finding.change.new_field)
+            {
+                let file = finding.location.as_ref().map(|at| &at.file);
+                messages.entry((file, message)).or_default().entry(name).or_default().push(&mut field.number);
+            }
+        }
+        let highest = |numbers: &Vec<&mut i32>| numbers.iter().map(|number| **number).max();
+        for fields in messages.into_values() {
+            let mut fields: Vec<_> = fields.into_values().collect();
+            fields.sort_by_key(highest);
+            let mut last = 0;
+            for numbers in fields {
+                last = highest(&numbers).max(next_number(last)).unwrap_or(last);
+                for number in numbers {
+                    *number = last;
+                }
             }
         }
     }

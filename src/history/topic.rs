@@ -390,7 +390,7 @@ pub(super) fn not_reconstructed(
         );
     } else if existing.is_some() && !why.unsupported {
         finding.own_help = Some(
-            "the broker cannot read this version either: use a new topic, or delete the topic's schema if no data depends on it",
+            "the broker cannot read this version either: if it is not the latest, try a strategy without `_TRANSITIVE`; otherwise, use a new topic",
         );
     }
     // A response can contain several versions.

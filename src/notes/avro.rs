@@ -1,12 +1,15 @@
 //! Notes about changes of Avro schemas that the registry accepts although values are lost or changed.
 
+use std::cell::LazyCell;
+
 use foldhash::HashSet;
 
 use super::{AVRO_VALUES_AFFECTED, Note, Readers};
 use crate::avro::{SilentChange, SilentKind, silent_changes};
 use crate::source::{StoredSchema, version_name};
 
-const KEEP_NAME: &str = "keep the old name, which the data contains";
+/// Each older version may be compared with the latest one, which can be much larger.
+const MAX_OLDER: usize = 100;
 
 /// Compares the proposed schema with the latest version. Of the differences from older ones, only those count that the latest one
 /// does not have, as when an alias is removed.
@@ -18,11 +21,12 @@ pub(super) fn notes(
 ) -> Vec<Note> {
     let mut out = between(latest, proposed, readers);
     let mut seen: HashSet<_> = out.iter().map(|note| note.element.clone()).collect();
-    for version in older.iter().rev().filter(|_| readers.is_transitive) {
-        let known: HashSet<_> =
-            between(version, latest, readers).into_iter().map(|note| note.message).collect();
+    for version in older.iter().rev().take(if readers.is_transitive { MAX_OLDER } else { 0 }) {
+        let known = LazyCell::new(|| {
+            between(version, latest, readers).into_iter().map(|note| note.message).collect::<HashSet<_>>()
+        });
         for note in between(version, proposed, readers) {
-            if !known.contains(&note.message) && seen.insert(note.element.clone()) {
+            if seen.insert(note.element.clone()) && !known.contains(&note.message) {
                 let name = version_name(&version.label, version.version);
                 out.push(Note { message: format!("since {name}, {}", note.message), ..note });
             }
@@ -35,7 +39,7 @@ pub(super) fn notes(
 fn between(existing: &StoredSchema, proposed: &StoredSchema, readers: Readers) -> Vec<Note> {
     let (Ok(old), Ok(new)) = (existing.avro(), proposed.avro()) else { return Vec::new() };
     // Readers of JSON look for names, and know nothing about aliases.
-    let is_json = existing.schema_type().name() == "JSON";
+    let is_json = existing.schema_type().is_json();
     let [old, new] = [old, new].map(|schema| if is_json { schema.for_json().into() } else { schema });
     let note = |SilentChange { kind, element, old, new, places }: SilentChange| {
         let name = element.rsplit_once('.').map_or("", |(name, _)| name);
@@ -52,9 +56,15 @@ fn between(existing: &StoredSchema, proposed: &StoredSchema, readers: Readers) -
                 format!("symbol `{new}` was added to enum `{name}`"),
                 "upgrade all readers before a writer uses it: old readers fail on it",
             ),
+            SilentKind::FieldRenamed if is_json => (
+                format!(
+                    "field `{name}.{old}` was replaced by `{new}`, and aliases do not apply to JSON data"
+                ),
+                "if it was renamed, keep the old name, which the data contains",
+            ),
             SilentKind::FieldRenamed => (
                 format!("field `{name}.{old}` was replaced by `{new}`, so its values are lost"),
-                if is_json { KEEP_NAME } else { "if it was renamed, add the old name to its `aliases`" },
+                "if it was renamed, add the old name to its `aliases`",
             ),
             SilentKind::MemberConfused => (
                 format!("`{old}` was removed from a union, so it is read as `{new}`"),
@@ -62,7 +72,7 @@ fn between(existing: &StoredSchema, proposed: &StoredSchema, readers: Readers) -
             ),
             SilentKind::RecordRenamed => (
                 format!("record `{old}` was renamed to `{new}`"),
-                "if it is the same record, add the old name to its `aliases`; otherwise, keep the old one",
+                "if it is the same record, add the old name with its namespace to `aliases`; otherwise, keep the old one",
             ),
             SilentKind::Inexact => (
                 format!("`{element}` changed from {old} to {new}, which cannot hold every old value exactly"),
@@ -78,6 +88,7 @@ fn between(existing: &StoredSchema, proposed: &StoredSchema, readers: Readers) -
     };
     let matters = |change: &SilentChange| match change.kind {
         SilentKind::SymbolAdded => readers.old,
+        SilentKind::RecordRenamed => !is_json,
         SilentKind::Inexact
         | SilentKind::SymbolRemoved
         | SilentKind::SymbolReplaced
@@ -85,33 +96,27 @@ fn between(existing: &StoredSchema, proposed: &StoredSchema, readers: Readers) -
         _ => true,
     };
     let mut out: Vec<Note> = silent_changes(&old, &new).into_iter().filter(matters).map(note).collect();
-    if readers.old || is_json {
+    if readers.old && !is_json {
         let known: HashSet<_> = out.iter().filter_map(|note| note.element.clone()).collect();
-        let more =
-            silent_changes(&new, &old).into_iter().filter_map(|it| for_old_readers(it, proposed, is_json));
+        let more = silent_changes(&new, &old).into_iter().filter_map(|it| for_old_readers(it, proposed));
         out.extend(more.filter(|note| !note.element.as_ref().is_some_and(|it| known.contains(it))));
     }
     out
 }
 
 /// A note about a change from the proposed schema back to the old one, if the other direction does not show it.
-fn for_old_readers(change: SilentChange, proposed: &StoredSchema, is_json: bool) -> Option<Note> {
+fn for_old_readers(change: SilentChange, proposed: &StoredSchema) -> Option<Note> {
     let SilentChange { kind, element, old: is, new: was, places } = change;
-    let (why, help) = if is_json {
-        ("aliases do not apply to JSON data", KEEP_NAME)
-    } else {
-        ("old readers only know the old name", "keep the old name, or upgrade readers first and use BACKWARD")
-    };
+    let why = "old readers only know the old name";
+    let help = "undo the change, or upgrade readers first and use BACKWARD";
     let (message, element) = match kind {
         // Only the reader's aliases count.
         SilentKind::FieldRenamed => (
             format!("field `{element}` was renamed to `{is}`, but {why}"),
             format!("{}.{is}", element.rsplit_once('.')?.0),
         ),
-        SilentKind::RecordRenamed if !is_json => {
-            (format!("record `{was}` was renamed to `{is}`, but {why}"), is)
-        }
-        SilentKind::MemberConfused if !is_json => {
+        SilentKind::RecordRenamed => (format!("record `{was}` was renamed to `{is}`, but {why}"), is),
+        SilentKind::MemberConfused => {
             (format!("`{is}` was added to a union, and old readers read it as `{was}`"), element)
         }
         _ => return None,

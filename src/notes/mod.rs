@@ -14,8 +14,8 @@ use std::sync::Arc;
 use foldhash::HashMap;
 
 use crate::compare::{Matches, Scan};
-use crate::schema::{ElementId, EnumId, MessageId, Pool, Target};
-use crate::source::{FileSet, Input, Location, StoredSchema, version_name};
+use crate::schema::{ElementId, EnumId, FileId, MessageId, Pool, Target};
+use crate::source::{FileSet, Input, Location, StoredSchema, is_test_or_third_party, version_name};
 use changes::Change;
 
 /// What a note can be about.
@@ -149,9 +149,14 @@ pub fn of_files(
 ) -> Vec<Note> {
     let new = &**proposed.pool();
     let messages = matches.starts.iter().filter(|start| start.replaced.is_none()).map(|start| start.pair);
-    let messages = messages.filter(|pair| !new.is_incomplete(pair[1]));
+    let messages = messages.filter(|pair| {
+        !new.is_incomplete(pair[1])
+            && (proposed.is_own(new[pair[1]].file) || latest.is_own(latest.pool()[pair[0]].file))
+    });
+    let (imported_messages, imported_enums) = imported_types(latest, proposed, matches);
+    let enums = matches.enums.iter().copied().chain(imported_enums);
     let mut changes =
-        changes::find(latest.pool(), new, messages, matches.enums.iter().copied(), !older.is_empty());
+        changes::find(latest.pool(), new, messages.chain(imported_messages), enums, !older.is_empty());
     let pool = |it: &Input| Some((version_name(&it.label, it.version), Arc::clone(it.files()?.pool())));
     changes::search(&mut changes, older.iter().copied().rev().filter_map(pool));
     let mut out = removed::notes(latest, proposed, matches);
@@ -159,6 +164,53 @@ pub fn of_files(
     out.extend(replaced::notes(latest.pool(), proposed, matches));
     out.extend(notes(&changes, reported, &|element| proposed.locate(element)));
     out
+}
+
+/// Messages and enums, each in the old and the new version.
+type Pairs = (Vec<[MessageId; 2]>, Vec<[EnumId; 2]>);
+
+/// The types that the input uses from other files of the project.
+fn imported_types(existing: &FileSet, proposed: &FileSet, matches: &Matches) -> Pairs {
+    let (old, new) = (&**existing.pool(), &**proposed.pool());
+    let is_imported = |files: &FileSet, id: FileId| {
+        let file = &files.pool()[id];
+        !files.is_own(id)
+            && !files.is_excluded(id)
+            && !file.is_broken
+            && &*file.package != "google.protobuf"
+            && files.path(id).is_some_and(|path| !is_test_or_third_party(path, &file.package))
+    };
+    if !(0..).map(FileId).take(old.files.len()).any(|id| is_imported(existing, id)) {
+        return Pairs::default();
+    }
+    let starts = [0, 1].map(|side| matches.starts.iter().map(|start| start.pair[side]).collect::<Vec<_>>());
+    let (mut messages, mut enums) = used_types([old, new], [&starts[0], &starts[1]]);
+    // Other files may have unrelated copies.
+    let is_wanted = |was: FileId, is: FileId| {
+        old[was].name == new[is].name && is_imported(existing, was) && is_imported(proposed, is)
+    };
+    messages.retain(|&[was, is]| is_wanted(old[was].file, new[is].file));
+    enums.retain(|&[was, is]| is_wanted(old[was].file, new[is].file));
+    (messages, enums)
+}
+
+/// The types that some messages reach, paired by name.
+fn used_types([old, new]: [&Pool; 2], starts: [&[MessageId]; 2]) -> Pairs {
+    let existing = Scan::of(old, starts[0]).messages;
+    let mut reached = Scan::of(new, starts[1]).messages;
+    let by_name: HashMap<&str, MessageId> = existing.into_iter().map(|id| (&*old[id].name, id)).collect();
+
+    let enums = reached.iter().flat_map(|id| &new[*id].fields).filter_map(|field| match field.target {
+        Target::Enum(id) => Some(id),
+        _ => None,
+    });
+    let enums: BTreeSet<EnumId> = enums.collect();
+    reached.retain(|id| !new[*id].map_entry);
+    let old_enums: HashMap<&str, EnumId> =
+        old.enums.iter().map(|it| &*it.name).zip((0..).map(EnumId)).collect();
+    let enums = enums.into_iter().filter_map(|id| Some([*old_enums.get(&*new[id].name)?, id]));
+    let messages = reached.iter().filter_map(|id| Some([*by_name.get(&*new[*id].name)?, *id]));
+    (messages.collect(), enums.collect())
 }
 
 /// A note for each package whose messages are in another package now.
@@ -224,21 +276,9 @@ pub fn of_topic(
     let renamed =
         renamed.map(|note| Note { location: proposed.locate(ElementId::Message(new.root())), ..note });
     let root = renamed.as_ref().and_then(|_| changes::of_root([&old, &new], !older.is_empty()));
-    let existing = Scan::of(old.pool(), &[old.root()]).messages;
-    let mut reached = Scan::of(new.pool(), &[new.root()]).messages;
-    let (old, new) = (old.pool(), new.pool());
-    let by_name: HashMap<&str, MessageId> = existing.into_iter().map(|id| (&*old[id].name, id)).collect();
-    reached.retain(|id| !new[*id].map_entry);
-    let enums = reached.iter().flat_map(|id| &new[*id].fields).filter_map(|field| match field.target {
-        Target::Enum(id) => Some(id),
-        _ => None,
-    });
-    let enums: BTreeSet<EnumId> = enums.collect();
-    let old_enums: HashMap<&str, EnumId> =
-        old.enums.iter().map(|it| &*it.name).zip((0..).map(EnumId)).collect();
-    let enums = enums.into_iter().filter_map(|id| Some([*old_enums.get(&*new[id].name)?, id]));
-    let messages = reached.iter().filter_map(|id| Some([*by_name.get(&*new[*id].name)?, *id]));
-    let mut changes = changes::find(old, new, messages, enums, !older.is_empty());
+    let (messages, enums) = used_types([old.pool(), new.pool()], [&[old.root()], &[new.root()]]);
+    let mut changes =
+        changes::find(old.pool(), new.pool(), messages.into_iter(), enums.into_iter(), !older.is_empty());
     changes.extend(root);
     let pool = |it: &StoredSchema| {
         Some((version_name(&it.label, it.version), it.reconstruct().ok()?.pool().clone()))

@@ -33,7 +33,7 @@ pub(super) fn notes(existing: &FileSet, proposed: &FileSet, matches: &Matches) -
         } else {
             files.get(&*old[message.file].name).copied()
         };
-        let copy = names.get(&*message.name).map(|other| {
+        let copy = names.get(&*message.name).filter(|other| !new[**other].is_broken).map(|other| {
             format!(" from `{}`, but `{}` has a copy", old[message.file].name, new[*other].name)
         });
         let successor = successors.find(message, file).filter(|_| copy.is_none());

@@ -371,10 +371,7 @@ fn add_synthetic_oneofs(message: &mut MessageDescriptor<'_>) {
         while used.contains(&*name) {
             name.insert(0, 'X');
         }
-        // Without such names, each field leads to a different one.
-        if !used.is_empty() {
-            used.insert(name.clone().into());
-        }
+        used.insert(name.clone().into());
         field.oneof_index = Some(index(message.oneofs.len()));
         message.oneofs.push(OneofDescriptor { name: name.into(), ..OneofDescriptor::default() });
     }

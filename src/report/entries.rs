@@ -6,7 +6,7 @@ use sha2::{Digest as _, Sha256};
 
 use super::explain::REFUSED;
 use super::words;
-use crate::history::{Finding, Note, Report, Subject, Verdict};
+use crate::history::{Direction, Finding, Note, Report, Subject, Verdict};
 use crate::source::{Fingerprint, InputError, Location};
 
 /// One thing to report about a subject.
@@ -54,7 +54,10 @@ pub(super) fn without_repeats(report: &Report) -> Vec<Vec<Entry<'_>>> {
             (_, Some(at)) => (words::position(at), entry.subject.root.clone()),
             (_, None) => (entry.input().to_owned(), entry.subject.root.clone()),
         };
-        *first_subjects.entry((place, root, entry.word(), entry.title())).or_insert(subject) == subject
+        let has = |direction| matches!(entry.what, What::Finding(it) if it.occurrences.iter().any(|it| it.direction == Some(direction)));
+        let directions = [Direction::Backward, Direction::Forward].map(has);
+        *first_subjects.entry((place, root, directions, entry.word(), entry.title())).or_insert(subject)
+            == subject
     };
     let subjects = report.subjects.iter().enumerate();
     subjects.map(|(at, subject)| of(subject).filter(|entry| is_first(at, entry)).collect()).collect()

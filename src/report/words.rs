@@ -209,7 +209,13 @@ fn outlook(subject: &Subject) -> Option<&'static str> {
         _ if has_note("TYPE_REPLACED") || has_note("NUMBER_REUSED") => "some values may be affected",
         _ if !is_compared && has_base => "there was nothing to compare",
         _ if subject.ignores_fields => "fields were not compared",
-        // Only one direction is checked for a consumer.
+        strategy
+            if is_compared
+                && subject.operation == Operation::Consume
+                && strategy != Strategy::FullTransitive =>
+        {
+            "consumers are checked as BACKWARD"
+        }
         _ if !is_compared || subject.reused_version.is_some() || subject.operation == Operation::Consume => {
             return None;
         }

@@ -28,9 +28,11 @@ fn message(Change { element, existing, proposed, .. }: &Change) -> String {
 fn help(change: &Change) -> String {
     let help = match (&*change.existing, &*change.proposed) {
         (UNION_MEMBER, _) | (_, UNION_MEMBER) => {
-            "keep all members, and upgrade readers before writers use a new one"
+            "keep all members, and upgrade readers before writers use a new one; a renamed record needs `aliases`"
         }
-        (_, "absent") => "keep the symbol, or give the enum a `default` to read instead",
+        (_, "absent") => {
+            "keep the symbol, or give the enum a `default` and accept that old values are read as that"
+        }
         ("absent", _) => "give the enum a `default` first, and add the symbol in a later version",
         _ => "keep the type, and add a new field with a default",
     };

@@ -132,8 +132,8 @@ impl Declarations {
         &self.file.package
     }
 
-    /// The imports, so that they can be resolved.
-    pub fn imports(&mut self) -> &mut [Import] {
+    /// The imports in source order, with those for options last.
+    pub fn imports_mut(&mut self) -> &mut [Import] {
         &mut self.file.imports
     }
 

@@ -106,7 +106,7 @@ fn is_only_for_options(import: &str, file: &Declarations) -> bool {
     OPTION_FILES.iter().find(|(path, _)| *path == import).is_some_and(|(_, package)| {
         // In a related package, names can be shorter.
         package.split('.').next() != file.package().split('.').next()
-            && !file.used_types().any(|(name, _)| name.trim_start_matches('.').starts_with(package))
+            && !file.used_types().any(|(name, _)| name.contains(package))
     })
 }
 

@@ -11,6 +11,8 @@ pub(super) struct FileIndex {
     files: Vec<String>,
     /// Symbolic links and the files that they lead to, unless these are outside of the repository. Sorted.
     links: Vec<(String, Option<String>)>,
+    /// The files that are only in the git index, because this is a sparse checkout.
+    pub(super) left_out: HashSet<String>,
     /// The result of [`Self::nearest`] for each import that was searched for.
     nearest: RefCell<HashMap<String, Nearest>>,
 }
@@ -22,7 +24,7 @@ impl FileIndex {
     pub(super) fn new(mut files: Vec<String>, mut links: Vec<(String, Option<String>)>) -> Self {
         files.sort_unstable_by(|one, other| one.bytes().rev().cmp(other.bytes().rev()));
         links.sort_unstable();
-        Self { files, links, nearest: RefCell::default() }
+        Self { files, links, left_out: HashSet::default(), nearest: RefCell::default() }
     }
 
     fn get(&self, path: &str) -> Option<&str> {

@@ -20,7 +20,7 @@ use super::file_index::{FileIndex, directories};
 use super::file_set::SourceText;
 use super::file_tree::FileTree;
 use super::paths::{absolute_path, is_in_git_directory, path_below, relative_to, repository_top};
-use super::{InputError, MaxSize, Options, Repositories};
+use super::{InputError, MaxSize, Options, Repositories, git};
 use crate::proto;
 
 /// For fewer files, asking git what has changed takes longer than reading them all from git.
@@ -304,7 +304,11 @@ impl<'a> ImportResolver<'a> {
         };
         match (&tree.files, on_disk) {
             (FileTree::Disk, _) if path.to_str().is_some() => {
-                Ok(SourceText::new(path.display().to_string(), None))
+                let path = path.display().to_string();
+                let is_left_out = file.tree == 0
+                    && matches!(self.index.get(), Some(Some(index)) if index.left_out.contains(&*file.path));
+                let bytes = if is_left_out { git::staged_bytes(&path, self.repositories)? } else { None };
+                Ok(SourceText::new(path, bytes))
             }
             (files, Some(on_disk)) => Ok(SourceText::unchanged(files.editable_path(&path), on_disk)),
             _ => {

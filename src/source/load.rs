@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use super::argument::{GitArg, split_tree};
+use super::argument::{GitArg, split_tree, staged};
 use super::file_tree::FileTree;
 use super::reader::{Reader, load_directory};
 use super::{Input, InputError, Loaded, Options, Proposed, git, load_git, version_name};
@@ -12,6 +12,9 @@ pub fn load_proposed(argument: &str, options: &Options<'_>) -> Result<Input, Inp
     let (is_tree, place) = split_tree(argument);
     match GitArg::parse(place) {
         Some(arg) => load_git::load_proposed(&arg, is_tree, options),
+        None if place != "-" && git::is_left_out(place, &options.repositories) => {
+            load_proposed(&staged(argument), options)
+        }
         None => load(argument, options)?.only(argument),
     }
 }

@@ -62,6 +62,9 @@ pub(super) fn load_history(
         let label = snapshot.shown(&old_path);
         match snapshot.try_exists(&old_path) {
             Ok(true) => {
+                out.notes.extend(
+                    lacking_note(&lacking, arg, &path).filter(|_| arg.path.is_some() && arg.is_pattern()),
+                );
                 lacking.clear();
                 if old_path != path {
                     out.notes.push(format!("`{}` was moved: comparing with `{label}`", path.display()));
@@ -75,6 +78,9 @@ pub(super) fn load_history(
                     return load_directory(&reader, &old_path, &label);
                 }
                 match load_version(&reader, &old_path, is_tree, arg) {
+                    Err(error) if error.kind == "no-schema" && !out.inputs.is_empty() => {
+                        out.inputs.push(Ok(Input::without_files(&label)));
+                    }
                     Err(error) if error.kind == "no-schema" && arg.path.is_none() => {
                         out.skipped.push((label, "has no schemas".to_owned()));
                         out.is_new = true;
@@ -170,7 +176,7 @@ fn not_compared(label: &str, error: &InputError) -> String {
     format!("not compared with `{label}`, which has errors: {}", error.message)
 }
 
-/// A note about the newest versions, if they lack a path.
+/// A note about versions in a row that lack a path.
 fn lacking_note(versions: &[String], arg: &GitArg<'_>, path: &Path) -> Option<String> {
     let (first, newer) = versions.split_first()?;
     let what = if arg.is_pattern() { "tag" } else { "commit" };

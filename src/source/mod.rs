@@ -56,7 +56,7 @@ pub use avro_index::{AvroIndexes, avro_files};
 pub use error::{InputError, Location};
 pub use file_set::{BrokenFile, FileSet};
 pub use git::{
-    BEHIND_RELEASE, Base, Repositories, all_schemas, is_hook, is_sparse, repository_sources, untracked_source,
+    BEHIND_RELEASE, Base, Repositories, all_schemas, is_hook, repository_sources, untracked_source,
 };
 pub use input_type::InputType;
 pub use load::{load_all, load_history, load_history_of, load_proposed};

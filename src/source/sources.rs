@@ -228,7 +228,7 @@ impl Loader<'_, '_> {
 
         let root = place.as_ref().and_then(|place| import_root(&place.path, parsed.declarations.package()));
         let mut declarations = parsed.declarations;
-        for (import, span) in declarations.imports().iter_mut().zip(parsed.imports) {
+        for (import, span) in declarations.imports_mut().iter_mut().zip(parsed.imports) {
             import.resolve(self.import(&import.written, (place.as_ref(), root), (&name, span), new)?);
         }
         self.files.push(declarations);
@@ -301,7 +301,7 @@ fn link_sources(
 ) -> FileSet {
     if !errors.is_empty() {
         let broken: HashSet<&str> = errors.iter().map(|it| &*it.name).collect();
-        for import in files.iter_mut().flat_map(Declarations::imports) {
+        for import in files.iter_mut().flat_map(Declarations::imports_mut) {
             import.is_missing |= broken.contains(&*import.path);
         }
     }

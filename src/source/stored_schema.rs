@@ -401,6 +401,11 @@ impl SchemaType {
         &self.0
     }
 
+    /// Whether the values are JSON texts.
+    pub fn is_json(&self) -> bool {
+        self.name() == "JSON"
+    }
+
     /// Whether this is the legacy type `PROTOBUF`, for which brokers have no checker by default.
     pub fn is_legacy(&self) -> bool {
         self.name() == "PROTOBUF"

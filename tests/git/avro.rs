@@ -252,3 +252,19 @@ fn readers_of_json_ignore_the_default_of_an_enum() {
         s.check("repo", &["new.avsc", "--against=old.json", "--contract=wire"]).is(exit, &[]);
     }
 }
+
+#[test]
+fn readers_of_json_ignore_aliases_in_both_versions() {
+    let s = Scratch::with_repository();
+    let schema = |name, alias| {
+        format!(
+            r#"{{"type": "record", "name": "R", "fields": [{{"name": "{name}", "type": "int", "aliases": ["{alias}"]}}]}}"#
+        )
+    };
+    s.write("repo/new.avsc", &schema("key", "id"));
+    s.write(
+        "repo/old.json",
+        &serde_json::json!({"version": 0, "type": "JSON", "data": schema("id", "key")}).to_string(),
+    );
+    s.check("repo", &["new.avsc", "--against=old.json", "--deny=notes"]).is(1, &["aliases do not apply"]);
+}

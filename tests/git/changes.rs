@@ -176,9 +176,8 @@ fn a_sparse_checkout_neither_removes_files_nor_hides_edits() {
     s.git("repo", &["sparse-checkout", "set", "in"]);
     s.check("repo", &["--against", "git:HEAD"]).is(0, &["2 files"]);
     s.write("repo/in/rec.proto", &rec("string"));
-    s.check("repo", &[]).is(2, &["sparse checkout", "git add"]);
-    s.check("repo", &["--staged"]).is(0, &[]);
-    s.git("repo", &["add", "in"]);
+    s.check("repo", &["out"]).is(0, &["1 service"]);
+    s.check("", &["repo", "--against", "git:HEAD"]).is(1, &["1 breaking change"]);
     s.check("repo", &[]).is(1, &["1 breaking change"]);
 }
 
@@ -270,8 +269,16 @@ fn patterns_skip_pre_releases_and_can_start_at_a_tag() {
     check("git:v*").is(1, &["from bool", "pre-release `v1.11-rc1`"]);
     check("git:v1.10..v*").is(0, &["compared with v1.10"]);
     check("git:v*-rc*").is(1, &["from string"]);
+    check("git:v1.11-rc1..v*").is(1, &["from string"]);
+    check("git:HEAD..v*").is(2, &["no version number"]);
     check("git:v1.8..v*").is(2, &["`v1.8`"]);
     check("git:1.10").is(2, &["did you mean `v1.10`?"]);
+    s.commit(&[]);
+    s.git("repo", &["tag", "v1.11+g1a"]);
+    check("git:v1.10..v*").is(0, &["2 versions"]);
+    s.commit(&[("README", "")]);
+    let args = ["--strategy=FULL_TRANSITIVE", "--against", "git:v1.10..v*"];
+    s.check_with("repo", &args, &[("CI_COMMIT_TAG", "v1.12-rc1")]).is(0, &["2 versions"]);
 }
 
 #[test]
@@ -282,4 +289,35 @@ fn a_removed_copy_names_the_other_one() {
     s.git("repo", &["rm", "web/a.proto"]);
     s.check("repo", &[]).is(1, &["`proto/a.proto` has a copy", "`--exclude ./web/a.proto`"]);
     s.check("repo", &["--exclude", "./web/a.proto"]).is(0, &[]);
+}
+
+#[test]
+fn a_new_directory_does_not_lead_back_to_an_input() {
+    let s = Scratch::with_repository();
+    s.commit(&[("rec.proto", &rec("int32"))]);
+    s.check("repo", &["--output", "new/../rec.proto"]).is(2, &[]);
+    s.check("repo", &[]).is(0, &["nothing has changed"]);
+}
+
+#[test]
+fn an_audit_finds_the_release_that_removed_everything() {
+    let s = Scratch::with_repository();
+    s.commit(&[("README", ""), ("s.proto", "message M {} service S { rpc Get(M) returns (M); }")]);
+    s.git("repo", &["tag", "v1"]);
+    s.git("repo", &["rm", "s.proto"]);
+    s.commit(&[]);
+    s.git("repo", &["tag", "v2"]);
+    s.run("repo", &["audit", "git:v*"], &[]).is(1, &["SERVICE_REMOVED"]);
+}
+
+#[test]
+fn imported_types_get_notes_if_they_are_used() {
+    let s = Scratch::with_repository();
+    let lib = |field| format!("message Used {{ {field} }} message Unused {{ {field} }}");
+    let user = "import 'lib.proto'; message User { optional Used used = 1; }";
+    s.commit(&[("lib.proto", &lib("optional bool a = 1;")), ("api/user.proto", user)]);
+    s.write("repo/lib.proto", &lib(""));
+    s.check("repo", &["api", "--deny=notes"]).is(1, &["removed from `Used`", "1 denied note"]);
+    s.git("repo", &["rm", "-f", "lib.proto"]);
+    s.check("repo", &[]).is(2, &["MESSAGE_REMOVED"]).lacks("has a copy");
 }

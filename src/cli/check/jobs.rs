@@ -12,8 +12,8 @@ use crate::history::{AcceptedBreak, Note};
 use crate::schema::FileId;
 use crate::source::{
     Base, Changes, InputError, Location, Options, Project, RepoPaths, Repositories, all_schemas, avro_files,
-    follows_proposed, is_same_file, is_sparse, load_proposed, repository_sources, repository_top,
-    staged_if_tracked, under,
+    follows_proposed, is_same_file, load_proposed, repository_sources, repository_top, staged_if_tracked,
+    under,
 };
 use crate::wording;
 
@@ -39,6 +39,7 @@ impl Jobs {
         let mut out = if let Some(project) = project {
             // The staged settings apply to the next commit.
             let is_staged = args.staged && repository_top(&project.base).is_some();
+            let on_disk = project.bytes.clone();
             let project = if is_staged { project.staged(options)? } else { project };
             let config = config::parse(&project.bytes, &project.file).map_err(Error::Settings)?;
             let mut all = select(args, &config, &project)?;
@@ -46,6 +47,12 @@ impl Jobs {
             if is_staged && staged_if_tracked(file, options)? == *file {
                 all[0].notes.push(Note::about_run(format!(
                     "`{file}` is used, but will not be committed: run `git add {file}`"
+                )));
+            }
+            if !String::from_utf8_lossy(&on_disk).lines().eq(String::from_utf8_lossy(&project.bytes).lines())
+            {
+                all[0].notes.push(Note::about_run(format!(
+                    "the changes to `{file}` do not count yet: run `git add {file}`"
                 )));
             }
             refuse_missing_directories(&config, &project, &all)?;
@@ -56,7 +63,13 @@ impl Jobs {
         };
 
         out.choose_base(&options.repositories)?;
-        out.choose_files(&options.repositories)?;
+        for job in out.all.iter_mut().filter(|job| job.against.iter().all(|arg| follows_proposed(arg))) {
+            // `git:REF` without a path means all schemas in that revision.
+            job.proposed
+                .iter_mut()
+                .filter(|arg| follows_proposed(arg))
+                .for_each(|revision| revision.push(':'));
+        }
         out.all.iter_mut().try_for_each(|job| job.add_changed_avro(options))?;
         Ok(out)
     }
@@ -91,19 +104,6 @@ impl Jobs {
             }
             job.against.extend(base.against.clone());
             job.compared_with = Some(base.description.clone());
-        }
-        Ok(())
-    }
-
-    /// `git:REF` without a path means all schemas in that revision. In a sparse checkout, only the index has all files.
-    fn choose_files(&mut self, repositories: &Repositories) -> Result<(), InputError> {
-        let directory = Path::new(".").join(&self.base);
-        for job in self.all.iter_mut().filter(|job| job.against.iter().all(|arg| follows_proposed(arg))) {
-            for revision in job.proposed.iter_mut().filter(|arg| follows_proposed(arg)) {
-                revision.push(':');
-            }
-            job.staged = job.staged
-                || job.proposed.iter().all(|arg| is_path(arg)) && is_sparse(&directory, repositories)?;
         }
         Ok(())
     }

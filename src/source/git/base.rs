@@ -136,28 +136,6 @@ fn changed_links_and_submodules(repository: &Repository, commit: &str) -> Result
     Ok(repository.output(&args)?.lines().filter_map(changed).collect())
 }
 
-/// Whether the work tree lacks files, so that the index has to be checked instead.
-///
-/// # Errors
-///
-/// If that would miss changes to a schema.
-pub fn is_sparse(directory: &Path, repositories: &Repositories) -> Result<bool, InputError> {
-    let Ok(repository) = Repository::open(directory, ".", repositories) else { return Ok(false) };
-    if !repository.git_dir.join("info/sparse-checkout").exists()
-        || repository.output(&["config", "--bool", "core.sparseCheckout"])?.trim() != "true"
-    {
-        return Ok(false);
-    }
-    let edited = repository.output(&["ls-files", "-z", "--modified"])?;
-    let Some(file) = edited.split('\0').find(|file| is_source(file) || is_avro(file)) else {
-        return Ok(true);
-    };
-    let message =
-        format!("in a sparse checkout, only staged changes can be checked, but `{file}` has others");
-    Err(InputError::new("unstaged", ".", message)
-        .help("stage them with `git add -u`, or ignore them with `--staged`"))
-}
-
 /// The remote, unless nothing was ever pushed to it or fetched from it.
 fn remote_with_commits(repository: &Repository) -> Result<Option<String>, InputError> {
     let is_fetched = repository.git_dir.join("FETCH_HEAD").metadata().is_ok_and(|file| file.len() > 0);
@@ -265,7 +243,7 @@ impl Search<'_> {
         else {
             let fetch = fetch_tags(self.repository, self.remote.as_deref().unwrap_or("origin"))?;
             let help = format!(
-                "fetch all tags with `{fetch}`; if it is a pre-release or has another prefix, use `--against git:TAG`; \
+                "fetch all tags with `{fetch}`; if the previous one is a pre-release or has another prefix, use `--against git:TAG`; \
                  for the first release, use `--against git:HEAD`"
             );
             return Err(error(format!("cannot find the release before `{tag}`")).help(help));
@@ -304,7 +282,7 @@ impl Search<'_> {
             if self.is_first(&head)? {
                 return Ok(nothing("this is the first commit"));
             }
-            let help = "if each push is one commit, use `--against git:HEAD~1`";
+            let help = "if each push is one commit, use `--against git:HEAD~1`; for a release, name the previous tag";
             return Err(error("cannot find out which commits are new in this build").help(help));
         };
         if self.commit(&before)?.is_none() {

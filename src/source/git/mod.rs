@@ -15,7 +15,7 @@ use super::argument::GitArg;
 use super::paths::{absolute_path, path_below};
 use super::{InputError, MaxSize};
 use crate::wording;
-pub use base::{Base, all_schemas, is_sparse};
+pub use base::{Base, all_schemas};
 pub use repository::Repositories;
 pub(super) use repository::Repository;
 use repository::missing_object;
@@ -203,6 +203,15 @@ pub(super) fn changed(
 pub(super) fn is_staged(path: &str, repositories: &Repositories) -> Result<bool, InputError> {
     let (index, path) = index_of(path, repositories)?;
     index.try_exists(&path)
+}
+
+/// Whether a file or directory is missing only because a sparse checkout leaves it out.
+pub(super) fn is_left_out(path: &str, repositories: &Repositories) -> bool {
+    let arg = GitArg { text: path, revision: "", path: None };
+    !Path::new(path).exists()
+        && locate_on_disk(path, &arg, repositories).is_ok_and(|(repository, path)| {
+            repository.left_out().iter().any(|file| Path::new(file).starts_with(&path))
+        })
 }
 
 /// The staged content of a file. `None` if the index does not have the file.

@@ -12,6 +12,8 @@ use std::process::{Child, ChildStdout, Command, Output, Stdio};
 use std::rc::Rc;
 use std::thread::{self, JoinHandle};
 
+use foldhash::HashSet;
+
 use super::super::file_index::FileIndex;
 use super::super::{InputError, MaxSize};
 use super::snapshot::{Folder, read_index, read_tree};
@@ -182,6 +184,13 @@ impl Repository {
         let tagged = self.try_output(LIST_WITH_MARKS).ok()??;
         let marked = tagged.split('\0').filter(|file| !file.starts_with("H "));
         Some(marked.filter_map(|file| file.get(2..)).map(str::to_owned).collect())
+    }
+
+    /// The files that a sparse checkout leaves out.
+    pub(super) fn left_out(&self) -> HashSet<String> {
+        let is_sparse = self.git_dir.join("info/sparse-checkout").exists();
+        let marked = is_sparse.then(|| self.output(LIST_WITH_MARKS).ok()).flatten().unwrap_or_default();
+        marked.split('\0').filter_map(|file| file.strip_prefix("S ")).map(str::to_owned).collect()
     }
 
     /// Reads an object by its id.

@@ -112,22 +112,17 @@ fn tags(
     notes: &mut Vec<String>,
 ) -> Result<Vec<Snapshot>, InputError> {
     let (first, pattern) = arg.revision.split_once("..").unwrap_or(("", arg.revision));
+    let first = (!first.is_empty()).then(|| first_release(repository, arg, first)).transpose()?;
     let current = current_tag();
     // Prints the tree of each tag, so that git does not have to run again for each of them.
     let mut args = vec!["tag", "--list", "--format=%(tree)%(*tree) %(refname:strip=2)"];
     args.extend(current.iter().flat_map(|_| ["--no-contains", "HEAD"]));
     args.extend(["--", pattern]);
     let listed = repository.output(&args)?;
-    let mut tags = releases(&listed, current.as_deref().and_then(Release::parse).as_ref(), notes);
-    if !first.is_empty() {
-        commit(repository, arg, first)?;
-        let first = Release::parse(first);
-        tags.retain(|tag| {
-            tag.release.as_ref().zip(first.as_ref()).is_some_and(|(it, first)| it.is_at_least(first))
-        });
-    }
+    let tags = releases(&listed, first.as_ref(), current.as_deref().and_then(Release::parse).as_ref(), notes);
     let Some(latest) = tags.last() else { return Err(no_tag(repository, arg, current.is_some())?) };
     if current.is_none()
+        && !repository.is_shallow()?
         && !repository.output(&["tag", "--list", "--no-merged", "HEAD", "--", latest.name])?.is_empty()
     {
         let tag = latest.name;
@@ -136,7 +131,10 @@ fn tags(
         ));
     }
     if repository.is_shallow()? {
-        notes.push(format!("tags may be missing, because {}", fetch_history(repository)?));
+        let command =
+            fetch_tags(repository, &main_remote(repository)?.unwrap_or_else(|| "origin".to_owned()))?;
+        notes
+            .push(format!("tags may be missing, because this clone is shallow: fetch them with `{command}`"));
     }
     let snapshots = tags.into_iter().map(|Tag { name: tag, tree, .. }| {
         let name = format!("git:{tag}");
@@ -148,9 +146,26 @@ fn tags(
     snapshots.collect()
 }
 
-/// Chooses the tags to compare with from lines of `TREE NAME`. Pre-releases count only if one is being built, or if there is nothing
-/// else.
-fn releases<'t>(listed: &'t str, current: Option<&Release<'_>>, notes: &mut Vec<String>) -> Vec<Tag<'t>> {
+fn first_release<'t>(
+    repository: &Repository,
+    arg: &GitArg<'_>,
+    tag: &'t str,
+) -> Result<Release<'t>, InputError> {
+    commit(repository, arg, tag)?;
+    Release::parse(tag).ok_or_else(|| {
+        InputError::new("missing-ref", arg.text, format!("`{tag}` has no version number"))
+            .help("start with the tag of a release: `git:v1.4..v*`")
+    })
+}
+
+/// Chooses the tags to compare with from lines of `TREE NAME`. Pre-releases count only if there is nothing else, or if they are named
+/// as the first.
+fn releases<'t>(
+    listed: &'t str,
+    first: Option<&Release<'_>>,
+    current: Option<&Release<'_>>,
+    notes: &mut Vec<String>,
+) -> Vec<Tag<'t>> {
     let tags = listed.lines().filter_map(|line| line.split_once(' '));
     let mut tags: Vec<_> =
         tags.map(|(tree, name)| Tag { release: Release::parse(name), name, tree }).collect();
@@ -165,13 +180,12 @@ fn releases<'t>(listed: &'t str, current: Option<&Release<'_>>, notes: &mut Vec<
     tags.retain(|tag| {
         !tag.release.as_ref().zip(current).is_some_and(|(it, current)| it.is_at_least(current))
     });
-    if !current.is_some_and(Release::is_prerelease)
-        && tags.iter().any(|tag| tag.release.is_some() && !tag.is_prerelease())
-    {
+    tags.retain(|tag| first.is_none_or(|first| tag.release.as_ref().is_some_and(|it| it.is_at_least(first))));
+    if tags.iter().any(|tag| tag.release.is_some() && !tag.is_prerelease()) {
         if let Some(Tag { name, .. }) = tags.last().filter(|tag| current.is_none() && tag.is_prerelease()) {
             notes.push(format!("the pre-release `{name}` is skipped: to include it, add `git:{name}`"));
         }
-        tags.retain(|tag| !tag.is_prerelease());
+        tags.retain(|tag| !tag.is_prerelease() || tag.release.as_ref() == first);
     }
     tags
 }

@@ -64,8 +64,12 @@ fn read_work_tree(repository: &Repository) -> Option<FileIndex> {
     let listed = repository.files(None).ok()?;
     let (mut files, mut links, mut unreadable) = (Vec::new(), Vec::new(), Vec::new());
     let paths = listed.split('\0').filter(|path| is_source(path)).collect();
+    let mut left_out = repository.left_out();
     let with_type = |path| (path, top.join(path).symlink_metadata().map(|found| found.file_type()));
     for (path, file_type) in parallel::map::<&str, _>(paths, 1_000, with_type) {
+        if file_type.is_ok() {
+            left_out.remove(path);
+        }
         match file_type {
             Ok(found) if found.is_file() => files.push(path.to_owned()),
             Ok(found) if found.is_symlink() => {
@@ -74,6 +78,7 @@ fn read_work_tree(repository: &Repository) -> Option<FileIndex> {
                 let inside = inside.filter(|inside| !is_in_git_directory(inside)).and_then(Path::to_str);
                 links.push((path.to_owned(), inside.map(str::to_owned)));
             }
+            Err(_) if left_out.contains(path) => files.push(path.to_owned()),
             Err(_) if path.contains(char::REPLACEMENT_CHARACTER) => unreadable.push(path.to_owned()),
             // Deleted files are still in the index.
             _ => {}
@@ -85,7 +90,9 @@ fn read_work_tree(repository: &Repository) -> Option<FileIndex> {
         let deleted: HashSet<&str> = deleted.split('\0').collect();
         files.extend(unreadable.into_iter().filter(|path| !deleted.contains(&**path)));
     }
-    Some(FileIndex::new(files, links))
+    let mut index = FileIndex::new(files, links);
+    index.left_out = left_out;
+    Some(index)
 }
 
 impl Snapshot {

@@ -75,7 +75,10 @@ impl<'t> Release<'t> {
     }
 
     pub(super) fn is_prerelease(&self) -> bool {
-        self.parts.iter().any(|(_, is_release, _)| !is_release)
+        self.parts
+            .iter()
+            .take_while(|(.., text)| !text.starts_with('+'))
+            .any(|(_, is_release, _)| !is_release)
     }
 
     /// Whether this is the same release or a later one of the same product.
