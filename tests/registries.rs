@@ -44,7 +44,7 @@ fn only_the_wire_contract_compares_legacy_protobuf() {
     s.write("old.json", &json!({"type": "PROTOBUF", "data": record("Order", "int")}).to_string());
     s.write("new.avsc", &record("Order", "string"));
     s.check(".", &["new.avsc", "--against", "old.json"])
-        .is(0, &["fields were not compared", "--contract wire"]);
+        .is(0, &["fields were not compared", "compare the `.proto` files"]);
     s.check(".", &["new.avsc", "--against", "old.json", "--contract", "wire"]).is(1, &["from int to string"]);
 }
 

@@ -21,7 +21,7 @@ pub use schema::Schema;
 /// What the writer has in a [`Problem`] about a member that is read as another one. No type can have this name.
 pub const UNION_MEMBER: &str = "union member";
 
-/// How a [`ParseError`] about an unknown type ends.
+/// What a [`ParseError`] says about an unknown type.
 pub const NOT_DEFINED: &str = "is not defined";
 
 /// Why a text is not a schema.

@@ -129,14 +129,19 @@ impl History {
         ))
     }
 
-    /// A note if the contract accepts any change of these schemas.
+    /// A note if these schemas do not show what happens to values.
     pub(super) fn unchecked(&self, contract: Contract) -> Option<String> {
         let latest =
             self.versions.iter().flatten().rfind(|input| input.names_its_root())?.topic(None).ok()?;
         let is_legacy =
             latest.components().into_iter().flatten().chain([&latest]).any(|it| it.schema_type().is_legacy());
-        let note = "by default, brokers accept any change to a legacy PROTOBUF schema; to compare its fields, use `--contract wire` without `--as`";
-        (is_legacy && contract == Contract::Pulsar).then(|| note.to_owned())
+        let why = match contract {
+            Contract::Pulsar => "by default, brokers accept any change to a legacy PROTOBUF schema",
+            Contract::Wire => {
+                "a legacy PROTOBUF schema is compared by Avro's rules, although the data is Protobuf"
+            }
+        };
+        is_legacy.then(|| format!("{why}; to find out what happens to values, compare the `.proto` files"))
     }
 
     /// A note if the only version is not the first one, as in a response with the latest version.

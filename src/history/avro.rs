@@ -163,7 +163,11 @@ fn finding(
     }
     let facts = Facts::change(&*writer, &*reader);
     let direction = comparison.direction;
+    let is_whole_schema = element == reader;
     let values = direction.existing_first([writer, reader]);
+    // It has the same name in both directions.
+    let element =
+        if is_whole_schema && kind == ProblemKind::UnreadableType { values[1].clone() } else { element };
     let [old_place, new_place] = direction.existing_first(places);
     let rule = match kind {
         ProblemKind::UnreadableType => &avro_type_not_readable::RULE,

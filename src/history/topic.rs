@@ -133,7 +133,9 @@ impl TopicCheck<'_> {
             Ok(known) => known,
             Err((schema, why)) => {
                 let existing = Some(schema).filter(|schema| !std::ptr::eq(*schema, proposed));
-                collector.push(not_reconstructed(schema, &why, existing));
+                let mut finding = not_reconstructed(schema, &why, existing);
+                finding.occurrences[0].text = Some(avro::invalid_line(avro::typed(schema, registered), &why));
+                collector.push(finding);
                 return true;
             }
         };

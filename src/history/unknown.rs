@@ -72,12 +72,14 @@ pub fn report_unknown_types(proposed: &FileSet, existing: &[&Input], subject: &m
     }
     let names = if unknown.len() == 1 { "its name is" } else { "their names are" };
     let list = wording::list(unknown.keys().copied());
+    let is_only_old = proposed.pool().unknown_types().next().is_none();
+    let place = if is_only_old { " in an old version" } else { "" };
     let help = "unless a name or an import is wrong, add the directory with the missing files: `-I DIR`";
     subject.notes.push(Note {
         // Today's files cannot stand in for those that only an older version lacks.
-        help: proposed.pool().unknown_types().next().map(|_| help.to_owned()),
+        help: (!is_only_old).then(|| help.to_owned()),
         location: unknown.into_values().flatten().next(),
-        ..Note::about_run(format!("cannot find {list}, so only {names} compared"))
+        ..Note::about_run(format!("cannot find {list}{place}, so only {names} compared"))
     });
 }
 

@@ -230,7 +230,7 @@ fn renamed_packages(existing: &Pool, proposed: &FileSet, matches: &Matches) -> V
             _ => format!("package `{name}`"),
         });
         let message = format!("messages were moved from {from} to {to}");
-        let help = "keep the package if these messages are sent in a `google.protobuf.Any`, which contains their full names";
+        let help = "keep the package if these messages are in a schema registry, or are sent in a `google.protobuf.Any`";
         let note = Note::new("PACKAGE_RENAMED", is.to_owned(), message, help.to_owned());
         Note { location: proposed.locate(ElementId::Message(first)), ..note }
     };

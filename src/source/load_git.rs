@@ -42,8 +42,13 @@ pub(super) fn load_history(
 ) -> Result<Loaded, InputError> {
     let (repository, path, revision) = locate(arg, proposed, options)?;
     let mut out = Loaded::default();
-    let snapshots = git::find(&repository, arg, &path, &mut out.notes)?;
-    // The repository has no commit yet.
+    let mut snapshots = git::find(&repository, arg, &path, &mut out.notes)?;
+    // A release is compared with those before it.
+    if let Some(own @ 1..) = snapshots.iter().position(|it| it.name().strip_prefix("git:") == Some(revision))
+    {
+        snapshots.truncate(own);
+    }
+    // The repository has no commit or no earlier release yet.
     out.is_new = snapshots.is_empty();
     let old_paths = match (arg.path, proposed) {
         (None, Some(proposed)) => old_paths(&snapshots, &path, (proposed, revision), options)?,

@@ -2,6 +2,7 @@
 
 use std::collections::HashSet;
 use std::env;
+use std::ffi::OsString;
 use std::path::{Component, Path, PathBuf};
 
 use super::argument::{GitArg, split_tree, staged};
@@ -93,6 +94,7 @@ pub struct Changes {
     top: PathBuf,
     /// Absolute paths.
     files: HashSet<PathBuf>,
+    names: HashSet<OsString>,
 }
 
 impl Changes {
@@ -101,8 +103,14 @@ impl Changes {
         let (top, files) = git::changed(&Path::new(".").join(base), staged, &options.repositories)
             .map_err(|error| error.help("leave out `--affected` to check every subject"))?;
         let top = real(&top);
+        let names = files.iter().filter_map(|file| Some(file.file_name()?.to_owned())).collect();
         let files = files.into_iter().map(|file| real(&top.join(file))).collect();
-        Ok(Self { top, files })
+        Ok(Self { top, files, names })
+    }
+
+    /// Whether a file with the same name has changed, in any directory.
+    pub fn touch_name(&self, path: &str) -> bool {
+        Path::new(path).file_name().is_some_and(|name| self.names.contains(name))
     }
 
     /// Whether a file, or anything in a directory, has changed. Accepts arguments and labels.

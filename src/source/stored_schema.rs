@@ -116,7 +116,7 @@ impl StoredSchema {
             Ok(_) => Ok(schema),
             Err(error) => Err(InputError {
                 location: schema.avro_location(error.at),
-                help: (version.is_none() && error.message.ends_with(avro::NOT_DEFINED))
+                help: (version.is_none() && error.message.contains(avro::NOT_DEFINED))
                     .then(|| help.to_owned()),
                 ..InputError::new("syntax", label, error.message)
             }),
@@ -442,7 +442,8 @@ impl fmt::Display for SchemaType {
 impl InputError {
     /// The error for stored data that is not a valid schema.
     pub(crate) fn not_rebuilt(schema: &StoredSchema, why: &Unreadable) -> Self {
-        let message = format!("not a valid schema: {}", why.why);
+        let version = schema.version.map_or_else(String::new, |number| format!("version {number} is "));
+        let message = format!("{version}not a valid schema: {}", why.why);
         Self::new("invalid-schema", &schema.label, message)
     }
 }

@@ -267,4 +267,15 @@ fn readers_of_json_ignore_aliases_in_both_versions() {
         &serde_json::json!({"version": 0, "type": "JSON", "data": schema("id", "key")}).to_string(),
     );
     s.check("repo", &["new.avsc", "--against=old.json", "--deny=notes"]).is(1, &["aliases do not apply"]);
+    s.write("repo/new.avsc", &schema("id", "key").replace(r#""int""#, r#""int", "default": null"#));
+    s.check("repo", &["new.avsc", "--against=old.json", "--as=register", "--format=broker"])
+        .is(3, &["for JSON schema"]);
+}
+
+#[test]
+fn a_new_primitive_type_is_one_change() {
+    let s = Scratch::with_repository();
+    s.commit(&[("key.avsc", r#""string""#)]);
+    s.write("repo/key.avsc", r#""long""#);
+    s.check("repo", &[]).is(1, &["1 breaking change"]);
 }

@@ -209,6 +209,10 @@ fn tag_builds_see_through_floating_tags() {
     }
     s.git("repo", &["tag", "v1"]);
     s.git("repo", &["tag", "v1.1"]);
+    s.check_with("repo", &[], &[("CI_COMMIT_TAG", "v1")]).is(1, &["v1.0.0"]);
+    s.check_with("repo", &["--against=git:v1.1.0..v*"], &[("CI_COMMIT_TAG", "v1.1.0")])
+        .is(0, &["first release"]);
+    s.check("repo", &["git:v1.1.0", "--against=git:v*"]).is(1, &["v1.0.0"]);
     s.commit(&[]);
     s.check_with("repo", &[], &[("TAG_NAME", "v1.1.0"), ("BRANCH_NAME", "v1.1.0")]).is(1, &["v1.0.0"]);
     s.check("repo", &["git:v1.1.0", "--against", "git:v1.0.0"]).is(1, &["TYPE_CHANGED"]);
@@ -320,4 +324,15 @@ fn imported_types_get_notes_if_they_are_used() {
     s.check("repo", &["api", "--deny=notes"]).is(1, &["removed from `Used`", "1 denied note"]);
     s.git("repo", &["rm", "-f", "lib.proto"]);
     s.check("repo", &[]).is(2, &["MESSAGE_REMOVED"]).lacks("has a copy");
+}
+
+#[test]
+fn an_import_that_was_always_missing_is_no_change() {
+    let s = Scratch::with_repository();
+    let settings = "subject = [{ name = 'a', proposed = 'a.proto' }]";
+    s.commit(&[
+        ("a.proto", "import 'x.proto'; message A { optional X x = 1; }"),
+        ("protoward.toml", settings),
+    ]);
+    s.check("repo", &["--affected"]).is(0, &["nothing to check"]);
 }

@@ -68,7 +68,7 @@ fn imports_come_from_the_same_commit() {
     // If an existing version lacks a file, only the names of its types are compared.
     s.write("repo/proto/common/money.proto", &money("int64"));
     s.check("repo", &["proto/shop/order.proto", "--against", "git:HEAD", "-I", "proto"])
-        .is(0, &["cannot find `Money`, so only its name is compared"]);
+        .is(0, &["cannot find `Money` in an old version, so only its name is compared"]);
 }
 
 #[cfg(unix)]
@@ -205,7 +205,7 @@ fn submodules() {
         against("proto/sub/rec.proto", arg).is(1, &["HEAD:rec.proto:4:3"]);
     }
     // Types from a submodule cannot be read in a commit.
-    let note = "cannot find `ci.Rec`, so only its name is compared";
+    let note = "cannot find `ci.Rec` in an old version, so only its name is compared";
     s.check("repo", &["proto/order.proto", "--against", "git:HEAD"]).is(0, &[note]);
     s.check("repo", &["tree:proto", "--against", "tree:git:HEAD"]).is(0, &[note]);
 }

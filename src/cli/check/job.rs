@@ -226,7 +226,7 @@ impl Job {
             subject.add_errors(history.all_errors());
             subject.compared_with = self.compared_with.clone().or_else(|| self.merge_base(history));
             subject.notes.extend(history.notes.iter().map(Note::about_run));
-            if subject.findings.is_empty() {
+            if subject.findings.is_empty() || self.contract == Contract::Wire {
                 subject.notes.extend(history.unchecked(self.contract).map(Note::about_run));
             }
             let may_be_registered =

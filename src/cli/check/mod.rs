@@ -233,9 +233,12 @@ fn run_job(
         against = against.into_iter().map(|arg| staged_if_tracked(&arg, options).unwrap_or(arg)).collect();
     }
     if let Some(changes) = changes {
-        // If something is missing, a change may be the reason.
-        let is_incomplete =
-            |input: &Input| input.files().is_some_and(|files| files.pool().unknown_types().next().is_some());
+        // If an import is missing, a change may be the reason.
+        let is_incomplete = |input: &Input| {
+            let mut imports =
+                input.files().into_iter().flat_map(|it| &it.pool().files).flat_map(|file| &file.imports);
+            imports.any(|import| import.is_missing && changes.touch_name(&import.written))
+        };
         let is_changed = |arg: &String| match load_proposed(arg, options) {
             Ok(input) => is_incomplete(&input) || input.paths().into_iter().any(|file| changes.touch(file)),
             Err(_) => true,

@@ -180,7 +180,7 @@ impl Search<'_> {
             let help = "check out the pull request: `ref: ${{ github.event.pull_request.head.sha }}`";
             return Err(error("this is the target branch, not the pull request").help(help));
         }
-        if let Some(tag) = current_tag() {
+        if let Some(tag) = current_tag(self.repository) {
             return self.previous_release(&tag, &head);
         }
         let target = self.target()?;

@@ -113,7 +113,11 @@ fn tags(
 ) -> Result<Vec<Snapshot>, InputError> {
     let (first, pattern) = arg.revision.split_once("..").unwrap_or(("", arg.revision));
     let first = (!first.is_empty()).then(|| first_release(repository, arg, first)).transpose()?;
-    let current = current_tag();
+    let current = current_tag(repository);
+    if let Some(first) = first.as_ref().filter(|first| Some(first.tag) == current.as_deref()) {
+        notes.push(format!("there is nothing to compare: `{}` is the first release that counts", first.tag));
+        return Ok(Vec::new());
+    }
     // Prints the tree of each tag, so that git does not have to run again for each of them.
     let mut args = vec!["tag", "--list", "--format=%(tree)%(*tree) %(refname:strip=2)"];
     args.extend(current.iter().flat_map(|_| ["--no-contains", "HEAD"]));

@@ -2,6 +2,8 @@
 
 use std::env;
 
+use super::repository::Repository;
+
 /// How CI systems name the tag that they build: a variable, and what its value has before the name.
 const TAG_BUILDS: [(&str, &str); 6] = [
     ("GITHUB_REF", "refs/tags/"),
@@ -35,14 +37,25 @@ pub(super) fn variable(name: &str) -> Option<String> {
     env::var(name).ok().filter(|value| !value.is_empty())
 }
 
-/// The tag that is being built. The clone may lack it.
-pub(super) fn current_tag() -> Option<String> {
+/// The tag that is being built. The clone may lack it. If `v1` is only another name for `v1.4.0`, this is the latter.
+pub(super) fn current_tag(repository: &Repository) -> Option<String> {
     // Other scripts use `TAG_NAME`, too.
     let in_jenkins = || variable("TAG_NAME").filter(|tag| Some(tag) == variable("BRANCH_NAME").as_ref());
-    TAG_BUILDS
+    let tag = TAG_BUILDS
         .iter()
         .find_map(|(name, start)| Some(variable(name)?.strip_prefix(start)?.to_owned()))
-        .or_else(in_jenkins)
+        .or_else(in_jenkins)?;
+    let args =
+        ["tag", "--list", "--format=%(refname:strip=2)", "--points-at", "HEAD", "--", &format!("{tag}.*")];
+    let longer = repository.output(&args).unwrap_or_default();
+    Some(
+        longer
+            .lines()
+            .filter_map(Release::parse)
+            .filter(|it| !it.is_prerelease())
+            .max()
+            .map_or(tag, |it| it.tag.to_owned()),
+    )
 }
 
 /// A tag that contains a version number. Tags are sorted like this: `v1.9`, `v1.10-rc1`, `v1.10`, `v1.10.1`.
