@@ -199,13 +199,16 @@ pub(super) fn compare(
         let enums: Vec<_> = shared_enums.iter().map(|pair| direction.existing_first(*pair)).collect();
         can_read_files([writer, reader], &starts, &enums, contract, encoding)
     };
+    let methods = |files: &FileSet| {
+        let is_read = |file: FileId| files.is_own(file) && !existing.is_skipped(&files.pool()[file].name);
+        files.pool().services.iter().filter(|it| is_read(it.file)).map(|it| it.methods.len()).sum::<usize>()
+    };
+    collector.subject.adds_methods |= methods(proposed) > methods(existing);
+    let are_large = matches.starts.len() > 1_000;
     let is_identical = existing.is_identical(proposed);
     let mut readings = match *strategy.directions() {
         _ if is_identical => strategy.directions().iter().map(|_| Reading::default()).collect(),
-        [one, other] => {
-            let are_large = matches.starts.len() > 1_000;
-            <[_; 2]>::from(parallel::join(are_large, || read(one), || read(other))).into()
-        }
+        [one, other] => <[_; 2]>::from(parallel::join(are_large, || read(one), || read(other))).into(),
         ref directions => directions.iter().map(|direction| read(*direction)).collect::<Vec<_>>(),
     };
     // Old clients fail in both directions: they send requests, and read responses.
@@ -233,6 +236,11 @@ pub(super) fn compare(
         let changed = changed.filter(|it| !is_removed_test(it));
         let reverse = |it: Violation| if *direction == Direction::Forward { it.reversed() } else { it };
         reading.violations.extend(changed.map(reverse));
+        if let Some(first) = reading.violations.first().filter(|_| are_large) {
+            // Finding the first position in a file takes the longest.
+            let [old, new] = direction.existing_first(first.declarations);
+            parallel::join(true, || existing.locate(old?), || proposed.locate(new?));
+        }
     }
     let schemas = Schemas {
         pools,

@@ -85,6 +85,8 @@ pub struct Subject {
     pub encoding: Encoding,
     /// Whether the broker accepts the schema without comparing its fields.
     pub ignores_fields: bool,
+    /// Whether there are more methods than in an existing version.
+    pub adds_methods: bool,
     /// Whether the history contains schemas as Pulsar's registry stores them.
     pub is_registered: bool,
     /// The version that the registry would reuse instead of adding one.
@@ -126,6 +128,7 @@ impl Subject {
             contract: Contract::Pulsar,
             encoding: Encoding::Binary,
             ignores_fields: false,
+            adds_methods: false,
             is_registered: false,
             reused_version: None,
             compared_with: None,

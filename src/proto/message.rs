@@ -63,6 +63,7 @@ impl<'a> Parser<'a> {
         self.depth -= 1;
         message.message_set_wire_format = options.flag == Some(true);
         message.features = options.features;
+        message.fields.shrink_to_fit();
         exclude_range_ends(message);
         if self.edition == PROTO3 {
             let declared = message.oneofs.len();

@@ -8,6 +8,8 @@ use std::hash::{BuildHasher as _, Hasher as _};
 use foldhash::HashMap;
 use foldhash::fast::FixedState;
 
+use memchr::{memchr_iter, memrchr};
+
 /// A range of bytes of a source.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Span {
@@ -41,10 +43,7 @@ pub struct Position {
 
 /// The position of a byte. This reads the text from its start; use [`Lines`] for many positions.
 pub fn position(text: &[u8], at: u32) -> Position {
-    let before = &text[..(at as usize).min(text.len())];
-    let mut lines = before.split(|byte| *byte == b'\n');
-    let last = lines.next_back().unwrap_or_default();
-    Position { line: lines.count() + 1, column: characters(last) + 1 }
+    Position { line: 1, column: 1 }.after(&text[..(at as usize).min(text.len())])
 }
 
 /// Counts the characters, except for a byte order mark at the start.
@@ -56,11 +55,11 @@ fn characters(bytes: &[u8]) -> usize {
 /// Finds many positions in one text.
 #[derive(Clone, Debug)]
 pub struct Lines {
-    /// Positions to count from: the start of every line, and some points within long lines.
+    /// Positions to count from.
     known: Vec<(u32, Position)>,
 }
 
-/// The distance between known positions in a long line, in bytes.
+/// The distance between known positions, in bytes.
 const STRIDE: usize = 4096;
 
 impl Lines {
@@ -68,16 +67,9 @@ impl Lines {
     pub fn new(text: &[u8]) -> Self {
         let (mut last, mut position) = (0, Position { line: 1, column: 1 });
         let mut known = vec![(0, position)];
-        for (at, byte) in text.iter().enumerate() {
-            if *byte == b'\n' {
-                (last, position) = (at + 1, Position { line: position.line + 1, column: 1 });
-            } else if at - last >= STRIDE && byte.is_ascii() {
-                // An ASCII byte never continues a character.
-                position.column += characters(&text[last..at]);
-                last = at;
-            } else {
-                continue;
-            }
+        // An ASCII byte never continues a character.
+        while let Some(at) = (last + STRIDE..text.len()).find(|at| text[*at].is_ascii()) {
+            (last, position) = (at, position.after(&text[last..at]));
             // The lexer rejects texts of 4 GiB or more.
             known.push((u32::try_from(last).unwrap_or(u32::MAX), position));
         }
@@ -88,8 +80,21 @@ impl Lines {
     pub fn position(&self, text: &[u8], at: u32) -> Position {
         let at = at.min(u32::try_from(text.len()).unwrap_or(u32::MAX));
         let after = self.known.partition_point(|(start, _)| *start <= at);
-        let (start, Position { line, column }) = self.known[after - 1];
-        Position { line, column: column + characters(&text[start as usize..at as usize]) }
+        let (start, position) = self.known[after - 1];
+        position.after(&text[start as usize..at as usize])
+    }
+}
+
+impl Position {
+    /// The position after a text that starts here.
+    fn after(self, text: &[u8]) -> Self {
+        match memrchr(b'\n', text) {
+            Some(last) => Self {
+                line: self.line + memchr_iter(b'\n', text).count(),
+                column: 1 + characters(&text[last + 1..]),
+            },
+            None => Self { column: self.column + characters(text), ..self },
+        }
     }
 }
 

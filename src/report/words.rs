@@ -219,11 +219,11 @@ fn outlook(subject: &Subject) -> Option<&'static str> {
         _ if !is_compared || subject.reused_version.is_some() || subject.operation == Operation::Consume => {
             return None;
         }
-        strategy if subject.services == 0 => strategy.upgrade_order(),
-        strategy if strategy.directions().len() == 1 => {
+        strategy if subject.services > 0 && strategy.directions().len() == 1 => {
             "clients and servers both read, so services need FULL"
         }
-        _ => "upgrade in any order, but servers first for new methods",
+        _ if subject.adds_methods => "upgrade in any order, but servers first for new methods",
+        strategy => strategy.upgrade_order(),
     })
 }
 

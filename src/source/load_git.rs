@@ -129,8 +129,8 @@ pub(super) fn load_history(
             return Err(git::missing_path(&snapshot, &path, arg));
         }
         out.is_new = true;
-        out.notes.push(format!(
-            "`{}` is new: it does not exist in {}; if it was moved, name its old path: `{}:OLD-PATH`",
+        let tree = if snapshot.on_disk(&path).is_some_and(|path| path.is_dir()) { "tree:" } else { "" };
+        out.notes.push(format!( "`{}` is new: it does not exist in {}; if it was moved, name its old path: `--against {tree}{}:OLD-PATH`",
             path.display(),
             arg.place(),
             arg.name()

@@ -336,3 +336,13 @@ fn an_import_that_was_always_missing_is_no_change() {
     ]);
     s.check("repo", &["--affected"]).is(0, &["nothing to check"]);
 }
+
+#[test]
+fn servers_come_first_only_for_new_methods() {
+    let s = Scratch::with_repository();
+    s.commit(&[("s.proto", "message M {} service S {}")]);
+    s.write("repo/s.proto", "message M { optional bool a = 1; } service S {}");
+    s.check("repo", &[]).is(0, &["any order"]).lacks("servers first");
+    s.write("repo/s.proto", "message M {} service S { rpc Get(M) returns (M); }");
+    s.check("repo", &[]).is(0, &["servers first"]);
+}

@@ -106,7 +106,11 @@ fn a_new_schema_passes_with_a_note() {
     s.git("repo", &["commit", "-q", "--allow-empty", "-m", "nothing"]);
     s.check("repo", &["rec.proto", "--against", "git:HEAD"]).is(
         0,
-        &["`rec.proto` is new", "in `git:HEAD`", "if it was moved, name its old path: `git:HEAD:OLD-PATH`"],
+        &[
+            "`rec.proto` is new",
+            "in `git:HEAD`",
+            "if it was moved, name its old path: `--against git:HEAD:OLD-PATH`",
+        ],
     );
     s.check("repo", &["rec.proto", "--against", "git:HEAD:rec.proto"])
         .is(2, &["`rec.proto` does not exist in `git:HEAD`"]);
