@@ -378,7 +378,10 @@ fn renamed_avro_fields_need_an_alias() {
         )
     };
     let old = with(r#""a""#);
-    assert_eq!(helps(&[&old], &with(r#""b""#)), ["if it was renamed, add the old name to its `aliases`"]);
+    assert_eq!(
+        helps(&[&old], &with(r#""b""#)),
+        ["if it was renamed, add the old name to its `aliases`; otherwise, this is fine"]
+    );
     let new = with(r#""b", "aliases": ["a"]"#);
     assert_eq!(helps(&[&old], &new), ["undo the change, or upgrade readers first and use BACKWARD"]);
     assert_eq!(check(&[&old], &new, Strategy::Backward).notes, []);

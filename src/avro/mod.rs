@@ -91,7 +91,7 @@ pub enum SilentKind {
     SymbolReplaced,
     /// An enum without a default has a new symbol, which readers with the old schema do not know.
     SymbolAdded,
-    /// A new field has the place and the type of a removed one, but no alias for it.
+    /// A new field has the place of a removed one and a similar type, but no alias for it.
     FieldRenamed,
     /// A member of a union is read as another one, whose fields it has.
     MemberConfused,

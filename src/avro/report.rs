@@ -207,7 +207,7 @@ fn renamed_fields(schemas: [&Schema; 2], records: [&Type; 2]) -> Vec<SilentChang
         .iter()
         .zip(fields[1])
         .filter(is_renamed)
-        .filter(|(was, is)| schemas[0].describe(was.target) == schemas[1].describe(is.target));
+        .filter(|(was, is)| family(schemas[0], was.target) == family(schemas[1], is.target));
     let pairs = aliased(0).chain(aliased(1).map(|(is, was)| (was, is))).filter(is_renamed).chain(in_place);
     let changes = pairs.map(|(was, is)| SilentChange {
         kind: SilentKind::FieldRenamed,
@@ -217,6 +217,21 @@ fn renamed_fields(schemas: [&Schema; 2], records: [&Type; 2]) -> Vec<SilentChang
         places: [was.at, is.at],
     });
     changes.take(MAX_CHANGES).collect()
+}
+
+/// Describes a type, so that the text stays the same if a field is widened or becomes optional.
+fn family(schema: &Schema, id: TypeId) -> String {
+    let is_null = |id: &TypeId| matches!(schema.types[*id].kind, Kind::Primitive(Primitive::Null));
+    match &schema.types[id].kind {
+        Kind::Primitive(Primitive::Int | Primitive::Long | Primitive::Float | Primitive::Double) => {
+            "a number".to_owned()
+        }
+        Kind::Union(members) => match &**members {
+            [null, other] | [other, null] if is_null(null) => family(schema, *other),
+            _ => schema.describe(id),
+        },
+        _ => schema.describe(id),
+    }
 }
 
 fn changed_symbols([old, new]: [&Type; 2], is_wanted: fn(SilentKind) -> bool) -> Vec<SilentChange> {

@@ -134,6 +134,11 @@ impl TopicCheck<'_> {
             Err((schema, why)) => {
                 let existing = Some(schema).filter(|schema| !std::ptr::eq(*schema, proposed));
                 let mut finding = not_reconstructed(schema, &why, existing);
+                if existing.is_some() && schema.avro().is_ok() {
+                    finding.own_help = Some(
+                        "no strategy helps: use a new topic, or delete the topic's schema if no data depends on it",
+                    );
+                }
                 finding.occurrences[0].text = Some(avro::invalid_line(avro::typed(schema, registered), &why));
                 collector.push(finding);
                 return true;

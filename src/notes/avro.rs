@@ -64,7 +64,7 @@ fn between(existing: &StoredSchema, proposed: &StoredSchema, readers: Readers) -
             ),
             SilentKind::FieldRenamed => (
                 format!("field `{name}.{old}` was replaced by `{new}`, so its values are lost"),
-                "if it was renamed, add the old name to its `aliases`",
+                "if it was renamed, add the old name to its `aliases`; otherwise, this is fine",
             ),
             SilentKind::MemberConfused => (
                 format!("`{old}` was removed from a union, so it is read as `{new}`"),

@@ -47,6 +47,7 @@ pub(super) fn load_history(
     if let Some(own @ 1..) = snapshots.iter().position(|it| it.name().strip_prefix("git:") == Some(revision))
     {
         snapshots.truncate(own);
+        out.notes.retain(|note| !note.starts_with(git::BEHIND_RELEASE));
     }
     // The repository has no commit or no earlier release yet.
     out.is_new = snapshots.is_empty();

@@ -279,3 +279,12 @@ fn a_new_primitive_type_is_one_change() {
     s.write("repo/key.avsc", r#""long""#);
     s.check("repo", &[]).is(1, &["1 breaking change"]);
 }
+
+#[test]
+fn a_renamed_field_may_also_be_widened() {
+    let s = Scratch::with_repository();
+    let record = |field| format!(r#"{{"type": "record", "name": "R", "fields": [{field}]}}"#);
+    s.commit(&[("r.avsc", &record(r#"{"name": "qty", "type": "int", "default": 0}"#))]);
+    s.write("repo/r.avsc", &record(r#"{"name": "quantity", "type": ["null", "long"], "default": null}"#));
+    s.check("repo", &["--deny=notes"]).is(1, &["was replaced by `quantity`", "`-v`"]);
+}

@@ -220,6 +220,8 @@ fn tag_builds_see_through_floating_tags() {
     s.commit(&[("README", "")]);
     let args = ["--against", "git:v*", "--strategy=FULL_TRANSITIVE"];
     s.check_with("repo", &args, &[("CI_COMMIT_TAG", "v1.0.1")]).is(0, &[]);
+    s.git("repo", &["tag", "v1.0.1"]);
+    s.check("repo", &["git:v1.0.1", "--against=git:v*"]).is(0, &["v1.0.0"]).lacks("does not contain");
 }
 
 #[test]

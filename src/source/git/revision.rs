@@ -138,7 +138,7 @@ fn tags(
         let command =
             fetch_tags(repository, &main_remote(repository)?.unwrap_or_else(|| "origin".to_owned()))?;
         notes
-            .push(format!("tags may be missing, because this clone is shallow: fetch them with `{command}`"));
+            .push(format!("tags may be missing, because this clone is shallow: unless you already did, fetch them with `{command}`"));
     }
     let snapshots = tags.into_iter().map(|Tag { name: tag, tree, .. }| {
         let name = format!("git:{tag}");
@@ -275,8 +275,10 @@ fn missing_revision(
     let message = format!("unknown revision `{}`", wording::cut(revision));
     let error = InputError::new("missing-ref", arg.text, message);
     let other = revision.strip_prefix('v').map_or_else(|| format!("v{revision}"), str::to_owned);
-    if repository.object_id(&format!("refs/tags/{other}"))?.is_some() {
-        return Ok(error.help(format!("did you mean `{other}`?")));
+    for other in [other, format!("{revision}.0")] {
+        if repository.object_id(&format!("refs/tags/{other}"))?.is_some() {
+            return Ok(error.help(format!("did you mean `{other}`?")));
+        }
     }
     let Some(remote) = main_remote(repository)?.filter(|_| !revision.starts_with('-')) else {
         return Ok(error);
