@@ -44,8 +44,8 @@ pub(super) fn load_history(
     let mut out = Loaded::default();
     let mut snapshots = git::find(&repository, arg, &path, &mut out.notes)?;
     // A release is compared with those before it.
-    if let Some(own @ 1..) = snapshots.iter().position(|it| it.name().strip_prefix("git:") == Some(revision))
-    {
+    let tag = revision.trim_start_matches("refs/").trim_start_matches("tags/");
+    if let Some(own @ 1..) = snapshots.iter().position(|it| it.name().strip_prefix("git:") == Some(tag)) {
         snapshots.truncate(own);
         out.notes.retain(|note| !note.starts_with(git::BEHIND_RELEASE));
     }

@@ -268,7 +268,10 @@ pub fn version_name(label: &str, number: Option<u64>) -> String {
     let Some(number) = number else { return place.to_owned() };
     let name = place.rsplit('/').next().unwrap_or(place);
     let mut numbers = name.split(|c: char| !c.is_ascii_digit()).filter_map(|digits| digits.parse().ok());
-    if numbers.any(|found: u64| found == number) {
+    // In `orders-1.json`, the number may belong to the name of the topic.
+    let is_topic = InputType::of_name(Path::new(name)) == Some(InputType::Native)
+        && !name.trim_start_matches('v').starts_with(|c: char| c.is_ascii_digit());
+    if !is_topic && numbers.any(|found: u64| found == number) {
         name.to_owned()
     } else {
         format!("{place} (version {number})")

@@ -288,3 +288,10 @@ fn a_renamed_field_may_also_be_widened() {
     s.write("repo/r.avsc", &record(r#"{"name": "quantity", "type": ["null", "long"], "default": null}"#));
     s.check("repo", &["--deny=notes"]).is(1, &["was replaced by `quantity`", "`-v`"]);
 }
+
+#[test]
+fn a_number_in_the_name_of_a_topic_is_no_version() {
+    let s = Scratch::with_repository();
+    s.write("repo/orders-1.json", r#"{"version": 1, "type": "AVRO", "data": "\"int\""}"#);
+    s.run("repo", &["audit", "orders-1.json"], &[]).is(0, &["contains only version 1"]);
+}

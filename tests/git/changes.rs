@@ -212,7 +212,7 @@ fn tag_builds_see_through_floating_tags() {
     s.check_with("repo", &[], &[("CI_COMMIT_TAG", "v1")]).is(1, &["v1.0.0"]);
     s.check_with("repo", &["--against=git:v1.1.0..v*"], &[("CI_COMMIT_TAG", "v1.1.0")])
         .is(0, &["first release"]);
-    s.check("repo", &["git:v1.1.0", "--against=git:v*"]).is(1, &["v1.0.0"]);
+    s.check("repo", &["git:refs/tags/v1.1.0", "--against=git:v*"]).is(1, &["v1.0.0"]);
     s.commit(&[]);
     s.check_with("repo", &[], &[("TAG_NAME", "v1.1.0"), ("BRANCH_NAME", "v1.1.0")]).is(1, &["v1.0.0"]);
     s.check("repo", &["git:v1.1.0", "--against", "git:v1.0.0"]).is(1, &["TYPE_CHANGED"]);
@@ -222,6 +222,9 @@ fn tag_builds_see_through_floating_tags() {
     s.check_with("repo", &args, &[("CI_COMMIT_TAG", "v1.0.1")]).is(0, &[]);
     s.git("repo", &["tag", "v1.0.1"]);
     s.check("repo", &["git:v1.0.1", "--against=git:v*"]).is(0, &["v1.0.0"]).lacks("does not contain");
+    s.git("repo", &["checkout", "-q", "--orphan", "snapshot"]);
+    s.commit(&[]);
+    s.check_with("repo", &[], &[("CI_COMMIT_TAG", "v1.2.0")]).is(1, &["v1.1.0"]);
 }
 
 #[test]

@@ -226,7 +226,8 @@ impl Search<'_> {
 
     /// Chooses the base in the build of a tag, which is usually a release. The previous one may be on another branch.
     fn previous_release(&self, tag: &str, head: &str) -> Result<Choice, InputError> {
-        if self.is_first(head)? {
+        // Some projects publish each release as a commit without a parent.
+        if self.is_first(head)? && self.repository.output(&["tag", "--no-contains", head])?.is_empty() {
             return Ok(nothing("this is the first commit"));
         }
         let Some(current) = Release::parse(tag) else {
