@@ -43,11 +43,8 @@ pub(super) fn load_history(
     let (repository, path, revision) = locate(arg, proposed, options)?;
     let mut out = Loaded::default();
     let mut snapshots = git::find(&repository, arg, &path, &mut out.notes)?;
-    // A release is compared with those before it.
-    let tag = revision.trim_start_matches("refs/").trim_start_matches("tags/");
-    if let Some(own @ 1..) = snapshots.iter().position(|it| it.name().strip_prefix("git:") == Some(tag)) {
-        snapshots.truncate(own);
-        out.notes.retain(|note| !note.starts_with(git::BEHIND_RELEASE));
+    if arg.is_pattern() {
+        keep_earlier(&mut snapshots, revision, &mut out.notes);
     }
     // The repository has no commit or no earlier release yet.
     out.is_new = snapshots.is_empty();
@@ -138,6 +135,19 @@ pub(super) fn load_history(
         ));
     }
     Ok(out)
+}
+
+/// If the proposed revision is one of the tags, it is compared with those before it.
+fn keep_earlier(tags: &mut Vec<Snapshot>, revision: &str, notes: &mut Vec<String>) {
+    let tag = revision.trim_start_matches("refs/").trim_start_matches("tags/");
+    if let Some(own) = tags.iter().position(|it| it.name().strip_prefix("git:") == Some(tag)) {
+        tags.truncate(own);
+        notes.retain(|note| !note.starts_with(git::BEHIND_RELEASE));
+        notes.extend(
+            tags.is_empty()
+                .then(|| format!("there is nothing to compare: no matching tag comes before `{tag}`")),
+        );
+    }
 }
 
 /// Starts the git commands that the history of a large directory needs, so that they run while the directory is read. Errors

@@ -212,6 +212,7 @@ fn tag_builds_see_through_floating_tags() {
     s.check_with("repo", &[], &[("CI_COMMIT_TAG", "v1")]).is(1, &["v1.0.0"]);
     s.check_with("repo", &["--against=git:v1.1.0..v*"], &[("CI_COMMIT_TAG", "v1.1.0")])
         .is(0, &["first release"]);
+    s.check("repo", &["git:v1.0.0", "--against=git:v*"]).is(0, &["nothing to compare"]);
     s.check("repo", &["git:refs/tags/v1.1.0", "--against=git:v*"]).is(1, &["v1.0.0"]);
     s.commit(&[]);
     s.check_with("repo", &[], &[("TAG_NAME", "v1.1.0"), ("BRANCH_NAME", "v1.1.0")]).is(1, &["v1.0.0"]);
