@@ -183,7 +183,7 @@ pub(super) fn exclude<'a>(patterns: &[String], inputs: impl Iterator<Item = &'a 
                 format!("no path matches `{pattern}`, so it excludes nothing")
             } else {
                 format!(
-                    "no package matches `{pattern}`, so it excludes nothing; for a path, write `./{pattern}`"
+                    "no package matches `{pattern}`, so it excludes nothing; a path needs a `/`, and starts at the top of the repository"
                 )
             }
         })

@@ -91,9 +91,14 @@ pub(super) fn details(subject: &Subject, finding: &Finding) -> Vec<(&'static str
     let impacts = impact::lines(finding);
     // Examples look like JSON.
     let has_example = impacts.iter().any(|(_, text)| text.contains('{'));
+    let others = if impacts.iter().all(|(_, text)| text.contains('{')) {
+        ""
+    } else {
+        "; the other line may apply only to JSON"
+    };
     out.extend(impacts);
     if has_example && subject.encoding == Encoding::Json {
-        out.push(("note", "the examples show what happens to binary data".to_owned()));
+        out.push(("note", format!("the examples show what happens to binary data{others}")));
     }
     out.extend(other_versions(finding).map(|text| ("also affects", text)));
     out.extend(finding.used_by.as_ref().and_then(users).map(|text| ("used by", text)));

@@ -203,7 +203,7 @@ fn no_tag(repository: &Repository, arg: &GitArg<'_>, is_tag_build: bool) -> Resu
         None => "list the tags with `git tag`".to_owned(),
     };
     if is_tag_build {
-        help.push_str("; for the first release of a series, use `--against git:HEAD`");
+        help.push_str("; for the first release of a series, start at its tag, as in `git:v2.0.0..v*`");
     }
     Ok(InputError::new("missing-ref", arg.text, message).help(help))
 }
