@@ -70,6 +70,10 @@ fn between(existing: &StoredSchema, proposed: &StoredSchema, readers: Readers) -
                 format!("`{old}` was removed from a union, so it is read as `{new}`"),
                 "keep it as long as old data contains it",
             ),
+            SilentKind::RecordRenamed if !old.contains('.') && new.contains('.') => (
+                format!("record `{old}` was renamed to `{new}`"),
+                "if it is the same record, add the old name to `aliases`, with a dot in front",
+            ),
             SilentKind::RecordRenamed => (
                 format!("record `{old}` was renamed to `{new}`"),
                 "if it is the same record, add the old name with its namespace to `aliases`; otherwise, keep the old one",
