@@ -300,6 +300,9 @@ fn a_change_that_was_released_should_not_be_undone() {
     let strategy = Strategy::FullTransitive;
     let subject = files::check(proposed, &[first, second], strategy, Contract::Pulsar, Encoding::Binary);
     let help: Vec<String> = subject.findings.iter().filter_map(Finding::help).collect();
-    assert_eq!(help[0], "accept it: v2 already contains this change, so undoing it would break v2");
+    assert_eq!(
+        help[0],
+        "v2 already contains this change, so undoing it would break v2: accept it (`-v` shows how)"
+    );
     assert!(help[1].starts_with("keep `b`") && help[1].ends_with("`string b_text = 4;`"), "{help:?}");
 }

@@ -92,5 +92,5 @@ fn a_registered_change_cannot_be_undone() {
     let args =
         ["2.proto", "--root=M", "--strategy=FULL_TRANSITIVE", "--against", "0.proto", "1.proto", "2.proto"];
     s.check(".", &args).is(1, &["the latest version has this field"]);
-    s.check(".", &args[..6]).is(1, &["give `b` a new number"]);
+    s.check(".", &args[..6]).is(1, &["give `b` a new one"]);
 }

@@ -315,7 +315,12 @@ impl Parser {
         for (id, found) in self.schema.types.iter().enumerate() {
             let Kind::Reference(name) = &found.kind else { continue };
             let Some(target) = self.complete.get(&**name) else {
-                let nearest = wording::nearest(name, self.complete.keys().map(|name| &**name));
+                // A long namespace makes all names look similar.
+                let is_similar = |other: &&str| {
+                    wording::nearest(last_part(name), [last_part(other)].into_iter()).is_some()
+                };
+                let nearest =
+                    wording::nearest(name, self.complete.keys().map(|name| &**name)).filter(is_similar);
                 let hint = nearest.map(|name| format!("; did you mean `{}`?", wording::cut(name)));
                 let name = wording::cut(name);
                 return error(found.at, format!("type `{name}` {NOT_DEFINED}{}", hint.unwrap_or_default()));
@@ -335,6 +340,10 @@ impl Parser {
         }
         Ok(())
     }
+}
+
+fn last_part(name: &str) -> &str {
+    name.rsplit('.').next().unwrap_or(name)
 }
 
 fn enumeration(object: &mut Object) -> Result<Kind, ParseError> {

@@ -9,6 +9,7 @@ use clap::builder::{PossibleValuesParser, TypedValueParser, ValueParser};
 use clap::{Args, Parser, Subcommand, ValueEnum, ValueHint};
 use clap_complete::Shell;
 
+use super::examples;
 use crate::compare::{Contract, Encoding};
 use crate::history::{Checker, Operation};
 use crate::notes;
@@ -52,7 +53,7 @@ pub(super) enum Command {
     Init(Init),
     Explain(Explain),
     /// Print a man page.
-    #[command(after_long_help = MAN_EXAMPLES)]
+    #[command(after_long_help = examples::MAN)]
     Man {
         /// Print the page of this command instead of the main page.
         #[arg(value_name = "COMMAND")]
@@ -72,7 +73,7 @@ pub(super) enum Command {
 #[derive(Debug, Args)]
 #[command(
     override_usage = "protoward check [OPTIONS] [PROPOSED]... [--against <HISTORY>...]",
-    after_long_help = CHECK_EXAMPLES
+    after_long_help = examples::CHECK
 )]
 pub(super) struct Check {
     /// What to check: files, directories or subjects.
@@ -206,7 +207,7 @@ pub(super) struct Check {
 
 /// Check each version in a history against earlier ones.
 #[derive(Debug, Args)]
-#[command(after_long_help = AUDIT_EXAMPLES)]
+#[command(after_long_help = examples::AUDIT)]
 pub(super) struct Audit {
     /// Required compatibility, such as FULL (default).
     ///
@@ -224,7 +225,7 @@ pub(super) struct Audit {
 ///
 /// Also shows the strictest strategy that the history satisfies.
 #[derive(Debug, Args)]
-#[command(after_long_help = MATRIX_EXAMPLES)]
+#[command(after_long_help = examples::MATRIX)]
 pub(super) struct Matrix {
     #[command(flatten)]
     pub(super) history: HistoryArgs,
@@ -232,7 +233,7 @@ pub(super) struct Matrix {
 
 /// Show a schema as protoward reads it.
 #[derive(Debug, Args)]
-#[command(after_long_help = INSPECT_EXAMPLES)]
+#[command(after_long_help = examples::INSPECT)]
 pub(super) struct Inspect {
     /// The schema to show: a file or directory.
     ///
@@ -265,7 +266,7 @@ pub(super) struct Inspect {
 ///
 /// Comments in the file describe other settings. Existing files are never changed.
 #[derive(Debug, Args)]
-#[command(after_long_help = INIT_EXAMPLES)]
+#[command(after_long_help = examples::INIT)]
 pub(super) struct Init {
     /// Print the file instead of writing it.
     #[arg(short = 'n', long)]
@@ -274,7 +275,7 @@ pub(super) struct Init {
 
 /// Explain a rule or a note, with examples.
 #[derive(Debug, Args)]
-#[command(after_long_help = EXPLAIN_EXAMPLES)]
+#[command(after_long_help = examples::EXPLAIN)]
 pub(super) struct Explain {
     /// The name of a rule or note. Without it, all are listed.
     ///
@@ -437,100 +438,3 @@ fn report() -> ValueParser {
         Ok((format, path.into()))
     })
 }
-
-const CHECK_EXAMPLES: &str = "\
-Examples:
-  Does this branch break anything?
-    protoward check
-
-  Does it break anything since the last release?
-    protoward check --against git:v1.4
-
-  Would the next commit break anything under proto/?
-    protoward check proto --against git:HEAD --staged
-
-  Can the new schema read data from all releases?
-    protoward check order.proto --against 'git:v*' \\
-        --strategy BACKWARD_TRANSITIVE
-
-  Annotate a pull request, and write a report for code scanning:
-    protoward check --format github --report sarif=protoward.sarif
-
-Exit codes: 0 if everything is compatible, 1 if something is not (or --deny
-matches a note), 2 if the command or an input is invalid, and 3 if something
-cannot be compared and nothing is incompatible.";
-
-const AUDIT_EXAMPLES: &str = "\
-Examples:
-  Which version broke the previous one?
-    protoward audit history/
-
-  Could every version read data from all earlier ones?
-    protoward audit history/ --strategy backward-transitive
-
-  Check all releases of a repository, or of a file in it:
-    protoward audit 'git:v*'
-    protoward audit 'git:v*:proto/order.proto'
-
-Each change is reported once, with the version that introduced it and the
-earlier versions that it breaks.
-
-Exit codes: 0 if everything is compatible, 1 if something is not, 2 if the
-command or an input is invalid, and 3 if something cannot be compared and
-nothing is incompatible.";
-
-const MATRIX_EXAMPLES: &str = "\
-Examples:
-  Which versions can run side by side?
-    protoward matrix history/
-
-  Print the same as JSON:
-    protoward matrix history/ --format json
-
-A history satisfies a strategy if each version is compatible with the previous
-one, or with all earlier ones if the strategy is _TRANSITIVE.
-
-Exit codes: 0 even if versions are incompatible, 2 if the command or an input is
-invalid, and 3 if some versions cannot be compared.";
-
-const INSPECT_EXAMPLES: &str = "\
-Examples:
-  Show the fields of a message, with features applied:
-    protoward inspect order.proto --root shop.Order
-
-  Does a descriptor set contain anything that cannot be compared?
-    protoward inspect schemas.binpb -q
-
-Exit codes: 0 if the schema is shown, 2 if the command or an input is invalid,
-and 3 if schema data from a registry is invalid.";
-
-const INIT_EXAMPLES: &str = "\
-Examples:
-  Create the file:
-    protoward init
-
-  Show what it would contain:
-    protoward init --print
-
-Exit codes: 0 if the file is written or printed, and 2 if it already exists or
-cannot be written.";
-
-const EXPLAIN_EXAMPLES: &str = "\
-Examples:
-  Why does a changed type break readers, and how can I change it safely?
-    protoward explain TYPE_CHANGED
-
-  List all rules and notes:
-    protoward explain
-
-Exit codes: 0 if the page is shown, and 2 if there is no such rule or note.";
-
-const MAN_EXAMPLES: &str = "\
-Examples:
-  Read the page of a command:
-    protoward man check | man -l -
-
-  Install the pages for `man protoward` and `man protoward-check`:
-    dir=~/.local/share/man/man1
-    protoward man > $dir/protoward.1
-    protoward man check > $dir/protoward-check.1";

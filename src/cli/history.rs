@@ -13,8 +13,8 @@ use crate::history::Strategy;
 use crate::notes;
 use crate::report::text;
 use crate::source::{
-    BEHIND_RELEASE, Input, InputError, Options, Proposed, Repositories, all_schemas, avro_files,
-    follows_proposed, load_history_of, version_name,
+    Input, InputError, Options, Proposed, Repositories, all_schemas, avro_files, follows_proposed,
+    load_history_of, version_name,
 };
 
 /// The versions of a schema.
@@ -82,9 +82,8 @@ impl History {
         let everything = is_everything.then(|| all_schemas(Path::new("."), &Repositories::default()).ok());
         let options = args.inputs.options(stdin);
         let everything = everything.flatten();
-        let proposed = Proposed { argument: everything.as_deref(), files: None };
+        let proposed = Proposed { argument: everything.as_deref(), ..Proposed::default() };
         let mut history = Self::read(&args.versions, proposed, &options, &mut log);
-        history.notes.retain(|note| !note.starts_with(BEHIND_RELEASE));
         history.notes.extend(exclude(&args.exclude, history.versions.iter_mut().flatten()));
         history.notes.extend(history.unchecked(args.contract));
         history.notes.extend(history.only_latest());

@@ -4,6 +4,7 @@ mod args;
 mod audit;
 mod check;
 mod completions;
+mod examples;
 mod explain;
 mod history;
 mod init;

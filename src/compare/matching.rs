@@ -41,6 +41,8 @@ pub struct Matches {
     pub starts: Vec<Start>,
     /// Existing messages without a counterpart.
     pub removed: Vec<MessageId>,
+    /// If two single files have no name in common, their first messages, provided that most of their fields are the same.
+    pub renamed: Option<Start>,
     /// Pairs of an existing and a proposed enum.
     pub enums: Vec<[EnumId; 2]>,
     /// Existing services, each with its counterpart if it has one.
@@ -50,7 +52,7 @@ pub struct Matches {
 impl Matches {
     /// Whether the existing version has messages or services, but none of them has a counterpart.
     pub fn have_nothing_in_common(&self) -> bool {
-        let has_matches = !self.starts.is_empty() || !self.enums.is_empty();
+        let has_matches = !self.starts.is_empty() || !self.enums.is_empty() || self.renamed.is_some();
         let is_empty = self.removed.is_empty() && self.services.is_empty();
         !has_matches && !is_empty && self.services.iter().all(|(_, new)| new.is_none())
     }
@@ -79,8 +81,28 @@ impl Matches {
             |(old, new): &(u32, u32)| Start { pair: [MessageId(*old), MessageId(*new)], replaced: None };
         let mut starts: Vec<Start> = pairs.iter().map(start).collect();
         add_methods([old_pool, new_pool], &services, &mut starts);
-        Self { starts, removed, enums, services }
+        let found = Self { starts, removed, renamed: None, enums, services };
+        if found.have_nothing_in_common() {
+            Self { renamed: renamed_message([existing, proposed]), ..found }
+        } else {
+            found
+        }
     }
+}
+
+fn renamed_message(sides: [&FileSet; 2]) -> Option<Start> {
+    let first = |files: &FileSet| {
+        let pool = files.pool();
+        pool.message_ids().find(|id| {
+            files.own() == [pool[*id].file] && pool[*id].parent.is_none() && !pool.is_incomplete(*id)
+        })
+    };
+    let pair = [first(sides[0])?, first(sides[1])?];
+    let [old, new] = [0, 1].map(|side| &sides[side].pool()[pair[side]]);
+    let kept = old.fields.iter().filter(|was| new.field(was.number).is_some_and(|is| is.name == was.name));
+    // Many unrelated messages start with the same field.
+    (2 * kept.count() > old.fields.len().max(new.fields.len()).max(2))
+        .then_some(Start { pair, replaced: None })
 }
 
 /// A message or service.

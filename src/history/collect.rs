@@ -1,7 +1,6 @@
 //! Collects the results of a subject. The same change is one finding, with all versions and directions in which it affects
 //! readers.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use foldhash::{HashMap, HashMapExt, HashSet, HashSetExt};
@@ -165,41 +164,44 @@ impl Collector {
             let error = InputError::new("too-many-findings", &self.subject.proposed, message);
             self.subject.add_errors([error.help("check one directory at a time to see them")]);
         }
-        self.subject.suggest_numbers([]);
+        separate_numbers(&mut self.subject.findings);
         self.subject
     }
 }
 
+/// Makes the numbers of suggested fields differ within a message. If several findings are about one field, the highest number counts.
+fn separate_numbers<'f>(findings: impl IntoIterator<Item = &'f mut Finding>) {
+    let mut fields = Vec::new();
+    let mut highest = HashMap::new();
+    for Finding { element, location, change, .. } in findings {
+        if let (Some((message, name)), Some(field)) = (element.rsplit_once('.'), &mut change.new_field) {
+            let key = ((location.as_ref().map(|at| &at.file), message), name);
+            let known = highest.entry(key).or_default();
+            *known = field.number.max(*known);
+            fields.push((key, &mut field.number));
+        }
+    }
+    fields.sort_by_key(|(key, _)| highest[key]);
+    let (mut chosen, mut last) = (HashMap::new(), HashMap::new());
+    for (key @ (message, _), number) in fields {
+        *number = *chosen.entry(key).or_insert_with(|| {
+            let last = last.entry(message).or_default();
+            *last = highest[&key].max(next_number(*last).unwrap_or_default());
+            *last
+        });
+    }
+}
+
 impl Report {
-    /// Suggests the same new field for a change in all subjects. The highest number is unused in all of their histories.
+    /// Suggests the same new field for a change in all subjects, with a number that is unused in all of their histories.
     pub fn agree_on_numbers(&mut self) {
-        let mut messages: HashMap<_, BTreeMap<&str, Vec<&mut i32>>> = HashMap::new();
-        for finding in self.subjects.iter_mut().flat_map(|subject| &mut subject.findings) {
-            if let (Some((message, name)), Some(field)) =
-                (finding.element.rsplit_once('.'), &mut finding.change.new_field)
-            {
-                let file = finding.location.as_ref().map(|at| &at.file);
-                messages.entry((file, message)).or_default().entry(name).or_default().push(&mut field.number);
-            }
-        }
-        let highest = |numbers: &Vec<&mut i32>| numbers.iter().map(|number| **number).max();
-        for fields in messages.into_values() {
-            let mut fields: Vec<_> = fields.into_values().collect();
-            fields.sort_by_key(highest);
-            let mut last = 0;
-            for numbers in fields {
-                last = highest(&numbers).max(next_number(last)).unwrap_or(last);
-                for number in numbers {
-                    *number = last;
-                }
-            }
-        }
+        separate_numbers(self.subjects.iter_mut().flat_map(|subject| &mut subject.findings));
     }
 }
 
 impl Subject {
-    /// Gives suggested fields numbers that differ from each other, and that none of these versions has used.
-    pub fn suggest_numbers(&mut self, versions: impl IntoIterator<Item = Arc<Pool>>) {
+    /// Gives suggested fields numbers that none of these versions has used.
+    pub fn skip_used_numbers(&mut self, versions: impl IntoIterator<Item = Arc<Pool>>) {
         let fields = self
             .findings
             .iter_mut()
@@ -219,7 +221,6 @@ impl Subject {
         }
         for (message, field) in fields {
             field.number = field.number.max(next_number(highest[message]).unwrap_or_default());
-            highest.insert(message, field.number);
         }
     }
 }

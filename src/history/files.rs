@@ -116,6 +116,7 @@ fn add_releases(latest: &Input, proposed: &Pool, matches: &Matches, findings: &m
                 .rule
                 .is_none_or(|rule| ![&method_removed::RULE, &service_removed::RULE].contains(&rule)),
         };
+        finding.change.was_removed = !is_there;
         finding.released_in = is_there.then(|| version_name(&latest.label, latest.version));
     }
 }
@@ -195,7 +196,7 @@ pub(super) fn compare(
     let read = |direction: Direction| {
         let [writer, reader] = direction.existing_first(pools);
         let reverse = |start: &Start| if direction == Direction::Forward { start.reversed() } else { *start };
-        let starts: Vec<Start> = matches.starts.iter().map(reverse).collect();
+        let starts: Vec<Start> = matches.starts.iter().chain(&matches.renamed).map(reverse).collect();
         let enums: Vec<_> = shared_enums.iter().map(|pair| direction.existing_first(*pair)).collect();
         can_read_files([writer, reader], &starts, &enums, contract, encoding)
     };

@@ -291,7 +291,7 @@ impl Finding {
     pub fn help(&self) -> Option<String> {
         if let Some(version) = &self.released_in {
             return Some(format!(
-                "accept it: {version} already contains this change, so undoing it would break {version}"
+                "{version} already contains this change, so undoing it would break {version}: accept it (`-v` shows how)"
             ));
         }
         match self.rule.filter(|_| self.own_help.is_none()) {

@@ -231,7 +231,11 @@ impl TopicCheck<'_> {
                 "Key schemas or Value schemas are different schema type, from key schema type is {old_key} and to key \
                  schema is {key}, from value schema is {old_value} and to value schema is {value}"
             );
-            let help = "keep the types of key and value, or use a new topic";
+            let help = if own_types == ["BYTES", "BYTES"] {
+                "name the types in `properties`, as `key.schema.type` and `value.schema.type`"
+            } else {
+                "keep the types of key and value, or use a new topic"
+            };
             collector.push(self.refusal(&text, Some(help), Some(other)));
             if existing.is_empty() {
                 return;

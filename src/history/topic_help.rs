@@ -55,9 +55,9 @@ impl TopicCheck<'_> {
             let Some(ElementId::Field(id, at, _)) = finding.change.declarations[1] else { continue };
             let message = &new.pool()[id];
             let field = &message.fields[at as usize];
-            if !field.required
-                && by_name.get(&message.name).is_some_and(|it| it.field(field.number).is_some())
-            {
+            finding.change.was_removed =
+                by_name.get(&message.name).is_none_or(|it| it.field(field.number).is_none());
+            if !field.required && !finding.change.was_removed {
                 finding.own_help = Some(
                     "the latest version has this field, too: remove it and reserve its number, or use a strategy without `_TRANSITIVE`",
                 );

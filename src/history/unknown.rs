@@ -11,8 +11,8 @@ use crate::schema::{ElementId, MessageId, Pool, ServiceId, Target, simple_name};
 use crate::source::{FileSet, Input, InputError, Location, is_test_or_third_party, version_name};
 use crate::{proto, wording};
 
-/// Adds a note about missing types. A type that an existing version declares is an error: its file was removed, or its name or
-/// import is wrong. Third-party files may be replaced by others that are not in the repository.
+/// Adds a note about missing types, except in files that were not edited since a commit. A type that an existing version declares is
+/// an error: its file was removed, or its name or import is wrong. Third-party files may be replaced by others from elsewhere.
 pub fn report_unknown_types(proposed: &FileSet, existing: &[&Input], subject: &mut Subject) {
     let mut unknown: BTreeMap<&str, Option<Location>> = BTreeMap::new();
     let used = users(proposed.pool());
@@ -24,6 +24,7 @@ pub fn report_unknown_types(proposed: &FileSet, existing: &[&Input], subject: &m
             (input, files, users(files.pool()), LazyCell::new(|| declaring_files(files, proposed)))
         })
         .collect();
+    let mut is_unedited = HashMap::default();
     let mut reported = HashSet::default();
     for ((name, file), user) in used {
         let place = || proposed.locate(user);
@@ -43,7 +44,16 @@ pub fn report_unknown_types(proposed: &FileSet, existing: &[&Input], subject: &m
         });
         let Some((version, file)) = found.filter(|_| !proposed.is_excluded(proposed.pool().file(user)))
         else {
-            unknown.entry(name).or_insert_with(place);
+            let is_old_news = older.last().is_some_and(|(input, old, used, _)| {
+                let has_same_text = || proposed.text(file).is_some_and(|text| old.text(file) == Some(text));
+                old.is_skipped(file)
+                    || input.label.contains("git:")
+                        && used.contains_key(&(name, file))
+                        && *is_unedited.entry(file).or_insert_with(has_same_text)
+            });
+            if !is_old_news {
+                unknown.entry(name).or_insert_with(place);
+            }
             continue;
         };
         // The errors of the file are the reason.
@@ -62,9 +72,10 @@ pub fn report_unknown_types(proposed: &FileSet, existing: &[&Input], subject: &m
         let error = InputError::new("missing-type", &subject.proposed, message).help(help);
         subject.add_errors([InputError { location: place(), ..error }]);
     }
-    let mut in_existing = existing.flat_map(|(_, files)| files.pool().unknown_types()).collect::<Vec<_>>();
-    in_existing.sort_unstable();
-    for name in in_existing {
+    let current: HashSet<&str> = proposed.pool().unknown_types().collect();
+    for name in
+        existing.flat_map(|(_, files)| files.pool().unknown_types()).filter(|name| !current.contains(name))
+    {
         unknown.entry(name).or_default();
     }
     if unknown.is_empty() || subject.comparisons.iter().all(|comparison| comparison.identical) {

@@ -41,6 +41,9 @@ pub(super) fn notes(existing: &FileSet, proposed: &FileSet, matches: &Matches) -
             Some(it) if shape(it) == shape(message) => {
                 (format!(", but `{}` has the same fields", it.name), KEEP_NAME.to_owned())
             }
+            Some(it) if matches.renamed.is_some_and(|start| Some(start.pair[1]) == successor) => {
+                (format!(", and is compared with the new `{}`", it.name), KEEP_NAME.to_owned())
+            }
             Some(it) => (
                 format!(", and the new `{}` has different fields", it.name),
                 format!(

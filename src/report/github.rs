@@ -25,7 +25,10 @@ pub fn write(report: &Report, out: &mut dyn io::Write) -> io::Result<()> {
         writeln!(out, "::notice title=protoward::{}", data(&hidden))?;
     }
     entries.iter().try_for_each(|entry| writeln!(out, "{}", command(entry)))?;
-    for subject in &report.subjects {
+    // The last line of a failed step should not say "compatible".
+    let mut subjects: Vec<_> = report.subjects.iter().collect();
+    subjects.sort_by_key(|subject| !words::problems(subject).is_empty());
+    for subject in subjects {
         // The runner would read a command in the middle of a line, too.
         let verdict = words::verdict(subject).replace("##[", "# #[");
         writeln!(out, "protoward: {verdict}")?;

@@ -3,7 +3,7 @@
 use std::io;
 
 use super::entries::{self, Entry, Level, What};
-use super::{Style, text};
+use super::{Style, text, words};
 use crate::history::Report;
 
 /// Writes findings and inputs that could not be read, and notes if they fail the run. Quiet output leaves out accepted findings.
@@ -18,5 +18,11 @@ pub fn write(report: &Report, style: Style, out: &mut dyn io::Write) -> io::Resu
         What::Note(_) => entry.level == Level::Error,
     };
     let entries = entries::without_repeats(report).concat();
-    entries.iter().filter(is_shown).try_for_each(|entry| writeln!(out, "{}", text::line(entry, style)))
+    for entry in entries.iter().filter(is_shown) {
+        // Unlike a rule, an error has no page that says what to do.
+        let help = if let What::Error(error) = entry.what { error.help.as_deref() } else { None };
+        let help = help.map_or(String::new(), |help| format!("; {}", words::escape_control(help)));
+        writeln!(out, "{}{help}", text::line(entry, style))?;
+    }
+    Ok(())
 }

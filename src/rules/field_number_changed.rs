@@ -64,6 +64,9 @@ fn message(change: &Change) -> String {
 }
 
 fn help(change: &Change) -> String {
+    if change.was_removed {
+        return format!("use a new name: `{}` belonged to a field that was removed", change.name());
+    }
     format!(
         "change `{}` back to number {}, or use a new name if it is a new field",
         change.name(),

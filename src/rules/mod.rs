@@ -204,6 +204,8 @@ pub struct Change {
     pub old_name: Option<String>,
     /// If a field or method now uses a different message or enum, the worst difference between the old and the new one.
     pub difference: Option<String>,
+    /// Whether the existing field is in an older version, and the latest one no longer has it.
+    pub was_removed: bool,
     /// Whether one of these two types cannot be found.
     pub has_unknown_type: bool,
     /// Whether the file changed from proto2 to proto3, which has no defaults, required fields and closed enums.
@@ -273,6 +275,14 @@ impl Change {
     /// Suggests adding a new field instead of changing the old one. `suffix` is appended to its name.
     fn keep_and_add(&self, suffix: &str) -> String {
         match (&self.old_name, &self.new_field) {
+            (Some(old), Some(NewField { name, number, .. })) if self.was_removed => {
+                format!(
+                    "reserve the number of the removed `{old}`, and give `{name}` a new one, for example {number}"
+                )
+            }
+            (None, Some(NewField { name, declared, number })) if self.was_removed => {
+                format!("use a new name and number, for example `{declared} {name}{suffix} = {number};`")
+            }
             (Some(old), Some(NewField { name, number, .. })) => {
                 format!("keep `{old}`, and give `{name}` a new number, for example {number}")
             }

@@ -60,6 +60,12 @@ pub fn follows_proposed(argument: &str) -> bool {
     GitArg::parse(split_tree(argument).1).is_some_and(|arg| arg.path.is_none())
 }
 
+/// The branch, tag or commit in `git:REF` or `git:REF:PATH`.
+pub fn revision_of(argument: &str) -> Option<&str> {
+    let arg = GitArg::parse(split_tree(argument).1)?;
+    (!arg.revision.is_empty() && !arg.is_pattern() && !arg.revision.contains("..")).then_some(arg.revision)
+}
+
 /// Turns an argument with a path into one for the same path in the git index.
 pub fn staged(arg: &str) -> String {
     let (is_tree, path) = split_tree(arg);

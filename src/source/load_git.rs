@@ -21,7 +21,7 @@ pub(super) fn load_proposed(
 ) -> Result<Input, InputError> {
     let path = arg.path.ok_or_else(|| arg.missing_path())?;
     let (repository, path) = git::locate(path, arg, &options.repositories)?;
-    let snapshots = git::find(&repository, arg, &path, &mut Vec::new())?;
+    let snapshots = git::find(&repository, arg, &path, None, &mut Vec::new())?;
     let [snapshot] = <[Snapshot; 1]>::try_from(snapshots).map_err(|snapshots| {
         let message = format!("matches {} versions, but only one can be checked", snapshots.len());
         InputError::new("several-versions", arg.text, message).help("name one ref: `git:REF:PATH`")
@@ -36,16 +36,13 @@ pub(super) fn load_proposed(
 /// Reads the earlier versions of a schema. An argument without a path means the path of the proposed schema, which may be new.
 pub(super) fn load_history(
     arg: &GitArg<'_>,
-    Proposed { argument: proposed, files }: Proposed<'_>,
+    Proposed { argument: proposed, files, is_checked }: Proposed<'_>,
     is_tree: bool,
     options: &Options<'_>,
 ) -> Result<Loaded, InputError> {
     let (repository, path, revision) = locate(arg, proposed, options)?;
     let mut out = Loaded::default();
-    let mut snapshots = git::find(&repository, arg, &path, &mut out.notes)?;
-    if arg.is_pattern() {
-        keep_earlier(&mut snapshots, revision, &mut out.notes);
-    }
+    let snapshots = git::find(&repository, arg, &path, is_checked.then_some(revision), &mut out.notes)?;
     // The repository has no commit or no earlier release yet.
     out.is_new = snapshots.is_empty();
     let old_paths = match (arg.path, proposed) {
@@ -128,26 +125,10 @@ pub(super) fn load_history(
         }
         out.is_new = true;
         let tree = if snapshot.on_disk(&path).is_some_and(|path| path.is_dir()) { "tree:" } else { "" };
-        out.notes.push(format!( "`{}` is new: it does not exist in {}; if it was moved, name its old path: `--against {tree}{}:OLD-PATH`",
-            path.display(),
-            arg.place(),
-            arg.name()
-        ));
+        let help = format!("if it was moved, name its old path: `--against {tree}{}:OLD-PATH`", arg.name());
+        out.notes.push(format!("`{}` is new: it does not exist in {}; {help}", path.display(), arg.place()));
     }
     Ok(out)
-}
-
-/// If the proposed revision is one of the tags, it is compared with those before it.
-fn keep_earlier(tags: &mut Vec<Snapshot>, revision: &str, notes: &mut Vec<String>) {
-    let tag = revision.trim_start_matches("refs/").trim_start_matches("tags/");
-    if let Some(own) = tags.iter().position(|it| it.name().strip_prefix("git:") == Some(tag)) {
-        tags.truncate(own);
-        notes.retain(|note| !note.starts_with(git::BEHIND_RELEASE));
-        notes.extend(
-            tags.is_empty()
-                .then(|| format!("there is nothing to compare: no matching tag comes before `{tag}`")),
-        );
-    }
 }
 
 /// Starts the git commands that the history of a large directory needs, so that they run while the directory is read. Errors
@@ -160,9 +141,9 @@ pub fn prepare_history(against: &str, proposed: &str, options: &Options<'_>) {
     };
     if Path::new(split_tree(proposed).1).is_dir()
         && let Some(arg) = GitArg::parse(split_tree(against).1)
-        && let Ok((repository, path, _)) = locate(&arg, Some(proposed), options)
+        && let Ok((repository, path, revision)) = locate(&arg, Some(proposed), options)
         && repository.files(None).is_ok_and(|files| is_large(files, &path))
-        && let Ok([only]) = git::find(&repository, &arg, &path, &mut Vec::new()).as_deref()
+        && let Ok([only]) = git::find(&repository, &arg, &path, Some(revision), &mut Vec::new()).as_deref()
     {
         only.prepare();
     }
@@ -238,7 +219,7 @@ pub fn with_changed_avro(
     let in_git = GitArg::parse(split_tree(directory).1);
     let arg = GitArg { text: directory, revision: in_git.as_ref().map_or("", |it| it.revision), path: None };
     // These errors are reported when the directory is read.
-    let Ok((repository, path, _)) = locate(&arg, Some(directory), options) else { return Ok(None) };
+    let Ok((repository, path, revision)) = locate(&arg, Some(directory), options) else { return Ok(None) };
     let tree = tree_of(if staged { "git:" } else { directory }, &repository);
     let Some(tree) = tree.ok().filter(|_| !is_avro(&path)) else { return Ok(None) };
     let has = |snapshot: Option<&Snapshot>, is_it: fn(&str) -> bool| {
@@ -251,7 +232,7 @@ pub fn with_changed_avro(
     }
     let (mut found, mut has_sources) = (AvroChanges::default(), has(tree.snapshot(), git::is_source));
     for arg in against.iter().filter_map(|arg| GitArg::parse(split_tree(arg).1)) {
-        for old in git::find(&repository, &arg, &path, &mut Vec::new())? {
+        for old in git::find(&repository, &arg, &path, Some(revision), &mut Vec::new())? {
             has_sources = has_sources || has(Some(&old), git::is_source);
             found.add(&path, &old, &tree, options)?;
         }
@@ -301,7 +282,7 @@ fn moved_into(directory: &Path, old: &Snapshot, proposed: &str) -> Option<String
 /// The files that a proposed schema is read from.
 fn tree_of(proposed: &str, repository: &Rc<Repository>) -> Result<FileTree, InputError> {
     let Some(arg) = GitArg::parse(split_tree(proposed).1) else { return Ok(FileTree::Disk) };
-    let snapshot = git::find(repository, &arg, Path::new(""), &mut Vec::new())?.pop();
+    let snapshot = git::find(repository, &arg, Path::new(""), None, &mut Vec::new())?.pop();
     Ok(snapshot.map_or(FileTree::Disk, |snapshot| FileTree::Git(Rc::new(snapshot))))
 }
 
@@ -317,7 +298,7 @@ pub fn moved_source(
 ) -> Result<Option<[String; 2]>, InputError> {
     let Some(arg) = GitArg::parse(split_tree(against).1) else { return Ok(None) };
     let (repository, path, revision) = locate(&arg, Some(proposed), options)?;
-    let snapshots = git::find(&repository, &arg, &path, &mut Vec::new())?;
+    let snapshots = git::find(&repository, &arg, &path, Some(revision), &mut Vec::new())?;
     snapshots.last().map_or(Ok(None), |last| git::find_moved_source(last, &path, revision))
 }
 

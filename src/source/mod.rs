@@ -51,13 +51,11 @@ mod project;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-pub use argument::{follows_proposed, staged};
+pub use argument::{follows_proposed, revision_of, staged};
 pub use avro_index::{AvroIndexes, avro_files};
 pub use error::{InputError, Location};
 pub use file_set::{BrokenFile, FileSet};
-pub use git::{
-    BEHIND_RELEASE, Base, Repositories, all_schemas, is_hook, repository_sources, untracked_source,
-};
+pub use git::{Base, Repositories, all_schemas, is_hook, repository_sources, untracked_source};
 pub use input_type::InputType;
 pub use load::{load_all, load_history, load_history_of, load_proposed};
 pub use load_git::{moved_source, prepare_history, with_changed_avro};
@@ -97,6 +95,8 @@ pub struct Proposed<'a> {
     pub argument: Option<&'a str>,
     /// Its files, if all of them are compared with a single version. That version may then lack files that no change affects.
     pub files: Option<&'a FileSet>,
+    /// Whether it is compared with the history. Otherwise, it only supplies the path.
+    pub is_checked: bool,
 }
 
 /// One version of a schema.

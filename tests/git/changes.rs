@@ -352,3 +352,78 @@ fn servers_come_first_only_for_new_methods() {
     s.write("repo/s.proto", "message M {} service S { rpc Get(M) returns (M); }");
     s.check("repo", &[]).is(0, &["servers first"]);
 }
+
+/// A repository with a release for each tag and type.
+fn releases(all: &[(&str, &str)]) -> Scratch {
+    let s = Scratch::with_repository();
+    for (tag, kind) in all {
+        s.commit(&[("rec.proto", &rec(kind)), ("VERSION", tag)]);
+        s.git("repo", &["tag", tag]);
+    }
+    s
+}
+
+#[test]
+fn a_named_tag_is_checked_like_its_build() {
+    let s = releases(&[("v1.0", "int32"), ("v1.1-rc1", "bytes"), ("v1.1", "string"), ("v1.2", "string")]);
+    s.check("repo", &["git:v1.1"]).is(1, &["v1.0, the previous release"]);
+    s.check("repo", &["git:v1.2"]).is(0, &["v1.1, the previous release"]);
+    s.check("repo", &["git:v1.1-rc1", "--against", "git:v*"]).is(1, &["from int32 to bytes"]);
+    s.check("repo", &["--against", "git:v*"]).is(0, &["`protoward check git:v1.2`"]);
+    s.check("repo", &["git:HEAD~1"]).is(2, &["--against git:HEAD~1~1"]);
+    s.run("repo", &["audit", "git:v*"], &[("CI_COMMIT_TAG", "v1.2")]).is(1, &["3 versions"]);
+}
+
+#[test]
+fn a_history_can_start_at_the_next_major_version() {
+    let s = releases(&[("v1.0", "int32"), ("v2.0-rc1", "string")]);
+    let args = ["--against", "git:v2.0..v*"];
+    s.check("repo", &args).is(0, &["the first release that counts"]);
+    s.check_with("repo", &args, &[("CI_COMMIT_TAG", "v2.0-rc1")]).is(0, &["the first release that counts"]);
+    s.check("repo", &["--against", "git:v20..v*"]).is(2, &["unknown revision"]);
+    s.git("repo", &["tag", "v2.0"]);
+    s.check_with("repo", &args, &[("CI_COMMIT_TAG", "v1.1")]).is(2, &["an older series"]);
+}
+
+#[test]
+fn hints_for_patterns_and_names() {
+    let s = releases(&[("api/v20250211", "int32"), ("api/v1.0", "int32")]);
+    s.check("repo", &["--against", "git:v*"]).is(2, &["did you mean `git:api/v*`?"]);
+    s.check("repo", &["--against", "api/v*"]).is(2, &["did you mean `git:api/v*`?"]);
+    s.check("repo", &["--against", "git:api/v*"]).is(0, &["looks like a date"]);
+    s.check("repo", &["--against", "git:mian", "--format=short"]).is(2, &["did you mean `main`?"]);
+}
+
+#[test]
+fn the_only_message_of_a_file_can_be_renamed() {
+    let s = Scratch::with_repository();
+    let check = |text| {
+        s.write("repo/old.proto", "message Order { optional bool id = 1; optional bool paid = 2; }");
+        s.write("repo/new.proto", text);
+        s.check("repo", &["new.proto", "--against", "old.proto"])
+    };
+    check("message Sale { optional bool id = 1; optional bool paid = 2; }").is(0, &["MESSAGE_REMOVED"]);
+    check("message Sale { optional bool id = 1; optional bytes paid = 2; }").is(1, &["`Sale.paid` changed"]);
+    check("message User { optional bool id = 1; optional bool admin = 2; }").is(2, &["nothing was compared"]);
+}
+
+#[test]
+fn a_missing_type_is_not_mentioned_for_unrelated_changes() {
+    let s = Scratch::with_repository();
+    s.commit(&[
+        ("a.proto", "import 'x.proto'; message A { optional X x = 1; }"),
+        ("rec.proto", &rec("int32")),
+    ]);
+    s.write("repo/rec.proto", &rec("string"));
+    s.check("repo", &[]).is(1, &[]).lacks("cannot find");
+}
+
+#[test]
+fn a_removed_field_cannot_be_kept() {
+    let s = Scratch::with_repository();
+    s.commit(&[("m.proto", "message M { optional bool a = 1; optional bool b = 2; }")]);
+    s.commit(&[("m.proto", "message M {}")]);
+    s.write("repo/m.proto", "message M { optional bytes c = 1; optional bool b = 3; }");
+    s.check("repo", &["--strategy=FULL_TRANSITIVE", "--against", "git:HEAD~1.."])
+        .is(1, &["the removed `a`", "use a new name: `b`"]);
+}

@@ -128,5 +128,5 @@ fn without_a_remote_there_is_nothing_to_fetch() {
     against("git:x*").is(2, &["no tag matches `x*`"]).lacks("fetch");
     s.git("repo", &["tag", "of-blob", "HEAD:rec.proto"]);
     against("git:of-blob..").is(2, &["unknown revision `of-blob`"]);
-    against("git:w*..main").is(2, &["unknown revision `w*`"]);
+    against("git:w*..main").is(2, &["`w*` has no version number"]);
 }

@@ -222,7 +222,7 @@ impl Job {
         for subject in &mut subjects {
             let mut is_new = |note: &Note| seen.insert((note.topic, note.element.clone()));
             subject.notes.retain(|note| note.topic.is_none() || is_new(note));
-            subject.suggest_numbers(history.versions.iter().flatten().flat_map(Input::pools));
+            subject.skip_used_numbers(history.versions.iter().flatten().flat_map(Input::pools));
             subject.add_errors(history.all_errors());
             subject.compared_with = self.compared_with.clone().or_else(|| self.merge_base(history));
             subject.notes.extend(history.notes.iter().map(Note::about_run));

@@ -12,8 +12,8 @@ use crate::history::{AcceptedBreak, Note};
 use crate::schema::FileId;
 use crate::source::{
     Base, Changes, InputError, Location, Options, Project, RepoPaths, Repositories, all_schemas, avro_files,
-    follows_proposed, is_same_file, load_proposed, repository_sources, repository_top, staged_if_tracked,
-    under,
+    follows_proposed, is_same_file, load_proposed, repository_sources, repository_top, revision_of,
+    staged_if_tracked, under,
 };
 use crate::wording;
 
@@ -77,11 +77,17 @@ impl Jobs {
     /// Completes jobs that do not say what to check, or what to compare it with.
     fn choose_base(&mut self, repositories: &Repositories) -> Result<(), Error> {
         let directory = Path::new(".").join(&self.base);
-        let mut bases: HashMap<Option<PathBuf>, Base> = HashMap::new();
+        let mut bases: HashMap<_, Base> = HashMap::new();
         for job in self.all.iter_mut().filter(|job| job.proposed.is_empty()) {
             // The error for a missing file says what else it could mean, such as `git:main`.
             if !job.against.iter().all(|path| follows_proposed(path) || is_missing(path)) {
-                let help = "--against takes all arguments after it, so put PROPOSED before it, or after `--`";
+                let help = match &job.against[..] {
+                    [only] => {
+                        format!("name the new version, too: `protoward check PROPOSED --against {only}`")
+                    }
+                    _ => "--against takes all arguments after it, so put PROPOSED before it, or after `--`"
+                        .to_owned(),
+                };
                 return Err(Error::Usage(format!("no schema to check: {help}")));
             }
             job.proposed.push(all_schemas(&directory, repositories)?);
@@ -92,9 +98,10 @@ impl Jobs {
             let path = &Path::new(".").join(job.proposed[0].trim_start_matches("tree:"));
             let path = if path.is_dir() { path } else { path.parent().unwrap_or(path) };
             let place = if path.exists() { path } else { &directory };
-            let base = match bases.entry(repository_top(place)) {
+            let named = revision_of(&job.proposed[0]);
+            let base = match bases.entry((repository_top(place), named.map(str::to_owned))) {
                 Entry::Occupied(known) => known.into_mut(),
-                Entry::Vacant(new) => new.insert(Base::find(place, repositories)?),
+                Entry::Vacant(new) => new.insert(Base::find(place, named, repositories)?),
             };
             if !job.staged {
                 job.proposed = job.proposed.drain(..).map(|path| base.at_revision(path)).collect();

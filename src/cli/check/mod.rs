@@ -334,7 +334,12 @@ fn read(
         let mut log = Vec::new();
         let read = |(at, path): (usize, &String)| {
             let files = inputs.get(at).and_then(|input| Some(&**input.as_ref().ok()?.files()?));
-            History::read(against, Proposed { argument: Some(path), files }, options, &mut log)
+            History::read(
+                against,
+                Proposed { argument: Some(path), files, is_checked: true },
+                options,
+                &mut log,
+            )
         };
         (proposed.iter().enumerate().take(histories).map(read).collect::<Vec<_>>(), log)
     };

@@ -9,12 +9,12 @@ use std::path::Path;
 use serde_json::Value;
 
 use super::super::InputError;
-use super::super::argument::{local_path, split_tree};
+use super::super::argument::{GitArg, local_path, split_tree};
 use super::super::paths::relative_to_here;
 use super::repository::{Repositories, Repository};
-use super::revision::{fetch_history, fetch_tags, main_remote, quote};
+use super::revision::{commit, fetch_history, fetch_tags, main_remote, quote};
 use super::sources::{is_avro, is_source};
-use super::tags::{Release, current_tag, is_ci, variable};
+use super::tags::{CheckedTag, Release, is_ci, variable};
 
 /// The target branch of a pull request.
 const TARGETS: [&str; 7] = [
@@ -47,13 +47,24 @@ pub struct Base {
 }
 
 impl Base {
-    /// Finds the base in the repository that contains a directory.
+    /// Finds the base in the repository that contains a directory. `named` is the revision to check, if the user names one.
     ///
     /// # Errors
     ///
     /// If there is no repository, if the clone lacks the commits, or if nothing says what is new.
-    pub fn find(directory: &Path, repositories: &Repositories) -> Result<Self, InputError> {
+    pub fn find(
+        directory: &Path,
+        named: Option<&str>,
+        repositories: &Repositories,
+    ) -> Result<Self, InputError> {
         let repository = Repository::open(directory, ".", repositories)?;
+        if let Some(revision) = named {
+            commit(
+                &repository,
+                &GitArg { text: &format!("git:{revision}"), revision, path: None },
+                revision,
+            )?;
+        }
         let search = Search {
             repository: &repository,
             remote: remote_with_commits(&repository)?,
@@ -61,7 +72,7 @@ impl Base {
         };
         // With pre-commit, a branch that is not checked out can be pushed.
         let proposed = variable("PRE_COMMIT_TO_REF");
-        let (commit, description) = search.run(proposed.as_deref())?;
+        let (commit, description) = search.run(named.or(proposed.as_deref()), named.is_some())?;
 
         let notes = commit
             .as_ref()
@@ -166,8 +177,8 @@ fn nothing(why: &str) -> Choice {
 }
 
 impl Search<'_> {
-    /// `proposed` is the revision to check, unless it is the work tree.
-    fn run(&self, proposed: Option<&str>) -> Result<Choice, InputError> {
+    /// `proposed` is the revision to check, unless it is the work tree. `is_named` says whether the user named it.
+    fn run(&self, proposed: Option<&str>, is_named: bool) -> Result<Choice, InputError> {
         let head_name = proposed.unwrap_or("HEAD");
         let Some(head) = self.commit(head_name)? else {
             if proposed.is_some() {
@@ -180,8 +191,8 @@ impl Search<'_> {
             let help = "check out the pull request: `ref: ${{ github.event.pull_request.head.sha }}`";
             return Err(error("this is the target branch, not the pull request").help(help));
         }
-        if let Some(tag) = current_tag(self.repository) {
-            return self.previous_release(&tag, &head);
+        if let Some(tag) = CheckedTag::find(self.repository, proposed.unwrap_or_default()) {
+            return self.previous_release(&tag.name, &head);
         }
         let target = self.target()?;
         // An explicit range. For `git push`, pre-commit also sets the name of the remote branch.
@@ -220,6 +231,11 @@ impl Search<'_> {
         if base != head {
             let description = format!("{short}, where this branch left {from}");
             return Ok((Some(short), description));
+        }
+        if is_named && !is_ci() {
+            let message =
+                format!("`{from}` already contains `{head_name}`, so there is nothing to compare it with");
+            return Err(error(message).help(format!("name an earlier commit: `--against git:{head_name}~1`")));
         }
         self.without_commits(short, target.as_deref(), is_event("push"))
     }

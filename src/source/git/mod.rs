@@ -1,6 +1,7 @@
 //! Reads git repositories: finds revisions and paths, and reads the files of commits and of the index.
 
 mod base;
+mod pattern;
 mod repository;
 mod revision;
 mod snapshot;
@@ -19,7 +20,6 @@ pub use base::{Base, all_schemas};
 pub use repository::Repositories;
 pub(super) use repository::Repository;
 use repository::missing_object;
-pub use revision::BEHIND_RELEASE;
 pub(super) use revision::find;
 pub(super) use snapshot::Snapshot;
 pub(super) use sources::{is_avro, is_source, work_tree_sources};
@@ -139,9 +139,10 @@ pub(super) fn suggest_git(error: InputError, arg: &str, repositories: &Repositor
     let is_revision = || {
         let repository = Repository::open(Path::new("."), arg, repositories).ok()?;
         let revision = arg.split(':').next()?.split("..").next()?;
-        repository.object_id(&format!("{revision}^{{commit}}")).ok()?
+        let tags = repository.output(&["tag", "--list", "--", revision]).ok()?;
+        Some(!tags.is_empty() || repository.object_id(&format!("{revision}^{{commit}}")).ok()?.is_some())
     };
-    if error.kind == "missing-file" && (meant.is_some() || is_revision().is_some()) {
+    if error.kind == "missing-file" && (meant.is_some() || is_revision() == Some(true)) {
         error.help(format!("did you mean `git:{arg}`?"))
     } else {
         error

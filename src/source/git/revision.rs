@@ -1,21 +1,23 @@
 //! Finds the commits that a revision names. If one is missing, suggests the `git fetch` command that gets it.
 
-use std::collections::HashSet;
 use std::iter;
 use std::path::Path;
 use std::rc::Rc;
 
 use super::super::InputError;
 use super::super::argument::GitArg;
+use super::pattern;
 use super::repository::{Repository, missing_object};
 use super::snapshot::Snapshot;
-use super::tags::{Release, current_tag, is_ci};
+use super::tags::is_ci;
 use crate::wording;
 
 /// The maximum number of versions that an argument can match.
 const MAX_VERSIONS: usize = 10_000;
 
 /// Finds the versions that an argument matches, oldest first. There is none if the repository has no commit yet.
+///
+/// If they are the history of a proposed schema, `checked` is its revision, which is empty for the working tree.
 ///
 /// # Errors
 ///
@@ -24,13 +26,14 @@ pub(in super::super) fn find(
     repository: &Rc<Repository>,
     arg: &GitArg<'_>,
     path: &Path,
+    checked: Option<&str>,
     notes: &mut Vec<String>,
 ) -> Result<Vec<Snapshot>, InputError> {
     let revision = arg.revision;
     let found = if revision.is_empty() {
         vec![Snapshot::of_index(repository)?]
     } else if arg.is_pattern() {
-        tags(repository, arg, notes)?
+        pattern::find(repository, arg, checked, notes)?
     } else if let Some((one, other)) = revision.split_once("...") {
         let base = merge_base(repository, arg, or_head(one), or_head(other))?;
         vec![snapshot(repository, arg, format!("git:{}", repository.short(&base)?), &base)?]
@@ -44,6 +47,7 @@ pub(in super::super) fn find(
     };
     let name = revision.trim_end_matches("...");
     if is_ci()
+        && checked == Some("")
         && name != "HEAD"
         && arg.path.is_none()
         && let Some(commit) = repository.object_id(&format!("{name}^{{commit}}"))?
@@ -61,11 +65,11 @@ pub(in super::super) fn find(
     Ok(found)
 }
 
-fn or_head(revision: &str) -> &str {
+pub(super) fn or_head(revision: &str) -> &str {
     if revision.is_empty() { "HEAD" } else { revision }
 }
 
-fn snapshot(
+pub(super) fn snapshot(
     repository: &Rc<Repository>,
     arg: &GitArg<'_>,
     name: String,
@@ -78,134 +82,15 @@ fn snapshot(
     Err(missing_object(arg.text))
 }
 
-fn commit(repository: &Repository, arg: &GitArg<'_>, revision: &str) -> Result<String, InputError> {
+pub(super) fn commit(
+    repository: &Repository,
+    arg: &GitArg<'_>,
+    revision: &str,
+) -> Result<String, InputError> {
     match repository.object_id(&format!("{revision}^{{commit}}"))? {
         Some(id) => Ok(id),
         None => Err(missing_revision(repository, arg, revision)?),
     }
-}
-
-/// The start of a note that matters only if the current branch is checked.
-pub const BEHIND_RELEASE: &str = "this branch does not contain";
-
-/// A tag, and the id of its tree. A tag of a tag has none.
-#[derive(PartialEq, Eq, PartialOrd, Ord)]
-struct Tag<'t> {
-    release: Option<Release<'t>>,
-    name: &'t str,
-    tree: &'t str,
-}
-
-impl Tag<'_> {
-    fn is_prerelease(&self) -> bool {
-        self.release.as_ref().is_some_and(Release::is_prerelease)
-    }
-}
-
-/// The tags that match a pattern, in version order. `v1.4..v*` starts at `v1.4`.
-///
-/// In the build of a tag, this leaves out tags at the checked commit, which would be compared with itself, and later ones. Those
-/// have a higher version, or contain the commit.
-fn tags(
-    repository: &Rc<Repository>,
-    arg: &GitArg<'_>,
-    notes: &mut Vec<String>,
-) -> Result<Vec<Snapshot>, InputError> {
-    let (first, pattern) = arg.revision.split_once("..").unwrap_or(("", arg.revision));
-    let first = (!first.is_empty()).then(|| first_release(repository, arg, first)).transpose()?;
-    let current = current_tag(repository);
-    if let Some(first) = first.as_ref().filter(|first| Some(first.tag) == current.as_deref()) {
-        notes.push(format!("there is nothing to compare: `{}` is the first release that counts", first.tag));
-        return Ok(Vec::new());
-    }
-    // Prints the tree of each tag, so that git does not have to run again for each of them.
-    let mut args = vec!["tag", "--list", "--format=%(tree)%(*tree) %(refname:strip=2)"];
-    args.extend(current.iter().flat_map(|_| ["--no-contains", "HEAD"]));
-    args.extend(["--", pattern]);
-    let listed = repository.output(&args)?;
-    let tags = releases(&listed, first.as_ref(), current.as_deref().and_then(Release::parse).as_ref(), notes);
-    let Some(latest) = tags.last() else { return Err(no_tag(repository, arg, current.is_some())?) };
-    if current.is_none()
-        && !repository.is_shallow()?
-        && !repository.output(&["tag", "--list", "--no-merged", "HEAD", "--", latest.name])?.is_empty()
-    {
-        let tag = latest.name;
-        notes.push(format!(
-            "{BEHIND_RELEASE} `{tag}`: until it does, whatever that release added counts as removed here"
-        ));
-    }
-    if repository.is_shallow()? {
-        let command =
-            fetch_tags(repository, &main_remote(repository)?.unwrap_or_else(|| "origin".to_owned()))?;
-        notes
-            .push(format!("tags may be missing, because this clone is shallow: unless you already did, fetch them with `{command}`"));
-    }
-    let snapshots = tags.into_iter().map(|Tag { name: tag, tree, .. }| {
-        let name = format!("git:{tag}");
-        match tree {
-            "" => snapshot(repository, arg, name, &format!("refs/tags/{tag}")),
-            tree => Ok(Snapshot::of_tree(repository, name, tree)),
-        }
-    });
-    snapshots.collect()
-}
-
-fn first_release<'t>(
-    repository: &Repository,
-    arg: &GitArg<'_>,
-    tag: &'t str,
-) -> Result<Release<'t>, InputError> {
-    commit(repository, arg, tag)?;
-    Release::parse(tag).ok_or_else(|| {
-        InputError::new("missing-ref", arg.text, format!("`{tag}` has no version number"))
-            .help("start with the tag of a release: `git:v1.4..v*`")
-    })
-}
-
-/// Chooses the tags to compare with from lines of `TREE NAME`. Pre-releases count only if there is nothing else, or if they are named
-/// as the first.
-fn releases<'t>(
-    listed: &'t str,
-    first: Option<&Release<'_>>,
-    current: Option<&Release<'_>>,
-    notes: &mut Vec<String>,
-) -> Vec<Tag<'t>> {
-    let tags = listed.lines().filter_map(|line| line.split_once(' '));
-    let mut tags: Vec<_> =
-        tags.map(|(tree, name)| Tag { release: Release::parse(name), name, tree }).collect();
-    tags.sort();
-    // Some projects move `v1` to the latest of `v1.0`, `v1.1` and so on.
-    let floating: HashSet<(&str, &str)> = tags
-        .iter()
-        .filter(|tag| !tag.is_prerelease())
-        .flat_map(|&Tag { name, tree, .. }| name.match_indices('.').map(move |(dot, _)| (&name[..dot], tree)))
-        .collect();
-    tags.retain(|tag| tag.tree.is_empty() || !floating.contains(&(tag.name, tag.tree)));
-    tags.retain(|tag| {
-        !tag.release.as_ref().zip(current).is_some_and(|(it, current)| it.is_at_least(current))
-    });
-    tags.retain(|tag| first.is_none_or(|first| tag.release.as_ref().is_some_and(|it| it.is_at_least(first))));
-    if tags.iter().any(|tag| tag.release.is_some() && !tag.is_prerelease()) {
-        if let Some(Tag { name, .. }) = tags.last().filter(|tag| current.is_none() && tag.is_prerelease()) {
-            notes.push(format!("the pre-release `{name}` is skipped: to include it, add `git:{name}`"));
-        }
-        tags.retain(|tag| !tag.is_prerelease() || tag.release.as_ref() == first);
-    }
-    tags
-}
-
-/// The error for a pattern that matches no tag.
-fn no_tag(repository: &Repository, arg: &GitArg<'_>, is_tag_build: bool) -> Result<InputError, InputError> {
-    let earlier = if is_tag_build { "earlier " } else { "" };
-    let message = format!("no {earlier}tag matches `{}`", wording::cut(arg.revision));
-    let mut help = match main_remote(repository)? {
-        Some(remote) => format!("fetch the tags of `{remote}` with `{}`", fetch_tags(repository, &remote)?),
-        None => "list the tags with `git tag`".to_owned(),
-    };
-    if is_tag_build {
-        help.push_str("; for the first release of a series, start at its tag, as in `git:v2.0.0..v*`");
-    }
-    Ok(InputError::new("missing-ref", arg.text, message).help(help))
 }
 
 /// The commit where two branches separated.
@@ -279,6 +164,13 @@ fn missing_revision(
         if repository.object_id(&format!("refs/tags/{other}"))?.is_some() {
             return Ok(error.help(format!("did you mean `{other}`?")));
         }
+    }
+    // Names with different numbers are not typos.
+    let branches = repository.output(&["for-each-ref", "--format=%(refname:short)", "refs/heads"])?;
+    if revision.chars().all(char::is_alphabetic)
+        && let Some(branch) = wording::nearest(revision, branches.lines())
+    {
+        return Ok(error.help(format!("did you mean `{branch}`?")));
     }
     let Some(remote) = main_remote(repository)?.filter(|_| !revision.starts_with('-')) else {
         return Ok(error);

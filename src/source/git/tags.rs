@@ -1,4 +1,4 @@
-//! Recognizes CI and the tag that it builds, and orders tags by version.
+//! Recognizes CI and the tag that is checked, and orders tags by version.
 
 use std::env;
 
@@ -37,25 +37,38 @@ pub(super) fn variable(name: &str) -> Option<String> {
     env::var(name).ok().filter(|value| !value.is_empty())
 }
 
-/// The tag that is being built. The clone may lack it. If `v1` is only another name for `v1.4.0`, this is the latter.
-pub(super) fn current_tag(repository: &Repository) -> Option<String> {
+/// The tag that is checked.
+pub(super) struct CheckedTag<'r> {
+    /// If `v1` is only another name for `v1.4.0`, this is the latter.
+    pub(super) name: String,
+    /// Where its files are. A clone in CI may lack the tag itself.
+    pub(super) revision: &'r str,
+}
+
+impl<'r> CheckedTag<'r> {
+    /// The proposed revision if it is a tag, or else the tag that is being built. The revision is empty for the working tree.
+    pub(super) fn find(repository: &Repository, revision: &'r str) -> Option<Self> {
+        let list = |args: &[&str]| {
+            repository
+                .output(&[&["tag", "--list", "--format=%(refname:strip=2)"], args].concat())
+                .unwrap_or_default()
+        };
+        let name = revision.trim_start_matches("refs/").trim_start_matches("tags/");
+        let is_tag = !name.is_empty() && list(&["--", name]).trim_end() == name;
+        let (name, revision) = if is_tag { (name.to_owned(), revision) } else { (built_tag()?, "HEAD") };
+        let longer = list(&[&format!("--points-at={revision}^{{commit}}"), "--", &format!("{name}.*")]);
+        let longest = longer.lines().filter_map(Release::parse).filter(|it| !it.is_prerelease()).max();
+        Some(Self { name: longest.map_or(name, |it| it.tag.to_owned()), revision })
+    }
+}
+
+fn built_tag() -> Option<String> {
     // Other scripts use `TAG_NAME`, too.
     let in_jenkins = || variable("TAG_NAME").filter(|tag| Some(tag) == variable("BRANCH_NAME").as_ref());
-    let tag = TAG_BUILDS
+    TAG_BUILDS
         .iter()
         .find_map(|(name, start)| Some(variable(name)?.strip_prefix(start)?.to_owned()))
-        .or_else(in_jenkins)?;
-    let args =
-        ["tag", "--list", "--format=%(refname:strip=2)", "--points-at", "HEAD", "--", &format!("{tag}.*")];
-    let longer = repository.output(&args).unwrap_or_default();
-    Some(
-        longer
-            .lines()
-            .filter_map(Release::parse)
-            .filter(|it| !it.is_prerelease())
-            .max()
-            .map_or(tag, |it| it.tag.to_owned()),
-    )
+        .or_else(in_jenkins)
 }
 
 /// A tag that contains a version number. Tags are sorted like this: `v1.9`, `v1.10-rc1`, `v1.10`, `v1.10.1`.
@@ -92,6 +105,15 @@ impl<'t> Release<'t> {
             .iter()
             .take_while(|(.., text)| !text.starts_with('+'))
             .any(|(_, is_release, _)| !is_release)
+    }
+
+    /// Whether the version is a date, such as `v20250211`.
+    pub(super) fn is_date(&self) -> bool {
+        self.major() >= 10_000_000
+    }
+
+    pub(super) fn major(&self) -> u64 {
+        self.parts.first().map_or(0, |part| part.0)
     }
 
     /// Whether this is the same release or a later one of the same product.

@@ -5,12 +5,12 @@
       <failure type="UTF8_VALIDATION_ADDED" message="strings in `order, next.proto` now have to be valid UTF-8">strings in `order, next.proto` now have to be valid UTF-8
 refused: text that is not valid UTF-8 cannot be parsed here
 existing: tests/report/example/history/v1.proto:1:1
-help: accept it: v2.proto already contains this change, so undoing it would break v2.proto</failure>
+help: v2.proto already contains this change, so undoing it would break v2.proto: accept it (`-v` shows how)</failure>
     </testcase>
     <testcase name="UNSUPPORTED_FEATURE: shop.Order" classname="files" file="tests/report/example/order, next.proto">
       <error type="UNSUPPORTED_FEATURE" message="`shop.Order` cannot be compared: extension range or MessageSet">`shop.Order` cannot be compared: extension range or MessageSet
 existing: tests/report/example/history/v1.proto:4:9
-help: accept it: v2.proto already contains this change, so undoing it would break v2.proto</error>
+help: v2.proto already contains this change, so undoing it would break v2.proto: accept it (`-v` shows how)</error>
     </testcase>
     <testcase name="TYPE_CHANGED: shop.Order.id" classname="files" file="tests/report/example/order, next.proto">
       <failure type="TYPE_CHANGED" message="`shop.Order.id` changed from int64 to string">`shop.Order.id` changed from int64 to string

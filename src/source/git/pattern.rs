@@ -1,0 +1,188 @@
+//! Finds the releases that a pattern for tags matches: `git:v*`, or `git:v1.4..v*` to start at `v1.4`.
+
+use std::collections::HashSet;
+use std::rc::Rc;
+
+use super::super::InputError;
+use super::super::argument::GitArg;
+use super::repository::Repository;
+use super::revision::{commit, fetch_tags, main_remote, or_head, snapshot};
+use super::snapshot::Snapshot;
+use super::tags::{CheckedTag, Release};
+use crate::wording;
+
+/// A tag, and the id of its tree. A tag of a tag has none.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Tag<'t> {
+    release: Option<Release<'t>>,
+    name: &'t str,
+    tree: &'t str,
+}
+
+impl Tag<'_> {
+    fn is_date(&self) -> bool {
+        self.release.as_ref().is_some_and(Release::is_date)
+    }
+
+    fn is_prerelease(&self) -> bool {
+        self.release.as_ref().is_some_and(Release::is_prerelease)
+    }
+}
+
+/// The matching tags in version order.
+///
+/// If a tag is checked, this leaves out tags at its commit, which would be compared with itself, and later ones. Those have a
+/// higher version, or contain the commit.
+pub(super) fn find(
+    repository: &Rc<Repository>,
+    arg: &GitArg<'_>,
+    checked: Option<&str>,
+    notes: &mut Vec<String>,
+) -> Result<Vec<Snapshot>, InputError> {
+    let (first, pattern) = arg.revision.split_once("..").unwrap_or(("", arg.revision));
+    let first = (!first.is_empty()).then(|| first_release(arg, first)).transpose()?;
+    let own = checked.and_then(|revision| CheckedTag::find(repository, revision));
+    let current = own.as_ref().and_then(|own| Release::parse(&own.name));
+    // Prints the tree of each tag, so that git does not have to run again for each of them.
+    let mut args = vec!["tag", "--list", "--format=%(tree)%(*tree) %(refname:strip=2)"];
+    args.extend(own.iter().flat_map(|own| ["--no-contains", own.revision]));
+    args.extend(["--", pattern]);
+    let listed = repository.output(&args)?;
+    let tags = releases(&listed, first.as_ref(), current.as_ref(), notes);
+    let is_shallow = repository.is_shallow()?;
+    let start = match (&first, &own) {
+        (Some(first), Some(own)) => is_start_of(first, own).then_some(first.tag),
+        (Some(first), None) => {
+            (checked.is_some() && !is_shallow && is_next_major(first, &listed)).then_some(first.tag)
+        }
+        // In the build of a tag, the other tags may not have been fetched.
+        (None, Some(own)) => (own.revision != "HEAD" && !is_shallow && wording::matches(pattern, &own.name))
+            .then_some(&*own.name),
+        (None, None) => None,
+    };
+    if let Some(start) = start.filter(|_| tags.is_empty()) {
+        notes.push(format!("there is nothing to compare: `{start}` is the first release that counts"));
+        return Ok(Vec::new());
+    }
+    first.iter().try_for_each(|first| commit(repository, arg, first.tag).map(drop))?;
+    let Some(latest) = tags.last() else { return Err(no_tag(repository, arg, own.is_some())?) };
+    if let Some(revision) = checked.filter(|_| own.is_none()) {
+        notes.extend(distance_note(repository, latest.name, or_head(revision))?);
+    }
+    if latest.is_date() && !tags.iter().all(Tag::is_date) {
+        notes.push(format!(
+            "`{}` looks like a date, but counts as the highest version; `git:{pattern}.*` leaves it out",
+            latest.name
+        ));
+    }
+    if is_shallow {
+        let command = fetch_tags(repository, main_remote(repository)?.as_deref().unwrap_or("origin"))?;
+        notes.push(format!(
+            "tags may be missing, because this clone is shallow: unless you already did, fetch them with `{command}`"
+        ));
+    }
+    let snapshots = tags.into_iter().map(|Tag { name: tag, tree, .. }| {
+        let name = format!("git:{tag}");
+        match tree {
+            "" => snapshot(repository, arg, name, &format!("refs/tags/{tag}")),
+            tree => Ok(Snapshot::of_tree(repository, name, tree)),
+        }
+    });
+    snapshots.collect()
+}
+
+fn first_release<'t>(arg: &GitArg<'_>, tag: &'t str) -> Result<Release<'t>, InputError> {
+    Release::parse(tag).ok_or_else(|| {
+        InputError::new("missing-ref", arg.text, format!("`{tag}` has no version number"))
+            .help("start with the tag of a release: `git:v1.4..v*`")
+    })
+}
+
+/// Whether the checked tag is the first release, or one of its pre-releases.
+fn is_start_of(first: &Release<'_>, own: &CheckedTag<'_>) -> bool {
+    own.name
+        .strip_prefix(first.tag)
+        .is_some_and(|rest| !rest.starts_with(|c: char| c == '.' || c.is_ascii_digit()))
+}
+
+/// Whether a release starts the next major version, so that it has no tag yet.
+fn is_next_major(first: &Release<'_>, listed: &str) -> bool {
+    let previous = first.previous(listed.lines().filter_map(|line| Some(line.split_once(' ')?.1)));
+    previous.is_some_and(|it| first.major() - it.major() == 1)
+}
+
+/// A note if the checked revision is not ahead of the latest release.
+fn distance_note(repository: &Repository, tag: &str, revision: &str) -> Result<Option<String>, InputError> {
+    let is_listed =
+        |option| repository.output(&["tag", "--list", option, revision, "--", tag]).map(|it| !it.is_empty());
+    Ok(if is_listed("--points-at")? {
+        Some(format!(
+            "no commit follows `{tag}`; to check that release itself, name it: `protoward check git:{tag}`"
+        ))
+    } else if !repository.is_shallow()? && is_listed("--no-merged")? {
+        Some(format!(
+            "this branch does not contain `{tag}`: until it does, whatever that release added counts as removed here"
+        ))
+    } else {
+        None
+    })
+}
+
+/// Chooses the tags to compare with from lines of `TREE NAME`. Pre-releases count only if there is nothing else, or if they are named
+/// as the first.
+fn releases<'t>(
+    listed: &'t str,
+    first: Option<&Release<'_>>,
+    current: Option<&Release<'_>>,
+    notes: &mut Vec<String>,
+) -> Vec<Tag<'t>> {
+    let tags = listed.lines().filter_map(|line| line.split_once(' '));
+    let mut tags: Vec<_> =
+        tags.map(|(tree, name)| Tag { release: Release::parse(name), name, tree }).collect();
+    tags.sort();
+    // Some projects move `v1` to the latest of `v1.0`, `v1.1` and so on.
+    let floating: HashSet<(&str, &str)> = tags
+        .iter()
+        .filter(|tag| !tag.is_prerelease())
+        .flat_map(|&Tag { name, tree, .. }| name.match_indices('.').map(move |(dot, _)| (&name[..dot], tree)))
+        .collect();
+    tags.retain(|tag| tag.tree.is_empty() || !floating.contains(&(tag.name, tag.tree)));
+    tags.retain(|tag| {
+        !tag.release.as_ref().zip(current).is_some_and(|(it, current)| it.is_at_least(current))
+    });
+    tags.retain(|tag| first.is_none_or(|first| tag.release.as_ref().is_some_and(|it| it.is_at_least(first))));
+    if tags.iter().any(|tag| tag.release.is_some() && !tag.is_prerelease()) {
+        if let Some(Tag { name, .. }) = tags.last().filter(|tag| current.is_none() && tag.is_prerelease()) {
+            notes.push(format!("the pre-release `{name}` is skipped: to include it, add `git:{name}`"));
+        }
+        tags.retain(|tag| !tag.is_prerelease() || tag.release.as_ref() == first);
+    }
+    tags
+}
+
+/// The error for a pattern that matches no tag.
+fn no_tag(repository: &Repository, arg: &GitArg<'_>, is_tag_checked: bool) -> Result<InputError, InputError> {
+    let earlier = if is_tag_checked { "earlier " } else { "" };
+    let error = InputError::new(
+        "missing-ref",
+        arg.text,
+        format!("no {earlier}tag matches `{}`", wording::cut(arg.revision)),
+    );
+    if is_tag_checked && arg.revision.contains("..") {
+        return Ok(error.help("for a release in an older series, start at an earlier tag"));
+    }
+    let prefixed = repository.output(&["tag", "--list", "--", &format!("*/{}", arg.revision)])?;
+    if let Some((prefix, _)) =
+        prefixed.lines().find_map(|tag| tag.rsplit_once('/')).filter(|_| !is_tag_checked)
+    {
+        return Ok(error.help(format!("did you mean `git:{prefix}/{}`?", arg.revision)));
+    }
+    let mut help = match main_remote(repository)? {
+        Some(remote) => format!("fetch the tags of `{remote}` with `{}`", fetch_tags(repository, &remote)?),
+        None => "list the tags with `git tag`".to_owned(),
+    };
+    if is_tag_checked {
+        help.push_str("; for the first release of a series, start at its tag, as in `git:v2.0.0..v*`");
+    }
+    Ok(error.help(help))
+}
