@@ -380,7 +380,7 @@ fn renamed_avro_fields_need_an_alias() {
     let old = with(r#""a""#);
     assert_eq!(
         helps(&[&old], &with(r#""b""#)),
-        ["if it was renamed, add the old name to its `aliases`; otherwise, this is fine"]
+        ["if it was renamed, keep the old name, or add it to `aliases` and upgrade readers first (BACKWARD)"]
     );
     let new = with(r#""b", "aliases": ["a"]"#);
     assert_eq!(helps(&[&old], &new), ["undo the change, or upgrade readers first and use BACKWARD"]);

@@ -70,7 +70,7 @@ fn the_wire_contract_compares_symbols_and_scales() {
         check(&[]).is(0, &["note[AVRO_VALUES_AFFECTED]"]);
         check(&["--contract=wire"]).is(1, &[text, "1 breaking change"]);
         for (strategy, exit) in ["BACKWARD", "FORWARD"].into_iter().zip(exits) {
-            check(&["--contract=wire", "--strategy", strategy]).is(exit, &[]).lacks("note");
+            check(&["--contract=wire", "--strategy", strategy]).is(exit, &[]).lacks("note[");
         }
     }
 }

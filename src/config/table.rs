@@ -147,6 +147,9 @@ fn help_for_unknown(name: &str, keys: &[&Key]) -> String {
     let has_key = |keys: &[Key]| keys.iter().any(|key| key.name == name);
     match wording::nearest(&name.replace('_', "-"), names.clone()) {
         Some(nearest) => format!("did you mean `{nearest}`?"),
+        None if has_key(&SETTINGS) => {
+            "move this line above the first `[[…]]`, or into a `[[subject]]`".to_owned()
+        }
         None if has_key(&SUBJECT) => format!("`{name}` belongs in a `[[subject]]`"),
         None if has_key(&ALLOW) => format!("`{name}` belongs in an `[[allow]]`"),
         None => format!("use one of `{}`", names.collect::<Vec<_>>().join("`, `")),

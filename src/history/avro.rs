@@ -55,7 +55,7 @@ pub(super) fn compare(
             }
             for problem in problems {
                 let is_older = age > 0 && component.is_none();
-                let own_help = help(&problem, existing, comparison.direction, is_older);
+                let own_help = help(&problem, existing, (strategy, comparison.direction), is_older);
                 let mut finding =
                     Finding { own_help, ..finding(problem, [existing, proposed], &comparison, strategy) };
                 finding.released_in = released.map(|latest| version_name(&latest.label, None));
@@ -70,7 +70,7 @@ pub(super) fn compare(
 fn help(
     problem: &Problem,
     existing: &StoredSchema,
-    direction: Direction,
+    (strategy, direction): (Strategy, Direction),
     is_older: bool,
 ) -> Option<&'static str> {
     Some(match (problem.kind, direction) {
@@ -81,11 +81,22 @@ fn help(
         (ProblemKind::UnknownSymbol | ProblemKind::MissingDefault, Direction::Forward) if is_older => {
             "only older versions are affected: once no reader uses them, use a strategy without `_TRANSITIVE`"
         }
+        (ProblemKind::MissingDefault, Direction::Forward) if strategy.is_transitive() => {
+            "keep the field: a `default` would not help older versions; if readers are upgraded first, use BACKWARD_TRANSITIVE"
+        }
+        (ProblemKind::UnknownSymbol, Direction::Forward) if strategy.is_transitive() => {
+            "upgrade readers first, and use BACKWARD_TRANSITIVE: a `default` would not help older versions"
+        }
         (ProblemKind::MissingDefault, Direction::Backward) if existing.schema_type().is_json() => {
             "add a `default` that fits the type; if the field was renamed, keep the old name, which the JSON data contains"
         }
         (ProblemKind::MissingDefault, Direction::Backward) if is_older => {
             "older versions lack this field, so it needs a `default`, or its old name in `aliases`"
+        }
+        (ProblemKind::MissingDefault, Direction::Backward)
+            if strategy.readers().old && problem.reason.is_none() =>
+        {
+            "add a `default` that fits the type; if the field was renamed, keep the old name, which old readers need"
         }
         (ProblemKind::UnknownSymbol, _) if existing.schema_type().is_json() => {
             "keep all symbols; to add one, upgrade readers first (BACKWARD): a `default` does not apply to JSON data"

@@ -23,7 +23,7 @@ pub struct Standing {
     pub strategy: Strategy,
     /// The worst result of the comparisons that it requires.
     pub verdict: Verdict,
-    /// The first pair of versions with this result, unless the history satisfies the strategy.
+    /// A pair of versions with this result, preferably one with affected values. `None` if the history satisfies the strategy.
     pub pair: Option<Pair>,
 }
 
@@ -97,8 +97,8 @@ impl Matrix {
             result.unwrap_or(Verdict::Undecided)
         };
         let worst = pairs().map(verdict).max().unwrap_or(Verdict::Compatible);
-        let pair = pairs().find(|pair| verdict(*pair) == worst).filter(|_| worst != Verdict::Compatible);
-        let pair = pair.map(|(later, earlier, direction)| {
+        let failing = pairs().filter(|pair| worst != Verdict::Compatible && verdict(*pair) == worst);
+        let mut failing = failing.map(|(later, earlier, direction)| {
             let (writer, reader, strategy) = match direction {
                 Direction::Backward => (earlier, later, Strategy::Backward),
                 Direction::Forward => (later, earlier, Strategy::Forward),
@@ -112,6 +112,12 @@ impl Matrix {
                     .min_by_key(Finding::is_policy)
             });
             Pair { writer, reader, finding }
+        });
+        let is_harmless = |pair: &Pair| pair.finding.as_ref().is_some_and(Finding::is_policy);
+        let pair = failing.next().map(|first| {
+            // Each pair is compared again, so not all of them are tried.
+            let others = if is_harmless(&first) { self.versions.len() * 2 } else { 0 };
+            failing.take(others).find(|pair| !is_harmless(pair)).unwrap_or(first)
         });
         Standing { strategy, verdict: worst, pair }
     }

@@ -4,19 +4,26 @@ use super::strategy::Operation;
 use super::topic::{TopicCheck, version};
 use super::{Finding, Note, Occurrence, Subject, Verdict};
 use crate::schema::ElementId;
-use crate::source::{StoredSchema, Unreadable};
+use crate::source::{StoredSchema, Unreadable, version_name};
 
 impl TopicCheck<'_> {
     /// Explains results that may be surprising.
     pub(super) fn add_notes(&self, subject: &mut Subject) {
         let is_accepted_avro = subject.findings.is_empty() && self.proposed.schema_type().is_avro();
-        if self.operation == Some(Operation::Register)
-            && is_accepted_avro
+        if is_accepted_avro
+            && self.operation != Some(Operation::Consume)
             && let Err(Unreadable { why, .. }) = self.proposed.parse_avro(true)
         {
-            subject.notes.push(Note::about_run(format!(
-                "the broker stores this first version, but then rejects every registration: {why}"
-            )));
+            let effect = match self.operation {
+                Some(Operation::Register) => {
+                    "the broker stores this first version, but then rejects every registration"
+                }
+                _ => "a registry may refuse to register this schema",
+            };
+            subject.notes.push(Note::about_run(format!("{effect}: {why}")));
+        }
+        if self.operation == Some(Operation::Register) && !subject.findings.is_empty() {
+            subject.notes.extend(self.almost_registered());
         }
         let is_undecided = |it: &Finding| it.verdict == Verdict::Undecided && it.rule.is_some();
         if self.operation.is_some() && subject.findings.iter().any(is_undecided) {
@@ -42,6 +49,22 @@ impl TopicCheck<'_> {
                 "the types changed from {was} to {is}: the broker accepts this, but readers may fail"
             )));
         }
+    }
+
+    /// A note if only white space keeps the registry from recognizing the proposed schema.
+    fn almost_registered(&self) -> Option<Note> {
+        let visible =
+            |data: &[u8]| data.iter().copied().filter(|byte| !byte.is_ascii_whitespace()).collect::<Vec<_>>();
+        let data = self.proposed.data().filter(|_| !self.proposed.schema_type().is_avro())?;
+        let wanted = visible(data);
+        let known = self
+            .registered
+            .iter()
+            .find(|it| it.data().is_some_and(|other| other != data && visible(other) == wanted))?;
+        let name = version_name(&known.label, known.version);
+        Some(Note::about_run(format!(
+            "this differs from {name} only in white space, but the registry compares bytes"
+        )))
     }
 
     /// If the latest version already has a changed field, undoing the change would break that version.

@@ -64,11 +64,19 @@ fn between(existing: &StoredSchema, proposed: &StoredSchema, readers: Readers) -
             ),
             SilentKind::FieldRenamed => (
                 format!("field `{name}.{old}` was replaced by `{new}`, so its values are lost"),
-                "if it was renamed, add the old name to its `aliases`; otherwise, this is fine",
+                if readers.old {
+                    "if it was renamed, keep the old name, or add it to `aliases` and upgrade readers first (BACKWARD)"
+                } else {
+                    "if it was renamed, add the old name to its `aliases`; otherwise, this is fine"
+                },
             ),
             SilentKind::MemberConfused => (
                 format!("`{old}` was removed from a union, so it is read as `{new}`"),
                 "keep it as long as old data contains it",
+            ),
+            SilentKind::RecordRenamed if readers.old && old.contains('.') => (
+                format!("record `{old}` was renamed to `{new}`"),
+                "keep the old name, or add it with its namespace to `aliases` and upgrade readers first (BACKWARD)",
             ),
             SilentKind::RecordRenamed if !old.contains('.') && new.contains('.') => (
                 format!("record `{old}` was renamed to `{new}`"),

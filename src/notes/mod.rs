@@ -175,7 +175,6 @@ fn imported_types(existing: &FileSet, proposed: &FileSet, matches: &Matches) -> 
     let is_imported = |files: &FileSet, id: FileId| {
         let file = &files.pool()[id];
         !files.is_own(id)
-            && !files.is_excluded(id)
             && !file.is_broken
             && &*file.package != "google.protobuf"
             && files.path(id).is_some_and(|path| !is_test_or_third_party(path, &file.package))

@@ -18,7 +18,7 @@ pub(super) fn notes(old: &Pool, proposed: &FileSet, matches: &Matches) -> Vec<No
         let change = known.entry(pair).or_insert_with(|| describe([old, new], pair)).as_ref()?;
         let element = new.full_name(user);
         let message = format!("`{element}` changed {change}");
-        let help = "keep the old type while other programs rely on it; then reserve the numbers that the new one lacks".to_owned();
+        let help = "keep the old type while other programs rely on it; if you only renamed it, reserve the numbers that it lost".to_owned();
         Some(Note { location: proposed.locate(user), ..Note::new(TYPE_REPLACED, element, message, help) })
     };
     unmatched_types([old, new], matches).into_iter().filter_map(note).collect()

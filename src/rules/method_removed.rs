@@ -10,7 +10,11 @@ pub static RULE: Rule = Rule {
     consequence: Some(|_, _| "old clients get the error UNIMPLEMENTED".to_owned()),
     labels: |change| [String::new(), format!("without `{}` now", change.name())],
     message: |change| format!("method `{}` was removed", change.element),
-    help: |_| {
+    help: |change| {
+        if change.was_removed {
+            return "an earlier version removed it: restore it, or accept the change (`-v` shows how)"
+                .to_owned();
+        }
         "keep it, marked as deprecated, until no client calls it any more; a renamed method is a new one"
             .to_owned()
     },

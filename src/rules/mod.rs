@@ -204,7 +204,7 @@ pub struct Change {
     pub old_name: Option<String>,
     /// If a field or method now uses a different message or enum, the worst difference between the old and the new one.
     pub difference: Option<String>,
-    /// Whether the existing field is in an older version, and the latest one no longer has it.
+    /// Whether the existing declaration is in an older version, and the latest one no longer has it.
     pub was_removed: bool,
     /// Whether one of these two types cannot be found.
     pub has_unknown_type: bool,

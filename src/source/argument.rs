@@ -68,8 +68,16 @@ pub fn revision_of(argument: &str) -> Option<&str> {
 
 /// Turns an argument with a path into one for the same path in the git index.
 pub fn staged(arg: &str) -> String {
+    at_revision(arg, "")
+}
+
+/// Turns an argument with a path on disk into one for the same path at a revision.
+pub fn at_revision(arg: &str, revision: &str) -> String {
     let (is_tree, path) = split_tree(arg);
-    format!("{}git::{}", if is_tree { "tree:" } else { "" }, local_path(path))
+    if path == "-" || path.starts_with("git:") {
+        return arg.to_owned();
+    }
+    format!("{}git:{revision}:{}", if is_tree { "tree:" } else { "" }, local_path(path))
 }
 
 /// Adds `./` to a path if necessary, so that it does not start at the top of the repository.

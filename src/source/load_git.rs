@@ -24,7 +24,8 @@ pub(super) fn load_proposed(
     let snapshots = git::find(&repository, arg, &path, None, &mut Vec::new())?;
     let [snapshot] = <[Snapshot; 1]>::try_from(snapshots).map_err(|snapshots| {
         let message = format!("matches {} versions, but only one can be checked", snapshots.len());
-        InputError::new("several-versions", arg.text, message).help("name one ref: `git:REF:PATH`")
+        InputError::new("several-versions", arg.text, message)
+            .help("compare two of them with `git:NEW --against git:OLD`, or all with `protoward audit`")
     })?;
     if !snapshot.try_exists(&path)? {
         return Err(git::missing_path(&snapshot, &path, arg));

@@ -295,3 +295,31 @@ fn a_number_in_the_name_of_a_topic_is_no_version() {
     s.write("repo/orders-1.json", r#"{"version": 1, "type": "AVRO", "data": "\"int\""}"#);
     s.run("repo", &["audit", "orders-1.json"], &[]).is(0, &["contains only version 1"]);
 }
+
+#[test]
+fn an_invalid_default_is_mentioned_before_registration() {
+    let s = Scratch::with_repository();
+    let schema = r#"{"type":"record","name":"R","fields":[{"name":"a","type":"string","default":null}]}"#;
+    s.write("repo/r.avsc", schema);
+    s.write("repo/dump.json", &format!(r#"{{"version":0,"type":"AVRO","data":{schema}}}"#));
+    s.check("repo", &["r.avsc", "--against", "dump.json"]).is(0, &["may refuse to register"]);
+    s.run("repo", &["audit", "dump.json"], &[]).is(0, &["cannot register new schemas"]);
+}
+
+#[test]
+fn advice_fits_a_transitive_strategy() {
+    let s = Scratch::with_repository();
+    s.commit(&[("r.avsc", r#"{"type":"record","name":"R","fields":[{"name":"a","type":"string"}]}"#)]);
+    s.write("repo/r.avsc", r#"{"type":"record","name":"R","fields":[]}"#);
+    s.check("repo", &["--strategy=FULL_TRANSITIVE"]).is(1, &["would not help older versions"]);
+}
+
+#[test]
+fn white_space_in_a_key_value_schema_is_mentioned() {
+    let s = Scratch::with_repository();
+    let pair = |key| format!(r#"{{"type":"KEY_VALUE","data":{{"key":"{key}","value":""}}}}"#);
+    s.write("repo/old.json", &pair("{} "));
+    s.write("repo/new.json", &pair("{ }"));
+    s.check("repo", &["new.json", "--as=register", "--no-auto-update", "--against", "old.json"])
+        .is(1, &["only in white space"]);
+}

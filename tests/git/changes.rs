@@ -328,6 +328,7 @@ fn imported_types_get_notes_if_they_are_used() {
     s.commit(&[("lib.proto", &lib("optional bool a = 1;")), ("api/user.proto", user)]);
     s.write("repo/lib.proto", &lib(""));
     s.check("repo", &["api", "--deny=notes"]).is(1, &["removed from `Used`", "1 denied note"]);
+    s.check("repo", &["--exclude=./lib.proto", "--deny=notes"]).is(1, &["1 denied note"]);
     s.git("repo", &["rm", "-f", "lib.proto"]);
     s.check("repo", &[]).is(2, &["MESSAGE_REMOVED"]).lacks("has a copy");
 }
@@ -426,4 +427,19 @@ fn a_removed_field_cannot_be_kept() {
     s.write("repo/m.proto", "message M { optional bytes c = 1; optional bool b = 3; }");
     s.check("repo", &["--strategy=FULL_TRANSITIVE", "--against", "git:HEAD~1.."])
         .is(1, &["the removed `a`", "use a new name: `b`"]);
+}
+
+#[test]
+fn subjects_apply_to_a_named_tag() {
+    let s = releases(&[("v1.0", "int32"), ("v1.1", "string"), ("v1.2", "string")]);
+    let all = "{ name = 'all', proposed = 'rec.proto', against = 'git:v*', strategy = 'FULL_TRANSITIVE' }";
+    s.write("repo/protoward.toml", &format!("subject = [{{ name = 'last' }}, {all}]"));
+    s.check("repo", &["git:v1.2"]).is(1, &["last: compatible", "all: 1 breaking change"]);
+    s.check("repo", &["last", "git:v1.1"]).is(1, &["last: 1 breaking change"]).lacks("all:");
+}
+
+#[test]
+fn a_matrix_prefers_reasons_that_affect_values() {
+    let s = releases(&[("v1", "string"), ("v2", "bytes"), ("v3", "string")]);
+    s.run("repo", &["matrix", "git:v*"], &[]).is(0, &["cannot read"]).lacks("no value is affected");
 }

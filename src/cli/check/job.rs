@@ -235,7 +235,8 @@ impl Job {
                 subject.notes.extend(history.only_latest().map(Note::about_run));
             }
             let is_new = history.is_new || self.against.is_empty();
-            if history.versions.is_empty() && !is_new && self.operation.is_none() {
+            if history.versions.is_empty() && history.errors.is_empty() && !is_new && self.operation.is_none()
+            {
                 subject.add_errors([self.nothing_to_compare_with()]);
             }
         }

@@ -11,9 +11,9 @@ use crate::config::{self, Config, FILE_NAME, Settings, SubjectConfig};
 use crate::history::{AcceptedBreak, Note};
 use crate::schema::FileId;
 use crate::source::{
-    Base, Changes, InputError, Location, Options, Project, RepoPaths, Repositories, all_schemas, avro_files,
-    follows_proposed, is_same_file, load_proposed, repository_sources, repository_top, revision_of,
-    staged_if_tracked, under,
+    Base, Changes, InputError, Location, Options, Project, RepoPaths, Repositories, all_schemas, at_revision,
+    avro_files, follows_proposed, is_same_file, load_proposed, repository_sources, repository_top,
+    revision_of, staged_if_tracked, under,
 };
 use crate::wording;
 
@@ -42,7 +42,7 @@ impl Jobs {
             let on_disk = project.bytes.clone();
             let project = if is_staged { project.staged(options)? } else { project };
             let config = config::parse(&project.bytes, &project.file).map_err(Error::Settings)?;
-            let mut all = select(args, &config, &project)?;
+            let mut all = select_at_revision(args, &config, &project)?;
             let file = &project.file;
             if is_staged && staged_if_tracked(file, options)? == *file {
                 all[0].notes.push(Note::about_run(format!(
@@ -103,8 +103,8 @@ impl Jobs {
                 Entry::Occupied(known) => known.into_mut(),
                 Entry::Vacant(new) => new.insert(Base::find(place, named, repositories)?),
             };
-            if !job.staged {
-                job.proposed = job.proposed.drain(..).map(|path| base.at_revision(path)).collect();
+            if let Some(revision) = base.proposed.as_ref().filter(|_| !job.staged) {
+                job.proposed = job.proposed.iter().map(|path| at_revision(path, revision)).collect();
             }
             if job.is_everything {
                 job.notes.extend(base.notes.iter().map(Note::about_run));
@@ -187,10 +187,28 @@ fn refuse_missing_directories(config: &Config, project: &Project, jobs: &[Job]) 
     if errors.is_empty() { Ok(()) } else { Err(Error::Settings(errors)) }
 }
 
+/// Like [`select`], but a single `git:REF` among the arguments says at which revision the subjects are checked.
+fn select_at_revision(args: &Check, config: &Config, project: &Project) -> Result<Vec<Job>, Error> {
+    let (revisions, others): (Vec<_>, Vec<_>) =
+        args.proposed.iter().cloned().partition(|arg| follows_proposed(arg));
+    let revision =
+        if let ([only], [_, ..]) = (&revisions[..], &config.subjects[..]) { revision_of(only) } else { None };
+    let Some(revision) = revision else { return select(&args.proposed, args, config, project) };
+    let mut jobs = select(&others, args, config, project)?;
+    for job in &mut jobs {
+        job.proposed = match &job.proposed[..] {
+            [] => vec![format!("git:{revision}:")],
+            paths => paths.iter().map(|path| at_revision(path, revision)).collect(),
+        };
+        job.is_as_configured = false;
+    }
+    Ok(jobs)
+}
+
 /// The subjects that the command line names, or all of them. With `--against`, other arguments are schemas.
-fn select(args: &Check, config: &Config, project: &Project) -> Result<Vec<Job>, Error> {
+fn select(names: &[String], args: &Check, config: &Config, project: &Project) -> Result<Vec<Job>, Error> {
     let job = |subject: &SubjectConfig| Job::from_subject(subject, args, config, &project.base);
-    if args.proposed.is_empty() && !config.subjects.is_empty() {
+    if names.is_empty() && !config.subjects.is_empty() {
         return Ok(config.subjects.iter().map(job).collect());
     }
     let has_path = |subject: &&SubjectConfig, arg: &str| {
@@ -198,7 +216,7 @@ fn select(args: &Check, config: &Config, project: &Project) -> Result<Vec<Job>, 
         proposed == *arg || is_same_file(Path::new(&proposed), arg)
     };
     let (mut subjects, mut schemas): (Vec<&SubjectConfig>, _) = (Vec::new(), Vec::new());
-    for arg in &args.proposed {
+    for arg in names {
         let mut found: Vec<_> = config.subjects.iter().filter(|subject| subject.name == *arg).collect();
         if found.is_empty() && !args.against.is_empty() {
             schemas.push(arg.clone());

@@ -9,7 +9,7 @@ use std::path::Path;
 use serde_json::Value;
 
 use super::super::InputError;
-use super::super::argument::{GitArg, local_path, split_tree};
+use super::super::argument::GitArg;
 use super::super::paths::relative_to_here;
 use super::repository::{Repositories, Repository};
 use super::revision::{commit, fetch_history, fetch_tags, main_remote, quote};
@@ -79,17 +79,6 @@ impl Base {
             .map_or(Ok(Vec::new()), |commit| changed_links_and_submodules(&repository, commit))?;
         let against = commit.map(|commit| format!("git:{commit}"));
         Ok(Self { proposed, against, description, notes })
-    }
-
-    /// Changes the path in an argument to the same path at the revision to check, if that is not the work tree.
-    pub fn at_revision(&self, arg: String) -> String {
-        let (is_tree, path) = split_tree(&arg);
-        match &self.proposed {
-            Some(revision) if path != "-" && !path.starts_with("git:") => {
-                format!("{}git:{revision}:{}", if is_tree { "tree:" } else { "" }, local_path(path))
-            }
-            _ => arg,
-        }
     }
 }
 
@@ -192,7 +181,7 @@ impl Search<'_> {
             return Err(error("this is the target branch, not the pull request").help(help));
         }
         if let Some(tag) = CheckedTag::find(self.repository, proposed.unwrap_or_default()) {
-            return self.previous_release(&tag.name, &head);
+            return self.previous_release(&tag.name, &head, is_named);
         }
         let target = self.target()?;
         // An explicit range. For `git push`, pre-commit also sets the name of the remote branch.
@@ -240,8 +229,8 @@ impl Search<'_> {
         self.without_commits(short, target.as_deref(), is_event("push"))
     }
 
-    /// Chooses the base in the build of a tag, which is usually a release. The previous one may be on another branch.
-    fn previous_release(&self, tag: &str, head: &str) -> Result<Choice, InputError> {
+    /// Chooses the base for a tag, which is usually a release. The previous one may be on another branch.
+    fn previous_release(&self, tag: &str, head: &str, is_named: bool) -> Result<Choice, InputError> {
         // Some projects publish each release as a commit without a parent.
         if self.is_first(head)? && self.repository.output(&["tag", "--no-contains", head])?.is_empty() {
             return Ok(nothing("this is the first commit"));
@@ -259,9 +248,14 @@ impl Search<'_> {
         let Some(Release { tag: previous, .. }) = current.previous(tags.lines().filter(|it| !is_alias(it)))
         else {
             let fetch = fetch_tags(self.repository, self.remote.as_deref().unwrap_or("origin"))?;
+            let first = if is_named {
+                "the first release needs no check"
+            } else {
+                "for the first release, use `--against git:HEAD`"
+            };
             let help = format!(
                 "fetch all tags with `{fetch}`; if the previous one is a pre-release or has another prefix, use `--against git:TAG`; \
-                 for the first release, use `--against git:HEAD`"
+                 {first}"
             );
             return Err(error(format!("cannot find the release before `{tag}`")).help(help));
         };

@@ -61,10 +61,15 @@ pub(super) fn find(
         (None, None) => None,
     };
     if let Some(start) = start.filter(|_| tags.is_empty()) {
-        notes.push(format!("there is nothing to compare: `{start}` is the first release that counts"));
+        let untagged = if own.is_none() { ", and this clone has no such tag yet" } else { "" };
+        notes.push(format!(
+            "there is nothing to compare: `{start}` is the first release that counts{untagged}"
+        ));
         return Ok(Vec::new());
     }
-    first.iter().try_for_each(|first| commit(repository, arg, first.tag).map(drop))?;
+    if let Some(first) = first.as_ref().filter(|_| own.is_none() || !tags.is_empty()) {
+        commit(repository, arg, first.tag)?;
+    }
     let Some(latest) = tags.last() else { return Err(no_tag(repository, arg, own.is_some())?) };
     if let Some(revision) = checked.filter(|_| own.is_none()) {
         notes.extend(distance_note(repository, latest.name, or_head(revision))?);
@@ -169,7 +174,8 @@ fn no_tag(repository: &Repository, arg: &GitArg<'_>, is_tag_checked: bool) -> Re
         format!("no {earlier}tag matches `{}`", wording::cut(arg.revision)),
     );
     if is_tag_checked && arg.revision.contains("..") {
-        return Ok(error.help("for a release in an older series, start at an earlier tag"));
+        return Ok(error
+            .help("for a release in an older series, start at an earlier tag; otherwise, fetch all tags"));
     }
     let prefixed = repository.output(&["tag", "--list", "--", &format!("*/{}", arg.revision)])?;
     if let Some((prefix, _)) =
