@@ -315,12 +315,10 @@ impl Parser {
         for (id, found) in self.schema.types.iter().enumerate() {
             let Kind::Reference(name) = &found.kind else { continue };
             let Some(target) = self.complete.get(&**name) else {
-                // A long namespace makes all names look similar.
-                let is_similar = |other: &&str| {
-                    wording::nearest(last_part(name), [last_part(other)].into_iter()).is_some()
-                };
-                let nearest =
-                    wording::nearest(name, self.complete.keys().map(|name| &**name)).filter(is_similar);
+                // A long namespace would make all names look similar.
+                let names = || self.complete.keys().map(|name| &**name);
+                let short = wording::nearest(last_part(name), names().map(last_part));
+                let nearest = names().filter(|name| Some(last_part(name)) == short).min();
                 let hint = nearest.map(|name| format!("; did you mean `{}`?", wording::cut(name)));
                 let name = wording::cut(name);
                 return error(found.at, format!("type `{name}` {NOT_DEFINED}{}", hint.unwrap_or_default()));

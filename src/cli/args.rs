@@ -231,7 +231,7 @@ pub(super) struct Matrix {
     pub(super) history: HistoryArgs,
 }
 
-/// Show a schema as protoward reads it.
+/// Show a Protobuf schema as protoward reads it.
 #[derive(Debug, Args)]
 #[command(after_long_help = examples::INSPECT)]
 pub(super) struct Inspect {

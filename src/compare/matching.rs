@@ -41,7 +41,7 @@ pub struct Matches {
     pub starts: Vec<Start>,
     /// Existing messages without a counterpart.
     pub removed: Vec<MessageId>,
-    /// If two single files have no name in common, their first messages, provided that most of their fields are the same.
+    /// If two single files have no name in common, their only messages, provided that one looks like a later version of the other.
     pub renamed: Option<Start>,
     /// Pairs of an existing and a proposed enum.
     pub enums: Vec<[EnumId; 2]>,
@@ -91,18 +91,20 @@ impl Matches {
 }
 
 fn renamed_message(sides: [&FileSet; 2]) -> Option<Start> {
-    let first = |files: &FileSet| {
+    let only = |files: &FileSet| {
         let pool = files.pool();
-        pool.message_ids().find(|id| {
-            files.own() == [pool[*id].file] && pool[*id].parent.is_none() && !pool.is_incomplete(*id)
-        })
+        let mut own =
+            pool.message_ids().filter(|id| files.own() == [pool[*id].file] && pool[*id].parent.is_none());
+        own.next().filter(|id| own.next().is_none() && !pool.is_incomplete(*id))
     };
-    let pair = [first(sides[0])?, first(sides[1])?];
+    let pair = [only(sides[0])?, only(sides[1])?];
     let [old, new] = [0, 1].map(|side| &sides[side].pool()[pair[side]]);
-    let kept = old.fields.iter().filter(|was| new.field(was.number).is_some_and(|is| is.name == was.name));
-    // Many unrelated messages start with the same field.
-    (2 * kept.count() > old.fields.len().max(new.fields.len()).max(2))
-        .then_some(Start { pair, replaced: None })
+    let has_same_package = sides[0].pool()[old.file].package == sides[1].pool()[new.file].package;
+    let keeps_fields =
+        old.fields.iter().all(|was| new.field(was.number).is_some_and(|is| is.name == was.name));
+    // Many unrelated messages start with the same few fields.
+    let is_mostly_old = 2 * old.fields.len() > new.fields.len().max(2);
+    (has_same_package && keeps_fields && is_mostly_old).then_some(Start { pair, replaced: None })
 }
 
 /// A message or service.

@@ -55,7 +55,7 @@ pub(super) fn compare(
             }
             for problem in problems {
                 let is_older = age > 0 && component.is_none();
-                let own_help = help(&problem, existing, (strategy, comparison.direction), is_older);
+                let own_help = help(&problem, existing, strategy, comparison.direction, is_older);
                 let mut finding =
                     Finding { own_help, ..finding(problem, [existing, proposed], &comparison, strategy) };
                 finding.released_in = released.map(|latest| version_name(&latest.label, None));
@@ -70,7 +70,8 @@ pub(super) fn compare(
 fn help(
     problem: &Problem,
     existing: &StoredSchema,
-    (strategy, direction): (Strategy, Direction),
+    strategy: Strategy,
+    direction: Direction,
     is_older: bool,
 ) -> Option<&'static str> {
     Some(match (problem.kind, direction) {
@@ -100,6 +101,9 @@ fn help(
         }
         (ProblemKind::UnknownSymbol, _) if existing.schema_type().is_json() => {
             "keep all symbols; to add one, upgrade readers first (BACKWARD): a `default` does not apply to JSON data"
+        }
+        (ProblemKind::UnknownSymbol, Direction::Forward) if existing.data().is_some() => {
+            "upgrade readers first, and use BACKWARD; Pulsar does not store a version that only adds an enum's `default`"
         }
         (ProblemKind::UnreadableUnionMember, Direction::Forward) => {
             "keep the type; to add a member, upgrade readers first and use BACKWARD"

@@ -9,7 +9,7 @@ use super::element::describe;
 use super::{Comparison, Finding, Occurrence, Report, Strategy, Subject, Verdict};
 use crate::compare::{Reading, Violation};
 use crate::example::Evidence;
-use crate::rules::{Facts, next_number};
+use crate::rules::{Facts, field_number_changed, next_number};
 use crate::schema::{ElementId, Pool};
 use crate::source::{InputError, Location};
 
@@ -164,8 +164,23 @@ impl Collector {
             let error = InputError::new("too-many-findings", &self.subject.proposed, message);
             self.subject.add_errors([error.help("check one directory at a time to see them")]);
         }
+        help_with_renumbered_fields(&mut self.subject.findings);
         separate_numbers(&mut self.subject.findings);
         self.subject
+    }
+}
+
+/// A field that moved to the number of another one needs its old number, not a new one.
+fn help_with_renumbered_fields(findings: &mut [Finding]) {
+    let (moved, others): (Vec<_>, Vec<_>) =
+        findings.iter_mut().partition(|it| it.rule == Some(&field_number_changed::RULE));
+    let moved: HashSet<&str> = moved.iter().map(|it| &*it.element).collect();
+    for finding in
+        others.into_iter().filter(|it| it.change.old_name.is_some() && moved.contains(&*it.element))
+    {
+        finding.own_help =
+            Some("change this field back to its old number, and reserve the numbers of removed fields");
+        finding.change.new_field = None;
     }
 }
 

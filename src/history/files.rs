@@ -50,7 +50,7 @@ pub fn check(
         let version = Version { number: input.version, label: input.label.clone() };
         let found = compare([old, files], &version, None, strategy, &mut collector);
         // In git, both sides are the same files, so everything may have been replaced.
-        if found.have_nothing_in_common() && !input.label.contains("git:") && files.broken().is_empty() {
+        if found.have_nothing_in_common() && !input.is_from_git() && files.broken().is_empty() {
             let existing = version_name(&input.label, input.version);
             let message = format!(
                 "the schema has no message or service in common with {existing}, so nothing was compared"
@@ -99,7 +99,7 @@ fn add_releases(latest: &Input, proposed: &Pool, matches: &Matches, findings: &m
         findings.iter_mut().filter(|finding| !finding.occurrences.iter().any(is_affected)).collect();
     let Some(files) = latest.files().filter(|_| !released.is_empty()) else { return };
     let pairs: HashMap<MessageId, MessageId> =
-        matches.starts.iter().map(|it| (it.pair[1], it.pair[0])).collect();
+        matches.starts.iter().chain(&matches.renamed).map(|it| (it.pair[1], it.pair[0])).collect();
     // Imported messages are not matched.
     let by_name: HashMap<&str, MessageId> =
         files.pool().message_ids().map(|id| (&*files.pool()[id].name, id)).collect();

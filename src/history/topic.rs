@@ -396,8 +396,8 @@ pub(super) fn not_reconstructed(
         finding.own_help = Some("download this version again, with the schemas that it references");
     } else if schema.data().is_some_and(|data| memchr::memmem::find(data, b"urn:jsonschema:").is_some()) {
         finding.own_help = Some(
-            "this is Jackson's old format; a broker with `schemaJsonAllowLegacyJacksonFormat` lets any \
-             Avro-style schema replace it, unless the strategy is transitive",
+            "this is Jackson's old format, which brokers read only with `schemaJsonAllowLegacyJacksonFormat`; \
+             docs/pulsar.md says what can be checked",
         );
     } else if existing.is_some() && !why.unsupported {
         finding.own_help = Some(

@@ -25,6 +25,17 @@ impl TopicCheck<'_> {
         if self.operation == Some(Operation::Register) && !subject.findings.is_empty() {
             subject.notes.extend(self.almost_registered());
         }
+        if self.operation == Some(Operation::Consume)
+            && self.registered.iter().rev().skip(1).any(|it| it.is_stored_as(self.proposed))
+        {
+            for finding in
+                subject.findings.iter_mut().filter(|it| it.occurrences.iter().any(|it| it.impact.is_some()))
+            {
+                finding.own_help = Some(
+                    "this consumer uses an earlier version of the topic's schema: check whether the latest one works",
+                );
+            }
+        }
         let is_undecided = |it: &Finding| it.verdict == Verdict::Undecided && it.rule.is_some();
         if self.operation.is_some() && subject.findings.iter().any(is_undecided) {
             let is_old = |it: &Occurrence| it.schema() == Some("existing");

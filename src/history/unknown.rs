@@ -44,14 +44,13 @@ pub fn report_unknown_types(proposed: &FileSet, existing: &[&Input], subject: &m
         });
         let Some((version, file)) = found.filter(|_| !proposed.is_excluded(proposed.pool().file(user)))
         else {
-            let is_old_news = older.last().is_some_and(|(input, old, used, _)| {
+            let is_unchanged = older.last().is_some_and(|(input, old, used, _)| {
                 let has_same_text = || proposed.text(file).is_some_and(|text| old.text(file) == Some(text));
+                let was_unknown = input.is_from_git() && used.contains_key(&(name, file));
                 old.is_skipped(file)
-                    || input.label.contains("git:")
-                        && used.contains_key(&(name, file))
-                        && *is_unedited.entry(file).or_insert_with(has_same_text)
+                    || (was_unknown && *is_unedited.entry(file).or_insert_with(has_same_text))
             });
-            if !is_old_news {
+            if !is_unchanged {
                 unknown.entry(name).or_insert_with(place);
             }
             continue;

@@ -74,17 +74,15 @@ fn between(existing: &StoredSchema, proposed: &StoredSchema, readers: Readers) -
                 format!("`{old}` was removed from a union, so it is read as `{new}`"),
                 "keep it as long as old data contains it",
             ),
-            SilentKind::RecordRenamed if readers.old && old.contains('.') => (
-                format!("record `{old}` was renamed to `{new}`"),
-                "keep the old name, or add it with its namespace to `aliases` and upgrade readers first (BACKWARD)",
-            ),
-            SilentKind::RecordRenamed if !old.contains('.') && new.contains('.') => (
-                format!("record `{old}` was renamed to `{new}`"),
-                "if it is the same record, add the old name to `aliases`, with a dot in front",
-            ),
             SilentKind::RecordRenamed => (
                 format!("record `{old}` was renamed to `{new}`"),
-                "if it is the same record, add the old name with its namespace to `aliases`; otherwise, keep the old one",
+                if readers.old {
+                    "keep the old name, or upgrade readers first (BACKWARD)"
+                } else if !old.contains('.') && new.contains('.') {
+                    "if it is the same record, add the old name to `aliases`, with a dot in front"
+                } else {
+                    "if it is the same record, add the old name with its namespace to `aliases`; otherwise, keep the old one"
+                },
             ),
             SilentKind::Inexact => (
                 format!("`{element}` changed from {old} to {new}, which cannot hold every old value exactly"),

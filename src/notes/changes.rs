@@ -8,7 +8,7 @@ use foldhash::{HashMap, HashMapExt, HashSet};
 use super::Note;
 use crate::rules::next_number;
 use crate::schema::element::Aspect;
-use crate::schema::{ElementId, EnumId, EnumValue, Field, File, MessageId, Pool, Reserved, Schema};
+use crate::schema::{ElementId, EnumId, EnumValue, Field, File, MessageId, Pool, Reserved, Target};
 use crate::source::Location;
 use crate::wording;
 
@@ -123,10 +123,14 @@ pub(super) fn find<'p>(
     pairs.filter_map(|(old, new)| Change::new(old, new, has_older)).collect()
 }
 
-/// Like [`find`], for a root message with a new name.
-pub(super) fn of_root([latest, proposed]: [&Schema; 2], has_older: bool) -> Option<Change<'_>> {
-    let [old, new] = [latest, proposed].map(|schema| Type::of_message(schema.pool(), schema.root()));
-    Change::new(old, new, has_older)
+/// Like [`find`], for a type with a new name.
+pub(super) fn of_renamed(pools: [&Pool; 2], pair: [Target; 2], has_older: bool) -> Option<Change<'_>> {
+    let [old, new] = [0, 1].map(|side| match pair[side] {
+        Target::Message(id) => Some(Type::of_message(pools[side], id)),
+        Target::Enum(id) => Some(Type::of_enum(pools[side], id)),
+        Target::Scalar => None,
+    });
+    Change::new(old?, new?, has_older)
 }
 
 /// Looks up earlier uses of numbers and names. `older` are the versions before the latest, newest first. They are only read if

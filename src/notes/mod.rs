@@ -157,12 +157,27 @@ pub fn of_files(
     let enums = matches.enums.iter().copied().chain(imported_enums);
     let mut changes =
         changes::find(latest.pool(), new, messages.chain(imported_messages), enums, !older.is_empty());
+    let pools = [&**latest.pool(), new];
+    let unmatched = replaced::unmatched_types(pools, matches);
+    let renamed = replaced::renamed(&unmatched, pools)
+        .into_iter()
+        .chain(matches.renamed.map(|it| it.pair.map(Target::Message)));
+    let matched = changes.len();
+    changes.extend(renamed.filter_map(|pair| changes::of_renamed(pools, pair, !older.is_empty())));
     let pool = |it: &Input| Some((version_name(&it.label, it.version), Arc::clone(it.files()?.pool())));
     changes::search(&mut changes, older.iter().copied().rev().filter_map(pool));
     let mut out = removed::notes(latest, proposed, matches);
     out.extend(renamed_packages(latest.pool(), proposed, matches));
-    out.extend(replaced::notes(latest.pool(), proposed, matches));
-    out.extend(notes(&changes, reported, &|element| proposed.locate(element)));
+    out.extend(replaced::notes(latest.pool(), proposed, &unmatched));
+    let [of_matched, of_renamed] = [&changes[..matched], &changes[matched..]]
+        .map(|changes| notes(changes, reported, &|element| proposed.locate(element)));
+    out.extend(of_matched);
+    // `TYPE_REPLACED` already says what a renamed type lacks.
+    out.extend(
+        of_renamed
+            .into_iter()
+            .filter(|note| matches!(note.topic, Some("FIELD_NUMBER_REUSED" | "ENUM_VALUE_NUMBER_REUSED"))),
+    );
     out
 }
 
@@ -274,7 +289,13 @@ pub fn of_topic(
     let renamed = removed::renamed_root(&old, &new).filter(|_| !reported.contains(new.root_name()));
     let renamed =
         renamed.map(|note| Note { location: proposed.locate(ElementId::Message(new.root())), ..note });
-    let root = renamed.as_ref().and_then(|_| changes::of_root([&old, &new], !older.is_empty()));
+    let root = renamed.as_ref().and_then(|_| {
+        changes::of_renamed(
+            [old.pool(), new.pool()],
+            [old.root(), new.root()].map(Target::Message),
+            !older.is_empty(),
+        )
+    });
     let (messages, enums) = used_types([old.pool(), new.pool()], [&[old.root()], &[new.root()]]);
     let mut changes =
         changes::find(old.pool(), new.pool(), messages.into_iter(), enums.into_iter(), !older.is_empty());

@@ -42,7 +42,7 @@ pub(super) fn notes(existing: &FileSet, proposed: &FileSet, matches: &Matches) -
                 (format!(", but `{}` has the same fields", it.name), KEEP_NAME.to_owned())
             }
             Some(it) if matches.renamed.is_some_and(|start| Some(start.pair[1]) == successor) => {
-                (format!(", and is compared with the new `{}`", it.name), KEEP_NAME.to_owned())
+                (format!(", or renamed to `{}`", it.name), KEEP_NAME.to_owned())
             }
             Some(it) => (
                 format!(", and the new `{}` has different fields", it.name),

@@ -10,7 +10,7 @@ use crate::schema::{ElementId, Enum, Field, Message, Pool, Target};
 use crate::source::FileSet;
 use crate::wording;
 
-pub(super) fn notes(old: &Pool, proposed: &FileSet, matches: &Matches) -> Vec<Note> {
+pub(super) fn notes(old: &Pool, proposed: &FileSet, unmatched: &[(ElementId, [Target; 2])]) -> Vec<Note> {
     let new = &**proposed.pool();
     // Many fields may use the same large messages.
     let mut known: HashMap<[Target; 2], Option<String>> = HashMap::default();
@@ -18,10 +18,34 @@ pub(super) fn notes(old: &Pool, proposed: &FileSet, matches: &Matches) -> Vec<No
         let change = known.entry(pair).or_insert_with(|| describe([old, new], pair)).as_ref()?;
         let element = new.full_name(user);
         let message = format!("`{element}` changed {change}");
-        let help = "keep the old type while other programs rely on it; if you only renamed it, reserve the numbers that it lost".to_owned();
+        let help = "keep the old type while other programs rely on it; if you renamed it, reserve what you removed from it".to_owned();
         Some(Note { location: proposed.locate(user), ..Note::new(TYPE_REPLACED, element, message, help) })
     };
-    unmatched_types([old, new], matches).into_iter().filter_map(note).collect()
+    unmatched.iter().copied().filter_map(note).collect()
+}
+
+/// The pairs in which the old type no longer exists, and the new one did not exist before. Each type is in one pair at most.
+pub(super) fn renamed(unmatched: &[(ElementId, [Target; 2])], pools: [&Pool; 2]) -> Vec<[Target; 2]> {
+    if unmatched.is_empty() {
+        return Vec::new();
+    }
+    let [mut old_names, mut new_names] = pools.map(|pool| {
+        pool.messages
+            .iter()
+            .map(|it| &*it.name)
+            .chain(pool.enums.iter().map(|it| &*it.name))
+            .collect::<HashSet<_>>()
+    });
+    let is_renamed = |pair: &[Target; 2]| match *pair {
+        [Target::Message(was), Target::Message(is)] => {
+            new_names.insert(&pools[0][was].name) && old_names.insert(&pools[1][is].name)
+        }
+        [Target::Enum(was), Target::Enum(is)] => {
+            new_names.insert(&pools[0][was].name) && old_names.insert(&pools[1][is].name)
+        }
+        _ => false,
+    };
+    unmatched.iter().map(|(_, pair)| *pair).filter(is_renamed).collect()
 }
 
 /// Describes the change from one type to another, unless the new type has everything that the old one had.
@@ -46,7 +70,7 @@ fn describe([old, new]: [&Pool; 2], pair: [Target; 2]) -> Option<String> {
 }
 
 /// The proposed fields and methods whose type is not matched with the old one, and both types.
-fn unmatched_types([old, new]: [&Pool; 2], matches: &Matches) -> Vec<(ElementId, [Target; 2])> {
+pub(super) fn unmatched_types([old, new]: [&Pool; 2], matches: &Matches) -> Vec<(ElementId, [Target; 2])> {
     let mut predecessors = vec![None; new.messages.len()];
     for Start { pair, .. } in matches.starts.iter().filter(|start| start.replaced.is_none()) {
         predecessors[pair[1].0 as usize] = Some(pair[0]);

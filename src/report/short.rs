@@ -26,3 +26,15 @@ pub fn write(report: &Report, style: Style, out: &mut dyn io::Write) -> io::Resu
     }
     Ok(())
 }
+
+/// Writes the notes that are not about a change. They may say that less was compared than the user expects.
+///
+/// # Errors
+///
+/// If `out` cannot be written.
+pub fn write_run_notes(report: &Report, style: Style, out: &mut dyn io::Write) -> io::Result<()> {
+    let entries = entries::without_repeats(report).concat();
+    let mut notes =
+        entries.iter().filter(|entry| matches!(entry.what, What::Note(note) if note.topic.is_none()));
+    notes.try_for_each(|entry| writeln!(out, "{}", text::line(entry, style)))
+}

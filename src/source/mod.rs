@@ -120,6 +120,11 @@ enum Content {
 }
 
 impl Input {
+    /// Whether it was read from a commit or from the index.
+    pub fn is_from_git(&self) -> bool {
+        argument::split_tree(&self.label).1.starts_with("git:")
+    }
+
     fn new(label: &str, version: Option<u64>, content: Content) -> Self {
         Self { label: label.to_owned(), version, notes: Vec::new(), content }
     }

@@ -211,7 +211,7 @@ fn tag_builds_see_through_floating_tags() {
     s.git("repo", &["tag", "v1.1"]);
     s.check_with("repo", &[], &[("CI_COMMIT_TAG", "v1")]).is(1, &["v1.0.0"]);
     s.check_with("repo", &["--against=git:v1.1.0..v*"], &[("CI_COMMIT_TAG", "v1.1.0")])
-        .is(0, &["first release"]);
+        .is(0, &["the history starts"]);
     s.check("repo", &["git:v1.0.0", "--against=git:v*"]).is(0, &["nothing to compare"]);
     s.check("repo", &["git:refs/tags/v1.1.0", "--against=git:v*"]).is(1, &["v1.0.0"]);
     s.commit(&[]);
@@ -379,10 +379,9 @@ fn a_named_tag_is_checked_like_its_build() {
 fn a_history_can_start_at_the_next_major_version() {
     let s = releases(&[("v1.0", "int32"), ("v2.0-rc1", "string")]);
     let args = ["--against", "git:v2.0..v*"];
-    s.check("repo", &args).is(0, &["the first release that counts"]);
-    s.check_with("repo", &args, &[("CI_COMMIT_TAG", "v2.0-rc1")]).is(0, &["the first release that counts"]);
+    s.check("repo", &args).is(0, &["the history starts at `v2.0`"]);
+    s.check_with("repo", &args, &[("CI_COMMIT_TAG", "v2.0-rc1")]).is(0, &["the history starts at `v2.0`"]);
     s.check("repo", &["--against", "git:v20..v*"]).is(2, &["unknown revision"]);
-    s.git("repo", &["tag", "v2.0"]);
     s.check_with("repo", &args, &[("CI_COMMIT_TAG", "v1.1")]).is(2, &["an older series"]);
 }
 
@@ -442,4 +441,35 @@ fn subjects_apply_to_a_named_tag() {
 fn a_matrix_prefers_reasons_that_affect_values() {
     let s = releases(&[("v1", "string"), ("v2", "bytes"), ("v3", "string")]);
     s.run("repo", &["matrix", "git:v*"], &[]).is(0, &["cannot read"]).lacks("no value is affected");
+}
+
+#[test]
+fn named_revisions_are_never_compared_with_the_wrong_release() {
+    let s = releases(&[("v1.0", "int32"), ("v1.1", "string"), ("v1.2", "string")]);
+    s.check("repo", &["git:v1.2", "git:v1.1"]).is(2, &["different revisions"]);
+    s.check_with("repo", &["git:HEAD~1"], &[("CI_COMMIT_TAG", "v1.2")]).is(2, &["already contains"]);
+    s.check("repo", &["--against", "git:v2.1..v*"]).is(2, &["unknown revision"]);
+    s.check("repo", &["--against", "git:v2..v*", "--format=short"]).is(0, &["nothing to compare"]);
+    s.check("repo", &["git:v1.2", "--strategy=FULL_TRANSITIVE"]).is(0, &["`_TRANSITIVE` has no effect"]);
+    s.write("repo/protoward.toml", "subject = [{ name = 'a', proposed = 'rec.proto' }]");
+    s.write("repo/rec.proto", &rec("bool"));
+    s.check("repo", &["rec.proto", "git:v1.2", "--against", "git:v1.1"]).is(1, &["to bool"]);
+}
+
+#[test]
+fn a_renumbered_field_needs_its_old_number() {
+    let s = Scratch::with_repository();
+    s.commit(&[("m.proto", "message M { optional bytes a = 1; optional bool b = 2; }")]);
+    s.write("repo/m.proto", "message M { optional bool b = 1; }");
+    s.check("repo", &[]).is(1, &["TYPE_CHANGED", "back to its old number"]).lacks("a new number");
+}
+
+#[test]
+fn renaming_a_type_does_not_hide_a_reused_number() {
+    let s = Scratch::with_repository();
+    let old = "syntax = 'proto3'; message M { E e = 1; A a = 2; } enum E { U = 0; reserved 5; } message A { reserved 1; }";
+    let new = "syntax = 'proto3'; message M { F e = 1; B a = 2; } enum F { U = 0; X = 5; } message B { bool x = 1; }";
+    s.commit(&[("m.proto", old)]);
+    s.write("repo/m.proto", new);
+    s.check("repo", &[]).is(0, &["`F.X` uses number 5", "`B.x` uses number 1"]);
 }

@@ -16,7 +16,7 @@ use crate::notes;
 use crate::report::Format;
 use crate::source::{
     FileSet, Input, InputError, InputType, MaxSize, Options, Stdin, follows_proposed, is_hook, moved_source,
-    under, untracked_source, version_name, with_changed_avro,
+    revision_of, under, untracked_source, version_name, with_changed_avro,
 };
 
 /// Proposed schemas that share a history and settings.
@@ -234,6 +234,13 @@ impl Job {
             if may_be_registered || self.strategy.parse().is_ok_and(Strategy::is_transitive) {
                 subject.notes.extend(history.only_latest().map(Note::about_run));
             }
+            if self.compared_with.is_some()
+                && !history.versions.is_empty()
+                && self.strategy.parse().is_ok_and(Strategy::is_transitive)
+            {
+                let text = "`_TRANSITIVE` has no effect with a single old version; to compare with all releases, add `--against 'git:v*'`";
+                subject.notes.push(Note::about_run(text));
+            }
             let is_new = history.is_new || self.against.is_empty();
             if history.versions.is_empty() && history.errors.is_empty() && !is_new && self.operation.is_none()
             {
@@ -294,7 +301,10 @@ impl Job {
         if self.name.is_none() || has_suggestion {
             return Err(error);
         }
-        Err(error.help("correct the path in protoward.toml, or remove the subject"))
+        Err(error.help(match revision_of(proposed) {
+            Some(_) => "if this subject was added later, name the others: `protoward check NAME… git:REF`",
+            None => "correct the path in protoward.toml, or remove the subject",
+        }))
     }
 
     /// Whether it is fine if the repository has no `.proto` files: in a hook, which must not block other commits.

@@ -99,6 +99,10 @@ impl Jobs {
             let path = if path.is_dir() { path } else { path.parent().unwrap_or(path) };
             let place = if path.exists() { path } else { &directory };
             let named = revision_of(&job.proposed[0]);
+            if job.proposed.iter().any(|arg| revision_of(arg) != named) {
+                let help = "put `--against` before the older one, or check one at a time";
+                return Err(Error::Usage(format!("these schemas are from different revisions: {help}")));
+            }
             let base = match bases.entry((repository_top(place), named.map(str::to_owned))) {
                 Entry::Occupied(known) => known.into_mut(),
                 Entry::Vacant(new) => new.insert(Base::find(place, named, repositories)?),
@@ -187,13 +191,16 @@ fn refuse_missing_directories(config: &Config, project: &Project, jobs: &[Job]) 
     if errors.is_empty() { Ok(()) } else { Err(Error::Settings(errors)) }
 }
 
-/// Like [`select`], but a single `git:REF` among the arguments says at which revision the subjects are checked.
+/// Like [`select`], but a single `git:REF` beside the names of subjects says at which revision they are checked.
 fn select_at_revision(args: &Check, config: &Config, project: &Project) -> Result<Vec<Job>, Error> {
     let (revisions, others): (Vec<_>, Vec<_>) =
         args.proposed.iter().cloned().partition(|arg| follows_proposed(arg));
     let revision =
         if let ([only], [_, ..]) = (&revisions[..], &config.subjects[..]) { revision_of(only) } else { None };
-    let Some(revision) = revision else { return select(&args.proposed, args, config, project) };
+    let is_subject = |arg: &String| config.subjects.iter().any(|subject| subject.name == *arg);
+    let Some(revision) = revision.filter(|_| others.iter().all(is_subject)) else {
+        return select(&args.proposed, args, config, project);
+    };
     let mut jobs = select(&others, args, config, project)?;
     for job in &mut jobs {
         job.proposed = match &job.proposed[..] {

@@ -407,6 +407,9 @@ fn write_report(report: &Report, args: &Check, streams: &mut Streams<'_>, termin
             let _ = text::write_summary(report, style, &mut details);
         }
     }
+    if args.format == Format::Short && !args.output.quiet {
+        let _ = report::short::write_run_notes(report, style, &mut details);
+    }
     let exit = exit(report);
     let result = render(args.format, report, args.output.style(terminal));
     let mut out = args.output.write(&details, &result, exit, streams);

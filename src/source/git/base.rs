@@ -181,7 +181,7 @@ impl Search<'_> {
             return Err(error("this is the target branch, not the pull request").help(help));
         }
         if let Some(tag) = CheckedTag::find(self.repository, proposed.unwrap_or_default()) {
-            return self.previous_release(&tag.name, &head, is_named);
+            return self.previous_release(&tag, &head);
         }
         let target = self.target()?;
         // An explicit range. For `git push`, pre-commit also sets the name of the remote branch.
@@ -221,7 +221,7 @@ impl Search<'_> {
             let description = format!("{short}, where this branch left {from}");
             return Ok((Some(short), description));
         }
-        if is_named && !is_ci() {
+        if is_named && !(is_ci() && self.commit("HEAD")?.as_ref() == Some(&head)) {
             let message =
                 format!("`{from}` already contains `{head_name}`, so there is nothing to compare it with");
             return Err(error(message).help(format!("name an earlier commit: `--against git:{head_name}~1`")));
@@ -230,7 +230,8 @@ impl Search<'_> {
     }
 
     /// Chooses the base for a tag, which is usually a release. The previous one may be on another branch.
-    fn previous_release(&self, tag: &str, head: &str, is_named: bool) -> Result<Choice, InputError> {
+    fn previous_release(&self, checked: &CheckedTag<'_>, head: &str) -> Result<Choice, InputError> {
+        let tag = &checked.name;
         // Some projects publish each release as a commit without a parent.
         if self.is_first(head)? && self.repository.output(&["tag", "--no-contains", head])?.is_empty() {
             return Ok(nothing("this is the first commit"));
@@ -248,10 +249,10 @@ impl Search<'_> {
         let Some(Release { tag: previous, .. }) = current.previous(tags.lines().filter(|it| !is_alias(it)))
         else {
             let fetch = fetch_tags(self.repository, self.remote.as_deref().unwrap_or("origin"))?;
-            let first = if is_named {
-                "the first release needs no check"
-            } else {
+            let first = if checked.is_built {
                 "for the first release, use `--against git:HEAD`"
+            } else {
+                "the first release needs no check"
             };
             let help = format!(
                 "fetch all tags with `{fetch}`; if the previous one is a pre-release or has another prefix, use `--against git:TAG`; \

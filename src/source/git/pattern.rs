@@ -8,6 +8,7 @@ use super::super::argument::GitArg;
 use super::repository::Repository;
 use super::revision::{commit, fetch_tags, main_remote, or_head, snapshot};
 use super::snapshot::Snapshot;
+use super::sources::{is_avro, is_source};
 use super::tags::{CheckedTag, Release};
 use crate::wording;
 
@@ -49,22 +50,12 @@ pub(super) fn find(
     args.extend(["--", pattern]);
     let listed = repository.output(&args)?;
     let tags = releases(&listed, first.as_ref(), current.as_ref(), notes);
-    let is_shallow = repository.is_shallow()?;
-    let start = match (&first, &own) {
-        (Some(first), Some(own)) => is_start_of(first, own).then_some(first.tag),
-        (Some(first), None) => {
-            (checked.is_some() && !is_shallow && is_next_major(first, &listed)).then_some(first.tag)
-        }
-        // In the build of a tag, the other tags may not have been fetched.
-        (None, Some(own)) => (own.revision != "HEAD" && !is_shallow && wording::matches(pattern, &own.name))
-            .then_some(&*own.name),
-        (None, None) => None,
-    };
-    if let Some(start) = start.filter(|_| tags.is_empty()) {
-        let untagged = if own.is_none() { ", and this clone has no such tag yet" } else { "" };
-        notes.push(format!(
-            "there is nothing to compare: `{start}` is the first release that counts{untagged}"
-        ));
+
+    if tags.is_empty()
+        && checked.is_some()
+        && let Some(why) = why_empty(repository, pattern, &listed, first.as_ref(), own.as_ref())?
+    {
+        notes.push(format!("there is nothing to compare: {why}"));
         return Ok(Vec::new());
     }
     if let Some(first) = first.as_ref().filter(|_| own.is_none() || !tags.is_empty()) {
@@ -80,7 +71,7 @@ pub(super) fn find(
             latest.name
         ));
     }
-    if is_shallow {
+    if repository.is_shallow()? {
         let command = fetch_tags(repository, main_remote(repository)?.as_deref().unwrap_or("origin"))?;
         notes.push(format!(
             "tags may be missing, because this clone is shallow: unless you already did, fetch them with `{command}`"
@@ -103,28 +94,54 @@ fn first_release<'t>(arg: &GitArg<'_>, tag: &'t str) -> Result<Release<'t>, Inpu
     })
 }
 
-/// Whether the checked tag is the first release, or one of its pre-releases.
-fn is_start_of(first: &Release<'_>, own: &CheckedTag<'_>) -> bool {
-    own.name
-        .strip_prefix(first.tag)
-        .is_some_and(|rest| !rest.starts_with(|c: char| c == '.' || c.is_ascii_digit()))
+/// Why it is normal that no tag is left. `None` if it may be a mistake, or if tags may not have been fetched.
+fn why_empty(
+    repository: &Repository,
+    pattern: &str,
+    listed: &str,
+    first: Option<&Release<'_>>,
+    own: Option<&CheckedTag<'_>>,
+) -> Result<Option<String>, InputError> {
+    Ok(match (first, own) {
+        (Some(first), Some(own)) => {
+            let is_start = Release::parse(&own.name).is_some_and(|own| own.numbers() == first.numbers())
+                || is_listed(repository, first.tag, "--points-at", own.revision)?;
+            is_start.then(|| format!("the history starts at `{}`", first.tag))
+        }
+        _ if repository.is_shallow()? => None,
+        (Some(first), None) => {
+            let previous = first.previous(listed.lines().filter_map(|line| Some(line.split_once(' ')?.1)));
+            let is_next_major =
+                previous.is_some_and(|it| first.numbers() == [it.numbers()[0].saturating_add(1)]);
+            is_next_major
+                .then(|| format!("the history starts at `{}`, and this clone has no such tag yet", first.tag))
+        }
+        (None, Some(own)) if !own.is_built && wording::matches(pattern, &own.name) => {
+            Some(format!("no matching tag comes before `{}`", own.name))
+        }
+        (None, _) => None,
+    })
 }
 
-/// Whether a release starts the next major version, so that it has no tag yet.
-fn is_next_major(first: &Release<'_>, listed: &str) -> bool {
-    let previous = first.previous(listed.lines().filter_map(|line| Some(line.split_once(' ')?.1)));
-    previous.is_some_and(|it| first.major() - it.major() == 1)
+/// Whether `git tag` lists a tag with a filter such as `--points-at`.
+fn is_listed(repository: &Repository, tag: &str, filter: &str, revision: &str) -> Result<bool, InputError> {
+    Ok(!repository
+        .output(&["tag", "--list", &format!("{filter}={revision}^{{commit}}"), "--", tag])?
+        .is_empty())
 }
 
 /// A note if the checked revision is not ahead of the latest release.
 fn distance_note(repository: &Repository, tag: &str, revision: &str) -> Result<Option<String>, InputError> {
-    let is_listed =
-        |option| repository.output(&["tag", "--list", option, revision, "--", tag]).map(|it| !it.is_empty());
-    Ok(if is_listed("--points-at")? {
+    let is_edited = || {
+        repository
+            .output(&["diff", "--name-only", "HEAD", "--"])
+            .is_ok_and(|files| files.lines().any(|file| is_source(file) || is_avro(file)))
+    };
+    Ok(if is_listed(repository, tag, "--points-at", revision)? && !is_edited() {
         Some(format!(
             "no commit follows `{tag}`; to check that release itself, name it: `protoward check git:{tag}`"
         ))
-    } else if !repository.is_shallow()? && is_listed("--no-merged")? {
+    } else if !repository.is_shallow()? && is_listed(repository, tag, "--no-merged", revision)? {
         Some(format!(
             "this branch does not contain `{tag}`: until it does, whatever that release added counts as removed here"
         ))

@@ -54,7 +54,11 @@ pub(in super::super) fn find(
         && !commit.starts_with(name)
         && Some(commit) == repository.object_id("HEAD")?
     {
-        notes.push(format!("`{name}` is the commit being built, so it is compared with itself; without `--against`, `protoward check` finds the previous one"));
+        let help = match repository.object_id(&format!("refs/tags/{name}"))? {
+            Some(_) => "to find breaks, name an earlier release with `--against`",
+            None => "without `--against`, `protoward check` finds the previous one",
+        };
+        notes.push(format!("`{name}` is the commit being built, so it is compared with itself; {help}"));
     }
     if found.len() > MAX_VERSIONS {
         let message = format!("matches more than {MAX_VERSIONS} versions");
@@ -168,7 +172,8 @@ fn missing_revision(
     // Names with different numbers are not typos.
     let branches = repository.output(&["for-each-ref", "--format=%(refname:short)", "refs/heads"])?;
     if revision.chars().all(char::is_alphabetic)
-        && let Some(branch) = wording::nearest(revision, branches.lines())
+        && let Some(branch) =
+            wording::nearest(if revision == "master" { "main" } else { revision }, branches.lines())
     {
         return Ok(error.help(format!("did you mean `{branch}`?")));
     }

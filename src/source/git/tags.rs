@@ -43,6 +43,8 @@ pub(super) struct CheckedTag<'r> {
     pub(super) name: String,
     /// Where its files are. A clone in CI may lack the tag itself.
     pub(super) revision: &'r str,
+    /// Whether CI builds it. Otherwise, the user named it.
+    pub(super) is_built: bool,
 }
 
 impl<'r> CheckedTag<'r> {
@@ -55,10 +57,12 @@ impl<'r> CheckedTag<'r> {
         };
         let name = revision.trim_start_matches("refs/").trim_start_matches("tags/");
         let is_tag = !name.is_empty() && list(&["--", name]).trim_end() == name;
-        let (name, revision) = if is_tag { (name.to_owned(), revision) } else { (built_tag()?, "HEAD") };
+        let commit = |revision: &str| repository.object_id(&format!("{revision}^{{commit}}")).ok();
+        let built = || built_tag().filter(|_| revision.is_empty() || commit(revision) == commit("HEAD"));
+        let (name, revision) = if is_tag { (name.to_owned(), revision) } else { (built()?, "HEAD") };
         let longer = list(&[&format!("--points-at={revision}^{{commit}}"), "--", &format!("{name}.*")]);
         let longest = longer.lines().filter_map(Release::parse).filter(|it| !it.is_prerelease()).max();
-        Some(Self { name: longest.map_or(name, |it| it.tag.to_owned()), revision })
+        Some(Self { name: longest.map_or(name, |it| it.tag.to_owned()), revision, is_built: !is_tag })
     }
 }
 
@@ -109,11 +113,15 @@ impl<'t> Release<'t> {
 
     /// Whether the version is a date, such as `v20250211`.
     pub(super) fn is_date(&self) -> bool {
-        self.major() >= 10_000_000
+        self.parts.first().is_some_and(|(number, ..)| *number >= 10_000_000)
     }
 
-    pub(super) fn major(&self) -> u64 {
-        self.parts.first().map_or(0, |part| part.0)
+    /// The numbers of the final release, without zeros at the end: `[2]` for `v2.0.0-rc1`.
+    pub(super) fn numbers(&self) -> Vec<u64> {
+        let dots = self.parts.iter().take_while(|(.., text)| *text == ".").count();
+        let mut numbers: Vec<u64> = self.parts.iter().take(dots + 1).map(|(number, ..)| *number).collect();
+        numbers.truncate(numbers.iter().rposition(|number| *number != 0).unwrap_or(0) + 1);
+        numbers
     }
 
     /// Whether this is the same release or a later one of the same product.
