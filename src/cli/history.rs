@@ -104,14 +104,7 @@ impl History {
     pub(super) fn add_avro_notes(&mut self, strategy: Strategy) {
         let stored = self.versions.iter().flatten().filter(|input| input.names_its_root());
         let schemas: Vec<_> = stored.filter_map(|input| input.topic(None).ok()).collect();
-        let mut in_pulsar = schemas
-            .iter()
-            .filter(|it| it.schema_type().is_avro() && it.data().is_some() && it.avro().is_ok());
-        self.notes.extend(in_pulsar.find_map(|schema| {
-            let (why, version) =
-                (schema.parse_avro(true).err()?.why, version_name(&schema.label, schema.version));
-            Some(format!("because of {version}, the broker cannot register new schemas: {why}"))
-        }));
+        self.notes.extend(notes::blocked_registration(&schemas));
         for pair in schemas
             .windows(2)
             .filter(|pair| pair[1].schema_type().is_avro() || pair[1].components().is_some())

@@ -57,7 +57,10 @@ impl AcceptedBreak {
             let alike = open().filter(|finding| finding.rule.is_some_and(|rule| rule.id == self.rule));
             let near = wording::nearest(&self.element, alike.map(|finding| &*finding.element));
             near.map_or_else(
-                || "remove it once the change is released, so that it does not hide a later break".to_owned(),
+                || {
+                    "remove it unless a check against older versions needs it: it could hide a later break"
+                        .to_owned()
+                },
                 |near| format!("did you mean `{near}`?"),
             )
         };

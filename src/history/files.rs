@@ -11,7 +11,7 @@ use crate::compare::{
 };
 use crate::notes;
 use crate::parallel;
-use crate::rules::{always_incompatible, method_removed, service_removed};
+use crate::rules::{always_incompatible, json_form_changed, method_removed, service_removed, type_changed};
 use crate::schema::{ElementId, EnumId, FileId, MessageId, Pool};
 use crate::source::{BrokenFile, FileSet, Input, InputError, is_test_or_third_party, version_name};
 use crate::wording;
@@ -79,7 +79,12 @@ pub fn check(
         let reported = subject.findings.iter().filter(|finding| finding.change.difference.is_none());
         let reported = reported.map(|finding| &*finding.element).collect();
         let found = notes::of_files(files, (latest, &matches), older, &reported).into_iter();
-        let broken: HashSet<_> = subject.findings.iter().map(|finding| Some(&finding.element)).collect();
+        let is_about_type = |it: &&Finding| {
+            it.change.difference.is_some()
+                || it.rule.is_some_and(|rule| [&type_changed::RULE, &json_form_changed::RULE].contains(&rule))
+        };
+        let broken: HashSet<_> =
+            subject.findings.iter().filter(is_about_type).map(|finding| Some(&finding.element)).collect();
         subject.notes.extend(
             found.filter(|it| {
                 it.topic != Some(notes::TYPE_REPLACED) || !broken.contains(&it.element.as_ref())

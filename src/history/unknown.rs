@@ -24,6 +24,7 @@ pub fn report_unknown_types(proposed: &FileSet, existing: &[&Input], subject: &m
             (input, files, users(files.pool()), LazyCell::new(|| declaring_files(files, proposed)))
         })
         .collect();
+    let current_files = LazyCell::new(|| declared(proposed).collect::<HashMap<_, _>>());
     let mut is_unedited = HashMap::default();
     let mut reported = HashSet::default();
     for ((name, file), user) in used {
@@ -62,6 +63,8 @@ pub fn report_unknown_types(proposed: &FileSet, existing: &[&Input], subject: &m
         let message = format!("cannot find `{}`, which exists in {version}", wording::cut(name));
         let help = if proto::bundled(file).is_some() {
             format!("add `import \"{file}\";`")
+        } else if let Some(file) = full_names().find_map(|name| current_files.get(&*name)) {
+            format!("import `{file}`, which declares it now")
         } else {
             format!(
                 "it was in `{file}`: restore that file, correct the name or the import, or add `-I DIR`; if another \

@@ -134,3 +134,13 @@ fn for_old_readers(change: SilentChange, proposed: &StoredSchema) -> Option<Note
     let note = Note::new(AVRO_VALUES_AFFECTED, element, message, help.to_owned());
     Some(Note { location: proposed.avro_location(places[0]), ..note })
 }
+
+/// A note if a version in Pulsar's registry has an invalid default.
+pub fn blocked_registration(versions: &[StoredSchema]) -> Option<String> {
+    let mut stored = versions.iter().filter(|it| it.schema_type().is_avro() && it.data().is_some());
+    stored.find_map(|schema| {
+        let why = schema.parse_avro(true).err().filter(|_| schema.avro().is_ok())?.why;
+        let version = version_name(&schema.label, schema.version);
+        Some(format!("because of {version}, the broker cannot register new schemas: {why}"))
+    })
+}

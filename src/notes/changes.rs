@@ -293,8 +293,11 @@ impl Change<'_> {
         let name_note = name_use.map(|last| {
             let topic = self.choose("FIELD_NAME_REUSED", "ENUM_VALUE_NAME_REUSED");
             let message = format!("`{element}` has number {number}, but its name {last}");
-            let lines = self.reserved(Vec::new(), &[name]);
-            Note::new(topic, element.clone(), message, format!("use a new name, and add `{lines}`"))
+            let help = match self.old_members.numbers.get(name) {
+                Some(number) => format!("change `{name}` back to number {number}"),
+                None => format!("use a new name, and add `{}`", self.reserved(Vec::new(), &[name])),
+            };
+            Note::new(topic, element.clone(), message, help)
         });
         number_note.into_iter().chain(name_note)
     }

@@ -18,6 +18,8 @@ use crate::schema::{ElementId, EnumId, FileId, MessageId, Pool, Target};
 use crate::source::{FileSet, Input, Location, StoredSchema, is_test_or_third_party, version_name};
 use changes::Change;
 
+pub use avro::blocked_registration;
+
 /// What a note can be about.
 #[derive(Debug)]
 pub struct NoteKind {

@@ -47,7 +47,7 @@ pub(super) fn notes(existing: &FileSet, proposed: &FileSet, matches: &Matches) -
             Some(it) => (
                 format!(", and the new `{}` has different fields", it.name),
                 format!(
-                    "if it was renamed or moved, compare the two: `--root {}` with the contract `wire`",
+                    "if it was renamed or moved, and no field or method uses it, compare the two: `--root {}` with the contract `wire`",
                     it.name
                 ),
             ),

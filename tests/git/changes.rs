@@ -473,3 +473,31 @@ fn renaming_a_type_does_not_hide_a_reused_number() {
     s.write("repo/m.proto", new);
     s.check("repo", &[]).is(0, &["`F.X` uses number 5", "`B.x` uses number 1"]);
 }
+
+#[test]
+fn another_finding_does_not_hide_a_replaced_type() {
+    let s = Scratch::with_repository();
+    let text =
+        |rpc| format!("message A {{ optional bool a = 1; }} message B {{}} service S {{ rpc Get{rpc}; }}");
+    s.commit(&[("s.proto", &text("(A) returns (B)"))]);
+    s.write("repo/s.proto", &text("(B) returns (stream B)"));
+    s.check("repo", &[]).is(1, &["METHOD_STREAMING_CHANGED", "TYPE_REPLACED"]);
+}
+
+#[test]
+fn a_range_of_releases_needs_all_tags() {
+    let s = releases(&[("v1.0", "int32")]);
+    s.git("repo", &["remote", "add", "origin", "../elsewhere"]);
+    s.check("repo", &["--against", "git:v1.4..v*"]).is(2, &["refs/tags/*"]);
+}
+
+#[test]
+fn an_outdated_import_names_the_new_file() {
+    let s = Scratch::with_repository();
+    s.commit(&[
+        ("a.proto", "import 'b.proto'; message A { optional B b = 1; }"),
+        ("b.proto", "message B {}"),
+    ]);
+    s.git("repo", &["mv", "b.proto", "c.proto"]);
+    s.check("repo", &[]).is(2, &["import `c.proto`"]);
+}

@@ -367,6 +367,7 @@ impl Job {
                     let reported = subject.findings.iter().map(|finding| &*finding.element).collect();
                     let readers = self.strategy.parse().map(Strategy::readers).unwrap_or_default();
                     subject.notes.extend(notes::of_topic(proposed, &registered, &reported, readers));
+                    subject.notes.extend(notes::blocked_registration(&registered).map(Note::about_run));
                 }
                 subject
             }

@@ -180,6 +180,9 @@ fn missing_revision(
     let Some(remote) = main_remote(repository)?.filter(|_| !revision.starts_with('-')) else {
         return Ok(error);
     };
+    if arg.is_pattern() {
+        return Ok(error.help(format!("fetch all tags with `{}`", fetch_tags(repository, &remote)?)));
+    }
     // `main` in `main~2`
     let name = revision.split(['~', '^']).next().unwrap_or_default();
     let name = name.strip_prefix("refs/remotes/").unwrap_or(name);
