@@ -132,7 +132,7 @@ pub fn accept(subjects: &mut [Subject], accepted: &[AcceptedBreak]) -> Vec<Note>
                 note.topic == Some(it.rule) && note.element.as_ref() == Some(&it.element)
             };
             if let Some(at) = accepted.iter().position(is_it) {
-                (note.is_denied, is_used[at]) = (false, true);
+                (note.is_denied, note.is_accepted, is_used[at]) = (false, true, true);
                 note.message = format!("{} (accepted: {})", note.message, accepted[at].reason);
                 note.help = None;
             }

@@ -121,6 +121,8 @@ pub struct Note {
     pub location: Option<Location>,
     /// Whether it fails the check.
     pub is_denied: bool,
+    /// Whether an entry in `protoward.toml` accepts it.
+    pub is_accepted: bool,
 }
 
 impl Note {
@@ -133,6 +135,7 @@ impl Note {
             help: None,
             location: None,
             is_denied: false,
+            is_accepted: false,
         }
     }
 

@@ -2,11 +2,11 @@
 
 use std::io;
 
-use super::entries::{self, Entry, Level, What};
+use super::entries::{self, Entry, What};
 use super::{Style, text, words};
 use crate::history::Report;
 
-/// Writes findings and inputs that could not be read, and notes if they fail the run. Quiet output leaves out accepted findings.
+/// Writes findings and inputs that could not be read, and denied or accepted notes. Quiet output leaves out what is accepted.
 ///
 /// # Errors
 ///
@@ -15,7 +15,7 @@ pub fn write(report: &Report, style: Style, out: &mut dyn io::Write) -> io::Resu
     let is_shown = |entry: &&Entry<'_>| match entry.what {
         What::Finding(finding) => !style.quiet || finding.allowed.is_none(),
         What::Error(_) => true,
-        What::Note(_) => entry.level == Level::Error,
+        What::Note(note) => note.is_denied || (note.is_accepted && !style.quiet),
     };
     let entries = entries::without_repeats(report).concat();
     for entry in entries.iter().filter(is_shown) {

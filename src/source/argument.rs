@@ -60,6 +60,12 @@ pub fn follows_proposed(argument: &str) -> bool {
     GitArg::parse(split_tree(argument).1).is_some_and(|arg| arg.path.is_none())
 }
 
+/// `A` in `git:A..B`.
+pub fn range_start(argument: &str) -> Option<&str> {
+    let arg = GitArg::parse(split_tree(argument).1).filter(|arg| arg.is_list() && !arg.is_pattern())?;
+    arg.revision.split("..").next()
+}
+
 /// The branch, tag or commit in `git:REF` or `git:REF:PATH`.
 pub fn revision_of(argument: &str) -> Option<&str> {
     let arg = GitArg::parse(split_tree(argument).1)?;

@@ -286,6 +286,12 @@ impl FileSet {
     fn unknown_root(&self, name: &str, input: &str) -> InputError {
         let message = format!("no file declares a message `{}`", wording::cut(name));
         let error = InputError::new("unknown-root", input, message);
+        if let Some(service) = self.pool.services.iter().find(|service| *service.name == *name) {
+            return error.help(format!(
+                "it is a service: check its file, `{}`, without `--root`",
+                self.pool[service.file].name
+            ));
+        }
         let roots = self.roots();
         let full_name = |id: &MessageId| &*self.pool[*id].name;
         let all =

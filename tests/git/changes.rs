@@ -451,6 +451,7 @@ fn named_revisions_are_never_compared_with_the_wrong_release() {
     s.check("repo", &["--against", "git:v2.1..v*"]).is(2, &["unknown revision"]);
     s.check("repo", &["--against", "git:v2..v*", "--format=short"]).is(0, &["nothing to compare"]);
     s.check("repo", &["git:v1.2", "--strategy=FULL_TRANSITIVE"]).is(0, &["`_TRANSITIVE` has no effect"]);
+    s.check("repo", &["--against", "git:v1.0..HEAD"]).is(0, &["use `git:v1.0` for the first"]);
     s.write("repo/protoward.toml", "subject = [{ name = 'a', proposed = 'rec.proto' }]");
     s.write("repo/rec.proto", &rec("bool"));
     s.check("repo", &["rec.proto", "git:v1.2", "--against", "git:v1.1"]).is(1, &["to bool"]);
@@ -482,6 +483,12 @@ fn another_finding_does_not_hide_a_replaced_type() {
     s.commit(&[("s.proto", &text("(A) returns (B)"))]);
     s.write("repo/s.proto", &text("(B) returns (stream B)"));
     s.check("repo", &[]).is(1, &["METHOD_STREAMING_CHANGED", "TYPE_REPLACED"]);
+    s.write(
+        "repo/protoward.toml",
+        "allow = [{ rule = 'TYPE_REPLACED', element = 'S.Get', reason = 'unused' }]",
+    );
+    s.check("repo", &["--deny=notes", "--format=short"]).is(1, &["(accepted: unused)"]);
+    s.check("repo", &["--root=S"]).is(2, &["it is a service"]);
 }
 
 #[test]

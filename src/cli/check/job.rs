@@ -16,7 +16,7 @@ use crate::notes;
 use crate::report::Format;
 use crate::source::{
     FileSet, Input, InputError, InputType, MaxSize, Options, Stdin, follows_proposed, is_hook, moved_source,
-    revision_of, under, untracked_source, version_name, with_changed_avro,
+    range_start, revision_of, under, untracked_source, version_name, with_changed_avro,
 };
 
 /// Proposed schemas that share a history and settings.
@@ -234,13 +234,7 @@ impl Job {
             if may_be_registered || self.strategy.parse().is_ok_and(Strategy::is_transitive) {
                 subject.notes.extend(history.only_latest().map(Note::about_run));
             }
-            if self.compared_with.is_some()
-                && !history.versions.is_empty()
-                && self.strategy.parse().is_ok_and(Strategy::is_transitive)
-            {
-                let text = "`_TRANSITIVE` has no effect with a single old version; to compare with all releases, add `--against 'git:v*'`";
-                subject.notes.push(Note::about_run(text));
-            }
+            subject.notes.extend(self.strategy_note(history).map(Note::about_run));
             let is_new = history.is_new || self.against.is_empty();
             if history.versions.is_empty() && history.errors.is_empty() && !is_new && self.operation.is_none()
             {
@@ -310,6 +304,18 @@ impl Job {
     /// Whether it is fine if the repository has no `.proto` files: in a hook, which must not block other commits.
     pub(super) fn may_be_empty(&self) -> bool {
         self.is_everything && (self.staged || is_hook())
+    }
+
+    /// A note if the strategy and the history do not fit, so that fewer versions are compared than the user probably expects.
+    fn strategy_note(&self, history: &History) -> Option<String> {
+        if self.strategy.parse().is_ok_and(Strategy::is_transitive) {
+            let text = "`_TRANSITIVE` has no effect with a single old version; to compare with all releases, add `--against 'git:v*'`";
+            return (self.compared_with.is_some() && !history.versions.is_empty()).then(|| text.to_owned());
+        }
+        let start = range_start(self.against.last()?).filter(|_| history.versions.len() > 1)?;
+        Some(format!(
+            "only the last commit of the range is compared; use `git:{start}` for the first, or a `_TRANSITIVE` strategy for all"
+        ))
     }
 
     /// Which commit `git:main...` means.

@@ -255,7 +255,7 @@ impl Search<'_> {
                 "the first release needs no check"
             };
             let help = format!(
-                "fetch all tags with `{fetch}`; if the previous one is a pre-release or has another prefix, use `--against git:TAG`; \
+                "fetch all tags with `{fetch}`; if the previous one is a pre-release or is named differently, use `--against git:TAG`; \
                  {first}"
             );
             return Err(error(format!("cannot find the release before `{tag}`")).help(help));

@@ -132,7 +132,10 @@ impl<'t> Release<'t> {
     /// The release before this one. Pre-releases count only for another pre-release.
     pub(super) fn previous(&self, tags: impl Iterator<Item = &'t str>) -> Option<Self> {
         let earlier = tags.filter_map(Self::parse).filter(|it| {
-            it.prefix == self.prefix && it.parts < self.parts && (self.is_prerelease() || !it.is_prerelease())
+            it.prefix == self.prefix
+                && it.is_date() == self.is_date()
+                && it.parts < self.parts
+                && (self.is_prerelease() || !it.is_prerelease())
         });
         earlier.max()
     }
@@ -164,6 +167,7 @@ mod tests {
             ("rel-1_11", Some("rel-1_10")),
             ("2.0", Some("1.0")),
             ("latest", None),
+            ("v20250211", None),
         ] {
             let previous = Release::parse(tag).and_then(|current| Some(current.previous(tags.lines())?.tag));
             assert_eq!(previous, expected, "{tag}");
