@@ -213,8 +213,15 @@ fn read_accepted_break<'a>(
     let topics = notes::NOTE_KINDS.iter().map(|topic| topic.id);
     let rules: Vec<&str> = RULES.iter().map(|rule| rule.id).chain(topics).collect();
     let (name, span) = table.text("rule")?;
+    let rule = find((name, span.clone()), "rule", &rules, errors)?;
+    if let Some((_, span)) = table.text("from").or_else(|| table.text("to"))
+        && notes::deniable().any(|note| note == rule)
+    {
+        let help = "remove them: an entry for a note covers the whole element";
+        errors.add(span, format!("`from` and `to` do not apply to {rule}"), help.to_owned());
+    }
     Some(AcceptedBreak {
-        rule: find((name, span.clone()), "rule", &rules, errors)?,
+        rule,
         element: table.string("element")?,
         from: table.string("from"),
         to: table.string("to"),

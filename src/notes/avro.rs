@@ -11,6 +11,8 @@ use crate::source::{StoredSchema, version_name};
 /// Each older version may be compared with the latest one, which can be much larger.
 const MAX_OLDER: usize = 100;
 
+const KEEP_TYPE: &str = "keep the type unless you know that all values fit";
+
 /// Compares the proposed schema with the latest version. Of the differences from older ones, only those count that the latest one
 /// does not have, as when an alias is removed.
 pub(super) fn notes(
@@ -77,7 +79,7 @@ fn between(existing: &StoredSchema, proposed: &StoredSchema, readers: Readers) -
             SilentKind::RecordRenamed => (
                 format!("record `{old}` was renamed to `{new}`"),
                 if readers.old {
-                    "keep the old name, or upgrade readers first (BACKWARD)"
+                    "keep the old name, or add its full form to `aliases` and upgrade readers first (BACKWARD)"
                 } else if !old.contains('.') && new.contains('.') {
                     "if it is the same record, add the old name to `aliases`, with a dot in front"
                 } else {
@@ -86,7 +88,7 @@ fn between(existing: &StoredSchema, proposed: &StoredSchema, readers: Readers) -
             ),
             SilentKind::Inexact => (
                 format!("`{element}` changed from {old} to {new}, which cannot hold every old value exactly"),
-                "keep the type unless you know that all values fit",
+                KEEP_TYPE,
             ),
             SilentKind::ScaleChanged => (
                 format!("`{element}` changed from {old} to {new}"),
@@ -118,7 +120,10 @@ fn between(existing: &StoredSchema, proposed: &StoredSchema, readers: Readers) -
 fn for_old_readers(change: SilentChange, proposed: &StoredSchema) -> Option<Note> {
     let SilentChange { kind, element, old: is, new: was, places } = change;
     let why = "old readers only know the old name";
-    let help = "undo the change, or upgrade readers first and use BACKWARD";
+    let help = match kind {
+        SilentKind::Inexact => KEEP_TYPE,
+        _ => "undo the change, or upgrade readers first and use BACKWARD",
+    };
     let (message, element) = match kind {
         // Only the reader's aliases count.
         SilentKind::FieldRenamed => (
@@ -129,6 +134,12 @@ fn for_old_readers(change: SilentChange, proposed: &StoredSchema) -> Option<Note
         SilentKind::MemberConfused => {
             (format!("`{is}` was added to a union, and old readers read it as `{was}`"), element)
         }
+        SilentKind::Inexact => (
+            format!(
+                "`{element}` changed from {was} to {is}, and old readers cannot hold every new value exactly"
+            ),
+            element,
+        ),
         _ => return None,
     };
     let note = Note::new(AVRO_VALUES_AFFECTED, element, message, help.to_owned());

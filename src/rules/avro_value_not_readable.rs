@@ -31,7 +31,7 @@ fn help(change: &Change) -> String {
             "keep all members, and upgrade readers before writers use a new one; a renamed record needs `aliases`"
         }
         (_, "absent") => {
-            "keep the symbol, or let readers use the enum's `default` instead, which is only a note"
+            "keep the symbol, or let readers use the enum's `default` instead, and accept the note about that"
         }
         ("absent", _) => "give the enum a `default` first, and add the symbol in a later version",
         _ => "keep the type, and add a new field with a default",

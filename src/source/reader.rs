@@ -68,7 +68,7 @@ impl<'a, 's> Reader<'a, 's> {
 
     pub(super) fn stdin(&self) -> Result<Loaded, InputError> {
         let bytes = self.options.stdin.read(self.options.max_size)?;
-        if bytes.is_empty() {
+        if bytes.trim_ascii().is_empty() {
             return Err(InputError::new("empty-input", "-", "standard input is empty"));
         }
         self.read(bytes, None, "-")

@@ -323,3 +323,14 @@ fn white_space_in_a_key_value_schema_is_mentioned() {
     s.check("repo", &["new.json", "--as=register", "--no-auto-update", "--against", "old.json"])
         .is(1, &["only in white space"]);
 }
+
+#[test]
+fn old_readers_may_not_hold_new_values() {
+    let s = Scratch::with_repository();
+    let record =
+        |kind| format!(r#"{{"type":"record","name":"R","fields":[{{"name":"a","type":"{kind}"}}]}}"#);
+    s.commit(&[("r.avsc", &record("string"))]);
+    s.write("repo/r.avsc", &record("bytes"));
+    s.check("repo", &["--deny=notes"]).is(1, &["from string to bytes, and old readers"]);
+    s.check("repo", &["--deny=notes", "--strategy=BACKWARD"]).is(0, &[]);
+}

@@ -489,6 +489,11 @@ fn another_finding_does_not_hide_a_replaced_type() {
     );
     s.check("repo", &["--deny=notes", "--format=short"]).is(1, &["(accepted: unused)"]);
     s.check("repo", &["--root=S"]).is(2, &["it is a service"]);
+    s.write(
+        "repo/protoward.toml",
+        "allow = [{ rule = 'TYPE_REPLACED', element = 'S.Get', to = 'C', reason = 'x' }]",
+    );
+    s.check("repo", &[]).is(2, &["do not apply to TYPE_REPLACED"]);
 }
 
 #[test]
@@ -507,4 +512,7 @@ fn an_outdated_import_names_the_new_file() {
     ]);
     s.git("repo", &["mv", "b.proto", "c.proto"]);
     s.check("repo", &[]).is(2, &["import `c.proto`"]);
+    s.git("repo", &["rm", "--cached", "c.proto"]);
+    s.write("repo/b.proto", "message B {}");
+    s.check("repo", &["--staged"]).is(2, &["git add b.proto"]);
 }

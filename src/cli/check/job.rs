@@ -254,8 +254,16 @@ impl Job {
             }
             let known = first.notes.len();
             report_unknown_types(files, &self.scope(history), first);
-            if let Some(note) = first.notes.get_mut(known).filter(|_| self.staged) {
-                note.help = unstaged_import(files).or(note.help.take());
+            let errors = first
+                .errors
+                .iter_mut()
+                .filter(|error| error.kind == "missing-type")
+                .map(|error| &mut error.help);
+            let mut helps = errors.chain(first.notes.get_mut(known).map(|note| &mut note.help));
+            if self.staged
+                && let Some(help) = helps.next()
+            {
+                *help = unstaged_import(files).or(help.take());
             }
         }
         let is_denied = |topic| self.deny.iter().any(|denied| *denied == "notes" || *denied == topic);

@@ -33,6 +33,9 @@ const DEFAULT_BRANCHES: [&str; 2] = ["CI_DEFAULT_BRANCH", "BUILDKITE_PIPELINE_DE
 /// The commit before a push, or the last one that was built successfully.
 const COMMITS_BEFORE: [&str; 2] = ["CI_COMMIT_BEFORE_SHA", "GIT_PREVIOUS_SUCCESSFUL_COMMIT"];
 
+/// Unlike `--unshallow`, this option of `git fetch` works in any clone.
+const ALL_COMMITS: &str = "--depth=2147483647";
+
 /// What to check in a repository, and what to compare it with.
 #[derive(Clone, Debug)]
 pub struct Base {
@@ -350,8 +353,7 @@ impl Search<'_> {
         match (&self.remote, target) {
             (Some(remote), Some(target)) if *from == format!("{remote}/{target}") => {
                 let refs = format!("+refs/heads/{target}:refs/remotes/{remote}/{target}");
-                // Unlike `--unshallow`, this works in any clone.
-                let command = format!("git fetch --depth=2147483647 {} {}", quote(remote), quote(&refs));
+                let command = format!("git fetch {ALL_COMMITS} {} {}", quote(remote), quote(&refs));
                 let checkout =
                     variable("GITHUB_ACTIONS").map(|_| ", or add `fetch-depth: 0` to `actions/checkout`");
                 missing.help(format!("fetch it with `{command}`{}", checkout.unwrap_or_default()))
@@ -367,7 +369,7 @@ fn no_default_branch(remote: Option<&str>) -> InputError {
         Some(remote) => {
             let (refs, remote) = (quote(&format!("+refs/heads/*:refs/remotes/{remote}/*")), quote(remote));
             error.help(format!(
-                "find it with `git fetch {remote} {refs} && git remote set-head {remote} --auto`"
+                "find it with `git fetch {ALL_COMMITS} {remote} {refs} && git remote set-head {remote} --auto`"
             ))
         }
         None => error.help("name the branch to compare with: `--against git:BRANCH...`"),
