@@ -99,12 +99,13 @@ fn renamed_message(sides: [&FileSet; 2]) -> Option<Start> {
     };
     let pair = [only(sides[0])?, only(sides[1])?];
     let [old, new] = [0, 1].map(|side| &sides[side].pool()[pair[side]]);
-    let has_same_package = sides[0].pool()[old.file].package == sides[1].pool()[new.file].package;
+    let packages = [&sides[0].pool()[old.file].package, &sides[1].pool()[new.file].package];
     let keeps_fields =
         old.fields.iter().all(|was| new.field(was.number).is_some_and(|is| is.name == was.name));
-    // Many unrelated messages start with the same few fields.
-    let is_mostly_old = 2 * old.fields.len() > new.fields.len().max(2);
-    (has_same_package && keeps_fields && is_mostly_old).then_some(Start { pair, replaced: None })
+    // Many unrelated messages start with the same few fields. Without a package, a single one is no evidence at all.
+    let is_mostly_old =
+        2 * old.fields.len() > new.fields.len().max(if packages[0].is_empty() { 2 } else { 0 });
+    (packages[0] == packages[1] && keeps_fields && is_mostly_old).then_some(Start { pair, replaced: None })
 }
 
 /// A message or service.

@@ -64,7 +64,7 @@ pub fn report_unknown_types(proposed: &FileSet, existing: &[&Input], subject: &m
         let help = if proto::bundled(file).is_some() {
             format!("add `import \"{file}\";`")
         } else if let Some(file) = full_names().find_map(|name| current_files.get(&*name)) {
-            format!("import `{file}`, which declares it now")
+            format!("correct the import: the type is now in the file `{file}`")
         } else {
             format!(
                 "it was in `{file}`: restore that file, correct the name or the import, or add `-I DIR`; if another \

@@ -15,7 +15,8 @@ pub static RULE: Rule = Rule {
     message,
     help: |change| match &*change.existing {
         _ if has_invalid_default(change) => {
-            "correct the `default`; `null` needs a union that starts with `\"null\"`".to_owned()
+            "correct the `default`; `null` has no quotes, and needs a union that starts with `\"null\"`"
+                .to_owned()
         }
         "absent" => {
             "add `aliases` if the field was renamed, or else a `default` that fits the type".to_owned()

@@ -511,8 +511,17 @@ fn an_outdated_import_names_the_new_file() {
         ("b.proto", "message B {}"),
     ]);
     s.git("repo", &["mv", "b.proto", "c.proto"]);
-    s.check("repo", &[]).is(2, &["import `c.proto`"]);
+    s.check("repo", &[]).is(2, &["now in the file `c.proto`"]);
     s.git("repo", &["rm", "--cached", "c.proto"]);
     s.write("repo/b.proto", "message B {}");
     s.check("repo", &["--staged"]).is(2, &["git add b.proto"]);
+}
+
+#[test]
+fn a_branch_that_is_ahead_is_mentioned() {
+    let s = releases(&[("v1", "int32"), ("v2", "string")]);
+    s.check("repo", &["--against", "git:main"]).is(0, &[]).lacks("newer commits");
+    s.git("repo", &["checkout", "-qb", "behind", "v1"]);
+    s.check("repo", &["--against", "git:main"]).is(1, &["`git:main...` leaves them out"]);
+    s.check("repo", &["--against", "git:main..."]).is(0, &[]).lacks("newer commits");
 }

@@ -139,7 +139,7 @@ impl Jobs {
             avro_files(&Options::default()).into_iter().map(|file| paths.from_top(&file.to_string_lossy()));
         sources.extend(avro.filter(|file| is_in(file, &self.base.to_string_lossy()) && !is_covered(file)));
         let list = wording::list(sources.iter().map(String::as_str));
-        let help = "add a subject for them, or one without `proposed`, which covers everything";
+        let help = "imported types count only where they are used; add a subject for these files, or one without `proposed`";
         let note = Note::about_run(format!("no subject covers {list}"));
         (!sources.is_empty()).then(|| Note { help: Some(help.to_owned()), ..note })
     }

@@ -45,20 +45,8 @@ pub(in super::super) fn find(
     } else {
         vec![snapshot(repository, arg, arg.name(), revision)?]
     };
-    let name = revision.trim_end_matches("...");
-    if is_ci()
-        && checked == Some("")
-        && name != "HEAD"
-        && arg.path.is_none()
-        && let Some(commit) = repository.object_id(&format!("{name}^{{commit}}"))?
-        && !commit.starts_with(name)
-        && Some(commit) == repository.object_id("HEAD")?
-    {
-        let help = match repository.object_id(&format!("refs/tags/{name}"))? {
-            Some(_) => "to find breaks, name an earlier release with `--against`",
-            None => "without `--against`, `protoward check` finds the previous one",
-        };
-        notes.push(format!("`{name}` is the commit being built, so it is compared with itself; {help}"));
+    if checked == Some("") && arg.path.is_none() && !arg.is_list() {
+        notes.extend(position_note(repository, revision)?);
     }
     if found.len() > MAX_VERSIONS {
         let message = format!("matches more than {MAX_VERSIONS} versions");
@@ -67,6 +55,33 @@ pub(in super::super) fn find(
         );
     }
     Ok(found)
+}
+
+/// A note if the working tree is compared with a revision that is not before it.
+fn position_note(repository: &Repository, revision: &str) -> Result<Option<String>, InputError> {
+    let name = revision.trim_end_matches("...");
+    if name == "HEAD" || name.is_empty() || is_id(name) {
+        return Ok(None);
+    }
+    if is_ci() && repository.object_id(&format!("{name}^{{commit}}"))? == repository.object_id("HEAD")? {
+        let help = match repository.object_id(&format!("refs/tags/{name}"))? {
+            Some(_) => "to find breaks, name an earlier release with `--against`",
+            None => "without `--against`, `protoward check` finds the previous one",
+        };
+        return Ok(Some(format!(
+            "`{name}` is the commit being built, so it is compared with itself; {help}"
+        )));
+    }
+    let is_ahead =
+        !repository.output(&["branch", "--all", "--list", "--no-merged=HEAD", "--", revision])?.is_empty();
+    Ok((is_ahead && !repository.is_shallow()?).then(|| {
+        format!("`{name}` has newer commits, and whatever they added counts as removed; `git:{name}...` leaves them out")
+    }))
+}
+
+/// Whether a revision is the id of a commit, or its abbreviation.
+fn is_id(name: &str) -> bool {
+    name.len() >= 7 && name.bytes().all(|byte| byte.is_ascii_hexdigit())
 }
 
 pub(super) fn or_head(revision: &str) -> &str {
@@ -186,7 +201,7 @@ fn missing_revision(
     // `main` in `main~2`
     let name = revision.split(['~', '^']).next().unwrap_or_default();
     let name = name.strip_prefix("refs/remotes/").unwrap_or(name);
-    let is_id = name.len() >= 7 && name.bytes().all(|byte| byte.is_ascii_hexdigit());
+    let is_id = is_id(name);
     // `HEAD` in `HEAD~99` exists, and so may the commit of an abbreviated id, which cannot be fetched.
     let lacks_history = if is_id { name.len() < 40 } else { repository.object_id(name)?.is_some() };
     if lacks_history {
