@@ -1,6 +1,6 @@
 //! Describes what a walk found, once for each declaration.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::{HashMap, HashSet, VecDeque};
 
 use super::aliases::{self, Refusal};
 use super::json::Value;
@@ -203,11 +203,20 @@ fn renamed_fields(schemas: [&Schema; 2], records: [&Type; 2]) -> Vec<SilentChang
     let is_renamed = |(was, is): &(&Field, &Field)| {
         !by_name[1].contains_key(&*was.name) && !by_name[0].contains_key(&*is.name)
     };
-    let in_place = fields[0]
-        .iter()
-        .zip(fields[1])
-        .filter(is_renamed)
-        .filter(|(was, is)| family(schemas[0], was.target) == family(schemas[1], is.target));
+    // The fields that only one side has, each with the last shared field before it and its kind of type.
+    let unshared = |side: usize| {
+        let (others, mut after) = (&by_name[1 - side], None);
+        fields[side].iter().filter_map(move |field| {
+            if others.contains_key(&*field.name) {
+                after = Some(&*field.name);
+                return None;
+            }
+            Some(((after, family(schemas[side], field.target)), field))
+        })
+    };
+    let mut added: HashMap<_, VecDeque<&Field>> = HashMap::new();
+    unshared(1).for_each(|(place, field)| added.entry(place).or_default().push_back(field));
+    let in_place = unshared(0).filter_map(|(place, was)| Some((was, added.get_mut(&place)?.pop_front()?)));
     let pairs = aliased(0).chain(aliased(1).map(|(is, was)| (was, is))).filter(is_renamed).chain(in_place);
     let changes = pairs.map(|(was, is)| SilentChange {
         kind: SilentKind::FieldRenamed,

@@ -44,11 +44,14 @@ impl AcceptedBreak {
     /// A note that no finding matches the entry, with a suggestion.
     fn unused(&self, findings: &[&Finding]) -> Note {
         let open = || findings.iter().copied().filter(|finding| finding.allowed.is_none());
-        let help = if let Some(other) = open().find(|finding| self.is_about(finding)) {
-            match &other.newest().values {
-                Some([was, is]) => {
-                    format!("the change is from `{}` to `{}`", as_written(was), as_written(is))
-                }
+        let other = open().find(|finding| self.is_about(finding));
+        let occurs = other.is_some_and(|other| other.occurrences.iter().any(|it| self.covers(other, it)));
+        let help = if let Some(other) = other {
+            let mut uncovered = other.occurrences.iter().rev().filter(|it| !self.covers(other, it));
+            match uncovered.find_map(|it| Some(it.values.as_ref()?.each_ref().map(|value| as_written(value))))
+            {
+                Some([was, is]) if occurs => format!("add an entry for the change from `{was}` to `{is}`"),
+                Some([was, is]) => format!("the change is from `{was}` to `{is}`"),
                 None => "it does not cover all versions".to_owned(),
             }
         } else if let Some(rule) = open().find(|it| it.element == self.element).and_then(|it| it.rule) {
@@ -64,14 +67,12 @@ impl AcceptedBreak {
                 |near| format!("did you mean `{near}`?"),
             )
         };
+        let problem = if occurs { "is only part of the change" } else { "does not occur" };
         Note {
             element: Some(self.element.clone()),
             help: Some(help),
             location: Some(self.location.clone()),
-            ..Note::about_run(format!(
-                "this accepted break does not occur: {} at `{}`",
-                self.rule, self.element
-            ))
+            ..Note::about_run(format!("this accepted break {problem}: {} at `{}`", self.rule, self.element))
         }
     }
 }

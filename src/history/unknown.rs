@@ -7,6 +7,7 @@ use foldhash::{HashMap, HashSet};
 
 use super::{Note, Subject};
 use crate::schema::element::Aspect;
+use crate::schema::link::import_root;
 use crate::schema::{ElementId, MessageId, Pool, ServiceId, Target, simple_name};
 use crate::source::{FileSet, Input, InputError, Location, is_test_or_third_party, version_name};
 use crate::{proto, wording};
@@ -64,7 +65,10 @@ pub fn report_unknown_types(proposed: &FileSet, existing: &[&Input], subject: &m
         let help = if proto::bundled(file).is_some() {
             format!("add `import \"{file}\";`")
         } else if let Some(file) = full_names().find_map(|name| current_files.get(&*name)) {
-            format!("correct the import: the type is now in the file `{file}`")
+            let user = &proposed.pool()[proposed.pool().file(user)];
+            let path = import_root(&user.name, &user.package)
+                .and_then(|root| file.strip_prefix(root)?.strip_prefix('/'));
+            format!("add or correct the import of the file that declares it, `{}`", path.unwrap_or(file))
         } else {
             format!(
                 "it was in `{file}`: restore that file, correct the name or the import, or add `-I DIR`; if another \

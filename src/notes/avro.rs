@@ -69,7 +69,7 @@ fn between(existing: &StoredSchema, proposed: &StoredSchema, readers: Readers) -
                 if readers.old {
                     "if it was renamed, keep the old name, or add it to `aliases` and upgrade readers first (BACKWARD)"
                 } else {
-                    "if it was renamed, add the old name to its `aliases`; otherwise, this is fine"
+                    "if it was renamed, add the old name to its `aliases`"
                 },
             ),
             SilentKind::MemberConfused => (

@@ -334,3 +334,13 @@ fn old_readers_may_not_hold_new_values() {
     s.check("repo", &["--deny=notes"]).is(1, &["from string to bytes, and old readers"]);
     s.check("repo", &["--deny=notes", "--strategy=BACKWARD"]).is(0, &[]);
 }
+
+#[test]
+fn a_new_field_does_not_hide_a_rename() {
+    let s = Scratch::with_repository();
+    let record = |fields| format!(r#"{{"type":"record","name":"R","fields":[{fields}]}}"#);
+    s.commit(&[("r.avsc", &record(r#"{"name":"mail","type":"string","default":""}"#))]);
+    let fields = r#"{"name":"age","type":"int","default":0},{"name":"email","type":"string","default":""}"#;
+    s.write("repo/r.avsc", &record(fields));
+    s.check("repo", &[]).is(0, &["`R.mail` was replaced by `email`"]);
+}

@@ -511,7 +511,7 @@ fn an_outdated_import_names_the_new_file() {
         ("b.proto", "message B {}"),
     ]);
     s.git("repo", &["mv", "b.proto", "c.proto"]);
-    s.check("repo", &[]).is(2, &["now in the file `c.proto`"]);
+    s.check("repo", &[]).is(2, &["declares it, `c.proto`"]);
     s.git("repo", &["rm", "--cached", "c.proto"]);
     s.write("repo/b.proto", "message B {}");
     s.check("repo", &["--staged"]).is(2, &["git add b.proto"]);
@@ -524,4 +524,24 @@ fn a_branch_that_is_ahead_is_mentioned() {
     s.git("repo", &["checkout", "-qb", "behind", "v1"]);
     s.check("repo", &["--against", "git:main"]).is(1, &["`git:main...` leaves them out"]);
     s.check("repo", &["--against", "git:main..."]).is(0, &[]).lacks("newer commits");
+}
+
+#[test]
+fn shared_settings_apply_to_the_current_repository() {
+    let s = releases(&[("v1", "int32")]);
+    s.write("policy/protoward.toml", "contract = 'wire'");
+    s.git("policy", &["init", "-q"]);
+    s.write("repo/rec.proto", &rec("string"));
+    s.check("repo", &["--config", "../policy/protoward.toml"]).is(1, &["TYPE_CHANGED"]);
+}
+
+#[test]
+fn an_entry_that_covers_half_of_a_change_names_the_rest() {
+    let s = releases(&[("v1", "map<string, string>")]);
+    s.write("repo/rec.proto", &rec("map<int32, double>"));
+    s.write(
+        "repo/protoward.toml",
+        "allow = [{ rule = 'TYPE_CHANGED', element = 'ci.Rec.a', to = 'int32', reason = 'x' }]",
+    );
+    s.check("repo", &[]).is(1, &["only part of the change", "from `string` to `double`"]);
 }

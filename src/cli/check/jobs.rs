@@ -76,7 +76,10 @@ impl Jobs {
 
     /// Completes jobs that do not say what to check, or what to compare it with.
     fn choose_base(&mut self, repositories: &Repositories) -> Result<(), Error> {
-        let directory = Path::new(".").join(&self.base);
+        let (here, of_settings) = (PathBuf::from("."), Path::new(".").join(&self.base));
+        // Several repositories may share settings that name no schemas.
+        let is_shared = self.all.iter().all(|job| job.name.is_none() || job.proposed.is_empty());
+        let directory = if is_shared && repository_top(&here).is_some() { here } else { of_settings };
         let mut bases: HashMap<_, Base> = HashMap::new();
         for job in self.all.iter_mut().filter(|job| job.proposed.is_empty()) {
             // The error for a missing file says what else it could mean, such as `git:main`.

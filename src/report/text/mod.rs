@@ -34,7 +34,7 @@ pub fn write(report: &Report, style: Style, out: &mut dyn io::Write) -> io::Resu
         writeln!(out, "{}: {hint}\n", style.paint("help", CYAN))?;
     }
     if report.subjects.iter().any(|subject| subject.denied_notes().next().is_some()) {
-        let hint = "to accept a denied note, add `-v`, which prints an entry for protoward.toml";
+        let hint = "to accept a denied note, copy the entry that `-v` prints into protoward.toml";
         writeln!(out, "{}: {hint}\n", style.paint("help", CYAN))?;
     }
     write_summary(report, style, out)
