@@ -84,6 +84,14 @@ impl History {
         let everything = everything.flatten();
         let proposed = Proposed { argument: everything.as_deref(), ..Proposed::default() };
         let mut history = Self::read(&args.versions, proposed, &options, &mut log);
+        let first_versions =
+            history.versions.iter().flatten().filter(|it| it.names_its_root() && it.version == Some(0));
+        if let [one, other] = first_versions.take(2).collect::<Vec<_>>()[..] {
+            return Err(format!(
+                "`{}` and `{}` both contain a version 0: name one topic at a time",
+                one.label, other.label
+            ));
+        }
         history.notes.extend(exclude(&args.exclude, history.versions.iter_mut().flatten()));
         history.notes.extend(history.unchecked(args.contract));
         history.notes.extend(history.only_latest());

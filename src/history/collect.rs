@@ -9,7 +9,9 @@ use super::element::describe;
 use super::{Comparison, Finding, Occurrence, Report, Strategy, Subject, Verdict};
 use crate::compare::{Reading, Violation};
 use crate::example::Evidence;
-use crate::rules::{Facts, field_number_changed, next_number};
+use crate::rules::{
+    Facts, avro_type_not_readable, avro_union_not_readable, field_number_changed, next_number,
+};
 use crate::schema::{ElementId, Pool};
 use crate::source::{InputError, Location};
 
@@ -40,7 +42,11 @@ pub(super) struct Identity {
 
 impl Finding {
     pub(super) fn identity(&self) -> Identity {
-        let rule = self.rule.filter(|_| self.change.difference.is_none()).map(|rule| rule.id);
+        let rule = self.rule.filter(|_| self.change.difference.is_none());
+        // One change of an Avro type can break one of these rules in each direction.
+        let rule = rule.map(|rule| {
+            if *rule == avro_union_not_readable::RULE { avro_type_not_readable::RULE.id } else { rule.id }
+        });
         Identity { rule, component: self.component, element: self.element.clone() }
     }
 }

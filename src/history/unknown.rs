@@ -52,7 +52,7 @@ pub fn report_unknown_types(proposed: &FileSet, existing: &[&Input], subject: &m
                 old.is_skipped(file)
                     || (was_unknown && *is_unedited.entry(file).or_insert_with(has_same_text))
             });
-            if !is_unchanged {
+            if !is_unchanged && !proposed.is_excluded(proposed.pool().file(user)) {
                 unknown.entry(name).or_insert_with(place);
             }
             continue;

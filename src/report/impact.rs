@@ -7,12 +7,16 @@ use serde_json::ser::Formatter;
 
 use super::words;
 use crate::history::{Direction, Finding, Occurrence};
-use crate::rules::Impact;
+use crate::rules::{Impact, root_message_changed};
 
 /// A line for each impact, with its keyword. Of several versions, the newest of those with the worst impact is shown.
 pub(super) fn lines(finding: &Finding) -> Vec<(&'static str, String)> {
     if finding.is_policy() {
-        let text = "no value is affected, but Pulsar's contract rejects the change";
+        let text = if finding.rule == Some(&root_message_changed::RULE) {
+            "any fields that both messages have are compatible, but Pulsar's contract rejects the change"
+        } else {
+            "no value is affected, but Pulsar's contract rejects the change"
+        };
         return vec![("policy", text.to_owned())];
     }
     let worst = |direction| {

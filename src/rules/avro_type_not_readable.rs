@@ -29,6 +29,11 @@ fn help(Change { element, existing, proposed, .. }: &Change) -> String {
     }
     let are_named =
         [existing, proposed].iter().all(|name| name.contains('.') || name.starts_with(char::is_uppercase));
-    let alias = if are_named { "; if it was only renamed, add the old name to its `aliases`" } else { "" };
-    format!("keep the type, and add a new field for {proposed}, with a default{alias}")
+    let rank = |name: &str| ["int", "long", "float", "double"].iter().position(|number| *number == name);
+    let alternative = match (rank(existing), rank(proposed)) {
+        (Some(was), Some(is)) if was < is => "; or upgrade readers first, and use BACKWARD",
+        _ if are_named => "; if it was only renamed, add the old name to its `aliases`",
+        _ => "",
+    };
+    format!("keep the type, and add a new field for {proposed}, with a default{alternative}")
 }

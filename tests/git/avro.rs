@@ -344,3 +344,21 @@ fn a_new_field_does_not_hide_a_rename() {
     s.write("repo/r.avsc", &record(fields));
     s.check("repo", &[]).is(0, &["`R.mail` was replaced by `email`"]);
 }
+
+#[test]
+fn a_union_that_becomes_another_type_is_one_finding() {
+    let s = Scratch::with_repository();
+    let record = |kind| format!(r#"{{"type":"record","name":"R","fields":[{{"name":"a","type":{kind}}}]}}"#);
+    s.commit(&[("r.avsc", &record(r#"["null","string"]"#))]);
+    s.write("repo/r.avsc", &record(r#""int""#));
+    s.check("repo", &[]).is(1, &["1 breaking change"]);
+}
+
+#[test]
+fn an_audit_takes_one_topic() {
+    let s = Scratch::with_repository();
+    for file in ["repo/a.json", "repo/b.json"] {
+        s.write(file, r#"{"version":0,"type":"STRING","data":""}"#);
+    }
+    s.run("repo", &["audit", "a.json", "b.json"], &[]).is(2, &["one topic at a time"]);
+}

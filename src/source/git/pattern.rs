@@ -50,7 +50,6 @@ pub(super) fn find(
     args.extend(["--", pattern]);
     let listed = repository.output(&args)?;
     let tags = releases(&listed, first.as_ref(), current.as_ref(), notes);
-
     if tags.is_empty()
         && checked.is_some()
         && let Some(why) = why_empty(repository, pattern, &listed, first.as_ref(), own.as_ref())?
@@ -204,8 +203,10 @@ fn no_tag(repository: &Repository, arg: &GitArg<'_>, is_tag_checked: bool) -> Re
         Some(remote) => format!("fetch the tags of `{remote}` with `{}`", fetch_tags(repository, &remote)?),
         None => "list the tags with `git tag`".to_owned(),
     };
-    if is_tag_checked {
-        help.push_str("; for the first release of a series, start at its tag, as in `git:v2.0.0..v*`");
-    }
+    help.push_str(if is_tag_checked {
+        "; for the first release of a series, start at its tag, as in `git:v2.0.0..v*`"
+    } else {
+        "; until there is a release, leave out the pattern, so that the default branch is used"
+    });
     Ok(error.help(help))
 }
