@@ -331,7 +331,7 @@ pub(super) struct HistoryArgs {
     ///
     /// Packages include their subpackages. A pattern with a `/` is a path in the repository or the checked directory: `drafts/`,
     /// `./template.proto`. `*` matches any text. Excluded types are still compared where others use them. Can be repeated.
-    #[arg(long, value_name = "PATTERN", hide_short_help = true)]
+    #[arg(long, value_name = "PATTERN")]
     pub(super) exclude: Vec<String>,
 
     #[command(flatten)]

@@ -63,7 +63,7 @@ Examples:
   Does a descriptor set contain anything that cannot be compared?
     protoward inspect schemas.binpb -q
 
-Exit codes: 0 if the schema is shown, 2 if the command or an input is invalid,
+Exit codes: 0 if the input can be read, 2 if the command or an input is invalid,
 and 3 if schema data from a registry is invalid.";
 
 pub(super) const INIT: &str = "\

@@ -21,13 +21,24 @@ pub(super) fn notes(
     proposed: &StoredSchema,
     readers: Readers,
 ) -> Vec<Note> {
-    let mut out = between(latest, proposed, readers);
+    let schema = latest.avro().ok();
+    let fields = LazyCell::new(|| schema.iter().flat_map(|it| it.fields()).collect::<HashSet<_>>());
+    // If the latest version has both names, they are two fields.
+    let is_plausible = |change: &SilentChange| {
+        let record = change.element.rsplit_once('.').map_or("", |(record, _)| record);
+        change.kind != SilentKind::FieldRenamed
+            || ![&*change.old, &change.new].iter().all(|name| fields.contains(&(record, *name)))
+    };
+    let mut out = between(latest, proposed, readers, &is_plausible);
     let mut seen: HashSet<_> = out.iter().map(|note| note.element.clone()).collect();
     for version in older.iter().rev().take(if readers.is_transitive { MAX_OLDER } else { 0 }) {
         let known = LazyCell::new(|| {
-            between(version, latest, readers).into_iter().map(|note| note.message).collect::<HashSet<_>>()
+            between(version, latest, readers, &is_plausible)
+                .into_iter()
+                .map(|note| note.message)
+                .collect::<HashSet<_>>()
         });
-        for note in between(version, proposed, readers) {
+        for note in between(version, proposed, readers, &is_plausible) {
             if seen.insert(note.element.clone()) && !known.contains(&note.message) {
                 let name = version_name(&version.label, version.version);
                 out.push(Note { message: format!("since {name}, {}", note.message), ..note });
@@ -38,7 +49,12 @@ pub(super) fn notes(
 }
 
 /// Compares two versions. A symbol matters only to readers that lack it.
-fn between(existing: &StoredSchema, proposed: &StoredSchema, readers: Readers) -> Vec<Note> {
+fn between(
+    existing: &StoredSchema,
+    proposed: &StoredSchema,
+    readers: Readers,
+    is_plausible: &dyn Fn(&SilentChange) -> bool,
+) -> Vec<Note> {
     let (Ok(old), Ok(new)) = (existing.avro(), proposed.avro()) else { return Vec::new() };
     // Readers of JSON look for names, and know nothing about aliases.
     let is_json = existing.schema_type().is_json();
@@ -105,12 +121,15 @@ fn between(existing: &StoredSchema, proposed: &StoredSchema, readers: Readers) -
         | SilentKind::SymbolRemoved
         | SilentKind::SymbolReplaced
         | SilentKind::MemberConfused => readers.new,
-        _ => true,
+        _ => is_plausible(change),
     };
     let mut out: Vec<Note> = silent_changes(&old, &new).into_iter().filter(matters).map(note).collect();
-    if readers.old && !is_json {
+    if readers.old {
         let known: HashSet<_> = out.iter().filter_map(|note| note.element.clone()).collect();
-        let more = silent_changes(&new, &old).into_iter().filter_map(|it| for_old_readers(it, proposed));
+        let more = silent_changes(&new, &old)
+            .into_iter()
+            .filter(|it| is_plausible(it) && (!is_json || it.kind == SilentKind::Inexact))
+            .filter_map(|it| for_old_readers(it, proposed));
         out.extend(more.filter(|note| !note.element.as_ref().is_some_and(|it| known.contains(it))));
     }
     out

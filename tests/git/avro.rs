@@ -333,6 +333,8 @@ fn old_readers_may_not_hold_new_values() {
     s.write("repo/r.avsc", &record("bytes"));
     s.check("repo", &["--deny=notes"]).is(1, &["from string to bytes, and old readers"]);
     s.check("repo", &["--deny=notes", "--strategy=BACKWARD"]).is(0, &[]);
+    s.write("repo/dump.json", &format!(r#"{{"type":"JSON","data":{}}}"#, record("string")));
+    s.check("repo", &["r.avsc", "--against", "dump.json"]).is(0, &["and old readers"]);
 }
 
 #[test]
@@ -361,4 +363,16 @@ fn an_audit_takes_one_topic() {
         s.write(file, r#"{"version":0,"type":"STRING","data":""}"#);
     }
     s.run("repo", &["audit", "a.json", "b.json"], &[]).is(2, &["one topic at a time"]);
+}
+
+#[test]
+fn fields_that_existed_together_are_not_renamed() {
+    let s = Scratch::with_repository();
+    let record = |fields: &str| format!(r#"{{"type":"record","name":"R","fields":[{fields}]}}"#);
+    let [a, b] = ["a", "b"].map(|name| format!(r#"{{"name":"{name}","type":"int","default":0}}"#));
+    s.commit(&[("r.avsc", &record(&a))]);
+    s.commit(&[("r.avsc", &record(&format!("{a},{b}")))]);
+    s.write("repo/r.avsc", &record(&b));
+    s.check("repo", &["--deny=notes", "--strategy=FULL_TRANSITIVE", "--against", "git:HEAD~1.."])
+        .is(0, &["2 versions"]);
 }
