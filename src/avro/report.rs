@@ -274,7 +274,7 @@ fn value_change(found: [&Type; 2], new: &Schema, walk: &Walk<'_>, place: Place) 
         [Some((old, scale)), Some((new, new_scale))] if scale != new_scale => {
             (SilentKind::ScaleChanged, [old, new])
         }
-        _ => (SilentKind::Inexact, inexact_promotion(found)?.map(str::to_owned)),
+        _ => (SilentKind::Inexact, inexact_promotion(found, new.is_json)?.map(str::to_owned)),
     };
     let record = walk.pairs[place.pair].types[1];
     let field = place.fields[1].map(|field| &new.types[record].kind.fields()[field]);
@@ -287,10 +287,13 @@ fn value_change(found: [&Type; 2], new: &Schema, walk: &Walk<'_>, place: Place) 
 }
 
 /// The names of two types if Avro reads one as the other, although some values change.
-fn inexact_promotion([old, new]: [&Type; 2]) -> Option<[&'static str; 2]> {
+fn inexact_promotion([old, new]: [&Type; 2], is_json: bool) -> Option<[&'static str; 2]> {
     let (Kind::Primitive(old), Kind::Primitive(new)) = (&old.kind, &new.kind) else { return None };
     let names = [old.name(), new.name()];
-    matches!(names, ["int" | "long", "float"] | ["long", "double"] | ["bytes", "string"]).then_some(names)
+    // JSON contains bytes as base64.
+    let is_decoded = is_json && names == ["string", "bytes"];
+    (is_decoded || matches!(names, ["int" | "long", "float"] | ["long", "double"] | ["bytes", "string"]))
+        .then_some(names)
 }
 
 /// A decimal, time or string type as text, and what its values mean: the scale or unit.

@@ -169,6 +169,7 @@ fn report_broken(proposed: &FileSet, compared: &[&Input], subject: &mut Subject)
         "correct the errors, or ignore this if nobody compiles these files",
     );
     let mut errors = Vec::new();
+    let mut skips_files = false;
     for (old, label) in existing() {
         let (sources, others): (Vec<_>, Vec<_>) =
             old.broken().iter().partition(|file| old.text(&file.name).is_some());
@@ -176,8 +177,10 @@ fn report_broken(proposed: &FileSet, compared: &[&Input], subject: &mut Subject)
         let corrected: Vec<&BrokenFile> =
             sources.into_iter().filter(|file| !proposed.is_broken(&file.name)).collect();
         let help = "to find breaks in them, compare with the last version without errors: `--against`";
+        skips_files |= !corrected.is_empty();
         add_note(&corrected, &version_name(label, None), help);
     }
+    subject.skips_files = skips_files;
     subject.add_errors(errors);
 }
 

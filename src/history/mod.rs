@@ -85,6 +85,8 @@ pub struct Subject {
     pub encoding: Encoding,
     /// Whether the broker accepts the schema without comparing its fields.
     pub ignores_fields: bool,
+    /// Whether files were left out because their old versions have errors.
+    pub skips_files: bool,
     /// Whether there are more methods than in an existing version.
     pub adds_methods: bool,
     /// Whether the history contains schemas as Pulsar's registry stores them.
@@ -128,6 +130,7 @@ impl Subject {
             contract: Contract::Pulsar,
             encoding: Encoding::Binary,
             ignores_fields: false,
+            skips_files: false,
             adds_methods: false,
             is_registered: false,
             reused_version: None,

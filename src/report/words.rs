@@ -209,6 +209,7 @@ fn outlook(subject: &Subject) -> Option<&'static str> {
     let has_base = subject.compared_with.as_ref().is_some_and(|it| !it.starts_with("nothing"));
     Some(match subject.strategy.parse::<Strategy>().ok()? {
         _ if !subject.findings.is_empty() => return None,
+        _ if subject.skips_files => "some files were not compared",
         _ if is_compared && subject.comparisons.iter().all(|it| it.identical) => "nothing has changed",
         _ if has_note("AVRO_VALUES_AFFECTED") => "some values are affected",
         _ if has_note("TYPE_REPLACED") || has_note("NUMBER_REUSED") => "some values may be affected",

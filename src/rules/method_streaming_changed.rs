@@ -8,7 +8,10 @@ pub static RULE: Rule = Rule {
     id: "METHOD_STREAMING_CHANGED",
     summary: "the request or response of a method became a stream, or stopped being one",
     page: include_str!("method_streaming_changed.md"),
-    consequence: Some(|change, _| format!("old clients still make {} calls", change.existing)),
+    consequence: Some(|_, _| {
+        "calls fail if one side streams zero or several messages, and the other expects exactly one"
+            .to_owned()
+    }),
     labels: |change| super::labels(&change.existing, &change.proposed),
     message: |change| {
         format!("method `{}` changed from {} to {}", change.element, change.existing, change.proposed)

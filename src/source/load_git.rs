@@ -183,7 +183,8 @@ fn lacking_note(versions: &[String], arg: &GitArg<'_>, path: &Path) -> Option<St
         1 => format!("{first} and 1 newer {what} do"),
         count => format!("{first} and {count} newer {what}s do"),
     };
-    Some(format!("{who} not contain `{}`", path.display()))
+    let help = if arg.path.is_some() { "; if it was moved, leave out the path" } else { "" };
+    Some(format!("{who} not contain `{}`{help}", path.display()))
 }
 
 /// The repository, the path in it, and the revision of the proposed schema.

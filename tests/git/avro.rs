@@ -334,7 +334,8 @@ fn old_readers_may_not_hold_new_values() {
     s.check("repo", &["--deny=notes"]).is(1, &["from string to bytes, and old readers"]);
     s.check("repo", &["--deny=notes", "--strategy=BACKWARD"]).is(0, &[]);
     s.write("repo/dump.json", &format!(r#"{{"type":"JSON","data":{}}}"#, record("string")));
-    s.check("repo", &["r.avsc", "--against", "dump.json"]).is(0, &["and old readers"]);
+    s.check("repo", &["r.avsc", "--against", "dump.json"]).is(0, &["every old value"]);
+    s.check("repo", &["r.avsc", "--strategy=FORWARD", "--against", "dump.json"]).is(0, &["and old readers"]);
 }
 
 #[test]

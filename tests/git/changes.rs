@@ -545,3 +545,11 @@ fn an_entry_that_covers_half_of_a_change_names_the_rest() {
     );
     s.check("repo", &[]).is(1, &["only part of the change", "from `string` to `double`"]);
 }
+
+#[test]
+fn the_summary_says_that_a_corrected_file_was_not_compared() {
+    let s = Scratch::with_repository();
+    s.commit(&[("a.proto", "message A {}"), ("rec.proto", "junk")]);
+    s.write("repo/rec.proto", &rec("int32"));
+    s.check("repo", &[]).is(0, &["some files were not compared"]).lacks("any order");
+}

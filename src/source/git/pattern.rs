@@ -204,7 +204,7 @@ fn no_tag(repository: &Repository, arg: &GitArg<'_>, is_tag_checked: bool) -> Re
         None => "list the tags with `git tag`".to_owned(),
     };
     help.push_str(if is_tag_checked {
-        "; for the first release of a series, start at its tag, as in `git:v2.0.0..v*`"
+        "; or widen the pattern; if this release may break anything, start at its tag: `git:v2.0.0..v*`"
     } else {
         "; until there is a release, leave out the pattern, so that the default branch is used"
     });
