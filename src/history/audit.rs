@@ -54,7 +54,7 @@ pub fn audit(versions: &Versions<'_>, strategy: Strategy) -> Audit {
 
 /// The result of comparing a version with an earlier one. An audit has very many of them, so they contain only what it needs.
 struct Check {
-    /// The worst of all findings.
+    /// The worst of all findings and comparisons.
     verdict: Verdict,
     /// The worst new finding.
     new: Option<Verdict>,
@@ -82,7 +82,7 @@ fn check_later(versions: &Versions<'_>, earlier: usize, last: usize, strategy: S
     let mut known = HashSet::new();
     let check = |later| {
         let Some(subject) = versions.check(later, earlier, strategy) else { return Check::UNREAD };
-        let verdict = subject.verdict();
+        let verdict = subject.comparisons.iter().map(|it| it.verdict).fold(subject.verdict(), Verdict::max);
         let Subject { mut comparisons, mut findings, notes, errors, .. } = subject;
         let all = findings.iter().map(Finding::identity).collect();
         findings.retain(|finding| !known.contains(&finding.identity()));

@@ -5,7 +5,7 @@ use std::slice;
 use super::collect::Collector;
 use super::strategy::Strategy;
 use super::topic::{self, TopicCheck};
-use super::{Checker, Finding, Subject, Version, files, roots, users};
+use super::{Checker, Finding, Subject, Verdict, Version, files, roots, users};
 use crate::compare::{Contract, Encoding};
 use crate::parallel;
 use crate::source::{Input, InputError, SchemaType, StoredSchema};
@@ -100,7 +100,20 @@ impl<'a> Versions<'a> {
                 let mut collector =
                     Collector::new(Subject { contract: self.contract, encoding: self.encoding, ..subject });
                 files::compare([old, new], existing, Some(proposed), strategy, &mut collector);
-                Some(collector.finish())
+                let mut subject = collector.finish();
+                // A changed file with errors may hide a break.
+                if old
+                    .broken()
+                    .iter()
+                    .chain(new.broken())
+                    .any(|file| old.text(&file.name) != new.text(&file.name))
+                {
+                    subject
+                        .comparisons
+                        .iter_mut()
+                        .for_each(|it| it.verdict = it.verdict.max(Verdict::Undecided));
+                }
+                Some(subject)
             }
             Schemas::Topic(schemas) => {
                 let check = TopicCheck {

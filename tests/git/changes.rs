@@ -552,4 +552,7 @@ fn the_summary_says_that_a_corrected_file_was_not_compared() {
     s.commit(&[("a.proto", "message A {}"), ("rec.proto", "junk")]);
     s.write("repo/rec.proto", &rec("int32"));
     s.check("repo", &[]).is(0, &["some files were not compared"]).lacks("any order");
+    s.commit(&[("rec.proto", &rec("int32"))]);
+    s.run("repo", &["audit", "git:HEAD~1.."], &[]).is(2, &["cannot be compared with"]);
+    s.run("repo", &["matrix", "git:HEAD~1.."], &[]).is(3, &["undecided"]).lacks("satisfies FULL");
 }
