@@ -12,8 +12,7 @@ pub static RULE: Rule = Rule {
     message: |change| format!("method `{}` was removed", change.element),
     help: |change| {
         if change.was_removed {
-            return "an earlier version removed it: restore it, or accept the change (`-v` shows how)"
-                .to_owned();
+            return "older versions have it: restore it, or accept the change (`-v` shows how)".to_owned();
         }
         "keep it, marked as deprecated, until no client calls it any more; a renamed method is a new one"
             .to_owned()
