@@ -306,3 +306,32 @@ fn a_change_that_was_released_should_not_be_undone() {
     );
     assert!(help[1].starts_with("keep `b`") && help[1].ends_with("`string b_text = 4;`"), "{help:?}");
 }
+
+#[test]
+fn many_messages_with_one_simple_name_are_matched_after_a_rename_of_the_package() {
+    let with = |package: &str, kind: &str| {
+        let message = |at| {
+            let kind = if at == 77 { kind } else { "int32" };
+            format!("message Op{at} {{ message Request {{ {kind} id = 1; }} }}")
+        };
+        format!("package {package}; {}", (0..150).map(message).collect::<String>())
+    };
+    check(&with("a", "int32"), &with("b", "string"), &["TYPE_CHANGED b.Op77.Request.id"]);
+}
+
+#[test]
+fn json_names_count_in_a_file_with_only_enums() {
+    let [old, new] = ["B", "C"].map(|name| source(&format!("enum E {{ A = 0; {name} = 1; }}")));
+    let subject = files::check(&new, &[&old], Strategy::Full, Contract::Wire, Encoding::Json);
+    let found: Vec<_> = subject.findings.iter().map(Finding::message).collect();
+    assert_eq!(found, ["value `B` was renamed to `E.C`"]);
+}
+
+#[test]
+fn a_renumbered_field_with_a_new_type_is_another_break_in_json() {
+    let [old, new] = ["int32 a = 1", "bool a = 2"].map(|field| source(&format!("message M {{ {field}; }}")));
+    let subject = files::check(&new, &[&old], Strategy::Full, Contract::Wire, Encoding::Json);
+    let mut found: Vec<_> = subject.findings.iter().filter_map(|it| Some(it.rule?.id)).collect();
+    found.sort_unstable();
+    assert_eq!(found, ["FIELD_NUMBER_CHANGED", "JSON_FORM_CHANGED"]);
+}

@@ -1,5 +1,4 @@
-//! Writes results to standard output or to a file. Nothing is written before the result is complete, so a failed run neither
-//! leaves a partial file nor destroys an old one.
+//! Writes results to standard output or to a file. Nothing is written before the result is complete.
 
 use std::fs;
 use std::io::{self, ErrorKind, Write};

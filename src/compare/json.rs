@@ -16,16 +16,18 @@ pub(super) const RULES: [&Rule; 3] =
     [&json_form_changed::RULE, &json_name_changed::RULE, &json_enum_value_renamed::RULE];
 
 /// Finds fields and enum values whose names in JSON are unknown to readers. Each pair of messages comes with the fields or methods
-/// that use them, if they are not versions of each other.
+/// that use them, if they are not versions of each other. `enums` are compared even if no field uses them.
 pub(super) fn changed_names(
     pools: [&Pool; 2],
     pairs: impl Iterator<Item = ([MessageId; 2], Option<[ElementId; 2]>)>,
+    enums: &[[EnumId; 2]],
 ) -> Vec<Violation> {
     let [writer, reader] = pools;
     let (mut out, mut seen) = (Vec::new(), HashSet::new());
     for (pair, replaced) in pairs {
         if let Some(facts) = json_form_changed::check(&writer[pair[0]], &reader[pair[1]]) {
-            let violation = violation(&json_form_changed::RULE, facts, pair.map(ElementId::Message), pair);
+            let violation =
+                violation(&json_form_changed::RULE, facts, pair.map(ElementId::Message), Some(pair));
             out.push(Violation { replaced, ..violation });
             continue;
         }
@@ -49,20 +51,23 @@ pub(super) fn changed_names(
                 let fields = [written_at, at];
                 let declarations =
                     [0, 1].map(|side| ElementId::Field(pair[side], fields[side], Aspect::Whole));
-                let violation = violation(&json_name_changed::RULE, facts, declarations, pair);
+                let violation = violation(&json_name_changed::RULE, facts, declarations, Some(pair));
                 out.push(Violation { field: Some(field.number), replaced, ..violation });
             }
             if let (Target::Enum(old), Target::Enum(new)) = (written.target, field.target)
                 && seen.insert([old, new])
             {
-                compare_enums(pools, [old, new], pair, &mut out);
+                out.extend(renamed_values(pools, [old, new], Some(pair)));
             }
         }
     }
+    out.extend(
+        enums.iter().filter(|pair| seen.insert(**pair)).flat_map(|pair| renamed_values(pools, *pair, None)),
+    );
     out
 }
 
-/// Finds fields that have the same name only in JSON, and different forms.
+/// Finds fields with different numbers that have the same name in JSON, but different forms.
 fn reused_names(pools: [&Pool; 2], pair: [MessageId; 2]) -> impl Iterator<Item = Violation> {
     let [written, read] = [0, 1].map(|side| {
         let other = &pools[1 - side][pair[1 - side]];
@@ -73,10 +78,9 @@ fn reused_names(pools: [&Pool; 2], pair: [MessageId; 2]) -> impl Iterator<Item =
     });
     let written: HashMap<_, _> = written.map(|(id, field)| (field.json_name(), (id, field))).collect();
     read.filter_map(move |(id, field)| {
-        let (written_id, written) =
-            written.get(&field.json_name()).filter(|(_, it)| it.name != field.name)?;
+        let (written_id, written) = written.get(&field.json_name())?;
         let facts = json_form_changed::check_fields(written, field)?;
-        Some(violation(&json_form_changed::RULE, facts, [*written_id, id], pair))
+        Some(violation(&json_form_changed::RULE, facts, [*written_id, id], Some(pair)))
     })
 }
 
@@ -93,22 +97,27 @@ pub(super) fn add_impacts(pools: [&Pool; 2], violations: &mut [Violation]) {
     }
 }
 
-fn compare_enums(pools: [&Pool; 2], enums: [EnumId; 2], pair: [MessageId; 2], out: &mut Vec<Violation>) {
-    for (facts, values) in json_enum_value_renamed::check(&pools[0][enums[0]], &pools[1][enums[1]]) {
+fn renamed_values(
+    pools: [&Pool; 2],
+    enums: [EnumId; 2],
+    messages: Option<[MessageId; 2]>,
+) -> impl Iterator<Item = Violation> {
+    let renamed = json_enum_value_renamed::check(&pools[0][enums[0]], &pools[1][enums[1]]);
+    renamed.into_iter().map(move |(facts, values)| {
         let declarations = [0, 1].map(|side| ElementId::EnumValue(enums[side], values[side]));
-        out.push(violation(&json_enum_value_renamed::RULE, facts, declarations, pair));
-    }
+        violation(&json_enum_value_renamed::RULE, facts, declarations, messages)
+    })
 }
 
 fn violation(
     rule: &'static Rule,
     facts: Facts,
     declarations: [ElementId; 2],
-    messages: [MessageId; 2],
+    messages: Option<[MessageId; 2]>,
 ) -> Violation {
     Violation {
         declarations: declarations.map(Some),
-        messages: Some(messages),
+        messages,
         impact: Some(Impact::Refused),
         ..Violation::new(rule, String::new(), facts)
     }

@@ -1,7 +1,7 @@
 //! Finds out which messages of two sets of files are versions of each other.
 
 use std::cell::LazyCell;
-use std::cmp::Reverse;
+use std::cmp::{Ordering, Reverse};
 use std::path::Path;
 
 use foldhash::{HashMap, HashMapExt, HashSet, HashSetExt};
@@ -12,7 +12,7 @@ use crate::schema::{
 };
 use crate::source::{FileSet, is_test_or_third_party, shared_parts};
 
-/// With more pairs of candidates than this, searching for the best would take too long.
+/// With more pairs of candidates than this, only the most promising ones are compared.
 const MAX_CANDIDATES: usize = 10_000;
 
 /// A pair of messages that a comparison starts with: the writer's and the reader's.
@@ -41,7 +41,7 @@ pub struct Matches {
     pub starts: Vec<Start>,
     /// Existing messages without a counterpart.
     pub removed: Vec<MessageId>,
-    /// If two single files have no name in common, their only messages, provided that one looks like a later version of the other.
+    /// The renamed message, if each side is one file with one message, and only their fields show that they belong together.
     pub renamed: Option<Start>,
     /// Pairs of an existing and a proposed enum.
     pub enums: Vec<[EnumId; 2]>,
@@ -312,30 +312,45 @@ fn match_similar(
     [old_packages, new_packages]: &[HashSet<&str>; 2],
     pairs: &mut Vec<(u32, u32)>,
 ) {
-    if old.len().saturating_mul(new.len()) > MAX_CANDIDATES {
-        return;
-    }
-    let may_match = |old: &Named<'_>, new: &Named<'_>| {
+    let may_match = |(old, new): &(&Named<'_>, &Named<'_>)| {
         old.package() == new.package()
             || !new_packages.contains(old.package()) && !old_packages.contains(new.package())
     };
-    let both = old.iter().flat_map(|old| new.iter().map(move |new| (old, new)));
-    let both = both.filter(|(old, new)| may_match(old, new));
+    let both = if old.len().saturating_mul(new.len()) > MAX_CANDIDATES {
+        neighbors(old, new)
+    } else {
+        old.iter().flat_map(|old| new.iter().map(move |new| (*old, *new))).collect()
+    };
+    let both = both.into_iter().filter(may_match);
     let mut candidates: Vec<_> = both.map(|(old, new)| (old.similarity(new), old.id, new.id)).collect();
     candidates.sort_unstable_by(|one, other| other.cmp(one));
+    candidates.dedup();
     let (mut seen_old, mut seen_new) = (HashSet::new(), HashSet::new());
     for group in candidates.chunk_by(|one, other| one.0 == other.0) {
+        let free = group.iter().map(|(_, old, new)| (*old, *new));
         let free: Vec<_> =
-            group.iter().filter(|it| !seen_old.contains(&it.1) && !seen_new.contains(&it.2)).collect();
-        for (_, old, new) in &free {
-            let is_only = free.iter().filter(|it| it.1 == *old || it.2 == *new).count() == 1;
-            if is_only {
-                pairs.push((*old, *new));
-            }
-        }
-        seen_old.extend(free.iter().map(|it| it.1));
-        seen_new.extend(free.iter().map(|it| it.2));
+            free.filter(|(old, new)| !seen_old.contains(old) && !seen_new.contains(new)).collect();
+        let old_again: HashSet<u32> = free.iter().map(|it| it.0).filter(|id| !seen_old.insert(*id)).collect();
+        let new_again: HashSet<u32> = free.iter().map(|it| it.1).filter(|id| !seen_new.insert(*id)).collect();
+        pairs.extend(
+            free.into_iter().filter(|(old, new)| !old_again.contains(old) && !new_again.contains(new)),
+        );
     }
+}
+
+/// Pairs each old name with the new ones that are next to it when names are sorted by their ends, or by their starts.
+fn neighbors<'n, 'p>(old: &[&'n Named<'p>], new: &[&'n Named<'p>]) -> Vec<(&'n Named<'p>, &'n Named<'p>)> {
+    let orders: [fn(&str, &str) -> Ordering; 2] =
+        [|one, other| one.rsplit('.').cmp(other.rsplit('.')), str::cmp];
+    let (mut sorted, mut out) = (new.to_vec(), Vec::new());
+    for order in orders {
+        sorted.sort_by(|one, other| order(one.name, other.name));
+        for old in old {
+            let at = sorted.partition_point(|new| order(new.name, old.name).is_lt());
+            out.extend(sorted[at.saturating_sub(2)..].iter().take(4).map(|new| (*old, *new)));
+        }
+    }
+    out
 }
 
 /// Removes pairs of messages that only share their simple name. Messages with different full names are versions of each other if
@@ -381,7 +396,7 @@ fn is_removed(old: &Named<'_>, moved_names: &HashSet<&str>, proposed: &FileSet) 
     old.is_own && !moved_names.contains(old.name) && !proposed.is_broken(old.path())
 }
 
-fn match_services(sides: &[Side<'_>; 2]) -> Vec<(ServiceId, Option<ServiceId>)> {
+fn match_services<'p>(sides: &[Side<'p>; 2]) -> Vec<(ServiceId, Option<ServiceId>)> {
     let (old, mut new, proposed) = (sides[0].services(), sides[1].services(), sides[1].files);
     // A new copy among the tests does not replace a service, unless its whole file was moved there.
     let files: HashSet<&str> = proposed.pool().files.iter().map(|file| &*file.name).collect();
@@ -394,10 +409,22 @@ fn match_services(sides: &[Side<'_>; 2]) -> Vec<(ServiceId, Option<ServiceId>)> 
     let matched: HashSet<u32> = pairs.iter().map(|(old, _)| *old).collect();
     let names = moved_names(&old, &new);
     let removed = old.iter().filter(|old| !matched.contains(&old.id) && is_removed(old, &names, proposed));
-    let mut out: Vec<_> = removed.map(|old| (ServiceId(old.id), None)).collect();
+    let [old_pool, new_pool] = sides.each_ref().map(|side| &**side.files.pool());
+    let matched: HashSet<u32> = pairs.iter().map(|(_, new)| *new).collect();
+    // A new service in the same file with the same methods is a renamed one.
+    let added = new.iter().filter(|it| !it.is_skipped && !matched.contains(&it.id));
+    let mut added: HashMap<_, _> =
+        added.map(|it| ((it.path(), method_names(new_pool, it)), ServiceId(it.id))).collect();
+    let with_successor =
+        |old: &Named<'p>| (ServiceId(old.id), added.remove(&(old.path(), method_names(old_pool, old))));
+    let mut out: Vec<_> = removed.map(with_successor).collect();
     out.extend(pairs.into_iter().map(|(old, new)| (ServiceId(old), Some(ServiceId(new)))));
     out.sort_unstable();
     out
+}
+
+fn method_names<'p>(pool: &'p Pool, service: &Named<'_>) -> Vec<&'p str> {
+    pool[ServiceId(service.id)].methods.iter().map(|method| &*method.name).collect()
 }
 
 /// Adds the requests and responses of methods whose type is not a version of the old one.

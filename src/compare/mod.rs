@@ -129,7 +129,7 @@ pub fn can_read_files(
         let replaced = compared.replaced.iter().map(|(pair, users)| (*pair, Some(*users)));
         let mut pairs: Vec<_> = pairs.chain(replaced).collect();
         pairs.sort_unstable_by_key(|(pair, _)| *pair);
-        violations.extend(json::changed_names([writer, reader], pairs.into_iter()));
+        violations.extend(json::changed_names([writer, reader], pairs.into_iter(), enums));
     }
     let mut impacts = Impacts::new([writer, reader], compared);
     keep_worst_differences(&mut violations, &mut impacts);
@@ -273,7 +273,7 @@ pub struct Scan {
     pub violations: Vec<Violation>,
     /// The messages that the root reaches, in the order of the scan.
     pub messages: Vec<MessageId>,
-    /// The cost of the scan: this schema's share of G (contract, section 5).
+    /// The work of the scan, which determines the work limit (contract, section 5).
     pub graph: u64,
 }
 

@@ -2,9 +2,10 @@
 //! the check.
 
 use std::fmt::Write as _;
+use std::iter::once;
 
 use super::{Finding, Note, Occurrence, Subject, Verdict};
-use crate::schema::Kind;
+use crate::schema::{Kind, simple_name};
 use crate::source::Location;
 use crate::wording;
 
@@ -32,7 +33,7 @@ impl AcceptedBreak {
 
     fn covers(&self, finding: &Finding, occurrence: &Occurrence) -> bool {
         let matches = |wanted: &Option<String>, value: &str| {
-            wanted.as_ref().is_none_or(|wanted| wanted.eq_ignore_ascii_case(value))
+            wanted.as_ref().is_none_or(|wanted| wanted == value || *wanted == as_written(value))
         };
         self.is_about(finding)
             && occurrence
@@ -58,14 +59,13 @@ impl AcceptedBreak {
             format!("the rule for this element is {}", rule.id)
         } else {
             let alike = open().filter(|finding| finding.rule.is_some_and(|rule| rule.id == self.rule));
-            let near = wording::nearest(&self.element, alike.map(|finding| &*finding.element));
-            near.map_or_else(
-                || {
-                    "remove it unless a check against older versions needs it: it could hide a later break"
-                        .to_owned()
-                },
-                |near| format!("did you mean `{near}`?"),
-            )
+            // Fields of one message have similar full names, so their own names must be similar, too.
+            let own_name = simple_name(&self.element);
+            let is_similar = |name: &&str| wording::nearest(own_name, once(simple_name(name))).is_some();
+            match wording::nearest(&self.element, alike.map(|finding| &*finding.element).filter(is_similar)) {
+                Some(near) => format!("did you mean `{near}`?"),
+                None => "keep it until the change is released, because tags are compared with the previous release; after that, it could only hide a later break".to_owned(),
+            }
         };
         let problem = if occurs { "is only part of the change" } else { "does not occur" };
         Note {

@@ -97,7 +97,6 @@ impl Collector {
         if known.is_none_or(|at| self.subject.findings[at].location.is_none()) {
             finding.location = proposed.and_then(locate[1]);
         }
-        // Swapping twice changes nothing, so this also puts the writer first.
         let writer_first = direction.existing_first(pools);
         if let Some(at) = known {
             // The key and the value of a map may change independently.
@@ -165,7 +164,7 @@ impl Collector {
     /// The subject with its findings in the order in which they were first made.
     pub(super) fn finish(mut self) -> Subject {
         if self.omitted > 0 {
-            // One of them may be the only one that is not accepted.
+            // This is an error, so that the check fails even if all listed findings are accepted.
             let message = format!("there are {} more findings", self.omitted);
             let error = InputError::new("too-many-findings", &self.subject.proposed, message);
             self.subject.add_errors([error.help("check one directory at a time to see them")]);

@@ -3,7 +3,7 @@
 use super::Direction;
 use crate::compare::Violation;
 use crate::rules::{Change, Facts, NewField, fields, next_number};
-use crate::schema::{ElementId, Field, File, Message, MessageId, Pool, Target, simple_name};
+use crate::schema::{ElementId, Message, MessageId, Pool, Target, simple_name};
 
 /// Returns the full name of the changed declaration, and the change. If the proposed schema still has the declaration, the name
 /// is taken from there. Keys and values of maps have the name of the map field. `pools` are the existing and the proposed one.
@@ -185,36 +185,12 @@ fn new_field([existing, proposed]: [&Pool; 2], old: MessageId, field: Option<Ele
     let highest = |it: &Message| it.fields.last().map(|field| field.number).max(it.reserved.highest());
     let number = next_number(highest(was).max(highest(is))?)?;
     let field = &is.fields[at as usize];
-    let file = &proposed[is.file];
-    let is_optional = *file.dialect == *"proto2" && !field.map && field.oneof.is_none();
+    let is_optional = *proposed[is.file].dialect == *"proto2" && !field.map && field.oneof.is_none();
     let label = match field.repeated && !field.map {
         true => "repeated ",
         false if is_optional => "optional ",
         false => "",
     };
-    let declared = format!("{label}{}", type_name(proposed, file, field));
+    let declared = format!("{label}{}", proposed.type_name(is.file, field));
     Some(NewField { name: field.name.to_string(), declared, number })
-}
-
-/// The type of a field as in a source.
-fn type_name(pool: &Pool, file: &File, field: &Field) -> String {
-    let in_package = |name: &str| {
-        let rest = name.strip_prefix(&*file.package).and_then(|rest| rest.strip_prefix('.'));
-        rest.unwrap_or(name).to_owned()
-    };
-    match field.target {
-        Target::Scalar => field.kind.name().to_lowercase(),
-        Target::Enum(target) => in_package(&pool[target].name),
-        Target::Message(entry) if field.map => {
-            // Handwritten entries may contain themselves.
-            let types = pool[entry]
-                .fields
-                .iter()
-                .take(2)
-                .filter(|field| !field.map)
-                .map(|field| type_name(pool, file, field));
-            format!("map<{}>", types.collect::<Vec<_>>().join(", "))
-        }
-        Target::Message(target) => in_package(&pool[target].name),
-    }
 }

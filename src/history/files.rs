@@ -12,7 +12,7 @@ use crate::compare::{
 use crate::notes;
 use crate::parallel;
 use crate::rules::{always_incompatible, json_form_changed, method_removed, service_removed, type_changed};
-use crate::schema::{ElementId, EnumId, FileId, MessageId, Pool};
+use crate::schema::{ElementId, EnumId, FileId, MessageId, Pool, Service};
 use crate::source::{BrokenFile, FileSet, Input, InputError, is_test_or_third_party, version_name};
 use crate::wording;
 
@@ -49,7 +49,7 @@ pub fn check(
         let Some(old) = input.files() else { continue };
         let version = Version { number: input.version, label: input.label.clone() };
         let found = compare([old, files], &version, None, strategy, &mut collector);
-        // In git, both sides are the same files, so everything may have been replaced.
+        // This usually means that the user named the wrong file. That cannot happen in git, where both sides have the same path.
         if found.have_nothing_in_common() && !input.is_from_git() && files.broken().is_empty() {
             let existing = version_name(&input.label, input.version);
             let message = format!(
@@ -69,13 +69,13 @@ pub fn check(
     }
     let mut subject = collector.finish();
     if let (Some(matches), Some(latest)) = (&matches, compared.last()) {
-        add_releases(latest, pool, matches, &mut subject.findings);
-        add_copies(latest, pool, matches, &mut subject.findings);
+        mark_released(latest, pool, matches, &mut subject.findings);
+        mark_copied_services(latest, pool, matches, &mut subject.findings);
     }
     if let (Some(matches), Some((latest, older))) = (matches, history.split_last())
         && let Some(latest) = latest.files()
     {
-        // A field that also has a new type may have a new name.
+        // Findings replace notes about the same element, except those about a replaced type, which do not show a new name.
         let reported = subject.findings.iter().filter(|finding| finding.change.difference.is_none());
         let reported = reported.map(|finding| &*finding.element).collect();
         let found = notes::of_files(files, (latest, &matches), older, &reported).into_iter();
@@ -97,7 +97,7 @@ pub fn check(
 }
 
 /// Finds out which changes the latest version contains already, because only older versions are affected.
-fn add_releases(latest: &Input, proposed: &Pool, matches: &Matches, findings: &mut [Finding]) {
+fn mark_released(latest: &Input, proposed: &Pool, matches: &Matches, findings: &mut [Finding]) {
     let is_affected =
         |it: &Occurrence| it.existing.as_ref().is_none_or(|version| version.label == latest.label);
     let mut released: Vec<_> =
@@ -127,7 +127,7 @@ fn add_releases(latest: &Input, proposed: &Pool, matches: &Matches, findings: &m
 }
 
 /// Finds out which removed services are still declared in another file.
-fn add_copies(latest: &Input, proposed: &Pool, matches: &Matches, findings: &mut [Finding]) {
+fn mark_copied_services(latest: &Input, proposed: &Pool, matches: &Matches, findings: &mut [Finding]) {
     let Some(old) = latest.files().map(|files| files.pool()) else { return };
     let removed = matches.services.iter().filter(|(_, new)| new.is_none()).map(|(id, _)| &old[*id]);
     let removed: HashMap<&str, &str> = removed.map(|it| (&*it.name, &*old[it.file].name)).collect();
@@ -208,43 +208,23 @@ pub(super) fn compare(
         let enums: Vec<_> = shared_enums.iter().map(|pair| direction.existing_first(*pair)).collect();
         can_read_files([writer, reader], &starts, &enums, contract, encoding)
     };
-    let methods = |files: &FileSet| {
-        let is_read = |file: FileId| files.is_own(file) && !existing.is_skipped(&files.pool()[file].name);
-        files.pool().services.iter().filter(|it| is_read(it.file)).map(|it| it.methods.len()).sum::<usize>()
-    };
-    collector.subject.adds_methods |= methods(proposed) > methods(existing);
+    collector.subject.adds_methods |= adds_methods(existing, proposed);
     let are_large = matches.starts.len() > 1_000;
     let is_identical = existing.is_identical(proposed);
+    collector.subject.has_other_text |= is_identical && existing.has_other_text(proposed);
     let mut readings = match *strategy.directions() {
         _ if is_identical => strategy.directions().iter().map(|_| Reading::default()).collect(),
         [one, other] => <[_; 2]>::from(parallel::join(are_large, || read(one), || read(other))).into(),
         ref directions => directions.iter().map(|direction| read(*direction)).collect::<Vec<_>>(),
     };
-    // Old clients fail in both directions: they send requests, and read responses.
+    let mut services = changed_services([pools[0], pools[1]], &matches);
+    services.retain(|it| !is_removed_test(it, pools[0]));
     for (direction, reading) in strategy.directions().iter().zip(&mut readings) {
-        // The program has its own version of the built-in files, which may differ from that in the repository.
-        let is_built_in = |it: &Violation| {
-            let [old, new] = direction.existing_first(it.declarations);
-            let is_other = |(files, element): (&FileSet, Option<ElementId>)| {
-                let file = element.map(|element| files.pool().file(element));
-                file.is_some_and(|file| {
-                    !files.is_own(file) && &*files.pool()[file].package == "google.protobuf"
-                })
-            };
-            [(existing, old), (proposed, new)].into_iter().any(is_other)
-        };
-        reading.violations.retain(|it| it.replaced.is_some() || !is_built_in(it));
-        let is_removed_test = |it: &Violation| match it.declarations {
-            [Some(old), None] => {
-                let file = &pools[0][pools[0].file(old)];
-                is_test_or_third_party(&file.name, &file.package)
-            }
-            _ => false,
-        };
-        let changed = changed_services([pools[0], pools[1]], &matches).into_iter();
-        let changed = changed.filter(|it| !is_removed_test(it));
+        let sides = direction.existing_first([existing, proposed]);
+        reading.violations.retain(|it| it.replaced.is_some() || !is_built_in(it, sides));
+        // Old clients fail in both directions: they send requests, and read responses.
         let reverse = |it: Violation| if *direction == Direction::Forward { it.reversed() } else { it };
-        reading.violations.extend(changed.map(reverse));
+        reading.violations.extend(services.iter().cloned().map(reverse));
         if let Some(first) = reading.violations.first().filter(|_| are_large) {
             // Finding the first position in a file takes the longest.
             let [old, new] = direction.existing_first(first.declarations);
@@ -264,6 +244,33 @@ pub(super) fn compare(
         collector.add(comparison, reading, strategy, schemas);
     }
     matches
+}
+
+/// Whether the proposed files have a method that the existing ones lack.
+fn adds_methods(existing: &FileSet, proposed: &FileSet) -> bool {
+    fn methods(service: &Service) -> impl Iterator<Item = (&str, &str)> {
+        service.methods.iter().map(|method| (&*service.name, &*method.name))
+    }
+    let known: HashSet<_> = existing.pool().services.iter().flat_map(methods).collect();
+    let pool = proposed.pool();
+    let is_compared = |it: &&Service| proposed.is_own(it.file) && !existing.is_skipped(&pool[it.file].name);
+    pool.services.iter().filter(is_compared).flat_map(methods).any(|method| !known.contains(&method))
+}
+
+/// Whether a violation is about a service that was deleted together with its test or third-party file.
+fn is_removed_test(violation: &Violation, existing: &Pool) -> bool {
+    let [Some(old), None] = violation.declarations else { return false };
+    let file = &existing[existing.file(old)];
+    is_test_or_third_party(&file.name, &file.package)
+}
+
+/// Whether a violation is in a built-in file, whose version may differ from the copy in the repository. `sides` are the writer and
+/// the reader.
+fn is_built_in(violation: &Violation, sides: [&FileSet; 2]) -> bool {
+    sides.into_iter().zip(violation.declarations).any(|(files, element)| {
+        let file = element.map(|element| files.pool().file(element));
+        file.is_some_and(|file| !files.is_own(file) && &*files.pool()[file].package == "google.protobuf")
+    })
 }
 
 /// The paths of imported files with services or messages that are not compared, because the input does not use them.

@@ -87,27 +87,29 @@ pub struct Subject {
     pub ignores_fields: bool,
     /// Whether files were left out because their old versions have errors.
     pub skips_files: bool,
-    /// Whether there are more methods than in an existing version.
+    /// Whether there are methods that an existing version lacks.
     pub adds_methods: bool,
+    /// Whether a source with identical declarations was edited, for example in an option.
+    pub has_other_text: bool,
     /// Whether the history contains schemas as Pulsar's registry stores them.
     pub is_registered: bool,
     /// The version that the registry would reuse instead of adding one.
     pub reused_version: Option<u64>,
     /// Which commit the schema is compared with, and why, if the user did not name it.
     pub compared_with: Option<String>,
-    /// How many proposed files were compared. 0 for topics.
+    /// How many proposed files there are, not counting excluded ones and those with errors. 0 for topics.
     pub files: usize,
     /// How many proposed files belong to an excluded package.
     pub excluded: usize,
-    /// How many proposed messages were compared.
+    /// How many messages these files declare.
     pub messages: usize,
-    /// How many proposed services were compared.
+    /// How many services these files declare.
     pub services: usize,
     /// All comparisons, in the order in which they were made.
     pub comparisons: Vec<Comparison>,
     /// All findings. For a topic, the first occurrence of the first finding is what the broker reports.
     pub findings: Vec<Finding>,
-    /// Notes, which do not affect the verdict.
+    /// Notes. They are not part of the verdict, but denied ones fail the check.
     pub notes: Vec<Note>,
     /// Inputs that could not be read.
     pub errors: Vec<InputError>,
@@ -132,6 +134,7 @@ impl Subject {
             ignores_fields: false,
             skips_files: false,
             adds_methods: false,
+            has_other_text: false,
             is_registered: false,
             reused_version: None,
             compared_with: None,

@@ -2,7 +2,7 @@
 
 use foldhash::HashSet;
 
-use crate::schema::simple_name;
+use crate::schema::{MessageId, Target, simple_name};
 use crate::source::{Input, InputError, StoredSchema};
 
 /// The versions of one topic.
@@ -45,7 +45,7 @@ pub(super) fn versions(
 /// Returns a function that finds the topic's schema in an input. The last of `inputs` is the proposed or the latest one.
 fn finder(inputs: &[&Input], root: Option<&str>) -> impl Fn(&Input) -> Result<StoredSchema, InputError> {
     let wanted = root.map(str::to_owned).or_else(|| implied_root(inputs));
-    // If no input has the message, the user's name is a mistake.
+    // If no input has the message, `--root` is misspelled.
     let exists =
         root.is_none() || inputs.iter().any(|it| !it.names_its_root() && it.topic(wanted.as_deref()).is_ok());
     let is_implied = root.is_none();
@@ -81,16 +81,25 @@ fn implied_root(inputs: &[&Input]) -> Option<String> {
     only(last).or_else(|| only(registered()?))
 }
 
-/// Among the top-level messages that the latest version lacks, the only one with the same simple name, or else the only one.
+/// Among the top-level messages that the latest version lacks, the only one with the same simple name, or else the
+/// only one that no other message uses.
 fn old_name(wanted: &str, input: &Input, latest: Option<&Input>) -> Option<String> {
     let (old, new) = (input.files()?, latest?.files()?.pool());
     let kept: HashSet<&str> = new.messages.iter().map(|message| &*message.name).collect();
-    let own = old.pool().messages.iter().filter(|it| it.parent.is_none() && old.is_own(it.file));
-    let removed = own.map(|message| &*message.name).filter(|name| !kept.contains(name));
-    let (alike, others): (Vec<&str>, Vec<_>) =
-        removed.partition(|name| simple_name(name) == simple_name(wanted));
+    let pool = old.pool();
+    let own = pool.message_ids().filter(|id| pool[*id].parent.is_none() && old.is_own(pool[*id].file));
+    let removed = own.filter(|id| !kept.contains(&*pool[*id].name));
+    let (alike, mut others): (Vec<_>, Vec<_>) =
+        removed.partition(|id| simple_name(&pool[*id].name) == simple_name(wanted));
+    if others.len() > 1 {
+        let uses = |id: MessageId| {
+            pool[id].fields.iter().map(|it| it.target).filter(move |it| *it != Target::Message(id))
+        };
+        let used: HashSet<Target> = pool.message_ids().flat_map(uses).collect();
+        others.retain(|id| !used.contains(&Target::Message(*id)));
+    }
     match (&alike[..], &others[..]) {
-        ([only], _) | ([], [only]) => Some((*only).to_owned()),
+        ([only], _) | ([], [only]) => Some(pool[*only].name.to_string()),
         _ => None,
     }
 }

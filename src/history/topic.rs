@@ -192,6 +192,9 @@ impl TopicCheck<'_> {
                 {
                     "pass the Avro schema that the client generates: `Schema.PROTOBUF(Order.class).getSchemaInfo()`; or compare with the old `.proto` file"
                 }
+                None if is.name() == "BYTES" => {
+                    "clients with `Schema.BYTES` send no schema and need no check, but `schemaValidationEnforced` rejects such producers"
+                }
                 None => "keep the schema type, or use a new topic",
             };
             let mut finding = self.refusal(&text, Some(help), Some(first));

@@ -71,7 +71,7 @@ pub fn report_unknown_types(proposed: &FileSet, existing: &[&Input], subject: &m
             format!("add or correct the import of the file that declares it, `{}`", path.unwrap_or(file))
         } else {
             format!(
-                "it was in `{file}`: restore that file, correct the name or the import, or add `-I DIR`; if another \
+                "it was in `{file}`: restore it, correct the name or the import, or add `-I DIR`; if another \
                  repository has it now, leave out its package: `--exclude PACKAGE`"
             )
         };

@@ -1,4 +1,4 @@
-//! Finds the messages that use a changed declaration.
+//! Finds the messages that use a changed declaration, and accepts changes that affect only test or third-party files.
 
 use foldhash::{HashMap, HashMapExt};
 

@@ -18,7 +18,7 @@ pub(super) fn notes(old: &Pool, proposed: &FileSet, unmatched: &[(ElementId, [Ta
         let change = known.entry(pair).or_insert_with(|| describe([old, new], pair)).as_ref()?;
         let element = new.full_name(user);
         let message = format!("`{element}` changed {change}");
-        let help = "keep the old type while other programs rely on it; if this is a rename, first merge the new name without other changes".to_owned();
+        let help = "keep the old type while other programs rely on it; if the type and its members were only renamed, binary data is not affected".to_owned();
         Some(Note { location: proposed.locate(user), ..Note::new(TYPE_REPLACED, element, message, help) })
     };
     unmatched.iter().copied().filter_map(note).collect()

@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 use std::io;
 
-use super::entries::{self, Entry, Level};
+use super::entries::{self, Entry, Level, What};
 use super::words;
 use crate::history::Report;
 use crate::rules::cut;
@@ -19,7 +19,7 @@ const MAX_MESSAGE: usize = 4_096;
 ///
 /// If `out` cannot be written.
 pub fn write(report: &Report, out: &mut dyn io::Write) -> io::Result<()> {
-    let mut entries = entries::all(report);
+    let mut entries = entries::without_repeats(report).concat();
     entries.sort_by_key(|entry| entry.level);
     if let Some(hidden) = hidden(&entries) {
         writeln!(out, "::notice title=protoward::{}", data(&hidden))?;
@@ -62,7 +62,9 @@ fn name(level: Level) -> &'static str {
 fn command(entry: &Entry<'_>) -> String {
     let mut out = format!("::{} ", name(entry.level));
     // Writing to a string cannot fail.
-    if let Some(path) = entry.path() {
+    let is_about_run =
+        matches!(entry.what, What::Note(note) if note.element.is_none() && note.location.is_none());
+    if let Some(path) = entry.path().filter(|_| !is_about_run) {
         let _ = write!(out, "file={},", property(&words::escape_control(&path)));
     }
     if let Some(at) = entry.file_location() {

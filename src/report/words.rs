@@ -210,7 +210,13 @@ fn outlook(subject: &Subject) -> Option<&'static str> {
     Some(match subject.strategy.parse::<Strategy>().ok()? {
         _ if !subject.findings.is_empty() => return None,
         _ if subject.skips_files => "some files were not compared",
-        _ if is_compared && subject.comparisons.iter().all(|it| it.identical) => "nothing has changed",
+        _ if is_compared && subject.comparisons.iter().all(|it| it.identical) => {
+            if subject.has_other_text {
+                "same declarations, but options and comments are not compared"
+            } else {
+                "nothing has changed"
+            }
+        }
         _ if has_note("AVRO_VALUES_AFFECTED") => "some values are affected",
         _ if has_note("TYPE_REPLACED") || has_note("NUMBER_REUSED") => "some values may be affected",
         _ if !is_compared && has_base => "there was nothing to compare",

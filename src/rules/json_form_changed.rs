@@ -1,7 +1,7 @@
 #![doc = include_str!("json_form_changed.md")]
 
 use super::{Change, Facts, Impact, Rule};
-use crate::schema::{Field, Kind, Message};
+use crate::schema::{ElementId, Field, Kind, Message};
 
 /// The rule.
 pub static RULE: Rule = Rule {
@@ -48,10 +48,13 @@ pub fn check_fields(writer: &Field, reader: &Field) -> Option<Facts> {
     (written != read).then(|| Facts::change(written, read))
 }
 
-fn message(Change { element, old_name, existing, proposed, .. }: &Change) -> String {
+fn message(Change { element, declarations, old_name, existing, proposed, .. }: &Change) -> String {
     match old_name {
         Some(old) => {
             format!("`{element}` has the JSON name of `{old}`, but contains {proposed} instead of {existing}")
+        }
+        None if matches!(declarations[1], Some(ElementId::Field(..))) => {
+            format!("in JSON, `{element}` contains {proposed} instead of {existing}")
         }
         None => format!("JSON contains {proposed} instead of {existing}"),
     }

@@ -53,6 +53,25 @@ pub struct DescriptorPath {
 }
 
 impl Pool {
+    /// The type of a field as a source would declare it in a file.
+    pub fn type_name(&self, file: FileId, field: &Field) -> String {
+        let in_package = |name: &str| {
+            let rest = name.strip_prefix(&*self[file].package).and_then(|rest| rest.strip_prefix('.'));
+            rest.unwrap_or(name).to_owned()
+        };
+        match field.target {
+            Target::Scalar => field.kind.name().to_lowercase(),
+            Target::Enum(target) => in_package(&self[target].name),
+            Target::Message(entry) if field.map => {
+                // Handwritten entries may contain themselves.
+                let parts = self[entry].fields.iter().take(2).filter(|field| !field.map);
+                let types: Vec<String> = parts.map(|field| self.type_name(file, field)).collect();
+                format!("map<{}>", types.join(", "))
+            }
+            Target::Message(target) => in_package(&self[target].name),
+        }
+    }
+
     /// The full name of a message, field, service or method.
     pub fn full_name(&self, element: ElementId) -> String {
         match element {

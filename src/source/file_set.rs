@@ -58,6 +58,8 @@ pub(super) enum SourceMap {
 pub(super) struct SourceText {
     /// The path as shown to the user.
     pub(super) path: Box<str>,
+    /// The hash of the text, once it has been read.
+    pub(super) hash: u64,
     /// The text, unless it can be read from disk again.
     bytes: Option<Box<[u8]>>,
     /// Where to read it, unless that is `path`.
@@ -156,6 +158,15 @@ impl FileSet {
             ids.filter_map(|id| it.path(id)).count() + it.skipped.len()
         };
         count(self) == count(proposed) && self.pool.is_part_of(&proposed.pool)
+    }
+
+    /// Whether the proposed schema has a source with the same name and another text.
+    pub fn has_other_text(&self, proposed: &Self) -> bool {
+        let [SourceMap::Sources(old), SourceMap::Sources(new)] = [&self.source_map, &proposed.source_map]
+        else {
+            return false;
+        };
+        old.iter().any(|(name, was)| new.get(name).is_some_and(|is| is.hash != was.hash))
     }
 
     /// The files that cannot be compared.
@@ -321,7 +332,13 @@ impl SourceMap {
 
 impl SourceText {
     pub(super) fn new(path: String, bytes: Option<Vec<u8>>) -> Self {
-        Self { path: path.into(), bytes: bytes.map(Into::into), on_disk: None, parsed: OnceLock::new() }
+        Self {
+            path: path.into(),
+            hash: 0,
+            bytes: bytes.map(Into::into),
+            on_disk: None,
+            parsed: OnceLock::new(),
+        }
     }
 
     /// The text of a file in a commit that is the same on disk.

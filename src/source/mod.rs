@@ -269,7 +269,7 @@ pub fn version_name(label: &str, number: Option<u64>) -> String {
     {
         return if revision.is_empty() { "the git index" } else { revision }.to_owned();
     }
-    let place = readable(place);
+    let place = readable(place.trim_start_matches("git::"));
     let Some(number) = number else { return place.to_owned() };
     let name = place.rsplit('/').next().unwrap_or(place);
     let mut numbers = name.split(|c: char| !c.is_ascii_digit()).filter_map(|digits| digits.parse().ok());

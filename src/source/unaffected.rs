@@ -29,9 +29,10 @@ pub(super) fn files_to_skip(
     let pool = proposed.pool();
     let (extensions, mut skipped) =
         parallel::join(true, || involve_extensions(pool), || unaffected(proposed, &old.collect(), resolver));
-    // A needed file needs its imports, too. Otherwise, a type that it starts to use would look new. They come before it.
+    // The imports of a file that is read are read, too. Otherwise, a type that it starts to use would look new. Imports come
+    // before their files, so one pass from the end finds them all.
     for (file, has_extensions) in pool.files.iter().zip(extensions).rev() {
-        // Imports of a built-in file use such a copy without looking it up, so it would never be read.
+        // The repository's copy of a built-in file is never looked up as an import, so it has to be read from the start.
         let replaces_built_in = proto::bundled(&file.name).is_some();
         if has_extensions || replaces_built_in || !skipped.contains_key(&*file.name) {
             for needed in file.imports.iter().map(|import| &import.path).chain([&file.name]) {

@@ -536,12 +536,26 @@ fn shared_settings_apply_to_the_current_repository() {
 }
 
 #[test]
-fn an_entry_that_covers_half_of_a_change_names_the_rest() {
+fn a_map_with_a_new_key_and_value_shows_both() {
     let s = releases(&[("v1", "map<string, string>")]);
     s.write("repo/rec.proto", &rec("map<int32, double>"));
+    s.check("repo", &["-v"])
+        .is(1, &["from map<string, string> to map<int32, double>", "to = \"map<int32, double>\""]);
     s.write(
         "repo/protoward.toml",
         "allow = [{ rule = 'TYPE_CHANGED', element = 'ci.Rec.a', to = 'int32', reason = 'x' }]",
+    );
+    s.check("repo", &[]).is(1, &["the change is from `map<string, string>` to `map<int32, double>`"]);
+}
+
+#[test]
+fn an_entry_that_covers_only_some_versions_names_the_rest() {
+    let s = releases(&[("v1", "string"), ("v2", "bool")]);
+    s.write("repo/rec.proto", &rec("double"));
+    s.write(
+        "repo/protoward.toml",
+        "allow = [{ rule = 'TYPE_CHANGED', element = 'ci.Rec.a', from = 'bool', reason = 'x' }]
+         subject = [{ name = 'all', against = 'git:v*', strategy = 'FULL_TRANSITIVE' }]",
     );
     s.check("repo", &[]).is(1, &["only part of the change", "from `string` to `double`"]);
 }
@@ -555,4 +569,123 @@ fn the_summary_says_that_a_corrected_file_was_not_compared() {
     s.commit(&[("rec.proto", &rec("int32"))]);
     s.run("repo", &["audit", "git:HEAD~1.."], &[]).is(2, &["cannot be compared with"]);
     s.run("repo", &["matrix", "git:HEAD~1.."], &[]).is(3, &["undecided"]).lacks("satisfies FULL");
+}
+
+#[test]
+fn a_transitive_strategy_finds_denied_notes_in_all_releases() {
+    let with = |response: &str| {
+        format!(
+            "message A {{ optional int32 a = 1; }} message B {{}} service S {{ rpc Get(A) returns ({response}); }}"
+        )
+    };
+    let s = Scratch::with_repository();
+    for (tag, response) in [("v1", "A"), ("v2", "B")] {
+        s.commit(&[("s.proto", &with(response))]);
+        s.git("repo", &["tag", tag]);
+    }
+    let all = ["--against", "git:v*", "--strategy", "FULL_TRANSITIVE"];
+    let denied = [&all[..], &["--deny", "TYPE_REPLACED"]].concat();
+    s.check("repo", &all).is(0, &[]).lacks("TYPE_REPLACED");
+    s.check("repo", &denied).is(1, &["error[TYPE_REPLACED]: since v1, `S.Get` changed", "1 denied note"]);
+    s.check("repo", &["--against", "git:v*", "--deny", "TYPE_REPLACED"]).is(0, &[]);
+    s.write("repo/protoward.toml", "allow = [{ rule = 'TYPE_REPLACED', element = 'S.Get', reason = 'x' }]");
+    s.check("repo", &denied).is(0, &["accepted: x"]);
+}
+
+#[test]
+fn a_renamed_service_is_recognized_by_its_methods() {
+    let with = |name: &str| format!("message M {{}} service {name} {{ rpc Get(M) returns (M); }}");
+    let s = Scratch::with_repository();
+    s.commit(&[("s.proto", &with("Users"))]);
+    s.write("repo/s.proto", &with("UserService"));
+    s.check("repo", &[]).is(1, &["service `Users` was renamed to `UserService`", "1 breaking change"]);
+}
+
+#[test]
+fn a_removed_method_does_not_make_up_for_a_new_one() {
+    let s = Scratch::with_repository();
+    let service = "message M {} service S { rpc Get(M) returns (M); }";
+    s.commit(&[("s.proto", "message N {} service T {}"), ("tests/s.proto", service)]);
+    s.git("repo", &["rm", "-q", "tests/s.proto"]);
+    s.write("repo/s.proto", "message N {} service T { rpc New(N) returns (N); }");
+    s.check("repo", &[]).is(0, &["servers first"]);
+}
+
+#[test]
+fn an_entry_accepts_only_the_exact_default() {
+    let with = |default: &str| format!("message M {{ optional string a = 1 [default = '{default}']; }}");
+    let entry = |from: &str, to: &str| {
+        format!(
+            "allow = [{{ rule = 'DEFAULT_CHANGED', element = 'M.a', from = '\"{from}\"', to = '\"{to}\"', reason = 'x' }}]"
+        )
+    };
+    let s = Scratch::with_repository();
+    s.commit(&[("m.proto", &with("EUR")), ("protoward.toml", &entry("eur", "usd"))]);
+    s.write("repo/m.proto", &with("USD"));
+    s.check("repo", &[]).is(1, &[]);
+    s.write("repo/protoward.toml", &entry("EUR", "USD"));
+    s.check("repo", &[]).is(0, &[]);
+}
+
+#[test]
+fn an_old_entry_is_not_a_typo_for_another_field() {
+    let with = |kind: &str| format!("package acme.orders.v1; message Order {{ optional {kind} note = 1; }}");
+    let entry = |name: &str| {
+        format!(
+            "allow = [{{ rule = 'TYPE_CHANGED', element = 'acme.orders.v1.Order.{name}', reason = 'x' }}]"
+        )
+    };
+    let s = Scratch::with_repository();
+    s.commit(&[("m.proto", &with("string")), ("protoward.toml", &entry("count"))]);
+    s.write("repo/m.proto", &with("int32"));
+    s.check("repo", &[]).is(1, &["until the change is released"]).lacks("did you mean");
+    s.write("repo/protoward.toml", &entry("notes"));
+    s.check("repo", &[]).is(1, &["did you mean `acme.orders.v1.Order.note`?"]);
+}
+
+#[test]
+fn a_changed_option_is_not_called_no_change() {
+    let with = |path: &str| format!("message M {{ option (route) = '{path}'; }}");
+    let s = Scratch::with_repository();
+    s.commit(&[("m.proto", &with("/v1"))]);
+    s.check("repo", &[]).is(0, &["nothing has changed"]);
+    s.write("repo/m.proto", &with("/v2"));
+    s.check("repo", &[]).is(0, &["options and comments are not compared"]).lacks("nothing has changed");
+}
+
+#[test]
+fn a_renamed_root_is_the_message_that_no_other_one_uses() {
+    let s = Scratch::with_repository();
+    s.commit(&[(
+        "m.proto",
+        "message Item {} message Order { optional Item item = 1; optional int32 a = 2; }",
+    )]);
+    s.write(
+        "repo/m.proto",
+        "message Line {} message Purchase { optional Line line = 1; optional string a = 2; }",
+    );
+    s.check("repo", &["m.proto", "--root", "Purchase", "--contract", "wire"])
+        .is(1, &["`Purchase.a` changed"]);
+}
+
+#[test]
+fn a_path_selects_its_subject_with_another_history() {
+    let s = releases(&[("v1", "int32")]);
+    s.write("repo/rec.proto", &rec("int64"));
+    s.write(
+        "repo/protoward.toml",
+        "subject = [{ name = 'rec', proposed = 'rec.proto', contract = 'wire', strategy = 'BACKWARD' }]",
+    );
+    s.check("repo", &["rec.proto", "--against", "git:v1"]).is(0, &["rec: compatible"]);
+}
+
+#[test]
+fn a_break_in_two_subjects_is_annotated_once() {
+    let s = releases(&[("v1", "int32")]);
+    s.write("repo/rec.proto", &rec("string"));
+    s.write(
+        "repo/protoward.toml",
+        "subject = [{ name = 'branch' }, { name = 'releases', against = 'git:v*' }]",
+    );
+    assert_eq!(s.check("repo", &["--format", "github"]).is(1, &[]).text.matches("::error ").count(), 1);
 }

@@ -195,28 +195,14 @@ impl Job {
         Ok(())
     }
 
-    /// Checks a proposed schema: its files, or each topic that was asked for.
+    /// Checks a proposed schema, and adds what users should know about the inputs.
     pub(super) fn check(&self, proposed: &Input, history: &History) -> Result<Vec<Subject>, String> {
-        let strategy = self.strategy.parse::<Strategy>();
         // Only a broker sees an unknown strategy.
         let is_stored = || proposed.topic(None).is_ok_and(|schema| schema.data().is_some());
-        if strategy.is_err() && !is_stored() {
+        if self.strategy.parse::<Strategy>().is_err() && !is_stored() {
             return Err(unknown_strategy(&self.strategy));
         }
-        let mut inputs = history.versions.iter().flatten().chain([proposed]);
-        let mut subjects: Vec<Subject> = match strategy {
-            _ if !self.root.is_empty() => {
-                self.root.iter().map(|root| self.check_topic(proposed, history, Some(root))).collect()
-            }
-            Ok(strategy) if !self.is_topic && !inputs.any(Input::names_its_root) => {
-                // If the latest version could not be read, no older one takes its place.
-                let is_compared = strategy.directions().is_empty() || !self.scope(history).is_empty();
-                let existing: Vec<&Input> =
-                    history.versions.iter().flatten().filter(|_| is_compared).collect();
-                vec![files::check(proposed, &existing, strategy, self.contract, self.encoding)]
-            }
-            _ => vec![self.check_topic(proposed, history, None)],
-        };
+        let mut subjects = self.compare(proposed, history);
         // Topics that share a type have the same notes about it.
         let mut seen = HashSet::new();
         for subject in &mut subjects {
@@ -266,11 +252,54 @@ impl Job {
                 *help = unstaged_import(files).or(help.take());
             }
         }
+        if !self.deny.is_empty() && !proposed.names_its_root() {
+            self.add_older_notes(proposed, history, &mut subjects);
+        }
+        Ok(subjects)
+    }
+
+    /// Compares the files, or each topic that was asked for, and marks denied notes.
+    fn compare(&self, proposed: &Input, history: &History) -> Vec<Subject> {
+        let mut inputs = history.versions.iter().flatten().chain([proposed]);
+        let mut subjects: Vec<Subject> = match self.strategy.parse::<Strategy>() {
+            _ if !self.root.is_empty() => {
+                self.root.iter().map(|root| self.check_topic(proposed, history, Some(root))).collect()
+            }
+            Ok(strategy) if !self.is_topic && !inputs.any(Input::names_its_root) => {
+                // If the latest version could not be read, no older one takes its place.
+                let is_compared = strategy.directions().is_empty() || !self.scope(history).is_empty();
+                let existing: Vec<&Input> =
+                    history.versions.iter().flatten().filter(|_| is_compared).collect();
+                vec![files::check(proposed, &existing, strategy, self.contract, self.encoding)]
+            }
+            _ => vec![self.check_topic(proposed, history, None)],
+        };
         let is_denied = |topic| self.deny.iter().any(|denied| *denied == "notes" || *denied == topic);
         for note in subjects.iter_mut().flat_map(|subject| &mut subject.notes) {
             note.is_denied = note.topic.is_some_and(is_denied);
         }
-        Ok(subjects)
+        subjects
+    }
+
+    /// Notes are about changes since the latest version. But denied ones count as breaks, so a transitive strategy looks for them in
+    /// the older versions, too.
+    fn add_older_notes(&self, proposed: &Input, history: &History, subjects: &mut [Subject]) {
+        let denied = subjects.iter().flat_map(Subject::denied_notes).filter_map(|note| note.element.clone());
+        let findings = subjects.iter().flat_map(|subject| &subject.findings).map(|it| it.element.clone());
+        let mut reported: HashSet<String> = denied.chain(findings).collect();
+        for version in self.scope(history).into_iter().rev().skip(1) {
+            let name = version_name(&version.label, version.version);
+            let only = History { versions: vec![Ok(version.clone())], ..History::default() };
+            for (subject, found) in subjects.iter_mut().zip(self.compare(proposed, &only)) {
+                let is_new = |note: &&Note| note.element.clone().is_some_and(|it| reported.insert(it));
+                subject.notes.extend(
+                    found.denied_notes().filter(is_new).map(|note| Note {
+                        message: format!("since {name}, {}", note.message),
+                        ..note.clone()
+                    }),
+                );
+            }
+        }
     }
 
     /// A schema without files, if the proposed one was deleted since the revision to compare with. Otherwise, returns the error with

@@ -124,7 +124,7 @@ impl Jobs {
 
     /// A note about the sources in the repository that belong to no subject. `files` are those that were compared.
     pub(super) fn uncovered(&self, files: &[String]) -> Option<Note> {
-        if self.all.iter().flat_map(|job| &job.proposed).any(|path| path.contains("git:")) {
+        if self.all.iter().flat_map(|job| &job.proposed).any(|path| !is_path(path)) {
             // The work tree may have other files than the revision that is checked.
             return None;
         }
@@ -215,7 +215,7 @@ fn select_at_revision(args: &Check, config: &Config, project: &Project) -> Resul
     Ok(jobs)
 }
 
-/// The subjects that the command line names, or all of them. With `--against`, other arguments are schemas.
+/// The subjects whose names or paths are on the command line, or all of them. Other arguments are schemas.
 fn select(names: &[String], args: &Check, config: &Config, project: &Project) -> Result<Vec<Job>, Error> {
     let job = |subject: &SubjectConfig| Job::from_subject(subject, args, config, &project.base);
     if names.is_empty() && !config.subjects.is_empty() {
@@ -228,14 +228,11 @@ fn select(names: &[String], args: &Check, config: &Config, project: &Project) ->
     let (mut subjects, mut schemas): (Vec<&SubjectConfig>, _) = (Vec::new(), Vec::new());
     for arg in names {
         let mut found: Vec<_> = config.subjects.iter().filter(|subject| subject.name == *arg).collect();
-        if found.is_empty() && !args.against.is_empty() {
-            schemas.push(arg.clone());
-            continue;
-        }
         if found.is_empty() {
             found = config.subjects.iter().filter(|subject| has_path(subject, arg)).collect();
         }
-        if found.is_empty() && !config.subjects.is_empty() && is_missing(arg) {
+        // With `--against`, the path may have been deleted.
+        if found.is_empty() && !config.subjects.is_empty() && args.against.is_empty() && is_missing(arg) {
             return Err(Error::Usage(unknown_subject(arg, config)));
         }
         if found.is_empty() {

@@ -9,7 +9,7 @@ use super::entries::{self, Entry, What};
 use super::{BOLD, CYAN, RED, Style, YELLOW, color_of, words};
 use crate::compare::Contract;
 use crate::history::{Checker, Finding, Operation, Report, Subject, Verdict};
-
+use crate::notes::AVRO_VALUES_AFFECTED;
 use crate::wording;
 use diagnostic::write_entry;
 pub use diagnostic::write_error;
@@ -88,7 +88,17 @@ fn wire_contract(report: &Report) -> Option<String> {
     let verb = if policy == 1 { "affects" } else { "affect" };
     let accepts = format!("accepts {} that {verb} no value", words::count(policy, "change"));
     let compares = format!("can decide {}", words::count(unsupported, "undecided finding"));
+    // Only schemas in Pulsar's registry have fingerprints.
+    let affects_avro = |it: &Subject| {
+        it.contract == Contract::Pulsar
+            && it.operation == Operation::Test
+            && it.comparisons.iter().all(|comparison| comparison.fingerprint.is_none())
+            && it.notes.iter().any(|note| note.topic == Some(AVRO_VALUES_AFFECTED))
+    };
     let effect = match (policy, unsupported) {
+        (0, 0) if report.subjects.iter().any(affects_avro) => {
+            "also checks Avro's enum symbols, union members, scales and time units".to_owned()
+        }
         (0, 0) => return None,
         (_, 0) => accepts,
         (0, _) => compares,
