@@ -100,8 +100,9 @@ def changed_tree(source):
 def git_tree(source):
     """The last commit of a repository, in which four files have a new field since then."""
     folder = copied(source, "tree-git")
-    author = ["-c", "user.name=a", "-c", "user.email=a@example.invalid"]
-    for args in (["init", "-q", "-b", "main"], ["add", "."], [*author, "commit", "-q", "-m", "all"]):
+    # Otherwise, git would pack the objects in the background while the programs are measured.
+    settings = ["-c", "user.name=a", "-c", "user.email=a@example.invalid", "-c", "gc.auto=0"]
+    for args in (["init", "-q", "-b", "main"], ["add", "."], [*settings, "commit", "-q", "-m", "all"], ["gc", "-q"]):
         subprocess.run(["git", *args], cwd=folder, check=True, env=measure.environment())
     for path in sorted(folder.rglob("*.proto"))[:: len(sources(folder)) // 4][:4]:
         path.write_text(grown(path.read_text()))

@@ -33,4 +33,4 @@ mod services;
 mod source;
 mod support;
 mod text;
-mod topics;
+mod note_pages;

@@ -21,7 +21,7 @@ fn the_new_file_contains_the_defaults() {
 
 #[test]
 fn the_examples_in_comments_are_valid() {
-    let is_setting = |line: &&str| line.contains(" = ") || line.starts_with('[');
+    let is_setting = |line: &&str| line.contains(" = ") || line.starts_with(['[', ' ', ']']);
     let uncommented: Vec<&str> =
         NEW_FILE.lines().map(|line| line.strip_prefix("# ").filter(is_setting).unwrap_or(line)).collect();
     let text = uncommented.join("\n");

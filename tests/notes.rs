@@ -53,7 +53,7 @@ fn notes(history: &[&str], proposed: &str) -> Vec<Note> {
 /// Topic, message and help of each note.
 fn texts(history: &[&str], proposed: &str) -> Vec<[String; 3]> {
     let text =
-        |note: Note| [note.topic.unwrap_or_default().to_owned(), note.message, note.help.unwrap_or_default()];
+        |note: Note| [note.kind.unwrap_or_default().to_owned(), note.message, note.help.unwrap_or_default()];
     notes(history, proposed).into_iter().map(text).collect()
 }
 

@@ -168,7 +168,7 @@ pub(super) struct Check {
     ///
     /// text: for people. short: one line per finding. json: for programs. github: annotations in GitHub Actions. gitlab: a code
     /// quality report. sarif: SARIF 2.1.0 for code scanning. junit: a test report. broker: the line that a Pulsar broker logs
-    /// for each topic.
+    /// for each topic that it rejects.
     #[arg(long, value_name = "FORMAT", default_value = "text", hide_default_value = true, value_parser = one_of(Format::ALL, Format::name), ignore_case = true)]
     #[arg(hide_possible_values = true)]
     pub(super) format: Format,

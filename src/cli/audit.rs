@@ -11,7 +11,7 @@ use crate::source::InputError;
 pub(super) fn run(args: &Audit, streams: &mut Streams<'_>, terminal: Terminal) -> Exit {
     let input = parse_strategy(&args.strategy)
         .and_then(|strategy| Ok((strategy, History::from_args(&args.history, streams.stdin)?)));
-    let (strategy, (mut history, reading)) = match input {
+    let (strategy, (mut history, log)) = match input {
         Ok(input) => input,
         Err(message) => return usage_error(&message, streams),
     };
@@ -20,7 +20,7 @@ pub(super) fn run(args: &Audit, streams: &mut Streams<'_>, terminal: Terminal) -
     let versions = Versions::of_each(&history.versions, root, *contract, *encoding);
     let audits = versions.iter().map(|versions| audit::audit(versions, strategy));
     let (subjects, steps): (Vec<_>, Vec<_>) = audits.map(|it| (it.subject, it.steps)).unzip();
-    let mut report = Report { subjects, reading };
+    let mut report = Report { subjects, log };
     let first = &mut report.subjects[0];
     first.add_errors(history.errors.iter().flat_map(InputError::each));
     first.notes.extend(history.notes.iter().map(Note::about_run));
@@ -38,7 +38,7 @@ pub(super) fn run(args: &Audit, streams: &mut Streams<'_>, terminal: Terminal) -
         TextOrJson::Json => report::json::write(&report, &mut result),
     };
     let exit = check::exit(&report);
-    history::write(&result, &report.reading, &report.errors(), exit, &args.history, streams, terminal)
+    history::write(&result, &report.log, &report.errors(), exit, &args.history, streams, terminal)
 }
 
 fn parse_strategy(name: &str) -> Result<Strategy, String> {

@@ -13,7 +13,7 @@ use crate::history::Strategy;
 use crate::notes;
 use crate::report::text;
 use crate::source::{
-    Input, InputError, Options, Proposed, Repositories, all_schemas, avro_files, follows_proposed,
+    Input, InputError, Options, Proposed, Repositories, all_schemas, avro_files, is_git_without_path,
     load_history_of, version_name,
 };
 
@@ -78,7 +78,7 @@ impl History {
         }
         let mut log = Vec::new();
         // `git:REF` without a path means the whole repository.
-        let is_everything = args.versions.iter().any(|arg| follows_proposed(arg));
+        let is_everything = args.versions.iter().any(|arg| is_git_without_path(arg));
         let everything = is_everything.then(|| all_schemas(Path::new("."), &Repositories::default()).ok());
         let options = args.inputs.options(stdin);
         let everything = everything.flatten();
@@ -118,7 +118,7 @@ impl History {
             .filter(|pair| pair[1].schema_type().is_avro() || pair[1].components().is_some())
         {
             let found = notes::of_topic(&pair[1], &pair[..1], &BTreeSet::new(), strategy.readers());
-            let found = found.iter().filter(|note| note.topic == Some(notes::AVRO_VALUES_AFFECTED));
+            let found = found.iter().filter(|note| note.kind == Some(notes::AVRO_VALUES_AFFECTED));
             let version = version_name(&pair[1].label, pair[1].version);
             self.notes.extend(found.map(|note| {
                 format!("{version} affects values, even where the rules accept it: {}", note.message)
@@ -226,7 +226,7 @@ pub(super) fn write(
     let mut details = Vec::new();
     // Writing to memory cannot fail.
     if args.output.verbose {
-        let _ = text::write_reading(log, &mut details);
+        let _ = text::write_log(log, &mut details);
     }
     for error in errors {
         let _ = text::write_error(error, style, &mut details);

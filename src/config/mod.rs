@@ -12,7 +12,7 @@ use crate::compare::{Contract, Encoding};
 use crate::history::{AcceptedBreak, Checker, Operation, Strategy};
 use crate::notes;
 use crate::rules::RULES;
-use crate::source::{InputError, Location, follows_proposed};
+use crate::source::{InputError, Location, is_git_without_path};
 use crate::wording;
 use errors::Errors;
 use table::{ALLOW, FILE, SETTINGS, SUBJECT, Table};
@@ -56,7 +56,7 @@ pub struct Settings {
     pub auto_update: Option<bool>,
     /// `proto-path`, relative to the file, with positions.
     pub proto_path: Option<Vec<(String, Location)>>,
-    /// `deny`: topics of notes, or `notes` for all.
+    /// `deny`: kinds of notes, or `notes` for all.
     pub deny: Option<Vec<&'static str>>,
 }
 
@@ -159,8 +159,8 @@ fn read_settings(table: &Table<'_>, errors: &mut Errors<'_>) -> Settings {
     let operation = read_name(table, ["as", "operation"], Operation::ALL, Operation::name, errors);
     let checker = read_name(table, ["checker"; 2], Checker::ALL, Checker::name, errors);
     let deny = table.texts("deny").map(|denied| {
-        let topics: Vec<&str> = notes::deniable().collect();
-        denied.into_iter().filter_map(|name| find(name, "note", &topics, errors)).collect()
+        let kinds: Vec<&str> = notes::deniable().collect();
+        denied.into_iter().filter_map(|name| find(name, "note", &kinds, errors)).collect()
     });
     Settings {
         strategy,
@@ -185,7 +185,7 @@ fn read_subject(table: &Table<'_>, settings: Settings, errors: &mut Errors<'_>) 
     let allow = read_allow(table, errors);
     let against = table.strings("against").unwrap_or_default();
     // Only `git:REF` can have all schemas of the repository.
-    if !against.iter().all(|path| follows_proposed(path)) {
+    if !against.iter().all(|path| is_git_without_path(path)) {
         table.require(&["proposed"], errors);
     }
     Some(SubjectConfig {
@@ -210,8 +210,8 @@ fn read_accepted_break<'a>(
 ) -> Option<AcceptedBreak> {
     let table = Table::new(values, span, &[&ALLOW], errors);
     table.require(&["rule", "element", "reason"], errors);
-    let topics = notes::NOTE_KINDS.iter().map(|topic| topic.id);
-    let rules: Vec<&str> = RULES.iter().map(|rule| rule.id).chain(topics).collect();
+    let kinds = notes::NOTE_KINDS.iter().map(|kind| kind.id);
+    let rules: Vec<&str> = RULES.iter().map(|rule| rule.id).chain(kinds).collect();
     let (name, span) = table.text("rule")?;
     let rule = find((name, span.clone()), "rule", &rules, errors)?;
     if let Some((_, span)) = table.text("from").or_else(|| table.text("to"))

@@ -104,7 +104,7 @@ impl Note {
     /// The entry for `protoward.toml` that accepts the note if it is denied.
     pub fn accepting_entry(&self) -> Option<String> {
         let element = serde_json::Value::from(self.element.as_deref()?);
-        Some(format!("[[allow]]\nrule = \"{}\"\nelement = {element}\nreason = \"\"\n", self.topic?))
+        Some(format!("[[allow]]\nrule = \"{}\"\nelement = {element}\nreason = \"\"\n", self.kind?))
     }
 }
 
@@ -129,9 +129,8 @@ pub fn accept(subjects: &mut [Subject], accepted: &[AcceptedBreak]) -> Vec<Note>
             }
         }
         for note in &mut subject.notes {
-            let is_it = |it: &AcceptedBreak| {
-                note.topic == Some(it.rule) && note.element.as_ref() == Some(&it.element)
-            };
+            let is_it =
+                |it: &AcceptedBreak| note.kind == Some(it.rule) && note.element.as_ref() == Some(&it.element);
             if let Some(at) = accepted.iter().position(is_it) {
                 (note.is_denied, note.is_accepted, is_used[at]) = (false, true, true);
                 note.message = format!("{} (accepted: {})", note.message, accepted[at].reason);

@@ -191,11 +191,9 @@ fn finding(
         ProblemKind::UnknownSymbol | ProblemKind::Misread => &avro_value_not_readable::RULE,
         ProblemKind::TooComplex => &unsupported_feature::RULE,
     };
-    let [was, mut is] = values.clone();
-    if let Some(reason) = reason {
-        is = format!("{is} ({reason})");
-    }
-    let change = Change { element: element.clone(), existing: was, proposed: is, ..Change::default() };
+    let [was, is] = values.clone();
+    let change =
+        Change { element: element.clone(), existing: was, proposed: is, reason, ..Change::default() };
     let occurrence = Occurrence {
         existing: Some(version(existing)),
         direction: Some(direction),

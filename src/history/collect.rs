@@ -214,7 +214,7 @@ fn separate_numbers<'f>(findings: impl IntoIterator<Item = &'f mut Finding>) {
 
 impl Report {
     /// Suggests the same new field for a change in all subjects, with a number that is unused in all of their histories.
-    pub fn agree_on_numbers(&mut self) {
+    pub fn separate_numbers(&mut self) {
         separate_numbers(self.subjects.iter_mut().flat_map(|subject| &mut subject.findings));
     }
 }

@@ -85,11 +85,11 @@ pub fn check(
         };
         let broken: HashSet<_> =
             subject.findings.iter().filter(is_about_type).map(|finding| Some(&finding.element)).collect();
-        subject.notes.extend(
-            found.filter(|it| {
-                it.topic != Some(notes::TYPE_REPLACED) || !broken.contains(&it.element.as_ref())
-            }),
-        );
+        subject
+            .notes
+            .extend(found.filter(|it| {
+                it.kind != Some(notes::TYPE_REPLACED) || !broken.contains(&it.element.as_ref())
+            }));
     }
     add_users(files, &mut subject.findings);
     sort_by_location(&mut subject.findings);

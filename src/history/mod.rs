@@ -39,7 +39,7 @@ pub struct Report {
     /// One for each proposed input and root message.
     pub subjects: Vec<Subject>,
     /// Which inputs were read, in order, and which were skipped and why.
-    pub reading: Vec<String>,
+    pub log: Vec<String>,
 }
 
 impl Report {

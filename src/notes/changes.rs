@@ -205,8 +205,8 @@ impl Change<'_> {
         let element = format!("{}.{name}", self.new.name);
         let message = format!("`{}.{was}` was renamed to `{name}`", self.new.name);
         let help = "if the meaning changed, too, use a new number: readers cannot tell the two apart";
-        let topic = self.choose("FIELD_RENAMED", "ENUM_VALUE_RENAMED");
-        Some(Note::new(topic, element, message, help.to_owned()))
+        let kind = self.choose("FIELD_RENAMED", "ENUM_VALUE_RENAMED");
+        Some(Note::new(kind, element, message, help.to_owned()))
     }
 
     /// A note about removed members or `reserved` lines whose numbers or names could be used again.
@@ -238,8 +238,8 @@ impl Change<'_> {
             1 => format!("{kind} {list} was removed from `{owner}` but {how}"),
             _ => format!("{kind}s {list} were removed from `{owner}` but {how}"),
         };
-        let topic = self.choose("FIELD_NOT_RESERVED", "ENUM_VALUE_NOT_RESERVED");
-        Some(Note::new(topic, owner.to_owned(), message, format!("add `{lines}`")))
+        let kind = self.choose("FIELD_NOT_RESERVED", "ENUM_VALUE_NOT_RESERVED");
+        Some(Note::new(kind, owner.to_owned(), message, format!("add `{lines}`")))
     }
 
     /// Removed members whose number or name is not reserved. A member that only changed its number or its name is not removed.
@@ -284,20 +284,20 @@ impl Change<'_> {
         };
         let element = format!("{}.{name}", self.new.name);
         let number_note = number_use.map(|last| {
-            let topic = self.choose("FIELD_NUMBER_REUSED", "ENUM_VALUE_NUMBER_REUSED");
+            let kind = self.choose("FIELD_NUMBER_REUSED", "ENUM_VALUE_NUMBER_REUSED");
             let message = format!("`{element}` uses number {number}, which {last}");
             let free = free.map_or(String::new(), |free| format!(", for example {free}"));
             let lines = self.reserved(vec![(number, number)], &[]);
-            Note::new(topic, element.clone(), message, format!("use a new number{free}, and add `{lines}`"))
+            Note::new(kind, element.clone(), message, format!("use a new number{free}, and add `{lines}`"))
         });
         let name_note = name_use.map(|last| {
-            let topic = self.choose("FIELD_NAME_REUSED", "ENUM_VALUE_NAME_REUSED");
+            let kind = self.choose("FIELD_NAME_REUSED", "ENUM_VALUE_NAME_REUSED");
             let message = format!("`{element}` has number {number}, but its name {last}");
             let help = match self.old_members.numbers.get(name) {
                 Some(number) => format!("change `{name}` back to number {number}"),
                 None => format!("use a new name, and add `{}`", self.reserved(Vec::new(), &[name])),
             };
-            Note::new(topic, element.clone(), message, help)
+            Note::new(kind, element.clone(), message, help)
         });
         number_note.into_iter().chain(name_note)
     }

@@ -1,4 +1,4 @@
-//! Notes about changes that are safe now but may cause problems later. They never affect the verdict.
+//! Notes about changes that are safe now but may cause problems later. They fail the check only with `--deny`.
 //!
 //! A note is about something that the proposed schema removes or adds compared with the latest version. Whether a new field or
 //! enum value reuses a number or a name depends on all versions of the history.
@@ -31,13 +31,13 @@ pub struct NoteKind {
     pub page: &'static str,
 }
 
-/// The topic that is left out if the new type is a breaking change.
+/// The note that is left out if the new type is a breaking change.
 pub const TYPE_REPLACED: &str = "TYPE_REPLACED";
 
-/// The topic of all notes about Avro schemas.
+/// The kind of all notes about Avro schemas.
 pub const AVRO_VALUES_AFFECTED: &str = "AVRO_VALUES_AFFECTED";
 
-/// All topics.
+/// All kinds of notes.
 pub static NOTE_KINDS: &[NoteKind] = &[
     NoteKind {
         id: "MESSAGE_REMOVED",
@@ -66,7 +66,7 @@ pub static NOTE_KINDS: &[NoteKind] = &[
     },
     NoteKind {
         id: AVRO_VALUES_AFFECTED,
-        summary: "the registry accepts a change to an Avro schema that affects values",
+        summary: "a change to an Avro schema breaks no rule, but affects values",
         page: include_str!("avro_values_affected.md"),
     },
     NoteKind {
@@ -101,16 +101,16 @@ pub static NOTE_KINDS: &[NoteKind] = &[
     },
 ];
 
-/// What `--deny` accepts: all topics, and `notes` for any of them.
+/// What `--deny` accepts: all kinds, and `notes` for any of them.
 pub fn deniable() -> impl Iterator<Item = &'static str> {
-    std::iter::once("notes").chain(NOTE_KINDS.iter().map(|topic| topic.id))
+    std::iter::once("notes").chain(NOTE_KINDS.iter().map(|kind| kind.id))
 }
 
-/// A remark that does not affect the verdict.
+/// A remark that fails the check only if it is denied.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Note {
-    /// The id of the topic, or `None` for notes about the run itself.
-    pub topic: Option<&'static str>,
+    /// The id of its kind, or `None` for notes about the run itself.
+    pub kind: Option<&'static str>,
     /// The full name of the declaration.
     pub element: Option<String>,
     /// One sentence without a period.
@@ -129,7 +129,7 @@ impl Note {
     /// A note about the run.
     pub fn about_run(message: impl Into<String>) -> Self {
         Self {
-            topic: None,
+            kind: None,
             element: None,
             message: message.into(),
             help: None,
@@ -139,8 +139,8 @@ impl Note {
         }
     }
 
-    fn new(topic: &'static str, element: String, message: String, help: String) -> Self {
-        Self { topic: Some(topic), element: Some(element), help: Some(help), ..Self::about_run(message) }
+    fn new(kind: &'static str, element: String, message: String, help: String) -> Self {
+        Self { kind: Some(kind), element: Some(element), help: Some(help), ..Self::about_run(message) }
     }
 }
 
@@ -181,7 +181,7 @@ pub fn of_files(
     out.extend(
         of_renamed
             .into_iter()
-            .filter(|note| matches!(note.topic, Some("FIELD_NUMBER_REUSED" | "ENUM_VALUE_NUMBER_REUSED"))),
+            .filter(|note| matches!(note.kind, Some("FIELD_NUMBER_REUSED" | "ENUM_VALUE_NUMBER_REUSED"))),
     );
     out
 }

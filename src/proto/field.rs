@@ -7,7 +7,7 @@ use super::lexer::{self, TokenKind};
 use super::message::{MAX_NUMBER, Parent};
 use super::options::Options;
 use super::parser::{Parser, index, lossy};
-use crate::schema::Default as DefaultValue;
+use crate::schema::DefaultValue;
 use crate::schema::descriptor::{FieldDescriptor, Kind, Label, MessageDescriptor, Raw};
 use crate::schema::features::{EDITION_2023, PROTO2, PROTO3};
 

@@ -82,12 +82,12 @@ fn level(finding: &Finding) -> Level {
 }
 
 impl<'a> Entry<'a> {
-    /// The rule or the topic, if it has one.
+    /// The rule or the kind of note, if it has one.
     pub(super) fn rule(&self) -> Option<&'static str> {
         match self.what {
             What::Finding(finding) => finding.rule.map(|rule| rule.id),
             What::Error(_) => None,
-            What::Note(note) => note.topic,
+            What::Note(note) => note.kind,
         }
     }
 
@@ -101,7 +101,7 @@ impl<'a> Entry<'a> {
         }
     }
 
-    /// The rule or the topic. Entries without one have the id of their kind.
+    /// The rule or the kind of note. Entries without one have the id of their kind.
     pub(super) fn id(&self) -> &'static str {
         self.rule().unwrap_or(match self.what {
             What::Finding(_) => REFUSED.id,

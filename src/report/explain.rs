@@ -43,13 +43,13 @@ pub fn pages() -> impl Iterator<Item = Page> {
         text: rule.page,
         verdict: rule.verdict,
     });
-    let topics = NOTE_KINDS.iter().map(|topic| Page {
-        id: topic.id,
-        summary: topic.summary,
-        text: topic.page,
+    let kinds = NOTE_KINDS.iter().map(|kind| Page {
+        id: kind.id,
+        summary: kind.summary,
+        text: kind.page,
         verdict: Verdict::Compatible,
     });
-    rules.chain(topics)
+    rules.chain(kinds)
 }
 
 /// The page with an id. Includes the ids of findings that are neither a rule nor a note.

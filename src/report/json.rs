@@ -161,7 +161,7 @@ impl Side {
 
 fn note(note: &Note) -> impl Serialize {
     object! {
-        topic: note.topic,
+        topic: note.kind,
         element: &note.element,
         message: &note.message,
         help: &note.help,

@@ -1,4 +1,4 @@
-//! SARIF 2.1.0, for code scanning. Findings and notes are results of a rule or topic, and accepted findings are suppressed.
+//! SARIF 2.1.0, for code scanning. Findings and notes are results of a rule or a kind of note, and accepted findings are suppressed.
 //! Everything else, such as input that could not be read, is a notification.
 
 use std::collections::HashMap;
@@ -58,7 +58,7 @@ pub fn write(report: &Report, out: &mut dyn io::Write) -> io::Result<()> {
     write_document(&log, out)
 }
 
-/// A rule or a topic of notes.
+/// A rule or a kind of note.
 fn rule(page: &Page) -> Value {
     // The first paragraph below the title.
     let lines =

@@ -35,6 +35,6 @@ pub fn write(report: &Report, style: Style, out: &mut dyn io::Write) -> io::Resu
 pub fn write_run_notes(report: &Report, style: Style, out: &mut dyn io::Write) -> io::Result<()> {
     let entries = entries::without_repeats(report).concat();
     let mut notes =
-        entries.iter().filter(|entry| matches!(entry.what, What::Note(note) if note.topic.is_none()));
+        entries.iter().filter(|entry| matches!(entry.what, What::Note(note) if note.kind.is_none()));
     notes.try_for_each(|entry| writeln!(out, "{}", text::line(entry, style)))
 }

@@ -197,14 +197,13 @@ pub(super) fn verdict(subject: &Subject) -> String {
     let others = [(subject.excluded, "excluded file"), (subject.findings.len(), "accepted break")];
     let others = others.into_iter().filter(|(number, _)| *number > 0);
     let others = others.fold(String::new(), |text, (number, what)| text + ", " + &count(number, what));
-    let outlook = outlook(subject).map_or(String::new(), |text| format!("; {text}"));
-    format!("{name}compatible{what}{scope}{others}{outlook}")
+    let upgrade_advice = upgrade_advice(subject).map_or(String::new(), |text| format!("; {text}"));
+    format!("{name}compatible{what}{scope}{others}{upgrade_advice}")
 }
 
 /// What a compatible result means for the upgrade.
-fn outlook(subject: &Subject) -> Option<&'static str> {
-    let has_note =
-        |end: &str| subject.notes.iter().any(|note| note.topic.is_some_and(|it| it.ends_with(end)));
+fn upgrade_advice(subject: &Subject) -> Option<&'static str> {
+    let has_note = |end: &str| subject.notes.iter().any(|note| note.kind.is_some_and(|it| it.ends_with(end)));
     let is_compared = !subject.comparisons.is_empty();
     let has_base = subject.compared_with.as_ref().is_some_and(|it| !it.starts_with("nothing"));
     Some(match subject.strategy.parse::<Strategy>().ok()? {

@@ -29,9 +29,8 @@ pub static RULE: Rule = Rule {
     ..Rule::DEFAULT
 };
 
-/// In this case, the type is followed by a reason in parentheses.
 fn has_invalid_default(change: &Change) -> bool {
-    change.existing == "absent" && change.proposed.contains(" (")
+    change.existing == "absent" && change.reason.is_some()
 }
 
 fn message(change: &Change) -> String {

@@ -13,9 +13,9 @@ pub static RULE: Rule = Rule {
     ..Rule::DEFAULT
 };
 
-fn message(Change { element, existing, proposed, .. }: &Change) -> String {
-    match proposed.strip_prefix(existing).filter(|reason| reason.starts_with(" (")) {
-        Some(reason) => format!("`{element}` cannot be read{reason}"),
+fn message(Change { element, existing, proposed, reason, .. }: &Change) -> String {
+    match reason {
+        Some(reason) => format!("`{element}` cannot be read ({reason})"),
         None if element == proposed || element == existing => {
             format!("the schema changed from {existing} to {proposed}")
         }

@@ -2,7 +2,7 @@
 
 use super::{Change, DeclarationPair, Facts, Impact, Impacts, Rule, cut, fields};
 use crate::schema::element::Aspect;
-use crate::schema::{Default, ElementId, EnumId, Field, Pool, Target, simple_name};
+use crate::schema::{DefaultValue, ElementId, EnumId, Field, Pool, Target, simple_name};
 
 /// How much of a default the broker prints, in UTF-16 units.
 const MAX_DEFAULT: usize = 64;
@@ -27,7 +27,7 @@ pub static RULE: Rule = Rule {
 fn check(writer: &Field, reader: &Field) -> Option<Facts> {
     match (writer.default_value(), reader.default_value()) {
         (Some(written), Some(read)) if written != read => {
-            let value = |default: &Default| cut(&default.to_string(), MAX_DEFAULT);
+            let value = |default: &DefaultValue| cut(&default.to_string(), MAX_DEFAULT);
             Some(Facts::Change { writer: value(written), reader: value(read) })
         }
         _ => None,
@@ -62,15 +62,17 @@ fn clarify(change: &Change, pools: [&Pool; 2]) -> Option<Change> {
 /// A default in quotes, if it is text or bytes.
 fn quoted(field: &Field) -> Option<String> {
     match field.default_value()? {
-        Default::String(text) => Some(format!("{:?}", cut(text, MAX_DEFAULT))),
-        Default::Bytes(bytes) => Some(format!("\"{}\"", cut(&bytes.escape_ascii().to_string(), MAX_DEFAULT))),
+        DefaultValue::String(text) => Some(format!("{:?}", cut(text, MAX_DEFAULT))),
+        DefaultValue::Bytes(bytes) => {
+            Some(format!("\"{}\"", cut(&bytes.escape_ascii().to_string(), MAX_DEFAULT)))
+        }
         _ => None,
     }
 }
 
 /// The name and number of a default, if it is an enum value.
 fn value_name<'a>(pool: &'a Pool, field: &Field) -> Option<(&'a str, i32)> {
-    let (Target::Enum(id), Some(Default::Enum(number))) = (field.target, field.default_value()) else {
+    let (Target::Enum(id), Some(DefaultValue::Enum(number))) = (field.target, field.default_value()) else {
         return None;
     };
     // In huge enums, only the first values are shown by name.
@@ -98,7 +100,7 @@ fn first_value_changed(
 fn first_value(pool: &Pool, field: &Field) -> Option<EnumId> {
     let Target::Enum(id) = field.target else { return None };
     let first = pool[id].values.first()?.number;
-    (field.default_value() == Some(&Default::Enum(first))).then_some(id)
+    (field.default_value() == Some(&DefaultValue::Enum(first))).then_some(id)
 }
 
 fn message(change: &Change) -> String {

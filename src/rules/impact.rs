@@ -8,7 +8,7 @@ use foldhash::{HashMap, HashMapExt, HashSet};
 
 use super::{enum_value_not_readable, field_number_changed, oneof_conflict};
 use crate::schema::descriptor::WireType;
-use crate::schema::{Default, ElementId, EnumId, Field, Kind, MessageId, Pool, Target, is_short_for};
+use crate::schema::{DefaultValue, ElementId, EnumId, Field, Kind, MessageId, Pool, Target, is_short_for};
 
 /// What happens to a value, from harmless to worst.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -314,8 +314,8 @@ fn is_float(kind: Kind) -> bool {
 /// Whether a field without a value means something else to the reader.
 fn has_other_default(writer: &Field, reader: &Field) -> bool {
     match (writer.default_value(), reader.default_value()) {
-        (Some(Default::String(text)), Some(Default::Bytes(bytes)))
-        | (Some(Default::Bytes(bytes)), Some(Default::String(text))) => text.as_bytes() != &**bytes,
+        (Some(DefaultValue::String(text)), Some(DefaultValue::Bytes(bytes)))
+        | (Some(DefaultValue::Bytes(bytes)), Some(DefaultValue::String(text))) => text.as_bytes() != &**bytes,
         (Some(written), Some(read)) => match (number(writer.kind, written), number(reader.kind, read)) {
             (Some(written), Some(read)) => written != read,
             _ => mem::discriminant(written) == mem::discriminant(read) && written != read,
@@ -325,13 +325,13 @@ fn has_other_default(writer: &Field, reader: &Field) -> bool {
 }
 
 /// A default as a number, if it is one. Unsigned ones are stored by their bits.
-fn number(kind: Kind, default: &Default) -> Option<i128> {
+fn number(kind: Kind, default: &DefaultValue) -> Option<i128> {
     Some(match (kind, default) {
-        (Kind::Uint32 | Kind::Fixed32, Default::Int32(value)) => value.cast_unsigned().into(),
-        (Kind::Uint64 | Kind::Fixed64, Default::Int64(value)) => value.cast_unsigned().into(),
-        (_, Default::Int32(value) | Default::Enum(value)) => (*value).into(),
-        (_, Default::Int64(value)) => (*value).into(),
-        (_, Default::Bool(value)) => (*value).into(),
+        (Kind::Uint32 | Kind::Fixed32, DefaultValue::Int32(value)) => value.cast_unsigned().into(),
+        (Kind::Uint64 | Kind::Fixed64, DefaultValue::Int64(value)) => value.cast_unsigned().into(),
+        (_, DefaultValue::Int32(value) | DefaultValue::Enum(value)) => (*value).into(),
+        (_, DefaultValue::Int64(value)) => (*value).into(),
+        (_, DefaultValue::Bool(value)) => (*value).into(),
         _ => return None,
     })
 }

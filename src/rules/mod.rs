@@ -1,7 +1,8 @@
 //! Compatibility rules: one file and one page per rule.
 //!
 //! A rule decides whether a change affects a reader, and explains the change. `compare` decides where to look, and `report`
-//! how to print it. To add a rule, write its file and its page, and list it in `rules!`.
+//! how to print it. To add a rule, write its file and its page, and list it in `rules!`. A rule without
+//! [`Rule::check`] also needs a call in `compare`.
 
 mod impact;
 
@@ -200,6 +201,8 @@ pub struct Change {
     pub proposed: String,
     /// The field number.
     pub number: Option<i32>,
+    /// Why Avro cannot read a value, if the types do not show it.
+    pub reason: Option<&'static str>,
     /// The field's name in the existing schema, if the field was renamed.
     pub old_name: Option<String>,
     /// If a field or method now uses a different message or enum, the worst difference between the old and the new one.

@@ -31,6 +31,8 @@ pub struct Declarations {
     pub(super) extensions: Vec<Extension>,
     /// Extension fields whose types are resolved, with the extended message and the path of the field.
     pub(super) resolved_extensions: Vec<(MessageId, Field, Vec<i32>)>,
+    /// The entry of each map field whose type is resolved, with the index of the field in its message.
+    pub(super) map_fields: Vec<(MessageId, u32)>,
     /// The messages that can be extended.
     pub(super) extension_ranges: HashMap<MessageId, ExtensionRanges>,
     /// The types of fields that have to be resolved, with the index of the field in its message.
@@ -106,6 +108,7 @@ impl Declarations {
             services: Vec::with_capacity(file.services.len()),
             extensions: Vec::new(),
             resolved_extensions: Vec::new(),
+            map_fields: Vec::new(),
             extension_ranges: HashMap::new(),
             field_types: Vec::with_capacity(count(&file.messages, |it| {
                 it.fields.iter().filter(|field| field.type_name.is_some()).count()

@@ -7,7 +7,7 @@ use super::descriptor::Kind;
 
 /// The value that readers see if a singular scalar or enum field is not set.
 #[derive(Clone, Debug)]
-pub enum Default {
+pub enum DefaultValue {
     /// A 32-bit integer. Unsigned ones are kept as the signed integer with the same bits, which is how Java prints
     /// them.
     Int32(i32),
@@ -28,7 +28,7 @@ pub enum Default {
 }
 
 /// All NaNs are equal, and 0.0 differs from −0.0.
-impl PartialEq for Default {
+impl PartialEq for DefaultValue {
     fn eq(&self, other: &Self) -> bool {
         match (self, other) {
             (Self::Int32(a), Self::Int32(b)) | (Self::Enum(a), Self::Enum(b)) => a == b,
@@ -43,7 +43,7 @@ impl PartialEq for Default {
     }
 }
 
-impl fmt::Display for Default {
+impl fmt::Display for DefaultValue {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Int32(v) | Self::Enum(v) => write!(f, "{v}"),
@@ -57,7 +57,7 @@ impl fmt::Display for Default {
     }
 }
 
-impl Default {
+impl DefaultValue {
     /// The zero or empty value of a type. Messages have none.
     pub fn zero(kind: Kind) -> Option<&'static Self> {
         Some(match kind {
@@ -293,7 +293,7 @@ mod tests {
     use super::*;
 
     fn shown(kind: Kind, text: &str) -> String {
-        Default::parse(kind, text).map_or_else(|| "refused".to_owned(), |d| d.to_string())
+        DefaultValue::parse(kind, text).map_or_else(|| "refused".to_owned(), |d| d.to_string())
     }
 
     #[test]
@@ -371,8 +371,8 @@ mod tests {
         assert_eq!(shown(Kind::Float, "0.1"), "0.1");
         assert_eq!(shown(Kind::Float, "123456789"), "1.2345679E8");
         assert_eq!(shown(Kind::Float, "0x1p-149"), "1.4E-45");
-        assert_ne!(Default::parse(Kind::Float, "0"), Default::parse(Kind::Float, "-0"));
-        assert_eq!(Default::parse(Kind::Float, "nan"), Default::parse(Kind::Float, "-NaN"));
+        assert_ne!(DefaultValue::parse(Kind::Float, "0"), DefaultValue::parse(Kind::Float, "-0"));
+        assert_eq!(DefaultValue::parse(Kind::Float, "nan"), DefaultValue::parse(Kind::Float, "-NaN"));
     }
 
     #[test]

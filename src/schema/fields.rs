@@ -7,7 +7,7 @@ use ecow::EcoString;
 
 use super::descriptor::{FieldDescriptor, Kind, Label, MessageDescriptor};
 use super::features::{self, EDITION_2023, Features};
-use super::{Declarations, Default, Enum, Field, RareFacts, Target};
+use super::{Declarations, DefaultValue, Enum, Field, RareFacts, Target};
 
 /// Everything that determines the type of a field. If the type has a name, this is kept until the name is resolved.
 #[derive(Debug)]
@@ -125,7 +125,7 @@ impl FieldType {
             return Err((8, "is packed, but only repeated numbers, bools and enums can be".to_owned()));
         }
         let default = self.default(kind, field.repeated, enumeration)?;
-        if let Some(default) = default.filter(|it| Some(it) != Default::zero(kind)) {
+        if let Some(default) = default.filter(|it| Some(it) != DefaultValue::zero(kind)) {
             field.rare.get_or_insert_default().default = Some(default);
         }
         field.target = target;
@@ -164,23 +164,23 @@ impl FieldType {
         kind: Kind,
         repeated: bool,
         enumeration: Option<&Enum>,
-    ) -> Result<Option<Default>, (i32, String)> {
+    ) -> Result<Option<DefaultValue>, (i32, String)> {
         let error = |message: String| Err((7, message));
         match (&self.default, enumeration) {
             (None, _) if repeated => Ok(None),
-            (None, Some(target)) => Ok(target.values.first().map(|value| Default::Enum(value.number))),
+            (None, Some(target)) => Ok(target.values.first().map(|value| DefaultValue::Enum(value.number))),
             (None, None) => Ok(None),
             (Some(_), _) if repeated => error("is repeated and cannot have a default value".to_owned()),
             (Some(_), _) if kind.is_message() => {
                 error("is a message and cannot have a default value".to_owned())
             }
             (Some(name), Some(target)) => match target.value_named(name) {
-                Some(value) => Ok(Some(Default::Enum(value.number))),
+                Some(value) => Ok(Some(DefaultValue::Enum(value.number))),
                 None => {
                     error(format!("has default value `{name}`, which `{}` does not declare", target.name))
                 }
             },
-            (Some(text), None) => match Default::parse(kind, text) {
+            (Some(text), None) => match DefaultValue::parse(kind, text) {
                 Some(default) => Ok(Some(default)),
                 None => error(format!("has default value {text:?}, which is not a valid {}", kind.name())),
             },

@@ -248,7 +248,11 @@ impl<'a> Resolver<'a> {
         for (id, place, field_type) in std::mem::take(&mut file.field_types) {
             let message = &mut file.messages[id.0 as usize];
             let field = &mut message.fields[place as usize];
-            if let Err(error) = self.field(at, &message.name, field, &field_type)
+            let resolved = self.field(at, &message.name, field, &field_type);
+            if let (Target::Message(entry), true) = (field.target, field.map) {
+                file.map_fields.push((entry, place));
+            }
+            if let Err(error) = resolved
                 && errors.len() < MAX_ERRORS
             {
                 let element = format!("field `{}.{}`", message.name, field.name);
@@ -424,7 +428,15 @@ fn join(files: Vec<Declarations>, enums: Vec<Enum>, imports: &[Vec<u32>]) -> (Po
     let mut all_errors = Vec::new();
     let mut extensions: BTreeMap<MessageId, Vec<(Field, FileId, Vec<i32>)>> = BTreeMap::new();
     for (at, file) in (0..).zip(files) {
-        let Declarations { mut file, mut messages, mut services, errors, resolved_extensions, .. } = file;
+        let Declarations {
+            mut file,
+            mut messages,
+            mut services,
+            errors,
+            resolved_extensions,
+            map_fields,
+            ..
+        } = file;
         let first = to_u32(pool.messages.len());
         for message in &mut messages {
             message.file = FileId(at);
@@ -436,12 +448,6 @@ fn join(files: Vec<Declarations>, enums: Vec<Enum>, imports: &[Vec<u32>]) -> (Po
                 service.methods.clear();
             }
             service.file = FileId(at);
-        }
-        let mut map_fields = Vec::new();
-        for (at, field) in messages.iter().flat_map(|message| (0..).zip(&message.fields)) {
-            if let (Target::Message(id), true) = (field.target, field.map) {
-                map_fields.push((id, at));
-            }
         }
         pool.messages.extend(messages);
         for (entry, field) in map_fields {

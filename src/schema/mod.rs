@@ -29,7 +29,7 @@ use std::sync::Arc;
 use ecow::EcoString;
 
 pub use declare::Declarations;
-pub use defaults::Default;
+pub use defaults::DefaultValue;
 pub use descriptor::Kind;
 pub use element::ElementId;
 pub use features::Unsupported;
@@ -66,7 +66,7 @@ impl Schema {
 }
 
 /// Linked files. An id is an index into one of these lists, and `pool[id]` is the element.
-#[derive(Debug, std::default::Default, PartialEq)]
+#[derive(Debug, Default, PartialEq)]
 pub struct Pool {
     /// Files. Imports come before the files that import them.
     pub files: Vec<File>,
@@ -161,7 +161,7 @@ impl Pool {
 }
 
 /// A `.proto` file.
-#[derive(Debug, std::default::Default, PartialEq)]
+#[derive(Debug, Default, PartialEq)]
 pub struct File {
     /// The import path.
     pub name: Arc<str>,
@@ -211,7 +211,7 @@ pub enum ImportKind {
 }
 
 /// A message.
-#[derive(Clone, Debug, std::default::Default, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct Message {
     /// The full name, such as `shop.Order`.
     pub name: Arc<str>,
@@ -295,20 +295,20 @@ pub struct Field {
 }
 
 /// What few fields have. Fields take up most of the memory, so this is stored separately.
-#[derive(Clone, Debug, std::default::Default, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq)]
 struct RareFacts {
     /// The name in JSON, unless it follows from the name of the field.
     json_name: Option<Box<str>>,
     /// The default value, unless it is zero or empty.
-    default: Option<Default>,
+    default: Option<DefaultValue>,
     features: Option<Box<Unsupported>>,
 }
 
 impl Field {
     /// The value that readers see if a singular scalar or enum field is not set.
-    pub fn default_value(&self) -> Option<&Default> {
+    pub fn default_value(&self) -> Option<&DefaultValue> {
         let own = self.rare.as_ref().and_then(|rare| rare.default.as_ref());
-        own.or_else(|| Default::zero(self.kind).filter(|_| !self.repeated))
+        own.or_else(|| DefaultValue::zero(self.kind).filter(|_| !self.repeated))
     }
 
     /// A feature of the field that the contract does not cover.
@@ -432,7 +432,7 @@ pub struct Method {
 macro_rules! define_id {
     ($id:ident, $element:ident, $list:ident $(+ $others:ident)?, $doc:literal) => {
         #[doc = $doc]
-        #[derive(Clone, Copy, Debug, std::default::Default, PartialEq, Eq, Hash, PartialOrd, Ord)]
+        #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord)]
         pub struct $id(pub u32);
 
         impl std::ops::Index<$id> for Pool {

@@ -56,7 +56,7 @@ pub(super) fn split_tree(argument: &str) -> (bool, &str) {
 }
 
 /// Whether an argument is `git:REF` without a path, which means the path of each proposed schema.
-pub fn follows_proposed(argument: &str) -> bool {
+pub fn is_git_without_path(argument: &str) -> bool {
     GitArg::parse(split_tree(argument).1).is_some_and(|arg| arg.path.is_none())
 }
 

@@ -50,9 +50,11 @@ impl FileIndex {
         if found.is_empty() && links.is_empty() {
             return None;
         }
-        let mut known: HashSet<&str> = found.iter().map(|(_, path)| *path).collect();
+        let mut known = HashSet::default();
         let links = links.into_iter().filter_map(|(link, to)| Some((link, to.as_deref()?)));
-        found.extend(links.filter(|(_, to)| known.insert(to)));
+        found.extend(
+            links.filter(|(_, to)| (inside(to).is_none() || self.get(to).is_none()) && known.insert(*to)),
+        );
         found.sort_unstable();
         Some(found)
     }

@@ -51,7 +51,7 @@ mod project;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-pub use argument::{at_revision, follows_proposed, range_start, revision_of, staged};
+pub use argument::{at_revision, is_git_without_path, range_start, revision_of, staged};
 pub use avro_index::{AvroIndexes, avro_files};
 pub use error::{InputError, Location};
 pub use file_set::{BrokenFile, FileSet};

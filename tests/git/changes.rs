@@ -1,6 +1,6 @@
 //! How changes in a repository are described.
 
-use super::{Scratch, rec};
+use super::{Scratch, rec, releases};
 
 #[test]
 fn a_renamed_message_is_recognized_by_its_fields() {
@@ -9,18 +9,6 @@ fn a_renamed_message_is_recognized_by_its_fields() {
     s.write("repo/rec.proto", &rec("int32").replace("Rec", "Record"));
     s.check("repo", &[])
         .is(0, &["`ci.Rec` was removed, but `ci.Record` has the same fields", "rec.proto:3:"]);
-}
-
-#[test]
-fn accepting_a_list_does_not_accept_a_new_type() {
-    let s = Scratch::with_repository();
-    let allow =
-        "[[allow]]\nrule = 'CARDINALITY_CHANGED'\nelement = 'ci.Rec.a'\nto = 'repeated'\nreason = 'unused'";
-    s.commit(&[("rec.proto", &rec("int32")), ("protoward.toml", allow)]);
-    s.write("repo/rec.proto", &rec("repeated int32"));
-    s.check("repo", &[]).is(0, &[]);
-    s.write("repo/rec.proto", &rec("repeated string"));
-    s.check("repo", &[]).is(1, &["from singular int32 to repeated string"]);
 }
 
 #[test]
@@ -84,20 +72,6 @@ fn json_identifies_fields_by_name() {
 }
 
 #[test]
-fn a_release_is_not_compared_with_broken_tags_or_pre_releases() {
-    let s = Scratch::with_repository();
-    for (tag, field) in [("v1", "int32"), ("v2", "="), ("v3", "int32"), ("v4-rc1", "string"), ("v4", "int32")]
-    {
-        s.commit(&[("rec.proto", &rec(field))]);
-        s.git("repo", &["tag", tag]);
-    }
-    let args = ["--against", "git:v*", "--strategy", "FULL_TRANSITIVE"];
-    s.check_with("repo", &args, &[("CI_COMMIT_TAG", "v4")])
-        .is(0, &["not compared with `git:v2:", "2 versions"]);
-    s.check("repo", &["--against", "git:v2"]).is(2, &["compare with an earlier one"]);
-}
-
-#[test]
 fn a_replaced_enum_and_a_renamed_message_with_other_fields_are_mentioned() {
     let s = Scratch::with_repository();
     let text = |field| rec(field) + "enum Zone { UP = 0; } enum Disk { CREATING = 0; }";
@@ -130,21 +104,6 @@ fn a_clone_of_one_branch_can_find_the_default_branch() {
 }
 
 #[test]
-fn floating_tags_are_skipped_and_newer_releases_are_mentioned() {
-    let s = Scratch::with_repository();
-    s.commit(&[("rec.proto", &rec("int32"))]);
-    s.git("repo", &["tag", "v1.0"]);
-    s.commit(&[("s.proto", "message M {} service S { rpc Get(M) returns (M); }")]);
-    s.git("repo", &["tag", "v1.1"]);
-    s.git("repo", &["tag", "v1"]);
-    s.run("repo", &["audit", "git:v*"], &[]).is(0, &[]);
-    s.git("repo", &["switch", "-qc", "feature", "v1.0"]);
-    s.commit(&[]);
-    s.check("repo", &["--against", "git:v*"]).is(1, &["this branch does not contain `v1.1`"]);
-    s.run("repo", &["audit", "git:v*"], &[]).is(0, &[]).lacks("this branch");
-}
-
-#[test]
 fn a_root_may_move_out_of_an_imported_file() {
     let s = Scratch::with_repository();
     s.commit(&[("lib/rec.proto", &rec("int32")), ("user.proto", "import 'lib/rec.proto'; message User {}")]);
@@ -153,17 +112,6 @@ fn a_root_may_move_out_of_an_imported_file() {
         .is(1, &["from int32 to string", "`ci.Rec` was replaced by `shop.Rec`"]);
     s.write("repo/lib/rec.proto", "package shop; message Rec {}");
     s.check("repo", &["--root=shop.Rec", "--contract=wire"]).is(0, &["FIELD_NOT_RESERVED"]);
-}
-
-#[test]
-fn a_released_break_in_an_import_cannot_be_undone() {
-    let s = Scratch::with_repository();
-    let user = "import 'lib/rec.proto'; message User { optional ci.Rec rec = 1; }";
-    for field in ["int32", "string"] {
-        s.commit(&[("lib/rec.proto", &rec(field)), ("user.proto", user)]);
-    }
-    let args = ["user.proto", "--strategy=FULL_TRANSITIVE", "--against", "git:HEAD~", "git:HEAD"];
-    s.check("repo", &args).is(1, &["HEAD already contains this change"]);
 }
 
 #[test]
@@ -198,34 +146,6 @@ fn a_removed_message_is_not_shown_in_an_unrelated_file() {
     s.commit(&[("rec.proto", &rec("int32")), ("other.proto", "message Other {}")]);
     s.git("repo", &["rm", "rec.proto"]);
     s.check("repo", &[]).is(0, &["MESSAGE_REMOVED"]).lacks("other.proto");
-}
-
-#[test]
-fn tag_builds_see_through_floating_tags() {
-    let s = Scratch::with_repository();
-    for (field, tag) in [("int32", "v1.0.0"), ("string", "v1.1.0")] {
-        s.commit(&[("rec.proto", &rec(field))]);
-        s.git("repo", &["tag", tag]);
-    }
-    s.git("repo", &["tag", "v1"]);
-    s.git("repo", &["tag", "v1.1"]);
-    s.check_with("repo", &[], &[("CI_COMMIT_TAG", "v1")]).is(1, &["v1.0.0"]);
-    s.check_with("repo", &["--against=git:v1.1.0..v*"], &[("CI_COMMIT_TAG", "v1.1.0")])
-        .is(0, &["the history starts"]);
-    s.check("repo", &["git:v1.0.0", "--against=git:v*"]).is(0, &["nothing to compare"]);
-    s.check("repo", &["git:refs/tags/v1.1.0", "--against=git:v*"]).is(1, &["v1.0.0"]);
-    s.commit(&[]);
-    s.check_with("repo", &[], &[("TAG_NAME", "v1.1.0"), ("BRANCH_NAME", "v1.1.0")]).is(1, &["v1.0.0"]);
-    s.check("repo", &["git:v1.1.0", "--against", "git:v1.0.0"]).is(1, &["TYPE_CHANGED"]);
-    s.git("repo", &["switch", "-qc", "backport", "v1.0.0"]);
-    s.commit(&[("README", "")]);
-    let args = ["--against", "git:v*", "--strategy=FULL_TRANSITIVE"];
-    s.check_with("repo", &args, &[("CI_COMMIT_TAG", "v1.0.1")]).is(0, &[]);
-    s.git("repo", &["tag", "v1.0.1"]);
-    s.check("repo", &["git:v1.0.1", "--against=git:v*"]).is(0, &["v1.0.0"]).lacks("does not contain");
-    s.git("repo", &["checkout", "-q", "--orphan", "snapshot"]);
-    s.commit(&[]);
-    s.check_with("repo", &[], &[("CI_COMMIT_TAG", "v1.2.0")]).is(1, &["v1.1.0"]);
 }
 
 #[test]
@@ -268,30 +188,6 @@ fn habits_from_other_tools_get_advice() {
 }
 
 #[test]
-fn patterns_skip_pre_releases_and_can_start_at_a_tag() {
-    let s = Scratch::with_repository();
-    for (field, tag) in [("bool", "v1.9"), ("int32", "v1.10"), ("string", "v1.11-rc1")] {
-        s.commit(&[("rec.proto", &rec(field))]);
-        s.git("repo", &["tag", tag]);
-    }
-    s.write("repo/rec.proto", &rec("int32"));
-    let check = |against| s.check("repo", &["--strategy=FULL_TRANSITIVE", "--against", against]);
-    check("git:v*").is(1, &["from bool", "pre-release `v1.11-rc1`"]);
-    check("git:v1.10..v*").is(0, &["compared with v1.10"]);
-    check("git:v*-rc*").is(1, &["from string"]);
-    check("git:v1.11-rc1..v*").is(1, &["from string"]);
-    check("git:HEAD..v*").is(2, &["no version number"]);
-    check("git:v1.8..v*").is(2, &["`v1.8`"]);
-    check("git:1.10").is(2, &["did you mean `v1.10`?"]);
-    s.commit(&[]);
-    s.git("repo", &["tag", "v1.11+g1a"]);
-    check("git:v1.10..v*").is(0, &["2 versions"]);
-    s.commit(&[("README", "")]);
-    let args = ["--strategy=FULL_TRANSITIVE", "--against", "git:v1.10..v*"];
-    s.check_with("repo", &args, &[("CI_COMMIT_TAG", "v1.12-rc1")]).is(0, &["2 versions"]);
-}
-
-#[test]
 fn a_removed_copy_names_the_other_one() {
     let s = Scratch::with_repository();
     let text = "message M {} service S { rpc Get(M) returns (M); }";
@@ -307,17 +203,6 @@ fn a_new_directory_does_not_lead_back_to_an_input() {
     s.commit(&[("rec.proto", &rec("int32"))]);
     s.check("repo", &["--output", "new/../rec.proto"]).is(2, &[]);
     s.check("repo", &[]).is(0, &["nothing has changed"]);
-}
-
-#[test]
-fn an_audit_finds_the_release_that_removed_everything() {
-    let s = Scratch::with_repository();
-    s.commit(&[("README", ""), ("s.proto", "message M {} service S { rpc Get(M) returns (M); }")]);
-    s.git("repo", &["tag", "v1"]);
-    s.git("repo", &["rm", "s.proto"]);
-    s.commit(&[]);
-    s.git("repo", &["tag", "v2"]);
-    s.run("repo", &["audit", "git:v*"], &[]).is(1, &["SERVICE_REMOVED"]);
 }
 
 #[test]
@@ -352,46 +237,6 @@ fn servers_come_first_only_for_new_methods() {
     s.check("repo", &[]).is(0, &["any order"]).lacks("servers first");
     s.write("repo/s.proto", "message M {} service S { rpc Get(M) returns (M); }");
     s.check("repo", &[]).is(0, &["servers first"]);
-}
-
-/// A repository with a release for each tag and type.
-fn releases(all: &[(&str, &str)]) -> Scratch {
-    let s = Scratch::with_repository();
-    for (tag, kind) in all {
-        s.commit(&[("rec.proto", &rec(kind)), ("VERSION", tag)]);
-        s.git("repo", &["tag", tag]);
-    }
-    s
-}
-
-#[test]
-fn a_named_tag_is_checked_like_its_build() {
-    let s = releases(&[("v1.0", "int32"), ("v1.1-rc1", "bytes"), ("v1.1", "string"), ("v1.2", "string")]);
-    s.check("repo", &["git:v1.1"]).is(1, &["v1.0, the previous release"]);
-    s.check("repo", &["git:v1.2"]).is(0, &["v1.1, the previous release"]);
-    s.check("repo", &["git:v1.1-rc1", "--against", "git:v*"]).is(1, &["from int32 to bytes"]);
-    s.check("repo", &["--against", "git:v*"]).is(0, &["`protoward check git:v1.2`"]);
-    s.check("repo", &["git:HEAD~1"]).is(2, &["--against git:HEAD~1~1"]);
-    s.run("repo", &["audit", "git:v*"], &[("CI_COMMIT_TAG", "v1.2")]).is(1, &["3 versions"]);
-}
-
-#[test]
-fn a_history_can_start_at_the_next_major_version() {
-    let s = releases(&[("v1.0", "int32"), ("v2.0-rc1", "string")]);
-    let args = ["--against", "git:v2.0..v*"];
-    s.check("repo", &args).is(0, &["the history starts at `v2.0`"]);
-    s.check_with("repo", &args, &[("CI_COMMIT_TAG", "v2.0-rc1")]).is(0, &["the history starts at `v2.0`"]);
-    s.check("repo", &["--against", "git:v20..v*"]).is(2, &["unknown revision"]);
-    s.check_with("repo", &args, &[("CI_COMMIT_TAG", "v1.1")]).is(2, &["an older series"]);
-}
-
-#[test]
-fn hints_for_patterns_and_names() {
-    let s = releases(&[("api/v20250211", "int32"), ("api/v1.0", "int32")]);
-    s.check("repo", &["--against", "git:v*"]).is(2, &["did you mean `git:api/v*`?"]);
-    s.check("repo", &["--against", "api/v*"]).is(2, &["did you mean `git:api/v*`?"]);
-    s.check("repo", &["--against", "git:api/v*"]).is(0, &["looks like a date"]);
-    s.check("repo", &["--against", "git:mian", "--format=short"]).is(2, &["did you mean `main`?"]);
 }
 
 #[test]
@@ -429,32 +274,9 @@ fn a_removed_field_cannot_be_kept() {
 }
 
 #[test]
-fn subjects_apply_to_a_named_tag() {
-    let s = releases(&[("v1.0", "int32"), ("v1.1", "string"), ("v1.2", "string")]);
-    let all = "{ name = 'all', proposed = 'rec.proto', against = 'git:v*', strategy = 'FULL_TRANSITIVE' }";
-    s.write("repo/protoward.toml", &format!("subject = [{{ name = 'last' }}, {all}]"));
-    s.check("repo", &["git:v1.2"]).is(1, &["last: compatible", "all: 1 breaking change"]);
-    s.check("repo", &["last", "git:v1.1"]).is(1, &["last: 1 breaking change"]).lacks("all:");
-}
-
-#[test]
 fn a_matrix_prefers_reasons_that_affect_values() {
     let s = releases(&[("v1", "string"), ("v2", "bytes"), ("v3", "string")]);
     s.run("repo", &["matrix", "git:v*"], &[]).is(0, &["cannot read"]).lacks("no value is affected");
-}
-
-#[test]
-fn named_revisions_are_never_compared_with_the_wrong_release() {
-    let s = releases(&[("v1.0", "int32"), ("v1.1", "string"), ("v1.2", "string")]);
-    s.check("repo", &["git:v1.2", "git:v1.1"]).is(2, &["different revisions"]);
-    s.check_with("repo", &["git:HEAD~1"], &[("CI_COMMIT_TAG", "v1.2")]).is(2, &["already contains"]);
-    s.check("repo", &["--against", "git:v2.1..v*"]).is(2, &["unknown revision"]);
-    s.check("repo", &["--against", "git:v2..v*", "--format=short"]).is(0, &["nothing to compare"]);
-    s.check("repo", &["git:v1.2", "--strategy=FULL_TRANSITIVE"]).is(0, &["`_TRANSITIVE` has no effect"]);
-    s.check("repo", &["--against", "git:v1.0..HEAD"]).is(0, &["use `git:v1.0` for the first"]);
-    s.write("repo/protoward.toml", "subject = [{ name = 'a', proposed = 'rec.proto' }]");
-    s.write("repo/rec.proto", &rec("bool"));
-    s.check("repo", &["rec.proto", "git:v1.2", "--against", "git:v1.1"]).is(1, &["to bool"]);
 }
 
 #[test]
@@ -494,13 +316,6 @@ fn another_finding_does_not_hide_a_replaced_type() {
         "allow = [{ rule = 'TYPE_REPLACED', element = 'S.Get', to = 'C', reason = 'x' }]",
     );
     s.check("repo", &[]).is(2, &["do not apply to TYPE_REPLACED"]);
-}
-
-#[test]
-fn a_range_of_releases_needs_all_tags() {
-    let s = releases(&[("v1.0", "int32")]);
-    s.git("repo", &["remote", "add", "origin", "../elsewhere"]);
-    s.check("repo", &["--against", "git:v1.4..v*"]).is(2, &["refs/tags/*"]);
 }
 
 #[test]
@@ -549,18 +364,6 @@ fn a_map_with_a_new_key_and_value_shows_both() {
 }
 
 #[test]
-fn an_entry_that_covers_only_some_versions_names_the_rest() {
-    let s = releases(&[("v1", "string"), ("v2", "bool")]);
-    s.write("repo/rec.proto", &rec("double"));
-    s.write(
-        "repo/protoward.toml",
-        "allow = [{ rule = 'TYPE_CHANGED', element = 'ci.Rec.a', from = 'bool', reason = 'x' }]
-         subject = [{ name = 'all', against = 'git:v*', strategy = 'FULL_TRANSITIVE' }]",
-    );
-    s.check("repo", &[]).is(1, &["only part of the change", "from `string` to `double`"]);
-}
-
-#[test]
 fn the_summary_says_that_a_corrected_file_was_not_compared() {
     let s = Scratch::with_repository();
     s.commit(&[("a.proto", "message A {}"), ("rec.proto", "junk")]);
@@ -569,27 +372,6 @@ fn the_summary_says_that_a_corrected_file_was_not_compared() {
     s.commit(&[("rec.proto", &rec("int32"))]);
     s.run("repo", &["audit", "git:HEAD~1.."], &[]).is(2, &["cannot be compared with"]);
     s.run("repo", &["matrix", "git:HEAD~1.."], &[]).is(3, &["undecided"]).lacks("satisfies FULL");
-}
-
-#[test]
-fn a_transitive_strategy_finds_denied_notes_in_all_releases() {
-    let with = |response: &str| {
-        format!(
-            "message A {{ optional int32 a = 1; }} message B {{}} service S {{ rpc Get(A) returns ({response}); }}"
-        )
-    };
-    let s = Scratch::with_repository();
-    for (tag, response) in [("v1", "A"), ("v2", "B")] {
-        s.commit(&[("s.proto", &with(response))]);
-        s.git("repo", &["tag", tag]);
-    }
-    let all = ["--against", "git:v*", "--strategy", "FULL_TRANSITIVE"];
-    let denied = [&all[..], &["--deny", "TYPE_REPLACED"]].concat();
-    s.check("repo", &all).is(0, &[]).lacks("TYPE_REPLACED");
-    s.check("repo", &denied).is(1, &["error[TYPE_REPLACED]: since v1, `S.Get` changed", "1 denied note"]);
-    s.check("repo", &["--against", "git:v*", "--deny", "TYPE_REPLACED"]).is(0, &[]);
-    s.write("repo/protoward.toml", "allow = [{ rule = 'TYPE_REPLACED', element = 'S.Get', reason = 'x' }]");
-    s.check("repo", &denied).is(0, &["accepted: x"]);
 }
 
 #[test]
@@ -609,38 +391,6 @@ fn a_removed_method_does_not_make_up_for_a_new_one() {
     s.git("repo", &["rm", "-q", "tests/s.proto"]);
     s.write("repo/s.proto", "message N {} service T { rpc New(N) returns (N); }");
     s.check("repo", &[]).is(0, &["servers first"]);
-}
-
-#[test]
-fn an_entry_accepts_only_the_exact_default() {
-    let with = |default: &str| format!("message M {{ optional string a = 1 [default = '{default}']; }}");
-    let entry = |from: &str, to: &str| {
-        format!(
-            "allow = [{{ rule = 'DEFAULT_CHANGED', element = 'M.a', from = '\"{from}\"', to = '\"{to}\"', reason = 'x' }}]"
-        )
-    };
-    let s = Scratch::with_repository();
-    s.commit(&[("m.proto", &with("EUR")), ("protoward.toml", &entry("eur", "usd"))]);
-    s.write("repo/m.proto", &with("USD"));
-    s.check("repo", &[]).is(1, &[]);
-    s.write("repo/protoward.toml", &entry("EUR", "USD"));
-    s.check("repo", &[]).is(0, &[]);
-}
-
-#[test]
-fn an_old_entry_is_not_a_typo_for_another_field() {
-    let with = |kind: &str| format!("package acme.orders.v1; message Order {{ optional {kind} note = 1; }}");
-    let entry = |name: &str| {
-        format!(
-            "allow = [{{ rule = 'TYPE_CHANGED', element = 'acme.orders.v1.Order.{name}', reason = 'x' }}]"
-        )
-    };
-    let s = Scratch::with_repository();
-    s.commit(&[("m.proto", &with("string")), ("protoward.toml", &entry("count"))]);
-    s.write("repo/m.proto", &with("int32"));
-    s.check("repo", &[]).is(1, &["until the change is released"]).lacks("did you mean");
-    s.write("repo/protoward.toml", &entry("notes"));
-    s.check("repo", &[]).is(1, &["did you mean `acme.orders.v1.Order.note`?"]);
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! Schemas in git: runs the program in temporary repositories.
 
+mod accepted;
 mod avro;
 #[cfg(unix)]
 mod base;
@@ -10,6 +11,7 @@ mod moved;
 mod paths;
 mod refs;
 mod repositories;
+mod tags;
 
 use crate::support::scratch::{Output, Scratch};
 
@@ -30,4 +32,14 @@ impl Scratch {
 /// A source with one message, which has one field of a type.
 fn rec(field: &str) -> String {
     format!("syntax = \"proto3\";\npackage ci;\nmessage Rec {{\n  {field} a = 1;\n}}\n")
+}
+
+/// A repository with a release for each tag and type.
+fn releases(all: &[(&str, &str)]) -> Scratch {
+    let s = Scratch::with_repository();
+    for (tag, kind) in all {
+        s.commit(&[("rec.proto", &rec(kind)), ("VERSION", tag)]);
+        s.git("repo", &["tag", tag]);
+    }
+    s
 }

@@ -4,12 +4,12 @@ use protoward::schema::descriptor::Kind;
 
 /// A default. Two defaults are equal if their contents are.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) struct Default {
+pub(crate) struct DefaultValue {
     pub(crate) contents: Vec<u8>,
     pub(crate) shown: String,
 }
 
-impl Default {
+impl DefaultValue {
     fn text(shown: String) -> Self {
         Self { contents: shown.clone().into_bytes(), shown }
     }
@@ -20,37 +20,39 @@ impl Default {
 }
 
 /// The default of a scalar. `None` for unusual spellings, which the reference does not support.
-pub(super) fn scalar(kind: Kind, text: Option<&str>) -> Option<Default> {
+pub(super) fn scalar(kind: Kind, text: Option<&str>) -> Option<DefaultValue> {
     Some(match kind {
         Kind::Int32 | Kind::Sint32 | Kind::Sfixed32 => {
             let value = i32::try_from(integer(text.unwrap_or("0"))?).ok()?;
-            Default::text(value.to_string())
+            DefaultValue::text(value.to_string())
         }
         Kind::Uint32 | Kind::Fixed32 => {
             let value = u32::try_from(integer(text.unwrap_or("0"))?).ok()?;
-            Default::text(value.cast_signed().to_string())
+            DefaultValue::text(value.cast_signed().to_string())
         }
         Kind::Int64 | Kind::Sint64 | Kind::Sfixed64 => {
             let value = i64::try_from(integer(text.unwrap_or("0"))?).ok()?;
-            Default::text(value.to_string())
+            DefaultValue::text(value.to_string())
         }
         Kind::Uint64 | Kind::Fixed64 => {
             let value = u64::try_from(integer(text.unwrap_or("0"))?).ok()?;
-            Default::text(value.cast_signed().to_string())
+            DefaultValue::text(value.cast_signed().to_string())
         }
         Kind::Float => {
             let value: f32 = decimal(text.unwrap_or("0"))?.parse().ok()?;
-            Default::text(java(&format!("{value:e}"), &format!("{value:.1e}")))
+            DefaultValue::text(java(&format!("{value:e}"), &format!("{value:.1e}")))
         }
         Kind::Double => {
             let value: f64 = decimal(text.unwrap_or("0"))?.parse().ok()?;
-            Default::text(java(&format!("{value:e}"), &format!("{value:.1e}")))
+            DefaultValue::text(java(&format!("{value:e}"), &format!("{value:.1e}")))
         }
-        Kind::Bool => Default::text(text.is_some_and(|text| text.eq_ignore_ascii_case("true")).to_string()),
-        Kind::String => Default::text(text.unwrap_or("").to_owned()),
+        Kind::Bool => {
+            DefaultValue::text(text.is_some_and(|text| text.eq_ignore_ascii_case("true")).to_string())
+        }
+        Kind::String => DefaultValue::text(text.unwrap_or("").to_owned()),
         Kind::Bytes => {
             let contents = bytes(text.unwrap_or(""))?;
-            Default { shown: format!("bytes[{}]", contents.len()), contents }
+            DefaultValue { shown: format!("bytes[{}]", contents.len()), contents }
         }
         Kind::Enum | Kind::Message | Kind::Group => return None,
     })

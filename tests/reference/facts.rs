@@ -4,7 +4,7 @@ use protoward::schema::descriptor::{
     EnumDescriptor, FieldDescriptor, FileDescriptor, Kind, Label, MessageDescriptor,
 };
 
-use super::defaults::{self, Default};
+use super::defaults::{self, DefaultValue};
 use super::features::{Features, Language, unsupported};
 use super::names;
 
@@ -53,7 +53,7 @@ pub(crate) struct Field {
     pub(crate) utf8: bool,
     pub(crate) legacy_closed: bool,
     pub(crate) oneof: Option<usize>,
-    pub(crate) default: Option<Default>,
+    pub(crate) default: Option<DefaultValue>,
     pub(crate) features: Option<String>,
 }
 
@@ -327,11 +327,11 @@ fn field(
 }
 
 /// The value with this name, or the first one.
-fn enum_default(types: &Types<'_, '_>, name: &str, text: Option<&str>) -> Option<Default> {
+fn enum_default(types: &Types<'_, '_>, name: &str, text: Option<&str>) -> Option<DefaultValue> {
     let values = &types.enumeration(name)?.descriptor.values;
     let value = match text {
         Some(text) => values.iter().find(|value| value.name == text)?,
         None => values.first()?,
     };
-    Some(Default::enum_value(value.number))
+    Some(DefaultValue::enum_value(value.number))
 }

@@ -108,5 +108,5 @@ fn check_topic(strategy: &str, operation: Option<Operation>) -> Subject {
 /// Marks the notes about the schema as denied, as `--deny notes` does.
 pub(crate) fn deny_notes(report: &mut Report) {
     let notes = report.subjects.iter_mut().flat_map(|subject| &mut subject.notes);
-    notes.for_each(|note| note.is_denied = note.topic.is_some());
+    notes.for_each(|note| note.is_denied = note.kind.is_some());
 }

@@ -19,7 +19,7 @@ fn count(ids: impl IntoIterator<Item = String>) -> Counts {
 /// The ids of all findings and notes of a subject.
 fn ids(subject: &Subject) -> impl Iterator<Item = String> {
     let findings = subject.findings.iter().map(|it| it.rule.map_or("REFUSED", |rule| rule.id));
-    let notes = subject.notes.iter().map(|note| note.topic.unwrap_or("note"));
+    let notes = subject.notes.iter().map(|note| note.kind.unwrap_or("note"));
     findings.chain(notes).map(str::to_owned)
 }
 

@@ -36,7 +36,7 @@ fn results_refer_to_their_rule_and_every_rule_is_listed() {
         assert_eq!(rules[at]["id"], result["ruleId"]);
     }
     let ids: BTreeSet<_> = rules.iter().filter_map(|rule| rule["id"].as_str()).collect();
-    let known = RULES.iter().map(|rule| rule.id).chain(NOTE_KINDS.iter().map(|topic| topic.id));
+    let known = RULES.iter().map(|rule| rule.id).chain(NOTE_KINDS.iter().map(|kind| kind.id));
     assert_eq!(ids, known.chain(["REFUSED"]).collect());
 }
 

@@ -14,7 +14,7 @@ fn stable(text: &str) -> String {
     let version = format!("\"{}\"", env!("CARGO_PKG_VERSION"));
     let mut out = text.replace(&version, "\"[VERSION]\"");
     let pages = RULES.iter().map(|rule| (rule.id, rule.page));
-    for (id, page) in pages.chain(NOTE_KINDS.iter().map(|topic| (topic.id, topic.page))) {
+    for (id, page) in pages.chain(NOTE_KINDS.iter().map(|kind| (kind.id, kind.page))) {
         let page = serde_json::to_string(page).expect("a text");
         out = out.replace(&page, &format!("\"[the page of {id}]\""));
     }

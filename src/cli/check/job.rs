@@ -15,8 +15,8 @@ use crate::history::{
 use crate::notes;
 use crate::report::Format;
 use crate::source::{
-    FileSet, Input, InputError, InputType, MaxSize, Options, Stdin, follows_proposed, is_hook, moved_source,
-    range_start, revision_of, under, untracked_source, version_name, with_changed_avro,
+    FileSet, Input, InputError, InputType, MaxSize, Options, Stdin, is_git_without_path, is_hook,
+    moved_source, range_start, revision_of, under, untracked_source, version_name, with_changed_avro,
 };
 
 /// Proposed schemas that share a history and settings.
@@ -42,7 +42,7 @@ pub(super) struct Job {
     pub(super) encoding: Encoding,
     /// Patterns for packages and paths to leave out.
     pub(super) exclude: Vec<String>,
-    /// The topics of notes that fail the check, or `notes` for all.
+    /// The kinds of notes that fail the check, or `notes` for all.
     deny: Vec<&'static str>,
     auto_update: bool,
     /// Whether to compare the root message as a registry does, even if the user names none.
@@ -133,7 +133,7 @@ impl Job {
     pub(super) fn add_changed_avro(&mut self, options: &Options<'_>) -> Result<(), InputError> {
         if !self.root.is_empty()
             || self.input_type.is_some()
-            || !self.against.iter().all(|arg| follows_proposed(arg))
+            || !self.against.iter().all(|arg| is_git_without_path(arg))
         {
             return Ok(());
         }
@@ -206,8 +206,8 @@ impl Job {
         // Topics that share a type have the same notes about it.
         let mut seen = HashSet::new();
         for subject in &mut subjects {
-            let mut is_new = |note: &Note| seen.insert((note.topic, note.element.clone()));
-            subject.notes.retain(|note| note.topic.is_none() || is_new(note));
+            let mut is_new = |note: &Note| seen.insert((note.kind, note.element.clone()));
+            subject.notes.retain(|note| note.kind.is_none() || is_new(note));
             subject.skip_used_numbers(history.versions.iter().flatten().flat_map(Input::pools));
             subject.add_errors(history.all_errors());
             subject.compared_with = self.compared_with.clone().or_else(|| self.merge_base(history));
@@ -274,9 +274,9 @@ impl Job {
             }
             _ => vec![self.check_topic(proposed, history, None)],
         };
-        let is_denied = |topic| self.deny.iter().any(|denied| *denied == "notes" || *denied == topic);
+        let is_denied = |kind| self.deny.iter().any(|denied| *denied == "notes" || *denied == kind);
         for note in subjects.iter_mut().flat_map(|subject| &mut subject.notes) {
-            note.is_denied = note.topic.is_some_and(is_denied);
+            note.is_denied = note.kind.is_some_and(is_denied);
         }
         subjects
     }
@@ -317,7 +317,7 @@ impl Job {
         if !["missing-file", "no-schema"].contains(&error.kind) {
             return Err(error);
         }
-        if let Some(against) = self.against.last().filter(|last| existed && follows_proposed(last)) {
+        if let Some(against) = self.against.last().filter(|last| existed && is_git_without_path(last)) {
             match moved_source(proposed, against, options)? {
                 Some([old, new]) => {
                     return Err(error.help(format!("use the new path: `{old}` was moved to `{new}`")));

@@ -12,7 +12,7 @@ use crate::history::{AcceptedBreak, Note};
 use crate::schema::FileId;
 use crate::source::{
     Base, Changes, InputError, Location, Options, Project, RepoPaths, Repositories, all_schemas, at_revision,
-    avro_files, follows_proposed, is_same_file, load_proposed, repository_sources, repository_top,
+    avro_files, is_git_without_path, is_same_file, load_proposed, repository_sources, repository_top,
     revision_of, staged_if_tracked, under,
 };
 use crate::wording;
@@ -63,11 +63,11 @@ impl Jobs {
         };
 
         out.choose_base(&options.repositories)?;
-        for job in out.all.iter_mut().filter(|job| job.against.iter().all(|arg| follows_proposed(arg))) {
+        for job in out.all.iter_mut().filter(|job| job.against.iter().all(|arg| is_git_without_path(arg))) {
             // `git:REF` without a path means all schemas in that revision.
             job.proposed
                 .iter_mut()
-                .filter(|arg| follows_proposed(arg))
+                .filter(|arg| is_git_without_path(arg))
                 .for_each(|revision| revision.push(':'));
         }
         out.all.iter_mut().try_for_each(|job| job.add_changed_avro(options))?;
@@ -83,7 +83,7 @@ impl Jobs {
         let mut bases: HashMap<_, Base> = HashMap::new();
         for job in self.all.iter_mut().filter(|job| job.proposed.is_empty()) {
             // The error for a missing file says what else it could mean, such as `git:main`.
-            if !job.against.iter().all(|path| follows_proposed(path) || is_missing(path)) {
+            if !job.against.iter().all(|path| is_git_without_path(path) || is_missing(path)) {
                 let help = match &job.against[..] {
                     [only] => {
                         format!("name the new version, too: `protoward check PROPOSED --against {only}`")
@@ -197,7 +197,7 @@ fn refuse_missing_directories(config: &Config, project: &Project, jobs: &[Job]) 
 /// Like [`select`], but a single `git:REF` beside the names of subjects says at which revision they are checked.
 fn select_at_revision(args: &Check, config: &Config, project: &Project) -> Result<Vec<Job>, Error> {
     let (revisions, others): (Vec<_>, Vec<_>) =
-        args.proposed.iter().cloned().partition(|arg| follows_proposed(arg));
+        args.proposed.iter().cloned().partition(|arg| is_git_without_path(arg));
     let revision =
         if let ([only], [_, ..]) = (&revisions[..], &config.subjects[..]) { revision_of(only) } else { None };
     let is_subject = |arg: &String| config.subjects.iter().any(|subject| subject.name == *arg);

@@ -19,7 +19,7 @@ use crate::history::{Note, Operation, Report, Subject, Verdict, accept, files};
 use crate::parallel;
 use crate::report::{self, Format, Style, text};
 use crate::source::{
-    Changes, Input, InputError, Options, Proposed, RepoPaths, Repositories, Stdin, follows_proposed,
+    Changes, Input, InputError, Options, Proposed, RepoPaths, Repositories, Stdin, is_git_without_path,
     load_proposed, prepare_history, readable, staged, staged_if_tracked,
 };
 use job::Job;
@@ -101,10 +101,10 @@ fn check(
         let Outcome { report: found, files: read, partly_compared } = result?;
         covered.extend(read.iter().filter(|file| !partly_compared.contains(*file)).cloned());
         report.subjects.extend(found.subjects);
-        report.reading.extend(found.reading);
+        report.log.extend(found.log);
         files.extend(read);
     }
-    report.agree_on_numbers();
+    report.separate_numbers();
     let unused = accept(&mut report.subjects, &jobs.allow);
     if let Some(first) = report
         .subjects
@@ -245,8 +245,8 @@ fn run_job(
         };
         if !job.inputs().any(|arg| changes.touch(arg)) && !proposed.iter().any(is_changed) {
             let name = job.name.as_deref().unwrap_or_default();
-            let reading = vec![format!("skipped: {name}: no changes")];
-            let report = Report { reading, ..Report::default() };
+            let log = vec![format!("skipped: {name}: no changes")];
+            let report = Report { log, ..Report::default() };
             return Ok(Outcome {
                 report,
                 files: job.inputs().cloned().collect(),
@@ -254,11 +254,11 @@ fn run_job(
             });
         }
     }
-    let (histories, inputs, reading) = read(job, &proposed, &against, options);
+    let (histories, inputs, log) = read(job, &proposed, &against, options);
     let read = histories.iter().flat_map(History::files).chain(inputs.iter().flat_map(files_of));
     let files = read.chain(job.inputs().cloned()).collect();
     job.refuse_useless_root(&inputs, &histories)?;
-    let mut report = Report { reading, ..Report::default() };
+    let mut report = Report { log, ..Report::default() };
     // There is one history for all proposed schemas, or one for each.
     for ((path, input), history) in proposed.iter().zip(&inputs).zip(histories.iter().cycle()) {
         let mut subjects = match input {
@@ -329,7 +329,7 @@ fn read(
     options: &Options<'_>,
 ) -> (Vec<History>, Vec<Result<Input, InputError>>, Vec<String>) {
     // `git:REF` means the path of the proposed schema, so each schema has its own history.
-    let histories = if against.iter().any(|arg| follows_proposed(arg)) { proposed.len() } else { 1 };
+    let histories = if against.iter().any(|arg| is_git_without_path(arg)) { proposed.len() } else { 1 };
     let read_histories = |options: &Options<'_>, inputs: &[Result<Input, InputError>]| {
         let mut log = Vec::new();
         let read = |(at, path): (usize, &String)| {
@@ -345,7 +345,7 @@ fn read(
     };
     let read_proposed =
         |options: &Options<'_>| proposed.iter().map(|path| load_proposed(path, options)).collect::<Vec<_>>();
-    let may_skip_files = matches!(against, [only] if follows_proposed(only))
+    let may_skip_files = matches!(against, [only] if is_git_without_path(only))
         && !proposed.iter().all(|arg| Path::new(arg).is_file());
     let reads_stdin = proposed.iter().chain(against).any(|arg| arg == "-");
     let ((mut histories, mut log), mut inputs) = if may_skip_files && !job.is_about_topics() {

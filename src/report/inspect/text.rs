@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use super::{InspectedSchema, Inspection};
 use crate::report::{BLUE, BOLD, Style, YELLOW, words};
-use crate::schema::{Default, Enum, Field, File, ImportKind, Kind, Message};
+use crate::schema::{DefaultValue, Enum, Field, File, ImportKind, Kind, Message};
 
 const WIDTH: usize = 80;
 
@@ -292,9 +292,9 @@ fn facts(field: &Field, message: &Message) -> Vec<String> {
     let facts = [presence, utf8].into_iter().filter(|fact| !fact.is_empty());
     let mut facts: Vec<String> = facts.map(str::to_owned).collect();
     // Only defaults that the schema declares.
-    let implicit = Default::zero(field.kind);
+    let implicit = DefaultValue::zero(field.kind);
     match field.default_value() {
-        Some(Default::String(text)) if !text.is_empty() => {
+        Some(DefaultValue::String(text)) if !text.is_empty() => {
             facts.push(format!("default \"{}\"", words::escape_control(text)));
         }
         Some(default) if Some(default) != implicit => facts.push(format!("default {default}")),

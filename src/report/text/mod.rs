@@ -16,7 +16,7 @@ pub use diagnostic::write_error;
 
 /// How many findings of a subject are written in full. The others take one line each, so that a large change stays readable.
 const MAX_FINDINGS: usize = 50;
-/// More notes on one topic take one line together, unless they fail the run.
+/// More notes of one kind take one line together, unless they fail the run.
 const MAX_NOTES: usize = 5;
 
 /// Writes accepted findings, breaking changes, undecided findings, notes, and a summary of each subject.
@@ -93,7 +93,7 @@ fn wire_contract(report: &Report) -> Option<String> {
         it.contract == Contract::Pulsar
             && it.operation == Operation::Test
             && it.comparisons.iter().all(|comparison| comparison.fingerprint.is_none())
-            && it.notes.iter().any(|note| note.topic == Some(AVRO_VALUES_AFFECTED))
+            && it.notes.iter().any(|note| note.kind == Some(AVRO_VALUES_AFFECTED))
     };
     let effect = match (policy, unsupported) {
         (0, 0) if report.subjects.iter().any(affects_avro) => {
@@ -114,18 +114,18 @@ fn wire_contract(report: &Report) -> Option<String> {
 /// If `out` cannot be written.
 pub fn write_notes(report: &Report, style: Style, out: &mut dyn io::Write) -> io::Result<()> {
     for entries in entries::without_repeats(report) {
-        let mut topics: BTreeMap<Option<&str>, Vec<Entry<'_>>> = BTreeMap::new();
+        let mut kinds: BTreeMap<Option<&str>, Vec<Entry<'_>>> = BTreeMap::new();
         let is_shown = |it: &Entry<'_>| {
             matches!(it.what, What::Note(_)) && (!style.quiet || it.level == entries::Level::Error)
         };
         for entry in entries.into_iter().filter(is_shown) {
-            topics.entry(entry.rule()).or_default().push(entry);
+            kinds.entry(entry.rule()).or_default().push(entry);
         }
-        for (topic, notes) in topics {
-            match topic {
-                Some(topic) if notes.len() > MAX_NOTES && notes[0].level == entries::Level::Notice => {
+        for (kind, notes) in kinds {
+            match kind {
+                Some(kind) if notes.len() > MAX_NOTES && notes[0].level == entries::Level::Notice => {
                     let elements = words::escape_control(&wording::list(notes.iter().map(Entry::element)));
-                    let note = style.paint(&format!("note[{topic}]"), CYAN);
+                    let note = style.paint(&format!("note[{kind}]"), CYAN);
                     writeln!(out, "{note}: {} notes, on {elements} (details: --format json)\n", notes.len())?;
                 }
                 _ => write_entries(&notes, usize::MAX, style, out)?,
@@ -209,7 +209,7 @@ pub fn write_errors(report: &Report, style: Style, out: &mut dyn io::Write) -> i
 ///
 /// If `out` cannot be written.
 pub fn write_details(report: &Report, out: &mut dyn io::Write) -> io::Result<()> {
-    write_reading(&report.reading, out)?;
+    write_log(&report.log, out)?;
     let mut seen = HashSet::new();
     for subject in &report.subjects {
         for comparison in &subject.comparisons {
@@ -248,6 +248,6 @@ pub fn write_details(report: &Report, out: &mut dyn io::Write) -> io::Result<()>
 /// # Errors
 ///
 /// If `out` cannot be written.
-pub fn write_reading(reading: &[String], out: &mut dyn io::Write) -> io::Result<()> {
-    reading.iter().try_for_each(|line| writeln!(out, "{}", words::escape_control(line)))
+pub fn write_log(log: &[String], out: &mut dyn io::Write) -> io::Result<()> {
+    log.iter().try_for_each(|line| writeln!(out, "{}", words::escape_control(line)))
 }

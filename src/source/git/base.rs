@@ -13,7 +13,7 @@ use super::super::argument::GitArg;
 use super::super::paths::relative_to_here;
 use super::repository::{Repositories, Repository};
 use super::revision::{commit, fetch_history, fetch_tags, main_remote, quote};
-use super::sources::{is_avro, is_source};
+use super::sources::{files_command, is_avro, is_source};
 use super::tags::{CheckedTag, Release, is_ci, variable};
 
 /// The target branch of a pull request.
@@ -68,6 +68,7 @@ impl Base {
                 revision,
             )?;
         }
+        repository.start(&files_command(None));
         let search = Search {
             repository: &repository,
             remote: remote_with_commits(&repository)?,

@@ -30,13 +30,16 @@ pub fn is_hook() -> bool {
 impl Repository {
     /// The paths of all files in a snapshot, or else in the work tree, separated by NUL.
     pub(in super::super) fn files(&self, snapshot: Option<&Snapshot>) -> Result<Rc<str>, InputError> {
-        let args: &[&str] = match snapshot.map(Snapshot::tree) {
-            Some(Some(tree)) => &["ls-tree", "-r", "-z", "--name-only", "--full-tree", tree],
-            // New files do not belong to the commit that a hook checks.
-            None if !is_hook() => &["ls-files", "-z", "--cached", "--others", "--exclude-standard"],
-            _ => &["ls-files", "-z", "--cached"],
-        };
-        self.try_output(args)?.ok_or_else(|| missing_object("git"))
+        self.try_output(&files_command(snapshot))?.ok_or_else(|| missing_object("git"))
+    }
+}
+
+pub(super) fn files_command(snapshot: Option<&Snapshot>) -> Vec<&str> {
+    match snapshot.map(Snapshot::tree) {
+        Some(Some(tree)) => vec!["ls-tree", "-r", "-z", "--name-only", "--full-tree", tree],
+        // New files do not belong to the commit that a hook checks.
+        None if !is_hook() => vec!["ls-files", "-z", "--cached", "--others", "--exclude-standard"],
+        _ => vec!["ls-files", "-z", "--cached"],
     }
 }
 

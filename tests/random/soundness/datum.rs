@@ -2,7 +2,7 @@
 
 use protoward::schema::descriptor::Kind;
 
-use crate::reference::defaults::Default;
+use crate::reference::defaults::DefaultValue;
 use crate::reference::facts::Field;
 
 /// A message: the numbers and values of the fields that are present.
@@ -39,7 +39,7 @@ impl Values {
 
 /// The default of a singular field. Messages have none.
 pub(super) fn default(field: &Field) -> Option<Datum> {
-    let Default { contents, shown } = field.default.as_ref()?;
+    let DefaultValue { contents, shown } = field.default.as_ref()?;
     let bits = || shown.parse::<i64>().unwrap_or_default();
     Some(match field.kind {
         Kind::Float | Kind::Double => Datum::Float(match &**shown {

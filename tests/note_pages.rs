@@ -18,46 +18,46 @@ const PROPOSED: [&str; 2] = ["proto proposed", "avro proposed"];
 
 #[test]
 fn every_topic_has_a_file_and_a_page() {
-    let ids: BTreeSet<&str> = NOTE_KINDS.iter().map(|topic| topic.id).collect();
-    assert_eq!(ids.len(), NOTE_KINDS.len(), "two topics with one id");
-    assert!(RULES.iter().all(|rule| !ids.contains(rule.id)), "a topic with the id of a rule");
+    let ids: BTreeSet<&str> = NOTE_KINDS.iter().map(|kind| kind.id).collect();
+    assert_eq!(ids.len(), NOTE_KINDS.len(), "two kinds with one id");
+    assert!(RULES.iter().all(|rule| !ids.contains(rule.id)), "a kind with the id of a rule");
     let folder = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/src/notes"));
     let mut pages = 0;
     for file in std::fs::read_dir(folder).expect("src/notes") {
         let file = file.expect("a file").path();
         if file.extension().is_some_and(|end| end == "md") {
             let stem = file.file_stem().expect("a name").to_string_lossy().to_uppercase();
-            let topic = NOTE_KINDS.iter().find(|topic| topic.id == stem).expect("a page with a topic");
-            assert_eq!(std::fs::read_to_string(&file).expect("a page"), topic.page, "{}", topic.id);
+            let kind = NOTE_KINDS.iter().find(|kind| kind.id == stem).expect("a page with a kind");
+            assert_eq!(std::fs::read_to_string(&file).expect("a page"), kind.page, "{}", kind.id);
             pages += 1;
         }
     }
-    assert_eq!(pages, NOTE_KINDS.len(), "a topic without a page");
+    assert_eq!(pages, NOTE_KINDS.len(), "a kind without a page");
 }
 
 #[test]
 fn pages_have_the_same_sections() {
-    for topic in NOTE_KINDS {
-        let page = Page::of(topic.page);
-        assert_eq!(page.title, topic.id);
-        assert!(page.lead.ends_with('.'), "{}: the page starts with a sentence", topic.id);
+    for kind in NOTE_KINDS {
+        let page = Page::of(kind.page);
+        assert_eq!(page.title, kind.id);
+        assert!(page.lead.ends_with('.'), "{}: the page starts with a sentence", kind.id);
         let titles = page.sections.iter().map(|section| section.title);
         let titles: Vec<&str> = titles.filter(|title| *title != "In other tools").collect();
-        assert_eq!(titles, SECTIONS, "{}", topic.id);
+        assert_eq!(titles, SECTIONS, "{}", kind.id);
         for section in &page.sections {
-            assert!(!section.is_empty(), "{}: nothing under {}", topic.id, section.title);
+            assert!(!section.is_empty(), "{}: nothing under {}", kind.id, section.title);
             let examples = ["Note", "No note"].contains(&section.title);
             for block in &section.blocks {
                 let known = block.tag == "text"
                     || examples && (VERSIONS.contains(&block.tag) || PROPOSED.contains(&block.tag));
-                assert!(known, "{}: a block tagged {:?} under {}", topic.id, block.tag, section.title);
+                assert!(known, "{}: a block tagged {:?} under {}", kind.id, block.tag, section.title);
             }
         }
     }
 }
 
-/// The topics of the notes on each example in a section.
-fn topics(page: &'static str, section: &str) -> Vec<Vec<&'static str>> {
+/// The kinds of the notes on each example in a section.
+fn kinds(page: &'static str, section: &str) -> Vec<Vec<&'static str>> {
     let section =
         Page::of(page).sections.into_iter().find(|found| found.title == section).expect("a section");
     let mut versions: Vec<&str> = Vec::new();
@@ -68,7 +68,7 @@ fn topics(page: &'static str, section: &str) -> Vec<Vec<&'static str>> {
         } else {
             let subject = check(&versions, &block.text, Strategy::Full);
             assert!(subject.findings.is_empty(), "not compatible: {:?}", subject.findings);
-            out.push(subject.notes.iter().filter_map(|note| note.topic).collect());
+            out.push(subject.notes.iter().filter_map(|note| note.kind).collect());
             versions.clear();
         }
     }
@@ -78,12 +78,12 @@ fn topics(page: &'static str, section: &str) -> Vec<Vec<&'static str>> {
 
 #[test]
 fn examples_have_the_notes_that_the_page_claims() {
-    for topic in NOTE_KINDS {
-        for ids in topics(topic.page, "Note") {
-            assert_eq!(ids, [topic.id]);
+    for kind in NOTE_KINDS {
+        for ids in kinds(kind.page, "Note") {
+            assert_eq!(ids, [kind.id]);
         }
-        for ids in topics(topic.page, "No note") {
-            assert!(!ids.contains(&topic.id), "{}", topic.id);
+        for ids in kinds(kind.page, "No note") {
+            assert!(!ids.contains(&kind.id), "{}", kind.id);
         }
     }
 }
