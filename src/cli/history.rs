@@ -48,7 +48,7 @@ impl History {
             };
             for input in loaded.inputs.iter().flatten() {
                 let version = input.version.map_or(String::new(), |version| format!(" (version {version})"));
-                log.push(format!("existing: {}{version}", input.label));
+                log.push(format!("existing: {}{version}", input.label.trim_end_matches(':')));
                 log.extend(input.notes.iter().map(|note| format!("note: {note}")));
             }
             log.extend(loaded.skipped.iter().map(|(name, reason)| format!("skipped: {name}: {reason}")));

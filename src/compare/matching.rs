@@ -1,19 +1,20 @@
 //! Finds out which messages of two sets of files are versions of each other.
 
 use std::cell::LazyCell;
-use std::cmp::{Ordering, Reverse};
+use std::cmp::Reverse;
 use std::path::Path;
 
 use foldhash::{HashMap, HashMapExt, HashSet, HashSetExt};
 
+use super::Violation;
+use crate::rules::{Facts, comparison_limit_exceeded};
 use crate::schema::{
-    ElementId, EnumId, Field, File, FileId, MessageId, Method, Pool, ServiceId, Target, is_short_for,
-    simple_name,
+    ElementId, EnumId, File, FileId, MessageId, Method, Pool, ServiceId, is_short_for, simple_name,
 };
 use crate::source::{FileSet, is_test_or_third_party, shared_parts};
 
-/// With more pairs of candidates than this, only the most promising ones are compared.
-const MAX_CANDIDATES: usize = 10_000;
+/// How many pairs of declarations with similar names are considered in one comparison.
+const MAX_CANDIDATES: usize = 2_000_000;
 
 /// A pair of messages that a comparison starts with: the writer's and the reader's.
 #[derive(Clone, Copy, Debug)]
@@ -47,6 +48,8 @@ pub struct Matches {
     pub enums: Vec<[EnumId; 2]>,
     /// Existing services, each with its counterpart if it has one.
     pub services: Vec<(ServiceId, Option<ServiceId>)>,
+    /// Set if some declarations were not matched, because too many have similar names.
+    pub exceeded: Option<Violation>,
 }
 
 impl Matches {
@@ -63,7 +66,8 @@ impl Matches {
         let sides = [existing, proposed].map(|files| Side::new(files, existing));
         let (old_pool, new_pool) = (&**existing.pool(), &**proposed.pool());
         let (old, new) = (sides[0].messages(), sides[1].messages());
-        let mut pairs = match_names(&old, &new);
+        let mut budget = Budget::default();
+        let mut pairs = match_names(&old, &new, &mut budget);
         remove_unrelated([old_pool, new_pool], &mut pairs);
         let mut is_matched = vec![false; old_pool.messages.len()];
         for (old, _) in &pairs {
@@ -74,14 +78,14 @@ impl Matches {
             .iter()
             .filter(|it| it.is_own && !is_matched[it.id as usize] && is_removed(it, &names, proposed));
         let removed = removed.map(|it| MessageId(it.id)).collect();
-        let services = match_services(&sides);
-        let enums = match_names(&sides[0].enums(), &sides[1].enums());
+        let services = match_services(&sides, &mut budget);
+        let enums = match_names(&sides[0].enums(), &sides[1].enums(), &mut budget);
         let enums = enums.into_iter().map(|(old, new)| [EnumId(old), EnumId(new)]).collect();
         let start =
             |(old, new): &(u32, u32)| Start { pair: [MessageId(*old), MessageId(*new)], replaced: None };
         let mut starts: Vec<Start> = pairs.iter().map(start).collect();
         add_methods([old_pool, new_pool], &services, &mut starts);
-        let found = Self { starts, removed, renamed: None, enums, services };
+        let found = Self { starts, removed, renamed: None, enums, services, exceeded: budget.exceeded };
         if found.have_nothing_in_common() {
             Self { renamed: renamed_message([existing, proposed]), ..found }
         } else {
@@ -108,7 +112,35 @@ fn renamed_message(sides: [&FileSet; 2]) -> Option<Start> {
     (packages[0] == packages[1] && keeps_fields && is_mostly_old).then_some(Start { pair, replaced: None })
 }
 
-/// A message or service.
+/// Limits the search for moved and renamed declarations, which takes quadratic time.
+#[derive(Default)]
+struct Budget {
+    used: usize,
+    exceeded: Option<Violation>,
+}
+
+impl Budget {
+    /// All pairs of an old and a new declaration, or none if that would exceed the limit.
+    fn pairs<'a, 'n, 'p>(
+        &mut self,
+        old: &'a [&'n Named<'p>],
+        new: &'a [&'n Named<'p>],
+    ) -> impl Iterator<Item = (&'n Named<'p>, &'n Named<'p>)> + use<'a, 'n, 'p> {
+        let used = self.used.saturating_add(old.len().saturating_mul(new.len()));
+        let old = if used <= MAX_CANDIDATES {
+            self.used = used;
+            old
+        } else {
+            let facts = Facts::Limit { work: used as u64, limit: MAX_CANDIDATES as u64 };
+            self.exceeded =
+                Some(Violation::new(&comparison_limit_exceeded::RULE, old[0].name.to_owned(), facts));
+            &[]
+        };
+        old.iter().flat_map(move |old| new.iter().map(move |new| (*old, *new)))
+    }
+}
+
+/// A message, enum or service.
 struct Named<'p> {
     /// Its index in the pool.
     id: u32,
@@ -197,7 +229,7 @@ impl<'p> Named<'p> {
 }
 
 /// Returns pairs of an old and a new id. Declarations that both sides only import are left out.
-fn match_names(old: &[Named<'_>], new: &[Named<'_>]) -> Vec<(u32, u32)> {
+fn match_names<'p>(old: &[Named<'p>], new: &[Named<'p>], budget: &mut Budget) -> Vec<(u32, u32)> {
     let mut pairs = Vec::with_capacity(new.len());
     let packages = LazyCell::new(|| {
         let skipped = files(new).filter(|file| file[0].is_skipped);
@@ -212,13 +244,13 @@ fn match_names(old: &[Named<'_>], new: &[Named<'_>]) -> Vec<(u32, u32)> {
         }
     }
     for (name, copies) in by_name {
-        for (side, rest) in match_copies(copies, &mut pairs).into_iter().enumerate() {
+        for (side, rest) in match_copies(copies, &mut pairs, budget).into_iter().enumerate() {
             by_end.entry(simple_name(name)).or_default()[side]
                 .extend(rest.into_iter().filter(|it| it.is_own));
         }
     }
     for [old, new] in by_end.into_values().filter(|[old, new]| !old.is_empty() && !new.is_empty()) {
-        match_similar(&old, &new, &packages, &mut pairs);
+        match_similar(&old, &new, &packages, &mut pairs, budget);
     }
     pairs.sort_unstable_by_key(|(_, new)| *new);
     pairs
@@ -260,6 +292,7 @@ fn match_unmoved<'n, 'p>(
 fn match_copies<'n, 'p>(
     [mut old, mut new]: [Vec<&'n Named<'p>>; 2],
     pairs: &mut Vec<(u32, u32)>,
+    budget: &mut Budget,
 ) -> [Vec<&'n Named<'p>>; 2] {
     let mut by_file: HashMap<&str, &Named<'_>> = old.iter().map(|it| (it.path(), *it)).collect();
     new.retain(|new| {
@@ -268,12 +301,7 @@ fn match_copies<'n, 'p>(
         found.and_then(|old| by_file.remove(old.path())).is_none()
     });
     old.retain(|it| by_file.contains_key(it.path()));
-    let mut candidates: Vec<_> = if old.len().saturating_mul(new.len()) > MAX_CANDIDATES {
-        by_end_of_path(&old, &new)
-    } else {
-        old.iter().flat_map(|old| new.iter().map(move |new| (old, new))).collect()
-    };
-    candidates.retain(|(old, new)| new.is_relevant(old));
+    let mut candidates: Vec<_> = budget.pairs(&old, &new).filter(|(old, new)| new.is_relevant(old)).collect();
     candidates.sort_by_cached_key(|(old, new)| {
         (old.is_test() != new.is_test(), Reverse(shared_parts(Path::new(old.path()), Path::new(new.path()))))
     });
@@ -292,39 +320,22 @@ fn match_copies<'n, 'p>(
     [old, new]
 }
 
-/// Pairs copies quickly: by the names of their files and directories, and the others in order, because they were moved together.
-fn by_end_of_path<'a, 'n, 'p>(
-    old: &'a [&'n Named<'p>],
-    new: &'a [&'n Named<'p>],
-) -> Vec<(&'a &'n Named<'p>, &'a &'n Named<'p>)> {
-    let end = |it: &Named<'p>| it.path().rsplit('/').take(2).collect::<Vec<_>>();
-    let by_end: HashMap<_, _> = old.iter().map(|it| (end(it), it)).collect();
-    let is_unique = by_end.len() == old.len();
-    let similar = new.iter().filter(|_| is_unique).filter_map(|it| Some((*by_end.get(&end(it))?, it)));
-    similar.chain(old.iter().zip(new)).collect()
-}
-
 /// Matches names that have the same last part, the most similar ones first. If several are equally similar, none of them is
 /// matched. Names in different packages are only matched if the package was renamed: the old one is gone, and the new one is new.
-fn match_similar(
-    old: &[&Named<'_>],
-    new: &[&Named<'_>],
+fn match_similar<'n, 'p>(
+    old: &[&'n Named<'p>],
+    new: &[&'n Named<'p>],
     [old_packages, new_packages]: &[HashSet<&str>; 2],
     pairs: &mut Vec<(u32, u32)>,
+    budget: &mut Budget,
 ) {
     let may_match = |(old, new): &(&Named<'_>, &Named<'_>)| {
         old.package() == new.package()
             || !new_packages.contains(old.package()) && !old_packages.contains(new.package())
     };
-    let both = if old.len().saturating_mul(new.len()) > MAX_CANDIDATES {
-        neighbors(old, new)
-    } else {
-        old.iter().flat_map(|old| new.iter().map(move |new| (*old, *new))).collect()
-    };
-    let both = both.into_iter().filter(may_match);
+    let both = budget.pairs(old, new).filter(may_match);
     let mut candidates: Vec<_> = both.map(|(old, new)| (old.similarity(new), old.id, new.id)).collect();
     candidates.sort_unstable_by(|one, other| other.cmp(one));
-    candidates.dedup();
     let (mut seen_old, mut seen_new) = (HashSet::new(), HashSet::new());
     for group in candidates.chunk_by(|one, other| one.0 == other.0) {
         let free = group.iter().map(|(_, old, new)| (*old, *new));
@@ -336,21 +347,6 @@ fn match_similar(
             free.into_iter().filter(|(old, new)| !old_again.contains(old) && !new_again.contains(new)),
         );
     }
-}
-
-/// Pairs each old name with the new ones that are next to it when names are sorted by their ends, or by their starts.
-fn neighbors<'n, 'p>(old: &[&'n Named<'p>], new: &[&'n Named<'p>]) -> Vec<(&'n Named<'p>, &'n Named<'p>)> {
-    let orders: [fn(&str, &str) -> Ordering; 2] =
-        [|one, other| one.rsplit('.').cmp(other.rsplit('.')), str::cmp];
-    let (mut sorted, mut out) = (new.to_vec(), Vec::new());
-    for order in orders {
-        sorted.sort_by(|one, other| order(one.name, other.name));
-        for old in old {
-            let at = sorted.partition_point(|new| order(new.name, old.name).is_lt());
-            out.extend(sorted[at.saturating_sub(2)..].iter().take(4).map(|new| (*old, *new)));
-        }
-    }
-    out
 }
 
 /// Removes pairs of messages that only share their simple name. Messages with different full names are versions of each other if
@@ -396,7 +392,7 @@ fn is_removed(old: &Named<'_>, moved_names: &HashSet<&str>, proposed: &FileSet) 
     old.is_own && !moved_names.contains(old.name) && !proposed.is_broken(old.path())
 }
 
-fn match_services<'p>(sides: &[Side<'p>; 2]) -> Vec<(ServiceId, Option<ServiceId>)> {
+fn match_services<'p>(sides: &[Side<'p>; 2], budget: &mut Budget) -> Vec<(ServiceId, Option<ServiceId>)> {
     let (old, mut new, proposed) = (sides[0].services(), sides[1].services(), sides[1].files);
     // A new copy among the tests does not replace a service, unless its whole file was moved there.
     let files: HashSet<&str> = proposed.pool().files.iter().map(|file| &*file.name).collect();
@@ -405,7 +401,7 @@ fn match_services<'p>(sides: &[Side<'p>; 2]) -> Vec<(ServiceId, Option<ServiceId
         existing().filter(|it| !it.is_test() && files.contains(it.path())).map(|it| it.name).collect();
     let known: HashSet<_> = existing().map(|it| (it.path(), it.name)).collect();
     new.retain(|it| !it.is_test() || !in_use.contains(it.name) || known.contains(&(it.path(), it.name)));
-    let pairs = match_names(&old, &new);
+    let pairs = match_names(&old, &new, budget);
     let matched: HashSet<u32> = pairs.iter().map(|(old, _)| *old).collect();
     let names = moved_names(&old, &new);
     let removed = old.iter().filter(|old| !matched.contains(&old.id) && is_removed(old, &names, proposed));
@@ -461,38 +457,4 @@ fn is_same_type(pools: [&Pool; 2], [old, new]: [MessageId; 2]) -> bool {
     was == is
         || pools[0].is_incomplete(old) && is_short_for(was, is)
         || pools[1].is_incomplete(new) && is_short_for(is, was)
-}
-
-/// Whether a message changed, or an enum that it uses.
-pub(super) fn is_changed([writer, reader]: [&Pool; 2], [old, new]: [MessageId; 2]) -> bool {
-    let has_same_type = |was: &Field, is: &Field| match (was.target, is.target) {
-        (Target::Enum(was), Target::Enum(is)) => {
-            let (was, is) = (&writer[was], &reader[is]);
-            was.closed == is.closed && was.values == is.values && was.features == is.features
-        }
-        (Target::Message(was), Target::Message(is)) => writer[was].name == reader[is].name,
-        (Target::Scalar, Target::Scalar) => true,
-        _ => false,
-    };
-    let is_same = |was: &Field, is: &Field| {
-        let facts = |field: &Field| {
-            let Field { number, kind, repeated, required, map, utf8_validated, oneof, .. } = *field;
-            (number, kind, repeated, required, map, utf8_validated, oneof, field.legacy_closed_enum)
-        };
-        facts(was) == facts(is)
-            && (was.default_value(), was.features()) == (is.default_value(), is.features())
-            && has_same_type(was, is)
-    };
-    let (was, is) = (&writer[old], &reader[new]);
-    let (old_file, new_file) = (&writer[was.file], &reader[is.file]);
-    // Extension fields may be added and removed, and the package in their names may change.
-    let extended = &writer[writer.with_extensions(old)];
-    let new_fields = &reader[reader.with_extensions(new)].fields;
-    let mut both = new_fields.iter().filter_map(|it| Some((extended.field(it.number)?, it)));
-    was.fields.len() != is.fields.len()
-        || (was.extensible, was.message_set, &was.features) != (is.extensible, is.message_set, &is.features)
-        || (&old_file.language, &old_file.features) != (&new_file.language, &new_file.features)
-        || !was.oneofs.iter().map(|oneof| &oneof.features).eq(is.oneofs.iter().map(|oneof| &oneof.features))
-        || !was.fields.iter().zip(&is.fields).all(|(was, is)| was.name == is.name && is_same(was, is))
-        || !both.all(|(was, is)| is_same(was, is))
 }

@@ -112,10 +112,11 @@ pub fn can_read_files(
             if contract == Contract::Wire {
                 Vec::new()
             } else {
-                unsupported_changes([writer, reader], starts)
+                support::scan_changes([writer, reader], starts)
             }
         },
     );
+    let is_stopped = progress.is_stopped();
     let mut violations = progress.violations;
     for pair in enums.iter().filter(|pair| !compared.enums.contains(*pair)) {
         let found = walk::unreadable_values([writer, reader], *pair);
@@ -124,7 +125,7 @@ pub fn can_read_files(
             ..Violation::new(&enum_value_not_readable::RULE, reader[pair[1]].name.to_string(), facts)
         }));
     }
-    if encoding == Encoding::Json {
+    if encoding == Encoding::Json && !is_stopped {
         let pairs = compared.messages.iter().map(|pair| (*pair, None));
         let replaced = compared.replaced.iter().map(|(pair, users)| (*pair, Some(*users)));
         let mut pairs: Vec<_> = pairs.chain(replaced).collect();
@@ -142,15 +143,6 @@ pub fn can_read_files(
     }
     violations.extend(unsupported);
     Reading { violations, work: None }
-}
-
-/// Finds unsupported constructs in the messages that changed.
-fn unsupported_changes(pools: [&Pool; 2], starts: &[Start]) -> Vec<Violation> {
-    let pairs = starts.iter().filter(|start| start.replaced.is_none()).map(|start| start.pair);
-    let scan = |pair| {
-        support::scan_pair(pools, pair).into_iter().map(move |it| Violation { messages: Some(pair), ..it })
-    };
-    pairs.filter(|pair| matching::is_changed(pools, *pair)).flat_map(scan).collect()
 }
 
 /// The result of a comparison.

@@ -1,8 +1,8 @@
 //! The support scan: does a schema use anything that the contract does not cover? (contract, sections 2.2 and 4)
 
-use foldhash::HashSet;
+use foldhash::{HashMap, HashSet};
 
-use super::{HOSTILE_LIMIT, Progress, Violation};
+use super::{HOSTILE_LIMIT, Progress, Start, Violation};
 use crate::rules::{Facts, Side, unsupported_feature};
 use crate::schema::element::Aspect;
 use crate::schema::{ElementId, EnumId, Field, FileId, MessageId, Pool, Target, Unsupported};
@@ -23,12 +23,57 @@ pub(super) fn scan(pool: &Pool, roots: &[MessageId], side: Side, progress: &mut 
     scanner.messages
 }
 
-/// Scans a writer's and a reader's message, but not the messages that their fields use.
-pub(super) fn scan_pair([writer, reader]: [&Pool; 2], pair: [MessageId; 2]) -> Vec<Violation> {
+/// Finds unsupported constructs in the messages that changed.
+pub(super) fn scan_changes(pools: [&Pool; 2], starts: &[Start]) -> Vec<Violation> {
     let mut progress = Progress::with_limit(HOSTILE_LIMIT);
-    Scanner::new(writer, Side::Writer, &mut progress).message(pair[0]);
-    Scanner::new(reader, Side::Reader, &mut progress).message(pair[1]);
+    let mut equal_enums = HashMap::default();
+    for Start { pair, .. } in starts.iter().filter(|start| start.replaced.is_none()) {
+        if !progress.is_stopped() && is_changed(pools, *pair, &mut equal_enums) {
+            let known = progress.violations.len();
+            Scanner::new(pools[0], Side::Writer, &mut progress).message(pair[0]);
+            Scanner::new(pools[1], Side::Reader, &mut progress).message(pair[1]);
+            progress.violations[known..].iter_mut().for_each(|it| it.messages = Some(*pair));
+        }
+    }
     progress.violations
+}
+
+/// Whether a message changed, or an enum that it uses. Many fields may use one large enum, so `equal_enums` keeps those results.
+fn is_changed(
+    [writer, reader]: [&Pool; 2],
+    [old, new]: [MessageId; 2],
+    equal_enums: &mut HashMap<[EnumId; 2], bool>,
+) -> bool {
+    let mut has_same_type = |was: &Field, is: &Field| match (was.target, is.target) {
+        (Target::Enum(was), Target::Enum(is)) => *equal_enums.entry([was, is]).or_insert_with(|| {
+            let (was, is) = (&writer[was], &reader[is]);
+            was.closed == is.closed && was.values == is.values && was.features == is.features
+        }),
+        (Target::Message(was), Target::Message(is)) => writer[was].name == reader[is].name,
+        (Target::Scalar, Target::Scalar) => true,
+        _ => false,
+    };
+    let mut is_same = |was: &Field, is: &Field| {
+        let facts = |field: &Field| {
+            let Field { number, kind, repeated, required, map, utf8_validated, oneof, .. } = *field;
+            (number, kind, repeated, required, map, utf8_validated, oneof, field.legacy_closed_enum)
+        };
+        facts(was) == facts(is)
+            && (was.default_value(), was.features()) == (is.default_value(), is.features())
+            && has_same_type(was, is)
+    };
+    let (was, is) = (&writer[old], &reader[new]);
+    let (old_file, new_file) = (&writer[was.file], &reader[is.file]);
+    // Extension fields may be added and removed, and the package in their names may change.
+    let extended = &writer[writer.with_extensions(old)];
+    let new_fields = &reader[reader.with_extensions(new)].fields;
+    let mut both = new_fields.iter().filter_map(|it| Some((extended.field(it.number)?, it)));
+    was.fields.len() != is.fields.len()
+        || (was.extensible, was.message_set, &was.features) != (is.extensible, is.message_set, &is.features)
+        || (&old_file.language, &old_file.features) != (&new_file.language, &new_file.features)
+        || !was.oneofs.iter().map(|oneof| &oneof.features).eq(is.oneofs.iter().map(|oneof| &oneof.features))
+        || !was.fields.iter().zip(&is.fields).all(|(was, is)| was.name == is.name && is_same(was, is))
+        || !both.all(|(was, is)| is_same(was, is))
 }
 
 struct Scanner<'s> {

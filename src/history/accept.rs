@@ -145,7 +145,10 @@ pub fn accept(subjects: &mut [Subject], accepted: &[AcceptedBreak]) -> Vec<Note>
     }
     let findings: Vec<&Finding> = subjects.iter().flat_map(|subject| &subject.findings).collect();
     let unused = accepted.iter().zip(is_used).filter(|(_, is_used)| !is_used);
-    unused.map(|(entry, _)| entry.unused(&findings)).collect()
+    // Each suggestion takes a look at all findings.
+    let notes =
+        unused.enumerate().map(|(at, (entry, _))| entry.unused(if at < 20 { &findings } else { &[] }));
+    notes.collect()
 }
 
 impl Subject {

@@ -224,7 +224,7 @@ pub(super) fn compare(
         reading.violations.retain(|it| it.replaced.is_some() || !is_built_in(it, sides));
         // Old clients fail in both directions: they send requests, and read responses.
         let reverse = |it: Violation| if *direction == Direction::Forward { it.reversed() } else { it };
-        reading.violations.extend(services.iter().cloned().map(reverse));
+        reading.violations.extend(services.iter().cloned().map(reverse).chain(matches.exceeded.clone()));
         if let Some(first) = reading.violations.first().filter(|_| are_large) {
             // Finding the first position in a file takes the longest.
             let [old, new] = direction.existing_first(first.declarations);
@@ -273,18 +273,28 @@ fn is_built_in(violation: &Violation, sides: [&FileSet; 2]) -> bool {
     })
 }
 
-/// The paths of imported files with services or messages that are not compared, because the input does not use them.
-pub fn partly_compared(files: &FileSet) -> Vec<String> {
+/// The paths of imported files with services or messages that are not compared, because the input does not use them. These may
+/// also be declarations that only the latest version has.
+pub fn partly_compared(proposed: &FileSet, latest: Option<&FileSet>) -> Vec<String> {
+    let names: HashSet<&str> =
+        latest.into_iter().chain([proposed]).flat_map(with_unused_declarations).collect();
+    let files = (0..).map(FileId).zip(&proposed.pool().files);
+    let found = files.filter(|(id, file)| !proposed.is_own(*id) && names.contains(&*file.name));
+    let paths = found.filter_map(|(id, file)| {
+        proposed.path(id).filter(|path| !is_test_or_third_party(path, &file.package))
+    });
+    paths.map(str::to_owned).collect()
+}
+
+/// The names of files with services, or with messages that the input does not use.
+fn with_unused_declarations(files: &FileSet) -> Vec<&str> {
     let pool = &**files.pool();
     let methods = pool.services.iter().filter(|it| files.is_own(it.file)).flat_map(|it| &it.methods);
     let own = pool.message_ids().filter(|id| files.is_own(pool[*id].file));
     let starts: Vec<_> = own.chain(methods.flat_map(|it| [it.request, it.response])).collect();
     let used: HashSet<_> = Scan::of(pool, &starts).messages.into_iter().collect();
     let unused = pool.message_ids().filter(|id| !used.contains(id)).map(|id| pool[id].file);
-    let found = unused.chain(pool.services.iter().map(|it| it.file)).filter(|id| !files.is_own(*id));
-    let found =
-        found.filter_map(|id| files.path(id).filter(|path| !is_test_or_third_party(path, &pool[id].package)));
-    found.map(str::to_owned).collect()
+    unused.chain(pool.services.iter().map(|it| it.file)).map(|id| &*pool[id].name).collect()
 }
 
 /// Sorts findings by file and line.

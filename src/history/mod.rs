@@ -333,7 +333,7 @@ impl Finding {
     /// Says what happens to a value if no example can show it. The two texts say where the existing and the proposed schema are.
     pub fn consequence(&self, places: [&str; 2]) -> Option<String> {
         if self.change.has_unknown_type {
-            return Some("possibly, unless the two types are compatible".to_owned());
+            return Some("values may be lost if the two types are not compatible".to_owned());
         }
         let rule = self.rule.filter(|_| self.change.difference.is_none())?;
         Some((rule.consequence?)(&self.change, places))

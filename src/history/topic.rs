@@ -160,7 +160,7 @@ impl TopicCheck<'_> {
             collector.push(Finding { verdict: Verdict::Undecided, ..self.refusal(text, Some(help), None) });
         } else {
             let text = "Schema not found and schema auto updating is disabled.";
-            let help = "upload the schema, or allow clients to register new schemas";
+            let help = "check it without `--no-auto-update`; if it is compatible, upload it, or let clients register new schemas";
             collector.push(self.refusal(text, Some(help), None));
         }
         true

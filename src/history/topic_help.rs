@@ -43,9 +43,10 @@ impl TopicCheck<'_> {
                         instead of `--as`, then upload once with the strategy ALWAYS_COMPATIBLE";
             let help =
                 subject.findings.iter().flat_map(|it| &it.occurrences).any(is_old).then(|| help.to_owned());
-            subject
-                .notes
-                .push(Note { help, ..Note::about_run("the broker rejects a schema that it cannot compare") });
+            subject.notes.push(Note {
+                help,
+                ..Note::about_run("the broker rejects this schema, because it cannot compare it")
+            });
         }
         let types = |schema: &StoredSchema| {
             Some(schema.components()?.each_ref().map(|it| it.schema_type().name()).join(" / "))

@@ -41,7 +41,7 @@ pub(super) fn notes(
         for note in between(version, proposed, readers, &is_plausible) {
             if seen.insert(note.element.clone()) && !known.contains(&note.message) {
                 let name = version_name(&version.label, version.version);
-                out.push(Note { message: format!("since {name}, {}", note.message), ..note });
+                out.push(Note { message: format!("compared with {name}, {}", note.message), ..note });
             }
         }
     }

@@ -56,8 +56,12 @@ pub(super) fn without_repeats(report: &Report) -> Vec<Vec<Entry<'_>>> {
         };
         let has = |direction| matches!(entry.what, What::Finding(it) if it.occurrences.iter().any(|it| it.direction == Some(direction)));
         let directions = [Direction::Backward, Direction::Forward].map(has);
-        *first_subjects.entry((place, root, directions, entry.word(), entry.title())).or_insert(subject)
-            == subject
+        // The wording of a note depends on the history.
+        let what = match entry.what {
+            What::Note(Note { kind: Some(kind), element, .. }) => (Some(*kind), element.clone()),
+            _ => (None, Some(entry.title())),
+        };
+        *first_subjects.entry((place, root, directions, entry.word(), what)).or_insert(subject) == subject
     };
     let subjects = report.subjects.iter().enumerate();
     subjects.map(|(at, subject)| of(subject).filter(|entry| is_first(at, entry)).collect()).collect()

@@ -94,7 +94,7 @@ pub(super) fn details(subject: &Subject, finding: &Finding) -> Vec<(&'static str
     let others = if impacts.iter().all(|(_, text)| text.contains('{')) {
         ""
     } else {
-        "; the other line may apply only to JSON"
+        "; the impact without an example may apply only to JSON"
     };
     out.extend(impacts);
     if has_example && subject.encoding == Encoding::Json {
@@ -207,7 +207,9 @@ fn upgrade_advice(subject: &Subject) -> Option<&'static str> {
     let is_compared = !subject.comparisons.is_empty();
     let has_base = subject.compared_with.as_ref().is_some_and(|it| !it.starts_with("nothing"));
     Some(match subject.strategy.parse::<Strategy>().ok()? {
-        _ if !subject.findings.is_empty() => return None,
+        _ if !subject.findings.is_empty() => {
+            return (subject.operation != Operation::Test).then_some("the broker still rejects it");
+        }
         _ if subject.skips_files => "some files were not compared",
         _ if is_compared && subject.comparisons.iter().all(|it| it.identical) => {
             if subject.has_other_text {

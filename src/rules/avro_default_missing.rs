@@ -13,18 +13,20 @@ pub static RULE: Rule = Rule {
         _ => ["no valid default".to_owned(), String::new()],
     },
     message,
-    help: |change| match &*change.existing {
+    help: |change| {
+        match &*change.existing {
         _ if has_invalid_default(change) => {
             "correct the `default`; `null` has no quotes, and needs a union that starts with `\"null\"`"
                 .to_owned()
         }
         "absent" => {
-            "add `aliases` if the field was renamed, or else a `default` that fits the type".to_owned()
+            "add a `default` that fits the type; if the field was renamed, it needs `aliases`, and so does a renamed record".to_owned()
         }
         _ => {
             "keep the field, or first give it a valid `default`; if readers are upgraded first, use BACKWARD"
                 .to_owned()
         }
+    }
     },
     ..Rule::DEFAULT
 };

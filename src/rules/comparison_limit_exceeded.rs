@@ -9,6 +9,9 @@ pub static RULE: Rule = Rule {
     page: include_str!("comparison_limit_exceeded.md"),
     verdict: Verdict::Undecided,
     message: |change| format!("the comparison exceeds the work limit at `{}`", change.element),
-    help: |_| "use a root message that reaches fewer messages and fields".to_owned(),
+    help: |_| {
+        "use a root message that reaches fewer messages and fields, or check one directory at a time"
+            .to_owned()
+    },
     ..Rule::DEFAULT
 };

@@ -15,10 +15,7 @@ pub static RULE: Rule = Rule {
     labels: |change| super::labels(&quoted(&change.existing), &quoted(&change.proposed)),
     message,
     help: |change| {
-        format!(
-            "keep the JSON name, unless another field has it now: `[json_name = \"{}\"]`",
-            change.existing
-        )
+        format!("restore the old name, or keep it in JSON with `[json_name = \"{}\"]`", change.existing)
     },
     ..Rule::DEFAULT
 };

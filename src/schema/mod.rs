@@ -118,6 +118,13 @@ impl Pool {
         (0..).zip(&self.files).find(|(_, file)| *file.name == *name).map(|(at, _)| FileId(at))
     }
 
+    /// The number of messages, fields, enum values and methods.
+    pub fn declarations(&self) -> usize {
+        let messages = self.messages.iter().map(|it| 1 + it.fields.len());
+        let values = self.enums.iter().map(|it| it.values.len());
+        messages.chain(values).chain(self.services.iter().map(|it| it.methods.len())).sum()
+    }
+
     /// The ids of all messages.
     pub fn message_ids(&self) -> impl DoubleEndedIterator<Item = MessageId> + use<> {
         (0..to_u32(self.messages.len())).map(MessageId)

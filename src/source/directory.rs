@@ -14,6 +14,9 @@ use crate::wording;
 /// How deeply the directories of one schema can be nested.
 const MAX_DEPTH: usize = 64;
 
+/// How many files and directories are looked at to find the files of one schema.
+const MAX_NAMES: usize = 1_000_000;
+
 /// What a directory contains if it is a history.
 #[derive(Debug, Default)]
 pub(super) struct Versions {
@@ -160,8 +163,17 @@ pub(super) fn schema_files(
 ) -> Result<(Vec<String>, Vec<String>), InputError> {
     let (mut sources, mut others, mut skipped) = (Vec::new(), Vec::new(), Vec::new());
     let mut open = vec![(directory.to_owned(), String::new(), 0)];
+    let mut count = 0;
     while let Some((directory, prefix, depth)) = open.pop() {
-        for (name, path, is_dir) in file_tree.list(&directory, input)? {
+        let names = file_tree.list(&directory, input)?;
+        count += names.len();
+        if count > MAX_NAMES {
+            let message = format!("contains more than {MAX_NAMES} files and directories");
+            return Err(
+                InputError::new("too-many-files", input, message).help("check one directory at a time")
+            );
+        }
+        for (name, path, is_dir) in names {
             let import = format!("{prefix}{name}");
             match InputType::of_name(&path) {
                 _ if name.starts_with('.') || (is_dir && file_tree.is_link(&path)) => skipped.push(import),

@@ -9,6 +9,7 @@ use super::response::{Reference, Response, bytes_of, parse_versions};
 use super::sources::{self, Own};
 use super::stored_schema::AvroFile;
 use super::{Content, Input, InputError, Loaded, MaxSize, StoredSchema, native, readable};
+use crate::schema::decode::{MAX_DECLARED, TOO_MANY};
 use crate::{proto, wording};
 
 impl Reference {
@@ -102,7 +103,7 @@ fn read_with_references(
     for response in others {
         let subject = wording::cut(response.subject.as_deref().unwrap_or_default());
         let name = with_version(&format!("{label}#{subject}"), response.version);
-        out.skipped.push((name, "another subject references it".to_owned()));
+        out.skipped.push((name, "only a reference, not a version of the subject".to_owned()));
     }
     let mut sources = Vec::with_capacity(own.len());
     for response in own {
@@ -127,8 +128,18 @@ fn read_with_references(
     let references = responses.iter().filter(|it| !it.deleted).flat_map(|response| &response.references);
     let missing = references.filter(|it| !by_version.contains_key(&(it.subject.as_deref(), it.version)));
     out.notes.extend(missing.filter(|it| proto::bundled(&it.name).is_none()).map(Reference::missing));
+    let mut declared = 0;
     for (version, files, name) in sources {
         let content = load(name, files, label, max_size, import_resolver);
+        if let Ok(Content::Files(files)) = &content {
+            declared += files.pool().declarations();
+        }
+        if declared > MAX_DECLARED {
+            let message = format!("its versions and their references declare {TOO_MANY}");
+            return Err(
+                InputError::new("too-large", label, message).help("put each version into a file of its own")
+            );
+        }
         out.inputs.push(content.map(|content| Input::new(label, version, content)));
     }
     Ok(out)

@@ -439,3 +439,24 @@ fn a_break_in_two_subjects_is_annotated_once() {
     );
     assert_eq!(s.check("repo", &["--format", "github"]).is(1, &[]).text.matches("::error ").count(), 1);
 }
+
+#[test]
+fn shared_subjects_do_not_look_at_the_repository_of_the_settings() {
+    let s = releases(&[("v1", "int32")]);
+    s.write("policy/protoward.toml", "subject = [{ name = 'all' }]");
+    s.write("policy/x.proto", "message X {}");
+    s.git("policy", &["init", "-q"]);
+    s.check("repo", &["--config", "../policy/protoward.toml"]).is(0, &[]).lacks("no subject covers");
+}
+
+#[test]
+fn a_service_that_is_removed_from_an_imported_file_is_not_covered() {
+    let s = Scratch::with_repository();
+    s.commit(&[
+        ("common/c.proto", "message C {} service S { rpc Get(C) returns (C); }"),
+        ("orders/o.proto", "import 'common/c.proto'; message O { optional C c = 1; }"),
+        ("protoward.toml", "subject = [{ name = 'orders', proposed = 'orders' }]"),
+    ]);
+    s.write("repo/common/c.proto", "message C {}");
+    s.check("repo", &[]).is(0, &["no subject covers `common/c.proto`"]);
+}

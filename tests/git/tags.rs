@@ -180,7 +180,8 @@ fn a_transitive_strategy_finds_denied_notes_in_all_releases() {
     let all = ["--against", "git:v*", "--strategy", "FULL_TRANSITIVE"];
     let denied = [&all[..], &["--deny", "TYPE_REPLACED"]].concat();
     s.check("repo", &all).is(0, &[]).lacks("TYPE_REPLACED");
-    s.check("repo", &denied).is(1, &["error[TYPE_REPLACED]: since v1, `S.Get` changed", "1 denied note"]);
+    s.check("repo", &denied)
+        .is(1, &["error[TYPE_REPLACED]: compared with v1, `S.Get` changed", "1 denied note"]);
     s.check("repo", &["--against", "git:v*", "--deny", "TYPE_REPLACED"]).is(0, &[]);
     s.write("repo/protoward.toml", "allow = [{ rule = 'TYPE_REPLACED', element = 'S.Get', reason = 'x' }]");
     s.check("repo", &denied).is(0, &["accepted: x"]);

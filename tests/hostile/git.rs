@@ -10,8 +10,12 @@ use crate::support::scratch::Scratch;
 
 /// Stores an object and returns its id.
 fn object(scratch: &Scratch, bytes: &[u8]) -> String {
+    store(scratch, &["hash-object", "-w", "--stdin"], bytes)
+}
+
+fn store(scratch: &Scratch, args: &[&str], bytes: &[u8]) -> String {
     let mut command = scratch.command("git", "repo");
-    command.args(["hash-object", "-w", "--stdin"]).stdin(Stdio::piped()).stdout(Stdio::piped());
+    command.args(args).stdin(Stdio::piped()).stdout(Stdio::piped());
     let mut child = command.spawn().expect("git");
     child.stdin.take().expect("a pipe").write_all(bytes).expect("git listens");
     String::from_utf8(child.wait_with_output().expect("git ends").stdout).expect("an id").trim().to_owned()
@@ -188,4 +192,19 @@ fn unusual_file_names() {
         scratch.check("repo", &["--against", "git:main", "--", name]).is(0, &["compatible"]);
     }
     scratch.check("repo", &["--against", "git:main~1..main", "--staged", "--", "-x.proto"]);
+}
+
+#[test]
+#[ignore = "long: run .ci/long-tests"]
+fn trees_that_contain_each_other_billions_of_times() {
+    let scratch = Scratch::with_repository();
+    scratch.commit(&[("o.proto", SMALL)]);
+    let leaf = format!("100644 blob {}\t{}.txt\n", object(&scratch, b""), "a".repeat(200));
+    let mut tree = store(&scratch, &["mktree"], leaf.as_bytes());
+    for _ in 0..8 {
+        let entries: Vec<String> = (0..20).map(|at| format!("040000 tree {tree}\t{at}\n")).collect();
+        tree = store(&scratch, &["mktree"], entries.concat().as_bytes());
+    }
+    let commit = scratch.git("repo", &["commit-tree", "-m", "large", &tree]);
+    scratch.run_safely(&["check", "repo", "--against", &format!("git:{commit}")]).is(2, &["more than"]);
 }

@@ -145,3 +145,49 @@ fn chains_of_public_imports_are_limited() {
     scratch.write("old.proto", "");
     scratch.run_safely(&["check", "all", "--against", "old.proto"]).is(2, &["`import public` are too long"]);
 }
+
+#[test]
+fn many_moved_copies_are_paired_by_their_paths() {
+    let scratch = Scratch::new();
+    for at in 0..150 {
+        let with =
+            |last| format!("message X {{ optional {} a = 1; }}", if at <= last { "int32" } else { "string" });
+        scratch.write(&format!("old/x/s{at:03}/api/a.proto"), &with(50));
+        if at > 0 {
+            scratch.write(&format!("new/y/s{at:03}/api/a.proto"), &with(51));
+        }
+    }
+    scratch.run_safely(&["check", "new", "--against", "tree:old"]).is(1, &["y/s051/api/a.proto"]);
+}
+
+#[test]
+fn too_many_similar_names_are_undecided() {
+    let scratch = Scratch::new();
+    for package in ["a", "b"] {
+        let messages: Vec<String> =
+            (0..1_500).map(|at| format!("message M{at} {{ message X {{}} }}")).collect();
+        scratch.write(&format!("{package}.proto"), &format!("package {package}; {}", messages.concat()));
+    }
+    scratch.run_safely(&["check", "b.proto", "--against", "a.proto"]).is(3, &["COMPARISON_LIMIT_EXCEEDED"]);
+}
+
+#[test]
+#[ignore = "long: run .ci/long-tests"]
+fn many_versions_that_share_a_large_reference() {
+    let scratch = Scratch::new();
+    let values: Vec<String> = (0..20_000).map(|at| format!("V{at} = {at};")).collect();
+    let shared = format!("enum E {{ {} }}", values.concat());
+    let shared =
+        serde_json::json!({"subject": "e", "version": 1, "schemaType": "PROTOBUF", "schema": shared});
+    let version = |at: u32| {
+        let references = serde_json::json!([{"name": "e.proto", "subject": "e", "version": 1}]);
+        let schema = "import 'e.proto'; message M {}";
+        serde_json::json!({"subject": "m", "version": at, "schemaType": "PROTOBUF", "schema": schema, "references": references})
+    };
+    let all: Vec<String> = (1..=400).map(version).chain([shared]).map(|it| it.to_string()).collect();
+    scratch.write("history.json", &all.join("\n"));
+    scratch.write("m.proto", "message M {}");
+    scratch
+        .run_safely(&["check", "m.proto", "--against", "history.json"])
+        .is(2, &["their references declare"]);
+}

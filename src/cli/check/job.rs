@@ -292,12 +292,10 @@ impl Job {
             let only = History { versions: vec![Ok(version.clone())], ..History::default() };
             for (subject, found) in subjects.iter_mut().zip(self.compare(proposed, &only)) {
                 let is_new = |note: &&Note| note.element.clone().is_some_and(|it| reported.insert(it));
-                subject.notes.extend(
-                    found.denied_notes().filter(is_new).map(|note| Note {
-                        message: format!("since {name}, {}", note.message),
-                        ..note.clone()
-                    }),
-                );
+                subject.notes.extend(found.denied_notes().filter(is_new).map(|note| Note {
+                    message: format!("compared with {name}, {}", note.message),
+                    ..note.clone()
+                }));
             }
         }
     }

@@ -23,7 +23,7 @@ pub(super) struct Jobs {
     pub(super) all: Vec<Job>,
     /// Accepted breaks for all jobs.
     pub(super) allow: Vec<AcceptedBreak>,
-    /// The directory of `protoward.toml`, relative to the working directory.
+    /// The directory of `protoward.toml`, relative to the working directory. Empty if the file belongs to another repository.
     base: PathBuf,
     /// `protoward.toml`, if there is one.
     pub(super) file: Option<String>,
@@ -79,7 +79,11 @@ impl Jobs {
         let (here, of_settings) = (PathBuf::from("."), Path::new(".").join(&self.base));
         // Several repositories may share settings that name no schemas.
         let is_shared = self.all.iter().all(|job| job.name.is_none() || job.proposed.is_empty());
-        let directory = if is_shared && repository_top(&here).is_some() { here } else { of_settings };
+        let top = repository_top(&here).filter(|_| is_shared);
+        if top.is_some() && top != repository_top(&of_settings) {
+            self.base.clear();
+        }
+        let directory = if top.is_some() { here } else { of_settings };
         let mut bases: HashMap<_, Base> = HashMap::new();
         for job in self.all.iter_mut().filter(|job| job.proposed.is_empty()) {
             // The error for a missing file says what else it could mean, such as `git:main`.

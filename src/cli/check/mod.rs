@@ -286,8 +286,13 @@ fn run_job(
         first.notes.extend(unused);
     }
     let has_coverage = job.name.is_some() && report.subjects.iter().any(|subject| subject.files > 0);
-    let sets = inputs.iter().flatten().filter_map(Input::files).filter(|_| has_coverage);
-    let partly_compared = sets.flat_map(|files| files::partly_compared(files)).collect();
+    let mut partly_compared = HashSet::new();
+    for (input, history) in inputs.iter().zip(histories.iter().cycle()).filter(|_| has_coverage) {
+        let latest = history.versions.iter().flatten().next_back().and_then(Input::files);
+        if let Some(files) = input.iter().find_map(Input::files) {
+            partly_compared.extend(files::partly_compared(files, latest.map(Arc::as_ref)));
+        }
+    }
     if is_last {
         // The process ends soon, which frees large schemas faster than dropping them.
         mem::forget((histories, inputs));

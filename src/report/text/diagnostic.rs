@@ -31,8 +31,10 @@ pub(super) fn write_entry(entry: &Entry<'_>, style: Style, out: &mut dyn io::Wri
             if note.location.is_none() && note.help.is_none() {
                 return diagnostic.write(style, out);
             }
-            if let Some(location) = &note.location {
-                diagnostic.name(words::position(location));
+            match &note.location {
+                Some(location) if note.is_denied => diagnostic.place(location, None),
+                Some(location) => diagnostic.name(words::position(location)),
+                None => {}
             }
         }
         What::Error(error) => return write_error(error, style, out),

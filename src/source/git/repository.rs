@@ -29,6 +29,9 @@ const HOOK_VARIABLES: [&str; 3] =
 /// Lists the files of the index, each with a letter for its state.
 pub(super) const LIST_WITH_MARKS: &[&str] = &["ls-files", "-v", "-z"];
 
+/// A few trees that contain each other many times can list billions of files.
+const MAX_OUTPUT: u64 = 256 << 20;
+
 /// The open repositories, by the directories from which they were found.
 #[derive(Debug, Default)]
 pub struct Repositories(RefCell<HashMap<PathBuf, Rc<Repository>>>);
@@ -46,7 +49,7 @@ pub(in super::super) struct Repository {
     /// What git printed, by its arguments.
     outputs: RefCell<HashMap<String, Option<Rc<str>>>>,
     /// Commands that run in the background, by their arguments.
-    started: RefCell<HashMap<String, JoinHandle<Result<Output, InputError>>>>,
+    started: RefCell<HashMap<String, JoinHandle<Stdout>>>,
     /// Folders of commits by the ids of their trees, and those of the index by `:` and their paths.
     folders: RefCell<HashMap<Rc<str>, Rc<Folder>>>,
     /// The sources of commits by the ids of their trees, those of the index by `:`, and those in the work tree by an empty id.
@@ -126,7 +129,7 @@ impl Repository {
         let mut started = self.started.borrow_mut();
         if !self.outputs.borrow().contains_key(&key)
             && !started.contains_key(&key)
-            && let Ok(thread) = thread::Builder::new().spawn(move || run(&mut command, "git"))
+            && let Ok(thread) = thread::Builder::new().spawn(move || stdout_of(&mut command))
         {
             started.insert(key, thread);
         }
@@ -144,8 +147,8 @@ impl Repository {
             return Ok(known.clone());
         }
         let finished = self.started.borrow_mut().remove(&key).and_then(|thread| thread.join().ok());
-        let output = finished.unwrap_or_else(|| run(&mut self.command(args), "git"))?;
-        let text = output.status.success().then(|| String::from_utf8_lossy(&output.stdout).into());
+        let output = finished.unwrap_or_else(|| stdout_of(&mut self.command(args)))?;
+        let text = output.map(|bytes| String::from_utf8_lossy(&bytes).into());
         self.outputs.borrow_mut().insert(key, text.clone());
         Ok(text)
     }
@@ -308,11 +311,34 @@ fn git(directory: &Path) -> Command {
 }
 
 fn run(command: &mut Command, input: &str) -> Result<Output, InputError> {
-    command.output().map_err(|error| match error.kind() {
+    command.output().map_err(|error| cannot_run(&error, input))
+}
+
+/// What a command printed, or `None` if it failed.
+type Stdout = Result<Option<Vec<u8>>, InputError>;
+
+fn stdout_of(command: &mut Command) -> Stdout {
+    let failed = |error| cannot_run(&error, "git");
+    let mut child =
+        command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::null()).spawn().map_err(failed)?;
+    let mut bytes = Vec::new();
+    // Closing the pipe ends the command.
+    let read = child.stdout.take().map_or(Ok(0), |stdout| stdout.take(MAX_OUTPUT).read_to_end(&mut bytes));
+    let status = child.wait().map_err(failed)?;
+    if read.map_err(failed)? as u64 == MAX_OUTPUT {
+        let message = format!("git lists more than {} MiB of names", MAX_OUTPUT >> 20);
+        return Err(InputError::new("too-many-files", "git", message)
+            .help("compare files on disk instead: `--against tree:DIR`"));
+    }
+    Ok(status.success().then_some(bytes))
+}
+
+fn cannot_run(error: &io::Error, input: &str) -> InputError {
+    match error.kind() {
         io::ErrorKind::NotFound => InputError::new("no-git", input, "the `git` command is not found")
             .help("install git, or name the older version: `--against OLD.proto`"),
         _ => InputError::new("no-git", input, format!("cannot run `git`: {error}")),
-    })
+    }
 }
 
 /// The first line of git's error message.
