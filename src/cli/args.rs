@@ -93,7 +93,8 @@ pub(super) struct Check {
     ///
     /// In git, `git:REF` is the same path at a branch, tag or commit, and `git:REF:PATH` is another path. `git:REF...` is the
     /// commit where HEAD branched off from REF. `git:A..B` is A and every commit after it up to B that changed the path.
-    /// `git:v*` is all matching tags in version order, without pre-releases; `git:v1.4..v*` starts at v1.4. `git:` is the staged files.
+    /// `git:v*` is all matching tags in version order (pre-releases only if nothing else matches); `git:v1.4..v*` starts at v1.4.
+    /// `git:` is the staged files.
     ///
     /// A directory contains one file or directory per version, in numeric order: `1.proto`, `v2.proto`, `0003-add-note.binpb`.
     /// Use `tree:DIR` if all files in DIR are a single version.
@@ -192,7 +193,7 @@ pub(super) struct Check {
     /// Check only subjects with uncommitted changes.
     ///
     /// A subject has changed if its files, their imports or its history differ from the last commit. With --staged, only staged
-    /// changes count. Requires a protoward.toml.
+    /// changes count. In CI, all subjects are checked. Requires a protoward.toml.
     #[arg(long)]
     pub(super) affected: bool,
 
@@ -300,7 +301,8 @@ pub(super) struct HistoryArgs {
     /// Use `tree:DIR` if all files in DIR are a single version.
     ///
     /// In git, `git:REF:FILE` is one version. `git:A..B:PATH` is A and every commit after it up to B that changed PATH, and
-    /// `git:v*:PATH` is all matching tags in version order, without pre-releases. Without a path, all `.proto` files are compared.
+    /// `git:v*:PATH` is all matching tags in version order (pre-releases only if nothing else matches). Without a path, all
+    /// `.proto` files are compared.
     #[arg(required = true, value_name = "HISTORY", value_hint = ValueHint::AnyPath)]
     pub(super) versions: Vec<String>,
 

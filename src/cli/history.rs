@@ -121,7 +121,7 @@ impl History {
             let found = found.iter().filter(|note| note.kind == Some(notes::AVRO_VALUES_AFFECTED));
             let version = version_name(&pair[1].label, pair[1].version);
             self.notes.extend(found.map(|note| {
-                format!("{version} affects values, even where the rules accept it: {}", note.message)
+                format!("{version} affects values, even if it breaks no rule: {}", note.message)
             }));
         }
     }

@@ -91,8 +91,6 @@ pub struct Subject {
     pub adds_methods: bool,
     /// Whether a source with identical declarations was edited, for example in an option.
     pub has_other_text: bool,
-    /// Whether the history contains schemas as Pulsar's registry stores them.
-    pub is_registered: bool,
     /// The version that the registry would reuse instead of adding one.
     pub reused_version: Option<u64>,
     /// Which commit the schema is compared with, and why, if the user did not name it.
@@ -135,7 +133,6 @@ impl Subject {
             skips_files: false,
             adds_methods: false,
             has_other_text: false,
-            is_registered: false,
             reused_version: None,
             compared_with: None,
             files: 0,

@@ -198,8 +198,10 @@ impl TopicCheck<'_> {
                 None => "keep the schema type, or use a new topic",
             };
             let mut finding = self.refusal(&text, Some(help), Some(first));
-            finding.change.proposed =
-                format!("the old schema is {}, the new one is {}", was.readable(), is.readable());
+            // Pulsar's names for types would confuse users of other registries.
+            let [was, is] =
+                [was, is].map(|it| if first.data().is_some() { it.name() } else { it.readable() });
+            finding.change.proposed = format!("the old schema is {was}, the new one is {is}");
             collector.push(finding);
             if existing.is_empty() {
                 return;

@@ -146,7 +146,7 @@ fn for_old_readers(change: SilentChange, proposed: &StoredSchema) -> Option<Note
     let (message, element) = match kind {
         // Only the reader's aliases count.
         SilentKind::FieldRenamed => (
-            format!("field `{element}` was renamed to `{is}`, but {why}"),
+            format!("field `{element}` was replaced by `{is}`, but {why}"),
             format!("{}.{is}", element.rsplit_once('.')?.0),
         ),
         SilentKind::RecordRenamed => (format!("record `{was}` was renamed to `{is}`, but {why}"), is),

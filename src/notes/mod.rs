@@ -164,25 +164,28 @@ pub fn of_files(
         changes::find(latest.pool(), new, messages.chain(imported_messages), enums, !older.is_empty());
     let pools = [&**latest.pool(), new];
     let unmatched = replaced::unmatched_types(pools, matches);
-    let renamed = replaced::renamed(&unmatched, pools)
-        .into_iter()
-        .chain(matches.renamed.map(|it| it.pair.map(Target::Message)));
+    let mut renamed = replaced::renamed(&unmatched, pools);
+    // An imported type, such as `Timestamp`, still exists if nothing uses it any more.
+    let is_own = |files: &FileSet, target| match target {
+        Target::Message(id) => files.is_own(files.pool()[id].file),
+        Target::Enum(id) => files.is_own(files.pool()[id].file),
+        Target::Scalar => false,
+    };
+    renamed.retain(|&[was, is]| is_own(latest, was) && is_own(proposed, is));
+    renamed.extend(matches.renamed.map(|it| it.pair.map(Target::Message)));
     let matched = changes.len();
-    changes.extend(renamed.filter_map(|pair| changes::of_renamed(pools, pair, !older.is_empty())));
+    changes.extend(renamed.iter().filter_map(|pair| changes::of_renamed(pools, *pair, !older.is_empty())));
     let pool = |it: &Input| Some((version_name(&it.label, it.version), Arc::clone(it.files()?.pool())));
     changes::search(&mut changes, older.iter().copied().rev().filter_map(pool));
     let mut out = removed::notes(latest, proposed, matches);
     out.extend(renamed_packages(latest.pool(), proposed, matches));
-    out.extend(replaced::notes(latest.pool(), proposed, &unmatched));
+    out.extend(replaced::notes(latest.pool(), proposed, &unmatched, &renamed));
     let [of_matched, of_renamed] = [&changes[..matched], &changes[matched..]]
         .map(|changes| notes(changes, reported, &|element| proposed.locate(element)));
     out.extend(of_matched);
     // `TYPE_REPLACED` already says what a renamed type lacks.
-    out.extend(
-        of_renamed
-            .into_iter()
-            .filter(|note| matches!(note.kind, Some("FIELD_NUMBER_REUSED" | "ENUM_VALUE_NUMBER_REUSED"))),
-    );
+    let kinds = ["FIELD_NUMBER_REUSED", "ENUM_VALUE_NUMBER_REUSED", "ENUM_VALUE_RENAMED"];
+    out.extend(of_renamed.into_iter().filter(|note| note.kind.is_some_and(|kind| kinds.contains(&kind))));
     out
 }
 
@@ -283,6 +286,10 @@ pub fn of_topic(
     }
     let Some((latest, older)) = history.split_last() else { return Vec::new() };
     if latest.is_identical(proposed) {
+        return Vec::new();
+    }
+    // The data of these topics is Protobuf, so Avro's rules say nothing about its values.
+    if latest.schema_type().is_legacy() {
         return Vec::new();
     }
     if proposed.schema_type().is_avro() {

@@ -5,7 +5,7 @@ use foldhash::{HashMap, HashSet};
 use super::Note;
 use crate::compare::Matches;
 use crate::schema::{ElementId, FileId, Message, MessageId, Schema, simple_name};
-use crate::source::FileSet;
+use crate::source::{FileSet, Location};
 
 const KEEP_NAME: &str =
     "keep the name if the message is the type of a topic, or is sent in a `google.protobuf.Any`";
@@ -47,7 +47,7 @@ pub(super) fn notes(existing: &FileSet, proposed: &FileSet, matches: &Matches) -
             Some(it) => (
                 format!(", and the new `{}` has different fields", it.name),
                 format!(
-                    "if it was renamed or moved, and no field or method uses it, compare the two: `--root {}` with the contract `wire`",
+                    "if it was renamed or moved, and no field or method uses it, compare the two with `--root {} --contract wire`",
                     it.name
                 ),
             ),
@@ -56,10 +56,11 @@ pub(super) fn notes(existing: &FileSet, proposed: &FileSet, matches: &Matches) -
                 "keep it as long as stored data or other programs use it".to_owned(),
             ),
         };
-        let place = successor.map(ElementId::Message).or(file.map(ElementId::File));
+        // The first line of a file has nothing to do with the message, so it is not shown.
+        let in_file = || Some(Location { text: None, ..proposed.locate(ElementId::File(file?))? });
         let text = format!("message `{}` was removed{rest}", message.name);
         Note {
-            location: place.and_then(|place| proposed.locate(place)),
+            location: successor.map_or_else(in_file, |id| proposed.locate(ElementId::Message(id))),
             ..Note::new("MESSAGE_REMOVED", message.name.to_string(), text, help)
         }
     };

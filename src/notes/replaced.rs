@@ -10,15 +10,26 @@ use crate::schema::{ElementId, Enum, Field, Message, Pool, Target};
 use crate::source::FileSet;
 use crate::wording;
 
-pub(super) fn notes(old: &Pool, proposed: &FileSet, unmatched: &[(ElementId, [Target; 2])]) -> Vec<Note> {
+/// `renamed` are the pairs in `unmatched` that are one type with a new name.
+pub(super) fn notes(
+    old: &Pool,
+    proposed: &FileSet,
+    unmatched: &[(ElementId, [Target; 2])],
+    renamed: &[[Target; 2]],
+) -> Vec<Note> {
+    let renamed: HashSet<_> = renamed.iter().collect();
     let new = &**proposed.pool();
     // Many fields may use the same large messages.
     let mut known: HashMap<[Target; 2], Option<String>> = HashMap::default();
     let note = |(user, pair): (ElementId, [Target; 2])| {
-        let change = known.entry(pair).or_insert_with(|| describe([old, new], pair)).as_ref()?;
+        let change = known
+            .entry(pair)
+            .or_insert_with(|| describe([old, new], pair, renamed.contains(&pair)))
+            .as_ref()?;
         let element = new.full_name(user);
         let message = format!("`{element}` changed {change}");
-        let help = "keep the old type while other programs rely on it; if the type and its members were only renamed, binary data is not affected".to_owned();
+        let help = "keep the old type while other programs rely on it; if the type and its fields were only renamed, binary data is not affected"
+            .to_owned();
         Some(Note { location: proposed.locate(user), ..Note::new(TYPE_REPLACED, element, message, help) })
     };
     unmatched.iter().copied().filter_map(note).collect()
@@ -48,8 +59,9 @@ pub(super) fn renamed(unmatched: &[(ElementId, [Target; 2])], pools: [&Pool; 2])
     unmatched.iter().map(|(_, pair)| *pair).filter(is_renamed).collect()
 }
 
-/// Describes the change from one type to another, unless the new type has everything that the old one had.
-fn describe([old, new]: [&Pool; 2], pair: [Target; 2]) -> Option<String> {
+/// Describes the change from one type to another, unless the new type has everything that the old one had. The values of a
+/// renamed enum only have to keep their numbers, because their names usually start with that of the enum.
+fn describe([old, new]: [&Pool; 2], pair: [Target; 2], is_renamed: bool) -> Option<String> {
     let (was, is, lacking, has_other_form) = match pair {
         [Target::Message(was), Target::Message(is)] if !new.is_incomplete(is) => {
             let has_other_form =
@@ -57,7 +69,7 @@ fn describe([old, new]: [&Pool; 2], pair: [Target; 2]) -> Option<String> {
             (&old[was].name, &new[is].name, lacking_fields(&old[was], &new[is]), has_other_form)
         }
         [Target::Enum(was), Target::Enum(is)] => {
-            (&old[was].name, &new[is].name, lacking_values(&old[was], &new[is]), false)
+            (&old[was].name, &new[is].name, lacking_values(&old[was], &new[is], is_renamed), false)
         }
         _ => return None,
     };
@@ -110,11 +122,14 @@ fn type_of(pool: &Pool, field: &Field) -> Option<Target> {
     }
 }
 
-fn lacking_values(was: &Enum, is: &Enum) -> String {
-    let lacking = was
-        .values
-        .iter()
-        .filter(|it| is.value_named(&it.name).is_none() && !is.reserved.has_number(it.number));
+fn lacking_values(was: &Enum, is: &Enum, is_renamed: bool) -> String {
+    let numbers: HashSet<i32> =
+        is.values.iter().take_while(|_| is_renamed).map(|value| value.number).collect();
+    let lacking = was.values.iter().filter(|it| {
+        is.value_named(&it.name).is_none()
+            && !is.reserved.has_number(it.number)
+            && !numbers.contains(&it.number)
+    });
     first_names(lacking.map(|value| &*value.name))
 }
 

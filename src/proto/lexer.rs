@@ -70,7 +70,7 @@ impl<'a> Lexer<'a> {
             // `protoc` rejects this byte even in strings and comments.
             lexer.close();
             lexer.error(nul, nul + 1, "not a Protobuf source: it contains binary data");
-            lexer.help("if this is a text, save it as UTF-8");
+            lexer.help("if this is a text file, save it as UTF-8");
         }
         lexer
     }

@@ -1,6 +1,7 @@
 //! The entries of a report, for formats that list them: findings, inputs that could not be read, and notes.
 
 use std::collections::HashMap;
+use std::hash::Hash;
 
 use sha2::{Digest as _, Sha256};
 
@@ -45,26 +46,32 @@ pub(super) fn all<'a>(report: &'a Report) -> Vec<Entry<'a>> {
     entries.filter(is_new).collect()
 }
 
-/// The entries of each subject, for people: without those that an earlier subject with the same root has at the same place.
+/// The entries of each subject, for people. If several subjects have the same entry, the one in which it affects the most versions
+/// keeps it, or else the first.
 pub(super) fn without_repeats(report: &Report) -> Vec<Vec<Entry<'_>>> {
-    let mut first_subjects = HashMap::new();
-    let mut is_first = |subject: usize, entry: &Entry<'_>| {
-        let (place, root) = match (entry.what, entry.location()) {
-            (What::Error(error), at) => (at.map_or_else(|| error.input.clone(), words::position), None),
-            (_, Some(at)) => (words::position(at), entry.subject.root.clone()),
-            (_, None) => (entry.input().to_owned(), entry.subject.root.clone()),
-        };
-        let has = |direction| matches!(entry.what, What::Finding(it) if it.occurrences.iter().any(|it| it.direction == Some(direction)));
-        let directions = [Direction::Backward, Direction::Forward].map(has);
-        // The wording of a note depends on the history.
-        let what = match entry.what {
-            What::Note(Note { kind: Some(kind), element, .. }) => (Some(*kind), element.clone()),
-            _ => (None, Some(entry.title())),
-        };
-        *first_subjects.entry((place, root, directions, entry.word(), what)).or_insert(subject) == subject
+    let subjects = || report.subjects.iter().enumerate();
+    let mut owners = HashMap::new();
+    for (at, entry) in subjects().flat_map(|(at, subject)| of(subject).map(move |entry| (at, entry))) {
+        let versions = if let What::Finding(finding) = entry.what { finding.occurrences.len() } else { 0 };
+        let owner = owners.entry(likeness(&entry)).or_insert((versions, at));
+        if versions > owner.0 {
+            *owner = (versions, at);
+        }
+    }
+    subjects().map(|(at, subject)| of(subject).filter(|it| owners[&likeness(it)].1 == at).collect()).collect()
+}
+
+/// What two entries have in common if they say the same.
+fn likeness(entry: &Entry<'_>) -> impl Eq + Hash + use<> {
+    let place = entry.location().map_or_else(|| entry.input().to_owned(), words::position);
+    let root = entry.subject.root.clone().filter(|_| !matches!(entry.what, What::Error(_)));
+    let has = |direction| matches!(entry.what, What::Finding(it) if it.occurrences.iter().any(|it| it.direction == Some(direction)));
+    // The wording of a note depends on the history.
+    let what = match entry.what {
+        What::Note(Note { kind: Some(kind), element, .. }) => (Some(*kind), element.clone()),
+        _ => (None, Some(entry.title())),
     };
-    let subjects = report.subjects.iter().enumerate();
-    subjects.map(|(at, subject)| of(subject).filter(|entry| is_first(at, entry)).collect()).collect()
+    (place, root, [Direction::Backward, Direction::Forward].map(has), entry.word(), what)
 }
 
 /// The entries of one subject.

@@ -194,7 +194,12 @@ pub(super) fn verdict(subject: &Subject) -> String {
         counts.into_iter().filter(|(number, _)| *number > 0).map(|(number, what)| count(number, what));
     let what = root.unwrap_or_else(|| counts.collect::<Vec<_>>().join(", "));
     let what = if what.is_empty() { what } else { format!(": {what}") };
-    let others = [(subject.excluded, "excluded file"), (subject.findings.len(), "accepted break")];
+    let notes = subject.notes.iter().filter(|note| note.is_accepted).count();
+    let others = [
+        (subject.excluded, "excluded file"),
+        (subject.findings.len(), "accepted break"),
+        (notes, "accepted note"),
+    ];
     let others = others.into_iter().filter(|(number, _)| *number > 0);
     let others = others.fold(String::new(), |text, (number, what)| text + ", " + &count(number, what));
     let upgrade_advice = upgrade_advice(subject).map_or(String::new(), |text| format!("; {text}"));

@@ -16,7 +16,7 @@ pub static RULE: Rule = Rule {
     help: |change| {
         match &*change.existing {
         _ if has_invalid_default(change) => {
-            "correct the `default`; `null` has no quotes, and needs a union that starts with `\"null\"`"
+            "correct the `default`; `null` has no quotes, and needs a union with `\"null\"`"
                 .to_owned()
         }
         "absent" => {

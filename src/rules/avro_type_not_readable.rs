@@ -5,7 +5,7 @@ use super::{Change, Rule};
 /// The rule.
 pub static RULE: Rule = Rule {
     id: "AVRO_TYPE_NOT_READABLE",
-    summary: "an Avro type changed to one that cannot read the old values",
+    summary: "an Avro type changed, and readers cannot convert the writer's values",
     page: include_str!("avro_type_not_readable.md"),
     labels: |change| super::labels(&change.existing, &change.proposed),
     message,

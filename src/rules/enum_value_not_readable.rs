@@ -102,7 +102,7 @@ fn message(change: &Change) -> String {
 fn help(change: &Change) -> String {
     let name = change.name();
     match (&*change.existing, &*change.proposed) {
-        ("absent", _) => format!("update all readers before any writer uses `{name}`"),
+        ("absent", _) => format!("upgrade all readers before any writer uses `{name}`"),
         (_, "absent") => format!("keep `{name}` in the enum, and stop writing it"),
         (was @ ("open" | "closed"), _) => change.keep(&format!("the enum {was}"), ""),
         (was, _) => {

@@ -15,7 +15,10 @@ pub static RULE: Rule = Rule {
     labels: |change| super::labels(&quoted(&change.existing), &quoted(&change.proposed)),
     message,
     help: |change| {
-        format!("restore the old name, or keep it in JSON with `[json_name = \"{}\"]`", change.existing)
+        format!(
+            "restore the old name, or add `[json_name = \"{}\"]` if all writers use JSON names, not field names",
+            change.existing
+        )
     },
     ..Rule::DEFAULT
 };

@@ -96,7 +96,7 @@ pub(super) fn load_history(
                     }
                     Err(error) if ["syntax", "link"].contains(&error.kind) && arg.path.is_none() => {
                         out.inputs.push(Err(error.help(
-                            "the old version has errors, so compare with an earlier one: `--against git:REF`; to repair it, skip this check once",
+                            "the old version has errors, so compare with an earlier one: `--against git:REF`; or skip this check once to merge the fix",
                         )));
                     }
                     version => out.add(version),

@@ -55,7 +55,7 @@ pub use argument::{at_revision, is_git_without_path, range_start, revision_of, s
 pub use avro_index::{AvroIndexes, avro_files};
 pub use error::{InputError, Location};
 pub use file_set::{BrokenFile, FileSet};
-pub use git::{Base, Repositories, all_schemas, is_hook, repository_sources, untracked_source};
+pub use git::{Base, Repositories, all_schemas, is_ci, is_hook, repository_sources, untracked_source};
 pub use input_type::InputType;
 pub use load::{load_all, load_history, load_history_of, load_proposed};
 pub use load_git::{moved_source, prepare_history, with_changed_avro};

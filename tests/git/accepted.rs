@@ -53,7 +53,7 @@ fn an_old_entry_is_not_a_typo_for_another_field() {
     let s = Scratch::with_repository();
     s.commit(&[("m.proto", &with("string")), ("protoward.toml", &entry("count"))]);
     s.write("repo/m.proto", &with("int32"));
-    s.check("repo", &[]).is(1, &["until the change is released"]).lacks("did you mean");
+    s.check("repo", &[]).is(1, &["could hide a later break"]).lacks("did you mean");
     s.write("repo/protoward.toml", &entry("notes"));
     s.check("repo", &[]).is(1, &["did you mean `acme.orders.v1.Order.note`?"]);
 }

@@ -79,7 +79,8 @@ fn a_replaced_enum_and_a_renamed_message_with_other_fields_are_mentioned() {
     s.write("repo/rec.proto", &text("Disk"));
     s.check("repo", &[]).is(0, &["from `ci.Zone` to `ci.Disk`, which lacks `UP`"]);
     s.write("repo/rec.proto", &text("string").replace("Rec", "Record"));
-    s.check("repo", &[]).is(0, &["the new `ci.Record` has different fields", "`--root ci.Record`"]);
+    s.check("repo", &[])
+        .is(0, &["the new `ci.Record` has different fields", "`--root ci.Record --contract wire`"]);
 }
 
 #[test]
@@ -459,4 +460,22 @@ fn a_service_that_is_removed_from_an_imported_file_is_not_covered() {
     ]);
     s.write("repo/common/c.proto", "message C {}");
     s.check("repo", &[]).is(0, &["no subject covers `common/c.proto`"]);
+}
+
+#[test]
+fn an_enum_may_be_renamed_together_with_its_values() {
+    let with = |name: &str| format!("enum {name} {{ {name}_A = 0; }} message M {{ optional {name} a = 1; }}");
+    let s = Scratch::with_repository();
+    s.commit(&[("m.proto", &with("Old"))]);
+    s.write("repo/m.proto", &with("New"));
+    s.check("repo", &["--deny", "TYPE_REPLACED"]).is(0, &["note[ENUM_VALUE_RENAMED]"]);
+}
+
+#[test]
+fn in_ci_all_subjects_are_affected() {
+    let s = releases(&[("v1", "int32")]);
+    let settings = "subject = [{ name = 'rec', proposed = 'rec.proto', against = 'git:v1' }]";
+    s.commit(&[("rec.proto", &rec("string")), ("protoward.toml", settings)]);
+    s.check("repo", &["--affected"]).is(0, &["nothing to check"]);
+    s.check_with("repo", &["--affected"], &[("CI", "true")]).is(1, &["TYPE_CHANGED"]);
 }

@@ -207,7 +207,7 @@ fn git_inputs_need_a_repository_and_a_path() {
     }
     let alone = [("PATH", "/nowhere")];
     s.check_with("repo", &["rec.proto", "--against", "git:HEAD"], &alone)
-        .is(2, &["`git` command is not found"]);
+        .is(2, &["cannot find the `git` command"]);
     fs::remove_file(outside).expect("removed");
 }
 

@@ -36,7 +36,7 @@ fn bare_repositories() {
         .is(1, &["main~1:sub/rec.proto:4:3"]);
     s.check_with("bare.git", &["git:main:sub/rec.proto", "--against", "git:main~1"], &[("GIT_DIR", ".")])
         .is(1, &[]);
-    s.check("bare.git", &["git:main:./rec.proto", "--against", "git:main"]).is(2, &["not in a work tree"]);
+    s.check("bare.git", &["git:main:./rec.proto", "--against", "git:main"]).is(2, &["not in a working tree"]);
 }
 
 #[test]

@@ -186,3 +186,16 @@ fn a_transitive_strategy_finds_denied_notes_in_all_releases() {
     s.write("repo/protoward.toml", "allow = [{ rule = 'TYPE_REPLACED', element = 'S.Get', reason = 'x' }]");
     s.check("repo", &denied).is(0, &["accepted: x"]);
 }
+
+#[test]
+fn two_subjects_tell_released_breaks_from_others() {
+    let s = releases(&[("v1", "int32"), ("v2", "int32")]);
+    let subjects =
+        "subject = [{ name = 'branch' }, { name = 'all', against = 'git:v*', strategy = 'FULL_TRANSITIVE' }]";
+    s.write("repo/protoward.toml", subjects);
+    s.write("repo/rec.proto", &rec("string"));
+    s.check("repo", &[]).is(1, &["also affects: v1", "add a new field", "`-v` prints the entry"]);
+    s.commit(&[]);
+    s.write("repo/rec.proto", &rec("int32"));
+    s.check("repo", &[]).is(1, &["no release is affected"]).lacks("add a new field");
+}

@@ -416,7 +416,6 @@ impl Job {
         let name = found.proposed.ok().as_ref().and_then(topic::root_name);
         subject.root = name.or(root.map(str::to_owned));
         subject.version = proposed.version;
-        subject.is_registered = all.iter().any(|input| input.names_its_root());
         subject.add_errors(found.errors.iter().flat_map(InputError::each));
         subject
     }

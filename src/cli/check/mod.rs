@@ -19,8 +19,8 @@ use crate::history::{Note, Operation, Report, Subject, Verdict, accept, files};
 use crate::parallel;
 use crate::report::{self, Format, Style, text};
 use crate::source::{
-    Changes, Input, InputError, Options, Proposed, RepoPaths, Repositories, Stdin, is_git_without_path,
-    load_proposed, prepare_history, readable, staged, staged_if_tracked,
+    Changes, Input, InputError, Options, Proposed, RepoPaths, Repositories, Stdin, is_ci,
+    is_git_without_path, load_proposed, prepare_history, readable, staged, staged_if_tracked,
 };
 use job::Job;
 use jobs::{Jobs, is_path};
@@ -92,7 +92,8 @@ fn check(
     let options = Options::default();
     let jobs = Jobs::new(args, &options)?;
     refuse_conflicts(args, &jobs)?;
-    let changes = if args.affected { jobs.changes(args.staged)? } else { None };
+    // In CI, all changes are committed.
+    let changes = if args.affected && !is_ci() { jobs.changes(args.staged)? } else { None };
     let mut report = Report::default();
     let mut files: Vec<String> = jobs.file.iter().cloned().collect();
     let mut covered = Vec::new();
@@ -105,6 +106,7 @@ fn check(
         files.extend(read);
     }
     report.separate_numbers();
+    report.mark_unreleased();
     let unused = accept(&mut report.subjects, &jobs.allow);
     if let Some(first) = report
         .subjects
@@ -165,7 +167,7 @@ fn refuse_conflicts(args: &Check, jobs: &Jobs) -> Result<(), String> {
     }
     if let Some(job) = jobs.all.iter().find(|job| job.encoding == Encoding::Json && job.is_about_topics()) {
         let help = "use `--encoding binary`, or `encoding = \"binary\"` in protoward.toml";
-        return Err(format!("topics contain binary data, not JSON: {help}{}", subject(job)));
+        return Err(format!("Protobuf topics contain binary data, not JSON: {help}{}", subject(job)));
     }
     if args.affected && jobs.file.is_none() {
         return Err("--affected selects subjects of protoward.toml, but there is no such file".to_owned());

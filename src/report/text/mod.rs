@@ -33,8 +33,13 @@ pub fn write(report: &Report, style: Style, out: &mut dyn io::Write) -> io::Resu
     if let Some(hint) = wire_contract(report) {
         writeln!(out, "{}: {hint}\n", style.paint("help", CYAN))?;
     }
-    if report.subjects.iter().any(|subject| subject.denied_notes().next().is_some()) {
-        let hint = "to accept a denied note, copy the entry that `-v` prints into protoward.toml";
+    // A registry rejects accepted breaks, too.
+    let can_accept = |it: &Subject| {
+        let is_break = |it: &Finding| it.verdict == Verdict::Incompatible && it.accepting_entry().is_some();
+        it.denied_notes().next().is_some() || (!asks_broker(it) && it.open_findings().any(is_break))
+    };
+    if report.subjects.iter().any(can_accept) {
+        let hint = "if a change is intended, accept it in protoward.toml: `-v` prints the entry";
         writeln!(out, "{}: {hint}\n", style.paint("help", CYAN))?;
     }
     write_summary(report, style, out)
@@ -77,26 +82,26 @@ fn is_unsupported(finding: &Finding) -> bool {
     finding.verdict == Verdict::Undecided && finding.occurrences.iter().all(|it| it.direction.is_some())
 }
 
+/// Whether the user probably wants to know what Pulsar's broker does.
+fn asks_broker(subject: &Subject) -> bool {
+    // Only schemas in Pulsar's registry have fingerprints.
+    subject.comparisons.iter().any(|comparison| comparison.fingerprint.is_some())
+        || subject.operation != Operation::Test
+        || subject.checker != Checker::Advanced
+}
+
 /// What the other contract would change. Users who ask for the result of a broker need that of Pulsar's contract.
 fn wire_contract(report: &Report) -> Option<String> {
-    let is_broker =
-        |it: &Subject| it.is_registered || it.operation != Operation::Test || it.checker != Checker::Advanced;
-    let subjects = report.subjects.iter().filter(|it| it.contract == Contract::Pulsar && !is_broker(it));
-    let findings: Vec<&Finding> = subjects.flat_map(Subject::open_findings).collect();
+    let subjects = report.subjects.iter().filter(|it| it.contract == Contract::Pulsar && !asks_broker(it));
+    let findings: Vec<&Finding> = subjects.clone().flat_map(Subject::open_findings).collect();
     let policy = findings.iter().filter(|it| it.is_policy()).count();
     let unsupported = findings.iter().filter(|it| is_unsupported(it)).count();
     let verb = if policy == 1 { "affects" } else { "affect" };
     let accepts = format!("accepts {} that {verb} no value", words::count(policy, "change"));
     let compares = format!("can decide {}", words::count(unsupported, "undecided finding"));
-    // Only schemas in Pulsar's registry have fingerprints.
-    let affects_avro = |it: &Subject| {
-        it.contract == Contract::Pulsar
-            && it.operation == Operation::Test
-            && it.comparisons.iter().all(|comparison| comparison.fingerprint.is_none())
-            && it.notes.iter().any(|note| note.kind == Some(AVRO_VALUES_AFFECTED))
-    };
+    let affects_avro = |it: &Subject| it.notes.iter().any(|note| note.kind == Some(AVRO_VALUES_AFFECTED));
     let effect = match (policy, unsupported) {
-        (0, 0) if report.subjects.iter().any(affects_avro) => {
+        (0, 0) if subjects.clone().any(affects_avro) => {
             "also checks Avro's enum symbols, union members, scales and time units".to_owned()
         }
         (0, 0) => return None,
@@ -162,7 +167,9 @@ pub(super) fn line(entry: &Entry<'_>, style: Style) -> String {
         entries::Level::Notice => CYAN,
     };
     let word = style.paint(&format!("{}{rule}", entry.word()), color);
-    format!("{position}: {word}: {}{component}{reason}", entry.title())
+    let difference = finding.and_then(|it| it.change.difference.as_deref());
+    let difference = difference.map_or(String::new(), |text| format!(": {}", words::escape_control(text)));
+    format!("{position}: {word}: {}{difference}{component}{reason}", entry.title())
 }
 
 fn write_verdict(subject: &Subject, style: Style, out: &mut dyn io::Write) -> io::Result<()> {

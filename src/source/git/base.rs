@@ -95,7 +95,7 @@ pub fn all_schemas(directory: &Path, repositories: &Repositories) -> Result<Stri
     let repository = Repository::open(directory, ".", repositories)?;
     let Some(top) = &repository.top else {
         let help = "name the schemas to check: `protoward check git:REF:PATH --against git:REF`";
-        return Err(error("a bare repository has no work tree").help(help));
+        return Err(error("a bare repository has no working tree").help(help));
     };
     Ok(relative_to_here(top).display().to_string())
 }
@@ -242,7 +242,7 @@ impl Search<'_> {
         }
         let Some(current) = Release::parse(tag) else {
             let message =
-                format!("the tag `{tag}` has no version number that says which release is before it");
+                format!("the tag `{tag}` has no version number, so the previous release is unknown");
             return Err(error(message).help("name the release to compare with: `--against git:TAG`"));
         };
         let tags = self.repository.output(&["for-each-ref", "--format=%(refname:strip=2)", "refs/tags"])?;

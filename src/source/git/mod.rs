@@ -24,6 +24,7 @@ pub(super) use revision::find;
 pub(super) use snapshot::Snapshot;
 pub(super) use sources::{is_avro, is_source, work_tree_sources};
 pub use sources::{is_hook, repository_sources, untracked_source};
+pub use tags::is_ci;
 
 /// The path of a file or directory in each snapshot, so that a moved schema is not mistaken for a new one. `revision` is the
 /// revision of the proposed schema.
@@ -173,7 +174,7 @@ pub(super) fn locate_on_disk(
     let repository = Repository::open(directory, arg.text, repositories)?;
     match repository.top.as_ref().and_then(|top| path_below(top, &absolute)) {
         Some(path) => Ok((repository, path)),
-        None => Err(InputError::new("no-work-tree", arg.text, format!("`{path}` is not in a work tree"))
+        None => Err(InputError::new("no-work-tree", arg.text, format!("`{path}` is not in a working tree"))
             .help(format!("name the path from the top of the repository: `{}:PATH`", arg.name()))),
     }
 }

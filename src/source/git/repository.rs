@@ -335,7 +335,7 @@ fn stdout_of(command: &mut Command) -> Stdout {
 
 fn cannot_run(error: &io::Error, input: &str) -> InputError {
     match error.kind() {
-        io::ErrorKind::NotFound => InputError::new("no-git", input, "the `git` command is not found")
+        io::ErrorKind::NotFound => InputError::new("no-git", input, "cannot find the `git` command")
             .help("install git, or name the older version: `--against OLD.proto`"),
         _ => InputError::new("no-git", input, format!("cannot run `git`: {error}")),
     }

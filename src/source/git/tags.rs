@@ -28,7 +28,8 @@ const CI: [&str; 10] = [
     "CODEBUILD_BUILD_ID",
 ];
 
-pub(super) fn is_ci() -> bool {
+/// Whether a CI system runs the program.
+pub fn is_ci() -> bool {
     CI.into_iter().filter_map(variable).any(|value| value != "false" && value != "0")
 }
 

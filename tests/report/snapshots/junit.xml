@@ -39,7 +39,7 @@ FIELD_NOT_RESERVED: field `old` was removed from `shop.Order` but not reserved
 help: add `reserved 6; reserved &quot;old&quot;;`
 
 note: this accepted break does not occur: TYPE_CHANGED at `shop.Order.gone`
-help: keep it until the change is released, because tags are compared with the previous release; after that, it could only hide a later break
+help: remove it once you no longer compare with a release or version from before the change: it could hide a later break
 
 note: version 2 is the latest</system-out>
   </testsuite>
