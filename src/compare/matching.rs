@@ -2,6 +2,7 @@
 
 use std::cell::LazyCell;
 use std::cmp::Reverse;
+use std::collections::BTreeMap;
 use std::path::Path;
 
 use foldhash::{HashMap, HashMapExt, HashSet, HashSetExt};
@@ -77,7 +78,7 @@ impl Matches {
         let removed = old
             .iter()
             .filter(|it| it.is_own && !is_matched[it.id as usize] && is_removed(it, &names, proposed));
-        let removed = removed.map(|it| MessageId(it.id)).collect();
+        let removed = removed.filter(|_| budget.exceeded.is_none()).map(|it| MessageId(it.id)).collect();
         let services = match_services(&sides, &mut budget);
         let enums = match_names(&sides[0].enums(), &sides[1].enums(), &mut budget);
         let enums = enums.into_iter().map(|(old, new)| [EnumId(old), EnumId(new)]).collect();
@@ -236,8 +237,9 @@ fn match_names<'p>(old: &[Named<'p>], new: &[Named<'p>], budget: &mut Budget) ->
         [own_packages(files(old).chain(skipped)), own_packages(files(new))]
     });
     let (old, new) = match_unmoved(old, new, &mut pairs);
-    let mut by_end: HashMap<&str, [Vec<&Named<'_>>; 2]> = HashMap::new();
-    let mut by_name: HashMap<&str, [Vec<&Named<'_>>; 2]> = HashMap::new();
+    // Sorted, so that the budget is always spent on the same names.
+    let mut by_end: BTreeMap<&str, [Vec<&Named<'_>>; 2]> = BTreeMap::new();
+    let mut by_name: BTreeMap<&str, [Vec<&Named<'_>>; 2]> = BTreeMap::new();
     for (side, declared) in [old, new].into_iter().enumerate() {
         for it in declared {
             by_name.entry(it.name).or_default()[side].push(it);
@@ -410,17 +412,19 @@ fn match_services<'p>(sides: &[Side<'p>; 2], budget: &mut Budget) -> Vec<(Servic
     // A new service in the same file with the same methods is a renamed one.
     let added = new.iter().filter(|it| !it.is_skipped && !matched.contains(&it.id));
     let mut added: HashMap<_, _> =
-        added.map(|it| ((it.path(), method_names(new_pool, it)), ServiceId(it.id))).collect();
+        added.map(|it| ((it.path(), signatures(new_pool, it)), ServiceId(it.id))).collect();
     let with_successor =
-        |old: &Named<'p>| (ServiceId(old.id), added.remove(&(old.path(), method_names(old_pool, old))));
+        |old: &Named<'p>| (ServiceId(old.id), added.remove(&(old.path(), signatures(old_pool, old))));
     let mut out: Vec<_> = removed.map(with_successor).collect();
     out.extend(pairs.into_iter().map(|(old, new)| (ServiceId(old), Some(ServiceId(new)))));
     out.sort_unstable();
     out
 }
 
-fn method_names<'p>(pool: &'p Pool, service: &Named<'_>) -> Vec<&'p str> {
-    pool[ServiceId(service.id)].methods.iter().map(|method| &*method.name).collect()
+/// The name, request and response of each method.
+fn signatures<'p>(pool: &'p Pool, service: &Named<'_>) -> Vec<[&'p str; 3]> {
+    let methods = pool[ServiceId(service.id)].methods.iter();
+    methods.map(|it| [&*it.name, &*pool[it.request].name, &*pool[it.response].name]).collect()
 }
 
 /// Adds the requests and responses of methods whose type is not a version of the old one.

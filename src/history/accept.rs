@@ -1,11 +1,10 @@
 //! Accepted breaks: findings that a team has decided to ignore. Reports still list them, with the reason, but they do not fail
 //! the check.
 
-use std::collections::{HashMap, HashSet};
 use std::fmt::Write as _;
 use std::iter::once;
 
-use super::{Finding, Note, Occurrence, Report, Strategy, Subject, Verdict};
+use super::{Finding, Note, Occurrence, Subject, Verdict};
 use crate::schema::{Kind, simple_name};
 use crate::source::Location;
 use crate::wording;
@@ -150,39 +149,6 @@ pub fn accept(subjects: &mut [Subject], accepted: &[AcceptedBreak]) -> Vec<Note>
     let notes =
         unused.enumerate().map(|(at, (entry, _))| entry.unused(if at < 20 { &findings } else { &[] }));
     notes.collect()
-}
-
-impl Report {
-    /// Corrects the help for changes that break the base of a branch, although the same schemas are compatible with their releases.
-    /// Such a change may undo a break, and then it must not be undone in turn.
-    pub fn mark_unreleased(&mut self) {
-        let key = |it: &Subject| {
-            (it.proposed.clone(), it.root.clone(), it.excluded, it.contract.name(), it.encoding.name())
-        };
-        let has_releases = |it: &&Subject| {
-            it.compared_with.is_none()
-                && it.strategy == Strategy::FullTransitive.name()
-                && it.errors.is_empty()
-                && it.is_compared()
-        };
-        let mut affected: HashMap<_, HashSet<String>> = HashMap::new();
-        for subject in self.subjects.iter().filter(has_releases) {
-            let elements = subject.findings.iter().map(|finding| finding.element.clone());
-            affected.entry(key(subject)).or_default().extend(elements);
-        }
-        for subject in self.subjects.iter_mut().filter(|it| it.compared_with.is_some()) {
-            let Some(affected) = affected.get(&key(subject)) else { continue };
-            for finding in subject
-                .findings
-                .iter_mut()
-                .filter(|it| it.verdict == Verdict::Incompatible && !affected.contains(&it.element))
-            {
-                finding.own_help = Some(
-                    "no release is affected: if the old version was never deployed, accept the change; otherwise, undo it",
-                );
-            }
-        }
-    }
 }
 
 impl Subject {

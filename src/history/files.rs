@@ -12,7 +12,7 @@ use crate::compare::{
 use crate::notes;
 use crate::parallel;
 use crate::rules::{always_incompatible, json_form_changed, method_removed, service_removed, type_changed};
-use crate::schema::{ElementId, EnumId, FileId, MessageId, Pool, Service};
+use crate::schema::{ElementId, Enum, EnumId, FileId, MessageId, Pool, Service};
 use crate::source::{BrokenFile, FileSet, Input, InputError, is_test_or_third_party, version_name};
 use crate::wording;
 
@@ -105,17 +105,30 @@ fn mark_released(latest: &Input, proposed: &Pool, matches: &Matches, findings: &
     let Some(files) = latest.files().filter(|_| !released.is_empty()) else { return };
     let pairs: HashMap<MessageId, MessageId> =
         matches.starts.iter().chain(&matches.renamed).map(|it| (it.pair[1], it.pair[0])).collect();
+    let pool = &**files.pool();
     // Imported messages are not matched.
-    let by_name: HashMap<&str, MessageId> =
-        files.pool().message_ids().map(|id| (&*files.pool()[id].name, id)).collect();
+    let by_name: HashMap<&str, MessageId> = pool.message_ids().map(|id| (&*pool[id].name, id)).collect();
+    let enums: HashMap<&str, &Enum> = pool.enums.iter().map(|it| (&*it.name, it)).collect();
+    let services: HashMap<&str, &Service> = pool.services.iter().map(|it| (&*it.name, it)).collect();
+    let message = |id: MessageId| {
+        let old = pairs.get(&proposed.without_extensions(id)).or_else(|| by_name.get(&*proposed[id].name));
+        old.map(|old| &pool[*old])
+    };
     for finding in &mut released {
         let is_there = match finding.change.declarations[1] {
-            Some(ElementId::Field(id, at, _)) => pairs
-                .get(&proposed.without_extensions(id))
-                .or_else(|| by_name.get(&*proposed[id].name))
-                .is_some_and(|old| {
-                    files.pool()[*old].field(proposed[id].fields[at as usize].number).is_some()
-                }),
+            Some(ElementId::Field(id, at, _)) => {
+                message(id).is_some_and(|old| old.field(proposed[id].fields[at as usize].number).is_some())
+            }
+            Some(ElementId::Oneof(id, at)) => message(id).is_some_and(|old| {
+                let mut members = proposed[id].oneofs[at as usize].members.iter();
+                members.all(|at| old.field(proposed[id].fields[*at as usize].number).is_some())
+            }),
+            Some(ElementId::EnumValue(id, at)) => enums
+                .get(&*proposed[id].name)
+                .is_some_and(|old| old.value_named(&proposed[id].values[at as usize].name).is_some()),
+            Some(ElementId::Method(id, at)) => services.get(&*proposed[id].name).is_some_and(|old| {
+                old.methods.iter().any(|method| method.name == proposed[id].methods[at as usize].name)
+            }),
             // Restoring a method or service breaks nothing.
             _ => finding
                 .rule

@@ -2,7 +2,7 @@
 
 use foldhash::HashSet;
 
-use crate::schema::{MessageId, Target, simple_name};
+use crate::schema::{Pool, Target, simple_name};
 use crate::source::{Input, InputError, StoredSchema};
 
 /// The versions of one topic.
@@ -81,8 +81,8 @@ fn implied_root(inputs: &[&Input]) -> Option<String> {
     only(last).or_else(|| only(registered()?))
 }
 
-/// Among the top-level messages that the latest version lacks, the only one with the same simple name, or else the
-/// only one that no other message uses.
+/// Among the top-level messages that the latest version lacks, the only one with the same simple name, or else the only one.
+/// If no other message uses the wanted one, those that were used do not count.
 fn old_name(wanted: &str, input: &Input, latest: Option<&Input>) -> Option<String> {
     let (old, new) = (input.files()?, latest?.files()?.pool());
     let kept: HashSet<&str> = new.messages.iter().map(|message| &*message.name).collect();
@@ -92,16 +92,24 @@ fn old_name(wanted: &str, input: &Input, latest: Option<&Input>) -> Option<Strin
     let (alike, mut others): (Vec<_>, Vec<_>) =
         removed.partition(|id| simple_name(&pool[*id].name) == simple_name(wanted));
     if others.len() > 1 {
-        let uses = |id: MessageId| {
-            pool[id].fields.iter().map(|it| it.target).filter(move |it| *it != Target::Message(id))
-        };
-        let used: HashSet<Target> = pool.message_ids().flat_map(uses).collect();
-        others.retain(|id| !used.contains(&Target::Message(*id)));
+        let (was_used, is_used) = (used_messages(pool), used_messages(new));
+        others.retain(|id| !was_used.contains(&*pool[*id].name) && !is_used.contains(wanted));
     }
     match (&alike[..], &others[..]) {
         ([only], _) | ([], [only]) => Some(pool[*only].name.to_string()),
         _ => None,
     }
+}
+
+/// The names of the messages that another message uses.
+fn used_messages(pool: &Pool) -> HashSet<&str> {
+    let uses =
+        pool.message_ids().flat_map(|user| pool[user].fields.iter().map(move |field| (user, field.target)));
+    let used = uses.filter_map(|(user, target)| match target {
+        Target::Message(id) if id != user => Some(&*pool[id].name),
+        _ => None,
+    });
+    used.collect()
 }
 
 /// Says what to do if a version lacks the root message.

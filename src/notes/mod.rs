@@ -139,6 +139,11 @@ impl Note {
         }
     }
 
+    /// Whether a field or enum value has the number of a removed one.
+    pub fn reuses_number(&self) -> bool {
+        matches!(self.kind, Some("FIELD_NUMBER_REUSED" | "ENUM_VALUE_NUMBER_REUSED"))
+    }
+
     fn new(kind: &'static str, element: String, message: String, help: String) -> Self {
         Self { kind: Some(kind), element: Some(element), help: Some(help), ..Self::about_run(message) }
     }
@@ -165,13 +170,6 @@ pub fn of_files(
     let pools = [&**latest.pool(), new];
     let unmatched = replaced::unmatched_types(pools, matches);
     let mut renamed = replaced::renamed(&unmatched, pools);
-    // An imported type, such as `Timestamp`, still exists if nothing uses it any more.
-    let is_own = |files: &FileSet, target| match target {
-        Target::Message(id) => files.is_own(files.pool()[id].file),
-        Target::Enum(id) => files.is_own(files.pool()[id].file),
-        Target::Scalar => false,
-    };
-    renamed.retain(|&[was, is]| is_own(latest, was) && is_own(proposed, is));
     renamed.extend(matches.renamed.map(|it| it.pair.map(Target::Message)));
     let matched = changes.len();
     changes.extend(renamed.iter().filter_map(|pair| changes::of_renamed(pools, *pair, !older.is_empty())));
@@ -179,13 +177,12 @@ pub fn of_files(
     changes::search(&mut changes, older.iter().copied().rev().filter_map(pool));
     let mut out = removed::notes(latest, proposed, matches);
     out.extend(renamed_packages(latest.pool(), proposed, matches));
-    out.extend(replaced::notes(latest.pool(), proposed, &unmatched, &renamed));
+    out.extend(replaced::notes(latest.pool(), proposed, &unmatched));
     let [of_matched, of_renamed] = [&changes[..matched], &changes[matched..]]
         .map(|changes| notes(changes, reported, &|element| proposed.locate(element)));
     out.extend(of_matched);
     // `TYPE_REPLACED` already says what a renamed type lacks.
-    let kinds = ["FIELD_NUMBER_REUSED", "ENUM_VALUE_NUMBER_REUSED", "ENUM_VALUE_RENAMED"];
-    out.extend(of_renamed.into_iter().filter(|note| note.kind.is_some_and(|kind| kinds.contains(&kind))));
+    out.extend(of_renamed.into_iter().filter(Note::reuses_number));
     out
 }
 

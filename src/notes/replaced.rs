@@ -6,30 +6,19 @@ use super::{Note, TYPE_REPLACED};
 use crate::compare::{Matches, Start};
 use crate::rules::json_form_changed;
 use crate::schema::element::Aspect;
-use crate::schema::{ElementId, Enum, Field, Message, Pool, Target};
+use crate::schema::{ElementId, Enum, Field, Message, Pool, Target, simple_name};
 use crate::source::FileSet;
 use crate::wording;
 
-/// `renamed` are the pairs in `unmatched` that are one type with a new name.
-pub(super) fn notes(
-    old: &Pool,
-    proposed: &FileSet,
-    unmatched: &[(ElementId, [Target; 2])],
-    renamed: &[[Target; 2]],
-) -> Vec<Note> {
-    let renamed: HashSet<_> = renamed.iter().collect();
+pub(super) fn notes(old: &Pool, proposed: &FileSet, unmatched: &[(ElementId, [Target; 2])]) -> Vec<Note> {
     let new = &**proposed.pool();
     // Many fields may use the same large messages.
     let mut known: HashMap<[Target; 2], Option<String>> = HashMap::default();
     let note = |(user, pair): (ElementId, [Target; 2])| {
-        let change = known
-            .entry(pair)
-            .or_insert_with(|| describe([old, new], pair, renamed.contains(&pair)))
-            .as_ref()?;
+        let change = known.entry(pair).or_insert_with(|| describe([old, new], pair)).as_ref()?;
         let element = new.full_name(user);
         let message = format!("`{element}` changed {change}");
-        let help = "keep the old type while other programs rely on it; if the type and its fields were only renamed, binary data is not affected"
-            .to_owned();
+        let help = "keep the old type while other programs rely on it; if the type and its fields were only renamed, binary data is not affected".to_owned();
         Some(Note { location: proposed.locate(user), ..Note::new(TYPE_REPLACED, element, message, help) })
     };
     unmatched.iter().copied().filter_map(note).collect()
@@ -59,9 +48,8 @@ pub(super) fn renamed(unmatched: &[(ElementId, [Target; 2])], pools: [&Pool; 2])
     unmatched.iter().map(|(_, pair)| *pair).filter(is_renamed).collect()
 }
 
-/// Describes the change from one type to another, unless the new type has everything that the old one had. The values of a
-/// renamed enum only have to keep their numbers, because their names usually start with that of the enum.
-fn describe([old, new]: [&Pool; 2], pair: [Target; 2], is_renamed: bool) -> Option<String> {
+/// Describes the change from one type to another, unless the new type has everything that the old one had.
+fn describe([old, new]: [&Pool; 2], pair: [Target; 2]) -> Option<String> {
     let (was, is, lacking, has_other_form) = match pair {
         [Target::Message(was), Target::Message(is)] if !new.is_incomplete(is) => {
             let has_other_form =
@@ -69,7 +57,7 @@ fn describe([old, new]: [&Pool; 2], pair: [Target; 2], is_renamed: bool) -> Opti
             (&old[was].name, &new[is].name, lacking_fields(&old[was], &new[is]), has_other_form)
         }
         [Target::Enum(was), Target::Enum(is)] => {
-            (&old[was].name, &new[is].name, lacking_values(&old[was], &new[is], is_renamed), false)
+            (&old[was].name, &new[is].name, lacking_values(&old[was], &new[is]), false)
         }
         _ => return None,
     };
@@ -122,15 +110,23 @@ fn type_of(pool: &Pool, field: &Field) -> Option<Target> {
     }
 }
 
-fn lacking_values(was: &Enum, is: &Enum, is_renamed: bool) -> String {
-    let numbers: HashSet<i32> =
-        is.values.iter().take_while(|_| is_renamed).map(|value| value.number).collect();
+fn lacking_values(was: &Enum, is: &Enum) -> String {
+    let values: HashSet<_> = is.values.iter().map(|it| (it.number, without_prefix(&it.name, is))).collect();
     let lacking = was.values.iter().filter(|it| {
         is.value_named(&it.name).is_none()
             && !is.reserved.has_number(it.number)
-            && !numbers.contains(&it.number)
+            && !values.contains(&(it.number, without_prefix(&it.name, was)))
     });
     first_names(lacking.map(|value| &*value.name))
+}
+
+/// The name of a value without that of its enum: `PAID` for `ORDER_STATUS_PAID` in `OrderStatus`.
+fn without_prefix<'v>(value: &'v str, enumeration: &Enum) -> &'v str {
+    let strip = |rest: &'v str, letter: char| {
+        rest.trim_start_matches('_').strip_prefix(|first: char| first.eq_ignore_ascii_case(&letter))
+    };
+    let mut letters = simple_name(&enumeration.name).chars().filter(|letter| *letter != '_');
+    letters.try_fold(value, strip).and_then(|rest| rest.strip_prefix('_')).unwrap_or(value)
 }
 
 fn lacking_fields(was: &Message, is: &Message) -> String {

@@ -66,12 +66,7 @@ fn likeness(entry: &Entry<'_>) -> impl Eq + Hash + use<> {
     let place = entry.location().map_or_else(|| entry.input().to_owned(), words::position);
     let root = entry.subject.root.clone().filter(|_| !matches!(entry.what, What::Error(_)));
     let has = |direction| matches!(entry.what, What::Finding(it) if it.occurrences.iter().any(|it| it.direction == Some(direction)));
-    // The wording of a note depends on the history.
-    let what = match entry.what {
-        What::Note(Note { kind: Some(kind), element, .. }) => (Some(*kind), element.clone()),
-        _ => (None, Some(entry.title())),
-    };
-    (place, root, [Direction::Backward, Direction::Forward].map(has), entry.word(), what)
+    (place, root, [Direction::Backward, Direction::Forward].map(has), entry.word(), entry.title())
 }
 
 /// The entries of one subject.

@@ -5,6 +5,7 @@ use std::collections::HashSet;
 use super::{broker, impact};
 use crate::compare::Encoding;
 use crate::history::{Finding, Operation, Strategy, Subject, UsedBy, Verdict, Version};
+use crate::notes::{AVRO_VALUES_AFFECTED, Note, TYPE_REPLACED};
 use crate::source::{Location, version_name};
 
 /// `1 version`, `2 versions`.
@@ -94,7 +95,7 @@ pub(super) fn details(subject: &Subject, finding: &Finding) -> Vec<(&'static str
     let others = if impacts.iter().all(|(_, text)| text.contains('{')) {
         ""
     } else {
-        "; the impact without an example may apply only to JSON"
+        "; the other direction may fail only in JSON"
     };
     out.extend(impacts);
     if has_example && subject.encoding == Encoding::Json {
@@ -208,7 +209,7 @@ pub(super) fn verdict(subject: &Subject) -> String {
 
 /// What a compatible result means for the upgrade.
 fn upgrade_advice(subject: &Subject) -> Option<&'static str> {
-    let has_note = |end: &str| subject.notes.iter().any(|note| note.kind.is_some_and(|it| it.ends_with(end)));
+    let has_note = |kind| subject.notes.iter().any(|note| note.kind == Some(kind));
     let is_compared = !subject.comparisons.is_empty();
     let has_base = subject.compared_with.as_ref().is_some_and(|it| !it.starts_with("nothing"));
     Some(match subject.strategy.parse::<Strategy>().ok()? {
@@ -223,8 +224,10 @@ fn upgrade_advice(subject: &Subject) -> Option<&'static str> {
                 "nothing has changed"
             }
         }
-        _ if has_note("AVRO_VALUES_AFFECTED") => "some values are affected",
-        _ if has_note("TYPE_REPLACED") || has_note("NUMBER_REUSED") => "some values may be affected",
+        _ if has_note(AVRO_VALUES_AFFECTED) => "some values are affected",
+        _ if has_note(TYPE_REPLACED) || subject.notes.iter().any(Note::reuses_number) => {
+            "some values may be affected"
+        }
         _ if !is_compared && has_base => "there was nothing to compare",
         _ if subject.ignores_fields => "fields were not compared",
         strategy

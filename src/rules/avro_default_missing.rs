@@ -20,7 +20,7 @@ pub static RULE: Rule = Rule {
                 .to_owned()
         }
         "absent" => {
-            "add a `default` that fits the type; if the field was renamed, it needs `aliases`, and so does a renamed record".to_owned()
+            "add a `default` that fits the type; if the field was renamed, add `aliases` to it, and to its record if that was renamed, too".to_owned()
         }
         _ => {
             "keep the field, or first give it a valid `default`; if readers are upgraded first, use BACKWARD"

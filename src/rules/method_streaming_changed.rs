@@ -16,7 +16,12 @@ pub static RULE: Rule = Rule {
     message: |change| {
         format!("method `{}` changed from {} to {}", change.element, change.existing, change.proposed)
     },
-    help: |change| format!("keep `{}`, and add a new method for {} calls", change.name(), change.proposed),
+    help: |change| {
+        if change.was_removed {
+            return format!("use a new name: `{}` belonged to a method that was removed", change.name());
+        }
+        format!("keep `{}`, and add a new method for {} calls", change.name(), change.proposed)
+    },
     ..Rule::DEFAULT
 };
 

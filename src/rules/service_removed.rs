@@ -37,6 +37,9 @@ fn help(change: &Change) -> String {
         return format!("`{kept}` has a copy; if that is what the server uses, add `--exclude ./{removed}`");
     }
     match &*change.proposed {
+        _ if change.was_removed => {
+            "older versions have it: restore it, or accept the change (`-v` shows how)".to_owned()
+        }
         "absent" => "keep it, marked as deprecated, until no client calls it any more".to_owned(),
         now => format!("keep it beside `{now}` until no client calls it any more"),
     }

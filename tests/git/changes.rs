@@ -417,6 +417,7 @@ fn a_renamed_root_is_the_message_that_no_other_one_uses() {
     );
     s.check("repo", &["m.proto", "--root", "Purchase", "--contract", "wire"])
         .is(1, &["`Purchase.a` changed"]);
+    s.check("repo", &["m.proto", "--root", "Line", "--contract", "wire"]).is(2, &[]);
 }
 
 #[test]
@@ -468,7 +469,9 @@ fn an_enum_may_be_renamed_together_with_its_values() {
     let s = Scratch::with_repository();
     s.commit(&[("m.proto", &with("Old"))]);
     s.write("repo/m.proto", &with("New"));
-    s.check("repo", &["--deny", "TYPE_REPLACED"]).is(0, &["note[ENUM_VALUE_RENAMED]"]);
+    s.check("repo", &["--deny", "TYPE_REPLACED"]).is(0, &[]);
+    s.write("repo/m.proto", &with("New").replace("New_A", "New_B"));
+    s.check("repo", &["--deny", "TYPE_REPLACED"]).is(1, &["lacks `Old_A`"]);
 }
 
 #[test]

@@ -188,14 +188,35 @@ fn a_transitive_strategy_finds_denied_notes_in_all_releases() {
 }
 
 #[test]
-fn two_subjects_tell_released_breaks_from_others() {
+fn a_break_in_two_subjects_names_the_releases_that_it_affects() {
     let s = releases(&[("v1", "int32"), ("v2", "int32")]);
     let subjects =
         "subject = [{ name = 'branch' }, { name = 'all', against = 'git:v*', strategy = 'FULL_TRANSITIVE' }]";
     s.write("repo/protoward.toml", subjects);
     s.write("repo/rec.proto", &rec("string"));
     s.check("repo", &[]).is(1, &["also affects: v1", "add a new field", "`-v` prints the entry"]);
-    s.commit(&[]);
-    s.write("repo/rec.proto", &rec("int32"));
-    s.check("repo", &[]).is(1, &["no release is affected"]).lacks("add a new field");
+}
+
+#[test]
+fn a_declaration_that_returns_in_another_form_is_not_released_yet() {
+    let with = |value: &str, method: &str| {
+        format!("enum E {{ A = 0; {value} }} message M {{ optional E e = 1; }} service S {{ {method} }}")
+    };
+    let s = Scratch::with_repository();
+    for (tag, text) in [("v1", with("B = 1;", "rpc Get(M) returns (stream M);")), ("v2", with("", ""))] {
+        s.commit(&[("s.proto", &text)]);
+        s.git("repo", &["tag", tag]);
+    }
+    s.write("repo/s.proto", &with("", "rpc Get(M) returns (M);"));
+    let all = ["--against", "git:v*", "--strategy", "FULL_TRANSITIVE"];
+    s.check("repo", &all).is(1, &["use a new name: `Get` belonged to a method"]);
+    s.write("repo/s.proto", &with("B = 2;", ""));
+    s.check("repo", &all).is(1, &["ENUM_VALUE_NOT_READABLE"]).lacks("already contains");
+}
+
+#[test]
+fn a_subject_after_against_gets_advice() {
+    let s = releases(&[("v1", "int32")]);
+    s.write("repo/protoward.toml", "subject = [{ name = 'all' }]");
+    s.check("repo", &["--against", "git:v1", "all"]).is(2, &["put it before `--against`"]);
 }

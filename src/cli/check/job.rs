@@ -284,18 +284,20 @@ impl Job {
     /// Notes are about changes since the latest version. But denied ones count as breaks, so a transitive strategy looks for them in
     /// the older versions, too.
     fn add_older_notes(&self, proposed: &Input, history: &History, subjects: &mut [Subject]) {
-        let denied = subjects.iter().flat_map(Subject::denied_notes).filter_map(|note| note.element.clone());
-        let findings = subjects.iter().flat_map(|subject| &subject.findings).map(|it| it.element.clone());
-        let mut reported: HashSet<String> = denied.chain(findings).collect();
+        let key = |note: &Note| (note.kind, note.element.clone());
+        let mut reported: HashSet<_> = subjects.iter().flat_map(Subject::denied_notes).map(key).collect();
         for version in self.scope(history).into_iter().rev().skip(1) {
             let name = version_name(&version.label, version.version);
             let only = History { versions: vec![Ok(version.clone())], ..History::default() };
             for (subject, found) in subjects.iter_mut().zip(self.compare(proposed, &only)) {
-                let is_new = |note: &&Note| note.element.clone().is_some_and(|it| reported.insert(it));
-                subject.notes.extend(found.denied_notes().filter(is_new).map(|note| Note {
-                    message: format!("compared with {name}, {}", note.message),
-                    ..note.clone()
-                }));
+                subject.notes.extend(found.denied_notes().filter(|note| reported.insert(key(note))).map(
+                    |note| Note {
+                        message: format!("compared with {name}, {}", note.message),
+                        // The number that the help suggests may have been taken since.
+                        help: note.help.clone().filter(|_| !note.reuses_number()),
+                        ..note.clone()
+                    },
+                ));
             }
         }
     }

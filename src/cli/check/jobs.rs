@@ -222,6 +222,10 @@ fn select_at_revision(args: &Check, config: &Config, project: &Project) -> Resul
 /// The subjects whose names or paths are on the command line, or all of them. Other arguments are schemas.
 fn select(names: &[String], args: &Check, config: &Config, project: &Project) -> Result<Vec<Job>, Error> {
     let job = |subject: &SubjectConfig| Job::from_subject(subject, args, config, &project.base);
+    let is_subject = |arg: &&String| config.subjects.iter().any(|subject| subject.name == **arg);
+    if let Some(name) = args.against.iter().filter(is_subject).find(|arg| is_missing(arg)) {
+        return Err(Error::Usage(format!("`{name}` is a subject, not a version: put it before `--against`")));
+    }
     if names.is_empty() && !config.subjects.is_empty() {
         return Ok(config.subjects.iter().map(job).collect());
     }

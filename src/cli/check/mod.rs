@@ -106,7 +106,6 @@ fn check(
         files.extend(read);
     }
     report.separate_numbers();
-    report.mark_unreleased();
     let unused = accept(&mut report.subjects, &jobs.allow);
     if let Some(first) = report
         .subjects

@@ -10,6 +10,7 @@ use super::{BOLD, CYAN, RED, Style, YELLOW, color_of, words};
 use crate::compare::Contract;
 use crate::history::{Checker, Finding, Operation, Report, Subject, Verdict};
 use crate::notes::AVRO_VALUES_AFFECTED;
+use crate::rules::{comparison_limit_exceeded, root_message_changed};
 use crate::wording;
 use diagnostic::write_entry;
 pub use diagnostic::write_error;
@@ -30,16 +31,7 @@ pub fn write(report: &Report, style: Style, out: &mut dyn io::Write) -> io::Resu
     if style.quiet {
         return Ok(());
     }
-    if let Some(hint) = wire_contract(report) {
-        writeln!(out, "{}: {hint}\n", style.paint("help", CYAN))?;
-    }
-    // A registry rejects accepted breaks, too.
-    let can_accept = |it: &Subject| {
-        let is_break = |it: &Finding| it.verdict == Verdict::Incompatible && it.accepting_entry().is_some();
-        it.denied_notes().next().is_some() || (!asks_broker(it) && it.open_findings().any(is_break))
-    };
-    if report.subjects.iter().any(can_accept) {
-        let hint = "if a change is intended, accept it in protoward.toml: `-v` prints the entry";
+    for hint in [wire_contract(report), default_checker(report), accepting(report)].into_iter().flatten() {
         writeln!(out, "{}: {hint}\n", style.paint("help", CYAN))?;
     }
     write_summary(report, style, out)
@@ -90,12 +82,38 @@ fn asks_broker(subject: &Subject) -> bool {
         || subject.checker != Checker::Advanced
 }
 
+/// How to accept a change, unless a broker would still reject it.
+fn accepting(report: &Report) -> Option<String> {
+    let is_break = |it: &Finding| it.verdict == Verdict::Incompatible && it.accepting_entry().is_some();
+    let can_accept = |it: &Subject| {
+        it.denied_notes().next().is_some() || (!asks_broker(it) && it.open_findings().any(is_break))
+    };
+    let hint = "if a change is intended, accept it in protoward.toml: `-v` prints the entry";
+    report.subjects.iter().any(can_accept).then(|| hint.to_owned())
+}
+
+/// Says so if only brokers with the advanced checker reject a producer or consumer.
+fn default_checker(report: &Report) -> Option<String> {
+    let is_about_fields = |it: &Finding| {
+        let first = &it.occurrences[0];
+        first.direction.is_some() && !first.is_whole_line && it.rule != Some(&root_message_changed::RULE)
+    };
+    let is_stricter =
+        |it: &Subject| it.operation != Operation::Test && it.open_findings().any(is_about_fields);
+    let hint = "by default, brokers compare only the name of the root message; to do the same, add `--checker root-name`";
+    report.subjects.iter().any(is_stricter).then(|| hint.to_owned())
+}
+
 /// What the other contract would change. Users who ask for the result of a broker need that of Pulsar's contract.
 fn wire_contract(report: &Report) -> Option<String> {
     let subjects = report.subjects.iter().filter(|it| it.contract == Contract::Pulsar && !asks_broker(it));
     let findings: Vec<&Finding> = subjects.clone().flat_map(Subject::open_findings).collect();
     let policy = findings.iter().filter(|it| it.is_policy()).count();
-    let unsupported = findings.iter().filter(|it| is_unsupported(it)).count();
+    // Without a root message, only the limits for hostile input apply, with either contract.
+    let is_too_large = |it: &Finding| {
+        it.rule == Some(&comparison_limit_exceeded::RULE) && subjects.clone().all(|it| it.root.is_none())
+    };
+    let unsupported = findings.iter().filter(|it| is_unsupported(it) && !is_too_large(it)).count();
     let verb = if policy == 1 { "affects" } else { "affect" };
     let accepts = format!("accepts {} that {verb} no value", words::count(policy, "change"));
     let compares = format!("can decide {}", words::count(unsupported, "undecided finding"));
@@ -169,7 +187,11 @@ pub(super) fn line(entry: &Entry<'_>, style: Style) -> String {
     let word = style.paint(&format!("{}{rule}", entry.word()), color);
     let difference = finding.and_then(|it| it.change.difference.as_deref());
     let difference = difference.map_or(String::new(), |text| format!(": {}", words::escape_control(text)));
-    format!("{position}: {word}: {}{difference}{component}{reason}", entry.title())
+    // One file may be checked against several topics.
+    let Subject { name, root, proposed, .. } = entry.subject;
+    let topic = name.as_ref().filter(|name| root.is_some() && *name != proposed);
+    let topic = topic.map_or(String::new(), |name| format!(" (subject `{}`)", words::escape_control(name)));
+    format!("{position}: {word}: {}{difference}{component}{topic}{reason}", entry.title())
 }
 
 fn write_verdict(subject: &Subject, style: Style, out: &mut dyn io::Write) -> io::Result<()> {
