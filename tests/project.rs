@@ -287,7 +287,7 @@ fn a_subject_without_files() {
     s.check("repo", &against).is(2, &["use the new path", "was moved to `proto/store/"]);
     s.git("repo", &["rm", "-q", "-r", "-f", "proto/store"]);
     s.check("repo", &against)
-        .is(1, &["service `shop.Shop` was removed", "also remove it from protoward.toml"]);
+        .is(1, &["service `shop.Shop` was removed", "also remove this subject from protoward.toml"]);
     s.commit(&[]);
     s.check("repo", &against)
         .is(2, &["no such file", "correct the path in protoward.toml, or remove the subject"]);

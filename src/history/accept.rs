@@ -104,7 +104,13 @@ impl Note {
     /// The entry for `protoward.toml` that accepts the note if it is denied.
     pub fn accepting_entry(&self) -> Option<String> {
         let element = serde_json::Value::from(self.element.as_deref()?);
-        Some(format!("[[allow]]\nrule = \"{}\"\nelement = {element}\nreason = \"\"\n", self.kind?))
+        let kind = self.kind?;
+        let warning = if self.is_about_reserving() {
+            "# This also accepts all later removals from this type.\n"
+        } else {
+            ""
+        };
+        Some(format!("{warning}[[allow]]\nrule = \"{kind}\"\nelement = {element}\nreason = \"\"\n"))
     }
 }
 

@@ -131,6 +131,10 @@ fn describe_use(violation: &Violation, inner: Change, pools: [&Pool; 2], users: 
         proposed,
         old_name: (old_name != simple_name(&names[1])).then(|| old_name.to_owned()),
         difference: Some(difference),
+        part: match [0, 1].map(|side| used_types(pools[side], users[side])).each_ref().map(Vec::as_slice) {
+            [[was, _], [is, _]] if changed == 1 => Some(if was == is { "response" } else { "request" }),
+            _ => None,
+        },
         has_unknown_type,
         new_field: match users[0] {
             ElementId::Field(message, ..) => new_field(pools, message, map.or(Some(users[1]))),

@@ -171,6 +171,14 @@ impl Subject {
         self.open_findings().map(|finding| finding.verdict).fold(floor, Verdict::max)
     }
 
+    /// Whether the user probably wants to know what Pulsar's broker does.
+    pub fn asks_broker(&self) -> bool {
+        // Only schemas in Pulsar's registry have fingerprints.
+        self.comparisons.iter().any(|comparison| comparison.fingerprint.is_some())
+            || self.operation != Operation::Test
+            || self.checker != Checker::Advanced
+    }
+
     /// Whether any comparison has a result.
     pub fn is_compared(&self) -> bool {
         self.comparisons.iter().any(|comparison| comparison.verdict != Verdict::Undecided)

@@ -63,7 +63,7 @@ impl TopicCheck<'_> {
         }
         if self.is_first {
             if operation == Operation::Consume {
-                let help = "let a producer register a schema first";
+                let help = "if the topic is still unused, the broker registers this schema instead: check that with `--as register`; otherwise, upload a schema first";
                 collector.push(self.refusal("Topic does not have schema to check", Some(help), None));
             }
             return;
@@ -241,7 +241,13 @@ impl TopicCheck<'_> {
             } else {
                 "keep the types of key and value, or use a new topic"
             };
-            collector.push(self.refusal(&text, Some(help), Some(other)));
+            let mut finding = self.refusal(&text, Some(help), Some(other));
+            if other.components().is_some() {
+                finding.change.proposed = format!(
+                    "the types of key and value changed from {old_key} / {old_value} to {key} / {value}"
+                );
+            }
+            collector.push(finding);
             if existing.is_empty() {
                 return;
             }

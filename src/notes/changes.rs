@@ -203,7 +203,16 @@ impl Change<'_> {
             return None;
         }
         let element = format!("{}.{name}", self.new.name);
-        let message = format!("`{}.{was}` was renamed to `{name}`", self.new.name);
+        let mut message = format!("`{}.{was}` was renamed to `{name}`", self.new.name);
+        let kind_in = |it: &Type<'_>| {
+            let at = it.fields.binary_search_by_key(&number, |field| field.number).ok()?;
+            Some(it.fields[at].kind.name().to_lowercase())
+        };
+        if let (Some(old), Some(new)) = (kind_in(&self.old), kind_in(&self.new))
+            && old != new
+        {
+            message = format!("{message}, and changed from {old} to {new}");
+        }
         let help = "if the meaning changed, too, use a new number: readers cannot tell the two apart";
         let kind = self.choose("FIELD_RENAMED", "ENUM_VALUE_RENAMED");
         Some(Note::new(kind, element, message, help.to_owned()))

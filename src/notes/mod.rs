@@ -144,6 +144,11 @@ impl Note {
         matches!(self.kind, Some("FIELD_NUMBER_REUSED" | "ENUM_VALUE_NUMBER_REUSED"))
     }
 
+    /// Whether it is about all removed fields or values of a type.
+    pub fn is_about_reserving(&self) -> bool {
+        matches!(self.kind, Some("FIELD_NOT_RESERVED" | "ENUM_VALUE_NOT_RESERVED"))
+    }
+
     fn new(kind: &'static str, element: String, message: String, help: String) -> Self {
         Self { kind: Some(kind), element: Some(element), help: Some(help), ..Self::about_run(message) }
     }

@@ -64,9 +64,16 @@ pub(super) fn without_repeats(report: &Report) -> Vec<Vec<Entry<'_>>> {
 /// What two entries have in common if they say the same.
 fn likeness(entry: &Entry<'_>) -> impl Eq + Hash + use<> {
     let place = entry.location().map_or_else(|| entry.input().to_owned(), words::position);
-    let root = entry.subject.root.clone().filter(|_| !matches!(entry.what, What::Error(_)));
+    let Subject { name, root, .. } = entry.subject;
+    let topic = (!matches!(entry.what, What::Error(_)))
+        .then(|| (root.clone(), name.clone().filter(|_| entry.subject.asks_broker())));
     let has = |direction| matches!(entry.what, What::Finding(it) if it.occurrences.iter().any(|it| it.direction == Some(direction)));
-    (place, root, [Direction::Backward, Direction::Forward].map(has), entry.word(), entry.title())
+    let title = match entry.what {
+        // Its wording depends on the history.
+        What::Note(note) if note.reuses_number() => entry.element().to_owned(),
+        _ => entry.title(),
+    };
+    (place, topic, [Direction::Backward, Direction::Forward].map(has), entry.word(), title)
 }
 
 /// The entries of one subject.

@@ -186,7 +186,8 @@ pub(super) fn verdict(subject: &Subject) -> String {
     let problems = problems(subject);
     if !problems.is_empty() {
         let root = root.map_or(String::new(), |root| format!(" in {root}"));
-        return format!("{name}{problems}{root}{scope}");
+        let consumers = consumer_strategy(subject).map_or(String::new(), |text| format!("; {text}"));
+        return format!("{name}{problems}{root}{scope}{consumers}");
     }
     // Avro schemas have summaries of their own.
     let file = if subject.name.as_deref() == Some(".") { ".proto file" } else { "file" };
@@ -211,7 +212,6 @@ pub(super) fn verdict(subject: &Subject) -> String {
 fn upgrade_advice(subject: &Subject) -> Option<&'static str> {
     let has_note = |kind| subject.notes.iter().any(|note| note.kind == Some(kind));
     let is_compared = !subject.comparisons.is_empty();
-    let has_base = subject.compared_with.as_ref().is_some_and(|it| !it.starts_with("nothing"));
     Some(match subject.strategy.parse::<Strategy>().ok()? {
         _ if !subject.findings.is_empty() => {
             return (subject.operation != Operation::Test).then_some("the broker still rejects it");
@@ -228,24 +228,30 @@ fn upgrade_advice(subject: &Subject) -> Option<&'static str> {
         _ if has_note(TYPE_REPLACED) || subject.notes.iter().any(Note::reuses_number) => {
             "some values may be affected"
         }
-        _ if !is_compared && has_base => "there was nothing to compare",
-        _ if subject.ignores_fields => "fields were not compared",
         strategy
-            if is_compared
-                && subject.operation == Operation::Consume
-                && strategy != Strategy::FullTransitive =>
+            if !is_compared && subject.operation == Operation::Test && !strategy.directions().is_empty() =>
         {
-            "consumers are checked as BACKWARD"
+            "there was nothing to compare"
         }
-        _ if !is_compared || subject.reused_version.is_some() || subject.operation == Operation::Consume => {
-            return None;
-        }
+        _ if subject.ignores_fields => "fields were not compared",
+        _ if subject.operation == Operation::Consume => return consumer_strategy(subject),
+        _ if !is_compared || subject.reused_version.is_some() => return None,
         strategy if subject.services > 0 && strategy.directions().len() == 1 => {
             "clients and servers both read, so services need FULL"
         }
         _ if subject.adds_methods => "upgrade in any order, but servers first for new methods",
         strategy => strategy.upgrade_order(),
     })
+}
+
+/// Says so if a consumer is not checked in the directions of the strategy.
+fn consumer_strategy(subject: &Subject) -> Option<&'static str> {
+    let is_other = matches!(
+        subject.strategy.parse(),
+        Ok(Strategy::Forward | Strategy::ForwardTransitive | Strategy::Full)
+    );
+    (is_other && subject.operation == Operation::Consume && !subject.comparisons.is_empty())
+        .then_some("consumers are checked as BACKWARD")
 }
 
 /// How many problems of each kind there are: `3 breaking changes, 1 error`. Empty if there are none.

@@ -35,5 +35,5 @@ fn help(Change { element, existing, proposed, .. }: &Change) -> String {
         _ if are_named => "; if it was only renamed, add the old name to its `aliases`",
         _ => "",
     };
-    format!("keep the type, and add a new field for {proposed}, with a default{alternative}")
+    format!("keep the type, and add a new field of type {proposed}, with a default{alternative}")
 }

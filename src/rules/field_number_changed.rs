@@ -2,7 +2,7 @@
 
 use super::{Change, DeclarationPair, Facts, Impact, Impacts, Rule, fields};
 use crate::schema::element::Aspect;
-use crate::schema::{Field, Message};
+use crate::schema::{ElementId, Field, Message, Pool};
 
 /// The rule.
 pub static RULE: Rule = Rule {
@@ -13,6 +13,7 @@ pub static RULE: Rule = Rule {
     labels: |change| {
         super::labels(&format!("number {}", change.existing), &format!("number {}", change.proposed))
     },
+    clarify,
     impact,
     message,
     help,
@@ -23,6 +24,15 @@ pub static RULE: Rule = Rule {
 pub fn check(written: Option<i32>, reader: &Field) -> Option<Facts> {
     let number = written.filter(|number| *number != reader.number)?;
     Some(Facts::change(number, reader.number))
+}
+
+/// If the type changed, too, or the old number is reserved, this is a new field that cannot go back to that number.
+fn clarify(change: &Change, pools: [&Pool; 2]) -> Option<Change> {
+    let [was, is] = fields(pools, change.declarations)?;
+    let Some(ElementId::Field(message, ..)) = change.declarations[1] else { return None };
+    let is_new = (was.kind, was.repeated) != (is.kind, is.repeated)
+        || pools[1][message].reserved.has_number(was.number);
+    is_new.then(|| Change { was_removed: true, ..change.clone() })
 }
 
 fn impact(pair: &DeclarationPair, impacts: &mut Impacts) -> Impact {
@@ -65,7 +75,7 @@ fn message(change: &Change) -> String {
 
 fn help(change: &Change) -> String {
     if change.was_removed {
-        return format!("use a new name: `{}` belonged to a field that was removed", change.name());
+        return format!("use a new name, and reserve the number and name of the old `{}`", change.name());
     }
     format!(
         "change `{}` back to number {}, or use a new name if it is a new field",

@@ -207,7 +207,9 @@ pub struct Change {
     pub old_name: Option<String>,
     /// If a field or method now uses a different message or enum, the worst difference between the old and the new one.
     pub difference: Option<String>,
-    /// Whether the existing declaration is in an older version, and the latest one no longer has it.
+    /// `request` or `response`, if that is the only type of a method that changed.
+    pub part: Option<&'static str>,
+    /// Whether the existing declaration was removed, and the proposed one only has the same name or number.
     pub was_removed: bool,
     /// Whether one of these two types cannot be found.
     pub has_unknown_type: bool,
@@ -248,7 +250,8 @@ impl Change {
     /// Says that a field or method now uses a different type.
     pub(crate) fn type_message(&self) -> String {
         let Self { element, existing, proposed, .. } = self;
-        format!("`{element}`{} changed from `{existing}` to `{proposed}`", self.was())
+        let part = self.part.map_or(String::new(), |part| format!("the {part} of "));
+        format!("{part}`{element}`{} changed from `{existing}` to `{proposed}`", self.was())
     }
 
     /// Suggests what to do instead of using a different type.

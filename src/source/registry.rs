@@ -34,7 +34,7 @@ pub(super) fn read<'r>(
 ) -> Result<Loaded, InputError> {
     let text = native::to_utf8(bytes);
     let mut versions = parse_versions(&text, label, version).map_err(|why| {
-        InputError::new("unreadable-response", label, format!("not a valid registry response: {why}"))
+        InputError::new("unreadable-response", label, format!("cannot read this registry response: {why}"))
     })?;
     versions.sort_by_key(|(response, _)| response.version.unwrap_or(u64::MAX));
     // Deleted versions may lack their type.

@@ -183,7 +183,10 @@ fn confluent_schema(response: &Response<'_>, label: &str) -> Result<Option<Store
             let file = AvroFile::new(path, bytes_of(text)?);
             Ok(Some(StoredSchema::avro_text(label, response.version, vec![file])))
         }
-        other => Err(format!("{name} has the type {}, not PROTOBUF or AVRO", wording::cut(other))),
+        other => Err(format!(
+            "{name} has the type {}, but only PROTOBUF and AVRO are supported",
+            wording::cut(other)
+        )),
     }
 }
 
@@ -322,7 +325,10 @@ mod tests {
         fails(r#"{"type":5,"data":""}"#, "expected a string");
         fails(r#"{"type":"KEY_VALUE","data":"{}"}"#, "`key` is missing");
         fails(r#"{"type":"KEY_VALUE","data":"x"}"#, "`data` of a KEY_VALUE schema");
-        fails(r#"{"schemaType":"JSON","schema":"{}"}"#, "has the type JSON, not PROTOBUF or AVRO");
+        fails(
+            r#"{"schemaType":"JSON","schema":"{}"}"#,
+            "has the type JSON, but only PROTOBUF and AVRO are supported",
+        );
         fails("", "expected an object with a schema");
         fails(r#"{"type":"AVRO","schema":""} x"#, "expected value");
     }

@@ -271,7 +271,7 @@ fn a_removed_field_cannot_be_kept() {
     s.commit(&[("m.proto", "message M {}")]);
     s.write("repo/m.proto", "message M { optional bytes c = 1; optional bool b = 3; }");
     s.check("repo", &["--strategy=FULL_TRANSITIVE", "--against", "git:HEAD~1.."])
-        .is(1, &["the removed `a`", "use a new name: `b`"]);
+        .is(1, &["the removed `a`", "use a new name, and reserve the number and name of the old `b`"]);
 }
 
 #[test]
@@ -481,4 +481,12 @@ fn in_ci_all_subjects_are_affected() {
     s.commit(&[("rec.proto", &rec("string")), ("protoward.toml", settings)]);
     s.check("repo", &["--affected"]).is(0, &["nothing to check"]);
     s.check_with("repo", &["--affected"], &[("CI", "true")]).is(1, &["TYPE_CHANGED"]);
+}
+
+#[test]
+fn a_field_with_a_new_number_and_type_needs_a_new_name() {
+    let s = Scratch::with_repository();
+    s.commit(&[("m.proto", "message M { optional string note = 5; }")]);
+    s.write("repo/m.proto", "message M { optional int64 note = 10; }");
+    s.check("repo", &[]).is(1, &["use a new name"]).lacks("back to number");
 }

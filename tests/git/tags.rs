@@ -220,3 +220,20 @@ fn a_subject_after_against_gets_advice() {
     s.write("repo/protoward.toml", "subject = [{ name = 'all' }]");
     s.check("repo", &["--against", "git:v1", "all"]).is(2, &["put it before `--against`"]);
 }
+
+#[test]
+fn the_first_release_can_follow_its_advice() {
+    let s = releases(&[("v1.0.0", "int32")]);
+    let build = [("CI", "true"), ("GITLAB_CI", "true"), ("CI_COMMIT_TAG", "v1.0.0")];
+    s.check_with("repo", &["--against", "git:v*"], &build).is(2, &["`git:v1.0.0..v*`"]);
+    s.check_with("repo", &["--against", "git:v1.0.0..v*"], &build).is(0, &["there was nothing to compare"]);
+}
+
+#[test]
+fn undoing_an_unreleased_break_can_be_accepted() {
+    let s = releases(&[("v1", "int32")]);
+    let subjects = "subject = [{ name = 'branch' }, { name = 'all', against = 'git:v*' }]";
+    s.commit(&[("rec.proto", &rec("string")), ("protoward.toml", subjects)]);
+    s.write("repo/rec.proto", &rec("int32"));
+    s.check("repo", &[]).is(1, &["`all` is compatible, so if a change undoes"]);
+}

@@ -228,10 +228,12 @@ impl Job {
             }
         }
         if let Some(first) = subjects.first_mut()
-            && self.name.is_some()
+            && let Some(name) = &self.name
             && proposed.files().is_some_and(|files| files.pool().files.is_empty())
         {
-            let text = "the schemas of this subject were deleted: if nothing uses them any more, also remove it from protoward.toml";
+            let text = format!(
+                "the schemas of `{name}` were deleted: if nothing uses them any more, also remove this subject from protoward.toml"
+            );
             first.notes.push(Note::about_run(text));
         }
         if let (Some(files), Some(first)) = (proposed.files(), subjects.first_mut()) {

@@ -419,6 +419,10 @@ fn write_report(report: &Report, args: &Check, streams: &mut Streams<'_>, termin
     let exit = exit(report);
     let result = render(args.format, report, args.output.style(terminal));
     let mut out = args.output.write(&details, &result, exit, streams);
+    if args.output.verbose {
+        // If stderr is closed, nobody can see the entries.
+        let _ = text::write_accepting_entries(report, streams.stderr);
+    }
     for (format, path) in &args.report {
         let style = terminal.style(args.output.color, false, args.output.quiet);
         let written = output::save(&render(*format, report, style), path, exit, streams);

@@ -8,7 +8,7 @@ use std::io;
 use super::entries::{self, Entry, What};
 use super::{BOLD, CYAN, RED, Style, YELLOW, color_of, words};
 use crate::compare::Contract;
-use crate::history::{Checker, Finding, Operation, Report, Subject, Verdict};
+use crate::history::{Finding, Operation, Report, Subject, Verdict};
 use crate::notes::AVRO_VALUES_AFFECTED;
 use crate::rules::{comparison_limit_exceeded, root_message_changed};
 use crate::wording;
@@ -74,22 +74,28 @@ fn is_unsupported(finding: &Finding) -> bool {
     finding.verdict == Verdict::Undecided && finding.occurrences.iter().all(|it| it.direction.is_some())
 }
 
-/// Whether the user probably wants to know what Pulsar's broker does.
-fn asks_broker(subject: &Subject) -> bool {
-    // Only schemas in Pulsar's registry have fingerprints.
-    subject.comparisons.iter().any(|comparison| comparison.fingerprint.is_some())
-        || subject.operation != Operation::Test
-        || subject.checker != Checker::Advanced
-}
-
 /// How to accept a change, unless a broker would still reject it.
 fn accepting(report: &Report) -> Option<String> {
     let is_break = |it: &Finding| it.verdict == Verdict::Incompatible && it.accepting_entry().is_some();
     let can_accept = |it: &Subject| {
-        it.denied_notes().next().is_some() || (!asks_broker(it) && it.open_findings().any(is_break))
+        it.denied_notes().next().is_some() || (!it.asks_broker() && it.open_findings().any(is_break))
     };
-    let hint = "if a change is intended, accept it in protoward.toml: `-v` prints the entry";
-    report.subjects.iter().any(can_accept).then(|| hint.to_owned())
+    let failed = report.subjects.iter().find(|it| can_accept(it))?;
+    // A branch that undoes a break is incompatible with its base, but not with the releases.
+    let passes = |it: &&Subject| {
+        it.proposed == failed.proposed
+            && it.compared_with.is_none()
+            && it.is_compared()
+            && words::problems(it).is_empty()
+    };
+    let other = report.subjects.iter().filter(|_| failed.compared_with.is_some()).find(passes);
+    let condition = match other.and_then(|it| it.name.as_deref()).map(words::escape_control) {
+        Some(name) => {
+            format!("`{name}` is compatible, so if a change undoes one that was never released, keep it and")
+        }
+        None => "if a change is intended,".to_owned(),
+    };
+    Some(format!("{condition} accept it in protoward.toml: `-v` prints the entry"))
 }
 
 /// Says so if only brokers with the advanced checker reject a producer or consumer.
@@ -106,7 +112,7 @@ fn default_checker(report: &Report) -> Option<String> {
 
 /// What the other contract would change. Users who ask for the result of a broker need that of Pulsar's contract.
 fn wire_contract(report: &Report) -> Option<String> {
-    let subjects = report.subjects.iter().filter(|it| it.contract == Contract::Pulsar && !asks_broker(it));
+    let subjects = report.subjects.iter().filter(|it| it.contract == Contract::Pulsar && !it.asks_broker());
     let findings: Vec<&Finding> = subjects.clone().flat_map(Subject::open_findings).collect();
     let policy = findings.iter().filter(|it| it.is_policy()).count();
     // Without a root message, only the limits for hostile input apply, with either contract.
@@ -188,8 +194,10 @@ pub(super) fn line(entry: &Entry<'_>, style: Style) -> String {
     let difference = finding.and_then(|it| it.change.difference.as_deref());
     let difference = difference.map_or(String::new(), |text| format!(": {}", words::escape_control(text)));
     // One file may be checked against several topics.
-    let Subject { name, root, proposed, .. } = entry.subject;
-    let topic = name.as_ref().filter(|name| root.is_some() && *name != proposed);
+    let Subject { name, proposed, .. } = entry.subject;
+    let topic = name.as_ref().filter(|name| {
+        entry.subject.asks_broker() && *name != proposed && reason.is_empty() && finding.is_some()
+    });
     let topic = topic.map_or(String::new(), |name| format!(" (subject `{}`)", words::escape_control(name)));
     format!("{position}: {word}: {}{difference}{component}{topic}{reason}", entry.title())
 }
@@ -232,14 +240,13 @@ pub fn write_errors(report: &Report, style: Style, out: &mut dyn io::Write) -> i
     report.errors().into_iter().try_for_each(|error| write_error(error, style, out))
 }
 
-/// Writes what was read, the work of each comparison, and how to accept each finding.
+/// Writes what was read, and the result and work of each comparison.
 ///
 /// # Errors
 ///
 /// If `out` cannot be written.
 pub fn write_details(report: &Report, out: &mut dyn io::Write) -> io::Result<()> {
     write_log(&report.log, out)?;
-    let mut seen = HashSet::new();
     for subject in &report.subjects {
         for comparison in &subject.comparisons {
             let existing = words::version(&comparison.existing);
@@ -253,17 +260,29 @@ pub fn write_details(report: &Report, out: &mut dyn io::Write) -> io::Result<()>
             };
             writeln!(out, "compared with {existing}{component}, {}: {result}", comparison.direction.name())?;
         }
+    }
+    Ok(())
+}
+
+/// Writes the entries for `protoward.toml` that accept the findings and denied notes.
+///
+/// # Errors
+///
+/// If `out` cannot be written.
+pub fn write_accepting_entries(report: &Report, out: &mut dyn io::Write) -> io::Result<()> {
+    let mut seen = HashSet::new();
+    for subject in &report.subjects {
         let findings = subject.open_findings().filter_map(|it| Some((&it.element, it.accepting_entry()?)));
         let notes = subject.denied_notes().filter_map(|it| it.element.as_ref().zip(it.accepting_entry()));
         for (element, entry) in findings.chain(notes).filter(|(_, entry)| seen.insert(entry.clone())) {
             let element = words::escape_control(element);
-            writeln!(out, "to accept the change to `{element}`, add this to protoward.toml:\n\n{entry}")?;
+            write!(out, "\nto accept the change to `{element}`, add this to protoward.toml:\n\n{entry}")?;
             if let (Some(name), [_, _, ..]) =
                 (subject.name.as_ref().filter(|name| **name != subject.proposed), &report.subjects[..])
             {
                 writeln!(
                     out,
-                    "# Or only for `{}`: as [[subject.allow]], below that subject.\n",
+                    "# Or only for `{}`: as [[subject.allow]], below that subject.",
                     words::escape_control(name)
                 )?;
             }

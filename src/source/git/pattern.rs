@@ -60,7 +60,7 @@ pub(super) fn find(
     if let Some(first) = first.as_ref().filter(|_| own.is_none() || !tags.is_empty()) {
         commit(repository, arg, first.tag)?;
     }
-    let Some(latest) = tags.last() else { return Err(no_tag(repository, arg, own.is_some())?) };
+    let Some(latest) = tags.last() else { return Err(no_tag(repository, arg, own.as_ref())?) };
     if let Some(revision) = checked.filter(|_| own.is_none()) {
         notes.extend(distance_note(repository, latest.name, or_head(revision))?);
     }
@@ -138,7 +138,7 @@ fn distance_note(repository: &Repository, tag: &str, revision: &str) -> Result<O
     };
     Ok(if is_listed(repository, tag, "--points-at", revision)? && !is_edited() {
         Some(format!(
-            "no commit follows `{tag}`; to check that release itself, name it: `protoward check git:{tag}`"
+            "this commit is `{tag}`, so it is compared with itself; to compare it with earlier releases, run `protoward check git:{tag}`"
         ))
     } else if !repository.is_shallow()? && is_listed(repository, tag, "--no-merged", revision)? {
         Some(format!(
@@ -182,7 +182,12 @@ fn releases<'t>(
 }
 
 /// The error for a pattern that matches no tag.
-fn no_tag(repository: &Repository, arg: &GitArg<'_>, is_tag_checked: bool) -> Result<InputError, InputError> {
+fn no_tag(
+    repository: &Repository,
+    arg: &GitArg<'_>,
+    checked: Option<&CheckedTag<'_>>,
+) -> Result<InputError, InputError> {
+    let is_tag_checked = checked.is_some();
     let earlier = if is_tag_checked { "earlier " } else { "" };
     let error = InputError::new(
         "missing-ref",
@@ -199,14 +204,18 @@ fn no_tag(repository: &Repository, arg: &GitArg<'_>, is_tag_checked: bool) -> Re
     {
         return Ok(error.help(format!("did you mean `git:{prefix}/{}`?", arg.revision)));
     }
-    let mut help = match main_remote(repository)? {
+    let fetch = match main_remote(repository)? {
         Some(remote) => format!("fetch the tags of `{remote}` with `{}`", fetch_tags(repository, &remote)?),
         None => "list the tags with `git tag`".to_owned(),
     };
-    help.push_str(if is_tag_checked {
-        "; or widen the pattern; if this release may break anything, start at its tag: `git:v2.0.0..v*`"
-    } else {
-        "; until there is a release, leave out the pattern, so that the default branch is used"
-    });
-    Ok(error.help(help))
+    let otherwise = match checked {
+        Some(CheckedTag { name, .. }) => format!(
+            "or widen the pattern; if this is the first release, or one that may break anything, start at it: `git:{name}..{}`",
+            arg.revision
+        ),
+        None => {
+            "until there is a release, leave out the pattern, so that the default branch is used".to_owned()
+        }
+    };
+    Ok(error.help(format!("{fetch}; {otherwise}")))
 }
