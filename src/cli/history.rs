@@ -120,9 +120,7 @@ impl History {
             let found = notes::of_topic(&pair[1], &pair[..1], &BTreeSet::new(), strategy.readers());
             let found = found.iter().filter(|note| note.kind == Some(notes::AVRO_VALUES_AFFECTED));
             let version = version_name(&pair[1].label, pair[1].version);
-            self.notes.extend(found.map(|note| {
-                format!("{version} affects values, even if it breaks no rule: {}", note.message)
-            }));
+            self.notes.extend(found.map(|note| format!("{version} affects values: {}", note.message)));
         }
     }
 

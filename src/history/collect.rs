@@ -230,7 +230,8 @@ impl Subject {
         if fields.is_empty() {
             return;
         }
-        let mut highest: HashMap<&str, i32> = fields.iter().map(|(message, _)| (*message, 0)).collect();
+        let names = fields.iter().flat_map(|(message, field)| [*message, &*field.old_message]);
+        let mut highest: HashMap<String, i32> = names.map(|name| (name.to_owned(), 0)).collect();
         for pool in versions {
             for message in &pool.messages {
                 if let (Some(highest), Some(last)) = (highest.get_mut(&*message.name), message.fields.last())
@@ -240,7 +241,8 @@ impl Subject {
             }
         }
         for (message, field) in fields {
-            field.number = field.number.max(next_number(highest[message]).unwrap_or_default());
+            let used = highest[message].max(highest[&field.old_message]);
+            field.number = field.number.max(next_number(used).unwrap_or_default());
         }
     }
 }

@@ -196,5 +196,5 @@ fn new_field([existing, proposed]: [&Pool; 2], old: MessageId, field: Option<Ele
         false => "",
     };
     let declared = format!("{label}{}", proposed.type_name(is.file, field));
-    Some(NewField { name: field.name.to_string(), declared, number })
+    Some(NewField { name: field.name.to_string(), declared, old_message: was.name.to_string(), number })
 }

@@ -68,6 +68,8 @@ pub fn check(
         });
     }
     let mut subject = collector.finish();
+    subject.has_other_text = subject.comparisons.iter().all(|it| it.identical)
+        && compared.last().and_then(|latest| latest.files()).is_some_and(|old| old.has_other_text(files));
     if let (Some(matches), Some(latest)) = (&matches, compared.last()) {
         mark_released(latest, pool, matches, &mut subject.findings);
         mark_copied_services(latest, pool, matches, &mut subject.findings);
@@ -224,7 +226,6 @@ pub(super) fn compare(
     collector.subject.adds_methods |= adds_methods(existing, proposed);
     let are_large = matches.starts.len() > 1_000;
     let is_identical = existing.is_identical(proposed);
-    collector.subject.has_other_text |= is_identical && existing.has_other_text(proposed);
     let mut readings = match *strategy.directions() {
         _ if is_identical => strategy.directions().iter().map(|_| Reading::default()).collect(),
         [one, other] => <[_; 2]>::from(parallel::join(are_large, || read(one), || read(other))).into(),

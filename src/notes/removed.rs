@@ -52,7 +52,10 @@ pub(super) fn notes(existing: &FileSet, proposed: &FileSet, matches: &Matches) -
                 ),
             ),
             None => (
-                copy.unwrap_or_default(),
+                copy.or_else(|| {
+                    file.is_none().then(|| format!(" together with `{}`", old[message.file].name))
+                })
+                .unwrap_or_default(),
                 "keep it as long as stored data or other programs use it".to_owned(),
             ),
         };

@@ -160,7 +160,7 @@ impl<'a> Entry<'a> {
     /// What to do about it.
     pub(super) fn help(&self) -> Option<String> {
         let help = match self.what {
-            What::Finding(finding) => finding.help(),
+            What::Finding(finding) => finding.help().filter(|_| finding.allowed.is_none()),
             What::Error(error) => error.help.clone(),
             What::Note(note) => note.help.clone(),
         };

@@ -13,7 +13,7 @@ use crate::rules::{Impact, root_message_changed};
 pub(super) fn lines(finding: &Finding) -> Vec<(&'static str, String)> {
     if finding.is_policy() {
         let text = if finding.rule == Some(&root_message_changed::RULE) {
-            "any fields that both messages have are compatible, but Pulsar's contract rejects the change"
+            "the fields that both messages share are compatible, but Pulsar's contract rejects the change"
         } else {
             "no value is affected, but Pulsar's contract rejects the change"
         };

@@ -75,10 +75,13 @@ fn message(change: &Change) -> String {
 
 fn help(change: &Change) -> String {
     if change.was_removed {
-        return format!("use a new name, and reserve the number and name of the old `{}`", change.name());
+        return format!(
+            "use a new name and an unused number, and reserve the number and name of the old `{}`",
+            change.name()
+        );
     }
     format!(
-        "change `{}` back to number {}, or use a new name if it is a new field",
+        "change `{}` back to number {}; if it is a new field, give it a new name and an unused number",
         change.name(),
         change.existing
     )

@@ -228,6 +228,8 @@ pub struct NewField {
     pub name: String,
     /// Its label and type as in a source, such as `repeated string`.
     pub declared: String,
+    /// The full name of the message in the existing schema.
+    pub old_message: String,
     /// A free number.
     pub number: i32,
 }
@@ -286,14 +288,14 @@ impl Change {
                     "reserve the number of the removed `{old}`, and give `{name}` a new one, for example {number}"
                 )
             }
-            (None, Some(NewField { name, declared, number })) if self.was_removed => {
+            (None, Some(NewField { name, declared, number, .. })) if self.was_removed => {
                 format!("use a new name and number, for example `{declared} {name}{suffix} = {number};`")
             }
             (Some(old), Some(NewField { name, number, .. })) => {
                 format!("keep `{old}`, and give `{name}` a new number, for example {number}")
             }
             (Some(old), None) => format!("keep `{old}`, and give `{}` a new number", self.name()),
-            (None, Some(NewField { name, declared, number })) => {
+            (None, Some(NewField { name, declared, number, .. })) => {
                 format!(
                     "keep `{name}`, and add a new field, for example `{declared} {name}{suffix} = {number};`"
                 )

@@ -15,7 +15,7 @@ use super::source_info::SourceInfo;
 use crate::proto::{Lines, Outline, Span};
 use crate::schema::element::DescriptorPath;
 use crate::schema::{ElementId, File, FileId, LinkError, MessageId, Pool};
-use crate::wording;
+use crate::{parallel, wording};
 
 /// Linked files.
 #[derive(Debug)]
@@ -58,8 +58,6 @@ pub(super) enum SourceMap {
 pub(super) struct SourceText {
     /// The path as shown to the user.
     pub(super) path: Box<str>,
-    /// The hash of the text, once it has been read.
-    pub(super) hash: u64,
     /// The text, unless it can be read from disk again.
     bytes: Option<Box<[u8]>>,
     /// Where to read it, unless that is `path`.
@@ -166,7 +164,14 @@ impl FileSet {
         else {
             return false;
         };
-        old.iter().any(|(name, was)| new.get(name).is_some_and(|is| is.hash != was.hash))
+        let pairs = old.iter().filter_map(|(name, was)| Some([was, new.get(name)?])).collect();
+        let differs = |pair: [&SourceText; 2]| {
+            let [was, is] = pair.map(SourceText::read);
+            // Git may convert line endings.
+            was != is
+                && !was.iter().filter(|byte| **byte != b'\r').eq(is.iter().filter(|byte| **byte != b'\r'))
+        };
+        parallel::map(pairs, 64, differs).contains(&true)
     }
 
     /// The files that cannot be compared.
@@ -332,13 +337,7 @@ impl SourceMap {
 
 impl SourceText {
     pub(super) fn new(path: String, bytes: Option<Vec<u8>>) -> Self {
-        Self {
-            path: path.into(),
-            hash: 0,
-            bytes: bytes.map(Into::into),
-            on_disk: None,
-            parsed: OnceLock::new(),
-        }
+        Self { path: path.into(), bytes: bytes.map(Into::into), on_disk: None, parsed: OnceLock::new() }
     }
 
     /// The text of a file in a commit that is the same on disk.

@@ -4,10 +4,8 @@
 
 use std::borrow::Cow;
 use std::collections::VecDeque;
-use std::hash::BuildHasher as _;
 use std::sync::Arc;
 
-use foldhash::fast::FixedState;
 use foldhash::{HashMap, HashMapExt, HashSet, HashSetExt};
 
 use super::error::{Location, MAX_ERRORS};
@@ -108,7 +106,6 @@ struct ParsedFile {
     imports: Vec<Span>,
     errors: Vec<InputError>,
     size: usize,
-    hash: u64,
     declared: usize,
 }
 
@@ -219,10 +216,7 @@ impl Loader<'_, '_> {
             return Err(too_many(self.input));
         }
         let Unread { name, text, place, .. } = file;
-        if let Some(mut text) = text {
-            text.hash = parsed.hash;
-            self.texts.insert(Arc::clone(&name), text);
-        }
+        self.texts.extend(text.map(|text| (Arc::clone(&name), text)));
         if !parsed.errors.is_empty() {
             let mut errors = parsed.errors;
             if self.errors.len() >= MAX_ERRORS {
@@ -335,7 +329,6 @@ fn parse(file: &Unread, max_size: MaxSize, input: &str) -> Result<ParsedFile, In
         imports: parsed.imports,
         errors: syntax_errors(&parsed.errors, &bytes, text.map_or(name, |text| &text.path), input),
         size: bytes.len(),
-        hash: FixedState::default().hash_one(&bytes),
         declared: parsed.declared,
     })
 }

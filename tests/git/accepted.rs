@@ -57,3 +57,14 @@ fn an_old_entry_is_not_a_typo_for_another_field() {
     s.write("repo/protoward.toml", &entry("notes"));
     s.check("repo", &[]).is(1, &["did you mean `acme.orders.v1.Order.note`?"]);
 }
+
+#[test]
+fn an_entry_for_one_subject_is_suggested_only_if_it_is_enough() {
+    let s = releases(&[("v1", "int32")]);
+    s.write("repo/rec.proto", &rec("int64"));
+    for (strategy, hints) in [("FULL", 0), ("BACKWARD", 1)] {
+        let subjects = format!("subject = [{{ name = 'a' }}, {{ name = 'b', strategy = '{strategy}' }}]");
+        s.write("repo/protoward.toml", &format!("contract = 'wire'\n{subjects}"));
+        assert_eq!(s.check("repo", &["-v"]).is(1, &["[[allow]]"]).text.matches("Or only for").count(), hints);
+    }
+}

@@ -270,8 +270,13 @@ fn a_removed_field_cannot_be_kept() {
     s.commit(&[("m.proto", "message M { optional bool a = 1; optional bool b = 2; }")]);
     s.commit(&[("m.proto", "message M {}")]);
     s.write("repo/m.proto", "message M { optional bytes c = 1; optional bool b = 3; }");
-    s.check("repo", &["--strategy=FULL_TRANSITIVE", "--against", "git:HEAD~1.."])
-        .is(1, &["the removed `a`", "use a new name, and reserve the number and name of the old `b`"]);
+    s.check("repo", &["--strategy=FULL_TRANSITIVE", "--against", "git:HEAD~1.."]).is(
+        1,
+        &[
+            "the removed `a`",
+            "use a new name and an unused number, and reserve the number and name of the old `b`",
+        ],
+    );
 }
 
 #[test]

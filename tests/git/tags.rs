@@ -237,3 +237,15 @@ fn undoing_an_unreleased_break_can_be_accepted() {
     s.write("repo/rec.proto", &rec("int32"));
     s.check("repo", &[]).is(1, &["`all` is compatible, so if a change undoes"]);
 }
+
+#[test]
+fn a_suggested_number_was_not_used_before_the_message_was_renamed() {
+    let s = Scratch::with_repository();
+    for (tag, more) in [("v1", "optional bool b = 2;"), ("v2", "")] {
+        s.commit(&[("m.proto", &format!("message Old {{ optional int32 a = 1; {more} }}"))]);
+        s.git("repo", &["tag", tag]);
+    }
+    s.write("repo/m.proto", "message New { optional string a = 1; }");
+    s.check("repo", &["m.proto", "--against", "git:v*", "--root", "New", "--contract", "wire"])
+        .is(1, &["a_text = 3;"]);
+}

@@ -93,8 +93,10 @@ impl Job {
             [] => configured.collect(),
             paths => paths.to_vec(),
         };
-        let operation = args.operation.or(settings.operation);
-        let checker = args.checker.or(settings.checker);
+        // Settings that imitate the broker give way to `--contract wire`.
+        let is_pulsar = args.contract != Some(Contract::Wire);
+        let operation = args.operation.or(settings.operation.filter(|_| is_pulsar));
+        let checker = args.checker.or(settings.checker.filter(|_| is_pulsar));
         let strategy = settings.strategy.unwrap_or(Strategy::Full).name();
         Self {
             name: None,
@@ -179,12 +181,12 @@ impl Job {
         if self.root.is_empty() || histories.iter().any(|history| !history.errors.is_empty()) {
             return Ok(());
         }
-        let option = match &self.name {
-            Some(name) => format!("`root` of subject `{name}`"),
-            None => "--root".to_owned(),
-        };
         let existing = histories.iter().flat_map(|history| &history.versions);
-        refuse_useless_root(&option, proposed.iter().chain(existing))
+        let Some(name) = &self.name else {
+            return refuse_useless_root("--root", proposed.iter().chain(existing));
+        };
+        refuse_useless_root(&format!("a root for subject `{name}`"), proposed.iter().chain(existing))
+            .map_err(|error| format!("{error}; remove `root`, or name the subjects that `--root` is for"))
     }
 
     /// Returns an error for an unknown strategy if there is no schema whose check could report it.
@@ -366,14 +368,14 @@ impl Job {
 
     fn nothing_to_compare_with(&self) -> InputError {
         let history = self.against.join(" ");
-        InputError::new("empty-history", &history, "there is no version to compare with").help(
-            match self.contract {
-                Contract::Pulsar => "if this is the first version, a registry accepts it: `--as register`",
-                Contract::Wire => {
-                    "if this is the first version, register it, or add it to the history as version 1"
-                }
-            },
-        )
+        let register = match self.contract {
+            Contract::Pulsar => "; Pulsar's registry accepts it: `--as register`",
+            Contract::Wire => "",
+        };
+        let help = format!(
+            "if this is the first version, leave out the history until it has one, so that git is used{register}"
+        );
+        InputError::new("empty-history", &history, "there is no version to compare with").help(help)
     }
 
     /// The versions that the strategy compares.

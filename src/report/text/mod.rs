@@ -2,7 +2,7 @@
 
 mod diagnostic;
 
-use std::collections::{BTreeMap, HashSet};
+use std::collections::{BTreeMap, HashMap};
 use std::io;
 
 use super::entries::{self, Entry, What};
@@ -86,7 +86,9 @@ fn accepting(report: &Report) -> Option<String> {
         it.proposed == failed.proposed
             && it.compared_with.is_none()
             && it.is_compared()
-            && words::problems(it).is_empty()
+            && it.findings.is_empty()
+            && it.errors.is_empty()
+            && !it.notes.iter().any(|note| note.is_denied || note.is_accepted)
     };
     let other = report.subjects.iter().filter(|_| failed.compared_with.is_some()).find(passes);
     let condition = match other.and_then(|it| it.name.as_deref()).map(words::escape_control) {
@@ -270,22 +272,26 @@ pub fn write_details(report: &Report, out: &mut dyn io::Write) -> io::Result<()>
 ///
 /// If `out` cannot be written.
 pub fn write_accepting_entries(report: &Report, out: &mut dyn io::Write) -> io::Result<()> {
-    let mut seen = HashSet::new();
+    let mut entries: Vec<(&String, String)> = Vec::new();
+    let mut subjects: HashMap<String, Vec<&Subject>> = HashMap::new();
     for subject in &report.subjects {
         let findings = subject.open_findings().filter_map(|it| Some((&it.element, it.accepting_entry()?)));
         let notes = subject.denied_notes().filter_map(|it| it.element.as_ref().zip(it.accepting_entry()));
-        for (element, entry) in findings.chain(notes).filter(|(_, entry)| seen.insert(entry.clone())) {
-            let element = words::escape_control(element);
-            write!(out, "\nto accept the change to `{element}`, add this to protoward.toml:\n\n{entry}")?;
-            if let (Some(name), [_, _, ..]) =
-                (subject.name.as_ref().filter(|name| **name != subject.proposed), &report.subjects[..])
-            {
-                writeln!(
-                    out,
-                    "# Or only for `{}`: as [[subject.allow]], below that subject.",
-                    words::escape_control(name)
-                )?;
-            }
+        for (element, entry) in findings.chain(notes) {
+            let known = subjects.entry(entry.clone()).or_default();
+            entries.extend(known.is_empty().then_some((element, entry)));
+            known.push(subject);
+        }
+    }
+    for (element, entry) in entries {
+        let element = words::escape_control(element);
+        write!(out, "\nto accept the change to `{element}`, add this to protoward.toml:\n\n{entry}")?;
+        if let ([Subject { name: Some(name), proposed, .. }], [_, _, ..]) =
+            (&subjects[&entry][..], &report.subjects[..])
+            && name != proposed
+        {
+            let name = words::escape_control(name);
+            writeln!(out, "# Or only for `{name}`: as [[subject.allow]], below that subject.")?;
         }
     }
     Ok(())
