@@ -353,7 +353,7 @@ pub(super) struct HistoryArgs {
 pub(super) struct Inputs {
     /// Search this directory for imports first.
     ///
-    /// Imports from the same repository are found without this option. Use it for files from elsewhere. Can be repeated.
+    /// Imports from the same repository are found without this option. Use it for files from elsewhere, and for those that a registry response imports but does not contain. Can be repeated.
     #[arg(short = 'I', long, value_name = "DIR", value_hint = ValueHint::DirPath)]
     pub(super) proto_path: Vec<PathBuf>,
 

@@ -147,7 +147,12 @@ impl TopicCheck<'_> {
         if let Some(known) = known {
             collector.subject.reused_version = known.version;
             let version = known.version.map_or(String::new(), |version| format!(" as version {version}"));
-            let text = format!("already registered{version}: {}", readable(&known.label));
+            let ignored = if is_avro {
+                "; changes to `doc`, `aliases` or the default of an enum are not stored"
+            } else {
+                ""
+            };
+            let text = format!("already registered{version}: {}{ignored}", readable(&known.label));
             collector.subject.notes.push(Note::about_run(text));
             return true;
         }

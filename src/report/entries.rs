@@ -132,6 +132,11 @@ impl<'a> Entry<'a> {
         })
     }
 
+    /// Whether it is a note that belongs to no file.
+    pub(super) fn is_about_run(&self) -> bool {
+        matches!(self.what, What::Note(Note { element: None, location: None, .. }))
+    }
+
     /// Why a finding is accepted.
     pub(super) fn accepted(&self) -> Option<String> {
         match self.what {

@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 use std::io;
 
-use super::entries::{self, Entry, Level, What};
+use super::entries::{self, Entry, Level};
 use super::words;
 use crate::history::Report;
 use crate::rules::cut;
@@ -62,9 +62,7 @@ fn name(level: Level) -> &'static str {
 fn command(entry: &Entry<'_>) -> String {
     let mut out = format!("::{} ", name(entry.level));
     // Writing to a string cannot fail.
-    let is_about_run =
-        matches!(entry.what, What::Note(note) if note.element.is_none() && note.location.is_none());
-    if let Some(path) = entry.path().filter(|_| !is_about_run) {
+    if let Some(path) = entry.path().filter(|_| !entry.is_about_run()) {
         let _ = write!(out, "file={},", property(&words::escape_control(&path)));
     }
     if let Some(at) = entry.file_location() {

@@ -27,12 +27,9 @@ fn message(Change { element, existing, proposed, .. }: &Change) -> String {
 
 fn help(change: &Change) -> String {
     let help = match (&*change.existing, &*change.proposed) {
-        (UNION_MEMBER, _) | (_, UNION_MEMBER) => {
-            "keep all members, and upgrade readers before writers use a new one; a renamed record needs `aliases`"
-        }
-        (_, "absent") => {
-            "keep the symbol, or let readers use the enum's `default` instead, and accept the note about that"
-        }
+        (UNION_MEMBER, _) => "keep it as long as old data contains it; a renamed record needs `aliases`",
+        (_, UNION_MEMBER) => "upgrade readers before writers use it, and use BACKWARD",
+        (_, "absent") => "keep the symbol, or give the enum a `default`, which readers then see instead",
         ("absent", _) => "give the enum a `default` first, and add the symbol in a later version",
         _ => "keep the type, and add a new field with a default",
     };

@@ -79,7 +79,7 @@ fn patterns_skip_pre_releases_and_can_start_at_a_tag() {
     }
     s.write("repo/rec.proto", &rec("int32"));
     let check = |against| s.check("repo", &["--strategy=FULL_TRANSITIVE", "--against", against]);
-    check("git:v*").is(1, &["from bool", "pre-release `v1.11-rc1`"]);
+    check("git:v*").is(1, &["from bool", "name `git:v1.11-rc1`"]);
     check("git:v1.10..v*").is(0, &["compared with v1.10"]);
     check("git:v*-rc*").is(1, &["from string"]);
     check("git:v1.11-rc1..v*").is(1, &["from string"]);

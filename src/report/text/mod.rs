@@ -184,7 +184,11 @@ pub(super) fn line(entry: &Entry<'_>, style: Style) -> String {
     let finding = if let What::Finding(finding) = entry.what { Some(finding) } else { None };
     let component = finding.and_then(|it| it.component).map_or(String::new(), |it| format!(" (in the {it})"));
     let location = entry.location().or_else(|| finding?.deleted());
-    let position = location.map_or_else(|| words::input(entry.input()), words::position);
+    let position = match location {
+        Some(location) => words::position(location) + ": ",
+        None if entry.is_about_run() => String::new(),
+        None => words::input(entry.input()) + ": ",
+    };
     let rule = entry.rule().map_or(String::new(), |rule| format!("[{rule}]"));
     let reason = entry.accepted().map_or(String::new(), |reason| format!(" ({reason})"));
     let color = match entry.level {
@@ -201,7 +205,7 @@ pub(super) fn line(entry: &Entry<'_>, style: Style) -> String {
         entry.subject.asks_broker() && *name != proposed && reason.is_empty() && finding.is_some()
     });
     let topic = topic.map_or(String::new(), |name| format!(" (subject `{}`)", words::escape_control(name)));
-    format!("{position}: {word}: {}{difference}{component}{topic}{reason}", entry.title())
+    format!("{position}{word}: {}{difference}{component}{topic}{reason}", entry.title())
 }
 
 fn write_verdict(subject: &Subject, style: Style, out: &mut dyn io::Write) -> io::Result<()> {

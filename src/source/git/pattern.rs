@@ -138,7 +138,7 @@ fn distance_note(repository: &Repository, tag: &str, revision: &str) -> Result<O
     };
     Ok(if is_listed(repository, tag, "--points-at", revision)? && !is_edited() {
         Some(format!(
-            "this commit is `{tag}`, so it is compared with itself; to compare it with earlier releases, run `protoward check git:{tag}`"
+            "this commit is `{tag}`, which counts as the latest release; to compare it with only earlier ones, run `protoward check git:{tag}`"
         ))
     } else if !repository.is_shallow()? && is_listed(repository, tag, "--no-merged", revision)? {
         Some(format!(
@@ -174,7 +174,9 @@ fn releases<'t>(
     tags.retain(|tag| first.is_none_or(|first| tag.release.as_ref().is_some_and(|it| it.is_at_least(first))));
     if tags.iter().any(|tag| tag.release.is_some() && !tag.is_prerelease()) {
         if let Some(Tag { name, .. }) = tags.last().filter(|tag| current.is_none() && tag.is_prerelease()) {
-            notes.push(format!("the pre-release `{name}` is skipped: to include it, add `git:{name}`"));
+            notes.push(format!(
+                "patterns skip pre-releases, so `{name}` counts only if you also name `git:{name}`"
+            ));
         }
         tags.retain(|tag| !tag.is_prerelease() || tag.release.as_ref() == first);
     }
