@@ -7,8 +7,7 @@ use std::path::Path;
 
 use foldhash::{HashMap, HashMapExt, HashSet, HashSetExt};
 
-use super::Violation;
-use crate::rules::{Facts, comparison_limit_exceeded};
+use super::PackageHistory;
 use crate::schema::{
     ElementId, EnumId, File, FileId, MessageId, Method, Pool, ServiceId, is_short_for, simple_name,
 };
@@ -49,8 +48,8 @@ pub struct Matches {
     pub enums: Vec<[EnumId; 2]>,
     /// Existing services, each with its counterpart if it has one.
     pub services: Vec<(ServiceId, Option<ServiceId>)>,
-    /// Set if some declarations were not matched, because too many have similar names.
-    pub exceeded: Option<Violation>,
+    /// Whether some declarations were not matched, because too many have similar names.
+    pub is_incomplete: bool,
 }
 
 impl Matches {
@@ -63,12 +62,12 @@ impl Matches {
 
     /// Matches messages by full name and file, then by full name, then by the longest common end of the full name: a renamed
     /// package or a moved message must not hide a change. Messages that both sides only import are left out.
-    pub fn new(existing: &FileSet, proposed: &FileSet) -> Self {
+    pub fn new(existing: &FileSet, proposed: &FileSet, history: &PackageHistory) -> Self {
         let sides = [existing, proposed].map(|files| Side::new(files, existing));
         let (old_pool, new_pool) = (&**existing.pool(), &**proposed.pool());
         let (old, new) = (sides[0].messages(), sides[1].messages());
         let mut budget = Budget::default();
-        let mut pairs = match_names(&old, &new, &mut budget);
+        let mut pairs = match_names(&old, &new, history, &mut budget);
         remove_unrelated([old_pool, new_pool], &mut pairs);
         let mut is_matched = vec![false; old_pool.messages.len()];
         for (old, _) in &pairs {
@@ -78,15 +77,16 @@ impl Matches {
         let removed = old
             .iter()
             .filter(|it| it.is_own && !is_matched[it.id as usize] && is_removed(it, &names, proposed));
-        let removed = removed.filter(|_| budget.exceeded.is_none()).map(|it| MessageId(it.id)).collect();
-        let services = match_services(&sides, &mut budget);
-        let enums = match_names(&sides[0].enums(), &sides[1].enums(), &mut budget);
+        let removed = removed.filter(|_| !budget.is_exceeded).map(|it| MessageId(it.id)).collect();
+        let services = match_services(&sides, history, &mut budget);
+        let enums = match_names(&sides[0].enums(), &sides[1].enums(), history, &mut budget);
         let enums = enums.into_iter().map(|(old, new)| [EnumId(old), EnumId(new)]).collect();
         let start =
             |(old, new): &(u32, u32)| Start { pair: [MessageId(*old), MessageId(*new)], replaced: None };
         let mut starts: Vec<Start> = pairs.iter().map(start).collect();
         add_methods([old_pool, new_pool], &services, &mut starts);
-        let found = Self { starts, removed, renamed: None, enums, services, exceeded: budget.exceeded };
+        let found =
+            Self { starts, removed, renamed: None, enums, services, is_incomplete: budget.is_exceeded };
         if found.have_nothing_in_common() {
             Self { renamed: renamed_message([existing, proposed]), ..found }
         } else {
@@ -117,7 +117,7 @@ fn renamed_message(sides: [&FileSet; 2]) -> Option<Start> {
 #[derive(Default)]
 struct Budget {
     used: usize,
-    exceeded: Option<Violation>,
+    is_exceeded: bool,
 }
 
 impl Budget {
@@ -132,9 +132,7 @@ impl Budget {
             self.used = used;
             old
         } else {
-            let facts = Facts::Limit { work: used as u64, limit: MAX_CANDIDATES as u64 };
-            self.exceeded =
-                Some(Violation::new(&comparison_limit_exceeded::RULE, old[0].name.to_owned(), facts));
+            self.is_exceeded = true;
             &[]
         };
         old.iter().flat_map(move |old| new.iter().map(move |new| (*old, *new)))
@@ -230,7 +228,12 @@ impl<'p> Named<'p> {
 }
 
 /// Returns pairs of an old and a new id. Declarations that both sides only import are left out.
-fn match_names<'p>(old: &[Named<'p>], new: &[Named<'p>], budget: &mut Budget) -> Vec<(u32, u32)> {
+fn match_names<'p>(
+    old: &[Named<'p>],
+    new: &[Named<'p>],
+    history: &PackageHistory,
+    budget: &mut Budget,
+) -> Vec<(u32, u32)> {
     let mut pairs = Vec::with_capacity(new.len());
     let packages = LazyCell::new(|| {
         let skipped = files(new).filter(|file| file[0].is_skipped);
@@ -252,7 +255,7 @@ fn match_names<'p>(old: &[Named<'p>], new: &[Named<'p>], budget: &mut Budget) ->
         }
     }
     for [old, new] in by_end.into_values().filter(|[old, new]| !old.is_empty() && !new.is_empty()) {
-        match_similar(&old, &new, &packages, &mut pairs, budget);
+        match_similar(&old, &new, &packages, history, &mut pairs, budget);
     }
     pairs.sort_unstable_by_key(|(_, new)| *new);
     pairs
@@ -303,7 +306,8 @@ fn match_copies<'n, 'p>(
         found.and_then(|old| by_file.remove(old.path())).is_none()
     });
     old.retain(|it| by_file.contains_key(it.path()));
-    let mut candidates: Vec<_> = budget.pairs(&old, &new).filter(|(old, new)| new.is_relevant(old)).collect();
+    let mut candidates = moved_together(&old, &new).unwrap_or_else(|| budget.pairs(&old, &new).collect());
+    candidates.retain(|(old, new)| new.is_relevant(old));
     candidates.sort_by_cached_key(|(old, new)| {
         (old.is_test() != new.is_test(), Reverse(shared_parts(Path::new(old.path()), Path::new(new.path()))))
     });
@@ -322,18 +326,32 @@ fn match_copies<'n, 'p>(
     [old, new]
 }
 
+/// Pairs many copies quickly, if each one kept the name of its file and directory, and no two have the same.
+fn moved_together<'n, 'p>(
+    old: &[&'n Named<'p>],
+    new: &[&'n Named<'p>],
+) -> Option<Vec<(&'n Named<'p>, &'n Named<'p>)>> {
+    (old.len() > 30 && old.len() == new.len()).then_some(())?;
+    let end = |it: &Named<'p>| it.path().rsplit('/').take(2).collect::<Vec<_>>();
+    let mut by_end: HashMap<_, _> = old.iter().map(|it| (end(it), *it)).collect();
+    new.iter().map(|it| Some((by_end.remove(&end(it))?, *it))).collect()
+}
+
 /// Matches names that have the same last part, the most similar ones first. If several are equally similar, none of them is
 /// matched. Names in different packages are only matched if the package was renamed: the old one is gone, and the new one is new.
 fn match_similar<'n, 'p>(
     old: &[&'n Named<'p>],
     new: &[&'n Named<'p>],
     [old_packages, new_packages]: &[HashSet<&str>; 2],
+    history: &PackageHistory,
     pairs: &mut Vec<(u32, u32)>,
     budget: &mut Budget,
 ) {
     let may_match = |(old, new): &(&Named<'_>, &Named<'_>)| {
         old.package() == new.package()
-            || !new_packages.contains(old.package()) && !old_packages.contains(new.package())
+            || !new_packages.contains(old.package())
+                && !old_packages.contains(new.package())
+                && !history.has_both(old.package(), new.package())
     };
     let both = budget.pairs(old, new).filter(may_match);
     let mut candidates: Vec<_> = both.map(|(old, new)| (old.similarity(new), old.id, new.id)).collect();
@@ -394,7 +412,11 @@ fn is_removed(old: &Named<'_>, moved_names: &HashSet<&str>, proposed: &FileSet) 
     old.is_own && !moved_names.contains(old.name) && !proposed.is_broken(old.path())
 }
 
-fn match_services<'p>(sides: &[Side<'p>; 2], budget: &mut Budget) -> Vec<(ServiceId, Option<ServiceId>)> {
+fn match_services<'p>(
+    sides: &[Side<'p>; 2],
+    history: &PackageHistory,
+    budget: &mut Budget,
+) -> Vec<(ServiceId, Option<ServiceId>)> {
     let (old, mut new, proposed) = (sides[0].services(), sides[1].services(), sides[1].files);
     // A new copy among the tests does not replace a service, unless its whole file was moved there.
     let files: HashSet<&str> = proposed.pool().files.iter().map(|file| &*file.name).collect();
@@ -403,7 +425,7 @@ fn match_services<'p>(sides: &[Side<'p>; 2], budget: &mut Budget) -> Vec<(Servic
         existing().filter(|it| !it.is_test() && files.contains(it.path())).map(|it| it.name).collect();
     let known: HashSet<_> = existing().map(|it| (it.path(), it.name)).collect();
     new.retain(|it| !it.is_test() || !in_use.contains(it.name) || known.contains(&(it.path(), it.name)));
-    let pairs = match_names(&old, &new, budget);
+    let pairs = match_names(&old, &new, history, budget);
     let matched: HashSet<u32> = pairs.iter().map(|(old, _)| *old).collect();
     let names = moved_names(&old, &new);
     let removed = old.iter().filter(|old| !matched.contains(&old.id) && is_removed(old, &names, proposed));

@@ -6,6 +6,7 @@
 
 mod json;
 mod matching;
+mod packages;
 mod services;
 mod support;
 mod walk;
@@ -19,6 +20,7 @@ use crate::rules::{
 };
 use crate::schema::{ElementId, EnumId, MessageId, Pool, Schema};
 pub use matching::{Matches, Start};
+pub use packages::PackageHistory;
 pub use services::changed_services;
 
 /// Compares the root messages of two schemas and everything they reach, as the broker does.

@@ -33,7 +33,9 @@ impl AcceptedBreak {
 
     fn covers(&self, finding: &Finding, occurrence: &Occurrence) -> bool {
         let matches = |wanted: &Option<String>, value: &str| {
-            wanted.as_ref().is_none_or(|wanted| wanted == value || *wanted == as_written(value))
+            wanted.as_ref().is_none_or(|wanted| {
+                wanted == value || (as_written(value) != value && wanted.eq_ignore_ascii_case(value))
+            })
         };
         self.is_about(finding)
             && occurrence

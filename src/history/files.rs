@@ -7,7 +7,8 @@ use super::strategy::{Strategy, scope};
 use super::users::add_users;
 use super::{Comparison, Direction, Finding, Note, Occurrence, Subject, Version, topic};
 use crate::compare::{
-    Contract, Encoding, Matches, Reading, Scan, Start, Violation, can_read_files, changed_services,
+    Contract, Encoding, Matches, PackageHistory, Reading, Scan, Start, Violation, can_read_files,
+    changed_services,
 };
 use crate::notes;
 use crate::parallel;
@@ -45,10 +46,11 @@ pub fn check(
     let mut matches = None;
     let compared = scope(strategy.name(), None, history);
     report_broken(files, compared, &mut collector.subject);
+    let packages = PackageHistory::new(history.iter().filter_map(|input| Some(&**input.files()?)));
     for input in compared {
         let Some(old) = input.files() else { continue };
         let version = Version { number: input.version, label: input.label.clone() };
-        let found = compare([old, files], &version, None, strategy, &mut collector);
+        let found = compare([old, files], &packages, &version, None, strategy, &mut collector);
         // This usually means that the user named the wrong file. That cannot happen in git, where both sides have the same path.
         if found.have_nothing_in_common() && !input.is_from_git() && files.broken().is_empty() {
             let existing = version_name(&input.label, input.version);
@@ -203,13 +205,19 @@ fn report_broken(proposed: &FileSet, compared: &[&Input], subject: &mut Subject)
 /// history is checked.
 pub(super) fn compare(
     [existing, proposed]: [&FileSet; 2],
+    packages: &PackageHistory,
     version: &Version,
     later: Option<&Version>,
     strategy: Strategy,
     collector: &mut Collector,
 ) -> Matches {
     let pools = [existing, proposed].map(FileSet::pool);
-    let matches = Matches::new(existing, proposed);
+    let matches = Matches::new(existing, proposed, packages);
+    if matches.is_incomplete {
+        let message = "too many moved or renamed declarations have the same name, so some were not compared";
+        let error = InputError::new("too-many-names", &collector.subject.proposed, message);
+        collector.subject.add_errors([error.help("check one directory at a time")]);
+    }
     let Subject { contract, encoding, .. } = collector.subject;
     // Files without messages are made for others to import, so their enums count even if no field here uses them.
     let mut has_messages = vec![false; pools[1].files.len()];
@@ -238,7 +246,7 @@ pub(super) fn compare(
         reading.violations.retain(|it| it.replaced.is_some() || !is_built_in(it, sides));
         // Old clients fail in both directions: they send requests, and read responses.
         let reverse = |it: Violation| if *direction == Direction::Forward { it.reversed() } else { it };
-        reading.violations.extend(services.iter().cloned().map(reverse).chain(matches.exceeded.clone()));
+        reading.violations.extend(services.iter().cloned().map(reverse));
         if let Some(first) = reading.violations.first().filter(|_| are_large) {
             // Finding the first position in a file takes the longest.
             let [old, new] = direction.existing_first(first.declarations);

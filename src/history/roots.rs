@@ -2,7 +2,7 @@
 
 use foldhash::HashSet;
 
-use crate::schema::{Pool, Target, simple_name};
+use crate::schema::{Message, Pool, Target, simple_name};
 use crate::source::{Input, InputError, StoredSchema};
 
 /// The versions of one topic.
@@ -82,7 +82,7 @@ fn implied_root(inputs: &[&Input]) -> Option<String> {
 }
 
 /// Among the top-level messages that the latest version lacks, the only one with the same simple name, or else the only one.
-/// If no other message uses the wanted one, those that were used do not count.
+/// If there are several, it is the one whose field numbers the wanted message still has, unless another message uses either of them.
 fn old_name(wanted: &str, input: &Input, latest: Option<&Input>) -> Option<String> {
     let (old, new) = (input.files()?, latest?.files()?.pool());
     let kept: HashSet<&str> = new.messages.iter().map(|message| &*message.name).collect();
@@ -91,9 +91,11 @@ fn old_name(wanted: &str, input: &Input, latest: Option<&Input>) -> Option<Strin
     let removed = own.filter(|id| !kept.contains(&*pool[*id].name));
     let (alike, mut others): (Vec<_>, Vec<_>) =
         removed.partition(|id| simple_name(&pool[*id].name) == simple_name(wanted));
-    if others.len() > 1 {
+    if alike.is_empty() && others.len() > 1 {
         let (was_used, is_used) = (used_messages(pool), used_messages(new));
-        others.retain(|id| !was_used.contains(&*pool[*id].name) && !is_used.contains(wanted));
+        let root = new.messages.iter().find(|it| *it.name == *wanted && !is_used.contains(wanted))?;
+        let keeps_numbers = |old: &Message| old.fields.iter().all(|field| root.field(field.number).is_some());
+        others.retain(|id| !was_used.contains(&*pool[*id].name) && keeps_numbers(&pool[*id]));
     }
     match (&alike[..], &others[..]) {
         ([only], _) | ([], [only]) => Some(pool[*only].name.to_string()),

@@ -6,7 +6,7 @@ use super::collect::Collector;
 use super::strategy::Strategy;
 use super::topic::{self, TopicCheck};
 use super::{Checker, Finding, Subject, Verdict, Version, files, roots, users};
-use crate::compare::{Contract, Encoding};
+use crate::compare::{Contract, Encoding, PackageHistory};
 use crate::parallel;
 use crate::source::{Input, InputError, SchemaType, StoredSchema};
 
@@ -23,6 +23,7 @@ pub struct Versions<'a> {
     pub contract: Contract,
     encoding: Encoding,
     schemas: Schemas<'a>,
+    packages: PackageHistory,
 }
 
 #[derive(Debug)]
@@ -79,7 +80,16 @@ impl<'a> Versions<'a> {
             Err(error) => Version { number: None, label: error.input.clone() },
         };
         let (contract, encoding) = (Contract::default(), Encoding::default());
-        Self { all: inputs.iter().map(version).collect(), root, errors, contract, encoding, schemas }
+        let packages = PackageHistory::new(inputs.iter().flatten().filter_map(|it| Some(&**it.files()?)));
+        Self {
+            packages,
+            all: inputs.iter().map(version).collect(),
+            root,
+            errors,
+            contract,
+            encoding,
+            schemas,
+        }
     }
 
     /// Whether a version could be read.
@@ -99,14 +109,22 @@ impl<'a> Versions<'a> {
                 let subject = Subject::new(&proposed.label, strategy.name());
                 let mut collector =
                     Collector::new(Subject { contract: self.contract, encoding: self.encoding, ..subject });
-                files::compare([old, new], existing, Some(proposed), strategy, &mut collector);
+                files::compare(
+                    [old, new],
+                    &self.packages,
+                    existing,
+                    Some(proposed),
+                    strategy,
+                    &mut collector,
+                );
                 let mut subject = collector.finish();
                 // A changed file with errors may hide a break.
-                if old
-                    .broken()
-                    .iter()
-                    .chain(new.broken())
-                    .any(|file| old.text(&file.name) != new.text(&file.name))
+                if !subject.errors.is_empty()
+                    || old
+                        .broken()
+                        .iter()
+                        .chain(new.broken())
+                        .any(|file| old.text(&file.name) != new.text(&file.name))
                 {
                     subject
                         .comparisons

@@ -144,6 +144,11 @@ impl Note {
         matches!(self.kind, Some("FIELD_NUMBER_REUSED" | "ENUM_VALUE_NUMBER_REUSED"))
     }
 
+    /// Whether a field or enum value has a new name.
+    pub fn is_rename(&self) -> bool {
+        matches!(self.kind, Some("FIELD_RENAMED" | "ENUM_VALUE_RENAMED"))
+    }
+
     /// Whether it is about all removed fields or values of a type.
     pub fn is_about_reserving(&self) -> bool {
         matches!(self.kind, Some("FIELD_NOT_RESERVED" | "ENUM_VALUE_NOT_RESERVED"))

@@ -53,16 +53,18 @@ pub(super) fn without_repeats(report: &Report) -> Vec<Vec<Entry<'_>>> {
     let mut owners = HashMap::new();
     for (at, entry) in subjects().flat_map(|(at, subject)| of(subject).map(move |entry| (at, entry))) {
         let versions = if let What::Finding(finding) = entry.what { finding.occurrences.len() } else { 0 };
-        let owner = owners.entry(likeness(&entry)).or_insert((versions, at));
+        let owner = owners.entry(duplicate_key(&entry)).or_insert((versions, at));
         if versions > owner.0 {
             *owner = (versions, at);
         }
     }
-    subjects().map(|(at, subject)| of(subject).filter(|it| owners[&likeness(it)].1 == at).collect()).collect()
+    subjects()
+        .map(|(at, subject)| of(subject).filter(|it| owners[&duplicate_key(it)].1 == at).collect())
+        .collect()
 }
 
 /// What two entries have in common if they say the same.
-fn likeness(entry: &Entry<'_>) -> impl Eq + Hash + use<> {
+fn duplicate_key(entry: &Entry<'_>) -> impl Eq + Hash + use<> {
     let place = entry.location().map_or_else(|| entry.input().to_owned(), words::position);
     let Subject { name, root, .. } = entry.subject;
     let topic = (!matches!(entry.what, What::Error(_)))

@@ -41,6 +41,6 @@ fn help(change: &Change) -> String {
             "older versions have it: restore it, or accept the change (`-v` shows how)".to_owned()
         }
         "absent" => "keep it, marked as deprecated, until no client calls it any more".to_owned(),
-        now => format!("keep it beside `{now}` until no client calls it any more"),
+        now => format!("keep it alongside `{now}` until no client calls it any more"),
     }
 }

@@ -158,7 +158,7 @@ impl FileSet {
         count(self) == count(proposed) && self.pool.is_part_of(&proposed.pool)
     }
 
-    /// Whether the proposed schema has a source with the same name and another text.
+    /// Whether the proposed schema has a source with the same name but different text.
     pub fn has_other_text(&self, proposed: &Self) -> bool {
         let [SourceMap::Sources(old), SourceMap::Sources(new)] = [&self.source_map, &proposed.source_map]
         else {

@@ -423,6 +423,8 @@ fn a_renamed_root_is_the_message_that_no_other_one_uses() {
     s.check("repo", &["m.proto", "--root", "Purchase", "--contract", "wire"])
         .is(1, &["`Purchase.a` changed"]);
     s.check("repo", &["m.proto", "--root", "Line", "--contract", "wire"]).is(2, &[]);
+    s.write("repo/m.proto", "message Part { optional int32 b = 7; }");
+    s.check("repo", &["m.proto", "--root", "Part", "--contract", "wire"]).is(2, &[]);
 }
 
 #[test]
@@ -434,6 +436,9 @@ fn a_path_selects_its_subject_with_another_history() {
         "subject = [{ name = 'rec', proposed = 'rec.proto', contract = 'wire', strategy = 'BACKWARD' }]",
     );
     s.check("repo", &["rec.proto", "--against", "git:v1"]).is(0, &["rec: compatible"]);
+    s.write("repo/protoward.toml", "subject = [{ name = 'all' }]");
+    s.write("old/rec.proto", &rec("string"));
+    s.check("repo", &[".", "--against", "tree:../old"]).is(1, &["TYPE_CHANGED"]);
 }
 
 #[test]

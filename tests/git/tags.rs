@@ -235,7 +235,7 @@ fn undoing_an_unreleased_break_can_be_accepted() {
     let subjects = "subject = [{ name = 'branch' }, { name = 'all', against = 'git:v*' }]";
     s.commit(&[("rec.proto", &rec("string")), ("protoward.toml", subjects)]);
     s.write("repo/rec.proto", &rec("int32"));
-    s.check("repo", &[]).is(1, &["`all` is compatible, so if a change undoes"]);
+    s.check("repo", &[]).is(1, &["`all` is compatible, so this may only affect unreleased versions"]);
 }
 
 #[test]
@@ -248,4 +248,31 @@ fn a_suggested_number_was_not_used_before_the_message_was_renamed() {
     s.write("repo/m.proto", "message New { optional string a = 1; }");
     s.check("repo", &["m.proto", "--against", "git:v*", "--root", "New", "--contract", "wire"])
         .is(1, &["a_text = 3;"]);
+}
+
+#[test]
+fn a_package_that_existed_beside_another_is_not_its_new_name() {
+    let with =
+        |version: &str, kind: &str| format!("package {version}; message B {{ optional {kind} a = 1; }}");
+    let s = Scratch::with_repository();
+    for (version, kind) in [("v1", "int32"), ("v2", "string")] {
+        s.commit(&[(&format!("{version}.proto"), &with(version, kind))]);
+        s.git("repo", &["tag", version]);
+    }
+    s.git("repo", &["rm", "-q", "v1.proto"]);
+    s.check("repo", &["--against", "git:v*", "--strategy", "FULL_TRANSITIVE"]).is(0, &["`v1.B` was removed"]);
+    s.commit(&[]);
+    s.git("repo", &["tag", "v3"]);
+    s.run("repo", &["audit", "git:v*", "--strategy", "FULL_TRANSITIVE"], &[]).is(0, &[]);
+}
+
+#[test]
+fn a_number_that_a_release_reused_is_one_denied_note() {
+    let s = Scratch::with_repository();
+    for (tag, field) in [("v1", "optional bool y = 2;"), ("v2", ""), ("v3", "optional bool z = 2;")] {
+        s.commit(&[("m.proto", &format!("message M {{ {field} }}"))]);
+        s.git("repo", &["tag", tag]);
+    }
+    let all = ["--against", "git:v*", "--strategy", "FULL_TRANSITIVE", "--deny", "notes"];
+    s.check("repo", &all).is(1, &["error[FIELD_NUMBER_REUSED]", "1 denied note"]);
 }

@@ -161,14 +161,14 @@ fn many_moved_copies_are_paired_by_their_paths() {
 }
 
 #[test]
-fn too_many_similar_names_are_undecided() {
+fn too_many_similar_names_are_an_error() {
     let scratch = Scratch::new();
     for package in ["a", "b"] {
         let messages: Vec<String> =
             (0..1_500).map(|at| format!("message M{at} {{ message X {{}} }}")).collect();
         scratch.write(&format!("{package}.proto"), &format!("package {package}; {}", messages.concat()));
     }
-    scratch.run_safely(&["check", "b.proto", "--against", "a.proto"]).is(3, &["COMPARISON_LIMIT_EXCEEDED"]);
+    scratch.run_safely(&["check", "b.proto", "--against", "a.proto"]).is(2, &["some were not compared"]);
 }
 
 #[test]

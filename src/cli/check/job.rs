@@ -20,6 +20,7 @@ use crate::source::{
 };
 
 /// Proposed schemas that share a history and settings.
+#[derive(Clone)]
 pub(super) struct Job {
     /// The subject in `protoward.toml`.
     pub(super) name: Option<String>,
@@ -288,20 +289,31 @@ impl Job {
     /// Notes are about changes since the latest version. But denied ones count as breaks, so a transitive strategy looks for them in
     /// the older versions, too.
     fn add_older_notes(&self, proposed: &Input, history: &History, subjects: &mut [Subject]) {
-        let key = |note: &Note| (note.kind, note.element.clone());
+        let versions = self.scope(history);
+        let Some(strategy) = self.strategy.parse().ok().filter(|_| versions.len() > 1).map(Strategy::name)
+        else {
+            return;
+        };
+        let single = Self { strategy: strategy.trim_end_matches("_TRANSITIVE").to_owned(), ..self.clone() };
+        // Compared with the last version that had it, a reused number looks like a rename.
+        let key = |note: &Note| {
+            (note.kind.filter(|_| !note.reuses_number() && !note.is_rename()), note.element.clone())
+        };
         let mut reported: HashSet<_> = subjects.iter().flat_map(Subject::denied_notes).map(key).collect();
-        for version in self.scope(history).into_iter().rev().skip(1) {
+        let mut earlier =
+            History { versions: versions.into_iter().cloned().map(Ok).collect(), ..History::default() };
+        while earlier.versions.pop().is_some()
+            && let Some(Ok(version)) = earlier.versions.last()
+        {
             let name = version_name(&version.label, version.version);
-            let only = History { versions: vec![Ok(version.clone())], ..History::default() };
-            for (subject, found) in subjects.iter_mut().zip(self.compare(proposed, &only)) {
-                subject.notes.extend(found.denied_notes().filter(|note| reported.insert(key(note))).map(
-                    |note| Note {
-                        message: format!("compared with {name}, {}", note.message),
-                        // The number that the help suggests may have been taken since.
-                        help: note.help.clone().filter(|_| !note.reuses_number()),
-                        ..note.clone()
-                    },
-                ));
+            for (subject, found) in subjects.iter_mut().zip(single.compare(proposed, &earlier)) {
+                let new = found.denied_notes().filter(|note| reported.insert(key(note)));
+                subject.notes.extend(new.map(|note| Note {
+                    message: format!("compared with {name}, {}", note.message),
+                    // The number that the help suggests may have been taken since.
+                    help: note.help.clone().filter(|_| !note.reuses_number()),
+                    ..note.clone()
+                }));
             }
         }
     }
@@ -372,9 +384,8 @@ impl Job {
             Contract::Pulsar => "; Pulsar's registry accepts it: `--as register`",
             Contract::Wire => "",
         };
-        let help = format!(
-            "if this is the first version, leave out the history until it has one, so that git is used{register}"
-        );
+        let help =
+            format!("for a first version, leave out `--against` or `against` to compare with git{register}");
         InputError::new("empty-history", &history, "there is no version to compare with").help(help)
     }
 

@@ -237,7 +237,13 @@ fn select(names: &[String], args: &Check, config: &Config, project: &Project) ->
     for arg in names {
         let mut found: Vec<_> = config.subjects.iter().filter(|subject| subject.name == *arg).collect();
         if found.is_empty() {
-            found = config.subjects.iter().filter(|subject| has_path(subject, arg)).collect();
+            // `--against` may need a path, which a subject for the whole repository lacks.
+            let may_match = |subject: &&SubjectConfig| subject.proposed.is_some() || args.against.is_empty();
+            found = config
+                .subjects
+                .iter()
+                .filter(|subject| may_match(subject) && has_path(subject, arg))
+                .collect();
         }
         // With `--against`, the path may have been deleted.
         if found.is_empty() && !config.subjects.is_empty() && args.against.is_empty() && is_missing(arg) {

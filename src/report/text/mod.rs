@@ -10,7 +10,7 @@ use super::{BOLD, CYAN, RED, Style, YELLOW, color_of, words};
 use crate::compare::Contract;
 use crate::history::{Finding, Operation, Report, Subject, Verdict};
 use crate::notes::AVRO_VALUES_AFFECTED;
-use crate::rules::{comparison_limit_exceeded, root_message_changed};
+use crate::rules::root_message_changed;
 use crate::wording;
 use diagnostic::write_entry;
 pub use diagnostic::write_error;
@@ -93,7 +93,7 @@ fn accepting(report: &Report) -> Option<String> {
     let other = report.subjects.iter().filter(|_| failed.compared_with.is_some()).find(passes);
     let condition = match other.and_then(|it| it.name.as_deref()).map(words::escape_control) {
         Some(name) => {
-            format!("`{name}` is compatible, so if a change undoes one that was never released, keep it and")
+            format!("`{name}` is compatible, so this may only affect unreleased versions; if so,")
         }
         None => "if a change is intended,".to_owned(),
     };
@@ -117,11 +117,7 @@ fn wire_contract(report: &Report) -> Option<String> {
     let subjects = report.subjects.iter().filter(|it| it.contract == Contract::Pulsar && !it.asks_broker());
     let findings: Vec<&Finding> = subjects.clone().flat_map(Subject::open_findings).collect();
     let policy = findings.iter().filter(|it| it.is_policy()).count();
-    // Without a root message, only the limits for hostile input apply, with either contract.
-    let is_too_large = |it: &Finding| {
-        it.rule == Some(&comparison_limit_exceeded::RULE) && subjects.clone().all(|it| it.root.is_none())
-    };
-    let unsupported = findings.iter().filter(|it| is_unsupported(it) && !is_too_large(it)).count();
+    let unsupported = findings.iter().filter(|it| is_unsupported(it)).count();
     let verb = if policy == 1 { "affects" } else { "affect" };
     let accepts = format!("accepts {} that {verb} no value", words::count(policy, "change"));
     let compares = format!("can decide {}", words::count(unsupported, "undecided finding"));

@@ -138,7 +138,7 @@ fn distance_note(repository: &Repository, tag: &str, revision: &str) -> Result<O
     };
     Ok(if is_listed(repository, tag, "--points-at", revision)? && !is_edited() {
         Some(format!(
-            "this commit is `{tag}`, which counts as the latest release; to compare it with only earlier ones, run `protoward check git:{tag}`"
+            "this commit is `{tag}`, which counts as the latest release; to compare it with earlier releases only, run `protoward check git:{tag}`"
         ))
     } else if !repository.is_shallow()? && is_listed(repository, tag, "--no-merged", revision)? {
         Some(format!(
@@ -216,7 +216,8 @@ fn no_tag(
             arg.revision
         ),
         None => {
-            "until there is a release, leave out the pattern, so that the default branch is used".to_owned()
+            "until there is a release, leave out `--against` or `against` to compare with the default branch"
+                .to_owned()
         }
     };
     Ok(error.help(format!("{fetch}; {otherwise}")))
