@@ -29,7 +29,9 @@ fn help(change: &Change) -> String {
     let help = match (&*change.existing, &*change.proposed) {
         (UNION_MEMBER, _) => "keep it as long as old data contains it; a renamed record needs `aliases`",
         (_, UNION_MEMBER) => "upgrade readers before writers use it, and use BACKWARD",
-        (_, "absent") => "keep the symbol, or give the enum a `default`, which readers then see instead",
+        (_, "absent") => {
+            "keep the symbol, or give the enum a `default`, which readers then see instead; that is only a note, unless it is denied"
+        }
         ("absent", _) => "give the enum a `default` first, and add the symbol in a later version",
         _ => "keep the type, and add a new field with a default",
     };

@@ -14,7 +14,7 @@ use super::read::read_file;
 use super::source_info::SourceInfo;
 use crate::proto::{Lines, Outline, Span};
 use crate::schema::element::DescriptorPath;
-use crate::schema::{ElementId, File, FileId, LinkError, MessageId, Pool};
+use crate::schema::{ElementId, File, FileId, LinkError, MessageId, Pool, Target};
 use crate::{parallel, wording};
 
 /// Linked files.
@@ -292,7 +292,10 @@ impl FileSet {
         if roots.is_empty() {
             return InputError::new("no-root", input, format!("{files} {declare} no message"));
         }
-        let first = &self.pool[roots[0]].name;
+        let used: HashSet<Target> =
+            self.pool.messages.iter().flat_map(|it| &it.fields).map(|it| it.target).collect();
+        let unused = roots.iter().find(|id| !used.contains(&Target::Message(**id)));
+        let first = &self.pool[*unused.unwrap_or(&roots[0])].name;
         let list = wording::list(roots.iter().map(|id| &*self.pool[*id].name));
         let message = format!("{files} {declare} {} messages: {list}", roots.len());
         InputError::new("no-root", input, message)

@@ -14,10 +14,10 @@ fn shallow_clones() {
     s.git(".", &["clone", "-q", "--depth", "1", "--no-single-branch", &url, "shallow"]);
     let against = |arg: &str| s.check("shallow", &["rec.proto", "--against", arg]);
     against("git:origin/main").is(1, &[]);
-    against("git:origin/main...").is(2, &["no common ancestor", "`git fetch --unshallow origin`"]);
+    against("git:origin/main...").is(2, &["no common ancestor", "`git fetch --unshallow --tags origin`"]);
     against("git:HEAD~1").is(2, &["unknown revision `HEAD~1`", "git fetch --unshallow"]);
     against(&format!("git:{}", &id[..9])).is(2, &["git fetch --unshallow"]);
-    against("git:origin/main..HEAD").is(2, &["no common ancestor", "`git fetch --unshallow origin`"]);
+    against("git:origin/main..HEAD").is(2, &["no common ancestor", "`git fetch --unshallow --tags origin`"]);
     s.git("shallow", &["fetch", "-q", "--unshallow"]);
     against("git:origin/main...").is(0, &[]);
 }
@@ -129,4 +129,24 @@ fn without_a_remote_there_is_nothing_to_fetch() {
     s.git("repo", &["tag", "of-blob", "HEAD:rec.proto"]);
     against("git:of-blob..").is(2, &["unknown revision `of-blob`"]);
     against("git:w*..main").is(2, &["`w*` has no version number"]);
+}
+
+#[test]
+fn fetching_the_default_branch_also_fetches_releases_on_other_branches() {
+    let s = Scratch::with_repository();
+    let settings = "subject = [{ name = 'branch' }, { name = 'releases', against = 'git:v*' }]";
+    s.commit(&[("rec.proto", &rec("int32")), ("protoward.toml", settings)]);
+    s.git("repo", &["tag", "v1.0"]);
+    s.git("repo", &["checkout", "-qb", "release"]);
+    s.commit(&[("rec.proto", &rec("string"))]);
+    s.git("repo", &["tag", "v1.1"]);
+    s.git("repo", &["checkout", "-qb", "topic", "main"]);
+    s.commit(&[]);
+    let url = format!("file://{}", s.0.join("repo").display());
+    s.git(".", &["clone", "-q", "--depth", "1", "-b", "topic", &url, "shallow"]);
+    let check = || s.check_with("shallow", &[], &[("CI", "true"), ("GITHUB_BASE_REF", "main")]);
+    let failed = check();
+    let command = failed.text.split('`').find_map(|part| part.strip_prefix("git fetch")).expect("a command");
+    s.git("shallow", &["fetch"].into_iter().chain(command.split_whitespace()).collect::<Vec<_>>());
+    check().is(1, &["TYPE_CHANGED", "does not contain `v1.1`"]);
 }

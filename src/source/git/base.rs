@@ -33,8 +33,9 @@ const DEFAULT_BRANCHES: [&str; 2] = ["CI_DEFAULT_BRANCH", "BUILDKITE_PIPELINE_DE
 /// The commit before a push, or the last one that was built successfully.
 const COMMITS_BEFORE: [&str; 2] = ["CI_COMMIT_BEFORE_SHA", "GIT_PREVIOUS_SUCCESSFUL_COMMIT"];
 
-/// Unlike `--unshallow`, this option of `git fetch` works in any clone.
-const ALL_COMMITS: &str = "--depth=2147483647";
+/// Options of `git fetch` for the whole history. Unlike `--unshallow`, they work in any clone. Without the tags, a clone would look
+/// complete, but lack the releases on other branches.
+const ALL_COMMITS: &str = "--depth=2147483647 --tags";
 
 /// What to check in a repository, and what to compare it with.
 #[derive(Clone, Debug)]

@@ -62,7 +62,7 @@ pub(super) fn find(
     }
     let Some(latest) = tags.last() else { return Err(no_tag(repository, arg, own.as_ref())?) };
     if let Some(revision) = checked.filter(|_| own.is_none()) {
-        notes.extend(distance_note(repository, latest.name, or_head(revision))?);
+        notes.extend(distance_note(repository, &tags, latest.name, or_head(revision))?);
     }
     if latest.is_date() && !tags.iter().all(Tag::is_date) {
         notes.push(format!(
@@ -129,8 +129,13 @@ fn is_listed(repository: &Repository, tag: &str, filter: &str, revision: &str) -
         .is_empty())
 }
 
-/// A note if the checked revision is not ahead of the latest release.
-fn distance_note(repository: &Repository, tag: &str, revision: &str) -> Result<Option<String>, InputError> {
+/// A note if the checked revision is not ahead of all releases. `tag` is the latest one.
+fn distance_note(
+    repository: &Repository,
+    tags: &[Tag<'_>],
+    tag: &str,
+    revision: &str,
+) -> Result<Option<String>, InputError> {
     let is_edited = || {
         repository
             .output(&["diff", "--name-only", "HEAD", "--"])
@@ -140,12 +145,16 @@ fn distance_note(repository: &Repository, tag: &str, revision: &str) -> Result<O
         Some(format!(
             "this commit is `{tag}`, which counts as the latest release; to compare it with earlier releases only, run `protoward check git:{tag}`"
         ))
-    } else if !repository.is_shallow()? && is_listed(repository, tag, "--no-merged", revision)? {
-        Some(format!(
-            "this branch does not contain `{tag}`: until it does, whatever that release added counts as removed here"
-        ))
-    } else {
+    } else if repository.is_shallow()? {
         None
+    } else {
+        let lacking = repository.output(&["tag", "--list", &format!("--no-merged={revision}^{{commit}}")])?;
+        let lacking: HashSet<&str> = lacking.lines().collect();
+        tags.iter().rfind(|it| lacking.contains(it.name)).map(|Tag { name, .. }| {
+            format!(
+                "this branch does not contain `{name}`: whatever only that release has counts as removed here"
+            )
+        })
     })
 }
 

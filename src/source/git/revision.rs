@@ -245,7 +245,10 @@ pub(super) fn fetch_tags(repository: &Repository, remote: &str) -> Result<String
 
 pub(super) fn fetch_history(repository: &Repository) -> Result<String, InputError> {
     let remote = main_remote(repository)?.unwrap_or_else(|| "origin".to_owned());
-    Ok(format!("this clone is shallow: fetch the history with `git fetch --unshallow {}`", quote(&remote)))
+    Ok(format!(
+        "this clone is shallow: fetch the history with `git fetch --unshallow --tags {}`",
+        quote(&remote)
+    ))
 }
 
 /// `origin`, or else the first remote.
