@@ -13,7 +13,7 @@ const FIRST_USERS: usize = 3;
 const MAX_STEPS: usize = 10_000_000;
 
 /// Why breaking changes in some directories do not fail the check.
-const NOT_IN_PRODUCTION: &str = "only test or third-party files use it";
+const NOT_IN_PRODUCTION: &str = "only files in test or third-party directories use it";
 
 /// Finds the messages that reach each changed element. If all of them are in test or third-party files, the change is accepted.
 pub(super) fn add_users(files: &FileSet, findings: &mut [Finding]) {

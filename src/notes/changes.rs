@@ -296,7 +296,8 @@ impl Change<'_> {
             let kind = self.choose("FIELD_NUMBER_REUSED", "ENUM_VALUE_NUMBER_REUSED");
             let message = format!("`{element}` uses number {number}, which {last}");
             let free = free.map_or(String::new(), |free| format!(", for example {free}"));
-            let lines = self.reserved(vec![(number, number)], &[]);
+            let old_name = last_name.map(|(name, _)| &**name).filter(|name| self.is_free_name(name));
+            let lines = self.reserved(vec![(number, number)], old_name.as_slice());
             Note::new(kind, element.clone(), message, format!("use a new number{free}, and add `{lines}`"))
         });
         let name_note = name_use.map(|last| {
