@@ -152,7 +152,7 @@ fn distance_note(
         let lacking: HashSet<&str> = lacking.lines().collect();
         tags.iter().rfind(|it| lacking.contains(it.name)).map(|Tag { name, .. }| {
             format!(
-                "this branch does not contain `{name}`: whatever only that release has counts as removed here, so merge or port it first"
+                "this branch does not contain `{name}`: if that release added something, merge or port it, or it counts as removed here"
             )
         })
     })
