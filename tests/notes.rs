@@ -203,7 +203,7 @@ fn numbers_should_not_be_reused() {
         ]]
     );
     assert_eq!(notes(&[CARD, NO_CARD], CARD), [], "the removed field is back");
-    assert_eq!(notes(&[NO_CARD], CARD), [], "the reserved field is back");
+    assert_eq!(notes(&[NO_CARD], CARD).len(), 1, "nothing shows that the reserved field had this type");
     assert_eq!(notes(&[CARD, NO_CARD, VOUCHER], VOUCHER), [], "the latest version already reused it");
     let pin = "message Order { int64 id = 1; string pin = 4; }";
     assert!(texts(&[CARD, pin, NO_CARD], VOUCHER)[0][1].ends_with("which was `pin` in v2.proto"));

@@ -272,7 +272,8 @@ impl Change<'_> {
         !self.new_members.numbers.contains_key(name) && !self.new.reserved.has_name(name)
     }
 
-    /// Notes about an added member whose number or name was used before. Restoring a removed member is fine.
+    /// Notes about an added member whose number or name was used before. Restoring a removed member is fine if an older
+    /// version shows that it is the same.
     fn reused(&self, number: i32, name: &str, free: Option<i32>) -> impl Iterator<Item = Note> {
         let reserved = (self.old.reserved.has_number(number), self.old.reserved.has_name(name));
         let (last_name, last_number) = (self.older_names.get(&number), self.older_numbers.get(name));
@@ -280,7 +281,7 @@ impl Change<'_> {
         let number_use = match last_name {
             _ if is_back || self.old_members.names.contains_key(&number) => None,
             Some((last, version)) => Some(format!("was `{last}` in {version}")),
-            None => (reserved == (true, false)).then(|| "was reserved".to_owned()),
+            None => reserved.0.then(|| "was reserved".to_owned()),
         };
         let name_use = match last_number {
             // For an enum that no field uses, this is not a finding.
@@ -298,7 +299,12 @@ impl Change<'_> {
             let free = free.map_or(String::new(), |free| format!(", for example {free}"));
             let old_name = last_name.map(|(name, _)| &**name).filter(|name| self.is_free_name(name));
             let lines = self.reserved(vec![(number, number)], old_name.as_slice());
-            Note::new(kind, element.clone(), message, format!("use a new number{free}, and add `{lines}`"))
+            let help = if reserved == (true, true) {
+                format!("unless this restores what was removed, exactly as it was, use a new name and number{free}")
+            } else {
+                format!("use a new number{free}, and add `{lines}`")
+            };
+            Note::new(kind, element.clone(), message, help)
         });
         let name_note = name_use.map(|last| {
             let kind = self.choose("FIELD_NAME_REUSED", "ENUM_VALUE_NAME_REUSED");

@@ -274,5 +274,17 @@ fn a_number_that_a_release_reused_is_one_denied_note() {
         s.git("repo", &["tag", tag]);
     }
     let all = ["--against", "git:v*", "--strategy", "FULL_TRANSITIVE", "--deny", "notes"];
-    s.check("repo", &all).is(1, &["error[FIELD_NUMBER_REUSED]", "1 denied note"]);
+    s.check("repo", &all).is(1, &["error[FIELD_NUMBER_REUSED]", "accept it instead", "1 denied note"]);
+}
+
+#[test]
+fn a_reserved_field_can_return_only_if_a_release_shows_it() {
+    let s = Scratch::with_repository();
+    for (tag, field) in [("v1", "optional bool b = 2;"), ("v2", "reserved 2; reserved 'b';")] {
+        s.commit(&[("m.proto", &format!("message M {{ {field} }}"))]);
+        s.git("repo", &["tag", tag]);
+    }
+    s.write("repo/m.proto", "message M { optional bool b = 2; }");
+    s.check("repo", &["--deny", "notes"]).is(1, &["which was reserved", "unless this restores"]);
+    s.check("repo", &["--deny", "notes", "--against", "git:v*"]).is(0, &[]);
 }

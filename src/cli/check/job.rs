@@ -19,6 +19,10 @@ use crate::source::{
     moved_source, range_start, revision_of, under, untracked_source, version_name, with_changed_avro,
 };
 
+/// The help for a denied note that only older versions lead to.
+const RELEASED: &str =
+    "if a later version already contains this change, undoing it may break that version: accept it instead";
+
 /// Proposed schemas that share a history and settings.
 #[derive(Clone)]
 pub(super) struct Job {
@@ -310,8 +314,11 @@ impl Job {
                 let new = found.denied_notes().filter(|note| reported.insert(key(note)));
                 subject.notes.extend(new.map(|note| Note {
                     message: format!("compared with {name}, {}", note.message),
-                    // The number that the help suggests may have been taken since.
-                    help: note.help.clone().filter(|_| !note.reuses_number()),
+                    help: if note.is_about_reserving() {
+                        note.help.clone()
+                    } else {
+                        Some(RELEASED.to_owned())
+                    },
                     ..note.clone()
                 }));
             }
