@@ -6,7 +6,7 @@ use super::{Streams, Terminal, check, unknown_strategy, usage_error};
 use crate::exit::Exit;
 use crate::history::{Note, Report, Strategy, Versions, audit};
 use crate::report;
-use crate::source::InputError;
+use crate::source::{Input, InputError};
 
 pub(super) fn run(args: &Audit, streams: &mut Streams<'_>, terminal: Terminal) -> Exit {
     let input = parse_strategy(&args.strategy)
@@ -21,6 +21,9 @@ pub(super) fn run(args: &Audit, streams: &mut Streams<'_>, terminal: Terminal) -
     let audits = versions.iter().map(|versions| audit::audit(versions, strategy));
     let (subjects, steps): (Vec<_>, Vec<_>) = audits.map(|it| (it.subject, it.steps)).unzip();
     let mut report = Report { subjects, log };
+    for subject in &mut report.subjects {
+        subject.skip_used_numbers(history.versions.iter().flatten().flat_map(Input::pools));
+    }
     let first = &mut report.subjects[0];
     first.add_errors(history.errors.iter().flat_map(InputError::each));
     first.notes.extend(history.notes.iter().map(Note::about_run));

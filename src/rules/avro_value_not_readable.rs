@@ -30,7 +30,7 @@ fn help(change: &Change) -> String {
         (UNION_MEMBER, _) => "keep it as long as old data contains it; a renamed record needs `aliases`",
         (_, UNION_MEMBER) => "upgrade readers before writers use it, and use BACKWARD",
         (_, "absent") => {
-            "keep the symbol, or give the enum a `default`, which readers then see instead; that is only a note, unless it is denied"
+            "keep the symbol, or give the enum a `default`, which readers then see instead; if you deny AVRO_VALUES_AFFECTED, also accept that note"
         }
         ("absent", _) => "give the enum a `default` first, and add the symbol in a later version",
         _ => "keep the type, and add a new field with a default",

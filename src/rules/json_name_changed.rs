@@ -16,7 +16,7 @@ pub static RULE: Rule = Rule {
     message,
     help: |change| {
         format!(
-            "restore the old name, or add `[json_name = \"{}\"]` if all writers use JSON names, not field names",
+            "restore the old name, or set `[json_name = \"{}\"]` if all writers use JSON names, not field names",
             change.existing
         )
     },

@@ -288,3 +288,14 @@ fn a_reserved_field_can_return_only_if_a_release_shows_it() {
     s.check("repo", &["--deny", "notes"]).is(1, &["which was reserved", "unless this restores"]);
     s.check("repo", &["--deny", "notes", "--against", "git:v*"]).is(0, &[]);
 }
+
+#[test]
+fn an_audit_suggests_a_number_that_no_version_used() {
+    let s = Scratch::with_repository();
+    let versions = ["int32 a = 1; optional bool b = 2", "int32 a = 1", "string a = 1"];
+    for (tag, fields) in ["v1", "v2", "v3"].into_iter().zip(versions) {
+        s.commit(&[("m.proto", &format!("message M {{ optional {fields}; }}"))]);
+        s.git("repo", &["tag", tag]);
+    }
+    s.run("repo", &["audit", "git:v*"], &[]).is(1, &["a_text = 3;"]);
+}
