@@ -1,4 +1,4 @@
-//! Tells a renamed package from a second one, such as the next major version of an API.
+//! Distinguishes a renamed package from an additional one, such as the next major version of an API.
 
 use std::sync::Arc;
 

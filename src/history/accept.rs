@@ -153,7 +153,7 @@ pub fn accept(subjects: &mut [Subject], accepted: &[AcceptedBreak]) -> Vec<Note>
     }
     let findings: Vec<&Finding> = subjects.iter().flat_map(|subject| &subject.findings).collect();
     let unused = accepted.iter().zip(is_used).filter(|(_, is_used)| !is_used);
-    // Each suggestion takes a look at all findings.
+    // Each suggestion searches all findings, so only the first entries get one.
     let notes =
         unused.enumerate().map(|(at, (entry, _))| entry.unused(if at < 20 { &findings } else { &[] }));
     notes.collect()
