@@ -31,7 +31,7 @@ fn edge_cases_agree() {
 
 #[test]
 fn probes_agree() {
-    agree("probes.jsonl", 247, compare);
+    agree("probes.jsonl", 329, compare);
 }
 
 #[test]

@@ -396,6 +396,8 @@ pub struct Occurrence {
     pub evidence: Option<Evidence>,
     /// What the broker prints after the rule if there are no facts.
     pub text: Option<String>,
+    /// The schema that cannot be reconstructed, if it has an unsupported construct.
+    pub unsupported: Option<Role>,
     /// Whether the broker prints only this text, without a rule or version, as it does for Avro.
     pub is_whole_line: bool,
     /// The position in the existing schema, if it is known.
@@ -418,16 +420,17 @@ impl Occurrence {
             impact: None,
             evidence: None,
             text: None,
+            unsupported: None,
             is_whole_line: false,
             location: None,
         }
     }
 
-    /// The schema with an unsupported construct, as the broker calls it: `existing` or `proposed`.
-    pub fn schema(&self) -> Option<&'static str> {
-        let Some(Facts::Unsupported { side, .. }) = self.facts else { return None };
+    /// The schema with an unsupported construct.
+    pub fn schema(&self) -> Option<Role> {
+        let Some(Facts::Unsupported { side, .. }) = self.facts else { return self.unsupported };
         let is_existing = (self.direction? == Direction::Backward) == (side == Side::Writer);
-        Some(if is_existing { "existing" } else { "proposed" })
+        Some(if is_existing { Role::Existing } else { Role::Proposed })
     }
 
     /// Whether the occurrence belongs to a comparison.
@@ -435,6 +438,25 @@ impl Occurrence {
         self.direction == Some(comparison.direction)
             && self.existing.as_ref() == Some(&comparison.existing)
             && self.proposed == comparison.proposed
+    }
+}
+
+/// One of the two schemas of a comparison, whichever of them is the reader.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Role {
+    /// The older version.
+    Existing,
+    /// The schema that is checked.
+    Proposed,
+}
+
+impl Role {
+    /// As the broker writes it.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Existing => "existing",
+            Self::Proposed => "proposed",
+        }
     }
 }
 

@@ -4,7 +4,7 @@
 use super::avro;
 use super::collect::{Collector, Schemas};
 use super::strategy::{Checker, Operation, Strategy, compares_all};
-use super::{Comparison, Direction, Finding, Note, Occurrence, Subject, Verdict, Version};
+use super::{Comparison, Direction, Finding, Note, Occurrence, Role, Subject, Verdict, Version};
 use crate::compare::{Contract, Encoding, Reading, Start, can_read, can_read_files};
 use crate::rules::{self, Rule};
 use crate::schema::Schema;
@@ -400,8 +400,10 @@ pub(super) fn not_reconstructed(
         (&rules::schema_reconstruction_failed::RULE, "invalid native descriptor")
     };
     let is_avro = schema.schema_type().is_avro();
+    let role = if existing.is_some() { Role::Existing } else { Role::Proposed };
     let occurrence = Occurrence {
         existing: existing.map(version),
+        unsupported: why.unsupported.then_some(role),
         text: Some(if is_avro { avro::invalid_line(schema, why) } else { text.to_owned() }),
         is_whole_line: is_avro,
         ..Occurrence::before_comparison("")

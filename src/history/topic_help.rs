@@ -2,7 +2,7 @@
 
 use super::strategy::Operation;
 use super::topic::{TopicCheck, version};
-use super::{Finding, Note, Occurrence, Subject, Verdict};
+use super::{Finding, Note, Occurrence, Role, Subject, Verdict};
 use crate::schema::ElementId;
 use crate::source::{StoredSchema, Unreadable, version_name};
 
@@ -38,7 +38,7 @@ impl TopicCheck<'_> {
         }
         let is_undecided = |it: &Finding| it.verdict == Verdict::Undecided && it.rule.is_some();
         if self.operation.is_some() && subject.findings.iter().any(is_undecided) {
-            let is_old = |it: &Occurrence| it.schema() == Some("existing");
+            let is_old = |it: &Occurrence| it.facts.is_some() && it.schema() == Some(Role::Existing);
             let help = "a registered version has this construct: leave it out of the new one, check with `--contract wire` \
                         instead of `--as`, then upload once with the strategy ALWAYS_COMPATIBLE";
             let help =

@@ -7,10 +7,7 @@ use super::options::Options;
 use super::parser::{Parser, index, lossy};
 use super::{Diagnostic, Parsed, Span, Spans};
 use crate::schema::descriptor::FileDescriptor;
-use crate::schema::features::{EDITION_2023, EDITION_2024, PROTO3};
-
-/// The latest edition that `protoc` supports.
-const EDITION_2026: i32 = 1002;
+use crate::schema::features::{EDITION_2023, EDITION_2024, EDITION_2026, PROTO3};
 
 /// The longest package name that `protoc` accepts, in bytes.
 const MAX_PACKAGE: usize = 511;

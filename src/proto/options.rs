@@ -268,8 +268,8 @@ const MISPLACED: [(&str, &str); 5] = [
     ("packed", "`packed` is an option of fields"),
 ];
 
-/// The number that stands for unknown languages, and for unknown features and values of Java.
-const UNKNOWN: u32 = 9;
+/// The number that stands for unknown languages, and for unknown features and values of Java. No feature has it.
+const UNKNOWN: u32 = 10;
 
 fn put(out: &mut Vec<u8>, number: u32, value: u64) {
     put_varint(out, u64::from(number) << 3);

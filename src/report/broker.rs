@@ -41,7 +41,10 @@ pub(super) fn line(rule: Option<&Rule>, occurrence: &Occurrence) -> String {
     }
     match (&occurrence.facts, &occurrence.text) {
         (Some(facts), _) => out += &comparison(occurrence, facts),
-        (None, Some(text)) => out += text,
+        (None, Some(text)) => match occurrence.schema() {
+            Some(schema) => put(&mut out, format_args!("schema={}, detail={text}", schema.name())),
+            None => out += text,
+        },
         (None, None) => put(&mut out, format_args!("strategy={}", value(&occurrence.strategy))),
     }
     cut(&out, MAX_LINE)
@@ -55,6 +58,9 @@ fn comparison(occurrence: &Occurrence, facts: &Facts) -> String {
     if let Some(fingerprint) = occurrence.fingerprint {
         put(&mut out, format_args!(", existingSchemaSha256={fingerprint}"));
     }
+    if let Some(schema) = occurrence.schema() {
+        put(&mut out, format_args!(", schema={}", schema.name()));
+    }
     put(&mut out, format_args!(", path={}", path(occurrence.path.as_deref().unwrap_or_default())));
     if let Some(field) = occurrence.field {
         put(&mut out, format_args!(", field={field}"));
@@ -64,9 +70,8 @@ fn comparison(occurrence: &Occurrence, facts: &Facts) -> String {
             put(&mut out, format_args!(", writer={}, reader={}", value(writer), value(reader)));
         }
         Facts::Unsupported { side, detail } => {
-            let schema = occurrence.schema().unwrap_or_default();
             let detail = value(&detail.to_string());
-            put(&mut out, format_args!(", schema={schema}, side={}, detail={detail}", side.name()));
+            put(&mut out, format_args!(", side={}, detail={detail}", side.name()));
         }
         Facts::Limit { work, limit } => put(&mut out, format_args!(", work={work}, limit={limit}")),
     }
@@ -91,7 +96,7 @@ fn put(out: &mut String, text: std::fmt::Arguments<'_>) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::history::{Direction, Version};
+    use crate::history::{Direction, Role, Version};
     use crate::rules::{self, Side};
     use crate::source::Fingerprint;
 
@@ -130,9 +135,9 @@ mod tests {
         let mut it = occurrence("ex.A", "", "");
         (it.field, it.facts) = (None, Some(Facts::Unsupported { side: Side::Reader, detail }));
         let end = "side=reader, detail=extension range or MessageSet";
-        assert!(line(rule, &it).ends_with(&format!("path=ex.A, schema=proposed, {end}")));
+        assert!(line(rule, &it).ends_with(&format!("schema=proposed, path=ex.A, {end}")));
         it.direction = Some(Direction::Forward);
-        assert!(line(rule, &it).ends_with(&format!("path=ex.A, schema=existing, {end}")));
+        assert!(line(rule, &it).ends_with(&format!("schema=existing, path=ex.A, {end}")));
     }
 
     #[test]
@@ -163,6 +168,12 @@ mod tests {
             "SCHEMA_RECONSTRUCTION_FAILED: existingSchemaVersion=2, invalid native descriptor"
         );
         assert_eq!(line(None, &it), "invalid native descriptor");
+        let rule = Some(&rules::unsupported_feature::RULE);
+        (it.text, it.unsupported) = (Some("why".to_owned()), Some(Role::Existing));
+        assert_eq!(
+            line(rule, &it),
+            "UNSUPPORTED_FEATURE: existingSchemaVersion=2, schema=existing, detail=why"
+        );
         let rule = Some(&rules::unknown_strategy::RULE);
         assert_eq!(line(rule, &Occurrence::before_comparison("HALF")), "UNKNOWN_STRATEGY: strategy=HALF");
     }

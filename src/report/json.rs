@@ -6,7 +6,7 @@ use std::io;
 use serde::{Serialize, Serializer};
 
 use super::{broker, write_document};
-use crate::history::{Comparison, Direction, Finding, Note, Occurrence, Report, Subject, Version};
+use crate::history::{Comparison, Direction, Finding, Note, Occurrence, Report, Role, Subject, Version};
 use crate::rules::{Facts, Impact, Side};
 use crate::source::{InputError, Location};
 
@@ -140,7 +140,7 @@ fn occurrence(finding: &Finding, occurrence: &Occurrence) -> impl Serialize {
         field: occurrence.field,
         writer: change.map(|(writer, _)| broker::value(writer)),
         reader: change.map(|(_, reader)| broker::value(reader)),
-        schema: occurrence.schema(),
+        schema: occurrence.schema().map(Role::name),
         side: unsupported.map(|(side, _)| side.name()),
         detail: unsupported.map(|(_, detail)| broker::value(&detail.to_string())),
         work: limit.map(|(work, _)| work),

@@ -15,6 +15,8 @@ pub const PROTO3: i32 = 999;
 pub const EDITION_2023: i32 = 1000;
 /// The second edition.
 pub const EDITION_2024: i32 = 1001;
+/// The latest edition. `protoc` and the reference runtime build it, but the contract does not cover it.
+pub const EDITION_2026: i32 = 1002;
 
 /// The syntaxes and editions that the contract covers, as [`dialect`] names them.
 pub const COVERED: [&str; 4] = ["proto2", "proto3", "edition 2023", "edition 2024"];
@@ -48,9 +50,9 @@ impl fmt::Display for Unsupported {
                 write!(f, "syntax={syntax}, edition={}", edition_name(*edition))
             }
             Self::Extensible => f.write_str("extension range or MessageSet"),
-            Self::Feature(number) => write!(f, "unknown feature {number}"),
+            Self::Feature(number) => write!(f, "unknown FeatureSet field {number}"),
             Self::UnknownValue(feature, value) => write!(f, "{feature}={value}"),
-            Self::JavaFeature(number) => write!(f, "unknown Java feature {number}"),
+            Self::JavaFeature(number) => write!(f, "unknown Java feature field {number}"),
             Self::LegacyClosedEnum => {
                 f.write_str("Java legacy closed-enum behavior differs from enum openness")
             }
@@ -92,7 +94,7 @@ pub fn edition_of(file: &FileDescriptor<'_>) -> i32 {
 /// The name of the file's edition if the reference runtime refuses to build it (contract, section 4).
 pub fn refused_edition(file: &FileDescriptor<'_>) -> Option<&'static str> {
     let edition = file.edition.unwrap_or(0);
-    let is_built = matches!(edition, 998..=1001 | 9999);
+    let is_built = matches!(edition, PROTO2..=EDITION_2026 | 9999);
     (file.syntax == "editions" && !is_built).then(|| edition_name(edition))
 }
 
@@ -131,7 +133,7 @@ pub static FEATURES: [(&str, &[&str]); 9] = [
         "default_symbol_visibility",
         &["DEFAULT_SYMBOL_VISIBILITY_UNKNOWN", "EXPORT_ALL", "EXPORT_TOP_LEVEL", "LOCAL_ALL", "STRICT"],
     ),
-    ("enforce_proto_limits", &[]),
+    ("enforce_proto_limits", &["PROTO_LIMITS_UNKNOWN", "LEGACY_NO_EXPLICIT_LIMITS", "PROTO_LIMITS2026"]),
 ];
 
 /// The same for `pb.JavaFeatures`.

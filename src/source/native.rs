@@ -16,6 +16,9 @@ const SET: &str = "fileDescriptorSet";
 const ROOT_MESSAGE: &str = "rootMessageTypeName";
 const ROOT_FILE: &str = "rootFileDescriptorName";
 
+/// How deep arrays and objects may nest, including the envelope.
+const MAX_DEPTH: usize = 1_000;
+
 /// The keys of the JSON object.
 pub(super) const KEYS: [&str; 3] = [SET, ROOT_MESSAGE, ROOT_FILE];
 
@@ -41,11 +44,15 @@ pub(super) fn read(bytes: &[u8]) -> Result<Envelope, String> {
             SET => bytes_of(value.get()).map(|bytes| set = bytes),
             ROOT_MESSAGE => text_of(value.get()).map(|text| root_message = text),
             ROOT_FILE => text_of(value.get()).map(|text| root_file = text),
+            _ if 1 + depth(value.get()) > MAX_DEPTH => {
+                Err(format!("more than {MAX_DEPTH} nested arrays and objects"))
+            }
             _ => return,
         };
         if let (Ok(()), Err(why)) = (&checked, result) {
             let offset = value.get().as_ptr().addr().saturating_sub(text.as_ptr().addr());
             let Position { line, column } = position(&text, u32::try_from(offset).unwrap_or(u32::MAX));
+            let key = wording::cut(key);
             checked = Err(format!("`{key}` (line {line}, column {column}): {why}"));
         }
     })
@@ -61,6 +68,24 @@ pub(super) fn read(bytes: &[u8]) -> Result<Envelope, String> {
         root_message,
         root_file: root_file.ok_or_else(|| missing(ROOT_FILE))?,
     })
+}
+
+/// How deep the arrays and objects of a valid JSON value nest.
+fn depth(raw: &str) -> usize {
+    let (mut open, mut deepest) = (0_usize, 0);
+    let mut is_in_string = false;
+    let mut bytes = raw.bytes();
+    while let Some(byte) = bytes.next() {
+        match byte {
+            b'"' => is_in_string = !is_in_string,
+            b'\\' => _ = bytes.next(),
+            b'[' | b'{' if !is_in_string => open += 1,
+            b']' | b'}' if !is_in_string => open = open.saturating_sub(1),
+            _ => {}
+        }
+        deepest = deepest.max(open);
+    }
+    deepest
 }
 
 /// JSON as UTF-8 without a byte order mark. Brokers also read UTF-16, which Windows PowerShell writes when output is
@@ -257,10 +282,20 @@ mod tests {
     }
 
     #[test]
+    fn nesting_counts_the_envelope_but_not_strings() {
+        let nested = |depth| {
+            let value = format!(r#"{}"[\"{{\\"{}"#, "[".repeat(depth), "]".repeat(depth));
+            plain("\"AQID\"").replacen('{', &format!("{{\"x\":{value},"), 1)
+        };
+        assert_eq!(ok(nested(999)), envelope());
+        fails(nested(1_000), "`x` (line 1, column 6): more than 1000 nested arrays and objects");
+    }
+
+    #[test]
     fn deep_nesting_needs_no_stack() {
         let deep = format!("{}{}", "[".repeat(1_000_000), "]".repeat(1_000_000));
         let text = plain("\"AQID\"");
-        assert_eq!(ok(text.replacen('{', &format!("{{\"x\":{deep},"), 1)), envelope());
+        fails(text.replacen('{', &format!("{{\"x\":{deep},"), 1), "more than 1000 nested");
         fails(plain(&deep), "`fileDescriptorSet`");
         fails(
             text.replacen('{', &format!("{{\"x\":{},", "[{\"a\":".repeat(500_000)), 1),

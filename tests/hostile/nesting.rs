@@ -57,7 +57,7 @@ fn json_and_settings() {
     let scratch = Scratch::new();
     let [open, close] = ["[", "]"].map(|brace| brace.repeat(DEEP));
     scratch.write("a.json", &format!("{{\"x\":{open}{close},\"fileDescriptorSet\":\"\"}}"));
-    scratch.inspect("a.json").is(3, &["`rootMessageTypeName` is missing"]);
+    scratch.inspect("a.json").is(3, &["more than 1000 nested arrays and objects"]);
     for text in
         [open.clone(), format!("{open}{close}"), format!("{{\"type\":\"KEY_VALUE\",\"data\":{open}{close}}}")]
     {

@@ -69,11 +69,11 @@ fn varint(bytes: &mut &[u8]) -> Option<u64> {
     None
 }
 
-/// The values of features 1 to 8 that the reference runtime knows.
+/// The values of features 1 to 9 that the reference runtime knows.
 fn known(feature: u64) -> &'static [i32] {
     match feature {
         1 | 7 => &[0, 1, 2, 3],
-        2 | 3 | 5 | 6 => &[0, 1, 2],
+        2 | 3 | 5 | 6 | 9 => &[0, 1, 2],
         4 => &[0, 2, 3],
         8 => &[0, 1, 2, 3, 4],
         _ => &[],
@@ -131,7 +131,7 @@ pub(super) fn unsupported(set: &[u8]) -> Option<String> {
         Record::Other(number) => Some(number),
     });
     if let Some(number) = unknown.min() {
-        return Some(format!("unknown feature {number}"));
+        return Some(format!("unknown FeatureSet field {number}"));
     }
     let names =
         ["field_presence", "enum_type", "repeated_field_encoding", "utf8_validation", "message_encoding"];
@@ -148,7 +148,7 @@ pub(super) fn unsupported(set: &[u8]) -> Option<String> {
         Record::Varint(number, _) | Record::Bytes(number, _) | Record::Other(number) => Some(number),
     });
     if let Some(number) = unknown.min() {
-        return Some(format!("unknown Java feature {number}"));
+        return Some(format!("unknown Java feature field {number}"));
     }
     (java_utf8(set) == Some(0)).then(|| "java.utf8_validation=UTF8_VALIDATION_UNKNOWN".to_owned())
 }

@@ -78,15 +78,15 @@ fn agree(file: &str, count: usize) {
 
 #[test]
 fn pairs_agree_with_the_reference() {
-    agree("pairs-core.jsonl", 772);
+    agree("pairs-core.jsonl", 775);
 }
 
 #[test]
 fn edges_agree_with_the_reference() {
-    agree("edge.jsonl", 200);
+    agree("edge.jsonl", 201);
 }
 
 #[test]
 fn probes_agree_with_the_reference() {
-    agree("probes.jsonl", 183);
+    agree("probes.jsonl", 263);
 }

@@ -183,9 +183,10 @@ fn all_errors_in_a_directory_are_reported() {
 fn unsupported_editions() {
     let dir = Dir::new(&[("a.proto", "edition = \"2026\"; message A { int32 a = 1; }")]);
     let entry = dir.load("a.proto").and_then(|input| input.topic(None)).expect("compiles");
-    let refused = entry.reconstruct().expect_err("no reader builds it");
-    assert!(refused.unsupported);
-    assert_eq!(refused.why, "a.proto: the reference runtime cannot build its edition, EDITION_2026");
+    let schema = entry.reconstruct().expect("the reference runtime builds it");
+    let file = &schema.pool()[schema.pool()[schema.root()].file];
+    let language = file.language.as_ref().expect("the contract does not cover it");
+    assert_eq!(language.to_string(), "syntax=editions, edition=EDITION_2026");
 }
 
 #[test]
