@@ -78,8 +78,8 @@ def read_page():
     for line in PAGE.read_text(encoding="utf-8").splitlines():
         if line.startswith("| `"):
             rules, counterparts, remarks = line.strip("|").split("|")
-            options = ["--encoding", "json"] if "--encoding json" in remarks else []
-            expected = set(re.findall(r"`[A-Z0-9_]+`(?: \(note\))?", counterparts))
+            options = ["--profile", "json" if "--profile json" in remarks else "wire"]
+            expected = set(re.findall(r"`[A-Z0-9_]+`(?: \(warning\))?", counterparts))
             rows.update({rule: (expected, options) for rule in re.findall("`([A-Z0-9_*]+)`", rules)})
     return rows
 
@@ -110,11 +110,11 @@ def run_buf(buf, rule):
 
 
 def run_protoward(options):
-    """The rules and notes that protoward reports, written as in the page."""
+    """The errors and warnings that protoward reports, written as in the page."""
     command = [measure.PROTOWARD, "check", f"tree:{WORK}/new", "--against", f"tree:{WORK}/old", "--no-config", *options]
-    [subject] = json.loads("".join(lines(*command, "--contract", "wire", "--format", "json")))["subjects"]
-    found = [f"`{finding['rule']}`" for finding in subject["findings"]]
-    found += [f"`{note['topic']}` (note)" for note in subject["notes"]]
+    [subject] = json.loads("".join(lines(*command, "--format", "json")))["subjects"]
+    marks = {"error": "", "warning": " (warning)"}
+    found = [f"`{it['rule']}`{marks[it['level']]}" for it in subject["findings"] if it["level"] in marks]
     return {*found, *(error["message"] for error in subject["errors"])}
 
 

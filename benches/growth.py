@@ -50,14 +50,7 @@ CURVES = {
         "pairs of versions, `audit` of 250, 500 and 1,000 versions",
         (250, 500, 1000),
         histories.history,
-        lambda history, _: ["audit", history, *FULL],
-        pairs,
-    ),
-    "matrix": Curve(
-        "pairs of versions, `matrix` of the same",
-        (250, 500, 1000),
-        histories.history,
-        lambda history, _: ["matrix", history],
+        lambda history, _: ["audit", history, "--no-config", *FULL],
         pairs,
     ),
     "fields": Curve(

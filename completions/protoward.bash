@@ -40,9 +40,6 @@ _protoward() {
             protoward,man)
                 cmd="protoward__subcmd__man"
                 ;;
-            protoward,matrix)
-                cmd="protoward__subcmd__matrix"
-                ;;
             protoward__subcmd__help,audit)
                 cmd="protoward__subcmd__help__subcmd__audit"
                 ;;
@@ -67,9 +64,6 @@ _protoward() {
             protoward__subcmd__help,man)
                 cmd="protoward__subcmd__help__subcmd__man"
                 ;;
-            protoward__subcmd__help,matrix)
-                cmd="protoward__subcmd__help__subcmd__matrix"
-                ;;
             *)
                 ;;
         esac
@@ -77,7 +71,7 @@ _protoward() {
 
     case "${cmd}" in
         protoward)
-            opts="-h -V --help --version check audit matrix inspect init explain man completions help"
+            opts="-h -V --help --version check audit inspect init explain man completions help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 1 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
@@ -91,26 +85,26 @@ _protoward() {
             return 0
             ;;
         protoward__subcmd__audit)
-            opts="-I -q -v -h --strategy --root --contract --encoding --exclude --proto-path --input-type --max-input-size --format --output --color --quiet --verbose --help"
+            opts="-I -q -v -h --profile --strategy --deny --root --exclude --proto-path --input-type --max-input-size --config --no-config --format --output --color --quiet --verbose --help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
             fi
             case "${prev}" in
+                --profile)
+                    COMPREPLY=($(compgen -W "wire standard json api pulsar" -- "${cur}"))
+                    return 0
+                    ;;
                 --strategy)
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --deny)
                     COMPREPLY=($(compgen -f "${cur}"))
                     return 0
                     ;;
                 --root)
                     COMPREPLY=($(compgen -f "${cur}"))
-                    return 0
-                    ;;
-                --contract)
-                    COMPREPLY=($(compgen -W "pulsar wire" -- "${cur}"))
-                    return 0
-                    ;;
-                --encoding)
-                    COMPREPLY=($(compgen -W "binary json" -- "${cur}"))
                     return 0
                     ;;
                 --exclude)
@@ -137,6 +131,21 @@ _protoward() {
                     ;;
                 --max-input-size)
                     COMPREPLY=($(compgen -f "${cur}"))
+                    return 0
+                    ;;
+                --config)
+                    local oldifs
+                    if [ -n "${IFS+x}" ]; then
+                        oldifs="$IFS"
+                    fi
+                    IFS=$'\n'
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    if [ -n "${oldifs+x}" ]; then
+                        IFS="$oldifs"
+                    fi
+                    if [[ "${BASH_VERSINFO[0]}" -ge 4 ]]; then
+                        compopt -o filenames
+                    fi
                     return 0
                     ;;
                 --format)
@@ -170,7 +179,7 @@ _protoward() {
             return 0
             ;;
         protoward__subcmd__check)
-            opts="-I -q -v -h --against --staged --root --strategy --contract --encoding --exclude --as --checker --no-auto-update --proto-path --input-type --max-input-size --format --output --color --quiet --verbose --report --deny --affected --config --no-config --help"
+            opts="-I -q -v -h --against --staged --profile --strategy --deny --root --exclude --proto-path --input-type --max-input-size --config --no-config --format --report --output --color --quiet --verbose --as --checker --no-auto-update --help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
@@ -180,32 +189,24 @@ _protoward() {
                     COMPREPLY=($(compgen -f "${cur}"))
                     return 0
                     ;;
-                --root)
-                    COMPREPLY=($(compgen -f "${cur}"))
+                --profile)
+                    COMPREPLY=($(compgen -W "wire standard json api pulsar" -- "${cur}"))
                     return 0
                     ;;
                 --strategy)
                     COMPREPLY=($(compgen -f "${cur}"))
                     return 0
                     ;;
-                --contract)
-                    COMPREPLY=($(compgen -W "pulsar wire" -- "${cur}"))
+                --deny)
+                    COMPREPLY=($(compgen -f "${cur}"))
                     return 0
                     ;;
-                --encoding)
-                    COMPREPLY=($(compgen -W "binary json" -- "${cur}"))
+                --root)
+                    COMPREPLY=($(compgen -f "${cur}"))
                     return 0
                     ;;
                 --exclude)
                     COMPREPLY=($(compgen -f "${cur}"))
-                    return 0
-                    ;;
-                --as)
-                    COMPREPLY=($(compgen -W "test register consume" -- "${cur}"))
-                    return 0
-                    ;;
-                --checker)
-                    COMPREPLY=($(compgen -W "advanced root-name" -- "${cur}"))
                     return 0
                     ;;
                 --proto-path)
@@ -230,8 +231,27 @@ _protoward() {
                     COMPREPLY=($(compgen -f "${cur}"))
                     return 0
                     ;;
+                --config)
+                    local oldifs
+                    if [ -n "${IFS+x}" ]; then
+                        oldifs="$IFS"
+                    fi
+                    IFS=$'\n'
+                    COMPREPLY=($(compgen -f "${cur}"))
+                    if [ -n "${oldifs+x}" ]; then
+                        IFS="$oldifs"
+                    fi
+                    if [[ "${BASH_VERSINFO[0]}" -ge 4 ]]; then
+                        compopt -o filenames
+                    fi
+                    return 0
+                    ;;
                 --format)
-                    COMPREPLY=($(compgen -W "text short json broker github gitlab sarif junit" -- "${cur}"))
+                    COMPREPLY=($(compgen -W "text short json github gitlab sarif junit broker" -- "${cur}"))
+                    return 0
+                    ;;
+                --report)
+                    COMPREPLY=($(compgen -f "${cur}"))
                     return 0
                     ;;
                 --output)
@@ -253,27 +273,12 @@ _protoward() {
                     COMPREPLY=($(compgen -W "auto always never" -- "${cur}"))
                     return 0
                     ;;
-                --report)
-                    COMPREPLY=($(compgen -f "${cur}"))
+                --as)
+                    COMPREPLY=($(compgen -W "test register consume" -- "${cur}"))
                     return 0
                     ;;
-                --deny)
-                    COMPREPLY=($(compgen -W "notes MESSAGE_REMOVED PACKAGE_RENAMED TYPE_REPLACED FIELD_RENAMED ENUM_VALUE_RENAMED AVRO_VALUES_AFFECTED FIELD_NOT_RESERVED ENUM_VALUE_NOT_RESERVED FIELD_NUMBER_REUSED ENUM_VALUE_NUMBER_REUSED FIELD_NAME_REUSED ENUM_VALUE_NAME_REUSED" -- "${cur}"))
-                    return 0
-                    ;;
-                --config)
-                    local oldifs
-                    if [ -n "${IFS+x}" ]; then
-                        oldifs="$IFS"
-                    fi
-                    IFS=$'\n'
-                    COMPREPLY=($(compgen -f "${cur}"))
-                    if [ -n "${oldifs+x}" ]; then
-                        IFS="$oldifs"
-                    fi
-                    if [[ "${BASH_VERSINFO[0]}" -ge 4 ]]; then
-                        compopt -o filenames
-                    fi
+                --checker)
+                    COMPREPLY=($(compgen -W "advanced root-name" -- "${cur}"))
                     return 0
                     ;;
                 *)
@@ -316,7 +321,7 @@ _protoward() {
             return 0
             ;;
         protoward__subcmd__help)
-            opts="check audit matrix inspect init explain man completions help"
+            opts="check audit inspect init explain man completions help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
                 COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
                 return 0
@@ -441,20 +446,6 @@ _protoward() {
             COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
             return 0
             ;;
-        protoward__subcmd__help__subcmd__matrix)
-            opts=""
-            if [[ ${cur} == -* || ${COMP_CWORD} -eq 3 ]] ; then
-                COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
-                return 0
-            fi
-            case "${prev}" in
-                *)
-                    COMPREPLY=()
-                    ;;
-            esac
-            COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
-            return 0
-            ;;
         protoward__subcmd__init)
             opts="-n -h --print --help"
             if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
@@ -539,81 +530,6 @@ _protoward() {
                 return 0
             fi
             case "${prev}" in
-                *)
-                    COMPREPLY=()
-                    ;;
-            esac
-            COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
-            return 0
-            ;;
-        protoward__subcmd__matrix)
-            opts="-I -q -v -h --root --contract --encoding --exclude --proto-path --input-type --max-input-size --format --output --color --quiet --verbose --help"
-            if [[ ${cur} == -* || ${COMP_CWORD} -eq 2 ]] ; then
-                COMPREPLY=( $(compgen -W "${opts}" -- "${cur}") )
-                return 0
-            fi
-            case "${prev}" in
-                --root)
-                    COMPREPLY=($(compgen -f "${cur}"))
-                    return 0
-                    ;;
-                --contract)
-                    COMPREPLY=($(compgen -W "pulsar wire" -- "${cur}"))
-                    return 0
-                    ;;
-                --encoding)
-                    COMPREPLY=($(compgen -W "binary json" -- "${cur}"))
-                    return 0
-                    ;;
-                --exclude)
-                    COMPREPLY=($(compgen -f "${cur}"))
-                    return 0
-                    ;;
-                --proto-path)
-                    COMPREPLY=()
-                    if [[ "${BASH_VERSINFO[0]}" -ge 4 ]]; then
-                        compopt -o plusdirs
-                    fi
-                    return 0
-                    ;;
-                -I)
-                    COMPREPLY=()
-                    if [[ "${BASH_VERSINFO[0]}" -ge 4 ]]; then
-                        compopt -o plusdirs
-                    fi
-                    return 0
-                    ;;
-                --input-type)
-                    COMPREPLY=($(compgen -W "proto descriptor-set native registry avro" -- "${cur}"))
-                    return 0
-                    ;;
-                --max-input-size)
-                    COMPREPLY=($(compgen -f "${cur}"))
-                    return 0
-                    ;;
-                --format)
-                    COMPREPLY=($(compgen -W "text json" -- "${cur}"))
-                    return 0
-                    ;;
-                --output)
-                    local oldifs
-                    if [ -n "${IFS+x}" ]; then
-                        oldifs="$IFS"
-                    fi
-                    IFS=$'\n'
-                    COMPREPLY=($(compgen -f "${cur}"))
-                    if [ -n "${oldifs+x}" ]; then
-                        IFS="$oldifs"
-                    fi
-                    if [[ "${BASH_VERSINFO[0]}" -ge 4 ]]; then
-                        compopt -o filenames
-                    fi
-                    return 0
-                    ;;
-                --color)
-                    COMPREPLY=($(compgen -W "auto always never" -- "${cur}"))
-                    return 0
-                    ;;
                 *)
                     COMPREPLY=()
                     ;;

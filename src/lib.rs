@@ -1,23 +1,52 @@
-//! `protoward` checks whether readers on one version of a Protobuf schema can read what writers on another version wrote.
+//! Finds changes to Protobuf and Avro schemas that break other programs or stored data.
 //!
-//! The command line is documented in the README, and the structure of the code in `ARCHITECTURE.md`. A module uses only
-//! those listed above it here.
+//! A [`Subject`] says what to compare, and how. [`check`] compares a proposed schema with its earlier versions, and [`audit`] each
+//! version of a history with the others. Both return a [`Report`] with a [`Verdict`], and a [`Finding`] for each edit.
+//!
+//! ```
+//! use protoward::{Profile, Source, Strategy, Subject, Verdict, check};
+//!
+//! let old = Source::text("v1.proto", "syntax = 'proto3'; message Order { int32 id = 1; }");
+//! let new = Source::text("v2.proto", "syntax = 'proto3'; message Order { int64 id = 1; }");
+//! let subject = Subject { profile: Some(Profile::Wire), ..Subject::new(new, [old]) };
+//!
+//! // Old readers cut off large numbers.
+//! let report = check(&subject);
+//! assert_eq!(report.verdict(), Verdict::Incompatible);
+//! let finding = report.findings().next().unwrap();
+//! assert_eq!((finding.rule.id, &*finding.element), ("TYPE_CHANGED", "Order.id"));
+//!
+//! // That does not matter if readers are upgraded first.
+//! let report = check(&Subject { strategy: Strategy::Backward, ..subject });
+//! assert_eq!(report.verdict(), Verdict::Compatible);
+//! ```
+//!
+//! The README describes the command line, and `ARCHITECTURE.md` the code.
 
-pub mod exit;
+// A module uses only those above it.
 mod parallel;
 mod wording;
-pub mod avro;
-pub mod schema;
-pub mod proto;
-pub mod source;
-pub mod rules;
-pub mod compare;
-pub mod example;
-pub mod notes;
-pub mod history;
-pub mod config;
-pub mod report;
-pub mod cli;
+mod model;
+mod avro;
+mod protobuf;
+mod pulsar;
+mod rules;
+mod source;
+mod check;
+mod settings;
+mod output;
+mod cli;
 
-pub use cli::{Streams, Terminal, run};
-pub use exit::Exit;
+// The tests that need private items. `fuzz/` runs some of them.
+#[cfg(any(test, fuzzing))]
+#[path = "../tests/engine/mod.rs"]
+pub mod engine;
+
+pub use check::{AcceptedBreak, Subject, audit, check};
+#[doc(hidden)]
+pub use cli::main;
+pub use model::{
+    Broker, Checker, Finding, InputError, Level, Operation, Outcome, Profile, Report, Rule, Status, Strategy,
+    Verdict,
+};
+pub use source::{Inputs, Source};

@@ -4,18 +4,16 @@ use std::sync::OnceLock;
 
 use rayon::prelude::*;
 
+/// Whether the threads are running, once they were needed.
+static POOL: OnceLock<bool> = OnceLock::new();
+
 /// Whether threads can be started. `rayon` panics if it cannot.
-pub(crate) fn is_available() -> bool {
-    static POOL: OnceLock<bool> = OnceLock::new();
+pub fn is_available() -> bool {
     *POOL.get_or_init(|| rayon::ThreadPoolBuilder::new().build_global().is_ok())
 }
 
 /// Applies `work` to all items, in parallel if there are at least `many`.
-pub(crate) fn map<T: Send, R: Send>(
-    items: Vec<T>,
-    many: usize,
-    work: impl Fn(T) -> R + Send + Sync,
-) -> Vec<R> {
+pub fn map<T: Send, R: Send>(items: Vec<T>, many: usize, work: impl Fn(T) -> R + Send + Sync) -> Vec<R> {
     if items.len() < many || !is_available() {
         items.into_iter().map(work).collect()
     } else {
@@ -25,7 +23,7 @@ pub(crate) fn map<T: Send, R: Send>(
 }
 
 /// Runs two tasks, in parallel if they are large. The second one stays on this thread.
-pub(crate) fn join<A: Send, B>(
+pub fn join<A: Send, B>(
     are_large: bool,
     one: impl FnOnce() -> A + Send,
     other: impl FnOnce() -> B,
@@ -42,10 +40,17 @@ pub(crate) fn join<A: Send, B>(
 }
 
 /// Changes all items in place, in parallel if there are at least `many`. `work` also gets the index of the item.
-pub(crate) fn for_each<T: Send>(items: &mut [T], many: usize, work: impl Fn((usize, &mut T)) + Send + Sync) {
+pub fn for_each<T: Send>(items: &mut [T], many: usize, work: impl Fn((usize, &mut T)) + Send + Sync) {
     if items.len() < many || !is_available() {
         items.iter_mut().enumerate().for_each(work);
     } else {
         items.par_iter_mut().enumerate().for_each(work);
+    }
+}
+
+/// Frees something on another thread, if the work was large enough to start any. A process that ends soon need not wait for it.
+pub fn drop_later(value: impl Send + 'static) {
+    if POOL.get() == Some(&true) {
+        rayon::spawn(move || drop(value));
     }
 }

@@ -4,7 +4,7 @@
 const MAX_NAMES: usize = 10_000;
 
 /// The name that is most similar to `wanted`, if one is similar enough to suggest it.
-pub(crate) fn nearest<'a>(wanted: &str, names: impl Iterator<Item = &'a str>) -> Option<&'a str> {
+pub fn nearest<'a>(wanted: &str, names: impl Iterator<Item = &'a str>) -> Option<&'a str> {
     let simple = wanted.rsplit('.').next().unwrap_or(wanted);
     let distance = |name: &str| {
         // The same message name in another package is more likely than a misspelling.
@@ -22,8 +22,13 @@ fn lower(name: &str) -> String {
     name.chars().take(200).flat_map(char::to_lowercase).collect()
 }
 
+/// Whether two names are the same, except for case, and for `-` instead of `_`.
+pub fn is_same_name(one: &str, other: &str) -> bool {
+    one.replace('-', "_").eq_ignore_ascii_case(&other.replace('-', "_"))
+}
+
 /// Lists names like this: `a`, `b` and 7 more.
-pub(crate) fn list<'a>(names: impl Iterator<Item = &'a str>) -> String {
+pub fn list<'a>(names: impl Iterator<Item = &'a str>) -> String {
     const SHOWN: usize = 8;
     let names: Vec<&str> = names.collect();
     let shown: Vec<String> = names.iter().take(SHOWN).map(|n| format!("`{}`", cut(n))).collect();
@@ -36,7 +41,7 @@ pub(crate) fn list<'a>(names: impl Iterator<Item = &'a str>) -> String {
 }
 
 /// Whether a text matches a pattern, in which `*` stands for any text.
-pub(crate) fn matches(pattern: &str, text: &str) -> bool {
+pub fn matches(pattern: &str, text: &str) -> bool {
     let Some((start, rest)) = pattern.split_once('*') else { return pattern == text };
     let Some(text) = text.strip_prefix(start) else { return false };
     let (middle, end) = rest.rsplit_once('*').unwrap_or(("", rest));
@@ -52,7 +57,7 @@ pub(crate) fn matches(pattern: &str, text: &str) -> bool {
 }
 
 /// Cuts a text that is too long for a message.
-pub(crate) fn cut(text: &str) -> String {
+pub fn cut(text: &str) -> String {
     const LONG: usize = 120;
     match text.char_indices().nth(LONG) {
         Some((at, _)) => format!("{}…", &text[..at]),
@@ -60,8 +65,27 @@ pub(crate) fn cut(text: &str) -> String {
     }
 }
 
+/// Cuts a text to `max` UTF-16 units, as the broker does: the first `max - 3` and `...`. If the cut leaves half of a surrogate pair,
+/// that half becomes `?`.
+pub fn cut_utf16(text: &str, max: usize) -> String {
+    if text.len() <= max || text.encode_utf16().count() <= max {
+        return text.to_owned();
+    }
+    let mut left = max - 3;
+    let mut out = String::with_capacity(max * 3);
+    for c in text.chars() {
+        let Some(rest) = left.checked_sub(c.len_utf16()) else {
+            out.extend((left > 0).then_some('?'));
+            break;
+        };
+        left = rest;
+        out.push(c);
+    }
+    out + "..."
+}
+
 /// Cuts the middle out of a long message. A message can quote the input, which can be large.
-pub(crate) fn shorten(text: String) -> String {
+pub fn shorten(text: String) -> String {
     const START: usize = 600;
     const END: usize = 300;
     if text.len() <= START + END {

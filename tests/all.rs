@@ -1,36 +1,24 @@
-//! All tests of the crate, in one binary.
+//! The tests that run the program or use the public API, in one binary. Those in `engine/` are part of the library.
 
 #![expect(clippy::panic, reason = "tests fail by panicking")]
 
-mod avro;
 mod cli;
 mod config;
-mod conformance;
 mod dependencies;
+mod descriptor_sets;
 mod determinism;
 mod docs;
 mod explain;
-mod files;
+#[cfg(unix)]
 mod git;
 mod histories;
 mod hostile;
-mod impact;
-mod init;
-mod layouts;
 mod limits;
 mod man;
 mod modules;
-mod notes;
-mod pages;
-mod project;
-mod proto;
-mod random;
-mod reference;
-mod registries;
 mod report;
-mod responses;
-mod services;
-mod source;
+mod rule_pages;
+#[cfg(unix)]
+mod scenarios;
 mod support;
 mod text;
-mod note_pages;

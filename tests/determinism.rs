@@ -2,8 +2,7 @@
 
 use std::path::Path;
 
-use protoward::report::Format;
-
+use crate::report::FORMATS;
 use crate::support::{self, scratch::Scratch};
 
 /// Exit code, standard output and standard error.
@@ -29,8 +28,8 @@ fn the_environment_does_not_matter() {
         &[("LANG", "ja_JP.SJIS"), ("LC_ALL", "POSIX"), ("TZ", ":/nowhere"), ("TERM", "")],
         &[("RUST_BACKTRACE", "full"), ("RUST_LOG", "trace"), ("HOME", "/nowhere"), ("USER", "")],
     ];
-    let formats = Format::ALL.map(|format| ("monorepo", format!("check -v --format {}", format.name())));
-    let others = ["audit history --strategy full-transitive", "matrix history --format json"];
+    let formats = FORMATS.map(|format| ("monorepo", format!("check -v --format {format}")));
+    let others = ["audit history --strategy full-transitive", "audit history --format json"];
     let others = others.map(|line| ("audit", line.to_owned()));
     for (directory, line) in formats.into_iter().chain(others) {
         let directory = examples().join(directory);
@@ -68,7 +67,7 @@ fn neither_threads_nor_the_order_of_files_matter() {
         "check history/30.proto --against history --strategy full-transitive --format json -v",
         "check tree:tree --against history/1.proto",
         "audit history --strategy full-transitive --format json",
-        "matrix history --root d.M3",
+        "audit history --root d.M3",
         "inspect tree:tree --format json",
     ] {
         let first = run(&one.0, line, &[("RAYON_NUM_THREADS", "1")]);

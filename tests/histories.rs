@@ -20,15 +20,28 @@ fn every_real_change_is_reported_once() {
         let expect = fs::read_to_string(case.join("expect.json")).expect("expect.json");
         let expect: Value = serde_json::from_str(&expect).expect("JSON");
         let name = case.file_name().and_then(|name| name.to_str()).expect("a name");
-        bad.extend(differences(&expect, &check(&case, &expect)).iter().map(|line| format!("{name}: {line}")));
+        for profile in ["pulsar", "standard"] {
+            let differences = differences(&expect, &check(&case, &expect, profile));
+            bad.extend(differences.iter().map(|line| format!("{name}, {profile}: {line}")));
+        }
     }
     assert!(bad.is_empty(), "{}", bad.join("\n"));
 }
 
 /// Runs the check of a case. Returns its subject in JSON.
-fn check(case: &Path, expect: &Value) -> Value {
+fn check(case: &Path, expect: &Value, profile: &str) -> Value {
     let mut command = support::protoward();
-    command.args(["check", "new", "--against", "tree:old", "--format", "json", "--strategy"]);
+    command.args([
+        "check",
+        "new",
+        "--against",
+        "tree:old",
+        "--format",
+        "json",
+        "--profile",
+        profile,
+        "--strategy",
+    ]);
     command.args([text(&expect["strategy"])]).args(texts(&expect["options"])).current_dir(case);
     let output = command.output().expect("the program starts");
     let json: Value = serde_json::from_slice(&output.stdout).expect("JSON");
@@ -42,7 +55,7 @@ type Change = (String, String);
 fn differences(expect: &Value, subject: &Value) -> Vec<String> {
     let mut out = Vec::new();
     let (mut found, mut undecided) = (BTreeMap::new(), BTreeSet::new());
-    for finding in list(&subject["findings"]) {
+    for finding in list(&subject["findings"]).iter().filter(|it| it["level"] == "error") {
         let change = (text(&finding["rule"]), text(&finding["element"]));
         let directions = list(&finding["occurrences"]).iter().map(|it| text(&it["direction"]));
         if change.0 == "UNSUPPORTED_FEATURE" {
@@ -55,13 +68,16 @@ fn differences(expect: &Value, subject: &Value) -> Vec<String> {
     out.extend(compare_findings(list(&expect["findings"]), &mut found));
     out.extend(found.keys().map(|change| format!("unexpected {change:?}")));
 
-    let (open, perhaps) = (texts(&expect["open"]), texts(&expect["perhaps"]["open"]));
+    // Only the broker leaves anything open.
+    let open_in =
+        |expect: &Value| if subject["profile"] == "pulsar" { texts(&expect["open"]) } else { Vec::new() };
+    let (open, perhaps) = (open_in(expect), open_in(&expect["perhaps"]));
     if !open.is_empty() && !open.iter().any(|element| undecided.contains(element)) {
         out.push(format!("missing UNSUPPORTED_FEATURE at one of {open:?}"));
     }
     undecided.retain(|element| !open.contains(element) && !perhaps.contains(element));
     out.extend(undecided.iter().map(|element| format!("unexpected UNSUPPORTED_FEATURE at {element}")));
-    out.extend(compare_notes(expect, subject));
+    out.extend(compare_warnings(expect, subject));
     out
 }
 
@@ -82,26 +98,26 @@ fn compare_services(expect: &Value, found: &mut BTreeMap<Change, BTreeSet<String
     missing
 }
 
-/// Compares the notes about removed messages and renamed fields.
-fn compare_notes(expect: &Value, subject: &Value) -> Vec<String> {
-    let notes = |topic: &str| -> BTreeSet<String> {
-        let notes = list(&subject["notes"]).iter().filter(|note| note["topic"] == topic);
-        notes.map(|note| text(&note["element"])).collect()
+/// Compares the warnings about removed messages and renamed fields.
+fn compare_warnings(expect: &Value, subject: &Value) -> Vec<String> {
+    let elements = |rule: &str| -> BTreeSet<String> {
+        let findings = list(&subject["findings"]).iter().filter(|finding| finding["rule"] == rule);
+        findings.map(|finding| text(&finding["element"])).collect()
     };
     let names = |renamed: &Value| -> Vec<String> {
         renamed.as_object().into_iter().flatten().map(|(new, _)| new.clone()).collect()
     };
     let perhaps = &expect["perhaps"];
     let mut out = Vec::new();
-    for (topic, wanted, perhaps) in [
+    for (rule, wanted, perhaps) in [
         ("MESSAGE_REMOVED", texts(&expect["removed_messages"]), texts(&perhaps["removed_messages"])),
         ("FIELD_RENAMED", names(&expect["renamed"]), names(&perhaps["renamed"])),
     ] {
-        let found = notes(topic);
+        let found = elements(rule);
         let missing = wanted.iter().filter(|name| !found.contains(*name));
-        out.extend(missing.map(|name| format!("missing {topic} {name}")));
+        out.extend(missing.map(|name| format!("missing {rule} {name}")));
         let unexpected = found.iter().filter(|name| !wanted.contains(name) && !perhaps.contains(name));
-        out.extend(unexpected.map(|name| format!("unexpected {topic} {name}")));
+        out.extend(unexpected.map(|name| format!("unexpected {rule} {name}")));
     }
     out
 }
@@ -115,6 +131,10 @@ fn compare_findings(expected: &[Value], found: &mut BTreeMap<Change, BTreeSet<St
     let exact: BTreeSet<Change> = expected.iter().map(change).collect();
     for wanted in expected {
         let (rule, element) = change(wanted);
+        // A field that moved to the number of another one is one finding, even if their types differ.
+        if rule == "TYPE_CHANGED" && exact.contains(&("FIELD_NUMBER_CHANGED".to_owned(), element.clone())) {
+            continue;
+        }
         let old_names = texts(&wanted["was"]).into_iter().map(|name| (rule.clone(), name));
         let mut names = old_names.filter(|name| !exact.contains(name));
         let key = Some((rule.clone(), element)).filter(|key| found.contains_key(key));

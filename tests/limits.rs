@@ -1,33 +1,45 @@
 //! The exact work limit (contract, section 5, "Measured").
 
-use protoward::compare::{Reading, Work, can_read};
-use protoward::rules::Facts;
-use protoward::schema::Schema;
-use protoward::source::InputType;
+use serde::Deserialize;
+use serde_json::Value;
 
-use crate::support::input;
+use crate::support::scratch::Scratch;
 
-/// The schema of message `Root` in a source.
-fn schema(text: &str) -> Schema {
-    let input =
-        input(format!("syntax = \"proto2\";\n{text}").as_bytes(), InputType::Proto, "limits.proto", None);
-    input.topic(Some("Root")).expect("a root message").reconstruct().expect("a schema")
+#[derive(Debug, PartialEq, Deserialize)]
+struct Work {
+    graph: u64,
+    total: u64,
+    limit: u64,
+}
+
+/// The subject in the JSON report on whether one version of message `Root` can read another.
+fn compare(writer: &str, reader: &str) -> Value {
+    let scratch = Scratch::new();
+    scratch.write("old.proto", &format!("syntax = \"proto2\";\n{writer}"));
+    scratch.write("new.proto", &format!("syntax = \"proto2\";\n{reader}"));
+    let args = "check new.proto --against old.proto --root Root --strategy BACKWARD --format json";
+    let mut command = scratch.command(env!("CARGO_BIN_EXE_protoward"), ".");
+    let output = command.args(args.split(' ')).output().expect("the program runs");
+    let mut report: Value = serde_json::from_slice(&output.stdout).expect("a report");
+    report["subjects"][0].take()
 }
 
 /// A message with `count` fields, whose numbers are multiples of `apart`.
-fn flat(count: usize, apart: usize) -> Schema {
+fn flat(count: usize, apart: usize) -> String {
     let field = |at: usize| format!("optional int32 f{at} = {};", at * apart);
-    schema(&format!("message Root {{ {} }}", (1..=count).map(field).collect::<String>()))
+    format!("message Root {{ {} }}", (1..=count).map(field).collect::<String>())
 }
 
 /// The work of a comparison. If it exceeds the limit: the path, the work and the limit.
-fn cost(writer: &Schema, reader: &Schema) -> Result<Work, (String, u64, u64)> {
-    let Reading { violations, work } = can_read(writer, reader);
-    match violations.first().map(|first| (&first.path, &first.facts)) {
-        None => Ok(work.expect("a comparison that ends")),
-        Some((path, Facts::Limit { work, limit })) => Err((path.clone(), *work, *limit)),
-        Some(other) => panic!("{other:?}"),
+fn cost(writer: &str, reader: &str) -> Result<Work, (String, u64, u64)> {
+    let subject = compare(writer, reader);
+    let finding = &subject["findings"][0];
+    if finding["rule"] != "COMPARISON_LIMIT_EXCEEDED" {
+        return Ok(Work::deserialize(&subject["comparisons"][0]["work"]).expect("a comparison that ends"));
     }
+    let occurrence = &finding["occurrences"][0];
+    let number = |key: &str| occurrence[key].as_u64().expect("a number");
+    Err((occurrence["path"].as_str().expect("a path").to_owned(), number("work"), number("limit")))
 }
 
 #[test]
@@ -48,7 +60,7 @@ fn sparse_numbers_cost_nothing() {
 fn an_enum_costs_six_units_per_value() {
     let with = |count: usize, more: &str| {
         let values = (0..count).map(|at| format!("V{at} = {at};")).collect::<Vec<_>>().concat();
-        schema(&format!("message Root {{ optional E f1 = 1; {more} }} enum E {{ {values} }}"))
+        format!("message Root {{ optional E f1 = 1; {more} }} enum E {{ {values} }}")
     };
     let cost = |count| cost(&with(count, ""), &with(count, "optional int32 f2 = 2;")).map(|work| work.total);
     assert_eq!(cost(3), Ok(40));
@@ -63,7 +75,7 @@ fn cycles_cost_their_least_common_multiple() {
             if at.is_multiple_of(length) { "Root".to_owned() } else { format!("M{}", at % length) }
         };
         let message = |at| format!("message {} {{ optional {} f = 1; }}", name(at), name(at + 1));
-        schema(&(0..length).map(message).collect::<String>())
+        (0..length).map(message).collect::<String>()
     };
     let cost = |one, other| cost(&cycle(one), &cycle(other));
     assert_eq!(cost(3, 4), Ok(Work { graph: 30, total: 78, limit: 480 }));
@@ -74,12 +86,10 @@ fn cycles_cost_their_least_common_multiple() {
 
 #[test]
 fn a_comparison_continues_after_the_limit() {
-    let with = |last: &str| {
-        let fields =
-            (1..15_000).map(|at| format!("optional int32 f{at} = {at};")).collect::<Vec<_>>().concat();
-        schema(&format!("message Root {{ {fields} optional {last} last = 16000; }}"))
-    };
-    let Reading { violations, work } = can_read(&with("int32"), &with("string"));
-    let rules: Vec<&str> = violations.iter().map(|violation| violation.rule.id).collect();
-    assert_eq!((&rules[..], work), (&["COMPARISON_LIMIT_EXCEEDED", "TYPE_CHANGED"][..], None));
+    let with = |last: &str| flat(14_999, 1).replace('}', &format!("optional {last} last = 16000; }}"));
+    let subject = compare(&with("int32"), &with("string"));
+    let findings = subject["findings"].as_array().expect("findings");
+    let rules: Vec<&Value> = findings.iter().map(|finding| &finding["rule"]).collect();
+    assert_eq!(rules, ["COMPARISON_LIMIT_EXCEEDED", "TYPE_CHANGED"]);
+    assert_eq!(subject["comparisons"][0]["work"], Value::Null);
 }

@@ -41,7 +41,7 @@ fn options(help: &str) -> Vec<String> {
 #[test]
 fn every_option_is_in_the_man_page() {
     let commands = commands();
-    assert!(commands.len() >= 8, "{commands:?}");
+    assert!(commands.len() >= 7, "{commands:?}");
     for command in &commands {
         let (help, page) = (protoward(&[command, "--help"]), protoward(&["man", command]));
         let options = options(&help);

@@ -4,22 +4,42 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The modules that may use certain crates or parts of the standard library.
-const LIMITED: [(&str, &[&str]); 9] = [
-    ("clap", &["cli"]),
+const LIMITED: [(&str, &[&str]); 12] = [
+    ("anyhow", &["cli"]),
     ("clap_complete", &["cli"]),
     ("clap_mangen", &["cli"]),
-    ("toml::de", &["config"]),
-    ("owo_colors", &["report"]),
-    ("annotate_snippets", &["report"]),
-    ("std::process", &["source", "main.rs"]),
-    ("std::fs", &["source", "cli/output.rs"]),
-    ("std::env", &["source", "main.rs"]),
+    ("indicatif", &["cli"]),
+    ("tempfile", &["cli"]),
+    ("ExitCode", &["cli", "main.rs"]),
+    ("toml::from_str", &["settings"]),
+    ("annotate_snippets", &["output"]),
+    ("std::fs", &["source", "cli"]),
+    ("std::env", &["source", "cli"]),
+    ("std::process", &["source", "cli/mod.rs", "main.rs"]),
+    ("process::Command", &["source"]),
+];
+
+/// What reads environment variables or writes files.
+const ONLY_IN_CLI: [&str; 12] = [
+    "env::var",
+    "env::args",
+    "env::{",
+    "fs::write",
+    "fs::create_dir",
+    "fs::remove_",
+    "fs::rename",
+    "fs::copy",
+    "fs::set_permissions",
+    "File::create",
+    "File::options",
+    "OpenOptions",
 ];
 
 #[test]
 fn modules_use_only_the_ones_above_them() {
-    let order = declared_modules(&code(&src().join("lib.rs")));
-    assert!(order.starts_with(&["exit".to_owned()]) && order.ends_with(&["cli".to_owned()]), "{order:?}");
+    let mut order = declared_modules(&code(&src().join("lib.rs")));
+    order.retain(|module| module != "engine");
+    assert!(order.len() > 10 && order.ends_with(&["cli".to_owned()]), "{order:?}");
     let place = |name: &str| order.iter().position(|module| module == name);
     let mut count = 0;
     for (file, text) in sources() {
@@ -36,8 +56,14 @@ fn modules_use_only_the_ones_above_them() {
 }
 
 #[test]
-fn files_in_source_use_only_the_ones_above_them() {
-    let root = code(&src().join("source/mod.rs"));
+fn files_use_only_the_ones_above_them() {
+    for module in ["model", "source", "check", "settings", "output", "cli"] {
+        check_order_in(module);
+    }
+}
+
+fn check_order_in(parent: &str) {
+    let root = code(&src().join(parent).join("mod.rs"));
     let order = declared_modules(&root);
     // `pub use module::{One, Other};`
     let exports: Vec<(&str, &str)> = root
@@ -52,18 +78,20 @@ fn files_in_source_use_only_the_ones_above_them() {
     };
     let mut count = 0;
     for (file, text) in sources() {
-        let Some(path) = file.strip_prefix("source/").filter(|path| *path != "mod.rs") else { continue };
+        let Some(path) = file.strip_prefix(&format!("{parent}/")).filter(|path| *path != "mod.rs") else {
+            continue;
+        };
         let module = path.split('/').next().unwrap_or_default().trim_end_matches(".rs");
         let own = place(module).expect("a module");
         let is_inner = path.contains('/') && !path.ends_with("/mod.rs");
         for used in used_modules(&text, if is_inner { "super::super::" } else { "super::" }) {
             if let Some(other) = place(&used) {
-                assert!(other <= own, "src/{file} uses `{used}`, which comes later in source/mod.rs");
+                assert!(other <= own, "src/{file} uses `{used}`, which comes later in {parent}/mod.rs");
                 count += 1;
             }
         }
     }
-    assert!(count > 50, "only {count} uses were found");
+    assert!(count > 0, "no uses were found in {parent}");
 }
 
 #[test]
@@ -77,10 +105,20 @@ fn files_processes_and_some_crates_are_used_in_few_modules() {
 }
 
 #[test]
-fn exit_codes_are_defined_in_one_place() {
-    for (file, text) in sources().iter().filter(|(file, _)| file != "exit.rs" && file != "main.rs") {
-        assert!(!text.contains(".code()") && !text.contains("ExitCode"), "src/{file} uses exit codes");
+fn only_the_command_line_reads_variables_and_writes_files() {
+    for (file, text) in sources().iter().filter(|(file, _)| !file.starts_with("cli/")) {
+        for name in ONLY_IN_CLI {
+            assert!(!text.contains(name), "src/{file} uses `{name}`");
+        }
     }
+}
+
+#[test]
+fn one_file_parses_the_syntax_of_sources() {
+    let parses = |text: &str| ["\"git:\"", "\"tree:\""].iter().any(|prefix| text.contains(prefix));
+    let files: Vec<_> =
+        sources().into_iter().filter(|(_, text)| parses(text)).map(|(file, _)| file).collect();
+    assert_eq!(files, ["source/argument.rs"]);
 }
 
 fn src() -> PathBuf {

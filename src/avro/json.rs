@@ -1,10 +1,12 @@
 //! Reads JSON with comments, and remembers where each value starts.
 //!
-//! `serde_json` supports neither, so it only reads strings and checks numbers.
+//! `serde_json` supports neither, so it only reads the values that contain no others. Parsers for JSONC accept more than
+//! Avro does, such as line breaks in strings, and do not limit the number of values.
 
+use serde::Deserialize as _;
 use serde_json::value::RawValue;
 
-use super::ParseError;
+use super::error::{Result, error};
 
 /// A value and its position in the text.
 #[derive(Clone, Debug)]
@@ -46,8 +48,13 @@ impl Value {
     /// A member of an object.
     pub(super) fn get(&self, key: &str) -> Option<&Json> {
         let Self::Object(members) = self else { return None };
-        members.binary_search_by(|(name, _)| (**name).cmp(key)).ok().map(|at| &members[at].1)
+        Some(&members[find(members, key)?].1)
     }
+}
+
+/// The index of a member.
+pub(super) fn find(members: &Members, key: &str) -> Option<usize> {
+    members.binary_search_by(|(name, _)| (**name).cmp(key)).ok()
 }
 
 /// Nested arrays and objects. A nested record takes up to five levels.
@@ -56,154 +63,112 @@ const MAX_DEPTH: usize = 500;
 /// Limits the memory for inputs such as `[0,0,0…`.
 const MAX_VALUES: usize = 2_000_000;
 
-pub(super) fn parse(text: &str) -> Result<Json, ParseError> {
-    let mut parser = Parser { text, at: 0, depth: 0, values: 0 };
-    let json = parser.value()?;
+/// Parses a text whose first byte has the position `start`.
+pub(super) fn parse(text: &str, start: usize) -> Result<Json> {
+    let mut parser = Parser { rest: text, end: start + text.len(), values: 0 };
+    let json = parser.value(0)?;
     parser.skip_space()?;
-    if parser.at < text.len() { parser.error("nothing may follow the schema") } else { Ok(json) }
+    if parser.rest.is_empty() { Ok(json) } else { error(parser.at(), "nothing may follow the schema") }
 }
 
 struct Parser<'a> {
-    text: &'a str,
-    at: usize,
-    depth: usize,
+    rest: &'a str,
+    /// The position after the text.
+    end: usize,
     values: usize,
 }
 
-impl<'a> Parser<'a> {
-    fn value(&mut self) -> Result<Json, ParseError> {
+impl Parser<'_> {
+    fn value(&mut self, depth: usize) -> Result<Json> {
         self.skip_space()?;
+        let at = self.at();
         self.values += 1;
         if self.values > MAX_VALUES {
-            return self.error(format!("more than {MAX_VALUES} JSON values"));
+            return error(at, format!("more than {MAX_VALUES} JSON values"));
         }
-        let at = self.at;
-        let value = match self.rest().as_bytes().first() {
-            Some(b'[') => {
-                let mut items = Vec::new();
-                self.list(b']', |parser| {
-                    items.push(parser.value()?);
-                    Ok(())
-                })?;
-                Value::Array(items.into())
-            }
-            Some(b'{') => {
-                let mut members = Vec::new();
-                self.list(b'}', |parser| {
-                    let key = parser.string()?;
-                    parser.skip_space()?;
-                    if !parser.skip(b':') {
-                        return parser.error("expected `:`");
-                    }
-                    members.push((key, parser.value()?));
-                    Ok(())
-                })?;
-                // The last of several equal keys wins.
-                members.reverse();
-                members.sort_by(|(a, _), (b, _)| a.cmp(b));
-                members.dedup_by(|(a, _), (b, _)| a == b);
-                Value::Object(members.into())
-            }
-            Some(b'"') => Value::String(self.string()?),
-            _ => self.word()?,
+        if depth == MAX_DEPTH && self.rest.starts_with(['[', '{']) {
+            return error(at, format!("more than {MAX_DEPTH} nested arrays and objects"));
+        }
+        let value = if self.take('[')? {
+            Value::Array(self.list(']', |parser| parser.value(depth + 1))?.into())
+        } else if self.take('{')? {
+            let mut members = self.list('}', |parser| Ok((parser.key()?, parser.value(depth + 1)?)))?;
+            // The last of several equal keys wins.
+            members.reverse();
+            members.sort_by(|(a, _), (b, _)| a.cmp(b));
+            members.dedup_by(|(a, _), (b, _)| a == b);
+            Value::Object(members.into())
+        } else if self.rest.starts_with('"') {
+            Value::String(self.string()?)
+        } else {
+            self.word()?
         };
         Ok(Json { at, value })
     }
 
-    /// Reads the items of an array or object.
-    fn list(
-        &mut self,
-        end: u8,
-        mut read: impl FnMut(&mut Self) -> Result<(), ParseError>,
-    ) -> Result<(), ParseError> {
-        self.depth += 1;
-        if self.depth > MAX_DEPTH {
-            return self.error(format!("more than {MAX_DEPTH} nested arrays and objects"));
-        }
-        self.at += 1;
-        self.skip_space()?;
-        if !self.skip(end) {
-            loop {
-                self.skip_space()?;
-                read(self)?;
-                self.skip_space()?;
-                if self.skip(end) {
-                    break;
-                }
-                if !self.skip(b',') {
-                    return self.error(format!("expected `,` or `{}`", char::from(end)));
-                }
+    /// Reads the items of an array or object, and its end.
+    fn list<T>(&mut self, end: char, read: impl Fn(&mut Self) -> Result<T>) -> Result<Vec<T>> {
+        let mut items = Vec::new();
+        while !self.take(end)? {
+            if !items.is_empty() && !self.take(',')? {
+                return error(self.at(), format!("expected `,` or `{end}`"));
             }
+            items.push(read(self)?);
         }
-        self.depth -= 1;
-        Ok(())
+        Ok(items)
     }
 
-    fn string(&mut self) -> Result<Box<str>, ParseError> {
-        let bytes = self.rest().as_bytes();
-        if bytes.first() != Some(&b'"') {
-            return self.error("expected a string");
-        }
-        let mut end = 1;
-        while let Some(byte) = bytes.get(end).filter(|byte| **byte != b'"') {
-            end += if *byte == b'\\' { 2 } else { 1 };
-        }
-        let Some(Ok(string)) = self.rest().get(..=end).map(serde_json::from_str) else {
-            return self.error("not a valid JSON string");
-        };
-        self.at += end + 1;
+    fn key(&mut self) -> Result<Box<str>> {
+        self.skip_space()?;
+        let key = self.string()?;
+        if self.take(':')? { Ok(key) } else { error(self.at(), "expected `:`") }
+    }
+
+    fn string(&mut self) -> Result<Box<str>> {
+        let mut strings = serde_json::Deserializer::from_str(self.rest).into_iter();
+        let Some(Ok(string)) = strings.next() else { return error(self.at(), "not a valid JSON string") };
+        self.rest = &self.rest[strings.byte_offset()..];
         Ok(string)
     }
 
     /// Reads a number, `true`, `false` or `null`.
-    fn word(&mut self) -> Result<Value, ParseError> {
-        let is_end = |c: char| !c.is_alphanumeric() && !matches!(c, '+' | '-' | '.' | '_');
-        let rest = self.rest();
-        let word = &rest[..rest.find(is_end).unwrap_or(rest.len())];
-        let value = match word {
+    fn word(&mut self) -> Result<Value> {
+        let word = <&RawValue>::deserialize(&mut serde_json::Deserializer::from_str(self.rest));
+        let Ok(word) = word.map(RawValue::get) else { return error(self.at(), "expected a JSON value") };
+        self.rest = &self.rest[word.len()..];
+        Ok(match word {
             "null" => Value::Null,
-            "true" => Value::Bool(true),
-            "false" => Value::Bool(false),
+            "true" | "false" => Value::Bool(word == "true"),
             "-0" => Value::Integer("0".into()),
-            _ if serde_json::from_str::<&RawValue>(word).is_err() => {
-                return self.error("expected a JSON value");
-            }
             _ if word.contains(['.', 'e', 'E']) => Value::float(word.parse().unwrap_or(f64::NAN)),
             _ => Value::Integer(word.into()),
-        };
-        self.at += word.len();
-        Ok(value)
+        })
     }
 
     /// Skips white space and comments.
-    fn skip_space(&mut self) -> Result<(), ParseError> {
+    fn skip_space(&mut self) -> Result<()> {
         loop {
-            let rest = self.rest().trim_start_matches([' ', '\t', '\r', '\n']);
-            self.at = self.text.len() - rest.len();
-            let end = if rest.starts_with("//") {
-                Some(rest.find(['\r', '\n']).unwrap_or(rest.len()))
-            } else if let Some(comment) = rest.strip_prefix("/*") {
-                comment.find("*/").map(|end| end + 4)
-            } else {
-                return Ok(());
-            };
-            let Some(end) = end else { return self.error("the comment is not closed") };
-            self.at += end;
+            self.rest = self.rest.trim_start_matches([' ', '\t', '\r', '\n']);
+            if self.rest.starts_with("//") {
+                self.rest = self.rest.trim_start_matches(|c| c != '\r' && c != '\n');
+                continue;
+            }
+            let Some(comment) = self.rest.strip_prefix("/*") else { return Ok(()) };
+            let Some(end) = comment.find("*/") else { return error(self.at(), "the comment is not closed") };
+            self.rest = &comment[end + 2..];
         }
     }
 
-    fn skip(&mut self, byte: u8) -> bool {
-        let found = self.rest().as_bytes().first() == Some(&byte);
-        self.at += usize::from(found);
-        found
+    /// Reads a symbol if it comes next, and says whether it did.
+    fn take(&mut self, symbol: char) -> Result<bool> {
+        self.skip_space()?;
+        let after = self.rest.strip_prefix(symbol);
+        self.rest = after.unwrap_or(self.rest);
+        Ok(after.is_some())
     }
 
-    fn rest(&self) -> &'a str {
-        &self.text[self.at..]
-    }
-
-    fn error<T>(&self, message: impl Into<String>) -> Result<T, ParseError> {
-        Err(ParseError { message: message.into(), at: self.at })
+    fn at(&self) -> usize {
+        self.end - self.rest.len()
     }
 }
 
@@ -212,12 +177,12 @@ mod tests {
     use super::*;
 
     fn value(text: &str) -> Value {
-        parse(text).expect("JSON").value
+        parse(text, 0).expect("JSON").value
     }
 
     #[test]
     fn positions_and_comments() {
-        let json = parse(" // a\n {\"b\": /* [ */ [1, 2]}").expect("JSON");
+        let json = parse(" // a\n {\"b\": /* [ */ [1, 2]}", 0).expect("JSON");
         assert_eq!(json.at, 7);
         assert_eq!(json.value.get("b").map(|b| b.at), Some(21));
     }
@@ -242,17 +207,18 @@ mod tests {
             ("01", 0, "expected a JSON value"),
             ("[1,]", 3, "expected a JSON value"),
             ("[1 2]", 3, "expected `,` or `]`"),
-            ("{1: 2}", 1, "expected a string"),
+            ("{1: 2}", 1, "not a valid JSON string"),
             ("{\"a\" 2}", 5, "expected `:`"),
             ("\"a\tb\"", 0, "not a valid JSON string"),
             ("\"é\\", 0, "not a valid JSON string"),
             ("1 /* 2", 2, "the comment is not closed"),
+            ("\u{a0}1", 0, "expected a JSON value"),
             ("1 2", 2, "nothing may follow the schema"),
         ];
         for (text, at, message) in cases {
-            assert_eq!(parse(text), Err(ParseError { message: message.to_owned(), at }), "{text}");
+            assert_eq!(parse(text, 0), error(at, message), "{text}");
         }
-        let nested = parse(&"[".repeat(100_000)).expect_err("too deep");
+        let nested = parse(&"[".repeat(100_000), 0).expect_err("too deep");
         assert_eq!(nested.message, "more than 500 nested arrays and objects");
     }
 }

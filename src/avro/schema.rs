@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use strum::{EnumString, IntoStaticStr, VariantArray};
+
 use super::json::{Json, Members};
 
 /// A parsed schema. Remembers the position of each declaration in its text.
@@ -34,7 +36,8 @@ pub(super) struct Name {
     pub(super) aliases: Box<[Box<str>]>,
 }
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, IntoStaticStr)]
+#[strum(serialize_all = "lowercase")]
 pub(super) enum Kind {
     Primitive(Primitive),
     Array(TypeId),
@@ -50,7 +53,8 @@ pub(super) enum Kind {
     Reference(Box<str>),
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, EnumString, IntoStaticStr, VariantArray)]
+#[strum(serialize_all = "lowercase")]
 pub(super) enum Primitive {
     Null,
     Boolean,
@@ -74,7 +78,8 @@ pub(super) struct Field {
     pub(super) properties: Members,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, EnumString)]
+#[strum(ascii_case_insensitive)]
 pub(super) enum Order {
     Ascending,
     Descending,
@@ -133,7 +138,7 @@ impl Type {
 
     /// The name without the namespace.
     pub(super) fn short_name(&self) -> Option<&str> {
-        self.full_name().map(|name| name.rsplit('.').next().unwrap_or(name))
+        self.full_name().map(|name| split_name(name).1)
     }
 
     pub(super) fn property(&self, key: &str) -> Option<&Json> {
@@ -167,42 +172,13 @@ impl Kind {
     }
 
     pub(super) fn label(&self) -> &'static str {
-        match self {
-            Self::Primitive(primitive) => primitive.name(),
-            Self::Array(_) => "array",
-            Self::Map(_) => "map",
-            Self::Union(_) => "union",
-            Self::Fixed(_) => "fixed",
-            Self::Enum { .. } => "enum",
-            Self::Record(_) => "record",
-            Self::Reference(_) => "reference",
-        }
+        if let Self::Primitive(primitive) = self { primitive.name() } else { self.into() }
     }
 }
 
 impl Primitive {
-    pub(super) const ALL: [Self; 8] = [
-        Self::Null,
-        Self::Boolean,
-        Self::Int,
-        Self::Long,
-        Self::Float,
-        Self::Double,
-        Self::Bytes,
-        Self::String,
-    ];
-
     pub(super) fn name(self) -> &'static str {
-        match self {
-            Self::Null => "null",
-            Self::Boolean => "boolean",
-            Self::Int => "int",
-            Self::Long => "long",
-            Self::Float => "float",
-            Self::Double => "double",
-            Self::Bytes => "bytes",
-            Self::String => "string",
-        }
+        self.into()
     }
 
     /// Whether a reader with the other type accepts these values, too.
@@ -217,4 +193,9 @@ impl Primitive {
                 | (Bytes, String)
         )
     }
+}
+
+/// The namespace of a full name, and the rest.
+pub(super) fn split_name(name: &str) -> (&str, &str) {
+    name.rsplit_once('.').unwrap_or(("", name))
 }

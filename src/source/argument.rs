@@ -1,124 +1,291 @@
-//! Arguments of the command line: `tree:DIR`, `git:REF` and `git:REF:PATH`.
+//! Sources as users write them: `-`, `PATH`, `tree:DIR`, `git:REF` and `git:REF:PATH`. No other code knows this syntax.
 
-use std::path::Path;
+use std::convert::Infallible;
+use std::fmt;
+use std::path::{Component, Path, PathBuf};
+use std::str::FromStr;
+use std::sync::Arc;
 
-use super::InputError;
+use crate::model::Origin;
 
-/// A command-line argument that begins with `git:`.
-#[derive(Debug, PartialEq, Eq)]
-pub(super) struct GitArg<'a> {
-    /// The whole argument.
-    pub(super) text: &'a str,
-    /// A branch, tag, commit, range or pattern; empty for the index.
-    pub(super) revision: &'a str,
-    /// The path, if there is one. Paths that start with `./`, `../` or `/` are paths of the file system. All others start at the
-    /// top of the repository, as for `git show`.
-    pub(super) path: Option<&'a str>,
+/// Where to read a schema, or several versions of one.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Source {
+    /// Standard input, which can be read once: `-`.
+    Stdin,
+    /// A file in memory.
+    Text {
+        /// What messages call it. Its extension helps to detect the type.
+        name: String,
+        /// Its content.
+        bytes: Arc<[u8]>,
+    },
+    /// A file or directory. A directory is one schema if it is proposed. Otherwise, it contains numbered versions.
+    Path(PathBuf),
+    /// A directory that is always one schema: `tree:DIR`.
+    Tree(PathBuf),
+    /// A file or directory in git: `git:REF` or `git:REF:PATH`.
+    Git {
+        /// The commits to read.
+        revision: Revision,
+        /// Without a path, this is the path of the proposed schema, or else the whole repository.
+        path: Option<GitPath>,
+        /// Whether a directory is always one schema: `tree:git:REF:PATH`.
+        is_tree: bool,
+    },
 }
 
-impl<'a> GitArg<'a> {
-    /// Splits an argument; `None` if it does not begin with `git:`.
-    pub(super) fn parse(text: &'a str) -> Option<Self> {
-        let rest = text.strip_prefix("git:")?;
-        let (revision, path) = rest.split_once(':').map_or((rest, None), |(r, path)| (r, Some(path)));
-        Some(Self { text, revision, path })
+/// One or several commits. As in git, an empty name before or after the dots means `HEAD`.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Revision {
+    /// The staged files: `git:`.
+    Index,
+    /// A branch, a tag or any other name of a commit: `git:main`.
+    Commit(String),
+    /// The commit where two branches separated: `git:main...`.
+    MergeBase(String, String),
+    /// The commit where a range starts, and those in it that changed the schema: `git:v1..main`.
+    Range(String, String),
+    /// The releases whose tags match a pattern: `git:v*`, `git:v1.4..v*`.
+    Tags {
+        /// The release to start at.
+        first: Option<String>,
+        /// A pattern for `git tag --list`.
+        pattern: String,
+    },
+}
+
+/// The path in `git:REF:PATH`.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum GitPath {
+    /// From the top of the repository around the working directory, as for `git show`.
+    FromTop(PathBuf),
+    /// A path on disk, which also selects the repository. Users start it with `./`, `../` or `/`.
+    OnDisk(PathBuf),
+}
+
+impl Source {
+    /// A file in memory.
+    pub fn text(name: impl Into<String>, bytes: impl Into<Vec<u8>>) -> Self {
+        Self::Text { name: name.into(), bytes: bytes.into().into() }
     }
 
-    /// The part of a label before the path: `git:main`.
-    pub(super) fn name(&self) -> String {
-        format!("git:{}", self.revision)
+    /// The file or directory, if it is read from disk.
+    pub fn path(&self) -> Option<&Path> {
+        match self {
+            Self::Path(path) | Self::Tree(path) => Some(path),
+            _ => None,
+        }
     }
 
-    /// The revision or the index, for messages.
-    pub(super) fn place(&self) -> String {
-        if self.revision.is_empty() { "the index".to_owned() } else { format!("`{}`", self.name()) }
+    /// The revision of `git:REF` without a path.
+    pub fn bare_revision(&self) -> Option<&Revision> {
+        match self {
+            Self::Git { revision, path: None, .. } => Some(revision),
+            _ => None,
+        }
     }
 
-    /// Whether the revision is a pattern for tags.
-    pub(super) fn is_pattern(&self) -> bool {
-        self.revision.contains(['*', '?', '['])
+    /// The name of the branch, tag or commit, if it is read from one.
+    pub fn commit(&self) -> Option<&str> {
+        match self {
+            Self::Git { revision: Revision::Commit(name), .. } => Some(name),
+            _ => None,
+        }
     }
 
-    /// Whether several versions can match. A pattern or a range matches any number, but `A...B` is a single commit.
-    pub(super) fn is_list(&self) -> bool {
-        self.is_pattern() || self.revision.contains("..") && !self.revision.contains("...")
+    /// The same file or directory at a revision. Sources that are not on disk stay the same.
+    #[must_use]
+    pub fn at_revision(&self, revision: &Revision) -> Self {
+        let Some(path) = self.path() else { return self.clone() };
+        let path = Some(GitPath::OnDisk(path.to_owned()));
+        Self::Git { revision: revision.clone(), path, is_tree: matches!(self, Self::Tree(_)) }
     }
 
-    pub(super) fn missing_path(&self) -> InputError {
-        InputError::new("no-path", self.text, "names no file or directory")
-            .help(format!("add a path, or `.` for the working directory: `{}:PATH`", self.name()))
+    /// Turns a path that is relative to `base` into one that is relative to the working directory.
+    #[must_use]
+    pub fn under(&self, base: &Path) -> Self {
+        let mut source = self.clone();
+        if let Self::Path(path) | Self::Tree(path) | Self::Git { path: Some(GitPath::OnDisk(path)), .. } =
+            &mut source
+            && base.components().any(|part| part != Component::CurDir)
+        {
+            *path = base.join(&path).components().filter(|part| *part != Component::CurDir).collect();
+        }
+        source
+    }
+
+    /// What errors call it before its repository and commits are known.
+    pub(super) fn origin(&self) -> Origin {
+        match self {
+            Self::Stdin => Origin::Stdin,
+            Self::Text { name, .. } => Origin::Path(name.clone()),
+            Self::Path(path) | Self::Tree(path) => Origin::from(&**path),
+            Self::Git { revision, path, .. } => {
+                revision.origin(path.as_ref().map(GitPath::to_string).unwrap_or_default())
+            }
+        }
     }
 }
 
-/// Splits an argument into whether it starts with `tree:`, and the rest.
-pub(super) fn split_tree(argument: &str) -> (bool, &str) {
-    argument.strip_prefix("tree:").map_or((false, argument), |place| (true, place))
-}
-
-/// Whether an argument is `git:REF` without a path, which means the path of each proposed schema.
-pub fn is_git_without_path(argument: &str) -> bool {
-    GitArg::parse(split_tree(argument).1).is_some_and(|arg| arg.path.is_none())
-}
-
-/// `A` in `git:A..B`.
-pub fn range_start(argument: &str) -> Option<&str> {
-    let arg = GitArg::parse(split_tree(argument).1).filter(|arg| arg.is_list() && !arg.is_pattern())?;
-    arg.revision.split("..").next()
-}
-
-/// The branch, tag or commit in `git:REF` or `git:REF:PATH`.
-pub fn revision_of(argument: &str) -> Option<&str> {
-    let arg = GitArg::parse(split_tree(argument).1)?;
-    (!arg.revision.is_empty() && !arg.is_pattern() && !arg.revision.contains("..")).then_some(arg.revision)
-}
-
-/// Turns an argument with a path into one for the same path in the git index.
-pub fn staged(arg: &str) -> String {
-    at_revision(arg, "")
-}
-
-/// Turns an argument with a path on disk into one for the same path at a revision.
-pub fn at_revision(arg: &str, revision: &str) -> String {
-    let (is_tree, path) = split_tree(arg);
-    if path == "-" || path.starts_with("git:") {
-        return arg.to_owned();
+impl Revision {
+    /// Whether it can name more than one commit.
+    pub fn is_list(&self) -> bool {
+        matches!(self, Self::Range(..) | Self::Tags { .. })
     }
-    format!("{}git:{revision}:{}", if is_tree { "tree:" } else { "" }, local_path(path))
+
+    pub(super) fn origin(&self, path: String) -> Origin {
+        match self {
+            Self::Index => Origin::Staged(path),
+            _ => Origin::Commit { revision: self.to_string(), path },
+        }
+    }
+
+    fn parse(text: &str) -> Self {
+        let split = |dots| text.split_once(dots).map(|(from, to)| (from.to_owned(), to.to_owned()));
+        if text.is_empty() {
+            Self::Index
+        } else if text.contains(['*', '?', '[']) {
+            let (first, pattern) = split("..").unwrap_or_else(|| (String::new(), text.to_owned()));
+            Self::Tags { first: (!first.is_empty()).then_some(first), pattern }
+        } else if let Some((one, other)) = split("...") {
+            Self::MergeBase(one, other)
+        } else if let Some((from, to)) = split("..") {
+            Self::Range(from, to)
+        } else {
+            Self::Commit(text.to_owned())
+        }
+    }
 }
 
-/// Adds `./` to a path if necessary, so that it does not start at the top of the repository.
-pub(super) fn local_path(path: &str) -> String {
-    if Path::new(path).has_root() || path.starts_with("../") { path.to_owned() } else { format!("./{path}") }
+impl GitPath {
+    fn parse(text: &str) -> Self {
+        let path = Path::new(text);
+        if is_anchored(path) {
+            Self::OnDisk(path.to_owned())
+        } else {
+            Self::FromTop(path.components().collect())
+        }
+    }
+}
+
+/// Whether a path starts with `.`, `..` or the root.
+fn is_anchored(path: &Path) -> bool {
+    !matches!(path.components().next(), None | Some(Component::Normal(_)))
+}
+
+impl FromStr for Source {
+    type Err = Infallible;
+
+    fn from_str(argument: &str) -> Result<Self, Infallible> {
+        let (is_tree, rest) = argument.strip_prefix("tree:").map_or((false, argument), |rest| (true, rest));
+        Ok(match rest.strip_prefix("git:") {
+            Some(rest) => {
+                let (revision, path) = rest.split_once(':').unzip();
+                let revision = Revision::parse(revision.unwrap_or(rest));
+                Self::Git { revision, path: path.map(GitPath::parse), is_tree }
+            }
+            None if is_tree => Self::Tree(rest.into()),
+            None if rest == "-" => Self::Stdin,
+            None => Self::Path(rest.into()),
+        })
+    }
+}
+
+impl fmt::Display for Source {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if matches!(self, Self::Tree(_) | Self::Git { is_tree: true, .. }) {
+            f.write_str("tree:")?;
+        }
+        match self {
+            Self::Git { revision, path: None, .. } => write!(f, "git:{revision}"),
+            _ => f.write_str(&self.origin().argument()),
+        }
+    }
+}
+
+impl fmt::Display for Revision {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Index => Ok(()),
+            Self::Commit(name) | Self::Tags { first: None, pattern: name } => f.write_str(name),
+            Self::MergeBase(one, other) => write!(f, "{one}...{other}"),
+            Self::Range(from, to) | Self::Tags { first: Some(from), pattern: to } => {
+                write!(f, "{from}..{to}")
+            }
+        }
+    }
+}
+
+impl fmt::Display for GitPath {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::OnDisk(path) if !is_anchored(path) => write!(f, "./{}", path.display()),
+            Self::OnDisk(path) | Self::FromTop(path) => path.display().fmt(f),
+        }
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
+    fn parse(argument: &str) -> Source {
+        let Ok(source) = argument.parse();
+        source
+    }
+
     #[test]
-    fn arguments() {
-        for (text, expected) in [
-            ("git:", Some(("", None))),
-            ("git:main", Some(("main", None))),
-            ("git:main:a b/c.proto", Some(("main", Some("a b/c.proto")))),
-            ("git::c.proto", Some(("", Some("c.proto")))),
-            ("git:v1..v2", Some(("v1..v2", None))),
+    fn revisions() {
+        let tags =
+            |first: Option<&str>| Revision::Tags { first: first.map(Into::into), pattern: "v*".into() };
+        for (argument, expected) in [
+            ("git:", Some(Revision::Index)),
+            ("git:main", Some(Revision::Commit("main".into()))),
+            ("git:main...", Some(Revision::MergeBase("main".into(), String::new()))),
+            ("tree:git:v1..v2", Some(Revision::Range("v1".into(), "v2".into()))),
+            ("git:v*", Some(tags(None))),
+            ("git:v1.4..v*", Some(tags(Some("v1.4")))),
+            ("git:main:", None),
+            ("git::a b/c:d.proto", None),
             ("./git:main", None),
-            ("order.proto", None),
+            ("tree:-", None),
+            ("-", None),
         ] {
-            assert_eq!(GitArg::parse(text).map(|arg| (arg.revision, arg.path)), expected, "{text}");
+            assert_eq!(parse(argument).bare_revision(), expected.as_ref(), "{argument}");
+            assert_eq!(parse(argument).to_string(), argument);
         }
     }
 
     #[test]
-    fn arguments_for_the_index() {
-        for (arg, expected) in [
+    fn at_a_revision() {
+        for (argument, expected) in [
             ("a.proto", "git::./a.proto"),
             ("../a.proto", "git::../a.proto"),
             ("/a.proto", "git::/a.proto"),
             ("tree:proto", "tree:git::./proto"),
+            ("git:main:a.proto", "git:main:a.proto"),
+            ("-", "-"),
         ] {
-            assert_eq!(staged(arg), expected);
+            assert_eq!(parse(argument).at_revision(&Revision::Index).to_string(), expected);
+        }
+    }
+
+    #[test]
+    fn under_a_directory() {
+        for (base, argument, expected) in [
+            ("", "proto/a.proto", "proto/a.proto"),
+            (".", ".", "."),
+            ("..", "tree:proto", "tree:../proto"),
+            ("..", "git:main", "git:main"),
+            ("..", "git:main:proto/a.proto", "git:main:proto/a.proto"),
+            ("..", "git:main:./a.proto", "git:main:../a.proto"),
+            ("sub", "git::../a.proto", "git::./sub/../a.proto"),
+            ("..", "./a.proto", "../a.proto"),
+            ("/x", "a.proto", "/x/a.proto"),
+            ("..", "/abs/a.proto", "/abs/a.proto"),
+        ] {
+            assert_eq!(parse(argument).under(Path::new(base)).to_string(), expected, "{base} {argument}");
         }
     }
 }

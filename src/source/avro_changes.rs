@@ -7,11 +7,12 @@ use std::rc::Rc;
 use foldhash::{HashMap, HashSet};
 
 use super::avro_index::AvroIndex;
-use super::file_tree::FileTree;
-use super::git::{Snapshot, is_avro};
-use super::paths::shared_parts;
-use super::read::read_file;
-use super::{InputError, Options};
+use super::context::Context;
+use super::disk;
+use super::git::{Snapshot, Tracked};
+use super::paths::is_avro;
+use crate::model::Result;
+use crate::protobuf::shared_parts;
 
 /// What happened to the Avro schemas in a directory. Paths start at the top of the repository.
 #[derive(Default)]
@@ -24,31 +25,15 @@ pub(super) struct AvroChanges {
 
 impl AvroChanges {
     /// Adds the changes since a commit.
-    pub(super) fn add(
-        &mut self,
-        directory: &Path,
-        old: &Snapshot,
-        proposed: &FileTree,
-        options: &Options<'_>,
-    ) -> Result<(), InputError> {
-        let listed = old.changed_in(proposed.snapshot())?;
-        let all = old.repository.files(proposed.snapshot())?;
-        // Git may not track new files yet.
-        let new = all.split('\0').filter(|file| is_avro(file) && !old.exists(Path::new(file)));
-        let differing = listed.iter().map(String::as_str).chain(new);
-        let mut differing: BTreeSet<&Path> = differing.filter(|file| is_avro(file)).map(Path::new).collect();
-        // Git also lists files that were only touched.
-        let on_disk = |file: &Path| read_file(&old.on_disk(file)?, "", options.max_size).ok();
-        differing.retain(|file| {
-            proposed.snapshot().is_some() || old.read(file, "", options.max_size).ok() != on_disk(file)
-        });
+    pub(super) fn add(&mut self, context: &Context<'_>, old: &Snapshot, directory: &Tracked) -> Result<()> {
+        let differing = differing(context, old, directory)?;
         if differing.is_empty() {
             return Ok(());
         }
-        let [was, is] = indexes(old, proposed, options)?;
-        let is_inside = |file: &&Path| file.starts_with(directory);
+        let [was, is] = indexes(context, old, directory)?;
+        let is_inside = |file: &&Path| file.starts_with(&directory.path);
         let (mut changed, deleted): (Vec<&Path>, Vec<_>) =
-            differing.iter().partition(|file| is.files.contains_key(**file));
+            differing.iter().map(PathBuf::as_path).partition(|file| is.files.contains_key(*file));
         changed.retain(is_inside);
         // A type that is checked in its own file is not reported again for each schema that uses it.
         let checked: HashSet<&String> = changed
@@ -69,6 +54,27 @@ impl AvroChanges {
     }
 }
 
+/// The Avro schemas in the whole repository that were edited, added or deleted.
+fn differing(context: &Context<'_>, old: &Snapshot, new: &Tracked) -> Result<BTreeSet<PathBuf>> {
+    let mut found = BTreeSet::new();
+    for file in old.changed_in(new.snapshot.as_ref())?.iter().map(Path::new).filter(|file| is_avro(file)) {
+        // Git also lists files that were only touched. One that cannot be read counts as changed, so its check reports why.
+        let max_size = context.inputs.max_size;
+        let on_disk = new.repository.on_disk(file).filter(|_| new.snapshot.is_none());
+        let text = on_disk.and_then(|path| disk::read(&path, max_size).ok());
+        if text.is_none() || text != old.read(file, max_size).ok() {
+            found.insert(file.to_owned());
+        }
+    }
+    // Git may not track new files yet.
+    for file in new.all_files()?.paths().map(Path::new).filter(|file| is_avro(file)) {
+        if !old.exists(file)? {
+            found.insert(file.to_owned());
+        }
+    }
+    Ok(found)
+}
+
 /// The files that use some types, directly or indirectly.
 fn users<'i>(index: &'i AvroIndex, mut types: Vec<&'i String>) -> BTreeSet<&'i Path> {
     let mut users: HashMap<&String, Vec<&Path>> = HashMap::default();
@@ -84,14 +90,9 @@ fn users<'i>(index: &'i AvroIndex, mut types: Vec<&'i String>) -> BTreeSet<&'i P
 }
 
 /// The deleted file that defined the same type as a new one. Git does not recognize a small file that was both moved and edited.
-pub(super) fn old_path(
-    path: &Path,
-    old: &Snapshot,
-    proposed: &FileTree,
-    options: &Options<'_>,
-) -> Option<PathBuf> {
-    let [was, is] = indexes(old, proposed, options).ok()?;
-    predecessor(path, &was, &is).map(Path::to_owned)
+pub(super) fn old_path(context: &Context<'_>, old: &Snapshot, new: &Tracked) -> Result<Option<PathBuf>> {
+    let [was, is] = indexes(context, old, new)?;
+    Ok(predecessor(&new.path, &was, &is).map(Path::to_owned))
 }
 
 fn predecessor<'i>(path: &Path, was: &'i AvroIndex, is: &AvroIndex) -> Option<&'i Path> {
@@ -100,18 +101,11 @@ fn predecessor<'i>(path: &Path, was: &'i AvroIndex, is: &AvroIndex) -> Option<&'
     let is_replaced = |file: &&PathBuf| {
         !is.files.contains_key(*file) && (types.len() > 1 || was.defined_by(file).len() == 1)
     };
-    was.defining(types.first()?)
-        .filter(is_replaced)
-        .max_by_key(|file| shared_parts(file, path))
-        .map(PathBuf::as_path)
+    let replaced = was.defining(types.first()?).filter(is_replaced);
+    replaced.max_by_key(|file| shared_parts(file, path)).map(PathBuf::as_path)
 }
 
-fn indexes(
-    old: &Snapshot,
-    proposed: &FileTree,
-    options: &Options<'_>,
-) -> Result<[Rc<AvroIndex>; 2], InputError> {
-    let index = |tree| AvroIndex::of_repository(&old.repository, tree, options);
-    let old = FileTree::Git(Rc::new(old.clone()));
-    Ok([index(&old)?, index(proposed)?])
+fn indexes(context: &Context<'_>, old: &Snapshot, new: &Tracked) -> Result<[Rc<AvroIndex>; 2]> {
+    let index = |snapshot| context.avro_in_repository(&old.repository, snapshot);
+    Ok([index(Some(old))?, index(new.snapshot.as_ref())?])
 }

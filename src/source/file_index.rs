@@ -9,22 +9,25 @@ use foldhash::{HashMap, HashSet};
 pub(super) struct FileIndex {
     /// Ordered by their ends: files with the same name are next to each other.
     files: Vec<String>,
-    /// Symbolic links and the files that they lead to, unless these are outside of the repository. Sorted.
-    links: Vec<(String, Option<String>)>,
+    /// Sorted.
+    links: Vec<Link>,
     /// The files that are only in the git index, because this is a sparse checkout.
     pub(super) left_out: HashSet<String>,
     /// The result of [`Self::nearest`] for each import that was searched for.
     nearest: RefCell<HashMap<String, Nearest>>,
 }
 
+/// A symbolic link and the file that it leads to, unless that is outside of the repository.
+type Link = (String, Option<String>);
+
 /// For each directory, the two best files in it and below it. The second one is for a file that imports its own name.
 type Nearest = HashMap<String, Vec<usize>>;
 
 impl FileIndex {
-    pub(super) fn new(mut files: Vec<String>, mut links: Vec<(String, Option<String>)>) -> Self {
+    pub(super) fn new(mut files: Vec<String>, mut links: Vec<Link>, left_out: HashSet<String>) -> Self {
         files.sort_unstable_by(|one, other| one.bytes().rev().cmp(other.bytes().rev()));
         links.sort_unstable();
-        Self { files, links, left_out: HashSet::default(), nearest: RefCell::default() }
+        Self { files, links, left_out, nearest: RefCell::default() }
     }
 
     fn get(&self, path: &str) -> Option<&str> {
@@ -52,9 +55,8 @@ impl FileIndex {
         }
         let mut known = HashSet::default();
         let links = links.into_iter().filter_map(|(link, to)| Some((link, to.as_deref()?)));
-        found.extend(
-            links.filter(|(_, to)| (inside(to).is_none() || self.get(to).is_none()) && known.insert(*to)),
-        );
+        let is_listed = |file: &str| inside(file).is_some() && self.get(file).is_some();
+        found.extend(links.filter(|(_, to)| !is_listed(to) && known.insert(*to)));
         found.sort_unstable();
         Some(found)
     }
@@ -128,7 +130,7 @@ mod tests {
             ("out/out.proto", None),
         ];
         let links = links.map(|(link, to)| (link.to_owned(), to.map(str::to_owned)));
-        FileIndex::new(paths.map(str::to_owned).to_vec(), links.to_vec())
+        FileIndex::new(paths.map(str::to_owned).to_vec(), links.to_vec(), foldhash::HashSet::default())
     }
 
     #[test]

@@ -1,74 +1,209 @@
-//! Loads the schemas that an argument names.
+//! Loads all versions that a command compares. Errors are part of the result, because one unreadable version must not hide the
+//! breaks in the others.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
-use super::argument::{GitArg, split_tree, staged};
-use super::file_tree::FileTree;
-use super::reader::{Reader, load_directory};
-use super::{Input, InputError, Loaded, Options, Proposed, git, load_git, version_name};
+use super::argument::{Revision, Source};
+use super::context::Context;
+use super::existing::{self, Proposed};
+use super::git::Tracked;
+use super::imports::MANY_FILES;
+use super::input::{Content, History, Input};
+use super::inputs::Inputs;
+use super::paths::{is_avro, is_proto};
+use super::proposed;
+use super::resolve::Plan;
+use crate::model::{ErrorKind, InputError, Result};
+use crate::parallel;
 
-/// Loads a proposed schema: a file, `-`, a directory of sources, or any of them at a git revision, `git:REF:PATH`.
-pub fn load_proposed(argument: &str, options: &Options<'_>) -> Result<Input, InputError> {
-    let (is_tree, place) = split_tree(argument);
-    match GitArg::parse(place) {
-        Some(arg) => load_git::load_proposed(&arg, is_tree, options),
-        None if place != "-" && git::is_left_out(place, &options.repositories) => {
-            load_proposed(&staged(argument), options)
+/// Everything that was read for one subject.
+#[derive(Debug, Default)]
+pub struct Loaded {
+    /// One for each proposed schema. None, without an error, if there is nothing to check: no Avro schema was edited, or a hook
+    /// runs in a repository without schemas.
+    pub histories: Vec<History>,
+    /// Errors that belong to no history.
+    pub errors: Vec<InputError>,
+    /// Sentences about what is not compared.
+    pub notices: Vec<String>,
+    /// What was read and skipped, for `--verbose`.
+    pub log: Vec<String>,
+    /// The files and directories on disk that were read or tried, including imports.
+    pub files: Vec<PathBuf>,
+    /// The patterns in [`Inputs::exclude`] that match no file.
+    pub unused_excludes: Vec<String>,
+}
+
+/// Loads the schemas of a check. `has_root` says whether only root messages are compared. Otherwise, a single existing version may
+/// lack the files that no change affects, and a deleted schema counts as one without files.
+pub fn load(inputs: &Inputs, has_root: bool) -> Loaded {
+    let context = Context::new(inputs);
+    let plan = match Plan::new(&context, has_root) {
+        Ok(plan) => plan,
+        Err(error) => return Loaded { errors: vec![error], ..Loaded::default() },
+    };
+    let (mut existing, mut proposed) = read_both(&context, &plan, has_root);
+    let mut out = Loaded { notices: plan.notices.clone(), ..Loaded::default() };
+    out.log.extend(existing.iter_mut().flat_map(|versions| std::mem::take(&mut versions.log)));
+    out.record(inputs, existing.iter_mut().flat_map(|it| &mut it.versions).chain(&mut proposed).collect());
+    // There is one history for all proposed schemas, or one for each.
+    for ((source, input), existing) in plan.proposed.iter().zip(proposed).zip(existing.iter().cycle()) {
+        // A hook must not block the commits of a repository without schemas.
+        let has_no_schemas = existing.versions.is_empty() && fails_with(&input, ErrorKind::NoSchema);
+        if has_no_schemas && inputs.proposed.is_empty() && inputs.is_for_commit() {
+            continue;
         }
-        None => load(argument, options)?.only(argument),
-    }
-}
-
-/// Like [`load_proposed`], but returns all versions of a registry response, each with its number in its label.
-pub fn load_all(argument: &str, options: &Options<'_>) -> Vec<Result<Input, InputError>> {
-    if GitArg::parse(split_tree(argument).1).is_some() {
-        return vec![load_proposed(argument, options)];
-    }
-    let numbered = |input: Input| Input { label: version_name(&input.label, input.version), ..input };
-    match load(argument, options) {
-        Ok(loaded) if loaded.inputs.len() > 1 => {
-            loaded.inputs.into_iter().map(|it| it.map(numbered)).collect()
+        out.log.push(format!("proposed: {}", input.version.origin));
+        match history(&context, &plan, (source, input), existing, has_root) {
+            Ok(history) => out.histories.push(history),
+            Err(error) => out.errors.push(error),
         }
-        loaded => vec![loaded.and_then(|loaded| loaded.only(argument))],
+    }
+    out
+}
+
+/// Loads the versions in [`Inputs::against`] for an audit. There, `git:REF` means the whole repository.
+pub fn load_history(inputs: &Inputs) -> Loaded {
+    let context = Context::new(inputs);
+    let mut history = existing::read(&context, &inputs.against, Proposed::default());
+    let mut out = Loaded { log: std::mem::take(&mut history.log), ..Loaded::default() };
+    out.record(inputs, history.versions.iter_mut().collect());
+    match refuse_several_topics(&history.versions).and_then(|()| unaudited_avro(&context)) {
+        Ok(notice) => {
+            out.notices.extend(notice);
+            out.histories.push(history);
+        }
+        Err(error) => out.errors.push(error),
+    }
+    out
+}
+
+/// Loads one schema, or all versions in a registry response. Returns at least one.
+pub fn load_all(source: &Source, inputs: &Inputs) -> Vec<Input> {
+    let all = proposed::read(&Context::new(inputs), source);
+    if all.versions.is_empty() { vec![all.into_only(&source.origin())] } else { all.versions }
+}
+
+impl Loaded {
+    /// Applies exclusions, and adds the files that were named or read. The versions must not have been cloned yet.
+    fn record(&mut self, inputs: &Inputs, mut versions: Vec<&mut Input>) {
+        for pattern in &inputs.exclude {
+            let mut is_used = versions.is_empty();
+            for input in &mut versions {
+                if let Ok(Content::Files(files)) = &mut input.content {
+                    is_used |= Arc::get_mut(files).is_some_and(|files| files.exclude(pattern));
+                }
+            }
+            self.unused_excludes.extend((!is_used).then(|| pattern.clone()));
+        }
+        let named = inputs.proposed.iter().chain(&inputs.against).filter_map(Source::path);
+        self.files.extend(named.map(Path::to_owned));
+        self.files.extend(versions.iter().flat_map(|input| input.paths()));
     }
 }
 
-/// Loads a history. A directory contains one version per numbered name; `tree:DIR` and a file are one version; a registry
-/// response can contain several.
-///
-/// Fails if a directory cannot be listed or contains no version. If a single version cannot be loaded, its error
-/// takes its place.
-pub fn load_history_of(
-    argument: &str,
-    proposed: Proposed<'_>,
-    options: &Options<'_>,
-) -> Result<Loaded, InputError> {
-    let (is_tree, place) = split_tree(argument);
-    if let Some(arg) = GitArg::parse(place) {
-        return load_git::load_history(&arg, proposed, is_tree, options);
+/// Reads the existing versions and the proposed schemas, in the order that is fastest.
+fn read_both(context: &Context<'_>, plan: &Plan, has_root: bool) -> (Vec<History>, Vec<Input>) {
+    // `git:REF` means the path of the proposed schema, so each schema has its own history.
+    let follows = plan.against.iter().any(|it| it.bare_revision().is_some());
+    let count = plan.proposed.len().min(if follows { usize::MAX } else { 1 });
+    let read_existing = |context: &Context<'_>, proposed: &[Input]| -> Vec<History> {
+        let files = |at: usize| Some(&**proposed.get(at)?.files()?);
+        let sides = (0..count).map(|at| Proposed { source: plan.proposed.get(at), files: files(at) });
+        sides.map(|proposed| existing::read(context, &plan.against, proposed)).collect()
+    };
+    let read = |source| proposed::read(context, source).into_only(&source.origin());
+    let read_proposed = || plan.proposed.iter().map(read).collect::<Vec<Input>>();
+    let are_files = plan.proposed.iter().all(|source| source.path().is_some_and(Path::is_file));
+    if let ([only], false) = (&plan.against[..], has_root || are_files)
+        && let Some(revision) = only.bare_revision()
+    {
+        for source in &plan.proposed {
+            // If git fails, its answer stays the same, and is reported where it is needed.
+            let _ = prefetch(context, source, revision);
+        }
+        // The proposed files show which old ones are needed.
+        let proposed = read_proposed();
+        (read_existing(context, &proposed), proposed)
+    } else if plan.proposed.iter().filter_map(Source::path).any(is_large) {
+        let inputs = context.inputs;
+        parallel::join(true, || read_existing(&Context::new(inputs), &[]), read_proposed)
+    } else {
+        (read_existing(context, &[]), read_proposed())
     }
-    let path = Path::new(place);
-    if !is_tree && place != "-" && path.is_dir() {
-        return load_directory(&Reader::new(options, FileTree::Disk), path, argument);
-    }
-    let mut out = Loaded::default();
-    out.add(load(argument, options));
-    Ok(out)
 }
 
-/// Like [`load_history_of`], without a proposed schema.
-pub fn load_history(argument: &str, options: &Options<'_>) -> Result<Loaded, InputError> {
-    load_history_of(argument, Proposed::default(), options)
+fn is_large(path: &Path) -> bool {
+    path.metadata().is_ok_and(|found| found.is_dir() || found.len() > 100_000)
 }
 
-/// Loads a file, standard input, or a directory of sources from disk.
-fn load(argument: &str, options: &Options<'_>) -> Result<Loaded, InputError> {
-    let (is_tree, place) = split_tree(argument);
-    let path = Path::new(place);
-    let reader = Reader::new(options, FileTree::Disk);
-    match place {
-        "-" if !is_tree => reader.stdin(),
-        _ if is_tree || path.is_dir() => reader.tree(path, argument),
-        _ => reader.file(path).map_err(|error| git::suggest_git(error, place, &options.repositories)),
+/// Starts the git commands that the history of a large directory needs, so that they run while the directory is read.
+fn prefetch(context: &Context<'_>, source: &Source, revision: &Revision) -> Result<()> {
+    if source.path().is_some_and(Path::is_dir) {
+        let directory = Tracked::find(source, &context.repositories)?;
+        if directory.all_files()?.below(&directory.path).filter(|it| is_proto(it)).nth(MANY_FILES).is_some()
+            && let [only] = &directory.history(revision, &mut Vec::new())?[..]
+        {
+            only.prefetch();
+        }
     }
+    Ok(())
+}
+
+/// Puts a proposed schema after its existing versions.
+fn history(
+    context: &Context<'_>,
+    plan: &Plan,
+    (source, mut input): (&Source, Input),
+    existing: &History,
+    has_root: bool,
+) -> Result<History> {
+    let is_gone = fails_with(&input, ErrorKind::NotFound) || fails_with(&input, ErrorKind::NoSchema);
+    let existed = existing.versions.last().is_some_and(|last| last.files().is_some());
+    if let Some(revision) = plan.against.last().and_then(Source::bare_revision).filter(|_| is_gone && existed)
+    {
+        match Tracked::find(source, &context.repositories)?.moved_away(revision)? {
+            Some(help) => input.content = Err(vec![input.errors()[0].clone().help(help)]),
+            None if has_root => {}
+            None => input.clear(),
+        }
+    }
+    let mut history = existing.clone();
+    if context.inputs.is_for_commit() {
+        history.notices.extend(proposed::untracked_import(&input, &context.repositories)?);
+    }
+    history.compared_with =
+        plan.compared_with.clone().or_else(|| merge_base(&plan.against, &history.versions));
+    history.may_be_first |= plan.against.is_empty();
+    history.versions.push(input);
+    Ok(history)
+}
+
+fn fails_with(input: &Input, kind: ErrorKind) -> bool {
+    input.errors().first().is_some_and(|error| error.kind == kind)
+}
+
+/// Which commit `git:main...` means.
+fn merge_base(against: &[Source], existing: &[Input]) -> Option<String> {
+    let ([against], [base @ Input { content: Ok(_), .. }]) = (against, existing) else { return None };
+    let Revision::MergeBase(branch, other) = against.bare_revision()? else { return None };
+    other.is_empty().then(|| format!("{}, where this branch left {branch}", base.version.name()))
+}
+
+/// Each topic starts with version 0.
+fn refuse_several_topics(versions: &[Input]) -> Result<()> {
+    let mut firsts = versions.iter().filter(|it| it.stored().is_some() && it.version.number == Some(0));
+    let (Some(one), Some(other)) = (firsts.next(), firsts.next()) else { return Ok(()) };
+    let message = format!("`{}` and `{}` both contain a version 0", one.version.origin, other.version.origin);
+    Err(InputError::new(ErrorKind::Usage, &other.version.origin, message).help("name one topic at a time"))
+}
+
+/// A notice if an audit of the whole repository leaves out Avro schemas.
+fn unaudited_avro(context: &Context<'_>) -> Result<Option<String>> {
+    let is_everything = context.inputs.against.iter().any(|source| source.bare_revision().is_some());
+    let found = if is_everything { context.repositories.around(Path::new("."))? } else { None };
+    let Some((repository, _)) = found else { return Ok(None) };
+    let notice = "only `.proto` files are compared; for an Avro schema, name its file: `git:REF:order.avsc`";
+    Ok(repository.files(None)?.paths().any(is_avro).then(|| notice.to_owned()))
 }

@@ -3,8 +3,10 @@
 use std::env;
 use std::path::{Component, Path, PathBuf};
 
+use crate::model::Origin;
+
 /// The top of the repository or submodule that contains a directory on disk.
-pub fn repository_top(directory: &Path) -> Option<PathBuf> {
+pub(super) fn repository_top(directory: &Path) -> Option<PathBuf> {
     let directory = absolute_path(directory)?;
     directory.ancestors().find(|above| above.join(".git").exists()).map(Path::to_owned)
 }
@@ -12,66 +14,44 @@ pub fn repository_top(directory: &Path) -> Option<PathBuf> {
 /// Turns paths relative to the working directory into paths relative to the top of its repository.
 #[derive(Clone, Debug, Default)]
 pub struct RepoPaths {
-    /// The working directory relative to the top; `None` outside of a repository.
-    below_top: Option<PathBuf>,
-    top: PathBuf,
+    /// `None` outside of a repository.
+    top: Option<PathBuf>,
 }
 
 impl RepoPaths {
     /// Finds the repository around the working directory. Does not run git, which refuses repositories of other users.
     pub fn here() -> Self {
-        let Some(top) = repository_top(Path::new("")) else { return Self::default() };
-        Self { below_top: path_below(&top, Path::new("")), top }
+        Self { top: repository_top(Path::new("")) }
     }
 
-    /// A path relative to the top of the repository, with `/` as the separator. A path outside of the repository stays the
-    /// same.
-    pub fn from_top(&self, path: &str) -> String {
-        let inner = self.below_top.as_ref().and_then(|below| match Path::new(path) {
-            absolute if absolute.is_absolute() => absolute.strip_prefix(&self.top).map(Path::to_owned).ok(),
-            _ => normalize(&below.join(path)),
-        });
-        let path = inner.map_or_else(|| path.to_owned(), |inner| inner.to_string_lossy().into_owned());
-        let path = path.replace(std::path::MAIN_SEPARATOR, "/");
-        path.strip_prefix("./").map_or(path.clone(), str::to_owned)
+    /// The path from the top of the repository, with `/` as the separator. A path outside of the repository stays the same.
+    /// `None` for standard input.
+    pub fn path(&self, origin: &Origin) -> Option<String> {
+        let Origin::Path(path) = origin else {
+            return origin.is_in_git().then(|| origin.path().to_owned());
+        };
+        let absolute = absolute_path(Path::new(path));
+        let inside = absolute.as_ref().zip(self.top.as_ref()).and_then(|(it, top)| it.strip_prefix(top).ok());
+        Some(with_slashes(inside.unwrap_or(Path::new(path))).trim_start_matches("./").to_owned())
     }
+}
+
+/// A path as git and code hosts write it.
+pub(super) fn with_slashes(path: &Path) -> String {
+    path.to_string_lossy().replace(std::path::MAIN_SEPARATOR, "/")
+}
+
+pub(super) fn is_proto(path: impl AsRef<Path>) -> bool {
+    path.as_ref().extension().is_some_and(|extension| extension.eq_ignore_ascii_case("proto"))
+}
+
+pub(super) fn is_avro(path: impl AsRef<Path>) -> bool {
+    path.as_ref().extension().is_some_and(|extension| extension.eq_ignore_ascii_case("avsc"))
 }
 
 /// Whether a path is in the directory of a git repository, whose settings may contain passwords.
 pub(super) fn is_in_git_directory(path: &Path) -> bool {
     path.iter().any(|part| part == ".git")
-}
-
-/// Whether a file is in a directory for tests or third-party code. A directory that belongs to the package is neither: the files
-/// of `shop.test.v1` are in `shop/test/v1`.
-pub fn is_test_or_third_party(path: &str, package: &str) -> bool {
-    const DIRECTORIES: [&str; 5] = ["test", "tests", "testdata", "vendor", "third_party"];
-    // A file in a commit is `main:tests/a.proto`.
-    let mut directories = path.rsplit(['/', ':']).skip(1);
-    directories.any(|name| DIRECTORIES.contains(&name) && !package.split('.').any(|part| part == name))
-}
-
-/// How many parts two paths share, and how many of those are at their ends. A moved file usually keeps most of them.
-pub fn shared_parts(one: &Path, other: &Path) -> (usize, usize) {
-    /// Keeps very deep paths from taking long.
-    const LAST_PARTS: usize = 16;
-    let [one, other] = [one, other].map(|path| path.iter().rev().take(LAST_PARTS).collect::<Vec<_>>());
-    let anywhere = one.iter().filter(|part| other.contains(part));
-    (anywhere.count(), one.iter().zip(&other).take_while(|(one, other)| one == other).count())
-}
-
-/// A relative path without `.` and `..`. `None` if it leaves the directory where it starts.
-fn normalize(path: &Path) -> Option<PathBuf> {
-    let mut out = PathBuf::new();
-    for part in path.components() {
-        match part {
-            Component::Normal(name) => out.push(name),
-            Component::CurDir => {}
-            Component::ParentDir if out.pop() => {}
-            _ => return None,
-        }
-    }
-    Some(out)
 }
 
 /// An absolute path without `.` and `..`. Symbolic links are not resolved.
@@ -85,13 +65,6 @@ pub(super) fn absolute_path(path: &Path) -> Option<PathBuf> {
         }
     }
     Some(out)
-}
-
-/// An absolute path whose directory has no symbolic links, if it exists.
-pub(super) fn real(path: &Path) -> PathBuf {
-    let path = absolute_path(path).unwrap_or_else(|| path.to_owned());
-    let (Some(parent), Some(name)) = (path.parent(), path.file_name()) else { return path };
-    parent.canonicalize().map_or_else(|_| path.clone(), |parent| parent.join(name))
 }
 
 /// An absolute path relative to the working directory.
@@ -143,18 +116,18 @@ mod tests {
 
     #[test]
     fn paths_from_the_top() {
-        let paths = RepoPaths { below_top: Some("api/sub".into()), top: "/w/repo".into() };
+        let here = env::current_dir().expect("a working directory");
+        let name = here.file_name().expect("a name").display();
+        let paths = RepoPaths { top: here.parent().map(Path::to_owned) };
+        let from_top = |paths: &RepoPaths, path: &str| paths.path(&Origin::Path(path.to_owned()));
         for (path, expected) in [
-            ("a.proto", "api/sub/a.proto"),
-            ("./a.proto", "api/sub/a.proto"),
-            ("../a.proto", "api/a.proto"),
-            ("../../history/1.proto", "history/1.proto"),
-            ("/w/repo/proto/a.proto", "proto/a.proto"),
-            ("../../../a.proto", "../../../a.proto"),
-            ("/srv/a.proto", "/srv/a.proto"),
+            ("a.proto", &*format!("{name}/a.proto")),
+            ("./x/../a.proto", &format!("{name}/a.proto")),
+            (&here.join("a.proto").to_string_lossy(), &format!("{name}/a.proto")),
+            ("../a.proto", "a.proto"),
         ] {
-            assert_eq!(paths.from_top(path), expected, "{path}");
+            assert_eq!(from_top(&paths, path).as_deref(), Some(expected), "{path}");
         }
-        assert_eq!(RepoPaths::default().from_top("./x/a.proto"), "x/a.proto");
+        assert_eq!(from_top(&RepoPaths::default(), "./x/a.proto").as_deref(), Some("x/a.proto"));
     }
 }

@@ -1,125 +1,126 @@
-//! Reads the versions of schemas from disk or from git.
+//! Reads a file or directory in any format, from disk or from git.
 
 use std::path::Path;
 use std::sync::Arc;
 
 use foldhash::{HashMap, HashSet};
 
-use super::directory::{self, VersionPath};
-use super::file_set::{FileSet, SourceText};
+use super::context::Context;
+use super::detect::InputType;
 use super::file_tree::FileTree;
-use super::import_resolver::{ImportResolver, MANY_FILES, Place};
-use super::sources::{self, Own};
-use super::stored_schema::AvroFile;
-use super::{Content, Input, InputError, InputType, Loaded, Options, StoredSchema};
-use super::{avro_index, descriptor_set, registry, unaffected};
+use super::git::Snapshot;
+use super::imports::{self, MANY_FILES, Own, Place, Resolver};
+use super::input::{Content, History, Input};
+use super::paths::is_proto;
+use super::{directory, registry};
+use crate::model::{ErrorKind, InputError, Origin, Result, Version};
+use crate::protobuf::{FileSet, SourceText, descriptor_set};
+use crate::pulsar::{AvroFile, SchemaType, StoredSchema};
 use crate::wording;
 
-/// Loads the versions in a directory.
-pub(super) fn load_directory(
-    reader: &Reader<'_, '_>,
-    path: &Path,
-    argument: &str,
-) -> Result<Loaded, InputError> {
-    let found = directory::versions(&reader.file_tree, path, argument)?;
-    let mut out = Loaded { skipped: found.skipped, errors: found.errors, ..Loaded::default() };
-    if found.is_empty {
-        out.notes.push(format!("`{argument}` contains no version yet"));
-    }
-    for version in found.paths {
-        out.add(version.and_then(|VersionPath { number, path, is_dir }| {
-            let reader = Reader { version: Some(number), ..reader.clone() };
-            if is_dir { reader.source_tree(&path) } else { reader.file(&path) }
-        }));
-    }
-    if out.inputs.len() > 1 && out.inputs.iter().all(|input| input.as_ref().is_ok_and(is_package)) {
-        let error = InputError::new("no-versions", argument, "contains packages, not versions");
-        return Err(error.help(format!("if all of it is one version, use `tree:{argument}`")));
-    }
-    let loaded = out.inputs.iter().flatten();
-    let versions = loaded.filter_map(|input| Some((input.version?, input.label.as_str())));
-    out.errors.extend(directory::check_order(versions, argument));
-    Ok(out)
-}
+/// The versions in a file or directory, or all errors of its only version.
+type Read = Result<History, Vec<InputError>>;
 
-/// Whether an input is the directory of a package, such as `v1/` for `shop.v1`.
-fn is_package(input: &Input) -> bool {
-    let name = input.label.rsplit('/').next().unwrap_or_default();
-    let Some(files) = input.files() else { return false };
-    files.own().iter().all(|file| files.pool()[*file].package.rsplit('.').next() == Some(name))
-}
-
-/// Reads one version from disk or from git.
+/// Reads versions from one file tree. What cannot be read becomes an unreadable version.
 #[derive(Clone)]
-pub(super) struct Reader<'a, 's> {
-    options: &'a Options<'s>,
-    pub(super) file_tree: FileTree,
-    /// The proposed version of the same directory, and where it was read.
-    pub(super) proposed: Option<(&'a FileSet, FileTree)>,
-    /// The version number, if the file name has one.
-    version: Option<u64>,
+pub(super) struct Reader<'a> {
+    context: &'a Context<'a>,
+    tree: FileTree,
+    /// The version number in the name of the file.
+    number: Option<u64>,
+    /// The proposed version of the same directory, and its snapshot unless it is in the work tree. Old files that no change
+    /// affects are then left out.
+    pub(super) proposed: Option<(&'a FileSet, Option<&'a Snapshot>)>,
 }
 
-impl<'a, 's> Reader<'a, 's> {
-    /// Reads a schema without a version number.
-    pub(super) fn new(options: &'a Options<'s>, file_tree: FileTree) -> Self {
-        Self { options, file_tree, proposed: None, version: None }
+impl<'a> Reader<'a> {
+    /// Reads from a snapshot, or else from disk.
+    pub(super) fn new(context: &'a Context<'a>, snapshot: Option<&Snapshot>) -> Self {
+        Self { context, tree: FileTree(snapshot.cloned()), number: None, proposed: None }
     }
 
-    pub(super) fn stdin(&self) -> Result<Loaded, InputError> {
-        let bytes = self.options.stdin.read(self.options.max_size)?;
-        if bytes.trim_ascii().is_empty() {
-            return Err(InputError::new("empty-input", "-", "standard input is empty"));
-        }
-        self.read(bytes, None, "-")
+    /// Reads a directory with one version per numbered name.
+    pub(super) fn history(&self, directory: &Path) -> Result<History> {
+        directory::versions(&self.tree, directory, |number, child| {
+            Self { number: Some(number), ..self.clone() }.schema(&child.path, child.is_dir)
+        })
     }
 
-    pub(super) fn file(&self, path: &Path) -> Result<Loaded, InputError> {
-        let label = self.file_tree.shown(path);
-        self.read(self.file_tree.read(path, &label, self.options.max_size)?, Some(path), &label)
+    /// Reads a file, or a directory that is one version. With `is_tree`, it must be a directory.
+    pub(super) fn schema(&self, path: &Path, is_tree: bool) -> History {
+        let version = Arc::new(Version { origin: self.tree.origin(path), number: self.number });
+        let read = || match self.tree.is_dir(path)? {
+            true => self.directory(path, &version),
+            false if is_tree => {
+                Err(InputError::new(ErrorKind::Usage, &version.origin, "no such directory").into())
+            }
+            false => self.file(self.tree.read(path, self.context.inputs.max_size)?, Some(path), &version),
+        };
+        read().unwrap_or_else(|errors| Input { version, content: Err(errors) }.into())
     }
 
-    /// Reads a directory of sources that the user named.
-    pub(super) fn tree(&self, path: &Path, argument: &str) -> Result<Loaded, InputError> {
-        if self.file_tree.is_dir(path) {
-            return self.source_tree(path);
-        }
-        let what = if self.file_tree.exists(path) { "is not a directory" } else { "no such directory" };
-        Err(InputError::new("no-directory", argument, what).help("use `tree:` with a directory of sources"))
+    /// Reads a file that has no path.
+    pub(super) fn text(&self, origin: Origin, bytes: Vec<u8>) -> History {
+        let version = Arc::new(Version { origin, number: None });
+        self.file(bytes, None, &version)
+            .unwrap_or_else(|errors| Input { version, content: Err(errors) }.into())
+    }
+
+    fn file(&self, bytes: Vec<u8>, path: Option<&Path>, version: &Arc<Version>) -> Read {
+        let origin = &version.origin;
+        let editable = path.map_or_else(|| origin.clone(), |path| self.tree.editable(path));
+        let directory = path.and_then(Path::parent).unwrap_or(Path::new(""));
+        let resolver = || Resolver::new(self.context, &self.tree, directory);
+        let input_type = self.context.inputs.input_type;
+        let content = match input_type.map_or_else(|| InputType::detect(&bytes, origin), Ok)? {
+            InputType::Registry => return Ok(registry::read(&bytes, version, resolver)?),
+            InputType::Native => Content::Stored(StoredSchema::of_type(
+                Arc::clone(version),
+                SchemaType::PROTOBUF_NATIVE,
+                bytes,
+            )),
+            InputType::DescriptorSet => Content::Files(Arc::new(descriptor_set::read(bytes, origin)?)),
+            InputType::Avro => {
+                let imports = path.map(|path| imports::avro_imports(self.context, &self.tree, path, &bytes));
+                let mut files = imports.transpose()?.unwrap_or_default();
+                files.insert(0, AvroFile::new(editable, bytes));
+                Content::Stored(StoredSchema::avro_file(Arc::clone(version), files)?)
+            }
+            InputType::Proto => {
+                let resolver = resolver()?;
+                let place = path.map(|path| resolver.place(path)).transpose()?;
+                let unplaced = if *origin == Origin::Stdin { "stdin.proto" } else { origin.path() };
+                let name = place.as_ref().map_or(unplaced, |place| resolver.name(place)).to_owned();
+                let texts = HashMap::from_iter([(name.clone(), SourceText::new(editable, bytes))]);
+                Content::Files(imports::load(Own::Text(name, place, texts), &resolver, origin)?)
+            }
+        };
+        Ok(Input { version: Arc::clone(version), content: Ok(content) }.into())
     }
 
     /// Reads a directory of sources, or a directory with one schema file of another type. In a repository, the sources are those
     /// that git knows.
-    fn source_tree(&self, directory: &Path) -> Result<Loaded, InputError> {
-        let label = self.file_tree.shown(directory);
-        let resolver = ImportResolver::new(&self.file_tree, directory, self.options, &label)?;
-        let place = resolver.place(directory, &label)?;
-        let load = |files: Vec<_>| {
-            resolver.add_files(&files);
-            let skipped = self.files_to_skip(&files, &place, &resolver).unwrap_or_default();
-            let files = sources::load(Own::Files(files, skipped), &resolver, self.options.max_size, &label)?;
-            Ok(self.loaded(&label, Content::Files(Arc::new(files))))
-        };
-        if let Some(files) = resolver.known_sources(&place) {
-            return load(files);
-        }
-        // Other files there, such as `package.json`, are no schemas.
-        if resolver.is_top_of_repository(&place) {
-            return Err(InputError::new("no-schema", &label, "this repository has no `.proto` files")
-                .help("to check a schema of another type, name its file"));
-        }
-        let (files, skipped) = directory::schema_files(&self.file_tree, directory, &label)?;
-        let mut loaded = match &files[..] {
-            [only] if InputType::of_name(Path::new(only)) != Some(InputType::Proto) => {
-                self.file(&directory.join(only))?
+    fn directory(&self, directory: &Path, version: &Arc<Version>) -> Read {
+        let resolver = Resolver::new(self.context, &self.tree, directory)?;
+        let place = resolver.place(directory)?;
+        let files = if let Some(files) = resolver.known_sources(&place)? {
+            files
+        } else {
+            let all = directory::schema_files(&self.tree, directory)?;
+            match &all[..] {
+                [only] if !is_proto(only) => return Ok(self.schema(&directory.join(only), false)),
+                [_, _, ..] if !all.iter().any(is_proto) => {
+                    let message =
+                        format!("name one of its schemas: {}", wording::list(all.iter().map(|it| &**it)));
+                    return Err(InputError::new(ErrorKind::InvalidInput, &version.origin, message).into());
+                }
+                _ => all.iter().filter(|it| is_proto(it)).map(|it| (it.clone(), place.join(it))).collect(),
             }
-            _ => load(files.into_iter().map(|name| (name.clone(), place.join(&name))).collect())?,
         };
-        if let (Some(Ok(input)), false) = (loaded.inputs.first_mut(), skipped.is_empty()) {
-            let skipped = wording::list(skipped.iter().map(String::as_str));
-            input.notes.push(format!("{label}: skipped {skipped}"));
-        }
-        Ok(loaded)
+        resolver.add_files(&files)?;
+        let skipped = self.files_to_skip(&files, &place, &resolver)?;
+        let files = imports::load(Own::Files(files, skipped), &resolver, &version.origin)?;
+        Ok(Input { version: Arc::clone(version), content: Ok(Content::Files(files)) }.into())
     }
 
     /// The names of the files in a directory that are the same in the proposed version, with all their imports.
@@ -127,62 +128,14 @@ impl<'a, 's> Reader<'a, 's> {
         &self,
         files: &[(String, Place)],
         directory: &Place,
-        resolver: &ImportResolver<'_>,
-    ) -> Option<HashSet<Arc<str>>> {
-        let (proposed, tree) = self.proposed.as_ref().filter(|_| files.len() >= MANY_FILES)?;
-        let changed = self.file_tree.snapshot()?.changed_in(tree.snapshot()).ok()?;
+        resolver: &Resolver<'_>,
+    ) -> Result<HashSet<Arc<str>>> {
+        let old = self.tree.snapshot().filter(|_| files.len() >= MANY_FILES);
+        let Some(((proposed, new), old)) = self.proposed.zip(old) else { return Ok(HashSet::default()) };
+        let changed = old.changed_in(new)?;
         // A file with another place is behind a symbolic link.
         let is_unchanged =
             |name: &str, place: &Place| *place == directory.join(name) && !changed.contains(&*place.path);
-        Some(unaffected::files_to_skip(proposed, files, resolver, is_unchanged))
-    }
-
-    /// Turns the bytes of a file into inputs. Standard input has no path.
-    fn read(&self, bytes: Vec<u8>, path: Option<&Path>, label: &str) -> Result<Loaded, InputError> {
-        let max_size = self.options.max_size;
-        let input_type = match self.options.input_type {
-            Some(input_type) => input_type,
-            None => InputType::detect(&bytes, path, label)?,
-        };
-        let content = match input_type {
-            InputType::Registry => {
-                let import_resolver = || self.import_resolver(path, label);
-                return registry::read(&bytes, label, self.version, max_size, import_resolver);
-            }
-            InputType::Avro => {
-                let imports =
-                    path.map(|path| avro_index::imports(&bytes, path, &self.file_tree, self.options));
-                let mut files = imports.transpose()?.unwrap_or_default();
-                let path = path.map_or_else(|| label.to_owned(), |path| self.file_tree.editable_path(path));
-                files.insert(0, AvroFile::new(path, bytes));
-                Content::Stored(StoredSchema::avro_file(label, self.version, files)?)
-            }
-            InputType::Native => Content::Stored(StoredSchema::native(label, self.version, bytes)),
-            InputType::DescriptorSet => Content::Files(Arc::new(descriptor_set::read(bytes, label)?)),
-            InputType::Proto => {
-                let resolver = self.import_resolver(path, label)?;
-                let own = if let Some(path) = path {
-                    let place = resolver.place(path, label)?;
-                    let text = SourceText::new(self.file_tree.editable_path(path), Some(bytes));
-                    Own::File(resolver.name(&place).to_owned(), place, text)
-                } else {
-                    let (name, text) =
-                        ("stdin.proto".to_owned(), SourceText::new(label.to_owned(), Some(bytes)));
-                    Own::Texts(name.clone(), HashMap::from_iter([(name, text)]))
-                };
-                Content::Files(Arc::new(sources::load(own, &resolver, max_size, label)?))
-            }
-        };
-        Ok(self.loaded(label, content))
-    }
-
-    /// The resolver for the imports of a file, or of standard input.
-    fn import_resolver(&self, path: Option<&Path>, label: &str) -> Result<ImportResolver<'a>, InputError> {
-        let directory = path.and_then(Path::parent).unwrap_or(Path::new(""));
-        ImportResolver::new(&self.file_tree, directory, self.options, label)
-    }
-
-    fn loaded(&self, label: &str, content: Content) -> Loaded {
-        Loaded { inputs: vec![Ok(Input::new(label, self.version, content))], ..Loaded::default() }
+        imports::files_to_skip(proposed, files, resolver, is_unchanged)
     }
 }

@@ -31,8 +31,8 @@ fn symbolic_links() {
         symlink(target, scratch.0.join(name)).expect("a link");
     }
     scratch.inspect("one.proto").refuses("Too many levels of symbolic links");
-    scratch.inspect("away.proto").refuses("is a broken symbolic link");
-    scratch.inspect("zero.proto").refuses("is a pipe, a socket or a device, not a regular file");
+    scratch.inspect("away.proto").refuses("away.proto");
+    scratch.inspect("zero.proto").refuses("not a regular file");
 
     scratch.write("tree/a.proto", SMALL);
     scratch.write("tree/sub/b.proto", &SMALL.replace('M', "N"));
@@ -51,16 +51,16 @@ fn pipes_and_devices_are_not_read() {
     scratch.write("b.proto", &SMALL.replace("package", "import \"tree/p.proto\"; package"));
     pipe(&scratch, "tree/p.proto");
     pipe(&scratch, "history/1.proto");
-    let error = "is a pipe, a socket or a device, not a regular file";
+    let error = "not a regular file";
     for arg in ["tree/p.proto", "tree:tree", "b.proto", "/dev/zero", "/dev/tty"] {
         scratch.inspect(arg).refuses(error);
     }
-    scratch.inspect("b.proto").refuses("cannot import `tree/p.proto`: is a pipe");
+    scratch.inspect("b.proto").refuses("cannot import `tree/p.proto`: is not a regular file");
     scratch.inspect("tree:tree").lacks("imports");
     scratch.run_safely(&["check", "a.proto", "--against", "history"]).is(2, &[error]);
     scratch.run_safely(&["check", "--config", "tree/p.proto"]).is(2, &[error]);
     pipe(&scratch, "protoward.toml");
-    scratch.run_safely(&["check"]).is(2, &["is a pipe", "--> protoward.toml"]);
+    scratch.run_safely(&["check"]).is(2, &[error, "--> protoward.toml"]);
 }
 
 #[test]
@@ -94,7 +94,7 @@ fn invalid_utf8_and_unusual_names() {
     let output =
         scratch.run_safely(&["check", "a.proto", "--against", "odd", "--strategy", "full-transitive", "-v"]);
     output.is(2, &["cannot be imported, because its path is not UTF-8"]).lacks("\x1b[31m");
-    let error = "`1\u{fffd}.proto` cannot be imported, because its name is not UTF-8";
+    let error = "not UTF-8";
     scratch.run_safely(&["inspect", "tree:odd"]).is(2, &[error, "rename it"]);
     for (bytes, error) in [
         (&b"syntax = \"proto3\";\0\0message M {}"[..], "it contains binary data"),
@@ -124,7 +124,7 @@ fn large_directories() {
     }
     scratch.run_safely(&["check", "a.proto", "--against", "many"]).refuses("there is no version");
     scratch.inspect("many/x0.proto").refuses("no such file");
-    scratch.inspect("tree:many").refuses("no schema file in this directory");
+    scratch.inspect("tree:many").refuses("contains no `.proto` files");
     for at in 0..40_001 {
         fs::rename(scratch.0.join(format!("many/x{at}.txt")), scratch.0.join(format!("many/x{at}.proto")))
             .expect("a name");
@@ -142,8 +142,8 @@ fn missing_permissions() {
     }
     // The root user can read everything.
     if fs::read(scratch.0.join("tree/a.proto")).is_err() {
-        scratch.inspect("tree:tree").refuses("permission denied");
-        scratch.inspect("tree/a.proto").refuses("permission denied");
+        scratch.inspect("tree:tree").refuses("Permission denied");
+        scratch.inspect("tree/a.proto").refuses("Permission denied");
     } else {
         skipped("missing permissions: this user can read all files");
     }

@@ -153,7 +153,7 @@ fn file_names_that_are_not_utf8() {
     scratch.commit(&[("o.proto", SMALL)]);
     let odd = scratch.0.join("repo").join(std::ffi::OsStr::from_bytes(b"1\xff.proto"));
     std::fs::write(&odd, SMALL.replace("package a", "package b")).expect("a file");
-    let error = "`1\u{fffd}.proto` cannot be imported, because its name is not UTF-8";
+    let error = "not UTF-8";
     scratch.check("repo", &["."]).is(2, &[error, "rename it"]);
     scratch.commit(&[]);
     scratch.check("repo", &["."]).is(2, &[error]);
@@ -174,7 +174,7 @@ fn large_objects() {
     }
     scratch.git("repo", &["commit", "-q", "-m", "more"]);
     let check = |arg: &str| scratch.check("repo", &["o.proto", "--max-input-size", "1K", "--against", arg]);
-    check("git:main:large.proto").is(2, &["has 3000 bytes, the limit is 1K"]);
+    check("git:main:large.proto").is(2, &["limit of 1K"]);
     check("git:main:link.proto").is(2, &["error: "]);
     check("git:main:o.proto").is(0, &[]);
 }

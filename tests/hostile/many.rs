@@ -5,12 +5,12 @@ use serde_json::{Value, json};
 use crate::support::scratch::Scratch;
 
 #[test]
-fn matrix_has_a_limit_of_versions() {
+fn an_audit_of_many_versions_does_not_compare_all_pairs() {
     let scratch = Scratch::new();
     let version = |at: u32| json!({ "version": at, "type": "PROTOBUF_NATIVE", "data": "{}" });
     let history = |count| Value::from((1..=count).map(version).collect::<Vec<_>>()).to_string();
     scratch.write("a.json", &history(10_001));
-    scratch.run_safely(&["matrix", "a.json"]).refuses("too many versions: 10001, the maximum is 10000");
+    scratch.run_safely(&["audit", "a.json", "--format=json"]).is(0, &["too large"]).lacks("\"readable\"");
 }
 
 /// A source in which each message uses the next one, and the last one uses the first.
@@ -77,7 +77,7 @@ fn references_count_for_each_version() {
     let own = (1..=10).map(|version| response("own", version, "s0"));
     scratch.write("own.json", &own.chain([shared]).collect::<Value>().to_string());
     let output = scratch.run_safely(&["audit", "own.json", "--max-input-size", "8K"]);
-    output.refuses("larger than the limit of 8K if each version has its own references");
+    output.refuses("limit of 8K");
     scratch.run_safely(&["audit", "own.json"]).is(0, &["10 versions"]);
 }
 
@@ -133,7 +133,9 @@ fn many_renamed_aliases() {
             &format!("enum E {{ option allow_alias = true; {} }}", values.concat()),
         );
     }
-    scratch.run_safely(&["check", "b.proto", "--against", "a.proto"]).is(0, &["100000 notes"]);
+    scratch
+        .run_safely(&["check", "b.proto", "--against", "a.proto"])
+        .is(0, &["20000 warnings", "80000 more"]);
 }
 
 #[test]

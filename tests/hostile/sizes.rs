@@ -25,20 +25,17 @@ fn max_input_size() {
     let scratch = Scratch::new();
     scratch.write("small.proto", SMALL);
     scratch.write("large.proto", &format!("{SMALL}{}", "\n".repeat(2_000)));
-    for command in ["check", "audit", "matrix", "inspect"] {
+    for command in ["check", "audit", "inspect"] {
         let more: &[&str] = if command == "check" { &["--against", "small.proto"] } else { &[] };
         let run = |size| {
             scratch.run_safely(&[&[command, "large.proto"], more, &["--max-input-size", size]].concat())
         };
-        run("1K").is(
-            2,
-            &["has 2057 bytes, the limit is 1K", "raise the limit with `--max-input-size SIZE`, up to 2G"],
-        );
-        run("2K").is(2, &["the limit is 2K"]);
+        run("1K").is(2, &["limit of 1K", "--max-input-size"]);
+        run("2K").is(2, &["limit of 2K"]);
         run("2057").is(0, &[]);
         run("1G").is(0, &[]);
-        run("3G").is(2, &["expected a size from 1 byte to 2G"]);
-        run("many").is(2, &["expected a number of bytes, such as 65536, 64K or 1G"]);
+        run("3G").is(2, &["expected a number of bytes from 1 to 2G"]);
+        run("many").is(2, &["expected a number of bytes from 1 to 2G"]);
     }
 }
 
@@ -51,7 +48,7 @@ fn max_input_size_includes_imports() {
     let imports = "import \"a.proto\";\nimport \"b.proto\";\nimport \"c.proto\";\n";
     scratch.write("m.proto", &SMALL.replace("package", &format!("\n{imports}package")));
     let run = |arg, size| scratch.run_safely(&["inspect", arg, "--max-input-size", size]);
-    let error = "larger than the limit of 2K with its imports";
+    let error = "limit of 2K";
     run("m.proto", "2K").is(2, &[error, "m.proto"]);
     run("tree:.", "2K").is(2, &[error]);
     run("m.proto", "4K").is(0, &[]);
@@ -106,7 +103,7 @@ fn the_program_works_without_threads() {
     for at in 2..=5 {
         scratch.write(&format!("history/{at}.proto"), &fields.replace("field_9 ", &format!("field_9{at}x ")));
     }
-    for args in [&["audit", "history", "--strategy", "FULL_TRANSITIVE"][..], &["matrix", "history"]] {
+    for args in [&["audit", "history", "--strategy", "FULL_TRANSITIVE"][..], &["audit", "history"]] {
         let output = without(args);
         assert!(!output.text.contains("Usage"), "{}", output.text);
         assert_eq!(output.text, scratch.run(".", args, &[]).text);

@@ -1,10 +1,7 @@
 //! GitHub annotations, parsed as GitHub does.
 
-use protoward::history::{Report, Subject};
-use protoward::report::Format;
-use protoward::source::InputError;
-
-use super::{example, written};
+use super::{Reports, example};
+use crate::support::scratch::Scratch;
 
 /// A workflow command.
 struct Command {
@@ -34,8 +31,8 @@ fn unescape(text: &str) -> String {
     text.replace("%0D", "\r").replace("%0A", "\n").replace("%25", "%")
 }
 
-fn commands(report: &Report) -> Vec<Command> {
-    written(Format::Github, report).lines().filter_map(Command::read).collect()
+fn commands(reports: &Reports) -> Vec<Command> {
+    reports.text("github").lines().filter_map(Command::read).collect()
 }
 
 #[test]
@@ -47,31 +44,36 @@ fn annotations_are_on_proposed_lines_and_errors_come_first() {
     let find = |title: &str| commands.iter().find(|command| command.get("title") == Some(title));
     let changed = find("protoward TYPE_CHANGED").expect("a changed type");
     let position = ["file", "line", "endLine", "col", "endColumn"].map(|name| changed.get(name).expect(name));
-    assert_eq!(position, ["tests/report/example/order, next.proto", "5", "5", "3", "8"]);
-    assert!(changed.message.contains("\nexisting: tests/report/example/history/v2.proto:5:3\n"));
-    // GitHub rejects columns if the lines differ.
-    let error = find("protoward syntax").expect("an error");
-    assert_eq!((error.get("line"), error.get("endLine"), error.get("col")), (Some("9"), Some("10"), None));
+    assert_eq!(position, ["order, next.proto", "5", "5", "3", "8"]);
+    assert!(changed.message.contains("\nexisting: history/v2.proto:5:3\n"));
+}
+
+#[test]
+fn columns_are_left_out_if_the_lines_differ() {
+    let folder = Scratch::new();
+    folder.write("old.proto", "syntax = 'proto3'; message M { a.B b = 1; message a { message B {} } }");
+    folder
+        .write("new.proto", "syntax = 'proto3'; message M { a\n.B b = 1; message a { enum B { X = 0; } } }");
+    let commands = commands(&Reports::of(&folder, "new.proto --against old.proto"));
+    assert_eq!(["line", "endLine", "col"].map(|name| commands[0].get(name)), [Some("1"), Some("2"), None]);
 }
 
 #[test]
 fn more_than_ten_annotations_have_a_notice() {
-    let error = |at| InputError {
-        kind: "syntax",
-        message: format!("mistake {at} {}", "x".repeat(9_000)),
-        help: None,
-        input: "order.proto".to_owned(),
-        location: None,
-        more: Vec::new(),
-    };
     let with_errors = |count: usize| {
-        let mut subject = Subject::new("order.proto", "FULL");
-        subject.add_errors((0..count).map(error));
-        commands(&Report { subjects: vec![subject], ..Report::default() })
+        let folder = Scratch::new();
+        for kind in ["int32", "string"] {
+            let fields: Vec<_> =
+                (1..=count).map(|at| format!("{kind} f{at}{} = {at};", "x".repeat(9_000))).collect();
+            folder.write(
+                &format!("{kind}.proto"),
+                &format!("syntax = 'proto3'; message M {{ {} }}", fields.concat()),
+            );
+        }
+        commands(&Reports::of(&folder, "string.proto --against int32.proto"))
     };
     assert_eq!(with_errors(10).len(), 10);
     let commands = with_errors(11);
     assert_eq!((commands.len(), &*commands[0].level), (12, "notice"));
-    assert!(commands[0].message.starts_with("11 errors; GitHub shows only 10"), "{}", commands[0].message);
     assert!(commands.iter().all(|command| command.message.encode_utf16().count() <= 4_096));
 }

@@ -4,28 +4,25 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use protoward::history::Report;
-use protoward::report::Format;
 use serde_json::Value;
 
-use super::{example, refusals, written};
+use super::cases;
 use crate::support::{self, json_schema::mistakes};
 
-const CHECK: &str = include_str!("../../src/report/json.schema.json");
+const CHECK: &str = include_str!("../../src/output/json.schema.json");
 
 /// The commands with JSON output, and their schemas.
-const SCHEMAS: [(&str, &str); 4] = [
+const SCHEMAS: [(&str, &str); 3] = [
     ("check", CHECK),
     ("audit", CHECK),
-    ("matrix", include_str!("../../src/report/matrix/json.schema.json")),
-    ("inspect", include_str!("../../src/report/inspect/json.schema.json")),
+    ("inspect", include_str!("../../src/output/inspect/json.schema.json")),
 ];
 
 /// The schema of a command's output. Some refer to the schema of `check`, which becomes one of their definitions.
 fn schema(command: &str) -> Value {
     let (_, text) = SCHEMAS.iter().find(|(name, _)| *name == command).expect(command);
     let mut schema: Value =
-        serde_json::from_str(&text.replace("urn:protoward:check:2#/", "#/$defs/check/")).expect("JSON");
+        serde_json::from_str(&text.replace("urn:protoward:check:3#/", "#/$defs/check/")).expect("JSON");
     schema["$defs"]["check"] =
         serde_json::from_str(&CHECK.replace("\"#/", "\"#/$defs/check/")).expect("JSON");
     schema
@@ -33,9 +30,8 @@ fn schema(command: &str) -> Value {
 
 #[test]
 fn the_example_fits_the_schema() {
-    for report in [example(), refusals(), Report::default()] {
-        let json = serde_json::from_str(&written(Format::Json, &report)).expect("JSON");
-        assert_eq!(mistakes(&json, &schema("check")), [""; 0]);
+    for reports in cases() {
+        assert_eq!(mistakes(&reports.json("json"), &schema("check")), [""; 0]);
     }
 }
 

@@ -4,26 +4,21 @@
 
 use std::collections::BTreeSet;
 
-use protoward::history::Report;
-use protoward::notes::NOTE_KINDS;
-use protoward::report::Format;
-use protoward::rules::RULES;
 use serde_json::Value;
 
-use super::{example, refusals, written};
+use super::{Reports, cases, example, example_folder, list};
+use crate::rule_pages;
 use crate::support::json_schema::mistakes;
 
-fn run(report: &Report) -> Value {
-    let log: Value = serde_json::from_str(&written(Format::Sarif, report)).expect("JSON");
-    log["runs"][0].clone()
+fn run(reports: &Reports) -> Value {
+    reports.json("sarif")["runs"][0].take()
 }
 
 #[test]
 fn it_fits_the_schema_of_the_standard() {
     let schema = serde_json::from_str(include_str!("sarif-2.1.0.schema.json")).expect("JSON");
-    for report in [example(), refusals(), Report::default()] {
-        let log = serde_json::from_str(&written(Format::Sarif, &report)).expect("JSON");
-        assert_eq!(mistakes(&log, &schema), [""; 0]);
+    for reports in cases() {
+        assert_eq!(mistakes(&reports.json("sarif"), &schema), [""; 0]);
     }
 }
 
@@ -36,8 +31,7 @@ fn results_refer_to_their_rule_and_every_rule_is_listed() {
         assert_eq!(rules[at]["id"], result["ruleId"]);
     }
     let ids: BTreeSet<_> = rules.iter().filter_map(|rule| rule["id"].as_str()).collect();
-    let known = RULES.iter().map(|rule| rule.id).chain(NOTE_KINDS.iter().map(|kind| kind.id));
-    assert_eq!(ids, known.chain(["REFUSED"]).collect());
+    assert_eq!(ids, rule_pages::rules().iter().map(|rule| rule.id).collect());
 }
 
 #[test]
@@ -49,25 +43,22 @@ fn accepted_findings_are_suppressed_and_errors_fail_the_execution() {
     let reason = &suppressed[0]["suppressions"][0]["justification"];
     assert_eq!(reason, "no client reads note, 100% \"sure\" <yes>");
     assert_eq!(run["invocations"][0]["executionSuccessful"], false);
-    assert_eq!(self::run(&refusals())["invocations"][0]["executionSuccessful"], true);
+    let readable = Reports::of(&example_folder(), "files topic");
+    assert_eq!(self::run(&readable)["invocations"][0]["executionSuccessful"], true);
 }
 
 #[test]
 fn fingerprints_do_not_depend_on_lines_values_or_other_findings() {
-    let fingerprints = |report: &Report| -> Vec<Value> {
-        let run = run(report);
-        let results = run["results"].as_array().expect("results").iter();
-        results.map(|result| result["partialFingerprints"]["protoward/v1"].clone()).collect()
+    let folder = example_folder();
+    let fingerprints = || -> Vec<String> {
+        let run = run(&Reports::of(&folder, "files topic"));
+        list(&run["results"]).iter().map(|it| it["partialFingerprints"]["protoward/v1"].to_string()).collect()
     };
-    let all = fingerprints(&example());
-    assert!(all.iter().enumerate().all(|(at, print)| !all[..at].contains(print)), "they are unique");
+    let all = fingerprints();
+    assert_eq!(all.iter().collect::<BTreeSet<_>>().len(), all.len(), "they are unique");
 
-    let mut edited = example();
-    edited.subjects[0].findings.remove(0);
-    for finding in &mut edited.subjects[0].findings {
-        finding.location = None;
-        finding.change.existing.push('x');
-        finding.occurrences.truncate(1);
-    }
-    assert_eq!(fingerprints(&edited), all[1..]);
+    let text = include_str!("example/order, next.proto").replace("string id", "\n\nbool id");
+    folder.write("order, next.proto", &text.replace("string card", "int32 card"));
+    let edited = fingerprints();
+    assert!(edited.len() > all.len() && all.iter().all(|it| edited.contains(it)), "{all:?}, then {edited:?}");
 }

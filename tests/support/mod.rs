@@ -1,16 +1,12 @@
 //! What several tests share.
 
-pub(crate) mod encode;
 pub(crate) mod json_schema;
 pub(crate) mod page;
-pub(crate) mod schemas;
+pub(crate) mod random;
 pub(crate) mod scratch;
+pub(crate) mod snapshot;
 
 use std::process::Command;
-
-use base64::Engine as _;
-use protoward::schema::descriptor::FileDescriptor;
-use protoward::source::{Input, InputType, Options, Stdin, load_proposed};
 
 /// The variables that programs need. The others would change results: CI systems and git hooks set some that choose what to
 /// compare with.
@@ -29,23 +25,6 @@ pub(crate) fn command(program: &str) -> Command {
 /// A command that runs the program.
 pub(crate) fn protoward() -> Command {
     command(env!("CARGO_BIN_EXE_protoward"))
-}
-
-/// Reads one input.
-pub(crate) fn input(mut bytes: &[u8], input_type: InputType, label: &str, version: Option<u64>) -> Input {
-    let options =
-        Options { input_type: Some(input_type), stdin: Stdin::new(&mut bytes), ..Options::default() };
-    let mut input = load_proposed("-", &options).unwrap_or_else(|why| panic!("{why:?}"));
-    (input.label, input.version) = (label.to_owned(), version);
-    input
-}
-
-/// Native schema data of a root file and its imports.
-pub(crate) fn envelope(files: &[FileDescriptor<'_>], root_file: &str, root: &str) -> String {
-    let set = base64::engine::general_purpose::STANDARD.encode(encode::encode_set(files));
-    format!(
-        r#"{{"fileDescriptorSet":"{set}","rootMessageTypeName":"{root}","rootFileDescriptorName":"{root_file}"}}"#
-    )
 }
 
 /// Reports a part of a test that cannot run on this machine. Bypasses the capture of test output, so that it is always visible.

@@ -1,4 +1,4 @@
-//! Parses the pages of rules and notes.
+//! Parses the pages of rules.
 
 /// A parsed page.
 pub(crate) struct Page {
@@ -16,7 +16,6 @@ pub(crate) struct Section {
 }
 
 /// A fenced block of code.
-#[derive(Clone)]
 pub(crate) struct Block {
     pub(crate) tag: &'static str,
     pub(crate) text: String,

@@ -75,6 +75,15 @@ impl Scratch {
         self.run(directory, &[&["check"], args].concat(), env)
     }
 
+    /// The standard error and the standard output of `check`, and its exit code unless that is 0.
+    pub(crate) fn transcript(&self, args: &str) -> String {
+        let mut command = self.command(env!("CARGO_BIN_EXE_protoward"), ".");
+        let output = command.arg("check").args(args.split_whitespace()).output().expect("it runs");
+        let exit = output.status.code().expect("an exit code");
+        let text = String::from_utf8([output.stderr, output.stdout].concat()).expect("UTF-8");
+        if exit == 0 { text } else { format!("{text}exit {exit}\n") }
+    }
+
     /// Runs the program.
     pub(crate) fn run(&self, directory: &str, args: &[&str], env: &[(&str, &str)]) -> Output {
         let mut command = self.command(env!("CARGO_BIN_EXE_protoward"), directory);

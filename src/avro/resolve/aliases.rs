@@ -1,0 +1,169 @@
+//! Renames the writer's types and fields according to the reader's aliases (`docs/avro.md`, section 5).
+
+use std::collections::{HashMap, HashSet};
+use std::sync::Arc;
+
+use super::read::MAX_DEPTH;
+use crate::avro::defaults::{Defaults, Rule};
+use crate::avro::schema::{Kind, Schema, TypeId};
+
+/// Why the writer cannot be rebuilt.
+pub(super) enum Refusal {
+    /// The type, the index of the field if the problem is there, and the reason.
+    Invalid(TypeId, Option<usize>, &'static str),
+    /// The types are nested too deeply.
+    TooDeep,
+}
+
+const DOLLAR: &str = "aliases do not work with `$` in names";
+
+/// Returns the renamed writer, or `None` if the reader has no aliases. Types keep their indices.
+pub(super) fn apply(writer: &Schema, reader: &Schema) -> Result<Option<Schema>, Refusal> {
+    if writer.equals(reader) {
+        return Ok(None);
+    }
+    let mut aliases = Aliases::default();
+    aliases.collect(reader, reader.root, 0)?;
+    if aliases.types.is_empty() && aliases.fields.is_empty() {
+        return Ok(None);
+    }
+    let mut renamed = writer.clone();
+    for id in 0..renamed.types.len() {
+        aliases.rename(&mut renamed, id)?;
+    }
+    check_unions(&renamed)?;
+    let defaults = Defaults::new(&renamed, Rule::Strict);
+    Rebuild { schema: &renamed, defaults, seen: HashSet::new() }.visit(renamed.root, 0)?;
+    Ok(Some(renamed))
+}
+
+/// Limits the time for types with many aliases that are used very often.
+const MAX_CLAIMS: usize = 4_000_000;
+
+#[derive(Default)]
+struct Aliases<'a> {
+    /// From an alias to the name of the type.
+    types: HashMap<&'a str, &'a Arc<str>>,
+    /// For each record that has aliases for its fields, an index into `maps`.
+    fields: HashMap<&'a str, usize>,
+    /// From an alias to the name of the field.
+    maps: Vec<HashMap<&'a str, &'a Arc<str>>>,
+    /// The records that were visited.
+    seen: HashSet<TypeId>,
+    /// How often types claimed their aliases.
+    claims: usize,
+}
+
+impl<'a> Aliases<'a> {
+    /// Visits the types in text order, because the last claim wins. A reference claims the type's aliases again.
+    fn collect(&mut self, reader: &'a Schema, id: TypeId, depth: usize) -> Result<(), Refusal> {
+        if depth == MAX_DEPTH {
+            return Err(Refusal::TooDeep);
+        }
+        let found = &reader.types[id];
+        if let Some(name) = &found.name {
+            self.claims += name.aliases.len();
+            if self.claims > MAX_CLAIMS {
+                return Err(Refusal::TooDeep);
+            }
+            self.types.extend(name.aliases.iter().map(|alias| (&**alias, &name.full)));
+        }
+        let fields = found.kind.fields();
+        if !fields.is_empty() && !self.seen.insert(id) {
+            return Ok(());
+        }
+        for (at, part) in found.kind.parts().enumerate() {
+            if let (Some(name), Some(field)) = (&found.name, fields.get(at))
+                && !field.aliases.is_empty()
+            {
+                let map = *self.fields.entry(&name.full).or_insert(self.maps.len());
+                self.maps.resize_with(self.maps.len().max(map + 1), HashMap::new);
+                self.maps[map].extend(field.aliases.iter().map(|alias| (&**alias, &field.name)));
+            }
+            self.collect(reader, part, depth + 1)?;
+        }
+        // The aliases of a record share the names of its fields.
+        if let Some(name) = &found.name
+            && let Some(map) = self.fields.get(&*name.full).copied()
+        {
+            self.fields.extend(name.aliases.iter().map(|alias| (&**alias, map)));
+        }
+        Ok(())
+    }
+
+    fn rename(&self, schema: &mut Schema, id: TypeId) -> Result<(), Refusal> {
+        let refuse = |field, reason| Err(Refusal::Invalid(id, field, reason));
+        let found = &mut schema.types[id];
+        let Some(name) = &mut found.name else { return Ok(()) };
+        let new_name = self.types.get(&*name.full).copied();
+        name.full = new_name.unwrap_or(&name.full).clone();
+        let map = self.fields.get(&*name.full).map(|map| &self.maps[*map]);
+        let is_rebuilt = new_name.is_some() || matches!(found.kind, Kind::Record(_));
+        let has_dollar = |name: &str| name.contains('$');
+        let symbols = if let Kind::Enum { symbols, .. } = &found.kind { &**symbols } else { &[] };
+        if is_rebuilt
+            && (found.short_name().is_some_and(has_dollar) || symbols.iter().any(|it| has_dollar(it)))
+        {
+            return refuse(None, DOLLAR);
+        }
+        let Kind::Record(fields) = &mut found.kind else { return Ok(()) };
+        let mut names = HashSet::new();
+        for (at, field) in fields.iter_mut().enumerate() {
+            if let Some(new_name) = map.and_then(|map| map.get(&*field.name)) {
+                field.name = Arc::clone(new_name);
+            }
+            if has_dollar(&field.name) {
+                return refuse(Some(at), DOLLAR);
+            }
+            if !names.insert(&*field.name) {
+                return refuse(Some(at), "aliases give two fields this name");
+            }
+        }
+        Ok(())
+    }
+}
+
+fn check_unions(schema: &Schema) -> Result<(), Refusal> {
+    for (id, found) in schema.types.iter().enumerate() {
+        let Kind::Union(members) = &found.kind else { continue };
+        let mut names = HashSet::new();
+        let mut members = members.iter().filter_map(|member| schema.types[*member].full_name());
+        if !members.all(|name| names.insert(name)) {
+            let reason = "aliases give two members of the union the same name";
+            return Err(Refusal::Invalid(id, None, reason));
+        }
+    }
+    Ok(())
+}
+
+/// Checks the default values of the renamed writer, in the order in which Avro rebuilds it.
+struct Rebuild<'a> {
+    schema: &'a Schema,
+    defaults: Defaults<'a>,
+    seen: HashSet<TypeId>,
+}
+
+impl Rebuild<'_> {
+    fn visit(&mut self, id: TypeId, depth: usize) -> Result<(), Refusal> {
+        let kind = &self.schema.types[id].kind;
+        let is_record = matches!(kind, Kind::Record(_));
+        if is_record && !self.seen.insert(id) {
+            return Ok(());
+        }
+        if depth == MAX_DEPTH {
+            return Err(Refusal::TooDeep);
+        }
+        self.defaults.rebuilding.extend(is_record.then_some(id));
+        for (at, part) in kind.parts().enumerate() {
+            self.visit(part, depth + 1)?;
+            if let Some(default) = kind.fields().get(at).and_then(|field| field.default.as_ref())
+                && (!self.defaults.check(default, part) || self.defaults.is_refused)
+            {
+                let reason = "aliases need a valid default value in the writer";
+                return Err(Refusal::Invalid(id, Some(at), reason));
+            }
+        }
+        self.defaults.rebuilding.remove(&id);
+        Ok(())
+    }
+}

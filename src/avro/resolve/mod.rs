@@ -1,0 +1,11 @@
+//! Resolves a writer's schema against a reader's, and lists what the reader does not get.
+
+mod problem;
+mod endless;
+mod read;
+mod aliases;
+mod silent;
+mod problems;
+
+pub use problem::{Kind, Problem};
+pub use problems::{Released, compare};

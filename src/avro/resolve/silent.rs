@@ -1,0 +1,237 @@
+//! Finds what Avro's own check accepts, although readers fail on some values, lose them, or misread them.
+//!
+//! In each pair, the writer comes first and the reader second.
+
+use std::collections::{HashMap, HashSet, VecDeque};
+
+use super::problem::{self, Problem};
+use super::read::{Place, Walk};
+use crate::avro::json::Value;
+use crate::avro::schema::{Field, Kind, Primitive, Schema, Type, TypeId};
+use crate::model::Direction;
+
+/// How many problems of one kind are reported. This limits the memory for a large enum that many small ones replace.
+const MAX_PROBLEMS: usize = 10_000;
+
+/// The problems in the pairs of types that a walk reached.
+pub(super) fn problems(schemas: [&Schema; 2], walk: &Walk<'_>, direction: Direction) -> Vec<Problem> {
+    let types = |ids: [TypeId; 2]| [0, 1].map(|side| &schemas[side].types[ids[side]]);
+    let confused = confused_members(schemas, walk);
+    let is_confused = |pair: &usize| {
+        let [written, read] = types(walk.pairs[*pair].types);
+        confused.contains(pair) && written.full_name() != read.full_name()
+    };
+    let (confused, records): (Vec<usize>, _) =
+        walk.reached.iter().filter(|pair| **pair > 0).copied().partition(is_confused);
+    let records = || records.iter().map(|pair| types(walk.pairs[*pair].types));
+    let mut seen = HashSet::new();
+    let leaves: Vec<_> =
+        walk.leaves.iter().filter(|(_, ids)| seen.insert(*ids)).map(|(at, ids)| (*at, types(*ids))).collect();
+    let symbols = |has_default| {
+        leaves.iter().flat_map(move |(_, enums)| missing_symbols(*enums, has_default, direction))
+    };
+
+    let mut found: Vec<Problem> = symbols(false).take(MAX_PROBLEMS).collect();
+    found.extend(
+        leaves.iter().filter_map(|(place, leaf)| changed_value(*leaf, schemas[1], walk, *place, direction)),
+    );
+    found.extend(confused.iter().map(|pair| confused_member(types(walk.pairs[*pair].types), direction)));
+    // For old readers, the default of an enum is there to take new symbols.
+    found.extend(symbols(true).take(if direction == Direction::Backward { MAX_PROBLEMS } else { 0 }));
+    found
+        .extend(records().filter(|_| !schemas[1].is_json).filter_map(|pair| renamed_record(pair, direction)));
+    found.extend(records().flat_map(|pair| renamed_fields(schemas, pair, direction)).take(MAX_PROBLEMS));
+    found.sort_by_key(|problem| problem.places.new);
+    found
+}
+
+fn problem(
+    kind: problem::Kind,
+    element: String,
+    values: [&str; 2],
+    places: [usize; 2],
+    direction: Direction,
+) -> Problem {
+    let (values, places) =
+        (direction.old_new(values.map(str::to_owned)), direction.old_new(places.map(Some)));
+    Problem { kind, element, values, places, direction }
+}
+
+fn full_name(found: &Type) -> &str {
+    found.full_name().unwrap_or_default()
+}
+
+/// The pairs in which a member of a union is read as a different record: one that the same union contains, or one with mostly
+/// other fields.
+fn confused_members([old, new]: [&Schema; 2], walk: &Walk<'_>) -> HashSet<usize> {
+    let mut members = HashSet::new();
+    for (id, found) in old.types.iter().enumerate() {
+        if let Kind::Union(types) = &found.kind {
+            members.extend(types.iter().map(|member| (Some(id), old.types[*member].full_name())));
+        }
+    }
+    let is_member = |(place, pair): &&(Place, usize)| {
+        members.contains(&(place.union, new.types[walk.pairs[*pair].types[1]].full_name()))
+    };
+    let is_unrelated = |pair: &usize| {
+        let [was, is] = walk.pairs[*pair].types;
+        if old.types[was]
+            .name
+            .iter()
+            .flat_map(|name| &name.aliases)
+            .any(|alias| Some(&**alias) == new.types[is].full_name())
+        {
+            return false;
+        }
+        let [was, is] = [old.types[was].kind.fields(), new.types[is].kind.fields()];
+        let names: HashSet<&str> = was.iter().map(|field| &*field.name).collect();
+        let shared = is.iter().filter(|field| names.contains(&*field.name)).count();
+        !(was.is_empty() && is.is_empty()) && 2 * shared <= was.len().min(is.len())
+    };
+    let mut confused: HashSet<usize> =
+        walk.uses.iter().filter_map(|(place, pair)| place.union.map(|_| *pair)).collect();
+    confused.retain(is_unrelated);
+    confused.extend(walk.uses.iter().filter(is_member).map(|(_, pair)| *pair));
+    confused
+}
+
+fn confused_member(records: [&Type; 2], direction: Direction) -> Problem {
+    let names = records.map(full_name);
+    problem(problem::Kind::ConfusedMember, names[0].to_owned(), names, records.map(|it| it.at), direction)
+}
+
+fn renamed_record(records: [&Type; 2], direction: Direction) -> Option<Problem> {
+    let names = records.map(full_name);
+    let element = || direction.old_new(names).new.to_owned();
+    (names[0] != names[1])
+        .then(|| problem(problem::Kind::RenamedRecord, element(), names, records.map(|it| it.at), direction))
+}
+
+fn renamed_fields(schemas: [&Schema; 2], records: [&Type; 2], direction: Direction) -> Vec<Problem> {
+    let fields = records.map(|record| record.kind.fields());
+    let by_name =
+        fields.map(|fields| fields.iter().map(|field| (&*field.name, field)).collect::<HashMap<_, _>>());
+    // These aliases had no effect, but they show what was meant.
+    let aliased = |side: usize| {
+        let others = &by_name[1 - side];
+        fields[side].iter().filter_map(move |field| {
+            Some((field, *field.aliases.iter().find_map(|alias| others.get(&**alias))?))
+        })
+    };
+    let is_renamed = |(was, is): &(&Field, &Field)| {
+        !by_name[1].contains_key(&*was.name) && !by_name[0].contains_key(&*is.name)
+    };
+    // The fields that only one side has, each with the last shared field before it and its kind of type.
+    let unshared = |side: usize| {
+        let (others, mut after) = (&by_name[1 - side], None);
+        fields[side].iter().filter_map(move |field| {
+            if others.contains_key(&*field.name) {
+                after = Some(&*field.name);
+                return None;
+            }
+            Some(((after, family(schemas[side], field.target)), field))
+        })
+    };
+    let mut added: HashMap<_, VecDeque<&Field>> = HashMap::new();
+    unshared(1).for_each(|(place, field)| added.entry(place).or_default().push_back(field));
+    let in_place = unshared(0).filter_map(|(place, was)| Some((was, added.get_mut(&place)?.pop_front()?)));
+    let pairs = aliased(0).chain(aliased(1).map(|(is, was)| (was, is))).filter(is_renamed).chain(in_place);
+    let record = full_name(direction.old_new(records).new);
+    let problems = pairs.map(|(written, read)| {
+        let names = [&*written.name, &*read.name];
+        let element = format!("{record}.{}", direction.old_new(names).new);
+        problem(problem::Kind::RenamedField, element, names, [written.at, read.at], direction)
+    });
+    problems.take(MAX_PROBLEMS).collect()
+}
+
+/// Describes a type, so that the text stays the same if a field is widened or becomes optional.
+fn family(schema: &Schema, id: TypeId) -> String {
+    let is_null = |id: &TypeId| matches!(schema.types[*id].kind, Kind::Primitive(Primitive::Null));
+    match &schema.types[id].kind {
+        Kind::Primitive(Primitive::Int | Primitive::Long | Primitive::Float | Primitive::Double) => {
+            "a number".to_owned()
+        }
+        Kind::Union(members) => match &**members {
+            [null, other] | [other, null] if is_null(null) => family(schema, *other),
+            _ => schema.describe(id),
+        },
+        _ => schema.describe(id),
+    }
+}
+
+/// The writer's symbols that the reader lacks, if the reader's enum has a default or not, as `has_default` says.
+fn missing_symbols(enums: [&Type; 2], has_default: bool, direction: Direction) -> Vec<Problem> {
+    let (Kind::Enum { symbols: written, .. }, Kind::Enum { symbols: read, default }) =
+        (&enums[0].kind, &enums[1].kind)
+    else {
+        return Vec::new();
+    };
+    if default.is_some() != has_default {
+        return Vec::new();
+    }
+    let kind = if has_default { problem::Kind::ReplacedSymbol } else { problem::Kind::UnknownSymbol };
+    let read: HashSet<&str> = read.iter().map(|symbol| &**symbol).collect();
+    let missing = written.iter().filter(|symbol| !read.contains(&***symbol)).map(|symbol| {
+        let element = format!("{}.{symbol}", full_name(direction.old_new(enums).new));
+        problem(
+            kind,
+            element,
+            ["present", default.as_deref().unwrap_or("absent")],
+            enums.map(|it| it.at),
+            direction,
+        )
+    });
+    missing.collect()
+}
+
+fn changed_value(
+    types: [&Type; 2],
+    reader: &Schema,
+    walk: &Walk<'_>,
+    place: Place,
+    direction: Direction,
+) -> Option<Problem> {
+    let (kind, [written, read]) = match types.map(scale) {
+        [Some((written, scale)), Some((read, other))] if scale != other => {
+            (problem::Kind::Scale, [written, read])
+        }
+        _ => (problem::Kind::Inexact, inexact_promotion(types, reader.is_json)?.map(str::to_owned)),
+    };
+    let record = walk.pairs[place.pair].types[1];
+    let field = place.fields[1].map(|field| &reader.types[record].kind.fields()[field]);
+    let element = match (types[1].full_name(), field) {
+        (Some(name), _) => name.to_owned(),
+        (None, Some(field)) => format!("{}.{}", reader.describe(record), field.name),
+        (None, None) => reader.describe(reader.root),
+    };
+    Some(problem(kind, element, [&written, &read], types.map(|it| it.at), direction))
+}
+
+/// The names of two types if Avro reads one as the other, although some values change.
+fn inexact_promotion([old, new]: [&Type; 2], is_json: bool) -> Option<[&'static str; 2]> {
+    let (Kind::Primitive(old), Kind::Primitive(new)) = (&old.kind, &new.kind) else { return None };
+    let names = [old.name(), new.name()];
+    // JSON contains bytes as base64.
+    let is_decoded = is_json && names == ["string", "bytes"];
+    (is_decoded || matches!(names, ["int" | "long", "float"] | ["long", "double"] | ["bytes", "string"]))
+        .then_some(names)
+}
+
+/// A decimal, time or string type as text, and what its values mean: the scale or unit.
+fn scale(found: &Type) -> Option<(String, &str)> {
+    let number = |key| match found.property(key).map(|json| &json.value) {
+        Some(Value::Integer(text)) => &**text,
+        _ => "0",
+    };
+    if matches!(found.kind, Kind::Primitive(Primitive::String)) {
+        return Some(("string".to_owned(), "text"));
+    }
+    let Value::String(name) = &found.property("logicalType")?.value else { return None };
+    if matches!(name.rsplit('-').next(), Some("date" | "millis" | "micros" | "nanos")) {
+        return Some((name.to_string(), name.trim_start_matches("local-")));
+    }
+    let is_decimal = &**name == "decimal";
+    let scale = number("scale");
+    is_decimal.then(|| (format!("decimal({}, {scale})", number("precision")), scale))
+}

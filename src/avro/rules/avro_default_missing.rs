@@ -1,0 +1,28 @@
+//! An Avro field is missing from the data, and has no default. `AVRO_DEFAULT_MISSING.md` explains it to users.
+
+use crate::avro::resolve::{Kind, Problem};
+use crate::model::{Description, Direction, Rule, rule};
+
+/// The rule.
+pub static RULE: Rule =
+    rule!(AVRO_DEFAULT_MISSING, Break, "an Avro field is missing from the data, and has no default");
+
+pub(super) fn describe(Problem { kind, element, direction, .. }: &Problem) -> Description {
+    match (direction, kind) {
+        (Direction::Backward, Kind::InvalidDefault) => Description::new(
+            format!("the default of the new field `{element}` does not fit its type"),
+            "correct the `default`; `null` has no quotes, and needs a union with `\"null\"`",
+        )
+        .labels("", "new field"),
+        (Direction::Backward, _) => Description::new(
+            format!("new field `{element}` has no default"),
+            "add a `default` that fits the type; if the field was renamed, keep its old name: only new readers of binary data follow `aliases`",
+        )
+        .labels("", "new field without a default"),
+        (Direction::Forward, _) => Description::new(
+            format!("field `{element}` was removed, but old readers have no valid default for it"),
+            "keep the field as long as readers without a `default` exist; if readers are upgraded first, use BACKWARD",
+        )
+        .labels("no valid default", ""),
+    }
+}

@@ -1,0 +1,17 @@
+//! Readers do not accept all members of an Avro union. `AVRO_UNION_NOT_READABLE.md` explains it to users.
+
+use crate::avro::resolve::Problem;
+use crate::model::{Description, Direction, Rule, rule};
+
+/// The rule.
+pub static RULE: Rule =
+    rule!(AVRO_UNION_NOT_READABLE, Break, "readers do not accept all members of an Avro union");
+
+pub(super) fn describe(Problem { element, values, direction, .. }: &Problem) -> Description {
+    let help = match direction {
+        Direction::Backward => "keep all members of the union; a renamed type needs `aliases`",
+        Direction::Forward => "keep the type; to add a member, upgrade readers first and use BACKWARD",
+    };
+    Description::new(format!("`{element}` changed from {} to {}", values.old, values.new), help)
+        .compare(values.as_ref())
+}

@@ -1,0 +1,34 @@
+//! An Avro value is not read as it was written. `AVRO_VALUE_NOT_READABLE.md` explains it to users.
+
+use crate::avro::resolve::{Kind, Problem};
+use crate::model::{Description, Direction, OldNew, Rule, rule};
+
+/// The rule.
+pub static RULE: Rule = rule!(AVRO_VALUE_NOT_READABLE, Loss, "an Avro value is not read as it was written");
+
+pub(super) fn describe(
+    Problem { kind, element, values: OldNew { old, new }, direction, .. }: &Problem,
+) -> Description {
+    match (kind, direction) {
+        (Kind::UnknownSymbol, Direction::Backward) => Description::new(
+            format!("symbol `{element}` was removed, so new readers fail on old data"),
+            "keep the symbol as long as old data contains it",
+        ),
+        (Kind::UnknownSymbol, Direction::Forward) => Description::new(
+            format!("symbol `{element}` was added, and old readers fail on it"),
+            "upgrade all readers before a writer uses it, and use BACKWARD",
+        ),
+        (Kind::ConfusedMember, Direction::Backward) => Description::new(
+            format!("`{old}` was removed from a union, so it is read as `{new}`"),
+            "keep it as long as old data contains it; a renamed record needs `aliases`",
+        ),
+        (Kind::ConfusedMember, Direction::Forward) => Description::new(
+            format!("`{new}` was added to a union, and old readers read it as `{old}`"),
+            "upgrade all readers before a writer uses it, and use BACKWARD",
+        ),
+        _ => Description::new(
+            format!("`{element}` changed from {old} to {new}"),
+            "keep the type, and add a new field with a default: readers apply their own scale or unit",
+        ),
+    }
+}

@@ -1,0 +1,27 @@
+//! Readers accept a change to an Avro schema, but get other values. `AVRO_VALUES_AFFECTED.md` explains it to users.
+
+use crate::avro::resolve::{Kind, Problem};
+use crate::model::{Description, OldNew, Rule, rule};
+
+/// The rule.
+pub static RULE: Rule =
+    rule!(AVRO_VALUES_AFFECTED, Risk, "readers accept a change to an Avro schema, but get other values");
+
+pub(super) fn describe(Problem { kind, element, values: OldNew { old, new }, .. }: &Problem) -> Description {
+    let keep_name = "if it was renamed, keep the old name; only new readers of binary data follow `aliases`";
+    match kind {
+        Kind::ReplacedSymbol => Description::new(
+            format!("symbol `{element}` was removed, so it is read as `{new}`"),
+            "keep it if readers have to tell the two apart",
+        ),
+        Kind::RenamedField => Description::new(
+            format!("field `{old}` was replaced by `{element}`, so its values are lost"),
+            keep_name,
+        ),
+        Kind::RenamedRecord => Description::new(format!("record `{old}` was renamed to `{new}`"), keep_name),
+        _ => Description::new(
+            format!("`{element}` changed from {old} to {new}, so readers cannot hold every value exactly"),
+            "keep the type unless you know that all values fit",
+        ),
+    }
+}

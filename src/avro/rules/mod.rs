@@ -1,0 +1,75 @@
+//! The rules for Avro: one file and one page each. Every kind of problem belongs to one of them.
+
+mod avro_default_missing;
+mod avro_type_not_readable;
+mod avro_union_not_readable;
+mod avro_value_not_readable;
+mod avro_values_affected;
+
+use super::resolve::{Kind, Problem};
+use crate::model::{Description, Difference, Edit, Facts, Impact, Rule};
+
+/// All rules.
+pub static RULES: &[&Rule] = &[
+    &avro_type_not_readable::RULE,
+    &avro_union_not_readable::RULE,
+    &avro_default_missing::RULE,
+    &avro_value_not_readable::RULE,
+    &avro_values_affected::RULE,
+];
+
+type Describe = fn(&Problem) -> Description;
+
+impl Problem {
+    /// Its rule, and the rule's words for it.
+    fn rule(&self) -> (&'static Rule, Describe) {
+        match self.kind {
+            Kind::Type | Kind::Root | Kind::Unresolvable(_) => {
+                (&avro_type_not_readable::RULE, avro_type_not_readable::describe)
+            }
+            Kind::UnionMember => (&avro_union_not_readable::RULE, avro_union_not_readable::describe),
+            Kind::MissingDefault | Kind::InvalidDefault => {
+                (&avro_default_missing::RULE, avro_default_missing::describe)
+            }
+            Kind::UnknownSymbol | Kind::Scale | Kind::ConfusedMember => {
+                (&avro_value_not_readable::RULE, avro_value_not_readable::describe)
+            }
+            Kind::ReplacedSymbol | Kind::RenamedField | Kind::RenamedRecord | Kind::Inexact => {
+                (&avro_values_affected::RULE, avro_values_affected::describe)
+            }
+        }
+    }
+
+    /// The problem as a difference.
+    pub fn difference(&self) -> Difference {
+        let difference = Difference::new(self.rule().0, self.element.clone());
+        let edit = match self.kind {
+            Kind::Type | Kind::Root | Kind::Unresolvable(_) | Kind::UnionMember | Kind::Inexact => Edit::Type,
+            Kind::Scale => difference.edit,
+            _ => Edit::Identity,
+        };
+        let impact = match self.kind {
+            Kind::RenamedRecord => None,
+            Kind::RenamedField => Some(Impact::Lost),
+            Kind::Scale | Kind::ConfusedMember | Kind::ReplacedSymbol | Kind::Inexact => {
+                Some(Impact::Misread)
+            }
+            _ => Some(Impact::Refused),
+        };
+        let [writer, reader] = self.direction.writer_reader(self.values.clone()).map(Some);
+        let facts = Facts { path: Some(self.element.clone()), writer, reader, ..Facts::default() };
+        Difference {
+            edit,
+            direction: Some(self.direction),
+            impact,
+            values: Some(self.values.clone()),
+            facts,
+            ..difference
+        }
+    }
+
+    /// Puts it into words.
+    pub fn describe(&self) -> Description {
+        self.rule().1(self)
+    }
+}

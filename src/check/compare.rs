@@ -1,0 +1,131 @@
+//! Carries out the steps of a plan: hands each pair of versions to the engine for its kind of schema.
+
+use std::cell::LazyCell;
+use std::sync::Arc;
+
+use super::pair::{Cause, Found, Gap, Pair};
+use super::select::Question;
+use super::timeline::Timeline;
+use crate::model::{Checker, Difference, Level, Levels, OldNew, Profile, Rule};
+use crate::protobuf::rules::comparison_limit_exceeded;
+use crate::pulsar::{self, Action, Step, StoredSchema};
+use crate::{avro, protobuf};
+
+/// The result of each step.
+pub fn compare(timeline: &Timeline<'_>, question: &Question, steps: Vec<Step>) -> Vec<Pair> {
+    let run = |Step { existing, component, action }| {
+        let pair = Pair { existing, proposed: question.proposed, component, ..Pair::default() };
+        match (action, existing) {
+            (Action::Refuse(refusal), _) => {
+                let existing = existing.map(|at| &**timeline.version(at));
+                let difference = refusal.difference(existing, timeline.version(question.proposed));
+                Pair {
+                    found: vec![Found { difference, cause: Cause::Refusal(refusal), is_rejected: true }],
+                    ..pair
+                }
+            }
+            (Action::Compare(strategy), Some(old)) => {
+                let pair = Pair { strategy: Some(strategy), ..pair };
+                let places = OldNew { old, new: question.proposed };
+                match places.map(|at| timeline.stored(at, component)).both() {
+                    Some(schemas) if schemas.new.schema_type().is_avro() => {
+                        compare_avro(timeline, question, pair, schemas)
+                    }
+                    _ => compare_protobuf(timeline, question, &pair, places),
+                }
+            }
+            (Action::Skip(strategy) | Action::Compare(strategy), _) => {
+                Pair { strategy: Some(strategy), is_identical: true, ..pair }
+            }
+        }
+    };
+    steps.into_iter().map(run).collect()
+}
+
+fn compare_protobuf(
+    timeline: &Timeline<'_>,
+    question: &Question,
+    pair: &Pair,
+    places: OldNew<usize>,
+) -> Pair {
+    let earlier = || {
+        let with_name = |at| Some((Arc::clone(timeline.version(at)), timeline.pool(at, pair.component)?));
+        (0..places.old).rev().filter_map(with_name).collect()
+    };
+    // Warnings are about the step from the latest version, but errors count against every version.
+    let least = if pair.is_latest() { Level::Info } else { Level::Error };
+    let is_wanted = |rule: &Rule| match rule.levels {
+        Levels::Json => timeline.highest_level(rule) > Level::Off,
+        _ => question.is_about_edits && timeline.highest_level(rule) >= least,
+    };
+    let as_broker = timeline.profile == Profile::Pulsar && question.broker.checker == Checker::Advanced;
+    let earlier = (places.old > 0).then_some(&earlier as protobuf::Earlier<'_>);
+    let options =
+        protobuf::Options { directions: pair.directions(), as_broker, is_wanted: &is_wanted, earlier };
+
+    let files = places.map(|at| timeline.files(at)).both();
+    let root = |at| pulsar::protobuf(timeline.stored(at, pair.component)?, timeline.profile).ok();
+    let compared = match (files, places.map(root).both()) {
+        (Some(files), _) if files.old.is_identical(files.new) => None,
+        (Some(files), _) => Some(protobuf::compare_files(files, &timeline.packages, options)),
+        (None, roots) => roots.map(|roots| protobuf::compare_roots(roots.as_ref(), options)),
+    };
+    let is_identical = compared.is_none();
+    let compared = compared.unwrap_or_default();
+    let gap = match files {
+        _ if compared.is_incomplete => Some(Gap::TooManyNames),
+        Some(OldNew { old, new })
+            if old.broken().iter().chain(new.broken()).any(|it| old.text(&it.name) != new.text(&it.name)) =>
+        {
+            Some(Gap::BrokenFile)
+        }
+        // In git, both sides have the same path, so the user cannot have named the wrong file.
+        _ => (compared.has_nothing_in_common && !timeline.version(places.old).origin.is_in_git())
+            .then_some(Gap::NothingInCommon),
+    };
+    let found = compared.differences.into_iter().map(|(difference, cause)| Found {
+        is_rejected: as_broker && matches!(difference.rule.levels, Levels::Break | Levels::Undecided),
+        difference,
+        cause: Cause::Protobuf(cause),
+    });
+    Pair { found: found.collect(), work: compared.work, gap, is_identical, ..*pair }
+}
+
+fn compare_avro(
+    timeline: &Timeline<'_>,
+    question: &Question,
+    pair: Pair,
+    stored: OldNew<&StoredSchema>,
+) -> Pair {
+    let Some(schemas) = stored.map(|schema| schema.avro().ok()).both() else { return pair };
+    let schemas = schemas.as_ref().map(|schema| &**schema);
+    let is_json = stored.old.schema_type().is_json();
+    // The data of these topics is Protobuf, so brokers do not check them, and only Avro's own check says anything about it.
+    let is_legacy = stored.old.schema_type().is_legacy() || stored.new.schema_type().is_legacy();
+    let latest = timeline.stored(pair.proposed - 1, pair.component).filter(|_| !pair.is_latest());
+    let latest = latest.and_then(|latest| latest.avro().ok());
+    let mut found = Vec::new();
+    // The broker looks at the other direction first.
+    for &direction in pair.directions().iter().rev() {
+        let compared = avro::compare(schemas, direction, is_json);
+        let released = LazyCell::new(|| {
+            latest.as_deref().map(|it| avro::Released::new(schemas.old, it, direction, is_json))
+        });
+        for problem in compared.problems {
+            let difference = problem.difference();
+            let is_new = || !released.as_ref().is_some_and(|released| released.explains(&problem));
+            if difference.rule.levels != Levels::Risk || (question.is_about_edits && !is_legacy && is_new()) {
+                let is_rejected = problem.kind.is_rejected() && !is_legacy;
+                found.push(Found { difference, cause: Cause::Avro(problem), is_rejected });
+            }
+        }
+        if compared.is_too_complex {
+            let element =
+                schemas.new.name().map_or_else(|| stored.new.version.origin.to_string(), str::to_owned);
+            let difference = Difference::new(&comparison_limit_exceeded::RULE.rule, element);
+            let difference = Difference { direction: Some(direction), ..difference };
+            found.push(Found { difference, cause: Cause::TooComplex, is_rejected: false });
+        }
+    }
+    Pair { found, ..pair }
+}

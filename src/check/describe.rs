@@ -1,0 +1,183 @@
+//! Turns merged changes into findings: decides whether each is accepted, finds its lines, and puts it into words.
+
+use std::cmp::Reverse;
+use std::sync::Arc;
+
+use super::merge::{Change, Seen};
+use super::pair::{Cause, Found, Pair};
+use super::timeline::Timeline;
+use crate::model::{Description, Evidence, Finding, Level, Location, Occurrence, OldNew, Profile, Status};
+use crate::protobuf::rules::comparison_limit_exceeded;
+use crate::protobuf::{self, FreeNumbers, Usage, Users};
+use crate::pulsar::line;
+use crate::source::Input;
+
+/// Why changes in some directories do not count.
+const ONLY_FOR_TESTS: &str = "only files in test or third-party directories use it";
+
+/// Describes the changes in a timeline.
+pub struct Describer<'a> {
+    /// The timeline.
+    pub timeline: &'a Timeline<'a>,
+    numbers: FreeNumbers<'a>,
+}
+
+impl<'a> Describer<'a> {
+    /// Starts with a timeline.
+    pub fn new(timeline: &'a Timeline<'a>) -> Self {
+        let numbers = FreeNumbers::new(|| timeline.history.versions.iter().flat_map(Input::pools).collect());
+        Self { timeline, numbers }
+    }
+
+    /// The findings of one proposed version. For files, they are sorted by position within each level.
+    pub fn findings(&mut self, proposed: usize, changes: &[Change<'_>]) -> Vec<Finding> {
+        let files = self.timeline.files(proposed).filter(|_| !changes.is_empty());
+        let mut users = files.map(Users::new);
+        let mut findings: Vec<Finding> =
+            changes.iter().map(|change| self.finding(change, users.as_mut())).collect();
+        if files.is_some() {
+            findings.sort_by(|one, other| position(one).cmp(&position(other)));
+        }
+        findings
+    }
+
+    fn finding(&mut self, change: &Change<'_>, users: Option<&mut Users<'_>>) -> Finding {
+        let main = change.main();
+        let difference = &main.found.difference;
+        let usage = users.zip(self.pools(main.pair)).and_then(|(users, pools)| match &main.found.cause {
+            Cause::Protobuf(cause) => users.of(cause.at, &pools.old),
+            _ => None,
+        });
+        let description = self.description(change, main);
+        let with_examples = description.consequence.is_none();
+        Finding {
+            rule: difference.rule,
+            level: change.level,
+            status: self.status(change, usage.as_ref()),
+            element: difference.element.clone(),
+            component: main.pair.component,
+            location: [main].iter().chain(&change.seen).find_map(|seen| self.locate(*seen, true)),
+            used_by: usage.map(|usage| usage.used_by),
+            occurrences: change.seen.iter().map(|seen| self.occurrence(*seen, with_examples)).collect(),
+            description,
+        }
+    }
+
+    /// A change is only accepted if it is in all versions and directions.
+    fn status(&self, change: &Change<'_>, usage: Option<&Usage>) -> Status {
+        let main = &change.main().found.difference;
+        let entries: Vec<_> = self
+            .timeline
+            .subject
+            .accepted
+            .iter()
+            .filter(|it| it.is_about(main.rule, &main.element))
+            .collect();
+        let entry = |seen: &Seen<'_>| {
+            // Rules about edits have no values, and add nothing to one about reading.
+            let difference =
+                if seen.found.difference.direction.is_some() { &seen.found.difference } else { main };
+            entries.iter().find(|it| it.has_values(difference.values.as_ref())).map(|it| &*it.reason)
+        };
+        let reason = entry(&change.main()).filter(|_| change.seen.iter().all(|seen| entry(seen).is_some()));
+        match reason.or(usage.filter(|it| it.is_only_for_tests).map(|_| ONLY_FOR_TESTS)) {
+            Some(reason) if change.level >= Level::Warning => Status::Accepted(reason.to_owned()),
+            _ if main.is_undecided => Status::Undecided,
+            _ => Status::Open,
+        }
+    }
+
+    fn description(&mut self, change: &Change<'_>, main: Seen<'_>) -> Description {
+        let Seen { pair, found, .. } = main;
+        let description = match &found.cause {
+            Cause::Protobuf(cause) => self.pools(pair).map_or_else(Description::default, |pools| {
+                let change = protobuf::Change { pools: pools.as_ref().map(|pool| &**pool), at: cause.at };
+                let later = self.timeline.later_version(pair.proposed);
+                let places = Occurrence::places_of(
+                    pair.existing.map(|at| &**self.timeline.version(at)),
+                    later.as_deref(),
+                );
+                (cause.describe)(&change, &mut protobuf::Context { places, numbers: &mut self.numbers })
+            }),
+            Cause::Avro(problem) => problem.describe(),
+            Cause::TooComplex => comparison_limit_exceeded::describe(&found.difference.element),
+            Cause::Refusal(refusal) => {
+                return refusal.describe(self.timeline.version(pair.existing.unwrap_or(pair.proposed)));
+            }
+        };
+        let latest = pair.proposed - 1;
+        if change.seen.iter().any(|seen| seen.pair.existing == Some(latest)) {
+            return description;
+        }
+        let latest = self.timeline.version(latest).name();
+        let help = format!(
+            "{}; but if {latest} already has this change, accept it instead of undoing it",
+            description.help
+        );
+        Description { help, ..description }
+    }
+
+    fn occurrence(&self, seen: Seen<'_>, with_example: bool) -> Occurrence {
+        let (Seen { pair, found, worst }, timeline) = (seen, self.timeline);
+        let evidence = match &worst.cause {
+            Cause::Protobuf(cause) if with_example => cause.evidence.clone(),
+            _ => None,
+        };
+        Occurrence {
+            existing: pair.existing.map(|at| Arc::clone(timeline.version(at))),
+            age: pair.existing.map_or(0, |at| pair.proposed - at - 1),
+            proposed: timeline.later_version(pair.proposed),
+            direction: found.difference.direction,
+            location: self.locate(seen, false),
+            values: found.difference.values.clone(),
+            impact: worst.difference.impact,
+            evidence: evidence.map(|evidence| Box::new(evidence) as Box<dyn Evidence>),
+            fingerprint: pair.fingerprint(timeline),
+            facts: found.difference.facts.clone(),
+            broker_line: broker_line(timeline, pair, found),
+        }
+    }
+
+    fn pools(&self, pair: &Pair) -> Option<OldNew<Arc<protobuf::schema::Pool>>> {
+        OldNew { old: pair.existing?, new: pair.proposed }
+            .map(|at| self.timeline.pool(at, pair.component))
+            .both()
+    }
+
+    /// The position of a difference in the proposed or in the existing version.
+    fn locate(&self, Seen { pair, found, .. }: Seen<'_>, in_proposed: bool) -> Option<Location> {
+        let at = if in_proposed { pair.proposed } else { pair.existing? };
+        let stored = || self.timeline.stored(at, pair.component);
+        match &found.cause {
+            Cause::Protobuf(cause) => {
+                let element = if in_proposed { cause.at.new } else { cause.at.old }?;
+                self.timeline
+                    .files(at)
+                    .map_or_else(|| stored()?.locate(element), |files| files.locate(element))
+            }
+            Cause::Avro(problem) => {
+                stored()?.avro_location(if in_proposed { problem.places.new } else { problem.places.old }?)
+            }
+            Cause::TooComplex | Cause::Refusal(_) => None,
+        }
+    }
+}
+
+fn position(finding: &Finding) -> impl Ord {
+    (Reverse(finding.level), &finding.location, &finding.element)
+}
+
+/// The line that Pulsar's broker logs for a difference, if it is asked about a topic and rejects it.
+pub fn broker_line(timeline: &Timeline<'_>, pair: &Pair, found: &Found) -> Option<String> {
+    if timeline.profile != Profile::Pulsar || !found.is_rejected || timeline.files(pair.proposed).is_some() {
+        return None;
+    }
+    let version = pair.existing.and_then(|at| timeline.version(at).number);
+    Some(match &found.cause {
+        Cause::Refusal(refusal) => line::of_refusal(refusal, &found.difference, version),
+        Cause::Avro(_) | Cause::TooComplex => line::of_avro(pair.strategy?),
+        Cause::Protobuf(_) => {
+            line::of_protobuf(&found.difference, pair.strategy?, version, pair.fingerprint(timeline))
+        }
+    })
+}

@@ -1,0 +1,87 @@
+//! One edit, one finding: merges the differences that all versions, directions and rules have about the same edit.
+
+use std::cmp::Reverse;
+
+use foldhash::HashMap;
+
+use super::pair::{Found, Pair};
+use super::timeline::Timeline;
+use crate::model::{Component, Edit, Level};
+
+/// An edit, with the differences of the highest level that describe it.
+pub struct Change<'a> {
+    /// Their level.
+    pub level: Level,
+    /// The differences, in the order in which they were found.
+    pub seen: Vec<Seen<'a>>,
+}
+
+/// A difference in a comparison.
+#[derive(Clone, Copy)]
+pub struct Seen<'a> {
+    /// The comparison.
+    pub pair: &'a Pair,
+    /// The difference.
+    pub found: &'a Found,
+    /// The difference that shows the worst impact in this comparison and direction. Usually the same.
+    pub worst: &'a Found,
+}
+
+/// What differences have in common if they describe the same edit.
+pub fn identity<'a>(pair: &Pair, found: &'a Found) -> (Option<Component>, Edit, &'a str) {
+    let difference = &found.difference;
+    (pair.component, difference.edit, if difference.edit == Edit::Root { "" } else { &difference.element })
+}
+
+/// The changes that are not turned off: the highest level first, and otherwise in the order in which they were found.
+pub fn merge<'a>(timeline: &Timeline<'_>, pairs: &'a [Pair]) -> Vec<Change<'a>> {
+    let all = pairs.iter().flat_map(|pair| pair.found.iter().map(move |found| (pair, found)));
+    let mut all: Vec<_> = all
+        .map(|(pair, found)| (timeline.level(&found.difference, found.is_rejected), pair, found))
+        .collect();
+    all.sort_by_key(|(level, ..)| Reverse(*level));
+
+    let (mut changes, mut places) = (Vec::<Change<'_>>::new(), HashMap::default());
+    for (level, pair, found) in all.into_iter().take_while(|(level, ..)| *level > Level::Off) {
+        let place = *places.entry(identity(pair, found)).or_insert(changes.len());
+        match changes.get_mut(place) {
+            Some(change) if change.level == level => change.add(pair, found),
+            Some(_) => {}
+            None => changes.push(Change { level, seen: vec![Seen { pair, found, worst: found }] }),
+        }
+    }
+    changes
+}
+
+impl<'a> Change<'a> {
+    /// Adds a difference, unless its comparison has already said the same. An edit of an enum is seen through many fields.
+    fn add(&mut self, pair: &'a Pair, found: &'a Found) {
+        let new = &found.difference;
+        let is_same = |seen: &&mut Seen<'_>| {
+            let known = &seen.found.difference;
+            let has_direction = new.direction.is_none() || new.direction == known.direction;
+            has_direction && (new.rule != known.rule || new.values == known.values)
+        };
+        let in_pair = self.seen.iter_mut().rev().take_while(|seen| std::ptr::eq(seen.pair, pair));
+        match in_pair.into_iter().find(is_same) {
+            Some(seen) if new.impact > seen.worst.difference.impact => seen.worst = found,
+            Some(_) => {}
+            None => self.seen.push(Seen { pair, found, worst: found }),
+        }
+    }
+
+    /// The difference that names the rule and is described: the one with the newest version. If any is about reading, it has the rule
+    /// that the broker would report.
+    pub fn main(&self) -> Seen<'a> {
+        let first = self
+            .seen
+            .iter()
+            .map(|it| it.found)
+            .find(|it| it.difference.direction.is_some() || it.is_rejected);
+        let alike = self
+            .seen
+            .iter()
+            .filter(|it| first.is_none_or(|first| it.found.difference.rule == first.difference.rule));
+        *alike.min_by_key(|it| Reverse(it.pair.existing)).unwrap_or(&self.seen[0])
+    }
+}

@@ -1,0 +1,31 @@
+//! The pipeline from a subject to its report. No step edits the result of an earlier one.
+//!
+//! | step | file | job |
+//! |---|---|---|
+//! | load | [`source`](crate::source), `timeline` | reads the versions, and finds the root message in each |
+//! | select | `select`, `audit` | decides which versions are compared, or rejects the schema without comparing |
+//! | compare | `compare`, `pair` | finds the differences between two versions: typed, and without prose |
+//! | merge | `merge` | makes one change of all differences that describe the same edit |
+//! | judge | `judge`, `accept` | gives it a level, and accepts it if the settings do |
+//! | describe | `describe` | puts it into words, with the whole history at hand |
+//!
+//! `gaps` reports what could not be compared, and `pipeline` runs the steps.
+
+mod accept;
+mod subject;
+mod timeline;
+mod judge;
+mod select;
+mod pair;
+mod compare;
+mod merge;
+mod describe;
+mod audit;
+mod missing_types;
+mod gaps;
+mod remark;
+mod pipeline;
+
+pub use accept::AcceptedBreak;
+pub use pipeline::{audit, check};
+pub use subject::Subject;

@@ -1,0 +1,120 @@
+//! The result of comparing two versions, or of rejecting one.
+
+use std::sync::Arc;
+
+use super::timeline::Timeline;
+use crate::model::{
+    Cell, Comparison, Component, Difference, Direction, Fingerprint, Impact, Level, Strategy, Verdict, Work,
+};
+use crate::pulsar::Refusal;
+use crate::{avro, protobuf};
+
+/// Two versions, and what differs between them.
+#[derive(Default)]
+pub struct Pair {
+    /// The place of the existing version. `None` if the proposed one is rejected whatever exists.
+    pub existing: Option<usize>,
+    /// The place of the proposed version.
+    pub proposed: usize,
+    /// The part of a `KEY_VALUE` schema.
+    pub component: Option<Component>,
+    /// The strategy that the checker was called with. `None` for a refusal.
+    pub strategy: Option<Strategy>,
+    /// Whether both schemas are identical.
+    pub is_identical: bool,
+    /// Why the comparison says less than it should.
+    pub gap: Option<Gap>,
+    /// The broker's work in each direction in which it finishes.
+    pub work: Vec<(Direction, Work)>,
+    /// What differs, in the broker's order.
+    pub found: Vec<Found>,
+}
+
+/// Why two sets of files were not compared completely.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Gap {
+    /// Too many declarations have similar names.
+    TooManyNames,
+    /// A file that changed has errors.
+    BrokenFile,
+    /// No message or service has a counterpart, so these are probably two different schemas.
+    NothingInCommon,
+}
+
+/// A difference, with what later steps need to know about it.
+pub struct Found {
+    /// The difference.
+    pub difference: Difference,
+    /// Where it is, and how to describe it.
+    pub cause: Cause,
+    /// Whether Pulsar's broker would reject it.
+    pub is_rejected: bool,
+}
+
+/// A difference in the terms of the engine that found it.
+pub enum Cause {
+    /// Two Protobuf declarations.
+    Protobuf(protobuf::Cause),
+    /// Two Avro declarations.
+    Avro(avro::Problem),
+    /// Two Avro schemas with too many combinations of types.
+    TooComplex,
+    /// A whole schema.
+    Refusal(Refusal),
+}
+
+impl Pair {
+    /// The directions of the comparison. A refusal has none.
+    pub fn directions(&self) -> &'static [Direction] {
+        self.strategy.map_or(&[], Strategy::directions)
+    }
+
+    /// Whether the existing version is the one right before the proposed one.
+    pub fn is_latest(&self) -> bool {
+        self.existing.is_some_and(|existing| existing + 1 == self.proposed)
+    }
+
+    /// The fingerprint of the existing schema, if Pulsar stores it.
+    pub fn fingerprint(&self, timeline: &Timeline<'_>) -> Option<Fingerprint> {
+        timeline.stored(self.existing?, self.component)?.fingerprint()
+    }
+
+    /// The pair in each of its directions, for the report.
+    pub fn comparisons(&self, timeline: &Timeline<'_>) -> impl Iterator<Item = Comparison> {
+        let fingerprint = self.fingerprint(timeline);
+        self.directions().iter().filter_map(move |&direction| {
+            Some(Comparison {
+                existing: Arc::clone(timeline.version(self.existing?)),
+                proposed: timeline.later_version(self.proposed),
+                component: self.component,
+                direction,
+                identical: self.is_identical,
+                verdict: self.cell(timeline, direction).verdict,
+                fingerprint,
+                work: self.work.iter().find(|(known, _)| *known == direction).map(|(_, work)| *work),
+            })
+        })
+    }
+
+    /// Whether the reader of one direction can read the writer, by the profile alone.
+    pub fn cell(&self, timeline: &Timeline<'_>, direction: Direction) -> Cell {
+        let found = self
+            .found
+            .iter()
+            .filter(|it| self.strategy.is_none() || it.difference.direction == Some(direction));
+        let errors = found
+            .clone()
+            .filter(|it| timeline.level_in_profile(&it.difference, it.is_rejected) == Level::Error);
+        let worst = errors
+            .map(|it| &it.difference)
+            .min_by_key(|it| (it.is_undecided, it.impact == Some(Impact::None)));
+        let verdict = match worst {
+            Some(Difference { is_undecided: false, .. }) => Verdict::Incompatible,
+            None if self.gap.is_none() => Verdict::Compatible,
+            _ => Verdict::Undecided,
+        };
+        let least = (verdict == Verdict::Compatible).then_some(Impact::None);
+        let impact = found.map(|it| it.difference.impact).fold(least, Option::max);
+        Cell { verdict, impact, rule: worst.map(|it| it.rule) }
+    }
+}

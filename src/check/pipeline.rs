@@ -1,0 +1,172 @@
+//! Runs the steps from a subject to its report. A check and an audit differ only in which versions they select.
+
+use std::cmp::Reverse;
+use std::hash::Hash;
+use std::sync::Arc;
+
+use foldhash::HashSet;
+
+use super::audit::Audit;
+use super::compare::compare;
+use super::describe::{Describer, broker_line};
+use super::gaps::Gaps;
+use super::merge::merge;
+use super::pair::Pair;
+use super::remark::remark;
+use super::select::Question;
+use super::subject::Subject;
+use super::timeline::Timeline;
+use crate::model::{Comparison, ErrorKind, Finding, Level, Outcome, Report, Size, Verdict};
+use crate::parallel;
+use crate::protobuf::FileSet;
+use crate::source::{self, Loaded};
+
+/// How many findings one version can have. More would not be useful, and hostile input could fill the memory.
+const MAX_FINDINGS: usize = 20_000;
+
+/// Checks whether the proposed schemas of a subject are compatible with their earlier versions.
+///
+/// This does not fail: an input that cannot be read is an error in the report, and part of its [verdict](Report::verdict).
+pub fn check(subject: &Subject) -> Report {
+    report(subject, source::load(&subject.inputs, subject.has_root()), false)
+}
+
+/// Checks each version in `against` as if it were proposed after the earlier ones, and finds out which versions can read which
+/// others. The subject's proposed schemas are ignored.
+///
+/// A change is reported once, with the version that made it. Like [`check`], this does not fail.
+pub fn audit(subject: &Subject) -> Report {
+    report(subject, source::load_history(&subject.inputs), true)
+}
+
+fn report(subject: &Subject, loaded: Loaded, is_audit: bool) -> Report {
+    let Loaded { mut histories, mut errors, mut notices, log, files, unused_excludes } = loaded;
+    errors.extend(
+        histories.extract_if(.., |history| history.versions.is_empty()).flat_map(|history| history.errors),
+    );
+    if histories.is_empty() && errors.is_empty() {
+        notices.push("nothing to check: there is no schema, or no Avro schema was edited".to_owned());
+    }
+    // The patterns for all subjects may be meant for others.
+    let unused = unused_excludes.iter().filter(|_| subject.name.is_none());
+    notices.extend(
+        unused.map(|pattern| format!("`{pattern}` matches no package or path, so it excludes nothing")),
+    );
+    let named = subject.roots.iter().map(|root| Some(&**root));
+    let roots = named.chain(subject.roots.is_empty().then_some(None));
+    let timelines = histories
+        .iter()
+        .flat_map(|it| roots.clone().map(move |root| Timeline::new(subject, it, root, is_audit)));
+    let outcomes = timelines.map(|it| if is_audit { check_all(&it) } else { check_last(&it) }).collect();
+    parallel::drop_later(histories);
+    Report { outcomes, errors, notices, log, files }
+}
+
+/// Checks the last version.
+fn check_last(timeline: &Timeline<'_>) -> Outcome {
+    let question = Question::new(timeline, timeline.last());
+    let plan = question.select(timeline);
+    let pairs = compare(timeline, &question, plan.steps);
+
+    let mut gaps = Gaps::new(timeline, question.compared().start);
+    gaps.add_check(&question);
+    let reused = plan.reused.map(|at| timeline.version(at));
+    gaps.notices
+        .extend(reused.map(|version| format!("already registered as {}, which is reused", version.name())));
+    let findings = findings(&mut Describer::new(timeline), &question, &pairs, &mut gaps);
+
+    let broker_line =
+        pairs.iter().find_map(|pair| pair.found.iter().find_map(|it| broker_line(timeline, pair, it)));
+    let is_compatible = Verdict::of(&findings, &gaps.errors) == Verdict::Compatible;
+    let remark =
+        is_compatible.then(|| remark(timeline, &pairs, &findings, &gaps, broker_line.is_some())).flatten();
+    let comparisons = pairs.iter().flat_map(|pair| pair.comparisons(timeline)).collect();
+    let reused_version = reused.and_then(|version| version.number);
+    Outcome { broker_line, reused_version, remark, ..outcome(timeline, comparisons, findings, gaps) }
+}
+
+/// Checks all versions.
+fn check_all(timeline: &Timeline<'_>) -> Outcome {
+    let Audit { rounds, comparisons, matrix } = Audit::new(timeline);
+    let mut gaps = Gaps::new(timeline, 0);
+    // Each version has to be compared with the next one, too.
+    gaps.errors.extend((0..rounds.len()).filter_map(|at| timeline.files(at)).flat_map(FileSet::errors));
+    if rounds.len() < 2 && gaps.errors.is_empty() {
+        gaps.notices.push("nothing to compare: there is only one version".to_owned());
+    } else if matrix.is_none() {
+        gaps.notices
+            .push("the history is too large to show who can read whom: name fewer versions".to_owned());
+    }
+    let (mut describer, mut all) = (Describer::new(timeline), Vec::new());
+    for (proposed, pairs) in rounds.iter().enumerate().skip(1) {
+        all.extend(findings(&mut describer, &Question::new(timeline, proposed), pairs, &mut gaps));
+    }
+    all.sort_by_key(|finding| Reverse(finding.level));
+    Outcome { matrix, ..outcome(timeline, comparisons, all, gaps) }
+}
+
+/// Merges, judges and describes the differences of one proposed version.
+fn findings(
+    describer: &mut Describer<'_>,
+    question: &Question,
+    pairs: &[Pair],
+    gaps: &mut Gaps<'_>,
+) -> Vec<Finding> {
+    gaps.add_comparisons(question, pairs);
+    let changes = merge(describer.timeline, pairs);
+    let (listed, omitted) = changes.split_at(changes.len().min(MAX_FINDINGS));
+    let message = format!("there are {} more findings", omitted.len());
+    match omitted.first().map(|change| change.level) {
+        // The check must fail even if all listed findings are accepted.
+        Some(Level::Error) => {
+            gaps.fail(ErrorKind::TooLarge, &message, "check one directory at a time to see them");
+        }
+        Some(_) => gaps.notices.push(message),
+        None => {}
+    }
+    describer.findings(question.proposed, listed)
+}
+
+fn outcome(
+    timeline: &Timeline<'_>,
+    comparisons: Vec<Comparison>,
+    findings: Vec<Finding>,
+    gaps: Gaps<'_>,
+) -> Outcome {
+    let Timeline { subject, history, .. } = timeline;
+    Outcome {
+        name: subject.name.clone(),
+        proposed: Arc::clone(timeline.version(timeline.last())),
+        root: timeline.root_name(),
+        strategy: subject.strategy,
+        profile: timeline.profile,
+        broker: subject.broker,
+        compared_with: history.compared_with.clone(),
+        size: timeline.files(timeline.last()).map(size).unwrap_or_default(),
+        comparisons,
+        findings,
+        errors: unique(gaps.errors),
+        notices: unique(gaps.notices),
+        broker_line: None,
+        reused_version: None,
+        remark: None,
+        matrix: None,
+    }
+}
+
+fn size(files: &FileSet) -> Size {
+    let pool = &**files.pool();
+    let counts = |file| files.is_own(file) && !pool[file].is_broken;
+    Size {
+        files: files.own().iter().filter(|file| counts(**file)).count(),
+        messages: pool.messages.iter().filter(|it| !it.map_entry && counts(it.file)).count(),
+        services: pool.services.iter().filter(|it| counts(it.file)).count(),
+        excluded: files.excluded(),
+    }
+}
+
+fn unique<T: Clone + Eq + Hash>(mut items: Vec<T>) -> Vec<T> {
+    let mut seen = HashSet::default();
+    items.retain(|item| seen.insert(item.clone()));
+    items
+}

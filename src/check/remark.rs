@@ -1,0 +1,41 @@
+//! What a compatible result means. It promises an order of upgrades only if everything was compared, and nothing needs attention.
+
+use super::gaps::Gaps;
+use super::pair::Pair;
+use super::timeline::Timeline;
+use crate::model::{Direction, Finding, Level, OldNew, Operation, Remark};
+use crate::protobuf;
+
+/// The remark for a check whose verdict is compatible. `is_rejected` says whether Pulsar's broker would reject the schema.
+pub fn remark(
+    timeline: &Timeline<'_>,
+    pairs: &[Pair],
+    findings: &[Finding],
+    gaps: &Gaps<'_>,
+    is_rejected: bool,
+) -> Option<Remark> {
+    let operation = timeline.subject.broker.and_then(|broker| broker.operation).unwrap_or(Operation::Test);
+    let directions = timeline.subject.strategy.directions();
+    let files =
+        |pair: &Pair| OldNew { old: pair.existing?, new: pair.proposed }.map(|at| timeline.files(at)).both();
+    let has_services =
+        |files: &protobuf::FileSet| files.pool().services.iter().any(|it| files.is_own(it.file));
+    Some(match directions {
+        _ if is_rejected => Remark::BrokerRejects,
+        _ if gaps.skips_files => Remark::FilesSkipped,
+        [_, ..] if pairs.is_empty() && operation == Operation::Test => Remark::NothingCompared,
+        _ if pairs.is_empty() || findings.iter().any(|finding| finding.level >= Level::Warning) => {
+            return None;
+        }
+        _ if pairs.iter().all(|pair| pair.is_identical) => match pairs.last().and_then(files) {
+            Some(OldNew { old, new }) if old.has_other_text(new) => Remark::SameDeclarations,
+            _ => Remark::Unchanged,
+        },
+        _ if operation == Operation::Consume => return None,
+        [_] if timeline.files(timeline.last()).is_some_and(has_services) => Remark::ServicesNeedFull,
+        [Direction::Backward] => Remark::ReadersFirst,
+        [Direction::Forward] => Remark::WritersFirst,
+        _ if pairs.iter().filter_map(files).any(protobuf::adds_methods) => Remark::NewMethods,
+        _ => Remark::AnyOrder,
+    })
+}

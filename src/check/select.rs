@@ -1,0 +1,87 @@
+//! Decides which versions a proposed one is compared with, or why it is rejected without a comparison.
+
+use std::ops::Range;
+
+use super::timeline::{Schema, Timeline};
+use crate::model::{Broker, Operation, Strategy};
+use crate::pulsar::{self, Action, Plan, Refusal, Request};
+
+/// A version that is proposed after others.
+#[derive(Clone, Debug)]
+pub struct Question {
+    /// The places of the versions that count as its history.
+    pub existing: Range<usize>,
+    /// Its place.
+    pub proposed: usize,
+    /// Who must read whom.
+    pub strategy: Strategy,
+    /// What a registry is asked.
+    pub broker: Broker,
+    /// Whether to look for edits, too, and not only for what readers get.
+    pub is_about_edits: bool,
+}
+
+impl Question {
+    /// The subject's question about a version.
+    pub fn new(timeline: &Timeline<'_>, proposed: usize) -> Self {
+        let (strategy, broker) = (timeline.subject.strategy, timeline.subject.broker.unwrap_or_default());
+        // A consumer edits nothing.
+        let is_about_edits = broker.operation != Some(Operation::Consume);
+        Self { existing: 0..proposed, proposed, strategy, broker, is_about_edits }
+    }
+
+    /// The question for the broker's checker about only two versions.
+    pub fn between(timeline: &Timeline<'_>, old: usize, new: usize) -> Self {
+        let question = Self::new(timeline, new);
+        let broker = Broker { operation: None, ..question.broker };
+        Self { existing: old..old + 1, broker, is_about_edits: true, ..question }
+    }
+
+    /// The places of the versions that the strategy selects, whether they could be read or not.
+    pub fn compared(&self) -> Range<usize> {
+        let Range { start, end } = self.existing;
+        end.saturating_sub(pulsar::compared(self.strategy, self.broker.operation)).max(start)..end
+    }
+
+    /// What is to be done. Nothing, if the proposed version could not be read.
+    pub fn select(&self, timeline: &Timeline<'_>) -> Plan {
+        match &timeline.schemas[self.proposed] {
+            Ok(Schema::Files(_)) => self.select_files(timeline),
+            Ok(Schema::Root(proposed)) => {
+                let registered: Vec<_> =
+                    self.existing.clone().filter_map(|at| Some((at, timeline.stored(at, None)?))).collect();
+                let compared =
+                    &registered[registered.partition_point(|(at, _)| *at < self.compared().start)..];
+                let is_first = self.existing.is_empty() && timeline.history.errors.is_empty();
+                let Self { strategy, broker, .. } = *self;
+                Request {
+                    strategy,
+                    broker,
+                    profile: timeline.profile,
+                    registered: &registered,
+                    compared,
+                    is_first,
+                    proposed,
+                }
+                .plan()
+            }
+            Err(_) => Plan::default(),
+        }
+    }
+
+    /// No registry stores whole files, so only the strategy decides.
+    fn select_files(&self, timeline: &Timeline<'_>) -> Plan {
+        let mut plan = Plan::default();
+        match self.strategy {
+            Strategy::Undefined => plan.refuse(Refusal::UnknownStrategy),
+            Strategy::AlwaysIncompatible if !self.existing.is_empty() => {
+                plan.refuse(Refusal::AlwaysIncompatible);
+            }
+            _ => {}
+        }
+        for at in self.compared().filter(|at| timeline.files(*at).is_some()) {
+            plan.add(Some(at), None, Action::Compare(self.strategy));
+        }
+        plan
+    }
+}

@@ -1,0 +1,43 @@
+//! What to check, against what, and how.
+
+use super::accept::AcceptedBreak;
+use crate::model::{Broker, Level, Profile, Rule, Strategy};
+use crate::source::{Inputs, Source};
+
+/// Proposed schemas with their history, and the settings that apply to them.
+#[derive(Clone, Debug, Default)]
+pub struct Subject {
+    /// A name for reports.
+    pub name: Option<String>,
+    /// What is read, and how.
+    pub inputs: Inputs,
+    /// Only these messages are compared, each with what it reaches. If there are none, all messages and services are.
+    pub roots: Vec<String>,
+    /// Which readers must understand which writers.
+    pub strategy: Strategy,
+    /// Sets the levels of all rules. By default, it is [`Profile::Pulsar`] if the question is about a topic, and otherwise
+    /// [`Profile::Standard`].
+    pub profile: Option<Profile>,
+    /// Changes the levels of single rules. The last entry for a rule counts. Undecided findings are errors whatever this says.
+    pub levels: Vec<(&'static Rule, Level)>,
+    /// Whether warnings become errors.
+    pub denies_warnings: bool,
+    /// Acts as Pulsar's broker. This needs one root message, and [`Profile::Pulsar`].
+    pub broker: Option<Broker>,
+    /// The errors and warnings that do not count.
+    pub accepted: Vec<AcceptedBreak>,
+}
+
+impl Subject {
+    /// Compares a proposed schema with its earlier versions, oldest first, with the default settings.
+    pub fn new(proposed: Source, against: impl IntoIterator<Item = Source>) -> Self {
+        let inputs =
+            Inputs { proposed: vec![proposed], against: against.into_iter().collect(), ..Inputs::default() };
+        Self { inputs, ..Self::default() }
+    }
+
+    /// Whether the user asks about root messages, whatever the inputs are.
+    pub(crate) fn has_root(&self) -> bool {
+        !self.roots.is_empty() || self.broker.is_some()
+    }
+}

@@ -1,0 +1,183 @@
+//! The versions of one schema, ready to be compared: whole files, or a root message, which is followed even if it was renamed.
+
+use std::sync::Arc;
+
+use foldhash::HashSet;
+
+use super::subject::Subject;
+use crate::model::{Component, ErrorKind, InputError, Profile, Version};
+use crate::protobuf::schema::{Message, Pool, Target, simple_name};
+use crate::protobuf::{FileSet, PackageHistory};
+use crate::pulsar::{self, StoredSchema};
+use crate::source::{History, Input};
+
+/// The versions of a schema, oldest first. One that cannot be read keeps its place, so that no older one counts as the latest.
+pub struct Timeline<'a> {
+    /// The settings.
+    pub subject: &'a Subject,
+    /// What was read. The last version is the proposed one.
+    pub history: &'a History,
+    /// The subject's profile, or the default for these inputs.
+    pub profile: Profile,
+    /// The root message that the user named.
+    pub root: Option<&'a str>,
+    /// The schema of each version.
+    pub schemas: Vec<Result<Schema<'a>, Vec<InputError>>>,
+    /// Which packages existed side by side.
+    pub packages: PackageHistory,
+    /// Whether every version counts as proposed in its turn, and not only the last one.
+    pub is_audit: bool,
+}
+
+/// What is compared of a version. All versions of a timeline have the same kind.
+pub enum Schema<'a> {
+    /// All messages, enums and services of some files.
+    Files(&'a FileSet),
+    /// One type with all that it reaches: a Protobuf message, an Avro schema, or whatever else a registry stores.
+    Root(StoredSchema),
+}
+
+impl<'a> Timeline<'a> {
+    /// Finds the root message in each version, if there is one.
+    pub fn new(subject: &'a Subject, history: &'a History, root: Option<&'a str>, is_audit: bool) -> Self {
+        let inputs = &history.versions;
+        let stored = || inputs.iter().filter_map(Input::stored);
+        let is_topic = subject.has_root() || stored().any(|schema| schema.data().is_some());
+        let profile = subject.profile.unwrap_or(if is_topic { Profile::Pulsar } else { Profile::Standard });
+        let schemas = if is_topic || stored().next().is_some() {
+            let wanted = root.map(str::to_owned).or_else(|| implied_root(inputs));
+            // If no version has the message that the user names, it is misspelled.
+            let exists =
+                root.is_none() || inputs.iter().any(|it| it.files().is_some() && it.topic(root).is_ok());
+            let proposed = inputs.last().filter(|_| exists);
+            inputs
+                .iter()
+                .map(|input| find_root(input, wanted.as_deref(), proposed).map(Schema::Root))
+                .collect()
+        } else {
+            let files = |input: &'a Input| {
+                input.files().map(|files| Schema::Files(files)).ok_or_else(|| input.errors().to_vec())
+            };
+            inputs.iter().map(files).collect()
+        };
+        let files = inputs.iter().filter(|_| !is_topic).filter_map(|input| Some(&**input.files()?));
+        Self { subject, history, profile, root, schemas, packages: PackageHistory::new(files), is_audit }
+    }
+
+    /// The place of the proposed version.
+    pub fn last(&self) -> usize {
+        self.schemas.len().saturating_sub(1)
+    }
+
+    /// The name of a version.
+    pub fn version(&self, at: usize) -> &Arc<Version> {
+        &self.history.versions[at].version
+    }
+
+    /// The name of a proposed version, if there are several.
+    pub fn later_version(&self, at: usize) -> Option<Arc<Version>> {
+        self.is_audit.then(|| Arc::clone(self.version(at)))
+    }
+
+    /// A version, if it could be read and whole files are compared.
+    pub fn files(&self, at: usize) -> Option<&'a FileSet> {
+        if let Ok(Schema::Files(files)) = self.schemas[at] { Some(files) } else { None }
+    }
+
+    /// A version or a component of it, if it could be read and has a root.
+    pub fn stored(&self, at: usize, component: Option<Component>) -> Option<&StoredSchema> {
+        let Ok(Schema::Root(schema)) = &self.schemas[at] else { return None };
+        match component {
+            None => Some(schema),
+            Some(Component::Key) => Some(&schema.components()?[0]),
+            Some(Component::Value) => Some(&schema.components()?[1]),
+        }
+    }
+
+    /// The Protobuf declarations of a version or a component of it.
+    pub fn pool(&self, at: usize, component: Option<Component>) -> Option<Arc<Pool>> {
+        match self.files(at) {
+            Some(files) => Some(Arc::clone(files.pool())),
+            None => {
+                Some(Arc::clone(pulsar::protobuf(self.stored(at, component)?, self.profile).ok()?.pool()))
+            }
+        }
+    }
+
+    /// The full name of the root. For a key and a value, both names, or the type of one without a root: `STRING / shop.Order`.
+    pub fn root_name(&self) -> Option<String> {
+        let latest = (0..self.schemas.len()).rev().find_map(|at| self.stored(at, None));
+        let name = latest.and_then(|schema| match schema.components() {
+            Some(parts) => Some(
+                parts
+                    .each_ref()
+                    .map(|it| it.root_name().unwrap_or_else(|| it.schema_type().to_string()))
+                    .join(" / "),
+            ),
+            None => schema.root_name(),
+        });
+        name.or(self.root.map(str::to_owned))
+    }
+}
+
+/// The root message if the user names none: the only one in the proposed files, or the one that the latest registry data names.
+fn implied_root(inputs: &[Input]) -> Option<String> {
+    let (proposed, existing) = inputs.split_last()?;
+    let files = inputs.iter().rfind(|input| input.files().is_some())?;
+    let is_avro = |input: &Input| input.stored().is_some_and(|schema| schema.schema_type().is_avro());
+    if is_avro(proposed) {
+        // Any message shows that the types differ.
+        return files.roots().into_iter().next();
+    }
+    let only = |input: &Input| <[String; 1]>::try_from(input.roots()).ok().map(|[root]| root);
+    only(proposed)
+        .or_else(|| only(existing.iter().rfind(|input| input.stored().is_some()).filter(|it| !is_avro(it))?))
+}
+
+/// The schema with the wanted root message. If there is none, it may have another name than in the `proposed` version.
+fn find_root(
+    input: &Input,
+    wanted: Option<&str>,
+    proposed: Option<&Input>,
+) -> Result<StoredSchema, Vec<InputError>> {
+    input.topic(wanted).or_else(|errors| {
+        let is_unknown = errors.iter().all(|error| error.kind == ErrorKind::UnknownRoot);
+        let (Some(wanted), Some(proposed), true) = (wanted, proposed, is_unknown) else { return Err(errors) };
+        let mut moved = input.roots().into_iter().filter(|it| simple_name(it) == simple_name(wanted));
+        let moved = moved.next().filter(|_| moved.next().is_none());
+        input.topic(old_name(wanted, input, proposed).or(moved).as_deref()).map_err(|_| errors)
+    })
+}
+
+/// Among the top-level messages that the proposed version lacks, the only one with the same simple name, or else the only one.
+/// If there are several, it is the one whose field numbers the wanted message still has, unless another message uses either of them.
+fn old_name(wanted: &str, input: &Input, proposed: &Input) -> Option<String> {
+    let (old, new) = (input.files()?, proposed.files()?.pool());
+    let kept: HashSet<&str> = new.messages.iter().map(|message| &*message.name).collect();
+    let pool = old.pool();
+    let own = pool.message_ids().filter(|id| pool[*id].parent.is_none() && old.is_own(pool[*id].file));
+    let removed = own.filter(|id| !kept.contains(&*pool[*id].name));
+    let (alike, mut others): (Vec<_>, Vec<_>) =
+        removed.partition(|id| simple_name(&pool[*id].name) == simple_name(wanted));
+    if alike.is_empty() && others.len() > 1 {
+        let (was_used, is_used) = (used_messages(pool), used_messages(new));
+        let root = new.messages.iter().find(|it| *it.name == *wanted && !is_used.contains(wanted))?;
+        let keeps_numbers = |old: &Message| old.fields.iter().all(|field| root.field(field.number).is_some());
+        others.retain(|id| !was_used.contains(&*pool[*id].name) && keeps_numbers(&pool[*id]));
+    }
+    match (&alike[..], &others[..]) {
+        ([only], _) | ([], [only]) => Some(pool[*only].name.to_string()),
+        _ => None,
+    }
+}
+
+/// The names of the messages that another message uses.
+fn used_messages(pool: &Pool) -> HashSet<&str> {
+    let uses =
+        pool.message_ids().flat_map(|user| pool[user].fields.iter().map(move |field| (user, field.target)));
+    let used = uses.filter_map(|(user, target)| match target {
+        Target::Message(id) if id != user => Some(&*pool[id].name),
+        _ => None,
+    });
+    used.collect()
+}

@@ -1,0 +1,180 @@
+//! `protoward check` and `protoward audit`: read the settings, run the subjects, and write the reports.
+
+use std::path::{Path, PathBuf};
+
+use anyhow::{Error, bail, ensure};
+use indicatif::{ProgressBar, ProgressDrawTarget};
+
+use super::args::{Audit, Check, Comparing, Denied, OutputArgs, TextOrJson};
+use super::files;
+use super::terminal::{Stream, print_details};
+use crate::check::{self, Subject};
+use crate::model::{Broker, ErrorKind, InputError, Level, Report, Verdict};
+use crate::output::{self, Format};
+use crate::settings::{self, FILE_NAME, Selection, Settings};
+use crate::source::{Inputs, RepoPaths, SettingsFile, unread_schemas};
+use crate::{parallel, wording};
+
+pub fn check(args: Check) -> anyhow::Result<Verdict> {
+    let options = Settings {
+        proposed: args.proposed,
+        against: args.against,
+        operation: args.operation,
+        checker: args.checker,
+        auto_update: args.no_auto_update.then_some(false),
+        ..options(&args.comparing)
+    };
+    let asks_broker =
+        args.format == Format::Broker || args.report.iter().any(|(format, _)| *format == Format::Broker);
+    let report = run(&args.comparing, options, (args.staged, asks_broker), |selection| {
+        let subjects = selection.to_check().map_err(Error::msg)?;
+        let mut report = check_all(&subjects, args.output.quiet);
+        report.notices.extend(selection.unused_entries(&report));
+        match uncovered(selection, &subjects, &report.files) {
+            Ok(notice) => report.notices.extend(notice),
+            Err(error) => report.errors.push(error),
+        }
+        Ok(report)
+    })?;
+
+    let paths = RepoPaths::here();
+    let reports = args.report.iter().map(|(format, path)| {
+        (&**path, output::check(&report, *format, args.output.style(Stream::File), &paths))
+    });
+    let result = output::check(&report, args.format, args.output.result_style(), &paths);
+    let reports: Vec<_> = reports.collect();
+    write(report, args.format, &result, &reports, &args.output)
+}
+
+pub fn audit(args: Audit) -> anyhow::Result<Verdict> {
+    let options = Settings { against: args.history, ..options(&args.comparing) };
+    let report = run(&args.comparing, options, (false, false), |selection| {
+        let subject = selection.to_audit().map_err(Error::msg)?;
+        ensure!(
+            !subject.strategy.directions().is_empty(),
+            "{} compares nothing: choose another strategy",
+            subject.strategy
+        );
+        Ok(check::audit(&subject))
+    })?;
+    let style = args.output.result_style();
+    let result = match args.format {
+        TextOrJson::Text => output::audit(&report, style),
+        TextOrJson::Json => output::check(&report, Format::Json, style, &RepoPaths::here()),
+    };
+    write(report, Format::Text, &result, &[], &args.output)
+}
+
+/// The options that `protoward.toml` has keys for.
+fn options(args: &Comparing) -> Settings {
+    let rule =
+        |denied: &Denied| if let Denied::Rule(rule) = denied { Some((*rule, Level::Error)) } else { None };
+    Settings {
+        profile: args.profile,
+        strategy: args.strategy,
+        rules: args.deny.iter().filter_map(rule).collect(),
+        exclude: Some(args.exclude.clone()),
+        proto_path: Some(args.reading.proto_path.clone()).filter(|paths| !paths.is_empty()),
+        root: args.root.clone(),
+        ..Settings::default()
+    }
+}
+
+/// Reads the settings, and runs a command with them. A mistake in the file is a report of its own, so that every format has it.
+fn run(
+    args: &Comparing,
+    options: Settings,
+    (staged, asks_broker): (bool, bool),
+    command: impl FnOnce(&Selection) -> anyhow::Result<Report>,
+) -> anyhow::Result<Report> {
+    let inputs = Inputs { staged, ..args.reading.inputs() };
+    let found = match &args.config {
+        Some(path) => SettingsFile::read(path, staged, &inputs.environment).map(Some),
+        None if args.no_config => Ok(None),
+        None => SettingsFile::find(FILE_NAME, staged, &inputs.environment),
+    };
+    let failed = |error| Report { errors: vec![error], ..Report::default() };
+    let found = match found {
+        Ok(found) => found,
+        Err(error) => return Ok(failed(error)),
+    };
+    let base = found.as_ref().and_then(|file| file.path.parent()).map_or_else(PathBuf::new, Path::to_owned);
+    let common = Subject {
+        inputs: Inputs { base, ..inputs },
+        denies_warnings: args.deny.contains(&Denied::Warnings),
+        broker: asks_broker.then(Broker::default),
+        ..Subject::default()
+    };
+    let mut report = match found.as_ref().map(|file| settings::parse(&file.bytes, &file.path)).transpose() {
+        Ok(file) => command(&Selection { options, file: file.unwrap_or_default(), common })?,
+        Err(error) => failed(error),
+    };
+    if let Some(SettingsFile { path, notices, .. }) = found {
+        report.files.push(path);
+        report.notices.extend(notices);
+    }
+    Ok(report)
+}
+
+/// Checks subjects in parallel. A terminal shows the progress if there are several.
+fn check_all(subjects: &[Subject], is_quiet: bool) -> Report {
+    let target = if is_quiet || subjects.len() < 2 {
+        ProgressDrawTarget::hidden()
+    } else {
+        ProgressDrawTarget::stderr()
+    };
+    let progress = ProgressBar::with_draw_target(u64::try_from(subjects.len()).ok(), target);
+    let reports = parallel::map(subjects.iter().collect(), 2, |subject| {
+        let report = check::check(subject);
+        progress.inc(1);
+        report
+    });
+    progress.finish_and_clear();
+    reports.into_iter().collect()
+}
+
+/// A notice about the schemas in the repository that belong to no subject, if all subjects were checked in the working tree.
+fn uncovered(
+    selection: &Selection,
+    subjects: &[Subject],
+    read: &[PathBuf],
+) -> Result<Option<String>, InputError> {
+    let is_on_disk = |it: &Subject| {
+        !it.inputs.proposed.is_empty() && it.inputs.proposed.iter().all(|it| it.path().is_some())
+    };
+    if !selection.is_everything() || !subjects.iter().all(is_on_disk) {
+        return Ok(None);
+    }
+    let exclude: Vec<String> = subjects.iter().flat_map(|subject| subject.inputs.exclude.clone()).collect();
+    let Inputs { base, environment, .. } = &selection.common.inputs;
+    let unread = unread_schemas(base, read, &exclude, environment)?;
+    let list = wording::list(unread.iter().map(String::as_str));
+    Ok((!unread.is_empty())
+        .then(|| format!("no subject covers {list}; add one for these files, or one without `proposed`")))
+}
+
+/// Writes the details to standard error, and then the result and the other reports.
+fn write(
+    report: Report,
+    format: Format,
+    result: &str,
+    reports: &[(&Path, String)],
+    args: &OutputArgs,
+) -> anyhow::Result<Verdict> {
+    // Like all mistakes on the command line, these leave earlier reports alone.
+    if let Some(error) =
+        report.errors.iter().find(|error| error.kind == ErrorKind::Usage && report.outcomes.is_empty())
+    {
+        bail!("{}{}", error.message, error.help.as_ref().map_or(String::new(), |help| format!(": {help}")));
+    }
+    let file = args.file.as_deref();
+    let outputs: Vec<&Path> = file.into_iter().chain(reports.iter().map(|(path, _)| *path)).collect();
+    files::refuse_overwrite(&outputs, &report.files)?;
+    print_details(&output::details(&report, format, file.is_some(), args.style(Stream::Stderr)));
+    files::write(file, result)?;
+    reports.iter().try_for_each(|(path, text)| files::write(Some(path), text))?;
+    let verdict = report.verdict();
+    // The process ends, which frees a large report faster than dropping it.
+    std::mem::forget(report);
+    Ok(verdict)
+}

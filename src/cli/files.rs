@@ -1,0 +1,72 @@
+//! Writes results to files. A file is either replaced completely or stays as it was, and an input is never replaced.
+
+use std::fs;
+use std::io::{self, ErrorKind, Write};
+use std::path::{Component, Path, PathBuf, absolute};
+
+use anyhow::{Context, bail, ensure};
+
+use super::terminal::print;
+
+/// Fails if two outputs are the same file, or if one of them is an input.
+pub fn refuse_overwrite(outputs: &[&Path], inputs: &[PathBuf]) -> anyhow::Result<()> {
+    for (at, output) in outputs.iter().enumerate() {
+        let is_repeated = outputs[..at].iter().any(|other| absolute(other).ok() == absolute(output).ok());
+        ensure!(!is_repeated, "two reports would be written to `{}`", output.display());
+        // Most outputs do not exist yet.
+        if let Ok(output) = output.canonicalize()
+            && let Some(input) = inputs.iter().find(|input| input.canonicalize().is_ok_and(|it| it == output))
+        {
+            bail!("the output would overwrite the input `{}`", input.display());
+        }
+    }
+    Ok(())
+}
+
+/// Writes a result to a file, or else to standard output.
+pub fn write(path: Option<&Path>, text: &str) -> anyhow::Result<()> {
+    match path {
+        Some(path) => replace(path, text).with_context(|| format!("cannot write to {}", path.display())),
+        None => print(text),
+    }
+}
+
+/// Writes a file that does not exist yet.
+pub fn create(path: &Path, text: &str) -> io::Result<()> {
+    temporary(path, text)?.persist_noclobber(path)?;
+    Ok(())
+}
+
+fn replace(path: &Path, text: &str) -> io::Result<()> {
+    let existing = fs::metadata(path).ok();
+    // Devices, pipes and names of open files such as `/dev/stdout` can only be written to.
+    if existing.as_ref().is_some_and(|it| {
+        !it.is_file() || path.starts_with("/dev/fd") || path.parent() == Some(Path::new("/dev"))
+    }) {
+        return fs::File::options().append(true).open(path)?.write_all(text.as_bytes());
+    }
+    // Through a new directory, `..` could lead to an input without being noticed.
+    let is_plain = |it: &&Path| {
+        !it.components().skip_while(|it| *it == Component::ParentDir).any(|it| it == Component::ParentDir)
+    };
+    path.parent().filter(is_plain).map_or(Ok(()), fs::create_dir_all)?;
+    // A symbolic link stays one.
+    let path = path.canonicalize().unwrap_or_else(|_| path.to_owned());
+    let file = temporary(&path, text)?;
+    match existing.map(|it| it.permissions()) {
+        Some(permissions) if permissions.readonly() => return Err(ErrorKind::PermissionDenied.into()),
+        Some(permissions) => file.as_file().set_permissions(permissions)?,
+        None => {}
+    }
+    file.persist(path)?;
+    Ok(())
+}
+
+/// A file with this text next to a path. It is deleted unless it is persisted.
+fn temporary(path: &Path, text: &str) -> io::Result<tempfile::NamedTempFile> {
+    let directory = Path::new(".").join(path.parent().unwrap_or(path));
+    // Unlike other temporary files, it gets the usual permissions.
+    let mut file = tempfile::Builder::new().make_in(directory, |path| fs::File::create_new(path))?;
+    file.as_file_mut().write_all(text.as_bytes())?;
+    Ok(file)
+}

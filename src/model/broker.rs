@@ -1,0 +1,124 @@
+//! What can be asked of Pulsar's broker, and the terms of its answers (contract, sections 3, 5 and 8).
+
+use std::fmt;
+
+use super::old_new::OldNew;
+
+/// How the broker is set up, and what it is asked to do.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Broker {
+    /// What the registry is asked to do. If it is `None`, only its checker is called.
+    pub operation: Option<Operation>,
+    /// The checker for native schemas.
+    pub checker: Checker,
+    /// Whether registering fails unless the schema is already registered.
+    pub no_auto_update: bool,
+}
+
+/// What a registry is asked to do.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+pub enum Operation {
+    /// Answer a compatibility request.
+    Test,
+    /// A producer connects, or a schema is uploaded. One that is already registered is reused.
+    Register,
+    /// A consumer connects, and must be able to read the topic's data.
+    Consume,
+}
+
+/// The broker's checker for native schemas.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, clap::ValueEnum)]
+pub enum Checker {
+    /// All rules of PIP-246.
+    #[default]
+    Advanced,
+    /// Only the names of the root messages. Brokers use it unless they are configured otherwise.
+    RootName,
+}
+
+/// A part of a `KEY_VALUE` schema.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Component {
+    /// The schema of keys.
+    Key,
+    /// The schema of values.
+    Value,
+}
+
+impl Component {
+    /// In lower case.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Key => "key",
+            Self::Value => "value",
+        }
+    }
+}
+
+/// A side of a comparison.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Side {
+    /// The schema that values were written with.
+    Writer,
+    /// The schema that values are read with.
+    Reader,
+}
+
+impl Side {
+    /// In lower case.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Writer => "writer",
+            Self::Reader => "reader",
+        }
+    }
+}
+
+/// The values in the broker's line, in its order and shortened as it shortens them. They are only printed.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Facts {
+    /// `existing` or `proposed`: the schema with an unsupported construct.
+    pub schema: Option<&'static str>,
+    /// The root message, and the names of the reader's fields that lead to the change.
+    pub path: Option<String>,
+    /// The field number.
+    pub field: Option<i32>,
+    /// What the writer has.
+    pub writer: Option<String>,
+    /// What the reader has.
+    pub reader: Option<String>,
+    /// The side with an unsupported construct.
+    pub side: Option<Side>,
+    /// The unsupported construct.
+    pub detail: Option<String>,
+    /// The work that exceeded the limit.
+    pub work: Option<u64>,
+    /// The limit that was exceeded.
+    pub limit: Option<u64>,
+}
+
+impl Facts {
+    /// What the broker calls the two schemas.
+    pub(crate) const SCHEMAS: OldNew<&'static str> = OldNew { old: "existing", new: "proposed" };
+}
+
+/// The work of a comparison in the broker's units.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Work {
+    /// The cost of both support scans (G).
+    pub graph: u64,
+    /// The cost of the whole comparison.
+    pub total: u64,
+    /// The limit.
+    pub limit: u64,
+}
+
+/// The SHA-256 of stored bytes. It is shown in hexadecimal.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub struct Fingerprint(pub [u8; 32]);
+
+impl fmt::Display for Fingerprint {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.0.iter().try_for_each(|byte| write!(f, "{byte:02x}"))
+    }
+}

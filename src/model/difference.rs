@@ -1,0 +1,81 @@
+//! What a comparison of two versions finds. Differences have no level and no prose: they become findings later.
+
+use super::broker::Facts;
+use super::old_new::OldNew;
+use super::rule::{Levels, Rule};
+use super::strategy::Direction;
+
+/// A place where a rule applies.
+#[derive(Clone, Debug)]
+pub struct Difference {
+    /// The rule.
+    pub rule: &'static Rule,
+    /// The full name of the edited declaration, as in the proposed schema if it is still there.
+    pub element: String,
+    /// What was done to the element.
+    pub edit: Edit,
+    /// Whether the difference is that something could not be compared.
+    pub is_undecided: bool,
+    /// Which readers it affects. `None` if the rule is not about reading.
+    pub direction: Option<Direction>,
+    /// What happens to a value in the worst case, if that is known.
+    pub impact: Option<Impact>,
+    /// What both versions have, as `from` and `to` name it in `protoward.toml`: `int32` and `string`.
+    pub values: Option<OldNew<String>>,
+    /// What the broker would say.
+    pub facts: Facts,
+}
+
+impl Difference {
+    /// A difference that is an edit of its own, without any details.
+    pub fn new(rule: &'static Rule, element: String) -> Self {
+        Self {
+            rule,
+            element,
+            edit: Edit::Other(rule.id),
+            is_undecided: rule.levels == Levels::Undecided,
+            direction: None,
+            impact: None,
+            values: None,
+            facts: Facts::default(),
+        }
+    }
+}
+
+/// What was done to an element. If several rules describe the same edit, there is only one finding.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Edit {
+    /// It was added, removed, renamed or renumbered.
+    Identity,
+    /// It has another type.
+    Type,
+    /// It is another root message. There is only one, whichever name a rule gives it.
+    Root,
+    /// Something that only the rule with this id describes.
+    Other(&'static str),
+}
+
+/// What happens to a value, from harmless to worst.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Impact {
+    /// The reader gets the value that was written.
+    None,
+    /// The reader does not see the value.
+    Lost,
+    /// The reader sees another value.
+    Misread,
+    /// The reader fails to parse the message, or the call fails.
+    Refused,
+}
+
+impl Impact {
+    /// In lower case, as in reports.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::None => "none",
+            Self::Lost => "lost",
+            Self::Misread => "misread",
+            Self::Refused => "refused",
+        }
+    }
+}

@@ -1,0 +1,178 @@
+//! Findings: one for each edit, with its level, its description, and the versions that it affects.
+
+use std::fmt;
+use std::sync::Arc;
+
+use super::broker::{Component, Facts, Fingerprint};
+use super::difference::Impact;
+use super::location::Location;
+use super::old_new::OldNew;
+use super::origin::Version;
+use super::profile::Level;
+use super::rule::Rule;
+use super::strategy::Direction;
+
+/// An edit that a rule reports.
+#[derive(Debug)]
+pub struct Finding {
+    /// The rule.
+    pub rule: &'static Rule,
+    /// How much it matters. Never [`Level::Off`].
+    pub level: Level,
+    /// Whether it counts.
+    pub status: Status,
+    /// The full name of the edited declaration, such as `shop.Order.note`, or the input if it is rejected as a whole.
+    pub element: String,
+    /// The part of a `KEY_VALUE` schema that it is in.
+    pub component: Option<Component>,
+    /// What happened and what to do, for people.
+    pub description: Description,
+    /// The position in the proposed schema. `None` if its file was deleted, or has no positions.
+    pub location: Option<Location>,
+    /// The messages that use the element. Only known if whole files are compared.
+    pub used_by: Option<UsedBy>,
+    /// The versions and directions in which it was found, in the order of the comparisons. There is at least one.
+    pub occurrences: Vec<Occurrence>,
+}
+
+impl Finding {
+    /// Whether it fails the check.
+    pub fn fails(&self) -> bool {
+        self.level == Level::Error && self.accepted().is_none()
+    }
+
+    /// Why it is accepted, if it is.
+    pub fn accepted(&self) -> Option<&str> {
+        match &self.status {
+            Status::Accepted(reason) => Some(reason),
+            Status::Open | Status::Undecided => None,
+        }
+    }
+
+    /// Whether it is known that no value is affected.
+    pub fn is_harmless(&self) -> bool {
+        self.occurrences.iter().all(|it| it.impact == Some(Impact::None))
+    }
+
+    /// The occurrence that the description is about: the first one with the newest existing version.
+    pub fn newest(&self) -> &Occurrence {
+        self.occurrences.iter().min_by_key(|it| it.age).unwrap_or(&self.occurrences[0])
+    }
+}
+
+/// Whether a finding counts.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Status {
+    /// It counts, at its level.
+    Open,
+    /// It is an error because something could not be compared.
+    Undecided,
+    /// It does not count, for this reason.
+    Accepted(String),
+}
+
+/// A finding in words. All texts are lowercase, without a period, and may contain any character of the input.
+#[derive(Clone, Debug, Default)]
+pub struct Description {
+    /// What changed.
+    pub message: String,
+    /// Short texts beside the old and the new line, such as `int32` and `string now`. They may be empty.
+    pub labels: OldNew<String>,
+    /// If the element now uses another type, the worst difference between the two.
+    pub difference: Option<String>,
+    /// What happens to values, if no example can show it.
+    pub consequence: Option<String>,
+    /// What to do about it.
+    pub help: String,
+}
+
+impl Description {
+    pub(crate) fn new(message: impl Into<String>, help: impl Into<String>) -> Self {
+        Self { message: message.into(), help: help.into(), ..Self::default() }
+    }
+
+    pub(crate) fn labels(self, old: impl Into<String>, new: impl Into<String>) -> Self {
+        Self { labels: OldNew { old: old.into(), new: new.into() }, ..self }
+    }
+
+    /// Labels the lines with what each version has.
+    pub(crate) fn compare(self, OldNew { old, new }: OldNew<impl fmt::Display>) -> Self {
+        self.labels(old.to_string(), format!("{new} now"))
+    }
+
+    pub(crate) fn consequence(self, text: impl Into<String>) -> Self {
+        Self { consequence: Some(text.into()), ..self }
+    }
+}
+
+/// The messages that use an element, directly or indirectly. The message that declares it does not count.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct UsedBy {
+    /// How many there are.
+    pub count: usize,
+    /// The full names of the first ones.
+    pub first: Vec<String>,
+}
+
+/// An existing version and a direction in which a rule applies.
+#[derive(Debug)]
+pub struct Occurrence {
+    /// The existing version. `None` if the proposed schema is rejected whatever exists.
+    pub existing: Option<Arc<Version>>,
+    /// How many versions there are between it and the proposed one.
+    pub age: usize,
+    /// In an audit, the later of the two versions.
+    pub proposed: Option<Arc<Version>>,
+    /// Which version reads the other. `None` if the rule is not about reading.
+    pub direction: Option<Direction>,
+    /// The position in the existing schema, if it is known.
+    pub location: Option<Location>,
+    /// What both versions have, as `from` and `to` name it in `protoward.toml`.
+    pub values: Option<OldNew<String>>,
+    /// What happens to a value in the worst case, if that is known.
+    pub impact: Option<Impact>,
+    /// Shows the impact.
+    pub evidence: Option<Box<dyn Evidence>>,
+    /// The fingerprint of the existing schema, if Pulsar stores it.
+    pub fingerprint: Option<Fingerprint>,
+    /// The values in the broker's line.
+    pub facts: Facts,
+    /// The line that Pulsar's broker logs for it. `None` in other profiles, or if the broker accepts it.
+    pub broker_line: Option<String>,
+}
+
+impl Occurrence {
+    /// A small message that shows the impact. It is made on request, since that takes a while.
+    pub fn example(&self) -> Option<Example> {
+        self.evidence.as_ref()?.example(self.impact?)
+    }
+
+    /// Where both versions are, for a sentence: `on main` and `here`.
+    pub fn places(&self) -> OldNew<String> {
+        Self::places_of(self.existing.as_deref(), self.proposed.as_deref())
+    }
+
+    pub(crate) fn places_of(existing: Option<&Version>, proposed: Option<&Version>) -> OldNew<String> {
+        let old = existing.and_then(Version::place);
+        let new = proposed.map_or(Some("here".to_owned()), Version::place);
+        OldNew {
+            old: old.unwrap_or_else(|| "in the old version".to_owned()),
+            new: new.unwrap_or_else(|| "in the new version".to_owned()),
+        }
+    }
+}
+
+/// Can write a message with one schema, and read it with the other.
+pub trait Evidence: fmt::Debug + Send + Sync {
+    /// The first of a few simple messages that shows an impact, if any does.
+    fn example(&self, impact: Impact) -> Option<Example>;
+}
+
+/// A message as it is written and as it is read.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Example {
+    /// The message in JSON.
+    pub written: serde_json::Value,
+    /// What the reader gets, or `None` if it cannot parse the message.
+    pub read: Option<serde_json::Value>,
+}

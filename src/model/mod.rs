@@ -1,0 +1,46 @@
+//! The words that all other modules share: what is asked (strategy, profile), and what is answered (findings, reports).
+//!
+//! Nothing here knows Protobuf or Avro, reads a file, or prints.
+
+mod old_new;
+mod origin;
+mod location;
+mod error;
+mod strategy;
+mod broker;
+mod profile;
+mod rule;
+mod difference;
+mod finding;
+mod verdict;
+mod matrix;
+mod report;
+
+pub use broker::{Broker, Checker, Component, Facts, Fingerprint, Operation, Side, Work};
+pub use difference::{Difference, Edit, Impact};
+pub(crate) use error::Result;
+pub use error::{ErrorKind, InputError};
+pub use finding::{Description, Evidence, Example, Finding, Occurrence, Status, UsedBy};
+pub use location::{Lines, Location, Position, position};
+pub use matrix::{Cell, Matrix};
+pub use old_new::OldNew;
+pub use origin::{Origin, Version};
+pub use profile::{Level, Profile};
+pub use report::{Comparison, Outcome, Remark, Report, Size};
+pub(crate) use rule::rule;
+pub use rule::{Levels, Rule};
+pub use strategy::{Direction, Strategy};
+pub use verdict::Verdict;
+
+/// Shows the values of enums as users write them.
+macro_rules! display_as_value {
+    ($($name:ty),*) => {$(
+        impl std::fmt::Display for $name {
+            fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                clap::ValueEnum::to_possible_value(self).map_or(Ok(()), |value| f.pad(value.get_name()))
+            }
+        }
+    )*};
+}
+
+display_as_value!(Checker, Level, Operation, Profile, Strategy);

@@ -1,0 +1,40 @@
+//! Two versions of something. Pairs of a writer and a reader are arrays instead, so that the two orders cannot be confused.
+
+/// Something in the existing and in the proposed version.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+pub struct OldNew<T> {
+    /// In the existing version.
+    pub old: T,
+    /// In the proposed version.
+    pub new: T,
+}
+
+impl<T> OldNew<T> {
+    /// Converts both.
+    pub fn map<U>(self, mut convert: impl FnMut(T) -> U) -> OldNew<U> {
+        OldNew { old: convert(self.old), new: convert(self.new) }
+    }
+
+    /// Pairs each with its counterpart.
+    pub fn zip<U>(self, other: OldNew<U>) -> OldNew<(T, U)> {
+        OldNew { old: (self.old, other.old), new: (self.new, other.new) }
+    }
+
+    /// Borrows both.
+    pub fn as_ref(&self) -> OldNew<&T> {
+        OldNew { old: &self.old, new: &self.new }
+    }
+}
+
+impl<T> OldNew<Option<T>> {
+    /// Both, unless one is missing.
+    pub fn both(self) -> Option<OldNew<T>> {
+        Some(OldNew { old: self.old?, new: self.new? })
+    }
+}
+
+impl<T> From<[T; 2]> for OldNew<T> {
+    fn from([old, new]: [T; 2]) -> Self {
+        Self { old, new }
+    }
+}

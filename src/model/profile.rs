@@ -1,0 +1,30 @@
+//! How much changes matter. Each rule has a level, and a profile sets the levels of all rules.
+
+/// How much a finding matters, from least to most.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, clap::ValueEnum)]
+pub enum Level {
+    /// Not reported.
+    Off,
+    /// A harmless change: counted in the summary, and listed on request.
+    Info,
+    /// Shown, but does not fail the check.
+    Warning,
+    /// Fails the check, unless it is accepted.
+    Error,
+}
+
+/// What counts as a break. Each of the first four includes the one before.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, clap::ValueEnum)]
+pub enum Profile {
+    /// A value is lost, misread or refused, or a call fails.
+    Wire,
+    /// Also what a conservative rule rejects, such as int32 to int64 with BACKWARD.
+    #[default]
+    Standard,
+    /// Also a changed name or form in JSON.
+    Json,
+    /// Also what may change generated code, or the meaning of a number.
+    Api,
+    /// Exactly what Pulsar's broker rejects.
+    Pulsar,
+}

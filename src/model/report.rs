@@ -1,0 +1,158 @@
+//! Everything that a run found out. All formats print a [`Report`].
+
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use super::broker::{Broker, Component, Fingerprint, Work};
+use super::error::InputError;
+use super::finding::Finding;
+use super::matrix::Matrix;
+use super::origin::Version;
+use super::profile::Profile;
+use super::strategy::{Direction, Strategy};
+use super::verdict::Verdict;
+
+/// The result of a run.
+#[derive(Debug, Default)]
+pub struct Report {
+    /// One for each proposed schema and root message.
+    pub outcomes: Vec<Outcome>,
+    /// Errors that belong to no schema, such as a mistake in the settings.
+    pub errors: Vec<InputError>,
+    /// Remarks that belong to no schema. Each is a sentence in lower case, without a period.
+    pub notices: Vec<String>,
+    /// What was read, and what was skipped and why, one line each.
+    pub log: Vec<String>,
+    /// The files on disk that were read or tried, including imports.
+    pub files: Vec<PathBuf>,
+}
+
+impl Report {
+    /// The worst verdict of all schemas.
+    pub fn verdict(&self) -> Verdict {
+        self.outcomes.iter().map(Outcome::verdict).fold(Verdict::of([], &self.errors), Verdict::max)
+    }
+
+    /// The findings of all schemas.
+    pub fn findings(&self) -> impl Iterator<Item = &Finding> {
+        self.outcomes.iter().flat_map(|outcome| &outcome.findings)
+    }
+}
+
+/// Joins the reports of several subjects.
+impl FromIterator<Self> for Report {
+    fn from_iter<I: IntoIterator<Item = Self>>(reports: I) -> Self {
+        let mut all = Self::default();
+        for Self { outcomes, errors, notices, log, files } in reports {
+            all.outcomes.extend(outcomes);
+            all.errors.extend(errors);
+            all.notices.extend(notices);
+            all.log.extend(log);
+            all.files.extend(files);
+        }
+        all
+    }
+}
+
+/// The result for one proposed schema and root message, or for a whole history.
+#[derive(Debug)]
+pub struct Outcome {
+    /// The name of the subject in `protoward.toml`.
+    pub name: Option<String>,
+    /// The proposed schema. In an audit, the latest version.
+    pub proposed: Arc<Version>,
+    /// The full name of the root message or record. `None` if whole files were compared.
+    pub root: Option<String>,
+    /// Which readers had to understand which writers.
+    pub strategy: Strategy,
+    /// The profile that set the levels.
+    pub profile: Profile,
+    /// What the broker was asked, if the user said so.
+    pub broker: Option<Broker>,
+    /// Which commit the schema was compared with, and why, unless the user named it.
+    pub compared_with: Option<String>,
+    /// How large the proposed files are. Zero if there is a root.
+    pub size: Size,
+    /// The comparisons that the strategy asked for, in the order in which they were made.
+    pub comparisons: Vec<Comparison>,
+    /// Errors first. For a topic, the first occurrence of the first error is what the broker reports, unless its level was changed.
+    pub findings: Vec<Finding>,
+    /// The inputs that could not be checked, each once.
+    pub errors: Vec<InputError>,
+    /// Remarks about the check, usually that less was compared than one may expect. Each is a sentence without a period.
+    pub notices: Vec<String>,
+    /// The line that Pulsar's broker would log, if it rejects the schema. Levels and accepted breaks do not change it.
+    pub broker_line: Option<String>,
+    /// The version that the registry would reuse instead of adding one.
+    pub reused_version: Option<u64>,
+    /// What can be said besides the verdict, if that is compatible.
+    pub remark: Option<Remark>,
+    /// In an audit, which versions can read which others.
+    pub matrix: Option<Matrix>,
+}
+
+impl Outcome {
+    /// The verdict of its findings and errors.
+    pub fn verdict(&self) -> Verdict {
+        Verdict::of(&self.findings, &self.errors)
+    }
+}
+
+/// What the proposed files declare. Excluded files and those with errors do not count.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Size {
+    /// The number of files.
+    pub files: usize,
+    /// The number of messages.
+    pub messages: usize,
+    /// The number of services.
+    pub services: usize,
+    /// The number of files that were excluded.
+    pub excluded: usize,
+}
+
+/// What a compatible verdict means.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Remark {
+    /// The breaks are accepted or lowered here, but the broker rejects them.
+    BrokerRejects,
+    /// Some files were not compared, because their old versions have errors.
+    FilesSkipped,
+    /// There was no version to compare with.
+    NothingCompared,
+    /// Nothing has changed.
+    Unchanged,
+    /// The declarations are the same, but options or comments, which are not compared, have changed.
+    SameDeclarations,
+    /// Clients and servers both read, so one direction promises nothing for services.
+    ServicesNeedFull,
+    /// Programs can be upgraded in any order, but servers first for new methods.
+    NewMethods,
+    /// Readers must be upgraded first.
+    ReadersFirst,
+    /// Writers must be upgraded first.
+    WritersFirst,
+    /// Programs can be upgraded in any order.
+    AnyOrder,
+}
+
+/// An existing version compared with the proposed one, in one direction.
+#[derive(Debug)]
+pub struct Comparison {
+    /// The existing version.
+    pub existing: Arc<Version>,
+    /// In an audit, the later of the two versions.
+    pub proposed: Option<Arc<Version>>,
+    /// The part of a `KEY_VALUE` schema.
+    pub component: Option<Component>,
+    /// Which version reads data of the other one.
+    pub direction: Direction,
+    /// Whether the schemas are identical, so that nothing had to be compared.
+    pub identical: bool,
+    /// The verdict of the findings that occur in it.
+    pub verdict: Verdict,
+    /// The fingerprint of the existing schema, if Pulsar stores it.
+    pub fingerprint: Option<Fingerprint>,
+    /// The work of the broker. `None` if it makes no such comparison, or does not finish it.
+    pub work: Option<Work>,
+}

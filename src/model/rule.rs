@@ -1,0 +1,59 @@
+//! What all rules have in common: a name, a page, and a level in each profile.
+
+use super::profile::{Level, Profile};
+
+/// A kind of change. What it looks for is in the `rules` folder of `protobuf`, `avro` or `pulsar`.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Rule {
+    /// The name, such as `TYPE_CHANGED`.
+    pub id: &'static str,
+    /// What the rule reports, in one line.
+    pub summary: &'static str,
+    /// The documentation, in Markdown.
+    pub page: &'static str,
+    /// How much its findings matter.
+    pub levels: Levels,
+}
+
+/// Makes a [`Rule`] of its id, its [`Levels`] and its summary. Its page is `ID.md`, next to the file that calls this.
+macro_rules! rule {
+    ($id:ident, $levels:ident, $summary:literal) => {
+        $crate::model::Rule {
+            id: stringify!($id),
+            summary: $summary,
+            page: include_str!(concat!(stringify!($id), ".md")),
+            levels: $crate::model::Levels::$levels,
+        }
+    };
+}
+
+pub(crate) use rule;
+
+/// The levels of a rule in all profiles.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Levels {
+    /// An error. In `wire`, it is only an info if no value is affected.
+    Break,
+    /// An error, except in `pulsar`: the broker does not look for it.
+    Loss,
+    /// An error in `json` and `api`, and otherwise off.
+    Json,
+    /// A warning, and an error in `api`.
+    Risk,
+    /// Something could not be compared. This is always an error, which can only be accepted.
+    Undecided,
+}
+
+impl Levels {
+    /// The level of a finding that affects values and, in `pulsar`, that the broker rejects.
+    pub fn of(self, profile: Profile) -> Level {
+        match (self, profile) {
+            (Self::Loss, Profile::Pulsar) => Level::Warning,
+            (Self::Break | Self::Loss | Self::Undecided, _)
+            | (_, Profile::Api)
+            | (Self::Json, Profile::Json) => Level::Error,
+            (Self::Json, _) => Level::Off,
+            (Self::Risk, _) => Level::Warning,
+        }
+    }
+}

@@ -1,0 +1,78 @@
+//! Which versions must be able to read each other's data (contract, sections 1 and 9).
+
+use super::old_new::OldNew;
+
+/// Which readers must understand which writers. The names are those of schema registries.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, clap::ValueEnum)]
+#[value(rename_all = "SCREAMING_SNAKE_CASE")]
+pub enum Strategy {
+    /// The proposed schema reads data of the latest version.
+    Backward,
+    /// The proposed schema reads data of all versions.
+    BackwardTransitive,
+    /// The latest version reads data of the proposed schema.
+    Forward,
+    /// All versions read data of the proposed schema.
+    ForwardTransitive,
+    /// Both directions with the latest version.
+    #[default]
+    Full,
+    /// Both directions with all versions.
+    FullTransitive,
+    /// Every change is accepted.
+    AlwaysCompatible,
+    /// Every change is rejected.
+    AlwaysIncompatible,
+    /// What Pulsar shows for a topic that inherits its strategy. The checker rejects it.
+    #[value(hide = true)]
+    Undefined,
+}
+
+impl Strategy {
+    /// The directions in which the proposed schema is compared with an existing one, in the broker's order.
+    pub fn directions(self) -> &'static [Direction] {
+        match self {
+            Self::Backward | Self::BackwardTransitive => &[Direction::Backward],
+            Self::Forward | Self::ForwardTransitive => &[Direction::Forward],
+            Self::Full | Self::FullTransitive => &[Direction::Backward, Direction::Forward],
+            Self::AlwaysCompatible | Self::AlwaysIncompatible | Self::Undefined => &[],
+        }
+    }
+
+    /// Whether all versions are compared, and not only the latest.
+    pub fn is_transitive(self) -> bool {
+        matches!(self, Self::BackwardTransitive | Self::ForwardTransitive | Self::FullTransitive)
+    }
+}
+
+/// Which schema reads data of the other one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Direction {
+    /// The proposed schema reads what the existing one wrote.
+    Backward,
+    /// The existing schema reads what the proposed one wrote.
+    Forward,
+}
+
+impl Direction {
+    /// As the broker writes it.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Backward => "BACKWARD",
+            Self::Forward => "FORWARD",
+        }
+    }
+
+    /// The writer and the reader.
+    pub fn writer_reader<T>(self, OldNew { old, new }: OldNew<T>) -> [T; 2] {
+        match self {
+            Self::Backward => [old, new],
+            Self::Forward => [new, old],
+        }
+    }
+
+    /// The opposite of [`Self::writer_reader`].
+    pub fn old_new<T>(self, writer_reader: [T; 2]) -> OldNew<T> {
+        self.writer_reader(writer_reader.into()).into()
+    }
+}

@@ -1,0 +1,169 @@
+//! JSON for programs, as `json.schema.json` documents it. Within a `format_version`, keys are added, but never renamed or removed.
+
+use serde::Serialize;
+
+use super::document::{self, each, object};
+use super::entry;
+use crate::model::{
+    Comparison, Component, Direction, Finding, Impact, InputError, Location, Matrix, Occurrence, Operation,
+    Outcome, Report, Side, Status, Strategy, Verdict, Version,
+};
+
+pub(super) fn render(report: &Report) -> String {
+    document::to_string(&object! {
+        format_version: 3,
+        tool: tool(),
+        verdict: report.verdict().name(),
+        subjects: each(&report.outcomes, subject),
+        notices: &report.notices,
+        errors: each(&report.errors, error),
+        summary: object! {
+            subjects: report.outcomes.len(),
+            findings: report.findings().count(),
+            errors: entry::errors(report).count(),
+        },
+    })
+}
+
+pub(super) fn tool() -> impl Serialize {
+    object! { name: env!("CARGO_PKG_NAME"), version: env!("CARGO_PKG_VERSION") }
+}
+
+fn subject(outcome: &Outcome) -> impl Serialize {
+    let broker = outcome.broker.unwrap_or_default();
+    object! {
+        name: &outcome.name,
+        proposed: outcome.proposed.origin.argument(),
+        version: outcome.proposed.number,
+        roots: outcome.root.as_slice(),
+        strategy: outcome.strategy.to_string(),
+        profile: outcome.profile.to_string(),
+        operation: broker.operation.unwrap_or(Operation::Test).to_string(),
+        checker: broker.checker.to_string(),
+        verdict: outcome.verdict().name(),
+        reused_version: outcome.reused_version,
+        compared_with: &outcome.compared_with,
+        files: outcome.size.files,
+        excluded: outcome.size.excluded,
+        messages: outcome.size.messages,
+        services: outcome.size.services,
+        comparisons: each(&outcome.comparisons, comparison),
+        findings: each(&outcome.findings, finding),
+        notices: &outcome.notices,
+        errors: each(&outcome.errors, error),
+        #[serde(flatten)]
+        matrix: outcome.matrix.as_ref().map(matrix),
+    }
+}
+
+fn comparison(comparison: &Comparison) -> impl Serialize {
+    object! {
+        version: comparison.existing.number,
+        existing: comparison.existing.origin.argument(),
+        #[serde(flatten)]
+        proposed: comparison.proposed.as_deref().map(later_version),
+        component: comparison.component.map(Component::name),
+        direction: comparison.direction.name(),
+        identical: comparison.identical,
+        verdict: comparison.verdict.name(),
+        fingerprint: comparison.fingerprint.map(|it| it.to_string()),
+        work: comparison.work.map(|it| object! { graph: it.graph, total: it.total, limit: it.limit }),
+    }
+}
+
+/// The keys that only comparisons and occurrences of an audit have.
+fn later_version(version: &Version) -> impl Serialize {
+    object! { proposed_version: version.number, proposed: version.origin.argument() }
+}
+
+fn finding(finding: &Finding) -> impl Serialize {
+    object! {
+        rule: finding.rule.id,
+        level: finding.level.to_string(),
+        undecided: finding.status == Status::Undecided,
+        element: &finding.element,
+        message: &finding.description.message,
+        help: Some(&finding.description.help).filter(|help| !help.is_empty()),
+        fix: (),
+        allowed: finding.accepted(),
+        used_by: finding.used_by.as_ref().map(|it| object! { count: it.count, first: &it.first }),
+        location: finding.location.as_ref().map(location),
+        occurrences: each(&finding.occurrences, |it| occurrence(it, finding.component)),
+    }
+}
+
+fn occurrence(occurrence: &Occurrence, component: Option<Component>) -> impl Serialize {
+    let Occurrence { existing, facts, .. } = occurrence;
+    object! {
+        version: existing.as_ref().and_then(|version| version.number),
+        existing: existing.as_ref().map(|version| version.origin.argument()),
+        #[serde(flatten)]
+        proposed: occurrence.proposed.as_deref().map(later_version),
+        component: component.map(Component::name),
+        direction: occurrence.direction.map(Direction::name),
+        location: occurrence.location.as_ref().map(location),
+        fingerprint: occurrence.fingerprint.map(|it| it.to_string()),
+        impact: occurrence.impact.map(Impact::name),
+        example: occurrence.example().map(|it| object! { written: it.written, read: it.read }),
+        path: &facts.path,
+        field: facts.field,
+        writer: &facts.writer,
+        reader: &facts.reader,
+        schema: facts.schema,
+        side: facts.side.map(Side::name),
+        detail: &facts.detail,
+        work: facts.work,
+        limit: facts.limit,
+        broker: &occurrence.broker_line,
+    }
+}
+
+fn matrix(matrix: &Matrix) -> impl Serialize {
+    object! {
+        versions: each(&matrix.versions, |it| object! { version: it.number, input: it.origin.argument() }),
+        readable: each(&matrix.cells, |row| each(row, |cell| is_compatible(cell.verdict))),
+        impact: each(&matrix.cells, |row| each(row, |cell| cell.impact.map(Impact::name))),
+        strictest: matrix.strictest().iter().map(Strategy::to_string).collect::<Vec<_>>(),
+        strategies: Matrix::strategies().map(|it| strategy(matrix, it)).collect::<Vec<_>>(),
+    }
+}
+
+fn strategy(matrix: &Matrix, strategy: Strategy) -> impl Serialize {
+    let pair = matrix.worst(strategy);
+    let cell = pair.map(|[writer, reader]| matrix.cells[writer][reader]);
+    object! {
+        strategy: strategy.to_string(),
+        satisfied: cell.map_or(Some(true), |cell| is_compatible(cell.verdict)),
+        writer: pair.map(|[writer, _]| writer),
+        reader: pair.map(|[_, reader]| reader),
+        rule: cell.and_then(|cell| Some(cell.rule?.id)),
+    }
+}
+
+fn is_compatible(verdict: Verdict) -> Option<bool> {
+    match verdict {
+        Verdict::Compatible => Some(true),
+        Verdict::Incompatible => Some(false),
+        Verdict::Undecided | Verdict::Invalid => None,
+    }
+}
+
+pub(super) fn error(error: &InputError) -> impl Serialize {
+    object! {
+        kind: error.kind,
+        message: &error.message,
+        help: &error.help,
+        input: error.input.argument(),
+        location: error.location.as_ref().map(location),
+    }
+}
+
+pub(super) fn location(location: &Location) -> impl Serialize {
+    object! {
+        file: location.file.argument(),
+        line: location.line,
+        column: location.column,
+        end_line: location.end_line,
+        end_column: location.end_column,
+    }
+}

@@ -1,0 +1,105 @@
+//! Turns a [`Report`] into text, with one file for each format.
+//!
+//! A format only prints. It never decides a level or a verdict, and never looks into a message, a label or a help text. Each file
+//! uses only those that are declared before it.
+
+mod printer;
+mod document;
+mod words;
+mod impact;
+mod entry;
+mod summary;
+mod diagnostic;
+mod short;
+mod text;
+mod audit;
+mod json;
+mod github;
+mod gitlab;
+mod sarif;
+mod junit;
+mod verbose;
+pub mod explain;
+pub mod inspect;
+
+use crate::model::Report;
+use crate::source::RepoPaths;
+use printer::Printer;
+pub use printer::{Style, Verbosity, escape};
+
+/// A format of reports.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+pub enum Format {
+    /// For people.
+    Text,
+    /// One line for each finding.
+    Short,
+    /// For programs, documented and stable.
+    Json,
+    /// Annotations for GitHub Actions.
+    Github,
+    /// GitLab's code quality report.
+    Gitlab,
+    /// For code scanning.
+    Sarif,
+    /// For tools that show test results.
+    Junit,
+    /// The lines that Pulsar's broker logs.
+    Broker,
+}
+
+/// The result of a check.
+pub fn check(report: &Report, format: Format, style: Style, paths: &RepoPaths) -> String {
+    match format {
+        Format::Text => style.print(|out| text::print(out, report)),
+        Format::Short => style.print(|out| short::print(out, report)),
+        Format::Json => json::render(report),
+        Format::Github => style.print(|out| github::print(out, report, paths)),
+        Format::Gitlab => gitlab::render(report, paths),
+        Format::Sarif => sarif::render(report, paths),
+        Format::Junit => style.print(|out| junit::print(out, report, paths)),
+        Format::Broker => style.print(|out| print_broker_lines(out, report)),
+    }
+}
+
+fn print_broker_lines(out: &mut Printer, report: &Report) {
+    for line in report.outcomes.iter().filter_map(|outcome| outcome.broker_line.as_ref()) {
+        out.line(line);
+    }
+}
+
+/// The result of an audit, for people.
+pub fn audit(report: &Report, style: Style) -> String {
+    style.print(|out| audit::print(out, report))
+}
+
+/// The text for standard error: what the user must see but the result does not show, and what `--verbose` adds.
+///
+/// `is_file` says whether the result goes to a file.
+pub fn details(report: &Report, format: Format, is_file: bool, style: Style) -> String {
+    style.print(|out| {
+        if style.is_verbose() {
+            verbose::print_log(out, report);
+        }
+        let result_shows_errors = matches!(format, Format::Short | Format::Github) && !is_file;
+        if !result_shows_errors {
+            entry::errors(report).for_each(|error| diagnostic::print(out, &error));
+        }
+        match format {
+            _ if style.is_quiet() => {}
+            Format::Short => entry::notices(report).for_each(|notice| short::print_line(out, &notice)),
+            Format::Broker => {
+                text::print_warnings(out, &entry::distinct_findings(report));
+                text::print_notices(out, report);
+                // The broker's lines do not name their topics.
+                if report.outcomes.len() > 1 {
+                    summary::print(out, report);
+                }
+            }
+            _ => {}
+        }
+        if style.is_verbose() {
+            verbose::print_allow_entries(out, report);
+        }
+    })
+}

@@ -1,0 +1,161 @@
+//! Builds lines of text with colors.
+//!
+//! Names and messages quote the input, which may be hostile. The [`Printer`] escapes what it is given, so no input can control
+//! a terminal or forge a line.
+
+use std::borrow::Cow;
+
+use annotate_snippets::renderer::AnsiColor;
+pub(super) use annotate_snippets::renderer::Style as Color;
+use textwrap::core::Word;
+use textwrap::{Options, WordSeparator, WordSplitter};
+
+// These colors are readable on light and dark terminals.
+pub(super) const RED: Color = AnsiColor::Red.on_default().bold();
+pub(super) const MAGENTA: Color = AnsiColor::Magenta.on_default().bold();
+pub(super) const YELLOW: Color = AnsiColor::Yellow.on_default().bold();
+pub(super) const GREEN: Color = AnsiColor::Green.on_default().bold();
+pub(super) const CYAN: Color = AnsiColor::Cyan.on_default().bold();
+pub(super) const BLUE: Color = AnsiColor::Blue.on_default().bold();
+pub(super) const BOLD: Color = Color::new().bold();
+pub(super) const DIM: Color = Color::new().dimmed();
+pub(super) const CODE: Color = AnsiColor::Cyan.on_default();
+
+/// How much text for people says.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Verbosity {
+    /// Only what fails the check.
+    Quiet,
+    /// Also warnings, accepted findings, notices and a summary.
+    #[default]
+    Normal,
+    /// Also harmless changes, and what was read and compared.
+    Verbose,
+}
+
+/// How text for people looks.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Style {
+    /// Whether it has colors.
+    pub color: bool,
+    /// How much it says.
+    pub verbosity: Verbosity,
+    /// The columns of the terminal. `None` for lines of any length.
+    pub width: Option<usize>,
+}
+
+impl Style {
+    pub(super) fn is_quiet(self) -> bool {
+        self.verbosity == Verbosity::Quiet
+    }
+
+    pub(super) fn is_verbose(self) -> bool {
+        self.verbosity == Verbosity::Verbose
+    }
+
+    /// The text that a function prints in this style.
+    pub(super) fn print(self, print: impl FnOnce(&mut Printer)) -> String {
+        let mut out = Printer { style: self, text: String::new() };
+        print(&mut out);
+        out.text
+    }
+}
+
+/// Collects text. [`Self::put`] and [`Self::paint`] add to the current line, and the other methods end it.
+pub(super) struct Printer {
+    pub(super) style: Style,
+    text: String,
+}
+
+impl Printer {
+    pub(super) fn put(&mut self, text: impl AsRef<str>) -> &mut Self {
+        self.text += &escape(text.as_ref());
+        self
+    }
+
+    pub(super) fn paint(&mut self, color: Color, text: impl AsRef<str>) -> &mut Self {
+        if !self.style.color {
+            return self.put(text);
+        }
+        self.text.extend([color.to_string().into(), escape(text.as_ref()), format!("{color:#}").into()]);
+        self
+    }
+
+    /// Ends the line with a text.
+    pub(super) fn line(&mut self, text: impl AsRef<str>) {
+        self.put(text).end();
+    }
+
+    /// Ends the line. At the start of a line, this prints an empty one.
+    pub(super) fn end(&mut self) {
+        self.text.push('\n');
+    }
+
+    /// Ends the line, and breaks it between words to fit the width. The new lines start after `indent` columns.
+    pub(super) fn wrap(&mut self, indent: usize) {
+        self.break_line(indent, WordSeparator::AsciiSpace);
+    }
+
+    /// Like [`Self::wrap`], but breaks only after commas.
+    pub(super) fn wrap_list(&mut self, indent: usize) {
+        let items = WordSeparator::Custom(|line| Box::new(line.split_inclusive(", ").map(Word::from)));
+        self.break_line(indent, items);
+    }
+
+    fn break_line(&mut self, indent: usize, separator: WordSeparator) {
+        let start = self.text.rfind('\n').map_or(0, |at| at + 1);
+        let line = self.text.split_off(start);
+        let indent = " ".repeat(indent);
+        let options = wrapping(self.style.width).word_separator(separator).subsequent_indent(&indent);
+        self.raw_line(&textwrap::fill(&line, options));
+    }
+
+    /// Ends the line with a text that is already escaped and has its own colors.
+    pub(super) fn raw_line(&mut self, text: &str) {
+        self.text += text.trim_end();
+        self.end();
+    }
+}
+
+/// How all prose is wrapped. Names, paths and options are never split, so that they can be copied.
+pub(super) fn wrapping<'a>(width: Option<usize>) -> Options<'a> {
+    /// Narrower lines are harder to read than lines that the terminal breaks.
+    const MIN_WIDTH: usize = 24;
+    let width = width.filter(|width| *width >= MIN_WIDTH).unwrap_or(usize::MAX);
+    Options::new(width).break_words(false).word_splitter(WordSplitter::NoHyphenation)
+}
+
+/// A text on one line, in which control characters are written as in Rust.
+pub fn escape(text: &str) -> Cow<'_, str> {
+    if !text.contains(is_control) {
+        return Cow::Borrowed(text);
+    }
+    let visible = |c: char| if is_control(c) { c.escape_default().to_string() } else { c.to_string() };
+    text.chars().map(visible).collect()
+}
+
+/// Whether a character controls a terminal or the direction of text, is invisible, or ends a line.
+pub(super) fn is_control(c: char) -> bool {
+    c.is_control()
+        || matches!(c, '\u{61c}' | '\u{200b}' | '\u{200e}' | '\u{200f}' | '\u{feff}')
+        || matches!(c, '\u{2028}'..='\u{202e}' | '\u{2060}'..='\u{2069}' | '\u{fffe}' | '\u{ffff}')
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn input_cannot_control_the_terminal() {
+        let text = Style::default().print(|out| out.paint(RED, "a\u{1b}[2J").line("\nb\u{202e}"));
+        assert_eq!(text, "a\\u{1b}[2J\\nb\\u{202e}\n");
+    }
+
+    #[test]
+    fn colors_take_no_room_and_options_stay_whole() {
+        let style = Style { color: true, width: Some(30), ..Style::default() };
+        let text =
+            style.print(|out| out.paint(CYAN, "help").put(": keep the field, or add --no-config").wrap(6));
+        assert_eq!(text, format!("{CYAN}help{CYAN:#}: keep the field, or add\n      --no-config\n"));
+    }
+}

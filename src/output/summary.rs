@@ -1,0 +1,141 @@
+//! The result of each outcome in one sentence.
+
+use std::fmt;
+
+use foldhash::HashSet;
+
+use super::entry::Kind;
+use super::printer::{BOLD, Color, GREEN, MAGENTA, Printer, RED};
+use super::words;
+use crate::model::{Finding, Level, Origin, Outcome, Remark, Report, Size, Verdict};
+
+/// Prints a line for each outcome, and one for all of them if that says more.
+pub(super) fn print(out: &mut Printer, report: &Report) {
+    for outcome in &report.outcomes {
+        let Summary { result, rest } = Summary::of(outcome);
+        out.paint(color(outcome.verdict()), result).put(rest);
+        let failing = outcome.findings.iter().filter(|finding| finding.fails());
+        if let Some(finding) = failing.min_by_key(|it| (Kind::of(it), it.rule.id)) {
+            out.put(". Details: protoward explain ").put(finding.rule.id);
+        }
+        out.end();
+    }
+    if report.outcomes.len() > 1 || (!report.outcomes.is_empty() && !report.errors.is_empty()) {
+        print_total(out, report);
+    }
+}
+
+fn print_total(out: &mut Printer, report: &Report) {
+    let verdicts = [Verdict::Incompatible, Verdict::Invalid, Verdict::Undecided, Verdict::Compatible];
+    let totals = verdicts.into_iter().filter_map(|verdict| {
+        let number = report.outcomes.iter().filter(|outcome| outcome.verdict() == verdict).count();
+        let name = if verdict == Verdict::Invalid { "with errors" } else { verdict.name() };
+        (number > 0).then(|| format!("{number} {name}"))
+    });
+    out.paint(BOLD, words::count(report.outcomes.len(), "subject")).put(": ").put(words::commas(totals));
+    out.line(words::more([(report.errors.len(), "other error")]));
+}
+
+pub(super) fn color(verdict: Verdict) -> Color {
+    match verdict {
+        Verdict::Compatible => GREEN,
+        Verdict::Undecided => MAGENTA,
+        Verdict::Invalid | Verdict::Incompatible => RED,
+    }
+}
+
+/// A sentence without a period, in two parts.
+pub(super) struct Summary {
+    /// `orders: compatible: shop.Order`.
+    result: String,
+    /// ` (order.proto compared with main, FULL, standard profile), 1 warning`.
+    rest: String,
+}
+
+impl Summary {
+    pub(super) fn of(outcome: &Outcome) -> Self {
+        let name = outcome.name.as_ref().map(|name| format!("{name}: ")).unwrap_or_default();
+        let number = |kind| outcome.findings.iter().filter(|it| Kind::of(it) == kind).count();
+        let problems = words::counts([
+            (number(Kind::Error), "breaking change"),
+            (number(Kind::Undecided), "undecided finding"),
+            (outcome.errors.len(), "error"),
+        ]);
+        let result = match &outcome.root {
+            Some(root) if problems.is_empty() => format!("{name}compatible: {root}"),
+            Some(root) => format!("{name}{} in {root}", problems.join(", ")),
+            None if problems.is_empty() => format!("{name}compatible{}", size(&outcome.size)),
+            None => format!("{name}{}", problems.join(", ")),
+        };
+
+        let excluded = words::more([(outcome.size.excluded, "excluded file")]);
+        let passing = passing(outcome.findings.iter());
+        let remark = outcome.remark.filter(|_| problems.is_empty()).map(|it| format!("; {}", remark(it)));
+        Self {
+            result,
+            rest: format!(" ({}){excluded}{passing}{}", scope(outcome), remark.unwrap_or_default()),
+        }
+    }
+}
+
+impl fmt::Display for Summary {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}{}", self.result, self.rest)
+    }
+}
+
+/// Counts the findings that do not fail the check: `, 1 accepted break, 2 warnings`.
+pub(super) fn passing<'a>(findings: impl Iterator<Item = &'a Finding>) -> String {
+    let nouns = [
+        (Kind::Accepted, Level::Error, "accepted break"),
+        (Kind::Warning, Level::Warning, "warning"),
+        (Kind::Accepted, Level::Warning, "accepted warning"),
+        (Kind::Info, Level::Info, "harmless change"),
+    ];
+    let classes: Vec<_> = findings.map(|finding| (Kind::of(finding), finding.level)).collect();
+    let number = |class| classes.iter().filter(|it| **it == class).count();
+    words::more(nouns.map(|(kind, level, noun)| (number((kind, level)), noun)))
+}
+
+/// `: 2 files, 5 messages`, or nothing.
+fn size(&Size { files, messages, services, .. }: &Size) -> String {
+    let counts = words::counts([(files, "file"), (messages, "message"), (services, "service")]);
+    if counts.is_empty() { String::new() } else { format!(": {}", counts.join(", ")) }
+}
+
+/// What was compared, and how: `proto compared with main, FULL, standard profile`.
+fn scope(outcome: &Outcome) -> String {
+    let what = match &outcome.matrix {
+        Some(matrix) => words::count(matrix.versions.len(), "version"),
+        None => match (&outcome.proposed.origin, existing(outcome)) {
+            (Origin::Path(path), Some(existing)) if path == "." => format!("compared with {existing}"),
+            (proposed, Some(existing)) => format!("{proposed} compared with {existing}"),
+            (proposed, None) => proposed.to_string(),
+        },
+    };
+    format!("{what}, {}, {} profile", outcome.strategy, outcome.profile)
+}
+
+/// The existing versions that were compared: `main`, `3 versions`.
+fn existing(outcome: &Outcome) -> Option<String> {
+    outcome.compared_with.clone().or_else(|| {
+        let versions: HashSet<_> = outcome.comparisons.iter().map(|it| &it.existing).collect();
+        let any = versions.iter().next()?;
+        Some(if versions.len() == 1 { any.name() } else { words::count(versions.len(), "version") })
+    })
+}
+
+fn remark(remark: Remark) -> &'static str {
+    match remark {
+        Remark::BrokerRejects => "the broker still rejects it",
+        Remark::FilesSkipped => "some files were not compared",
+        Remark::NothingCompared => "there was nothing to compare",
+        Remark::Unchanged => "nothing has changed",
+        Remark::SameDeclarations => "same declarations, but options and comments are not compared",
+        Remark::ServicesNeedFull => "clients and servers both read, so services need FULL",
+        Remark::NewMethods => "upgrade in any order, but servers first for new methods",
+        Remark::ReadersFirst => "upgrade readers first",
+        Remark::WritersFirst => "upgrade writers first",
+        Remark::AnyOrder => "upgrade in any order",
+    }
+}

@@ -1,0 +1,19 @@
+//! `can_read(writer, reader)`: can values written with one schema be read with another? (contract, section 2)
+//!
+//! A comparison is one walk over pairs of messages, starting from the root messages of a topic or from all messages of two
+//! sets of files. It does not stop at the first problem: an unsupported construct or an exceeded limit is recorded, and the
+//! walk continues.
+
+mod violation;
+mod progress;
+mod support;
+mod walk;
+mod json;
+mod services;
+mod read;
+
+pub use read::{can_read, can_read_files, renamed_root};
+pub use services::changed_services;
+pub use support::Scan;
+pub use violation::Violation;
+pub use walk::Scope;

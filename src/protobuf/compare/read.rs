@@ -1,0 +1,142 @@
+//! Runs a comparison in one direction, and finds out what its violations do to values. In each pair, the writer comes first.
+
+use foldhash::HashMap;
+
+use super::progress::{BROKER_LIMIT, HOSTILE_LIMIT, Progress};
+use super::violation::Violation;
+use super::walk::{Scope, walk};
+use super::{json, support};
+use crate::model::{Impact, Levels, Side, Work};
+use crate::parallel;
+use crate::protobuf::impact::{Compared, Impacts, uncertain_types};
+use crate::protobuf::matching::Start;
+use crate::protobuf::rules::{enum_value_not_readable, root_message_changed};
+use crate::protobuf::schema::{ElementId, EnumId, Pool, Schema};
+
+/// The result of a comparison.
+#[derive(Clone, Debug, Default)]
+pub struct Reading {
+    /// What affects the reader. For root messages, the first one is what the broker reports.
+    pub violations: Vec<Violation>,
+    /// `None` if the broker would not have finished the comparison.
+    pub work: Option<Work>,
+}
+
+/// Compares the root messages of two schemas and everything they reach, as the broker does.
+pub fn can_read(writer: &Schema, reader: &Schema) -> Reading {
+    let roots = [writer.root(), reader.root()];
+    if let Some(violation) = renamed_root(writer, reader) {
+        let mut violations = vec![violation];
+        let mut impacts = Impacts::new([writer.pool(), reader.pool()], Compared::default());
+        add_impacts(&mut violations, &mut impacts);
+        return Reading { violations, work: None };
+    }
+    let mut progress = Progress::with_limit(BROKER_LIMIT);
+    for (schema, side) in [(writer, Side::Writer), (reader, Side::Reader)] {
+        support::scan(schema.pool(), &[schema.root()], side, &mut progress);
+    }
+    progress.start_walk();
+    let is_supported = progress.violations.is_empty();
+    let start = Start { pair: roots, replaced: None };
+    let pools: [&Pool; 2] = [writer.pool(), reader.pool()];
+    let Compared { required_enums, .. } = walk(pools, &[start], Scope::Topic, &mut progress);
+    // The broker reports only the first problem of each field, so everything inside counts.
+    let compared = Compared { required_enums, ..Compared::default() };
+    add_impacts(&mut progress.violations, &mut Impacts::new(pools, compared));
+    let work = (is_supported && !progress.is_exceeded).then_some(progress.work);
+    Reading { violations: progress.violations, work }
+}
+
+/// The violation if the full names of the root messages differ.
+pub fn renamed_root(writer: &Schema, reader: &Schema) -> Option<Violation> {
+    let facts = root_message_changed::check(writer, reader)?;
+    let declarations = [writer, reader].map(|schema| Some(ElementId::Message(schema.root())));
+    Some(Violation {
+        declarations,
+        ..Violation::new(&root_message_changed::RULE, writer.root_name().to_owned(), facts)
+    })
+}
+
+/// Compares messages and enums of two sets of files, in binary and, if `in_json`, also in JSON. Unsupported constructs are reported
+/// only in messages that changed.
+pub fn can_read_files(
+    pools: [&Pool; 2],
+    starts: &[Start],
+    enums: &[[EnumId; 2]],
+    scope: Scope,
+    in_json: bool,
+) -> Vec<Violation> {
+    let mut progress = Progress::with_limit(HOSTILE_LIMIT);
+    let (compared, unsupported) = parallel::join(
+        starts.len() > 1_000,
+        || walk(pools, starts, scope, &mut progress),
+        || if scope == Scope::Specification { Vec::new() } else { support::scan_changes(pools, starts) },
+    );
+    let in_json = in_json && !progress.is_stopped();
+    let mut violations = progress.violations;
+    for pair in enums.iter().filter(|pair| !compared.enums.contains(*pair)) {
+        violations.extend(enum_value_not_readable::check(pools, *pair).map(|(facts, declarations)| {
+            Violation {
+                declarations,
+                ..Violation::new(&enum_value_not_readable::RULE, pools[1][pair[1]].name.to_string(), facts)
+            }
+        }));
+    }
+    if in_json {
+        let pairs = compared.messages.iter().map(|pair| (*pair, None));
+        let replaced = compared.replaced.iter().map(|(pair, users)| (*pair, Some(*users)));
+        let mut pairs: Vec<_> = pairs.chain(replaced).collect();
+        pairs.sort_unstable_by_key(|(pair, _)| *pair);
+        violations.extend(json::changed_names(pools, pairs.into_iter(), enums));
+    }
+    let mut impacts = Impacts::new(pools, compared);
+    keep_worst_differences(&mut violations, &mut impacts);
+    add_impacts(&mut violations, &mut impacts);
+    if in_json {
+        json::add_impacts(&impacts, &mut violations);
+    }
+    violations.extend(unsupported);
+    violations
+}
+
+/// If a field or method now uses a different type, keeps only the worst difference between the old and the new type. Differences
+/// that affect only JSON come last.
+fn keep_worst_differences(violations: &mut Vec<Violation>, impacts: &mut Impacts<'_>) {
+    let mut worst: HashMap<[ElementId; 2], ((bool, Impact), usize)> = HashMap::default();
+    for (at, violation) in violations.iter().enumerate() {
+        let Some(users) = violation.replaced else { continue };
+        let is_binary = violation.rule.rule.levels != Levels::Json;
+        let found = ((is_binary, (violation.rule.impact)(violation.declarations, impacts)), at);
+        let known = worst.entry(users).or_insert(found);
+        if found.0 > known.0 {
+            *known = found;
+        }
+    }
+    let mut indices = 0..;
+    violations.retain(|it| {
+        let at = indices.next();
+        it.replaced.is_none_or(|users| Some(worst[&users].1) == at)
+    });
+}
+
+/// Finds out what each violation does to values.
+fn add_impacts(violations: &mut [Violation], impacts: &mut Impacts<'_>) {
+    let pools = impacts.pools;
+    for violation in violations.iter_mut().filter(|it| it.rule.rule.levels != Levels::Undecided) {
+        let impact = match violation.replaced {
+            // All differences between the types of two fields or methods are one finding.
+            Some(fields @ [ElementId::Field(..), _]) => {
+                impacts.fields(fields.map(Some)).map_or(Impact::Lost, |fields| impacts.of_field(fields))
+            }
+            Some([ElementId::Method(old, old_at), ElementId::Method(new, new_at)]) => {
+                let methods =
+                    (&pools[0][old].methods[old_at as usize], &pools[1][new].methods[new_at as usize]);
+                let request = impacts.of_message([methods.0.request, methods.1.request]);
+                request.max(impacts.of_message([methods.0.response, methods.1.response]))
+            }
+            _ => (violation.rule.impact)(violation.declarations, impacts),
+        };
+        let uncertain = impacts.fields(violation.declarations).and_then(|it| uncertain_types(pools, it));
+        violation.impact = (impacts.is_complete() && uncertain.is_none()).then_some(impact);
+    }
+}

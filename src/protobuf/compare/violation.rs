@@ -1,0 +1,51 @@
+//! What a walk finds.
+
+use crate::model::Impact;
+use crate::protobuf::rules::{Facts, ReadRule};
+use crate::protobuf::schema::{ElementId, MessageId};
+
+/// A place where a rule applies. In each pair, the writer comes first and the reader second.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Violation {
+    /// The rule.
+    pub rule: &'static ReadRule,
+    /// The broker's path: the names of the reader's fields, starting from the root message.
+    pub path: String,
+    /// The field number.
+    pub field: Option<i32>,
+    /// What the writer and the reader have.
+    pub facts: Facts,
+    /// The declarations that differ.
+    pub declarations: [Option<ElementId>; 2],
+    /// The messages that contain these declarations.
+    pub messages: Option<[MessageId; 2]>,
+    /// If the compared messages or enums are not versions of each other, the fields or methods that use them.
+    pub replaced: Option<[ElementId; 2]>,
+    /// What happens to a value in the worst case. `None` if that is not known.
+    pub impact: Option<Impact>,
+}
+
+impl Violation {
+    pub(super) fn new(rule: &'static ReadRule, path: String, facts: Facts) -> Self {
+        Self {
+            rule,
+            path,
+            field: None,
+            facts,
+            declarations: [None; 2],
+            messages: None,
+            replaced: None,
+            impact: None,
+        }
+    }
+
+    /// Swaps writer and reader.
+    #[must_use]
+    pub fn reversed(mut self) -> Self {
+        self.declarations.reverse();
+        if let Facts::Change { writer, reader } = &mut self.facts {
+            std::mem::swap(writer, reader);
+        }
+        self
+    }
+}

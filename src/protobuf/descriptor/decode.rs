@@ -1,0 +1,275 @@
+//! Decodes `google.protobuf.FileDescriptorSet` into the structs of `types.rs`.
+//!
+//! Reads what protobuf-java reads: a message field that occurs twice is merged, a known field with another wire type is
+//! ignored, and an unknown enum value counts as missing.
+
+use std::borrow::Cow;
+
+use super::features::JAVA;
+use super::types::{
+    EnumDescriptor, EnumValueDescriptor, FieldDescriptor, FileDescriptor, Kind, Label, MessageDescriptor,
+    MethodDescriptor, OneofDescriptor, Raw, ServiceDescriptor,
+};
+use super::wire::{Fields, Value, WireError, int};
+
+type Result<T> = std::result::Result<T, WireError>;
+
+/// How many files, messages, fields and other elements a schema may declare, with everything that it imports.
+pub const MAX_DECLARED: usize = 2_000_000;
+
+/// The error for schemas that declare more.
+pub const TOO_MANY: &str = "more than 2000000 messages, fields and values (long names count several times)";
+
+/// Reads all files of an encoded `FileDescriptorSet`, in order.
+///
+/// # Errors
+///
+/// If the bytes are not an encoded set, or if it declares more than [`MAX_DECLARED`] elements. The position in the
+/// error counts from the start of the message that contains it.
+pub fn decode_set(bytes: &[u8]) -> Result<Vec<FileDescriptor<'_>>> {
+    let (mut files, mut left) = (Vec::new(), MAX_DECLARED);
+    let mut reader = Reader { fields: Fields::new(bytes), left: &mut left };
+    while let Some((number, value)) = reader.fields.next()? {
+        if let (1, Value::Bytes(b)) = (number, value) {
+            let file = file(reader.nested(b)?)?;
+            reader.declare(file.cost_of_long_names())?;
+            reader.push(&mut files, number, file)?;
+        }
+    }
+    Ok(files)
+}
+
+/// The fields of one message.
+struct Reader<'a, 'l> {
+    fields: Fields<'a>,
+    /// How many more elements the set may declare.
+    left: &'l mut usize,
+}
+
+/// Decodes one type of message.
+type Decode<'a, T> = fn(Reader<'a, '_>) -> Result<T>;
+
+/// Boolean options by their numbers, and where their values go.
+type Flags<'f> = [(u32, &'f mut Option<bool>)];
+
+impl<'a> Reader<'a, '_> {
+    fn nested(&mut self, bytes: &'a [u8]) -> Result<Reader<'a, '_>> {
+        Ok(Reader { fields: self.fields.nested(bytes)?, left: self.left })
+    }
+
+    fn declare(&mut self, count: usize) -> Result<()> {
+        let too_many = WireError { what: TOO_MANY, at: self.fields.position() };
+        *self.left = self.left.checked_sub(count).ok_or(too_many)?;
+        Ok(())
+    }
+
+    /// Adds an element to the list for the field `number`. The first call counts all elements of the list, and reserves
+    /// memory only if they are within the limit: two bytes of input can take up hundreds of bytes in memory.
+    fn push<T>(&mut self, list: &mut Vec<T>, number: u32, element: T) -> Result<()> {
+        if list.is_empty() {
+            let count = 1 + self.fields.clone().well_formed().filter(|(other, _)| *other == number).count();
+            self.declare(count)?;
+            list.reserve_exact(count);
+        }
+        list.push(element);
+        Ok(())
+    }
+
+    /// Like [`Self::push`], for an encoded message.
+    fn add<T>(&mut self, list: &mut Vec<T>, number: u32, b: &'a [u8], decode: Decode<'a, T>) -> Result<()> {
+        let element = decode(self.nested(b)?)?;
+        self.push(list, number, element)
+    }
+
+    /// Reads an options message. Its feature set is in the field `wanted`.
+    fn options(&self, b: &'a [u8], wanted: u32, features: &mut Raw<'a>, flags: &mut Flags<'_>) -> Result<()> {
+        let mut options = self.fields.nested(b)?;
+        while let Some((number, value)) = options.next()? {
+            if let (true, Value::Bytes(b)) = (number == wanted, value) {
+                check_features(options.nested(b)?, false)?;
+                features.push(b);
+            } else if let Value::Varint(v) = value
+                && let Some((_, flag)) = flags.iter_mut().find(|flag| flag.0 == number)
+            {
+                **flag = Some(v != 0);
+            }
+        }
+        Ok(())
+    }
+}
+
+/// A feature set has to be well-formed, and so do the Java features in it.
+fn check_features(mut fields: Fields<'_>, is_java: bool) -> Result<()> {
+    while let Some(field) = fields.next()? {
+        if let (false, (JAVA, Value::Bytes(b))) = (is_java, field) {
+            check_features(fields.nested(b)?, true)?;
+        }
+    }
+    Ok(())
+}
+
+/// The numbers of `google.protobuf.Edition` that the reference runtime knows.
+const KNOWN_EDITIONS: [i32; 14] =
+    [0, 1, 2, 900, 998, 999, 1000, 1001, 1002, 9999, 99_997, 99_998, 99_999, i32::MAX];
+
+fn file<'a>(mut reader: Reader<'a, '_>) -> Result<FileDescriptor<'a>> {
+    let mut file = FileDescriptor::default();
+    while let Some((number, value)) = reader.fields.next()? {
+        match (number, value) {
+            (1, Value::Bytes(b)) => file.name = text(b),
+            (2, Value::Bytes(b)) => file.package = text(b),
+            (3, Value::Bytes(b)) => reader.push(&mut file.dependencies, number, text(b))?,
+            (4, Value::Bytes(b)) => reader.add(&mut file.messages, number, b, message)?,
+            (5, Value::Bytes(b)) => reader.add(&mut file.enums, number, b, enumeration)?,
+            (6, Value::Bytes(b)) => reader.add(&mut file.services, number, b, service)?,
+            (7, Value::Bytes(b)) => reader.add(&mut file.extensions, number, b, field)?,
+            (8, Value::Bytes(b)) => {
+                reader.options(b, 50, &mut file.features, &mut [(27, &mut file.java_string_check_utf8)])?;
+            }
+            (10, value) => add_numbers(&mut file.public_dependencies, value)?,
+            (11, value) => add_numbers(&mut file.weak_dependencies, value)?,
+            (12, Value::Bytes(b)) => file.syntax = text(b),
+            (14, Value::Varint(v)) if KNOWN_EDITIONS.contains(&int(v)) => file.edition = Some(int(v)),
+            (15, Value::Bytes(b)) => reader.push(&mut file.option_dependencies, number, text(b))?,
+            _ => {}
+        }
+    }
+    Ok(file)
+}
+
+fn message<'a>(mut reader: Reader<'a, '_>) -> Result<MessageDescriptor<'a>> {
+    let (mut out, mut is_set, mut is_entry) = (MessageDescriptor::default(), None, None);
+    while let Some((number, value)) = reader.fields.next()? {
+        let Value::Bytes(b) = value else { continue };
+        match number {
+            1 => out.name = text(b),
+            2 => reader.add(&mut out.fields, number, b, field)?,
+            3 => reader.add(&mut out.messages, number, b, message)?,
+            4 => reader.add(&mut out.enums, number, b, enumeration)?,
+            5 => reader.add(&mut out.extension_ranges, number, b, range)?,
+            6 => reader.add(&mut out.extensions, number, b, field)?,
+            7 => reader.options(b, 12, &mut out.features, &mut [(1, &mut is_set), (7, &mut is_entry)])?,
+            8 => reader.add(&mut out.oneofs, number, b, oneof)?,
+            9 => reader.add(&mut out.reserved_ranges, number, b, range)?,
+            10 => reader.push(&mut out.reserved_names, number, text(b))?,
+            _ => {}
+        }
+    }
+    out.message_set_wire_format = is_set == Some(true);
+    out.map_entry = is_entry == Some(true);
+    Ok(out)
+}
+
+fn range(mut reader: Reader<'_, '_>) -> Result<(i32, i32)> {
+    let (mut start, mut end) = (0, 0);
+    while let Some(found) = reader.fields.next()? {
+        match found {
+            (1, Value::Varint(v)) => start = int(v),
+            (2, Value::Varint(v)) => end = int(v),
+            _ => {}
+        }
+    }
+    Ok((start, end))
+}
+
+fn field<'a>(mut reader: Reader<'a, '_>) -> Result<FieldDescriptor<'a>> {
+    let (mut out, mut json_name) = (FieldDescriptor::default(), None);
+    let variant = |v: u64| int(v).cast_unsigned() as usize;
+    while let Some(found) = reader.fields.next()? {
+        match found {
+            (1, Value::Bytes(b)) => out.name = text(b),
+            (2, Value::Bytes(b)) => out.extendee = Some(Box::new(text(b))),
+            (3, Value::Varint(v)) => out.number = int(v),
+            (4, Value::Varint(v)) => out.label = Label::from_repr(variant(v)).or(out.label),
+            (5, Value::Varint(v)) => out.kind = Kind::from_repr(variant(v)).or(out.kind),
+            (6, Value::Bytes(b)) => out.type_name = Some(text(b)),
+            (7, Value::Bytes(b)) => out.default = Some(Box::new(text(b))),
+            (8, Value::Bytes(b)) => reader.options(b, 21, &mut out.features, &mut [(2, &mut out.packed)])?,
+            (9, Value::Varint(v)) => out.oneof_index = Some(int(v)),
+            (10, Value::Bytes(b)) => json_name = Some(text(b)),
+            (17, Value::Varint(v)) => out.proto3_optional = v != 0,
+            _ => {}
+        }
+    }
+    out.set_json_name(json_name);
+    Ok(out)
+}
+
+fn oneof<'a>(mut reader: Reader<'a, '_>) -> Result<OneofDescriptor<'a>> {
+    let mut oneof = OneofDescriptor::default();
+    while let Some(found) = reader.fields.next()? {
+        match found {
+            (1, Value::Bytes(b)) => oneof.name = text(b),
+            (2, Value::Bytes(b)) => reader.options(b, 1, &mut oneof.features, &mut [])?,
+            _ => {}
+        }
+    }
+    Ok(oneof)
+}
+
+fn enumeration<'a>(mut reader: Reader<'a, '_>) -> Result<EnumDescriptor<'a>> {
+    let (mut out, mut allow_alias) = (EnumDescriptor::default(), None);
+    while let Some((number, value)) = reader.fields.next()? {
+        let Value::Bytes(b) = value else { continue };
+        match number {
+            1 => out.name = text(b),
+            2 => reader.add(&mut out.values, number, b, enum_value)?,
+            3 => reader.options(b, 7, &mut out.features, &mut [(2, &mut allow_alias)])?,
+            4 => reader.add(&mut out.reserved_ranges, number, b, range)?,
+            5 => reader.push(&mut out.reserved_names, number, text(b))?,
+            _ => {}
+        }
+    }
+    Ok(EnumDescriptor { allow_alias: allow_alias == Some(true), ..out })
+}
+
+fn enum_value<'a>(mut reader: Reader<'a, '_>) -> Result<EnumValueDescriptor<'a>> {
+    let mut value = EnumValueDescriptor::default();
+    while let Some(found) = reader.fields.next()? {
+        match found {
+            (1, Value::Bytes(b)) => value.name = text(b),
+            (2, Value::Varint(v)) => value.number = int(v),
+            (3, Value::Bytes(b)) => reader.options(b, 2, &mut value.features, &mut [])?,
+            _ => {}
+        }
+    }
+    Ok(value)
+}
+
+fn service<'a>(mut reader: Reader<'a, '_>) -> Result<ServiceDescriptor<'a>> {
+    let mut service = ServiceDescriptor::default();
+    while let Some(found) = reader.fields.next()? {
+        match found {
+            (1, Value::Bytes(b)) => service.name = text(b),
+            (2, Value::Bytes(b)) => reader.add(&mut service.methods, 2, b, method)?,
+            _ => {}
+        }
+    }
+    Ok(service)
+}
+
+fn method<'a>(mut reader: Reader<'a, '_>) -> Result<MethodDescriptor<'a>> {
+    let mut method = MethodDescriptor::default();
+    while let Some(found) = reader.fields.next()? {
+        match found {
+            (1, Value::Bytes(b)) => method.name = text(b),
+            (2, Value::Bytes(b)) => method.input = text(b),
+            (3, Value::Bytes(b)) => method.output = text(b),
+            (5, Value::Varint(v)) => method.streams[0] = v != 0,
+            (6, Value::Varint(v)) => method.streams[1] = v != 0,
+            _ => {}
+        }
+    }
+    Ok(method)
+}
+
+fn text(bytes: &[u8]) -> Cow<'_, str> {
+    String::from_utf8_lossy(bytes)
+}
+
+fn add_numbers(list: &mut Vec<i32>, value: Value<'_>) -> Result<()> {
+    for number in value.numbers() {
+        list.push(number?);
+    }
+    Ok(())
+}

@@ -1,0 +1,12 @@
+//! Descriptors: what one file declares, before any name is resolved. Sources are parsed into them, and descriptor sets are
+//! decoded into them.
+//!
+//! Features and default values stay as they are encoded. `features` and `defaults` say what they mean.
+
+pub mod wire;
+mod types;
+pub mod features;
+pub mod defaults;
+pub mod decode;
+
+pub use types::*;

@@ -1,0 +1,314 @@
+//! The messages of `descriptor.proto` that describe a schema, before any name is resolved.
+//!
+//! Parsed sources and decoded descriptor sets both become these structs. They keep only what can affect a verdict
+//! or an error message, and borrow from the input. A schema may have millions of them, so rarely used parts are boxed.
+//! Invalid UTF-8 becomes U+FFFD, as in the reference runtime.
+
+use std::borrow::Cow;
+
+use strum::{EnumString, FromRepr, IntoStaticStr, VariantArray};
+
+/// `google.protobuf.FileDescriptorProto`.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct FileDescriptor<'a> {
+    /// The import path, such as `shop/order.proto`.
+    pub name: Cow<'a, str>,
+    /// The package, or an empty string.
+    pub package: Cow<'a, str>,
+    /// All imports except `import option`.
+    pub dependencies: Vec<Cow<'a, str>>,
+    /// Indices of `import public` in `dependencies`.
+    pub public_dependencies: Vec<i32>,
+    /// Indices of `import weak` in `dependencies`.
+    pub weak_dependencies: Vec<i32>,
+    /// `import option` (Edition 2024). These files are never loaded.
+    pub option_dependencies: Vec<Cow<'a, str>>,
+    /// Top-level messages.
+    pub messages: Vec<MessageDescriptor<'a>>,
+    /// Top-level enums.
+    pub enums: Vec<EnumDescriptor<'a>>,
+    /// Services.
+    pub services: Vec<ServiceDescriptor<'a>>,
+    /// Top-level extension fields.
+    pub extensions: Vec<FieldDescriptor<'a>>,
+    /// The option `java_string_check_utf8`.
+    pub java_string_check_utf8: Option<bool>,
+    /// The feature set of the file.
+    pub features: Raw<'a>,
+    /// As written: empty, `proto2`, `proto3`, `editions` or an unknown word.
+    pub syntax: Cow<'a, str>,
+    /// The number of the `google.protobuf.Edition`.
+    pub edition: Option<i32>,
+}
+
+/// `google.protobuf.DescriptorProto`.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct MessageDescriptor<'a> {
+    /// The simple name.
+    pub name: Cow<'a, str>,
+    /// Fields in declaration order.
+    pub fields: Vec<FieldDescriptor<'a>>,
+    /// Extension fields declared inside this message.
+    pub extensions: Vec<FieldDescriptor<'a>>,
+    /// Nested messages, including the entries of map fields.
+    pub messages: Vec<MessageDescriptor<'a>>,
+    /// Nested enums.
+    pub enums: Vec<EnumDescriptor<'a>>,
+    /// Extension ranges. The end is not part of the range.
+    pub extension_ranges: Vec<(i32, i32)>,
+    /// Oneofs, including the synthetic ones of proto3 `optional` fields.
+    pub oneofs: Vec<OneofDescriptor<'a>>,
+    /// Reserved field numbers. The end is not part of the range.
+    pub reserved_ranges: Vec<(i32, i32)>,
+    /// Reserved field names.
+    pub reserved_names: Vec<Cow<'a, str>>,
+    /// The option `message_set_wire_format`.
+    pub message_set_wire_format: bool,
+    /// The option `map_entry`, which compilers set on the message of a map field.
+    pub map_entry: bool,
+    /// The feature set of the message.
+    pub features: Raw<'a>,
+    /// Whether a source declares it as `local`. Descriptor sets are read without this, as in the reference runtime.
+    pub is_local: bool,
+}
+
+/// `google.protobuf.FieldDescriptorProto`.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct FieldDescriptor<'a> {
+    /// The simple name.
+    pub name: Cow<'a, str>,
+    /// The field number, or 0 if it is not set.
+    pub number: i32,
+    /// `optional`, `required` or `repeated`.
+    pub label: Option<Label>,
+    /// The type. Sources do not say whether a type name is a message or an enum, and unknown types count as missing.
+    pub kind: Option<Kind>,
+    /// The name of a message or enum. Absolute names start with a dot.
+    pub type_name: Option<Cow<'a, str>>,
+    /// The message that an extension field extends.
+    pub extendee: Option<Box<Cow<'a, str>>>,
+    /// The default value as text.
+    pub default: Option<Box<Cow<'a, str>>>,
+    /// The name in JSON, unless it is the default.
+    pub json_name: Option<Box<Cow<'a, str>>>,
+    /// The index of its oneof in the message.
+    pub oneof_index: Option<i32>,
+    /// Whether this is an `optional` field in proto3, the only member of a synthetic oneof.
+    pub proto3_optional: bool,
+    /// The option `packed`.
+    pub packed: Option<bool>,
+    /// The feature set of the field.
+    pub features: Raw<'a>,
+}
+
+impl<'a> FieldDescriptor<'a> {
+    /// Keeps a JSON name only if it is not the default. Extension fields have no JSON names of their own.
+    pub fn set_json_name(&mut self, name: Option<Cow<'a, str>>) {
+        let is_default = |name: &str| default_json_name(&self.name).eq(name.chars());
+        let name = name.filter(|name| self.extendee.is_none() && !is_default(name));
+        self.json_name = name.map(Box::new);
+    }
+}
+
+/// The JSON name of a field that does not declare one: `unitPrice` for `unit_price`.
+pub fn default_json_name(name: &str) -> impl Iterator<Item = char> {
+    let mut is_start = false;
+    name.chars().filter_map(move |letter| {
+        let starts_word = std::mem::replace(&mut is_start, letter == '_');
+        let letter = if starts_word { letter.to_ascii_uppercase() } else { letter };
+        (letter != '_').then_some(letter)
+    })
+}
+
+/// `google.protobuf.OneofDescriptorProto`.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct OneofDescriptor<'a> {
+    /// The simple name.
+    pub name: Cow<'a, str>,
+    /// The feature set of the oneof.
+    pub features: Raw<'a>,
+}
+
+/// `google.protobuf.EnumDescriptorProto`.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct EnumDescriptor<'a> {
+    /// The simple name.
+    pub name: Cow<'a, str>,
+    /// Values in declaration order.
+    pub values: Vec<EnumValueDescriptor<'a>>,
+    /// Reserved numbers. Unlike in messages, the end is part of the range.
+    pub reserved_ranges: Vec<(i32, i32)>,
+    /// Reserved value names.
+    pub reserved_names: Vec<Cow<'a, str>>,
+    /// The option `allow_alias`.
+    pub allow_alias: bool,
+    /// The feature set of the enum.
+    pub features: Raw<'a>,
+    /// Whether a source declares it as `local`.
+    pub is_local: bool,
+}
+
+/// `google.protobuf.EnumValueDescriptorProto`.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct EnumValueDescriptor<'a> {
+    /// The simple name.
+    pub name: Cow<'a, str>,
+    /// The number, or 0 if it is not set.
+    pub number: i32,
+    /// The feature set of the value.
+    pub features: Raw<'a>,
+}
+
+/// `google.protobuf.ServiceDescriptorProto`.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ServiceDescriptor<'a> {
+    /// The simple name.
+    pub name: Cow<'a, str>,
+    /// Methods in declaration order.
+    pub methods: Vec<MethodDescriptor<'a>>,
+}
+
+/// `google.protobuf.MethodDescriptorProto`.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct MethodDescriptor<'a> {
+    /// The simple name.
+    pub name: Cow<'a, str>,
+    /// The name of the request message.
+    pub input: Cow<'a, str>,
+    /// The name of the response message.
+    pub output: Cow<'a, str>,
+    /// Whether there is a stream of requests, and a stream of responses.
+    pub streams: [bool; 2],
+}
+
+/// `google.protobuf.FieldDescriptorProto.Label`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, FromRepr)]
+pub enum Label {
+    /// At most one value.
+    Optional = 1,
+    /// Exactly one value.
+    Required = 2,
+    /// Any number of values.
+    Repeated = 3,
+}
+
+/// `google.protobuf.FieldDescriptorProto.Type`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, EnumString, FromRepr, IntoStaticStr, VariantArray)]
+#[strum(serialize_all = "UPPERCASE", ascii_case_insensitive)]
+pub enum Kind {
+    Double = 1,
+    Float = 2,
+    Int64 = 3,
+    Uint64 = 4,
+    Int32 = 5,
+    Fixed64 = 6,
+    Fixed32 = 7,
+    Bool = 8,
+    String = 9,
+    Group = 10,
+    Message = 11,
+    Bytes = 12,
+    Uint32 = 13,
+    Enum = 14,
+    Sfixed32 = 15,
+    Sfixed64 = 16,
+    Sint32 = 17,
+    Sint64 = 18,
+}
+
+impl Kind {
+    /// The name as the broker prints it, such as `SFIXED32`.
+    pub fn name(self) -> &'static str {
+        self.into()
+    }
+
+    /// Whether values are messages, length-prefixed or delimited.
+    pub fn is_message(self) -> bool {
+        matches!(self, Self::Message | Self::Group)
+    }
+
+    /// How a value is encoded, unless it is in a packed list.
+    pub fn wire_type(self) -> WireType {
+        match self {
+            Self::Double | Self::Fixed64 | Self::Sfixed64 => WireType::Fixed64,
+            Self::Float | Self::Fixed32 | Self::Sfixed32 => WireType::Fixed32,
+            Self::String | Self::Bytes | Self::Message => WireType::Length,
+            Self::Group => WireType::Group,
+            _ => WireType::Varint,
+        }
+    }
+
+    /// Whether repeated values may be packed.
+    pub fn is_packable(self) -> bool {
+        !matches!(self, Self::String | Self::Bytes | Self::Message | Self::Group)
+    }
+}
+
+/// How a value is encoded.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum WireType {
+    /// A number of variable length.
+    Varint,
+    /// Eight bytes.
+    Fixed64,
+    /// A length, and that many bytes.
+    Length,
+    /// Fields between a start and an end.
+    Group,
+    /// Four bytes.
+    Fixed32,
+}
+
+/// An encoded `google.protobuf.FeatureSet`. In the wire format, joining the bytes of two messages merges them.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Raw<'a>(Option<Box<Cow<'a, [u8]>>>);
+
+impl<'a> Raw<'a> {
+    /// Appends a feature set that is borrowed from the input.
+    pub fn push(&mut self, piece: &'a [u8]) {
+        match &mut self.0 {
+            None if !piece.is_empty() => self.0 = Some(Box::new(Cow::Borrowed(piece))),
+            _ => self.extend(piece),
+        }
+    }
+
+    /// Appends a copy of a feature set.
+    pub fn extend(&mut self, piece: &[u8]) {
+        if !piece.is_empty() {
+            self.0.get_or_insert_default().to_mut().extend_from_slice(piece);
+        }
+    }
+
+    /// The encoded message.
+    pub fn as_bytes(&self) -> &[u8] {
+        self.0.as_deref().map_or(&[], |bytes| bytes)
+    }
+}
+
+impl FileDescriptor<'_> {
+    /// How much the long names in this file add to its number of declarations, which is limited. Each full name repeats
+    /// the names of all enclosing scopes, and each use of a name is looked up in all of them.
+    pub fn cost_of_long_names(&self) -> usize {
+        let package = self.package.len();
+        // Each prefix of a package is a name, too.
+        let prefixes = (package / 32).saturating_pow(2);
+        let others = self.services.len() + self.extensions.len();
+        let types = cost_of_types(&self.messages, &self.enums, package);
+        prefixes.saturating_add(types).saturating_add(cost(package).saturating_mul(others))
+    }
+}
+
+/// The cost of one declaration in a scope whose full name has `scope` bytes.
+fn cost(scope: usize) -> usize {
+    (scope / 128).saturating_pow(2)
+}
+
+fn cost_of_types(messages: &[MessageDescriptor<'_>], enums: &[EnumDescriptor<'_>], scope: usize) -> usize {
+    let enums = enums.iter().map(|it| cost(scope + 1 + it.name.len()).saturating_mul(1 + it.values.len()));
+    let messages = messages.iter().map(|it| {
+        let scope = scope + 1 + it.name.len();
+        let members = 1 + it.fields.len() + it.extensions.len();
+        cost(scope).saturating_mul(members).saturating_add(cost_of_types(&it.messages, &it.enums, scope))
+    });
+    enums.chain(messages).fold(0, usize::saturating_add)
+}

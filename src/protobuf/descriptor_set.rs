@@ -1,0 +1,64 @@
+//! Detects and reads descriptor sets, which `protoc -o` and `buf build -o` write.
+
+use super::descriptor::decode::{TOO_MANY, decode_set};
+use super::descriptor::wire::{Fields, Value, bytes_fields};
+use super::file_set::FileSet;
+use super::link::{Declarations, link};
+use super::source_info::SourceInfo;
+use crate::model::{ErrorKind, InputError, Origin, Result};
+
+/// The number of buf's extension of `FileDescriptorProto`. Its first field says whether the file is only imported.
+const BUF_IMAGE_FILE: u32 = 8042;
+
+/// Reads and links a descriptor set. All files belong to the input, except those that buf marks as imports.
+pub fn read(bytes: Vec<u8>, input: &Origin) -> Result<FileSet> {
+    let invalid = |message: String| {
+        InputError::new(ErrorKind::InvalidInput, input, message)
+            .help("create one with `protoc --include_imports -o FILE` or `buf build -o FILE`")
+    };
+    let files = decode_set(&bytes).map_err(|error| match error.what {
+        TOO_MANY => InputError::new(ErrorKind::TooLarge, input, format!("declares {error}")),
+        _ => invalid(format!("not a valid descriptor set: {error}")),
+    })?;
+    if files.is_empty() {
+        return Err(invalid("is a descriptor set without files".to_owned()));
+    }
+    let declarations: Vec<Declarations> = files.iter().map(Declarations::of).collect();
+    let is_import = |file: &[u8]| {
+        let fields = bytes_fields(file, BUF_IMAGE_FILE).flat_map(|image| Fields::new(image).well_formed());
+        fields.filter(|(number, _)| *number == 1).last().is_some_and(|(_, value)| value != Value::Varint(0))
+    };
+    let own = files.iter().zip(bytes_fields(&bytes, 1)).filter(|(_, encoded)| !is_import(encoded));
+    let own: Vec<_> = own.map(|(file, _)| file.name.as_ref().into()).collect();
+    drop(files);
+    let (pool, errors) = link(declarations, None);
+    let mut files = FileSet::new(pool, &own);
+    files.source_info = Some(SourceInfo::new(bytes));
+    files.add_errors(Vec::new(), errors, input);
+    Ok(files)
+}
+
+/// Whether the bytes are a descriptor set in which every file has a name. Text never is.
+pub fn is_descriptor_set(bytes: &[u8]) -> bool {
+    has_first_field(bytes) && bytes_fields(bytes, 1).all(has_first_field)
+}
+
+/// Whether the bytes are a message with the field 1: a file of a set, or the name of a file.
+fn has_first_field(message: &[u8]) -> bool {
+    let mut fields = Fields::new(message);
+    let mut is_found = false;
+    while let Ok(Some(field)) = fields.next() {
+        is_found |= matches!(field, (1, Value::Bytes(_)));
+    }
+    is_found && fields.is_at_end()
+}
+
+/// Whether the bytes start like a descriptor set: with a file whose first field is a name that ends in `.proto`.
+pub fn is_truncated_set(bytes: &[u8]) -> bool {
+    let mut set = Fields::new(bytes);
+    let (Some(0x0a), Ok(_tag), Ok(length)) = (bytes.first(), set.varint(), set.varint()) else {
+        return false;
+    };
+    let Ok(Some((1, Value::Bytes(name)))) = set.next() else { return false };
+    (name.len() as u64) < length && name.ends_with(b".proto") && !name.iter().any(u8::is_ascii_control)
+}

@@ -1,0 +1,207 @@
+//! Pairs the types of two versions: those of whole files, or those that two root messages reach.
+
+use foldhash::{HashMap, HashSet};
+
+use super::members::{Earlier, Edited, recall};
+use super::successors::removed_messages;
+use crate::model::OldNew;
+use crate::protobuf::matching::Matches;
+use crate::protobuf::schema::element::Aspect;
+use crate::protobuf::schema::{ElementId, Field, FileId, MessageId, Pool, Schema, Target, to_u32};
+use crate::protobuf::{FileSet, is_test_or_third_party};
+
+/// What differs between two versions.
+#[derive(Debug)]
+pub struct Diff<'p> {
+    /// Both versions.
+    pub pools: OldNew<&'p Pool>,
+    /// Whether only root messages are compared, with what they reach.
+    pub has_root: bool,
+    /// All messages that are versions of each other.
+    pub messages: Vec<OldNew<MessageId>>,
+    /// The messages and enums whose members were edited.
+    pub edited: Vec<Edited<'p>>,
+    /// The same for types that only belong together because one is used instead of the other.
+    pub renamed: Vec<Edited<'p>>,
+    /// The fields and methods whose type is not a version of their old one, with both types.
+    pub replaced: Vec<(OldNew<ElementId>, OldNew<Target>)>,
+    /// The messages that are gone, each with the message that seems to replace it, or else the file that lacks it.
+    pub removed: Vec<(MessageId, Option<ElementId>)>,
+}
+
+impl<'p> Diff<'p> {
+    /// Compares all types of two sets of files, and those that they use from other files of the project.
+    pub fn of_files(files: OldNew<&'p FileSet>, matches: &Matches, earlier: Option<Earlier<'_>>) -> Self {
+        let pools = files.map(|files| &**files.pool());
+        let messages: Vec<_> = matches.versions().collect();
+        let enums: Vec<_> = matches.enums.iter().map(|pair| OldNew::from(pair.map(Target::Enum))).collect();
+
+        let mut replaced = replaced_by_fields(pools, &messages, &enums);
+        let methods = matches
+            .starts
+            .iter()
+            .filter_map(|it| Some((it.replaced?.into(), it.pair.map(Target::Message).into())));
+        replaced.extend(methods);
+
+        let is_own = |pair: &&OldNew<MessageId>| {
+            let is_own = files.zip(**pair).map(|(files, id)| files.is_own(files.pool()[id].file));
+            (is_own.old || is_own.new) && !pools.new.is_incomplete(pair.new)
+        };
+        let own = messages.iter().filter(is_own).map(|pair| pair.map(Target::Message));
+        let types = own.chain(enums).chain(imported_types(files, matches));
+        let edit = |pair| Edited::new(pools, pair, earlier.is_some());
+        let edited = types.filter_map(edit).filter(Edited::has_same_name).collect();
+        let only_message = matches.renamed.map(|it| it.pair.map(Target::Message).into());
+        let renamed =
+            renamed_types(pools, &replaced).into_iter().chain(only_message).filter_map(edit).collect();
+
+        let removed = removed_messages(files, matches);
+        Self { pools, has_root: false, messages, edited, renamed, replaced, removed }.with_memory(earlier)
+    }
+
+    /// Compares two root messages, whatever their names are, and the types that they reach.
+    pub fn of_roots(schemas: OldNew<&'p Schema>, earlier: Option<Earlier<'_>>) -> Self {
+        let (pools, roots) = (schemas.map(|it| &**it.pool()), schemas.map(Schema::root));
+        let mut types = reached_types(pools, roots.map(|root| vec![root]));
+        types.retain(|pair| pair.new != Target::Message(roots.new));
+        types.insert(0, roots.map(Target::Message));
+        let message = |target| if let Target::Message(id) = target { Some(id) } else { None };
+        let messages: Vec<_> = types.iter().filter_map(|pair| pair.map(message).both()).collect();
+
+        let replaced = replaced_by_fields(pools, &messages, &types);
+        let edit = |pair| Edited::new(pools, pair, earlier.is_some());
+        let renamed = renamed_types(pools, &replaced).into_iter().filter_map(edit).collect();
+        let edited = types.into_iter().filter_map(edit).collect();
+
+        let is_renamed = schemas.old.root_name() != schemas.new.root_name();
+        let removed = Vec::from_iter(is_renamed.then_some((roots.old, Some(ElementId::Message(roots.new)))));
+        Self { pools, has_root: true, messages, edited, renamed, replaced, removed }.with_memory(earlier)
+    }
+
+    fn with_memory(mut self, earlier: Option<Earlier<'_>>) -> Self {
+        if let Some(earlier) = earlier {
+            recall(self.edited.iter_mut().chain(&mut self.renamed), earlier);
+        }
+        self
+    }
+}
+
+/// The fields of paired messages whose types are not paired. `types` has at least the pairs of enums.
+fn replaced_by_fields(
+    pools: OldNew<&Pool>,
+    messages: &[OldNew<MessageId>],
+    types: &[OldNew<Target>],
+) -> Vec<(OldNew<ElementId>, OldNew<Target>)> {
+    let mut predecessors = vec![None; pools.new.messages.len()];
+    for pair in messages {
+        predecessors[pair.new.0 as usize] = Some(pair.old);
+    }
+    let enums: HashSet<_> = types.iter().collect();
+    let is_replaced = |types: &OldNew<Target>| match (types.old, types.new) {
+        (Target::Message(was), Target::Message(is)) => predecessors[is.0 as usize] != Some(was),
+        (Target::Enum(_), Target::Enum(_)) => !enums.contains(types),
+        _ => false,
+    };
+    let mut replaced = Vec::new();
+    for pair in messages {
+        let OldNew { old, new } = pools.zip(*pair).map(|(pool, id)| &pool[id]);
+        for (at, field) in new.fields.iter().enumerate().filter(|(_, field)| field.target != Target::Scalar) {
+            let Some(was) = old.position(field.number) else { continue };
+            let types =
+                OldNew { old: used_type(pools.old, &old.fields[was]), new: used_type(pools.new, field) };
+            if is_replaced(&types) {
+                let field = |(id, at)| ElementId::Field(id, to_u32(at), Aspect::Type);
+                replaced.push((pair.zip(OldNew { old: was, new: at }).map(field), types));
+            }
+        }
+    }
+    replaced
+}
+
+/// The message or enum that a field uses. For a map, that of its values.
+fn used_type(pool: &Pool, field: &Field) -> Target {
+    match field.target {
+        Target::Message(entry) if field.map => {
+            pool[entry].field(2).map_or(Target::Scalar, |value| value.target)
+        }
+        target => target,
+    }
+}
+
+/// The replaced types that no longer exist, with replacements that did not exist before. Each type is in one pair at most.
+fn renamed_types(
+    pools: OldNew<&Pool>,
+    replaced: &[(OldNew<ElementId>, OldNew<Target>)],
+) -> Vec<OldNew<Target>> {
+    if replaced.is_empty() {
+        return Vec::new();
+    }
+    let mut taken: OldNew<HashSet<&str>> = pools.map(|pool| {
+        pool.messages.iter().map(|it| &*it.name).chain(pool.enums.iter().map(|it| &*it.name)).collect()
+    });
+    let is_renamed = |types: &OldNew<Target>| {
+        let names = pools.zip(*types).map(|(pool, it)| pool.target_name(it)).both();
+        names.is_some_and(|names| taken.new.insert(names.old) && taken.old.insert(names.new))
+    };
+    replaced.iter().map(|(_, types)| *types).filter(is_renamed).collect()
+}
+
+/// The types that the files use from other files of the project.
+fn imported_types(files: OldNew<&FileSet>, matches: &Matches) -> Vec<OldNew<Target>> {
+    let is_imported = |files: &FileSet, id: FileId| {
+        let file = &files.pool()[id];
+        !files.is_own(id)
+            && !file.is_broken
+            && &*file.package != "google.protobuf"
+            && files.path(id).is_some_and(|path| !is_test_or_third_party(path, &file.package))
+    };
+    let pools = files.map(|files| &**files.pool());
+    if !(0..).map(FileId).take(pools.old.files.len()).any(|id| is_imported(files.old, id)) {
+        return Vec::new();
+    }
+    let starts = [0, 1].map(|side| matches.starts.iter().map(|start| start.pair[side]).collect());
+    let mut types = reached_types(pools, starts.into());
+    types.retain(|types| {
+        let Some(OldNew { old, new }) = pools.zip(*types).map(|(pool, it)| file_of(pool, it)).both() else {
+            return false;
+        };
+        // Other files may have unrelated copies.
+        pools.old[old].name == pools.new[new].name
+            && is_imported(files.old, old)
+            && is_imported(files.new, new)
+    });
+    types
+}
+
+fn file_of(pool: &Pool, target: Target) -> Option<FileId> {
+    match target {
+        Target::Scalar => None,
+        Target::Message(id) => Some(pool[id].file),
+        Target::Enum(id) => Some(pool[id].file),
+    }
+}
+
+/// The messages and enums that some messages reach in both versions, paired by their full names.
+fn reached_types(pools: OldNew<&Pool>, starts: OldNew<Vec<MessageId>>) -> Vec<OldNew<Target>> {
+    let OldNew { old, new } = pools.zip(starts).map(|(pool, starts)| reached(pool, starts));
+    let key = |pool, target| (Pool::target_name(pool, target), matches!(target, Target::Enum(_)));
+    let by_name: HashMap<_, Target> = old.into_iter().map(|it| (key(pools.old, it), it)).collect();
+    new.into_iter().filter_map(|new| Some(OldNew { old: *by_name.get(&key(pools.new, new))?, new })).collect()
+}
+
+/// The types that some messages reach, including themselves, but without the entries of maps.
+fn reached(pool: &Pool, starts: Vec<MessageId>) -> Vec<Target> {
+    let mut seen = HashSet::from_iter([Target::Scalar]);
+    let mut found: Vec<Target> =
+        starts.into_iter().map(Target::Message).filter(|it| seen.insert(*it)).collect();
+    let mut next = 0;
+    while let Some(current) = found.get(next).copied() {
+        next += 1;
+        if let Target::Message(id) = current {
+            found.extend(
+                pool[id].fields.iter().map(|field| used_type(pool, field)).filter(|it| seen.insert(*it)),
+            );
+        }
+    }
+    found
+}

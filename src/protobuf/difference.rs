@@ -1,0 +1,181 @@
+//! Turns what walks and diffs find into differences, with what it takes to describe them later.
+
+use std::sync::Arc;
+
+use super::change::{Change, Context, Describe, Site};
+use super::compare::Violation;
+use super::example::Evidence;
+use super::rules::{
+    DiffRule, Facts, Hit, MAX_VALUE, comparison_limit_exceeded, type_changed, unsupported_feature,
+};
+use super::schema::{ElementId, Pool, Target, simple_name};
+use crate::model::{self, Description, Difference, Direction, Edit, OldNew, Side};
+use crate::wording::cut_utf16;
+
+/// How much of a path the broker prints, in UTF-16 units.
+const MAX_PATH: usize = 768;
+
+/// Where a difference is, and how to show it.
+pub struct Cause {
+    /// The declarations.
+    pub at: Site,
+    /// Puts it into words.
+    pub describe: Describe,
+    /// What an example needs.
+    pub evidence: Option<Evidence>,
+}
+
+/// The difference of a rule about an edit.
+pub fn of_hit(rule: &'static DiffRule, Hit { element, edit, at, describe }: Hit) -> (Difference, Cause) {
+    let difference = Difference::new(&rule.rule, element);
+    (
+        Difference { edit: edit.unwrap_or(difference.edit), ..difference },
+        Cause { at, describe, evidence: None },
+    )
+}
+
+/// The difference of a rule about reading.
+pub fn of_violation(
+    violation: &Violation,
+    direction: Direction,
+    pools: OldNew<&Arc<Pool>>,
+) -> (Difference, Cause) {
+    let messages = violation.messages.map(|pair| direction.old_new(pair));
+    let around = messages.map_or_else(OldNew::default, |pair| pair.map(|id| Some(ElementId::Message(id))));
+    let at = direction.old_new(violation.declarations).zip(around).map(|(own, around)| own.or(around));
+    let change = Change { pools: pools.map(|pool| &**pool), at };
+    let (difference, cause) = match &violation.facts {
+        Facts::Change { writer, reader } => {
+            let own = changed(violation, change, direction.old_new([writer, reader]));
+            match violation.replaced {
+                Some(users) => replaced(own, Change { at: direction.old_new(users).map(Some), ..change }),
+                None => own,
+            }
+        }
+        Facts::Unsupported { detail, .. } => {
+            let detail = detail.clone();
+            // The path starts with the message in the version that uses the construct.
+            let renamed = messages.and_then(|it| {
+                let member = violation.path.strip_prefix(&*pools.old[it.old].name)?;
+                (member.is_empty() || member.starts_with('.'))
+                    .then(|| format!("{}{member}", pools.new[it.new].name))
+            });
+            let element = renamed.unwrap_or_else(|| violation.path.clone());
+            undecided(violation, element, at, move |element| unsupported_feature::describe(element, &detail))
+        }
+        Facts::Limit { .. } => {
+            undecided(violation, violation.path.clone(), at, comparison_limit_exceeded::describe)
+        }
+    };
+    let (impact, facts) = (violation.impact, facts(violation, direction));
+    let evidence = Evidence::new(violation, direction.writer_reader(pools));
+    (Difference { direction: Some(direction), impact, facts, ..difference }, Cause { evidence, ..cause })
+}
+
+/// Two declarations that differ. `values` are in the broker's words.
+fn changed(violation: &Violation, found: Change<'_>, values: OldNew<&String>) -> (Difference, Cause) {
+    let rule = violation.rule;
+    let change = Change { at: (rule.cause)(&found).map_or(found.at, |cause| cause.map(Some)), ..found };
+    let values = (rule.values)(&change).unwrap_or_else(|| values.map(String::clone));
+    let difference = Difference::new(&rule.rule, change.element());
+    let edit = (rule.edit)(&change).unwrap_or(difference.edit);
+    let difference = Difference { edit, values: Some(values.clone()), ..difference };
+    let describe: Describe = Box::new(move |change, context| {
+        (rule.describe)(change, values.as_ref().map(String::as_str), context)
+    });
+    (difference, Cause { at: change.at, describe, evidence: None })
+}
+
+/// A difference between two types that are not versions of each other. The edit is that of the field or method that uses them.
+fn replaced((difference, inner): (Difference, Cause), users: Change<'_>) -> (Difference, Cause) {
+    let element = users.at.new.map_or_else(String::new, |user| users.pools.new.full_name(user));
+    let types = used_types(&users);
+    let values = Some(types.clone());
+    let describe: Describe =
+        Box::new(move |users, context| describe_replaced(users, &types, &inner, context));
+    (
+        Difference { element, edit: Edit::Type, values, ..difference },
+        Cause { at: users.at, describe, evidence: None },
+    )
+}
+
+/// The types of two fields, or those of two methods that differ. Simple names are enough if they differ.
+fn used_types(users: &Change<'_>) -> OldNew<String> {
+    let names = users.pools.zip(users.at).map(|(pool, user)| match user {
+        Some(ElementId::Method(id, at)) => {
+            let method = &pool[id].methods[at as usize];
+            vec![&*pool[method.request].name, &*pool[method.response].name]
+        }
+        _ => user
+            .and_then(|it| pool.target_name(pool.field(it).map_or(Target::Scalar, |it| it.target)))
+            .into_iter()
+            .collect(),
+    });
+    let changed: Vec<_> = names.old.iter().zip(&names.new).filter(|(was, is)| was != is).collect();
+    match changed[..] {
+        [(was, is)] if simple_name(was) == simple_name(is) => {
+            OldNew { old: *was, new: *is }.map(str::to_owned)
+        }
+        [(was, is)] => OldNew { old: *was, new: *is }.map(|name| simple_name(name).to_owned()),
+        _ => names.map(|names| {
+            names.iter().map(|name| format!("({})", simple_name(name))).collect::<Vec<_>>().join(" returns ")
+        }),
+    }
+}
+
+fn describe_replaced(
+    users: &Change<'_>,
+    types: &OldNew<String>,
+    inner: &Cause,
+    context: &mut Context<'_, '_>,
+) -> Description {
+    let OldNew { old, new } = types;
+    let message = format!("{} changed from `{old}` to `{new}`", users.subject());
+    let is_unknown = users
+        .pools
+        .zip(inner.at)
+        .map(|(pool, at)| matches!(at, Some(ElementId::Message(id)) if pool.is_incomplete(id)));
+    if is_unknown.old || is_unknown.new {
+        return Description::new(message, type_changed::UNKNOWN_TYPE_HELP)
+            .consequence("one of the types cannot be found, so its values may be lost");
+    }
+    let help = match users.at.new {
+        Some(ElementId::Method(..)) => format!("keep `{old}`, and add a new method that uses `{new}`"),
+        _ => users.add_field_instead("_v2", context),
+    };
+    let difference = (inner.describe)(&Change { at: inner.at, ..*users }, context).message;
+    Description { difference: Some(difference), ..Description::new(message, help) }
+}
+
+/// Something that cannot be compared.
+fn undecided(
+    violation: &Violation,
+    element: String,
+    at: Site,
+    describe: impl Fn(&str) -> Description + Send + Sync + 'static,
+) -> (Difference, Cause) {
+    let difference = Difference::new(&violation.rule.rule, element.clone());
+    (difference, Cause { at, describe: Box::new(move |_, _| describe(&element)), evidence: None })
+}
+
+/// The values in the broker's line (contract, section 3).
+fn facts(violation: &Violation, direction: Direction) -> model::Facts {
+    let path = Some(cut_utf16(&violation.path, MAX_PATH));
+    let place = model::Facts { path, field: violation.field, ..model::Facts::default() };
+    match violation.facts.clone() {
+        Facts::Change { writer, reader } => {
+            model::Facts { writer: Some(writer), reader: Some(reader), ..place }
+        }
+        Facts::Unsupported { side, detail } => {
+            let [writer, reader] = direction.writer_reader(model::Facts::SCHEMAS);
+            let schema = Some(if side == Side::Writer { writer } else { reader });
+            model::Facts {
+                schema,
+                side: Some(side),
+                detail: Some(cut_utf16(&detail.to_string(), MAX_VALUE)),
+                ..place
+            }
+        }
+        Facts::Limit { work, limit } => model::Facts { work: Some(work), limit: Some(limit), ..place },
+    }
+}

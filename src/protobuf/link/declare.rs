@@ -1,0 +1,463 @@
+//! The declarations of one file: everything that does not depend on other files. `linker.rs` resolves the names of types
+//! later.
+//!
+//! Accepts what the reference runtime accepts, which is more than `protoc` does (contract, section 7).
+
+use std::borrow::Cow;
+use std::sync::Arc;
+
+use foldhash::HashMap;
+
+use ecow::EcoString;
+
+use super::fields::{FieldType, FileFacts};
+use crate::protobuf::descriptor::features::{self, Features, PROTO2};
+use crate::protobuf::descriptor::{
+    EnumDescriptor, FieldDescriptor, FileDescriptor, MessageDescriptor, ServiceDescriptor,
+};
+use crate::protobuf::schema::element::index;
+use crate::protobuf::schema::{
+    Enum, EnumId, EnumValue, Field, File, FileId, Import, ImportKind, LinkError, Message, MessageId, Method,
+    Oneof, Reserved, Service, Target, Unsupported, is_word, to_u32,
+};
+
+/// What one file declares. The ids of its messages count from the start of the file.
+#[derive(Debug, Default)]
+pub struct Declarations {
+    pub(super) file: File,
+    #[expect(clippy::vec_box, reason = "they are moved to the pool")]
+    pub(super) messages: Vec<Box<Message>>,
+    pub(super) enums: Vec<Enum>,
+    pub(super) services: Vec<Service>,
+    pub(super) extensions: Vec<Extension>,
+    /// Extension fields whose types are resolved, with the extended message and the path of the field.
+    pub(super) resolved_extensions: Vec<(MessageId, Field, Vec<i32>)>,
+    /// The entry of each map field whose type is resolved, with the index of the field in its message.
+    pub(super) map_fields: Vec<(MessageId, u32)>,
+    /// The messages that can be extended.
+    pub(super) extension_ranges: HashMap<MessageId, ExtensionRanges>,
+    /// The types of fields that have to be resolved, with the index of the field in its message.
+    pub(super) field_types: Vec<(MessageId, u32, FieldType)>,
+    /// The names of the request and response of each method.
+    pub(super) method_types: Vec<[Box<str>; 2]>,
+    /// Messages and enums that other files cannot use.
+    pub(super) local: Vec<Target>,
+    pub(super) errors: Vec<LinkError>,
+    facts: FileFacts,
+    /// Whether the parser has already checked the names of members.
+    is_source: bool,
+    /// The element that is being read, as `google.protobuf.SourceCodeInfo` identifies it.
+    path: Vec<i32>,
+}
+
+/// The package or message that contains a declaration.
+struct Scope {
+    name: Arc<str>,
+    message: Option<MessageId>,
+    features: Features,
+}
+
+/// Which extension fields a message can have.
+#[derive(Debug)]
+pub(super) struct ExtensionRanges {
+    /// The starts and ends, sorted separately, which is how the reference runtime searches them.
+    pub(super) starts: Vec<i32>,
+    pub(super) ends: Vec<i32>,
+    /// Extension fields are encoded unlike other fields.
+    pub(super) is_message_set: bool,
+}
+
+/// An extension field.
+#[derive(Debug)]
+pub(super) struct Extension {
+    pub(super) path: Vec<i32>,
+    /// The full name of the package or message that declares it.
+    pub(super) scope: Arc<str>,
+    pub(super) extendee: Box<str>,
+    pub(super) field: Field,
+    pub(super) field_type: Option<FieldType>,
+}
+
+impl Declarations {
+    /// Collects what a file declares. Errors are kept and reported by [`link`](super::link).
+    pub fn of(file: &FileDescriptor<'_>) -> Self {
+        Self::new(file, file.name.as_ref().into(), false)
+    }
+
+    /// Like [`Self::of`], for a file from the parser.
+    pub fn of_source(file: &FileDescriptor<'_>, name: &Arc<str>) -> Self {
+        Self::new(file, Arc::clone(name), true)
+    }
+
+    fn new(file: &FileDescriptor<'_>, name: Arc<str>, is_source: bool) -> Self {
+        let edition = features::edition_of(file);
+        let mut features = Features::defaults(edition);
+        features.java_utf8_validation = edition == PROTO2 && file.java_string_check_utf8 == Some(true);
+        let raw = file.features.as_bytes();
+        let error = features::refused_edition(file).map(|edition| {
+            let message = format!("the reference runtime cannot build its edition, {edition}");
+            Arc::new(LinkError { file: file.name.as_ref().into(), path: Vec::new(), message, help: None })
+        });
+        let imports = imports(file);
+        let facts = FileFacts { edition, has_imports: !imports.is_empty() };
+        let mut declarations = Self {
+            file: File {
+                name,
+                package: file.package.as_ref().into(),
+                dialect: features::dialect(file).into(),
+                imports,
+                language: features::unsupported_language(file),
+                features: features::unsupported(raw),
+                error,
+                ..File::default()
+            },
+            messages: Vec::with_capacity(count(&file.messages, |_| 1)),
+            enums: Vec::with_capacity(file.enums.len() + count(&file.messages, |it| it.enums.len())),
+            services: Vec::with_capacity(file.services.len()),
+            field_types: Vec::with_capacity(count(&file.messages, |it| {
+                it.fields.iter().filter(|field| field.type_name.is_some()).count()
+            })),
+            facts,
+            is_source,
+            ..Self::default()
+        };
+        declarations.add_file(file, features.merge(raw));
+        declarations.file.has_extensions = !declarations.extensions.is_empty();
+        Self { path: Vec::new(), ..declarations }
+    }
+
+    /// The import path.
+    pub fn name(&self) -> &str {
+        &self.file.name
+    }
+
+    /// The package.
+    pub fn package(&self) -> &str {
+        &self.file.package
+    }
+
+    /// The imports in source order, with those for options last.
+    pub fn imports_mut(&mut self) -> &mut [Import] {
+        &mut self.file.imports
+    }
+
+    /// The names of types that fields, methods and extensions use, each with the name of the scope around it.
+    pub(super) fn used_types(&self) -> impl Iterator<Item = (&str, &str)> {
+        let fields = self.field_types.iter().map(|(id, _, field_type)| {
+            (field_type.name.as_deref().unwrap_or_default(), &*self.messages[id.0 as usize].name)
+        });
+        let scopes = self.services.iter().flat_map(|it| it.methods.iter().map(|_| &*it.name));
+        let methods = self.method_types.iter().zip(scopes);
+        let methods = methods.flat_map(|(types, scope)| types.iter().map(move |name| (&**name, scope)));
+        let extensions = self.extensions.iter().flat_map(|it| {
+            let field_type = it.field_type.iter().filter_map(|field_type| field_type.name.as_deref());
+            field_type.chain([&*it.extendee]).map(|name| (name, &*it.scope))
+        });
+        fields.chain(methods).chain(extensions)
+    }
+
+    /// Describes the first construct that the contract does not cover, and where it is.
+    pub fn first_unsupported(&self) -> Option<String> {
+        let file = &self.file;
+        if let Some(language) = &file.language {
+            return Some(format!("{}: syntax or edition: {language}", file.name));
+        }
+        if let Some(found) = &file.features {
+            return Some(format!("{}: file options: {found}", file.name));
+        }
+        let in_messages = self.messages.iter().find_map(|message| {
+            let fields = message.fields.iter().map(|field| (&field.name, field.features()));
+            let oneofs = message.oneofs.iter().map(|oneof| (&oneof.name, oneof.features.as_deref()));
+            first_unsupported_in(&message.name, message.features.as_deref(), fields.chain(oneofs))
+        });
+        let found = in_messages.or_else(|| {
+            self.enums.iter().find_map(|found| {
+                let values = found.values.iter().map(|value| (&value.name, value.features.as_deref()));
+                first_unsupported_in(&found.name, found.features.as_deref(), values)
+            })
+        });
+        found.map(|found| format!("{}: {found}", file.name))
+    }
+
+    fn add_file(&mut self, file: &FileDescriptor<'_>, features: Features) {
+        let imports = i32::try_from(file.dependencies.len()).unwrap_or(i32::MAX);
+        if file.public_dependencies.iter().any(|at| !(0..imports).contains(at)) {
+            self.error(&[10], "a public import does not exist".to_owned());
+        }
+        let scope = Scope { name: Arc::clone(&self.file.package), message: None, features };
+        self.add_each(4, &file.messages, &scope, Self::add_message);
+        self.add_each(5, &file.enums, &scope, Self::add_enum);
+        self.add_each(6, &file.services, &scope, Self::add_service);
+        for (at, extension) in (0..).zip(&file.extensions) {
+            self.check_name(&[7, at, 1], &extension.name);
+        }
+        self.add_each(7, &file.extensions, &scope, Self::add_extension);
+    }
+
+    fn add_message(&mut self, message: &MessageDescriptor<'_>, scope: &Scope) {
+        self.check_name(&[1], &message.name);
+        let name = full_name(&scope.name, &message.name);
+        let id = MessageId(to_u32(self.messages.len()));
+        self.local.extend(message.is_local.then_some(Target::Message(id)));
+        let raw = message.features.as_bytes();
+        let inner = Scope { name: Arc::clone(&name), message: Some(id), features: scope.features.merge(raw) };
+        let fields = self.fields(message, id, &inner);
+        let oneofs = self.oneofs(message, &fields);
+        let mut extensions: Box<[_]> =
+            message.extensions.iter().map(|it| (it.name.as_ref().into(), it.number)).collect();
+        extensions.sort();
+        if !message.extension_ranges.is_empty() {
+            let (mut starts, mut ends): (Vec<_>, Vec<_>) = message.extension_ranges.iter().copied().unzip();
+            starts.sort_unstable();
+            ends.sort_unstable();
+            let is_message_set = message.message_set_wire_format;
+            self.extension_ranges.insert(id, ExtensionRanges { starts, ends, is_message_set });
+        }
+        self.messages.push(Box::new(Message {
+            name,
+            file: FileId(0),
+            parent: scope.message,
+            index: self.index(),
+            fields,
+            oneofs,
+            extensible: !message.extension_ranges.is_empty() || message.message_set_wire_format,
+            message_set: message.message_set_wire_format,
+            map_entry: message.map_entry,
+            map_field: 0,
+            features: features::unsupported(raw),
+            extensions,
+            // The ends of these ranges are not reserved.
+            reserved: Reserved::new(
+                message.reserved_ranges.iter().map(|(first, end)| (*first, end.saturating_sub(1))),
+                &message.reserved_names,
+            ),
+        }));
+        let members = (0..).zip(&message.fields).map(|(at, it)| ([2, at], &*it.name));
+        let members = members.chain((0..).zip(&message.extensions).map(|(at, it)| ([6, at], &*it.name)));
+        let types = message.messages.iter().map(|it| &*it.name);
+        self.check_members(members, types.chain(message.enums.iter().map(|it| &*it.name)), &inner.name);
+        self.add_each(3, &message.messages, &inner, Self::add_message);
+        self.add_each(4, &message.enums, &inner, Self::add_enum);
+        self.add_each(6, &message.extensions, &inner, Self::add_extension);
+    }
+
+    /// The fields of a message by ascending number.
+    fn fields(&mut self, message: &MessageDescriptor<'_>, id: MessageId, scope: &Scope) -> Vec<Field> {
+        let mut fields = Vec::with_capacity(message.fields.len());
+        for (at, field) in (0..).zip(&message.fields) {
+            match self.facts.field(field, at, message, scope.features) {
+                Ok(field) => fields.push(field),
+                Err((part, why)) => {
+                    self.error(&[2, index(at), part], format!("field `{}.{}` {why}", scope.name, field.name));
+                }
+            }
+        }
+        fields.sort_by_key(|(field, _)| field.number);
+        if let Some([(first, _), (second, _)]) =
+            fields.windows(2).find(|pair| pair[0].0.number == pair[1].0.number)
+        {
+            let text =
+                format!("`{}` and `{}` both have field number {}", first.name, second.name, first.number);
+            self.error(&[2, index(second.index), 3], text);
+        }
+        let fields = (0..).zip(fields).map(|(place, (field, field_type))| {
+            self.field_types.extend(field_type.map(|field_type| (id, place, field_type)));
+            field
+        });
+        fields.collect()
+    }
+
+    fn oneofs(&mut self, message: &MessageDescriptor<'_>, fields: &[Field]) -> Box<[Oneof]> {
+        let oneofs = message.oneofs.iter().map(|oneof| Oneof {
+            name: oneof.name.as_ref().into(),
+            members: Vec::new(),
+            synthetic: false,
+            features: features::unsupported(oneof.features.as_bytes()),
+        });
+        let mut oneofs: Box<[Oneof]> = oneofs.collect();
+        for (at, field) in (0..).zip(fields) {
+            if let Some(oneof) = field.oneof {
+                let oneof = &mut oneofs[oneof as usize];
+                oneof.members.push(at);
+                let is_optional = message.fields[field.index as usize].proto3_optional;
+                oneof.synthetic = is_optional && oneof.members.len() == 1;
+            }
+        }
+        if let Some(pair) = oneofs.windows(2).find(|pair| pair[0].synthetic && !pair[1].synthetic) {
+            let text = format!("oneof `{}` comes after the synthetic oneof `{}`", pair[1].name, pair[0].name);
+            self.error(&[8], text);
+        }
+        oneofs
+    }
+
+    fn add_enum(&mut self, enumeration: &EnumDescriptor<'_>, scope: &Scope) {
+        self.check_name(&[1], &enumeration.name);
+        let name = full_name(&scope.name, &enumeration.name);
+        if enumeration.values.is_empty() {
+            self.error(&[1], format!("enum `{name}` has no values"));
+        }
+        let members = (0..).zip(&enumeration.values).map(|(at, it)| ([2, at], &*it.name));
+        self.check_members(members, std::iter::empty(), &name);
+        let values = enumeration.values.iter().map(|value| EnumValue {
+            name: value.name.as_ref().into(),
+            number: value.number,
+            features: features::unsupported(value.features.as_bytes()),
+        });
+        let values: Vec<EnumValue> = values.collect();
+        let mut by_name: Box<[u32]> = (0..).take(values.len()).collect();
+        by_name.sort_by_key(|at| &*values[*at as usize].name);
+        let id = EnumId(to_u32(self.enums.len()));
+        self.local.extend(enumeration.is_local.then_some(Target::Enum(id)));
+        let raw = enumeration.features.as_bytes();
+        self.enums.push(Enum {
+            name,
+            file: FileId(0),
+            parent: scope.message,
+            index: self.index(),
+            values,
+            closed: scope.features.merge(raw).closed,
+            reserved: Reserved::new(enumeration.reserved_ranges.iter().copied(), &enumeration.reserved_names),
+            features: features::unsupported(raw),
+            by_name,
+        });
+    }
+
+    fn add_service(&mut self, service: &ServiceDescriptor<'_>, scope: &Scope) {
+        self.check_name(&[1], &service.name);
+        let name = full_name(&scope.name, &service.name);
+        let members = (0..).zip(&service.methods).map(|(at, it)| ([2, at], &*it.name));
+        self.check_members(members, std::iter::empty(), &name);
+        let types = service.methods.iter().map(|it| [it.input.as_ref().into(), it.output.as_ref().into()]);
+        self.method_types.extend(types);
+        let methods = service.methods.iter().map(|method| Method {
+            name: method.name.as_ref().into(),
+            // Both are set when their names are resolved.
+            request: MessageId(0),
+            response: MessageId(0),
+            streams: method.streams,
+        });
+        let methods = methods.collect();
+        self.services.push(Service { name, file: FileId(0), index: self.index(), methods });
+    }
+
+    fn add_extension(&mut self, extension: &FieldDescriptor<'_>, scope: &Scope) {
+        let name = &extension.name;
+        let Some(extendee) = &extension.extendee else {
+            return self.error(&[2], format!("extension `{name}` does not say which message it extends"));
+        };
+        let field = FieldDescriptor { extendee: None, ..extension.clone() };
+        match self.facts.field(&field, 0, &MessageDescriptor::default(), scope.features) {
+            Ok((field, field_type)) => self.extensions.push(Extension {
+                path: self.path.clone(),
+                scope: Arc::clone(&scope.name),
+                extendee: extendee.as_ref().as_ref().into(),
+                field,
+                field_type,
+            }),
+            Err((part, why)) => self.error(&[part], format!("extension `{name}` {why}")),
+        }
+    }
+
+    /// Reads the elements in the field `list` of the current element's descriptor.
+    fn add_each<T>(&mut self, list: i32, elements: &[T], scope: &Scope, add: fn(&mut Self, &T, &Scope)) {
+        for (at, element) in (0..).zip(elements) {
+            self.path.extend([list, at]);
+            add(self, element, scope);
+            self.path.truncate(self.path.len() - 2);
+        }
+    }
+
+    /// The index of the current element in its list.
+    fn index(&self) -> u32 {
+        self.path.last().map_or(0, |at| at.unsigned_abs())
+    }
+
+    /// Reports an error at a part of the current element.
+    fn error(&mut self, part: &[i32], message: String) {
+        let (file, path) = (self.file.name.clone(), [&self.path, part].concat());
+        self.errors.push(LinkError { file, path, message, help: None });
+    }
+
+    fn check_name(&mut self, part: &[i32], name: &str) {
+        let mut bytes = name.bytes();
+        let is_valid =
+            bytes.next().is_some_and(|byte| byte.is_ascii_alphabetic() || byte == b'_') && bytes.all(is_word);
+        if !is_valid {
+            self.error(part, format!("{name:?} is not a valid name: use letters, digits and underscores"));
+        }
+    }
+
+    /// Checks the names of fields, enum values or methods. They must differ from each other and from the names of the
+    /// types in the same scope.
+    fn check_members<'n>(
+        &mut self,
+        members: impl Iterator<Item = ([i32; 2], &'n str)>,
+        types: impl Iterator<Item = &'n str>,
+        scope: &str,
+    ) {
+        if self.is_source {
+            return;
+        }
+        let mut names = Vec::with_capacity(members.size_hint().0 + types.size_hint().0);
+        names.extend(types.map(|name| (name, [0; 2])));
+        for (path, name) in members {
+            self.check_name(&[path[0], path[1], 1], name);
+            names.push((name, path));
+        }
+        names.sort_unstable_by_key(|&(name, path)| (name.len(), name, path));
+        for pair in names.windows(2) {
+            let (name, path) = pair[1];
+            if name == pair[0].0 && path != [0; 2] {
+                self.error(&[path[0], path[1], 1], format!("`{name}` is already declared in `{scope}`"));
+            }
+        }
+    }
+}
+
+impl Import {
+    /// Sets the name of the file that the import means. Without a file, the import is missing.
+    pub fn resolve(&mut self, file: Option<Arc<str>>) {
+        match file {
+            // Sharing the name saves memory.
+            Some(name) if name == self.written => (self.path, self.written) = (Arc::clone(&name), name),
+            Some(name) => self.path = name,
+            None => self.is_missing = true,
+        }
+    }
+}
+
+/// Adds up a number over messages and their nested messages. Lists that grow by themselves would waste much memory.
+fn count(messages: &[MessageDescriptor<'_>], number: fn(&MessageDescriptor<'_>) -> usize) -> usize {
+    messages.iter().map(|message| number(message) + count(&message.messages, number)).sum()
+}
+
+/// What a file imports: first the files that are loaded, then those that are only for options.
+fn imports(file: &FileDescriptor<'_>) -> Vec<Import> {
+    let import = |path: &Cow<'_, str>, kind| {
+        let path: Arc<str> = path.as_ref().into();
+        Import { written: Arc::clone(&path), path, kind, is_missing: false }
+    };
+    let mut imports: Vec<Import> = file.dependencies.iter().map(|it| import(it, ImportKind::Plain)).collect();
+    let weak = file.weak_dependencies.iter().map(|at| (at, ImportKind::Weak));
+    for (at, kind) in weak.chain(file.public_dependencies.iter().map(|at| (at, ImportKind::Public))) {
+        if let Some(import) = usize::try_from(*at).ok().and_then(|at| imports.get_mut(at)) {
+            import.kind = kind;
+        }
+    }
+    imports.extend(file.option_dependencies.iter().map(|it| import(it, ImportKind::Option)));
+    imports
+}
+
+/// Describes the first feature that the contract does not cover, on a type or else on one of its members.
+fn first_unsupported_in<'a>(
+    name: &str,
+    features: Option<&Unsupported>,
+    mut members: impl Iterator<Item = (&'a EcoString, Option<&'a Unsupported>)>,
+) -> Option<String> {
+    let own = features.map(|found| format!("{name}: {found}"));
+    own.or_else(|| members.find_map(|(member, found)| Some(format!("{name}.{member}: {}", found?))))
+}
+
+pub(super) fn full_name(scope: &str, name: &str) -> Arc<str> {
+    if scope.is_empty() { name.into() } else { [scope, ".", name].concat().into() }
+}

@@ -1,0 +1,38 @@
+//! A field became repeated, or stopped being repeated. `CARDINALITY_CHANGED.md` explains it to users.
+
+use super::rule::{Facts, ReadRule};
+use crate::model::{Description, OldNew, rule};
+use crate::protobuf::change::{Change, Context};
+use crate::protobuf::schema::Field;
+use crate::protobuf::schema::element::Aspect;
+
+/// The rule.
+pub static RULE: ReadRule = ReadRule {
+    rule: rule!(CARDINALITY_CHANGED, Break, "a field became repeated, or stopped being repeated"),
+    check: Some(check),
+    aspect: Aspect::Label,
+    values,
+    describe,
+    ..ReadRule::DEFAULT
+};
+
+fn check(writer: &Field, reader: &Field) -> Option<Facts> {
+    (writer.repeated != reader.repeated).then(|| Facts::change(cardinality(writer), cardinality(reader)))
+}
+
+fn cardinality(field: &Field) -> &'static str {
+    if field.repeated { "repeated" } else { "singular" }
+}
+
+/// Adds the types if they differ, too. Otherwise, accepting one change would accept both.
+fn values(change: &Change<'_>) -> Option<OldNew<String>> {
+    let fields = change.fields().filter(|fields| fields.old.kind != fields.new.kind)?;
+    Some(fields.map(|field| format!("{} {}", cardinality(field), field.kind.name().to_lowercase())))
+}
+
+fn describe(change: &Change<'_>, values: OldNew<&str>, context: &mut Context<'_, '_>) -> Description {
+    let message = format!("{} changed from {} to {}", change.subject(), values.old, values.new);
+    let suffix =
+        if change.each_field().new.is_some_and(|field| field.repeated) { "_list" } else { "_single" };
+    Description::new(message, change.add_field_instead(suffix, context)).compare(values)
+}

@@ -1,0 +1,111 @@
+//! The value of a missing field changed. `DEFAULT_CHANGED.md` explains it to users.
+
+use super::rule::{Facts, ReadRule};
+use crate::model::{Description, Impact, OldNew, rule};
+use crate::protobuf::change::{Change, Context};
+use crate::protobuf::impact::Impacts;
+use crate::protobuf::schema::element::Aspect;
+use crate::protobuf::schema::{DefaultValue, ElementId, EnumId, Field, Pool, Target};
+use crate::wording::cut_utf16;
+
+/// The rule.
+pub static RULE: ReadRule = ReadRule {
+    rule: rule!(DEFAULT_CHANGED, Break, "the value of a missing field changed"),
+    check: Some(check),
+    aspect: Aspect::Default,
+    impact,
+    cause,
+    values,
+    describe,
+    ..ReadRule::DEFAULT
+};
+
+/// How much of a default the broker prints, in UTF-16 units.
+const MAX_DEFAULT: usize = 64;
+
+/// Both sides have a default, and the defaults differ.
+fn check(writer: &Field, reader: &Field) -> Option<Facts> {
+    let (written, read) = (writer.default_value()?, reader.default_value()?);
+    let value = |default: &DefaultValue| cut_utf16(&default.to_string(), MAX_DEFAULT);
+    (written != read).then(|| Facts::change(value(written), value(read)))
+}
+
+/// A required field is always written, but the reader may not know its enum value.
+fn impact(declarations: [Option<ElementId>; 2], impacts: &mut Impacts<'_>) -> Impact {
+    match impacts.fields(declarations) {
+        Some([writer, _]) if !writer.required => Impact::Misread,
+        _ => impacts.of_declarations(declarations),
+    }
+}
+
+/// A new first value is one edit of an enum, and not one of each field that uses it.
+fn cause(change: &Change<'_>) -> Option<OldNew<ElementId>> {
+    let enums =
+        change.pools.zip(change.fields()?).map(|(pool, field)| enum_with_default(pool, field)).both()?;
+    let names = change.pools.zip(enums).map(|(pool, id)| pool.simple_name(ElementId::Enum(id)));
+    (names.old == names.new).then(|| enums.map(ElementId::Enum))
+}
+
+/// The enum of a field whose default is the enum's first value.
+fn enum_with_default(pool: &Pool, field: &Field) -> Option<EnumId> {
+    let Target::Enum(id) = field.target else { return None };
+    (field.default_value()? == &DefaultValue::Enum(pool[id].values.first()?.number)).then_some(id)
+}
+
+/// Enum values by name, and text in quotes.
+fn values(change: &Change<'_>) -> Option<OldNew<String>> {
+    let quoted = change.each_field().map(|field| match field?.default_value()? {
+        DefaultValue::String(text) => Some(format!("{:?}", cut_utf16(text, MAX_DEFAULT))),
+        DefaultValue::Bytes(bytes) => {
+            Some(format!("\"{}\"", cut_utf16(&bytes.escape_ascii().to_string(), MAX_DEFAULT)))
+        }
+        _ => None,
+    });
+    quoted.both().or_else(|| {
+        let values = change.pools.zip(change.at).map(|(pool, at)| enum_default(pool, at?)).both()?;
+        let has_same_name = values.old.0 == values.new.0;
+        Some(
+            values.map(
+                |(name, number)| if has_same_name { format!("{name}={number}") } else { name.to_owned() },
+            ),
+        )
+    })
+}
+
+/// The name and number of the default of an enum, or of a field that uses one.
+fn enum_default(pool: &Pool, declaration: ElementId) -> Option<(&str, i32)> {
+    let value = if let ElementId::Enum(id) = declaration {
+        pool[id].values.first()?
+    } else {
+        let field = pool.field(declaration)?;
+        let (Target::Enum(id), Some(DefaultValue::Enum(number))) = (field.target, field.default_value())
+        else {
+            return None;
+        };
+        // In huge enums, only the first values are shown by name.
+        pool[id].values.iter().take(1_000).find(|value| value.number == *number)?
+    };
+    Some((&value.name, value.number))
+}
+
+fn describe(change: &Change<'_>, values: OldNew<&str>, context: &mut Context<'_, '_>) -> Description {
+    let (subject, OldNew { old, new }) = (change.subject(), values);
+    let (message, help, field) = if change.fields().is_some() {
+        let help = "keep the default, and have writers set the new value explicitly".to_owned();
+        (
+            format!("the default of {subject} changed from {old} to {new}"),
+            help,
+            format!("`{}`", change.name()),
+        )
+    } else {
+        let help = format!("keep `{old}` first, and have writers set `{new}` explicitly");
+        (
+            format!("the default of enum {subject} (its first value) changed from {old} to {new}"),
+            help,
+            "field".to_owned(),
+        )
+    };
+    Description::new(message, help).compare(values.map(|value| format!("default {value}"))).consequence(
+        format!("a missing {field} means {old} {} and {new} {}", context.places.old, context.places.new),
+    )
+}

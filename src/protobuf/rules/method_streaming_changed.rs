@@ -1,0 +1,36 @@
+//! The request or response of a method became a stream, or stopped being one. `METHOD_STREAMING_CHANGED.md` explains it to users.
+
+use super::rule::{Facts, ReadRule};
+use crate::model::{Description, OldNew, rule};
+use crate::protobuf::change::{Change, Context};
+use crate::protobuf::schema::Method;
+
+/// The rule.
+pub static RULE: ReadRule = ReadRule {
+    rule: rule!(
+        METHOD_STREAMING_CHANGED,
+        Break,
+        "the request or response of a method became a stream, or stopped being one"
+    ),
+    describe,
+    ..ReadRule::DEFAULT
+};
+
+/// Only one of the methods has a stream of requests, or of responses.
+pub fn check(existing: &Method, proposed: &Method) -> Option<Facts> {
+    let kind = |method: &Method| match method.streams {
+        [false, false] => "unary",
+        [true, false] => "client streaming",
+        [false, true] => "server streaming",
+        [true, true] => "bidirectional streaming",
+    };
+    (existing.streams != proposed.streams).then(|| Facts::change(kind(existing), kind(proposed)))
+}
+
+fn describe(change: &Change<'_>, values: OldNew<&str>, _: &mut Context<'_, '_>) -> Description {
+    let message = format!("method {} changed from {} to {}", change.subject(), values.old, values.new);
+    let help = format!("keep `{}`, and add a new method for {} calls", change.name(), values.new);
+    Description::new(message, help).compare(values).consequence(
+        "calls fail if one side streams zero or several messages, and the other expects exactly one",
+    )
+}

@@ -1,0 +1,54 @@
+//! The rules for Protobuf: one file and one page each.
+//!
+//! A rule decides what changed, and says it. `compare` and `diff` decide where to look, and the profile how much it matters. To add
+//! a rule, write its file and its page, and list it below. A [`ReadRule`] without a `check` also needs a call in `compare`.
+
+mod rule;
+
+pub use rule::{DiffRule, Facts, Hit, MAX_VALUE, ReadRule};
+
+/// Declares the module of each rule, and lists the rules.
+macro_rules! rules {
+    ($(#[$doc:meta])* $list:ident: $kind:ty = $($rule:ident,)*) => {
+        $(pub mod $rule;)*
+
+        $(#[$doc])*
+        pub static $list: &[&$kind] = &[$(&$rule::RULE),*];
+    };
+}
+
+rules! {
+    /// In the order in which a comparison applies them (contract, section 2). Of those with a `check`, the first match wins.
+    READ_RULES: ReadRule =
+    root_message_changed,
+    field_number_changed,
+    required_field_not_guaranteed,
+    oneof_conflict,
+    map_changed,
+    cardinality_changed,
+    type_changed,
+    default_changed,
+    utf8_validation_added,
+    enum_value_not_readable,
+    service_removed,
+    method_removed,
+    method_streaming_changed,
+    json_name_changed,
+    json_enum_value_renamed,
+    json_form_changed,
+    unsupported_feature,
+    comparison_limit_exceeded,
+}
+
+rules! {
+    /// Of several rules with the same level that describe one edit, the first is reported.
+    DIFF_RULES: DiffRule =
+    field_renamed,
+    enum_value_renamed,
+    package_renamed,
+    type_replaced,
+    message_removed,
+    not_reserved,
+    number_reused,
+    name_reused,
+}

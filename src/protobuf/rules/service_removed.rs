@@ -1,0 +1,27 @@
+//! A service was removed, or its full name changed. `SERVICE_REMOVED.md` explains it to users.
+
+use super::rule::ReadRule;
+use crate::model::{Description, OldNew, rule};
+use crate::protobuf::change::{Change, Context};
+use crate::protobuf::schema::ElementId;
+
+/// The rule.
+pub static RULE: ReadRule = ReadRule {
+    rule: rule!(SERVICE_REMOVED, Break, "a service was removed, or its full name changed"),
+    describe,
+    ..ReadRule::DEFAULT
+};
+
+fn describe(change: &Change<'_>, values: OldNew<&str>, _: &mut Context<'_, '_>) -> Description {
+    let subject = change.subject();
+    let description = if matches!(change.at.new, Some(ElementId::Service(_))) {
+        let help = format!("keep it alongside `{}` until no client calls it any more", values.new);
+        Description::new(format!("service {subject} was renamed to `{}`", values.new), help)
+            .compare(values.map(|name| format!("`{name}`")))
+    } else {
+        let help = "keep it, marked as deprecated, until no client calls it any more";
+        Description::new(format!("service {subject} was removed"), help)
+            .labels("", format!("without `{}` now", change.name()))
+    };
+    description.consequence("old clients get the error UNIMPLEMENTED")
+}

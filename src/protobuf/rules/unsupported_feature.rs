@@ -1,0 +1,31 @@
+//! The broker does not cover something that a schema uses. `UNSUPPORTED_FEATURE.md` explains it to users.
+
+use super::rule::ReadRule;
+use crate::model::{Description, Version, rule};
+use crate::protobuf::schema::Unsupported;
+
+/// The rule.
+pub static RULE: ReadRule = ReadRule {
+    rule: rule!(UNSUPPORTED_FEATURE, Undecided, "the broker does not cover something that a schema uses"),
+
+    ..ReadRule::DEFAULT
+};
+
+/// Says why an element cannot be compared.
+pub fn describe(element: &str, construct: &Unsupported) -> Description {
+    let help = match construct {
+        Unsupported::Language { .. } => "use proto2, proto3, or Edition 2023 or 2024",
+        Unsupported::Extensible => {
+            "remove the extension ranges, or compare with `--profile standard`, which covers them"
+        }
+        Unsupported::LegacyClosedEnum => "use an enum from a file with the same syntax",
+        _ => "remove the feature setting",
+    };
+    Description::new(format!("`{element}` cannot be compared: {construct}"), help)
+}
+
+/// Says why the broker cannot build a whole schema.
+pub fn describe_schema(version: &Version, why: &str) -> Description {
+    let help = "use proto2, proto3, or Edition 2023 or 2024, with the features that the broker knows";
+    Description::new(format!("`{}` cannot be compared: {why}", version.name()), help)
+}

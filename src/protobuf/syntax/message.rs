@@ -1,0 +1,338 @@
+//! Messages, enums and services.
+//!
+//! `list` is always the number of the descriptor field that the declaration is added to. It is part of the declaration's
+//! path.
+
+use std::borrow::Cow;
+use std::collections::HashSet;
+
+use super::field::{MAX_NUMBER, Parent};
+use super::lexer::TokenKind;
+use super::options::Options;
+use super::parser::{Parser, index, lossy};
+use crate::protobuf::descriptor::features::{EDITION_2023, PROTO3};
+use crate::protobuf::descriptor::{
+    EnumDescriptor, EnumValueDescriptor, FieldDescriptor, FileDescriptor, MessageDescriptor,
+    MethodDescriptor, OneofDescriptor, ServiceDescriptor,
+};
+
+/// How deep messages may nest in `protoc`.
+const MAX_DEPTH: u32 = 31;
+
+impl<'a> Parser<'a> {
+    /// Reads `message Name { … }`.
+    pub(super) fn message(&mut self, messages: &mut Vec<MessageDescriptor<'a>>, list: i32) -> Option<()> {
+        let (name, start) = self.begin("a message name", list, messages.len())?;
+        let is_local = std::mem::take(&mut self.is_local);
+        let mut message = MessageDescriptor { name, is_local, ..MessageDescriptor::default() };
+        let done = if self.skips_messages {
+            self.skip_block();
+            Some(())
+        } else {
+            self.message_body(&mut message)
+        };
+        self.end(start);
+        messages.push(message);
+        done
+    }
+
+    /// Reads `{ … }` of a message or group.
+    pub(super) fn message_body(&mut self, message: &mut MessageDescriptor<'a>) -> Option<()> {
+        if self.depth >= MAX_DEPTH {
+            let help = "move the inner messages out";
+            return self.error(self.token.span, "messages are nested more than 31 levels deep", help);
+        }
+        self.depth += 1;
+        let mut options = Options::default();
+        let done = self.block(|parser| parser.message_statement(message, &mut options));
+        self.depth -= 1;
+        message.message_set_wire_format = options.flag == Some(true);
+        message.features = options.features;
+        message.fields.shrink_to_fit();
+        exclude_range_ends(message);
+        if self.edition == PROTO3 {
+            let declared = message.oneofs.len();
+            add_synthetic_oneofs(message);
+            self.declare(message.oneofs.len() - declared);
+        }
+        done
+    }
+
+    fn message_statement(
+        &mut self,
+        message: &mut MessageDescriptor<'a>,
+        options: &mut Options<'a>,
+    ) -> Option<()> {
+        self.visibility()?;
+        match self.word() {
+            b"message" => self.message(&mut message.messages, 3),
+            b"enum" => self.enumeration(&mut message.enums, 4),
+            b"extensions" => self.extensions(message),
+            b"reserved" => self.reserved(&mut message.reserved_ranges, &mut message.reserved_names, [9, 10]),
+            b"extend" => self.extend(&mut message.extensions, &mut message.messages, [6, 3]),
+            b"option" => {
+                self.next();
+                if self.allows_entries && self.depth > 1 && self.word() == b"map_entry" {
+                    let mut entry = Options::default();
+                    self.option(b"map_entry", &mut entry)?;
+                    message.map_entry = entry.flag == Some(true);
+                } else {
+                    self.option(b"message_set_wire_format", options)?;
+                }
+                self.semicolon()
+            }
+            b"oneof" => self.oneof(message),
+            _ if self.take(b';') => Some(()),
+            _ => self.message_field(message, Parent::Message, None),
+        }
+    }
+
+    fn message_field(
+        &mut self,
+        message: &mut MessageDescriptor<'a>,
+        parent: Parent,
+        oneof_index: Option<i32>,
+    ) -> Option<()> {
+        self.enter(2, message.fields.len());
+        let field = self.field(parent, &mut message.messages, 3);
+        self.leave();
+        message.fields.push(FieldDescriptor { oneof_index, ..field? });
+        Some(())
+    }
+
+    fn oneof(&mut self, message: &mut MessageDescriptor<'a>) -> Option<()> {
+        let at = message.oneofs.len();
+        let (name, start) = self.begin("a oneof name", 8, at)?;
+        // The fields belong to the message.
+        self.leave();
+        let mut options = Options::default();
+        let done = self.block(|parser| match parser.word() {
+            b"option" => parser.option_statement(b"", &mut options),
+            _ => parser.message_field(message, Parent::Oneof, Some(index(at))),
+        });
+        self.mark(&[8, index(at)], start.to(self.last));
+        message.oneofs.push(OneofDescriptor { name, features: options.features });
+        done
+    }
+
+    /// Reads `extend Name { … }`. `lists` are the numbers of the lists for extensions and for the messages of groups.
+    pub(super) fn extend(
+        &mut self,
+        extensions: &mut Vec<FieldDescriptor<'a>>,
+        messages: &mut Vec<MessageDescriptor<'a>>,
+        lists: [i32; 2],
+    ) -> Option<()> {
+        self.next();
+        let (name, span) = self.message_name()?;
+        self.block(|parser| {
+            parser.enter(lists[0], extensions.len());
+            parser.mark(&[2], span);
+            let field = parser.field(Parent::Extend, messages, lists[1]);
+            parser.leave();
+            extensions.push(FieldDescriptor { extendee: Some(Box::new(name.clone())), ..field? });
+            Some(())
+        })
+    }
+
+    fn extensions(&mut self, message: &mut MessageDescriptor<'a>) -> Option<()> {
+        self.next();
+        self.list(|parser| parser.range(&mut message.extension_ranges, 5, 1))?;
+        self.option_list()?;
+        self.semicolon()
+    }
+
+    /// Reads `reserved 2, 4 to 6;` or `reserved "a", "b";`. `lists` are the numbers of the lists for ranges and names.
+    fn reserved(
+        &mut self,
+        ranges: &mut Vec<(i32, i32)>,
+        names: &mut Vec<Cow<'a, str>>,
+        lists: [i32; 2],
+    ) -> Option<()> {
+        self.next();
+        if matches!(self.token.kind, TokenKind::Text | TokenKind::Word) {
+            self.list(|parser| parser.reserved_name(names, lists[1]))?;
+        } else {
+            // Enum values may be negative, but field numbers may not.
+            let smallest = if lists[0] == 4 { i32::MIN } else { 1 };
+            self.list(|parser| parser.range(ranges, lists[0], smallest))?;
+        }
+        self.semicolon()
+    }
+
+    /// Reads `2`, `4 to 6` or `8 to max`. Ranges include their ends, and `max` is [`i32::MAX`].
+    fn range(&mut self, ranges: &mut Vec<(i32, i32)>, list: i32, smallest: i32) -> Option<()> {
+        let start = self.token.span;
+        let first = self.integer("a number or a range")?;
+        let mut last = first;
+        if self.word() == b"to" {
+            self.next();
+            if self.word() == b"max" {
+                self.next();
+                last = i32::MAX;
+            } else {
+                last = self.integer("a number or `max`")?;
+            }
+        }
+        let span = start.to(self.last);
+        if first < smallest {
+            self.report(span, "field numbers start at 1", "choose a larger number");
+        } else if last < first {
+            self.report(span, "the range ends before it starts", "write the smaller number first");
+        }
+        self.mark(&[list, index(ranges.len())], span);
+        ranges.push((first, last));
+        Some(())
+    }
+
+    /// Reads a reserved name: an identifier in editions, a string in proto2 and proto3.
+    fn reserved_name(&mut self, names: &mut Vec<Cow<'a, str>>, list: i32) -> Option<()> {
+        let are_identifiers = self.edition >= EDITION_2023;
+        let start = self.token.span;
+        let name = match self.token.kind {
+            TokenKind::Text if are_identifiers => {
+                return self.error(start, "expected a name without quotes", "remove the quotes");
+            }
+            TokenKind::Text => lossy(self.string("a string")?.0),
+            _ if are_identifiers => self.name("a name")?,
+            _ => return self.error(start, "expected a string", "put the name in quotes"),
+        };
+        self.mark(&[list, index(names.len())], start.to(self.last));
+        names.push(name);
+        Some(())
+    }
+
+    /// Reads `enum Name { … }`.
+    pub(super) fn enumeration(&mut self, enums: &mut Vec<EnumDescriptor<'a>>, list: i32) -> Option<()> {
+        let (name, start) = self.begin("an enum name", list, enums.len())?;
+        let is_local = std::mem::take(&mut self.is_local);
+        let mut declared = EnumDescriptor { name, is_local, ..EnumDescriptor::default() };
+        let mut options = Options::default();
+        let done = self.block(|parser| match parser.word() {
+            b"option" => parser.option_statement(b"allow_alias", &mut options),
+            b"reserved" => {
+                parser.reserved(&mut declared.reserved_ranges, &mut declared.reserved_names, [4, 5])
+            }
+            _ if parser.take(b';') => Some(()),
+            _ => parser.enum_value(&mut declared.values),
+        });
+        declared.allow_alias = options.flag == Some(true);
+        declared.features = options.features;
+        self.end(start);
+        enums.push(declared);
+        done
+    }
+
+    fn enum_value(&mut self, values: &mut Vec<EnumValueDescriptor<'a>>) -> Option<()> {
+        let start = self.token.span;
+        let name = self.name("a value name")?;
+        self.enter(2, values.len());
+        self.mark(&[1], self.last);
+        let mut value = EnumValueDescriptor { name, ..EnumValueDescriptor::default() };
+        let done = self.enum_value_rest(&mut value);
+        self.end(start);
+        done?;
+        values.push(value);
+        Some(())
+    }
+
+    /// Reads ` = 1 [option = …];`.
+    fn enum_value_rest(&mut self, value: &mut EnumValueDescriptor<'a>) -> Option<()> {
+        self.symbol(b'=', "`=` and a number")?;
+        let start = self.token.span;
+        value.number = self.integer("a number")?;
+        self.mark(&[2], start.to(self.last));
+        value.features = self.option_list()?;
+        self.semicolon()
+    }
+
+    /// Reads `service Name { … }`.
+    pub(super) fn service(&mut self, file: &mut FileDescriptor<'a>) -> Option<()> {
+        let (name, start) = self.begin("a service name", 6, file.services.len())?;
+        let mut service = ServiceDescriptor { name, methods: Vec::new() };
+        let done = self.block(|parser| match parser.word() {
+            b"option" => parser.option_statement(b"", &mut Options::default()),
+            b"rpc" => {
+                parser.enter(2, service.methods.len());
+                let method = parser.method();
+                parser.leave();
+                service.methods.push(method?);
+                Some(())
+            }
+            _ if parser.take(b';') => Some(()),
+            _ => parser.expected("`rpc` or `option`"),
+        });
+        self.end(start);
+        file.services.push(service);
+        done
+    }
+
+    /// Reads `rpc Name(Request) returns (Response);`.
+    fn method(&mut self) -> Option<MethodDescriptor<'a>> {
+        let start = self.token.span;
+        self.next();
+        let name = self.name("a method name")?;
+        self.mark(&[1], self.last);
+        let (input, sends_stream) = self.method_type(2)?;
+        if self.word() != b"returns" {
+            let help = "write `rpc Name(Request) returns (Response);`";
+            return self.error(self.token.span, "expected `returns`", help);
+        }
+        self.next();
+        let (output, receives_stream) = self.method_type(3)?;
+        if self.token.is(b'{') {
+            self.block(|parser| match parser.word() {
+                b"option" => parser.option_statement(b"", &mut Options::default()),
+                _ if parser.take(b';') => Some(()),
+                _ => parser.expected("`option`"),
+            })?;
+        } else {
+            self.semicolon()?;
+        }
+        self.mark(&[], start.to(self.last));
+        Some(MethodDescriptor { name, input, output, streams: [sends_stream, receives_stream] })
+    }
+
+    /// Reads `(Name)` or `(stream Name)`. Also returns whether this is a stream.
+    fn method_type(&mut self, part: i32) -> Option<(Cow<'a, str>, bool)> {
+        self.symbol(b'(', "`(`")?;
+        let is_stream = self.word() == b"stream";
+        if is_stream {
+            self.next();
+        }
+        let (name, span) = self.message_name()?;
+        self.mark(&[part], span);
+        self.symbol(b')', "`)`")?;
+        Some((name, is_stream))
+    }
+}
+
+/// Makes ranges exclude their ends, as in descriptors. This has to wait for the end of the message: `max` is larger in a
+/// MessageSet, and only then is it known whether this is one.
+fn exclude_range_ends(message: &mut MessageDescriptor<'_>) {
+    let max = if message.message_set_wire_format { i32::MAX } else { MAX_NUMBER + 1 };
+    for range in message.extension_ranges.iter_mut().chain(&mut message.reserved_ranges) {
+        range.1 = if range.1 == i32::MAX { max } else { range.1 + 1 };
+    }
+}
+
+/// Adds the oneofs that `protoc` generates for `optional` fields in proto3, after the declared ones.
+fn add_synthetic_oneofs(message: &mut MessageDescriptor<'_>) {
+    if !message.fields.iter().any(|field| field.proto3_optional) {
+        return;
+    }
+    let names = message.fields.iter().map(|field| &field.name);
+    let names = names.chain(message.oneofs.iter().map(|oneof| &oneof.name));
+    // Only these names can clash with a generated one.
+    let mut used: HashSet<Cow<'_, str>> =
+        names.filter(|name| name.starts_with(['_', 'X'])).cloned().collect();
+    for field in message.fields.iter_mut().filter(|field| field.proto3_optional) {
+        let underscore = if field.name.starts_with('_') { "" } else { "_" };
+        let mut name = [underscore, &field.name].concat();
+        while used.contains(&*name) {
+            name.insert(0, 'X');
+        }
+        used.insert(name.clone().into());
+        field.oneof_index = Some(index(message.oneofs.len()));
+        message.oneofs.push(OneofDescriptor { name: name.into(), ..OneofDescriptor::default() });
+    }
+}

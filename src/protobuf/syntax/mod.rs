@@ -1,0 +1,49 @@
+//! Reads `.proto` files in proto2, proto3 and all editions.
+//!
+//! [`parse`] turns one file into its descriptor and reports what is wrong with it. It never looks at other files: the
+//! names of types are resolved when the schema is linked. Everything that `protoc` accepts is accepted. Errors that do
+//! not affect how values are read are left to `protoc`.
+//!
+//! | file | contents |
+//! |---|---|
+//! | `lexer` | tokens, and the values of numbers and strings |
+//! | `parser` | the parser's state, and the parts that all statements share |
+//! | `file`, `message`, `field`, `options` | the statements |
+//! | `checks` | duplicate and reserved names and numbers, enums without a zero value |
+//! | `span`, `outline` | positions |
+//! | `bundled` | `google/protobuf/*.proto` |
+
+mod bundled;
+mod checks;
+mod field;
+mod file;
+mod lexer;
+mod message;
+mod options;
+mod outline;
+mod parser;
+mod span;
+
+pub use bundled::bundled;
+#[cfg(test)]
+pub use bundled::bundled_paths;
+pub use file::Parsed;
+#[cfg(any(test, fuzzing))]
+pub use file::spans;
+pub use outline::Outline;
+pub use span::{Diagnostic, Span};
+
+use parser::Parser;
+
+/// The version of `protoc` whose behavior this module follows.
+pub const PROTOC: &str = "36.2";
+
+/// Parses one file. `name` is its import path.
+pub fn parse<'a>(name: &'a str, text: &'a [u8]) -> Parsed<'a> {
+    Parser::new(text, None).file(name).0
+}
+
+/// Like [`parse`], for a text that a registry printed from a descriptor. It may spell out the entries of maps.
+pub fn parse_generated<'a>(name: &'a str, text: &'a [u8]) -> Parsed<'a> {
+    Parser { allows_entries: true, ..Parser::new(text, None) }.file(name).0
+}

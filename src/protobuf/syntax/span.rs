@@ -1,0 +1,92 @@
+//! Positions in a source.
+//!
+//! Descriptors do not contain them, because most are never needed. To report a line, [`super::Outline`] parses the
+//! source again.
+
+use foldhash::HashMap;
+
+use crate::protobuf::schema::element::hash_path;
+
+/// A range of bytes of a source.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Span {
+    /// The first byte.
+    pub start: u32,
+    /// The byte after the last.
+    pub end: u32,
+}
+
+impl Span {
+    /// From the start of this span to the end of another.
+    #[must_use]
+    pub fn to(self, end: Span) -> Span {
+        Span { start: self.start, end: end.end.max(self.start) }
+    }
+
+    /// The span as a range, for slicing.
+    pub fn range(self) -> std::ops::Range<usize> {
+        self.start as usize..self.end as usize
+    }
+}
+
+/// An error in a source.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Diagnostic {
+    /// Where the error is.
+    pub span: Span,
+    /// What is wrong.
+    pub message: String,
+    /// What to do about it.
+    pub help: Option<String>,
+}
+
+impl Diagnostic {
+    /// The help text may be empty.
+    pub(super) fn new(span: Span, message: impl Into<String>, help: &str) -> Self {
+        Self { span, message: message.into(), help: (!help.is_empty()).then(|| help.to_owned()) }
+    }
+}
+
+/// The spans of a source by the paths of `google.protobuf.SourceCodeInfo`: `[4, 0, 2, 1]` is the second field of the
+/// first message, and `[4, 0, 2, 1, 3]` its number.
+///
+/// These parts of an element have a span:
+///
+/// | element | parts |
+/// |---|---|
+/// | file | `2` package, `3, N` imports, `15, N` option imports, `12` syntax, `14` edition |
+/// | any | `1` name |
+/// | field | `2` extended message, `3` number, `4` label, `5` scalar type, `6` other type, `7` default |
+/// | enum value | `2` number |
+/// | method | `2` request, `3` response |
+///
+/// The message of a map field has the span of the field, and its key and value have the spans of their types.
+#[derive(Clone, Debug, Default)]
+pub struct Spans {
+    /// The spans by the hashes of their paths.
+    by_path: HashMap<u64, Span>,
+}
+
+impl Spans {
+    /// Adds the span of a path that is given in two parts. It replaces an earlier span: an element that could not be read
+    /// has the same path as the next one.
+    pub(super) fn insert(&mut self, element: &[i32], part: &[i32], span: Span) {
+        self.by_path.insert(hash_path(element.iter().chain(part).copied()), span);
+    }
+
+    /// The span of an element or a part of it.
+    pub fn get(&self, path: &[i32]) -> Option<Span> {
+        self.by_path.get(&hash_path(path.iter().copied())).copied()
+    }
+
+    /// The span of a path, or of the innermost element around it that has one.
+    pub fn nearest(&self, path: &[i32]) -> Option<Span> {
+        (1..=path.len()).rev().find_map(|length| self.get(&path[..length]))
+    }
+
+    /// All spans, in no particular order.
+    #[cfg(any(test, fuzzing))]
+    pub fn iter(&self) -> impl Iterator<Item = Span> {
+        self.by_path.values().copied()
+    }
+}

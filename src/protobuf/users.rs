@@ -1,0 +1,116 @@
+//! Finds the messages that use a changed declaration, and whether any of them is more than a test or third-party code.
+
+use foldhash::HashMap;
+
+use super::change::Site;
+use super::schema::{ElementId, File, MessageId, Pool, Target};
+use super::{FileSet, is_test_or_third_party};
+use crate::model::UsedBy;
+
+/// How many names of messages [`UsedBy`] contains.
+const FIRST_USERS: usize = 3;
+
+/// How many users of one declaration are counted.
+const MAX_USERS: usize = 10_000;
+
+/// How many uses are followed for all declarations together. Otherwise, cycles of messages would take quadratic time.
+const MAX_STEPS: usize = 10_000_000;
+
+/// Who uses which type in a set of files.
+pub struct Users<'p> {
+    pool: &'p Pool,
+    /// For each message or enum, the messages with a field of that type.
+    direct: HashMap<Target, Vec<MessageId>>,
+    /// For each message, whether it or a method that uses it is in a file that counts.
+    in_production: Vec<bool>,
+    /// Whether some own file is neither a test nor third-party code. Otherwise, those are what the user asks about.
+    has_production: bool,
+    /// For each message, the last search that found it.
+    seen: Vec<u32>,
+    searches: u32,
+    steps_left: usize,
+}
+
+/// The users of one declaration.
+pub struct Usage {
+    /// The messages.
+    pub used_by: UsedBy,
+    /// Whether it is, was and is only used in test or third-party files.
+    pub is_only_for_tests: bool,
+}
+
+impl<'p> Users<'p> {
+    /// Indexes the fields of all messages.
+    pub fn new(files: &'p FileSet) -> Self {
+        let pool = &**files.pool();
+        let counts: Vec<bool> = pool.files.iter().map(|file| !is_test(file)).collect();
+        let mut in_production: Vec<bool> =
+            pool.messages.iter().map(|it| counts[it.file.0 as usize]).collect();
+        let services = pool.services.iter().filter(|service| counts[service.file.0 as usize]);
+        for message in
+            services.flat_map(|it| &it.methods).flat_map(|method| [method.request, method.response])
+        {
+            in_production[message.0 as usize] = true;
+        }
+        let mut direct: HashMap<Target, Vec<MessageId>> = HashMap::default();
+        for id in pool.message_ids() {
+            for field in pool[id].fields.iter().filter(|field| field.target != Target::Scalar) {
+                let users = direct.entry(field.target).or_default();
+                users.extend((users.last() != Some(&id)).then_some(id));
+            }
+        }
+        let has_production = files.own().iter().any(|file| counts[file.0 as usize]);
+        let seen = vec![0; pool.messages.len()];
+        Self { pool, direct, in_production, has_production, seen, searches: 0, steps_left: MAX_STEPS }
+    }
+
+    /// The users of a changed declaration. `old` is the version that it changed from. `None` if its file is gone, or if too many
+    /// uses were followed.
+    pub fn of(&mut self, site: Site, old: &Pool) -> Option<Usage> {
+        let (pool, declaration) = (self.pool, site.new.filter(|_| self.steps_left > 0)?);
+        let (own, direct) = match declaration {
+            ElementId::Enum(id) | ElementId::EnumValue(id, _) => {
+                (None, self.direct.get(&Target::Enum(id)).cloned().unwrap_or_default())
+            }
+            ElementId::Message(id) | ElementId::Field(id, ..) | ElementId::Oneof(id, _) => {
+                let id = pool.without_extensions(id);
+                // Keys and values of maps belong to the message around them.
+                let own = pool[id].parent.filter(|_| pool[id].map_entry).unwrap_or(id);
+                (Some(own), vec![own])
+            }
+            _ => (None, Vec::new()),
+        };
+        let reaching = self.reaching(direct);
+        let is_in_production =
+            reaching.len() >= MAX_USERS || reaching.iter().any(|id| self.in_production[id.0 as usize]);
+        // The file may have been moved among the tests only now.
+        let is_in_test =
+            is_test(&pool[pool.file(declaration)]) && site.old.is_none_or(|was| is_test(&old[old.file(was)]));
+        let others = reaching.into_iter().filter(|id| Some(*id) != own && !pool[*id].map_entry);
+        let first = others.clone().take(FIRST_USERS).map(|id| pool[id].name.to_string()).collect();
+        Some(Usage {
+            used_by: UsedBy { count: others.count(), first },
+            is_only_for_tests: self.has_production && is_in_test && !is_in_production,
+        })
+    }
+
+    /// Some messages, and those that use them, directly or indirectly.
+    fn reaching(&mut self, mut found: Vec<MessageId>) -> Vec<MessageId> {
+        self.searches += 1;
+        let Self { direct, seen, searches, steps_left, .. } = self;
+        let mut is_new = |id: &MessageId| std::mem::replace(&mut seen[id.0 as usize], *searches) != *searches;
+        found.retain(&mut is_new);
+        let mut next = 0;
+        while let Some(id) = found.get(next).filter(|_| found.len() < MAX_USERS) {
+            let users = direct.get(&Target::Message(*id)).map_or(&[][..], Vec::as_slice);
+            *steps_left = steps_left.saturating_sub(users.len() + 1);
+            found.extend(users.iter().copied().filter(&mut is_new));
+            next += 1;
+        }
+        found
+    }
+}
+
+fn is_test(file: &File) -> bool {
+    is_test_or_third_party(&file.name, &file.package)
+}

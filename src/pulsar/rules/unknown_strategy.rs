@@ -1,0 +1,14 @@
+//! The broker's checker does not know the strategy. `UNKNOWN_STRATEGY.md` explains it to users.
+
+use crate::model::{Description, Rule, rule};
+
+/// The rule.
+pub static RULE: Rule = rule!(UNKNOWN_STRATEGY, Break, "the broker's checker does not know the strategy");
+
+/// Puts the refusal into words.
+pub fn describe() -> Description {
+    Description::new(
+        "UNDEFINED is not a strategy",
+        "use the strategy that the topic inherits from its namespace or the broker",
+    )
+}

@@ -1,0 +1,11 @@
+//! From `protoward.toml` and the options to subjects.
+//!
+//! The options, a `[[subject]]` and the top of the file are three layers of the same [`Settings`], in this order of precedence.
+
+mod layer;
+mod file;
+mod subjects;
+
+pub use file::{FILE_NAME, NEW_FILE, parse};
+pub use layer::{Settings, by_name};
+pub use subjects::Selection;

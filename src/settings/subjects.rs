@@ -1,0 +1,212 @@
+//! Finds the subjects that a command line asks for, and combines the layers of their settings.
+
+use std::path::Path;
+
+use foldhash::HashSet;
+
+use super::layer::{Settings, Text};
+use crate::check::{AcceptedBreak, Subject};
+use crate::model::{Broker, Operation, Outcome, Profile, Report, Verdict};
+use crate::source::{Inputs, Source};
+use crate::wording;
+
+/// The options and the settings file of a run.
+#[derive(Debug)]
+pub struct Selection {
+    /// The options that can also be in the file. Their `proposed` may name subjects.
+    pub options: Settings,
+    /// The top of the file.
+    pub file: Settings,
+    /// The other options: what all subjects have in common. If it has a broker, the options ask about one.
+    pub common: Subject,
+}
+
+impl Selection {
+    /// The subjects whose names or paths are on the command line, or all of them. Other arguments are schemas. A single `git:REF`
+    /// beside the names says at which revision the subjects are checked.
+    ///
+    /// # Errors
+    ///
+    /// If a name is unknown, or the settings contradict each other.
+    pub fn to_check(&self) -> Result<Vec<Subject>, String> {
+        let (revisions, names): (Vec<&Source>, Vec<_>) =
+            self.options.proposed.iter().partition(|it| it.bare_revision().is_some());
+        let are_names = !self.file.subject.is_empty()
+            && names.iter().all(|name| self.configured().any(|it| has_name(it, name)));
+        let (revision, arguments) = match revisions[..] {
+            [only] if are_names => (Some(only), names),
+            _ => (None, self.options.proposed.iter().collect()),
+        };
+        let mut chosen: Vec<&Settings> = self.configured().filter(|_| arguments.is_empty()).collect();
+        let mut schemas = Vec::new();
+        for argument in arguments {
+            let found = self.subjects_of(argument)?;
+            schemas.extend((found.is_empty() && !schemas.contains(argument)).then(|| argument.clone()));
+            chosen.extend(found);
+        }
+        let mut seen = HashSet::default();
+        chosen.retain(|subject| seen.insert(&subject.name));
+        let others = Settings { proposed: schemas, ..Settings::default() };
+        chosen.extend((chosen.is_empty() || !others.proposed.is_empty()).then_some(&others));
+        chosen.into_iter().map(|settings| self.subject(settings, revision)).collect()
+    }
+
+    /// The history on the command line, with the settings of the first subject that has this history.
+    ///
+    /// # Errors
+    ///
+    /// If the settings contradict each other.
+    pub fn to_audit(&self) -> Result<Subject, String> {
+        let history = &self.options.against;
+        let own = self.configured().find(|Settings { against, .. }| {
+            against.len() == history.len()
+                && against.iter().zip(history).all(|(one, other)| is_same(one, other))
+        });
+        self.subject(own.unwrap_or(&Settings::default()), None)
+    }
+
+    fn configured(&self) -> impl Iterator<Item = &Settings> {
+        self.file.subject.iter().map(toml::Spanned::get_ref)
+    }
+
+    /// The subject with a name, or else those that check a path.
+    fn subjects_of(&self, argument: &Source) -> Result<Vec<&Settings>, String> {
+        if let Some(subject) = self.configured().find(|subject| has_name(subject, argument)) {
+            return Ok(vec![subject]);
+        }
+        let has_against = !self.options.against.is_empty();
+        let whole = Source::Path(Path::new(".").join(&self.common.inputs.base));
+        let has_path = |subject: &&Settings| match &subject.proposed[..] {
+            // `--against` may need a path, which a subject for the whole repository lacks.
+            [] => !has_against && is_same(&whole, argument),
+            proposed => proposed.iter().any(|it| is_same(it, argument)),
+        };
+        let found: Vec<_> = self.configured().filter(has_path).collect();
+        match argument {
+            // With `--against`, the path may have been deleted.
+            Source::Path(path)
+                if found.is_empty() && !self.file.subject.is_empty() && !has_against && !path.exists() =>
+            {
+                let names = wording::list(self.configured().filter_map(|it| Some(&*it.name.as_ref()?.0)));
+                Err(format!("`{argument}` is neither a subject nor a file: the subjects are {names}"))
+            }
+            _ => Ok(found),
+        }
+    }
+
+    fn subject(&self, own: &Settings, revision: Option<&Source>) -> Result<Subject, String> {
+        let Self { options, file, common } = self;
+        let layers = [options, own, file];
+        let name = own.name.clone().map(|Text(name)| name);
+        let of_subject = name.as_ref().map_or(String::new(), |name| format!(" (subject `{name}`)"));
+        let (profile, broker) =
+            self.profile_and_broker(own).map_err(|error| format!("{error}{of_subject}"))?;
+        let proposed = match (revision, revision.and_then(Source::bare_revision)) {
+            (Some(whole), _) if own.proposed.is_empty() => vec![whole.clone()],
+            (_, Some(revision)) => own.proposed.iter().map(|source| source.at_revision(revision)).collect(),
+            _ => own.proposed.clone(),
+        };
+        let excluded = [options.exclude.as_ref(), own.exclude.as_ref().or(file.exclude.as_ref())];
+        let inputs = Inputs {
+            proposed,
+            against: if options.against.is_empty() { &own.against } else { &options.against }.clone(),
+            exclude: excluded.into_iter().flatten().flatten().cloned().collect(),
+            proto_paths: layers.iter().find_map(|it| it.proto_path.clone()).unwrap_or_default(),
+            ..common.inputs.clone()
+        };
+        let mut seen = HashSet::default();
+        let roots = if options.root.is_empty() { &own.root } else { &options.root };
+        Ok(Subject {
+            name,
+            inputs,
+            roots: roots.iter().filter(|root| seen.insert(*root)).cloned().collect(),
+            strategy: layers.iter().find_map(|it| it.strategy).unwrap_or_default(),
+            profile,
+            levels: layers.iter().rev().flat_map(|it| it.rules.iter().copied()).collect(),
+            denies_warnings: common.denies_warnings,
+            broker,
+            accepted: [&own.accepted[..], &file.accepted].concat(),
+        })
+    }
+
+    /// The broker needs the profile `pulsar`. The first layer that names a profile or asks the broker decides between them, except
+    /// that the options cannot silently change the profile of a subject.
+    fn profile_and_broker(&self, own: &Settings) -> Result<(Option<Profile>, Option<Broker>), &'static str> {
+        let Self { options, file, common } = self;
+        let layers = [options, own, file];
+        let asks = |layer: &Settings| layer.operation.is_some() || layer.checker.is_some();
+        let asks = [asks(options) || common.broker.is_some(), asks(own), asks(file)];
+        let named = [options.profile.or(own.profile.filter(|_| asks[0])), own.profile, file.profile];
+        let profile = match named.into_iter().zip(asks).find(|(profile, asks)| profile.is_some() || *asks) {
+            Some((None | Some(Profile::Pulsar), true)) => Some(Profile::Pulsar),
+            Some((_, true)) => {
+                return Err("`as`, `checker` and the format `broker` require the profile `pulsar`");
+            }
+            decisive => decisive.and_then(|(profile, _)| profile),
+        };
+        let broker = (profile == Some(Profile::Pulsar) && asks.contains(&true)).then(|| Broker {
+            operation: layers.iter().find_map(|it| it.operation),
+            checker: layers.iter().find_map(|it| it.checker).unwrap_or_default(),
+            no_auto_update: layers.iter().find_map(|it| it.auto_update) == Some(false),
+        });
+        if options.auto_update.is_some() && broker.and_then(|it| it.operation) != Some(Operation::Register) {
+            return Err("--no-auto-update requires `--as register`");
+        }
+        Ok((profile, broker))
+    }
+
+    /// Whether every subject in the file is checked, and nothing else.
+    pub fn is_everything(&self) -> bool {
+        self.options.proposed.is_empty()
+    }
+
+    /// A notice for each entry for one element that matches no finding. With other options than the file has, that is normal.
+    pub fn unused_entries(&self, report: &Report) -> Vec<String> {
+        let Settings { profile, strategy, operation, checker, against, root, proposed, .. } = &self.options;
+        let asks_otherwise =
+            profile.is_some() || strategy.is_some() || operation.is_some() || checker.is_some();
+        if asks_otherwise
+            || !against.is_empty()
+            || !root.is_empty()
+            || proposed.iter().any(|it| it.path().is_none())
+        {
+            return Vec::new();
+        }
+        let top = self.is_everything().then(|| (&self.file, report.outcomes.iter().collect()));
+        let own = self.configured().map(|subject| {
+            let is_its = |outcome: &&Outcome| outcome.name.as_ref() == subject.name.as_ref().map(|it| &it.0);
+            (subject, report.outcomes.iter().filter(is_its).collect::<Vec<_>>())
+        });
+        // An entry may be about something that could not be compared.
+        let is_complete =
+            |outcome: &&Outcome| outcome.verdict() != Verdict::Invalid && !outcome.comparisons.is_empty();
+        let checked =
+            own.chain(top).filter(|(_, outcomes)| !outcomes.is_empty() && outcomes.iter().all(is_complete));
+        let unused = checked.flat_map(|(settings, outcomes)| {
+            settings.accepted.iter().filter(move |it| it.is_unused(&outcomes))
+        });
+        unused.map(unused_notice).collect()
+    }
+}
+
+fn unused_notice(entry: &AcceptedBreak) -> String {
+    let position = entry.location.as_ref().map_or(String::new(), |at| format!("{}:{}: ", at.file, at.line));
+    let rule = entry.rule.map_or("break", |rule| rule.id);
+    format!(
+        "{position}the accepted {rule} at `{}` does not occur; correct the entry, or remove it once no version from before the change \
+         is compared: it could hide a later break",
+        entry.element
+    )
+}
+
+fn has_name(subject: &Settings, argument: &Source) -> bool {
+    subject
+        .name
+        .as_ref()
+        .is_some_and(|Text(name)| matches!(argument, Source::Path(path) if path.as_os_str() == &**name))
+}
+
+fn is_same(one: &Source, other: &Source) -> bool {
+    let real = |source: &Source| source.path()?.canonicalize().ok();
+    one == other || real(one).is_some_and(|path| real(other) == Some(path))
+}

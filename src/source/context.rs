@@ -1,0 +1,48 @@
+//! What all steps of loading share. Nothing in it is locked, so each thread has its own.
+
+use std::path::{Path, PathBuf};
+use std::rc::Rc;
+
+use super::avro_index::AvroIndex;
+use super::cache::{Cache, cached};
+use super::file_tree::FileTree;
+use super::git::{Repositories, Repository, Snapshot};
+use super::inputs::Inputs;
+use crate::model::{Origin, Result};
+
+/// The options, and what is already open or known.
+pub(super) struct Context<'a> {
+    pub(super) inputs: &'a Inputs,
+    pub(super) repositories: Repositories,
+    /// By their git directory, if they have one, and their top.
+    avro_indexes: Cache<(PathBuf, Origin), Rc<AvroIndex>>,
+}
+
+impl<'a> Context<'a> {
+    pub(super) fn new(inputs: &'a Inputs) -> Self {
+        Self { inputs, repositories: Repositories::new(&inputs.environment), avro_indexes: Cache::default() }
+    }
+
+    /// The Avro schemas that git knows in a snapshot, or else in the work tree.
+    pub(super) fn avro_in_repository(
+        &self,
+        repository: &Repository,
+        snapshot: Option<&Snapshot>,
+    ) -> Result<Rc<AvroIndex>> {
+        let top = repository.top.clone().filter(|_| snapshot.is_none()).unwrap_or_default();
+        let tree = FileTree(snapshot.cloned());
+        cached(&self.avro_indexes, &(repository.git_dir.clone(), tree.origin(&top)), || {
+            let files = repository.files(snapshot)?.paths().map(PathBuf::from).collect();
+            AvroIndex::new(tree, top, files, self.inputs.max_size).map(Rc::new)
+        })
+    }
+
+    /// The Avro schemas directly in a directory on disk.
+    pub(super) fn avro_in_directory(&self, directory: &Path) -> Result<Rc<AvroIndex>> {
+        cached(&self.avro_indexes, &(PathBuf::new(), directory.into()), || {
+            let files = FileTree::DISK.list(directory)?.into_iter().filter(|it| !it.is_dir);
+            let files = files.map(|it| it.name.into()).collect();
+            AvroIndex::new(FileTree::DISK, directory.to_owned(), files, self.inputs.max_size).map(Rc::new)
+        })
+    }
+}

@@ -1,0 +1,185 @@
+//! Reads the existing versions of a schema: files, directories of versions, and commits.
+//!
+//! `git:REF` without a path follows the proposed schema, which may have been moved, or may be new.
+
+use std::path::{Path, PathBuf};
+
+use super::argument::{GitPath, Revision, Source};
+use super::context::Context;
+use super::detect::InputType;
+use super::git::{Snapshot, Tracked};
+use super::input::{History, Input};
+use super::paths::is_avro;
+use super::reader::Reader;
+use super::{avro_changes, directory, disk, proposed};
+use crate::model::{ErrorKind, InputError, Result};
+use crate::protobuf::FileSet;
+use crate::wording;
+
+/// The schema that existing versions are compared with. An audit has none.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Proposed<'a> {
+    pub(super) source: Option<&'a Source>,
+    /// Its files, if all of them are compared. A single existing version may then lack those that no change affects.
+    pub(super) files: Option<&'a FileSet>,
+}
+
+/// Reads the versions of all sources, oldest first.
+pub(super) fn read(context: &Context<'_>, against: &[Source], proposed: Proposed<'_>) -> History {
+    let mut out = History::default();
+    for source in against {
+        let versions = read_source(context, source, proposed);
+        out.append(versions.unwrap_or_else(|error| Input::unreadable(source.origin(), error).into()));
+    }
+    out.notices.extend(directory::out_of_order(&out.versions));
+    let read = out.versions.iter().filter(|input| input.content.is_ok()).map(|input| &input.version);
+    out.log.extend(read.map(|it| {
+        let number = it.number.map_or_else(String::new, |number| format!(" (version {number})"));
+        format!("existing: {}{number}", it.origin.argument().trim_end_matches(':'))
+    }));
+    out
+}
+
+fn read_source(context: &Context<'_>, source: &Source, proposed: Proposed<'_>) -> Result<History> {
+    let on_disk = Reader::new(context, None);
+    match source {
+        Source::Path(path) if disk::is_dir(path)? => on_disk.history(path),
+        Source::Path(path) if disk::exists(path)? => Ok(on_disk.schema(path, false)),
+        Source::Path(path) => {
+            // Users often forget `git:` before a revision.
+            let help = InputType::of_name(path).is_none().then(|| "for a revision, write `git:REF`".into());
+            Err(InputError { help, ..InputError::new(ErrorKind::NotFound, &source.origin(), "no such file") })
+        }
+        Source::Tree(path) => Ok(on_disk.schema(path, true)),
+        Source::Stdin | Source::Text { .. } => Ok(proposed::read(context, source)),
+        Source::Git { revision, path, is_tree } => {
+            let follows = path.is_none();
+            let repositories = &context.repositories;
+            let new = match (path, proposed.source) {
+                (Some(path), source) => Tracked::at(path, source, repositories)?,
+                (None, Some(source)) => Tracked::find(source, repositories)?,
+                (None, None) => Tracked::at(&GitPath::FromTop(PathBuf::new()), None, repositories)?,
+            };
+            let mut out = History::default();
+            let snapshots = new.history(revision, &mut out.notices)?;
+            let commits = Commits { context, revision, new: &new, is_tree: *is_tree, follows, out };
+            if follows { commits.follow(&snapshots, proposed.files) } else { commits.read_path(&snapshots) }
+        }
+    }
+}
+
+/// Reads one version from each commit of a revision.
+struct Commits<'a> {
+    context: &'a Context<'a>,
+    revision: &'a Revision,
+    new: &'a Tracked,
+    is_tree: bool,
+    /// Whether the path is that of the proposed schema, and not one that the user named.
+    follows: bool,
+    out: History,
+}
+
+impl Commits<'_> {
+    /// Reads `git:REF:PATH`.
+    fn read_path(self, snapshots: &[Snapshot]) -> Result<History> {
+        let path = &self.new.path;
+        // As on disk, a directory contains one version per file.
+        if let ([only], false) = (snapshots, self.is_tree || self.revision.is_list())
+            && only.is_dir(path)?
+        {
+            return Reader::new(self.context, Some(only)).history(path);
+        }
+        self.read_each(snapshots, &vec![path.clone(); snapshots.len()], None)
+    }
+
+    /// Reads `git:REF`.
+    fn follow(mut self, snapshots: &[Snapshot], files: Option<&FileSet>) -> Result<History> {
+        let new = self.new;
+        let mut paths = new.old_paths(snapshots)?;
+        for (old, path) in snapshots.iter().zip(&mut paths) {
+            if is_avro(&new.path)
+                && !old.exists(&new.path)?
+                && let Some(found) = avro_changes::old_path(self.context, old, new)?
+            {
+                *path = found;
+            }
+        }
+        if let Some(latest) = snapshots.last() {
+            self.out.notices.extend(new.self_comparison(self.revision, latest)?);
+            self.out.notices.extend(new.moved_into(latest)?);
+        }
+        let files = files.filter(|_| matches!(&paths[..], [only] if *only == new.path));
+        self.read_each(snapshots, &paths, files)
+    }
+
+    /// Reads each snapshot at its path. Those that lack it are skipped.
+    fn read_each(
+        mut self,
+        snapshots: &[Snapshot],
+        paths: &[PathBuf],
+        files: Option<&FileSet>,
+    ) -> Result<History> {
+        self.out.may_be_first = snapshots.is_empty();
+        let (new, shown) = (self.new, self.new.path.display());
+        let mut lacking = Vec::new();
+        for (at, (snapshot, path)) in snapshots.iter().zip(paths).enumerate() {
+            let origin = snapshot.origin(path);
+            match snapshot.contains(path) {
+                Err(error) => self.out.versions.push(Input::unreadable(origin, error)),
+                Ok(false) => {
+                    self.out.skip(origin.argument(), "does not exist there");
+                    lacking.push(snapshot);
+                }
+                Ok(true) => {
+                    // Before a schema was added, it is normal that it does not exist. But a path in an argument may be outdated.
+                    lacking.retain(|_| !self.follows && matches!(self.revision, Revision::Tags { .. }));
+                    let moved = || format!("`{shown}` was moved: comparing with `{}`", origin.argument());
+                    self.out.notices.extend((*path != new.path).then(moved));
+                    let mut reader = Reader::new(self.context, Some(snapshot));
+                    reader.proposed = files.map(|files| (files, new.snapshot.as_ref()));
+                    self.add(reader.schema(path, self.is_tree), path, at + 1 == snapshots.len());
+                }
+            }
+        }
+        let Some(last) = lacking.last() else { return Ok(self.out) };
+        if !self.out.versions.is_empty() {
+            let names = wording::list(lacking.iter().map(|snapshot| &*snapshot.name));
+            self.out.notices.push(format!("not compared with {names}, where `{shown}` does not exist"));
+        } else if self.follows {
+            self.out.may_be_first = true;
+            let help =
+                format!("if it was moved, name its old path: `--against git:{}:OLD-PATH`", self.revision);
+            self.out.notices.push(format!("`{shown}` is new: it does not exist in {}; {help}", last.name));
+        } else {
+            return Err(last.missing(&new.path));
+        }
+        Ok(self.out)
+    }
+
+    /// Adds the version of one commit. Old commits cannot be corrected, so some of their errors must not fail the check.
+    fn add(&mut self, mut version: History, path: &Path, is_latest: bool) {
+        let [Input { version: only, content: Err(errors) }] = &version.versions[..] else {
+            return self.out.append(version);
+        };
+        let (name, error) = (only.origin.argument(), &errors[0]);
+        let is_broken_avro = self.follows && is_avro(path);
+        match error.kind {
+            ErrorKind::NoSchema if !self.out.versions.is_empty() => {
+                version.versions[0].clear();
+                self.out.append(version);
+            }
+            ErrorKind::NoSchema if self.follows => {
+                self.out.may_be_first = true;
+                let notice = format!("all schemas are new: there are none in `git:{}`", self.revision);
+                self.out.notices.extend(is_latest.then_some(notice));
+                self.out.skip(name, "has no schemas");
+            }
+            ErrorKind::InvalidSchema if is_broken_avro || !is_latest => {
+                self.out.may_be_first |= is_broken_avro;
+                let notice = format!("not compared with `{name}`, which has errors: {}", error.message);
+                self.out.notices.push(notice);
+            }
+            _ => self.out.append(version),
+        }
+    }
+}

@@ -1,0 +1,313 @@
+//! Reads `.proto` sources and everything that they import, and links them.
+//!
+//! Files are read and parsed in parallel. Only their declarations stay in memory, not their texts.
+
+use std::borrow::Cow;
+use std::cell::LazyCell;
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+use foldhash::{HashMap, HashSet};
+
+use super::resolver::{Place, Resolver};
+use crate::model::{ErrorKind, InputError, Lines, Origin, Result};
+use crate::protobuf::descriptor::decode::{MAX_DECLARED, TOO_MANY};
+use crate::protobuf::link::import_root;
+use crate::protobuf::link::{Declarations, link};
+use crate::protobuf::syntax::{self, Diagnostic, Span};
+use crate::protobuf::{BrokenFile, FileSet, MAX_ERRORS, SourceText};
+use crate::{parallel, wording};
+
+/// The maximum number of files in one input, including imports.
+const MAX_FILES: usize = 40_000;
+
+/// How many files are read and parsed before the limits are checked again.
+const BATCH: usize = 512;
+
+/// The sources that an input consists of, each with its name in the [`Pool`](crate::protobuf::schema::Pool).
+pub enum Own {
+    /// Files in a repository or on disk, and the names of those to skip unless another one imports them.
+    Files(Vec<(String, Place)>, HashSet<Arc<str>>),
+    /// One text that was already read, and those that a registry response has for its imports, all by name.
+    Text(String, Option<Place>, HashMap<String, SourceText>),
+}
+
+/// Reads sources and everything that they import.
+///
+/// Missing imports are no errors: if a type is missing, only its name is compared. Fails if none of the own files can be
+/// compared. The error then contains all errors of all files.
+pub fn load(own: Own, resolver: &Resolver<'_>, input: &Origin) -> Result<Arc<FileSet>, Vec<InputError>> {
+    let mut loader = Loader { input, resolver, found: Found::default() };
+    let queue = loader.queue(own)?;
+    let names: Vec<Arc<str>> = loader.found.taken.iter().cloned().collect();
+    loader.read(queue.into())?;
+    resolver.forget_files();
+    let files = loader.found.link(&names, input);
+    if !files.skipped.is_empty() || files.own().iter().any(|file| !files.pool()[*file].is_broken) {
+        return Ok(Arc::new(files));
+    }
+    if files.broken().is_empty() {
+        return Err(InputError::new(ErrorKind::NoSchema, input, "contains no `.proto` files").into());
+    }
+    Err(files.errors())
+}
+
+/// A file to read.
+struct Unread {
+    name: Arc<str>,
+    /// `None` if the file is built in.
+    text: Option<SourceText>,
+    place: Option<Place>,
+    /// The file with the first import statement for it, and the position of the statement.
+    from: Option<(Arc<str>, Span)>,
+}
+
+/// A file that was read and parsed.
+struct ParsedFile {
+    declarations: Declarations,
+    /// The positions of the imports.
+    imports: Vec<Span>,
+    errors: Vec<InputError>,
+    size: usize,
+    declared: usize,
+}
+
+struct Loader<'s, 'r> {
+    input: &'s Origin,
+    resolver: &'s Resolver<'r>,
+    found: Found,
+}
+
+/// The files that are known so far.
+#[derive(Default)]
+struct Found {
+    /// The texts of a registry response that were not imported yet.
+    given: HashMap<String, SourceText>,
+    /// The name of each file that was read or will be.
+    names: HashMap<Place, Arc<str>>,
+    /// All names, including those of files without a place.
+    taken: HashSet<Arc<str>>,
+    /// Own files that nothing has needed so far.
+    skipped: HashSet<Arc<str>>,
+    /// What the paths of own files have before their names.
+    prefix: Option<String>,
+    /// The total size of the files in bytes.
+    size: u64,
+    /// The total number of declarations.
+    declared: usize,
+    files: Vec<Declarations>,
+    texts: HashMap<Arc<str>, SourceText>,
+    /// Files with syntax errors.
+    errors: Vec<BrokenFile>,
+}
+
+impl Loader<'_, '_> {
+    /// Names the own files, and returns those that have to be read.
+    fn queue(&mut self, own: Own) -> Result<Vec<Unread>> {
+        let (files, skipped) = match own {
+            Own::Files(files, skipped) => (files, skipped),
+            Own::Text(name, place, texts) => {
+                self.found.given = texts;
+                let name = self.found.add_own(name.into(), place.as_ref());
+                return Ok(vec![Unread { text: self.found.given.remove(&*name), name, place, from: None }]);
+            }
+        };
+        let mut queue = Vec::with_capacity(files.len() - skipped.len());
+        self.found.reserve(files.len(), queue.capacity());
+        for (name, place) in files {
+            let name = skipped.get(&*name).cloned().unwrap_or_else(|| name.into());
+            let name = self.found.add_own(name, Some(&place));
+            if !skipped.contains(&name) {
+                let text = Some(self.resolver.text(&place)?);
+                queue.push(Unread { name, text, place: Some(place), from: None });
+            }
+        }
+        self.found.skipped = skipped;
+        Ok(queue)
+    }
+
+    /// Reads files and their imports. While one batch is parsed, the imports of the previous one are looked up.
+    fn read(&mut self, mut queue: VecDeque<Unread>) -> Result<()> {
+        let input = self.input;
+        let mut parsed = Vec::new();
+        while !queue.is_empty() || !parsed.is_empty() {
+            let batch: Vec<Unread> = queue.drain(..queue.len().min(BATCH)).collect();
+            let (next, imported) = parallel::join(
+                !batch.is_empty() && !parsed.is_empty(),
+                || parallel::map(batch, 8, |file| (parse(&file, input), file)),
+                || self.add_all(parsed),
+            );
+            imported?.into_iter().rev().for_each(|file| queue.push_front(file));
+            parsed = next;
+        }
+        Ok(())
+    }
+
+    /// Returns the imports that are not known yet.
+    fn add_all(&mut self, files: Vec<(Result<ParsedFile>, Unread)>) -> Result<Vec<Unread>> {
+        let mut new = Vec::new();
+        for (parsed, file) in files {
+            let parsed = parsed.map_err(|error| self.cannot_import(error, &file))?;
+            self.add(file, parsed, &mut new)?;
+        }
+        Ok(new)
+    }
+
+    fn add(&mut self, file: Unread, parsed: ParsedFile, new: &mut Vec<Unread>) -> Result<()> {
+        self.found.size += parsed.size as u64;
+        self.found.declared = self.found.declared.saturating_add(parsed.declared);
+        self.check_limits()?;
+        let Unread { name, text, place, .. } = file;
+        self.found.texts.extend(text.map(|text| (Arc::clone(&name), text)));
+        if !parsed.errors.is_empty() {
+            let mut errors = parsed.errors;
+            if self.found.errors.len() >= MAX_ERRORS {
+                errors.truncate(1);
+            }
+            self.found.errors.push(BrokenFile { name, errors });
+            return Ok(());
+        }
+
+        let root = place.as_ref().and_then(|place| import_root(&place.path, parsed.declarations.package()));
+        let mut declarations = parsed.declarations;
+        for (import, span) in declarations.imports_mut().iter_mut().zip(parsed.imports) {
+            import.resolve(self.import(&import.written, (place.as_ref(), root), (&name, span), new)?);
+        }
+        self.found.files.push(declarations);
+        Ok(())
+    }
+
+    fn check_limits(&self) -> Result<()> {
+        if self.found.taken.len() > MAX_FILES {
+            return Err(too_large(self.input, format!("has more than {MAX_FILES} files with its imports")));
+        }
+        if self.found.declared > MAX_DECLARED {
+            return Err(too_large(self.input, format!("its files declare {TOO_MANY}")));
+        }
+        self.resolver.context.inputs.max_size.check(self.found.size, self.input)
+    }
+
+    /// The name of the file that an import means, or `None` if there is none. A new file is added to `new`.
+    fn import(
+        &mut self,
+        import: &str,
+        (place, root): (Option<&Place>, Option<&str>),
+        (from, span): (&Arc<str>, Span),
+        new: &mut Vec<Unread>,
+    ) -> Result<Option<Arc<str>>> {
+        let found = &mut self.found;
+        if place.is_none() && found.taken.contains(import) {
+            return Ok(Some(import.into()));
+        }
+        let (name, text, place) = if let Some(text) = found.given.remove(import) {
+            (import.into(), Some(text), None)
+        } else if let Some(file) = self.resolver.find(import, place, root)? {
+            let name = match found.names.get(&file) {
+                Some(name) if found.skipped.remove(name) => Arc::clone(name),
+                Some(name) => return Ok(Some(Arc::clone(name))),
+                None => found.unused_name(import, &file),
+            };
+            (name, Some(self.resolver.text(&file)?), Some(file))
+        } else if syntax::bundled(import).is_none() {
+            return Ok(None);
+        } else if let Some(known) = found.taken.get(import) {
+            return Ok(Some(Arc::clone(known)));
+        } else {
+            (import.into(), None, None)
+        };
+        found.add_name(&name, place.as_ref());
+        new.push(Unread { name: Arc::clone(&name), text, place, from: Some((Arc::clone(from), span)) });
+        Ok(Some(name))
+    }
+
+    /// Reports an unreadable file at the import statement for it.
+    fn cannot_import(&self, error: InputError, file: &Unread) -> InputError {
+        let Some((from, span)) = &file.from else { return error };
+        let message = format!("cannot import `{}`: {}", wording::cut(&file.name), error.message);
+        let location = self.found.texts.get(from).map(|text| text.location(*span));
+        InputError { message, location, ..error }
+    }
+}
+
+impl Found {
+    /// Large inputs need less memory if their tables do not grow step by step.
+    fn reserve(&mut self, named: usize, read: usize) {
+        self.names.reserve(named);
+        self.taken.reserve(named);
+        self.files.reserve(read);
+        self.texts.reserve(read);
+    }
+
+    /// A name for an imported file. The same import may mean different files in different directories.
+    fn unused_name(&self, import: &str, file: &Place) -> Arc<str> {
+        let numbered = (2..).map(|number| format!("{import} ({number})").into());
+        let mut names = [import.into(), file.path.clone()].into_iter().chain(numbered);
+        names.find(|name| !self.taken.contains(name)).unwrap_or_default()
+    }
+
+    fn add_name(&mut self, name: &Arc<str>, place: Option<&Place>) {
+        self.taken.insert(Arc::clone(name));
+        self.names.extend(place.map(|place| (place.clone(), Arc::clone(name))));
+    }
+
+    fn add_own(&mut self, name: Arc<str>, place: Option<&Place>) -> Arc<str> {
+        self.prefix = self.prefix.take().or_else(|| Some(place?.path.strip_suffix(&*name)?.to_owned()));
+        self.add_name(&name, place);
+        name
+    }
+
+    /// Links all files. `own` are the names of those that the input consists of.
+    fn link(mut self, own: &[Arc<str>], input: &Origin) -> FileSet {
+        // Linking needs the most memory.
+        drop((self.names, self.taken));
+        let broken: HashSet<&str> = self.errors.iter().map(|it| &*it.name).collect();
+        for import in self.files.iter_mut().flat_map(Declarations::imports_mut) {
+            import.is_missing |= broken.contains(&*import.path);
+        }
+        let (pool, link_errors) = link(self.files, None);
+        let mut files = FileSet::new(pool, own);
+        files.texts = self.texts;
+        files.add_errors(self.errors, link_errors, input);
+        files.skipped = self.skipped;
+        files.prefix = self.prefix.unwrap_or_default();
+        files
+    }
+}
+
+/// Reads and parses one file.
+fn parse(file: &Unread, input: &Origin) -> Result<ParsedFile> {
+    let bytes = match &file.text {
+        Some(text) => text.read()?,
+        None => Cow::Borrowed(syntax::bundled(&file.name).unwrap_or_default().as_bytes()),
+    };
+    // Texts without a place come from a registry, perhaps through standard input.
+    let parse = if file.place.is_some() { syntax::parse } else { syntax::parse_generated };
+    let parsed = parse(&file.name, &bytes);
+    if parsed.declared > MAX_DECLARED {
+        return Err(too_large(input, format!("its files declare {TOO_MANY}")));
+    }
+    let origin = file.text.as_ref().map_or(input, |text| &text.origin);
+    let errors = syntax_errors(&parsed.errors, &bytes, origin, input);
+    let declarations = Declarations::of_source(&parsed.file, &file.name);
+    Ok(ParsedFile {
+        declarations,
+        imports: parsed.imports,
+        errors,
+        size: bytes.len(),
+        declared: parsed.declared,
+    })
+}
+
+fn syntax_errors(errors: &[Diagnostic], bytes: &[u8], file: &Origin, input: &Origin) -> Vec<InputError> {
+    let lines = LazyCell::new(|| Lines::new(bytes));
+    let error = |error: &Diagnostic| InputError {
+        help: error.help.as_deref().map(|help| wording::shorten(help.to_owned())),
+        location: Some(lines.locate(file, bytes, error.span.range())),
+        ..InputError::new(ErrorKind::InvalidSchema, input, &*error.message)
+    };
+    errors.iter().map(error).collect()
+}
+
+fn too_large(input: &Origin, message: String) -> InputError {
+    InputError::new(ErrorKind::TooLarge, input, message).help("check one directory at a time")
+}

@@ -1,0 +1,11 @@
+//! Finds and reads the other files that a schema needs. Users rarely have to say where these are.
+
+mod resolver;
+mod loader;
+mod unaffected;
+mod avro;
+
+pub(super) use avro::avro_imports;
+pub(super) use loader::{Own, load};
+pub(super) use resolver::{MANY_FILES, Place, Resolver, is_import_path};
+pub(super) use unaffected::files_to_skip;

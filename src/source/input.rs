@@ -1,0 +1,161 @@
+//! What reading a source yields: versions of a schema, each of which may be unreadable.
+
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use crate::model::{ErrorKind, InputError, Origin, Version};
+use crate::protobuf::FileSet;
+use crate::protobuf::schema::Pool;
+use crate::pulsar::StoredSchema;
+
+/// One version of a schema. Cheap to clone.
+#[derive(Clone, Debug)]
+pub struct Input {
+    /// Which version it is.
+    pub version: Arc<Version>,
+    /// The schema, or at least one error. An unreadable version keeps its place, so that an older one never becomes the latest.
+    pub content: Result<Content, Vec<InputError>>,
+}
+
+/// A schema that was read.
+#[derive(Clone, Debug)]
+pub enum Content {
+    /// Sources or descriptors. Some of the files may have errors.
+    Files(Arc<FileSet>),
+    /// Registry data or an Avro schema, which names its root.
+    Stored(StoredSchema),
+}
+
+impl Input {
+    /// A version without a number that cannot be read.
+    pub(super) fn unreadable(origin: Origin, error: InputError) -> Self {
+        Self { version: Arc::new(Version { origin, number: None }), content: Err(vec![error]) }
+    }
+
+    /// Makes it a schema whose files were deleted.
+    pub(super) fn clear(&mut self) {
+        self.content = Ok(Content::Files(Arc::default()));
+    }
+
+    /// The linked files, if it consists of sources or descriptors.
+    pub fn files(&self) -> Option<&Arc<FileSet>> {
+        match &self.content {
+            Ok(Content::Files(files)) => Some(files),
+            _ => None,
+        }
+    }
+
+    /// The schema, if it is registry data or an Avro schema.
+    pub fn stored(&self) -> Option<&StoredSchema> {
+        match &self.content {
+            Ok(Content::Stored(schema)) => Some(schema),
+            _ => None,
+        }
+    }
+
+    /// Why it cannot be read. Empty if it can, even if [`FileSet::errors`] is not.
+    pub fn errors(&self) -> &[InputError] {
+        self.content.as_ref().err().map_or(&[], Vec::as_slice)
+    }
+
+    /// The full names of possible root messages. Registry data has one; files have the top-level messages of all files that no
+    /// other file imports.
+    pub fn roots(&self) -> Vec<String> {
+        match self.files() {
+            Some(files) => files.roots().into_iter().map(|id| files.pool()[id].name.to_string()).collect(),
+            None => self.stored().and_then(StoredSchema::root_name).into_iter().collect(),
+        }
+    }
+
+    /// The Protobuf declarations. A pair of a key and a value may have two sets, and an Avro schema has none.
+    pub fn pools(&self) -> Vec<Arc<Pool>> {
+        let Some(schema) = self.stored() else {
+            return self.files().map(|files| Arc::clone(files.pool())).into_iter().collect();
+        };
+        let parts = schema.components().into_iter().flatten().chain([schema]);
+        parts.filter_map(|part| Some(Arc::clone(part.reconstruct().ok()?.pool()))).collect()
+    }
+
+    /// The schema of a topic with this root message. Registry data ignores `root`. Other inputs need it unless they have only
+    /// one top-level message.
+    ///
+    /// Fails if a source has errors, or if the root message cannot be chosen. The broker may accept errors in descriptors, so
+    /// those are left to [`StoredSchema::reconstruct`].
+    pub fn topic(&self, root: Option<&str>) -> Result<StoredSchema, Vec<InputError>> {
+        let files = match self.content.as_ref().map_err(Vec::clone)? {
+            Content::Stored(schema) => return Ok(schema.clone()),
+            Content::Files(files) => files,
+        };
+        let root = files.root(root, &self.version.origin)?;
+        if files.has_sources() && !files.broken().is_empty() {
+            return Err(files.errors());
+        }
+        Ok(StoredSchema::of_files(Arc::clone(&self.version), files, root))
+    }
+
+    /// All files on disk that were read or tried for it, including imports.
+    pub fn paths(&self) -> impl Iterator<Item = PathBuf> {
+        let sources = self.files().into_iter().flat_map(|files| files.origins());
+        let avro = self.stored().into_iter().flat_map(StoredSchema::avro_origins);
+        let tried = self.errors().iter().map(|it| it.location.as_ref().map_or(&it.input, |at| &at.file));
+        let all = sources.chain(avro).chain(tried).chain([&self.version.origin]);
+        all.filter(|origin| matches!(origin, Origin::Path(_))).map(|origin| origin.path().into())
+    }
+}
+
+/// The versions of one schema, and what was noticed while they were read.
+#[derive(Clone, Debug, Default)]
+pub struct History {
+    /// Oldest first. In a check, the last one is the proposed one.
+    pub versions: Vec<Input>,
+    /// Errors that belong to no version.
+    pub errors: Vec<InputError>,
+    /// Sentences about these versions.
+    pub notices: Vec<String>,
+    /// The existing commit and why it was chosen, unless the user named it: `71aa48a, where this branch left main`.
+    pub compared_with: Option<String>,
+    /// Whether it is expected that there is no existing version, as for a new file or the first commit.
+    pub may_be_first: bool,
+    pub(super) log: Vec<String>,
+    /// Whether a registry deleted all versions before these.
+    pub(super) restarts: bool,
+}
+
+impl History {
+    /// Records in the log why something is not a version.
+    pub(super) fn skip(&mut self, what: impl std::fmt::Display, why: &str) {
+        self.log.push(format!("skipped: {what}: {why}"));
+    }
+
+    /// Adds newer versions.
+    pub(super) fn append(&mut self, newer: Self) {
+        if newer.restarts {
+            for input in std::mem::take(&mut self.versions) {
+                self.skip(input.version.name(), "before the last deleted version");
+            }
+        }
+        self.versions.extend(newer.versions);
+        self.errors.extend(newer.errors);
+        self.notices.extend(newer.notices);
+        self.log.extend(newer.log);
+        self.restarts |= newer.restarts;
+        self.may_be_first |= newer.may_be_first;
+    }
+
+    /// The only version. A registry response can contain several, or none.
+    pub(super) fn into_only(self, origin: &Origin) -> Input {
+        let count = self.versions.len();
+        if let Ok([only]) = <[Input; 1]>::try_from(self.versions) {
+            return only;
+        }
+        let kind = if count == 0 { ErrorKind::NoSchema } else { ErrorKind::Usage };
+        let message = format!("expected one schema, found a registry response with {count}");
+        Input::unreadable(origin.clone(), InputError::new(kind, origin, message))
+    }
+}
+
+impl From<Input> for History {
+    fn from(only: Input) -> Self {
+        Self { versions: vec![only], ..Self::default() }
+    }
+}

@@ -1,0 +1,69 @@
+//! Reads a proposed schema.
+
+use std::path::Path;
+
+use super::argument::{Revision, Source};
+use super::context::Context;
+use super::disk;
+use super::git::{Repositories, Tracked};
+use super::input::{History, Input};
+use super::paths::is_proto;
+use super::reader::Reader;
+use crate::model::{Origin, Result};
+
+/// Reads a source in which a directory is one schema. Only a registry response has several versions.
+pub(super) fn read(context: &Context<'_>, source: &Source) -> History {
+    try_read(context, source).unwrap_or_else(|error| Input::unreadable(source.origin(), error).into())
+}
+
+fn try_read(context: &Context<'_>, source: &Source) -> Result<History> {
+    let on_disk = Reader::new(context, None);
+    Ok(match source {
+        Source::Stdin => on_disk.text(Origin::Stdin, disk::read_stdin(context.inputs.max_size)?),
+        Source::Text { bytes, .. } => on_disk.text(source.origin(), bytes.to_vec()),
+        Source::Path(path) | Source::Tree(path) if is_left_out(path, &context.repositories)? => {
+            read(context, &source.at_revision(&Revision::Index))
+        }
+        Source::Path(path) => on_disk.schema(path, false),
+        Source::Tree(path) => on_disk.schema(path, true),
+        Source::Git { is_tree, .. } => {
+            let found = Tracked::find(source, &context.repositories)?;
+            match &found.snapshot {
+                Some(snapshot) if !snapshot.contains(&found.path)? => {
+                    Input::unreadable(snapshot.origin(&found.path), snapshot.missing(&found.path)).into()
+                }
+                _ => Reader::new(context, found.snapshot.as_ref()).schema(&found.path, *is_tree),
+            }
+        }
+    })
+}
+
+/// Whether a file or directory is missing only because a sparse checkout leaves it out.
+fn is_left_out(path: &Path, repositories: &Repositories) -> Result<bool> {
+    let found = if disk::exists(path)? { None } else { repositories.around(path)? };
+    let Some((repository, path)) = found else { return Ok(false) };
+    Ok(repository.left_out()?.iter().any(|file| Path::new(file).starts_with(&path)))
+}
+
+/// A notice if a schema imports a file that will not be in the next commit.
+pub(super) fn untracked_import(input: &Input, repositories: &Repositories) -> Result<Option<String>> {
+    let Some(files) = input.files() else { return Ok(None) };
+    let imports = files.pool().files.iter().flat_map(|file| &file.imports);
+    let missing: Vec<&str> = imports.filter(|import| import.is_missing).map(|import| &*import.path).collect();
+    // The index can only lack the file. On disk, it is found.
+    let is_staged = input.version.origin.is_in_git();
+    let found = if is_staged && missing.is_empty() { None } else { repositories.around(Path::new("."))? };
+    let Some((repository, _)) = found else { return Ok(None) };
+    let is_imported = |file: &Path, shown: &Path| {
+        if is_staged {
+            missing.iter().any(|import| file.ends_with(import))
+        } else {
+            files.origins().any(|origin| Path::new(origin.path()) == shown)
+        }
+    };
+    let untracked = repository.untracked()?;
+    let mut sources = untracked.paths().map(Path::new).filter(|file| is_proto(file));
+    let shown = sources.find_map(|file| repository.shown(file).filter(|shown| is_imported(file, shown)));
+    Ok(shown
+        .map(|it| format!("`{0}` is imported, but git does not track it: run `git add {0}`", it.display())))
+}

@@ -1,0 +1,95 @@
+//! `audit` agrees with `check`.
+
+use std::collections::BTreeSet;
+
+use clap::ValueEnum;
+
+use super::edits::edited;
+use super::file::{ROOT, random_file, schema_of};
+use super::{Random, repeat};
+use crate::engine::encode::encode_set;
+use crate::model::Matrix;
+use crate::{Finding, Level, Profile, Source, Strategy, Subject, Verdict, audit, check};
+
+/// Two to four valid versions, with random settings.
+fn random_history(random: &mut Random) -> Subject {
+    let mut files = vec![random_file(random)];
+    let count = 2 + random.below(3);
+    while files.len() < count {
+        let next = edited(&files[files.len() - 1], random.below(3), random);
+        files.extend(schema_of(&next).is_some().then_some(next));
+    }
+    let mut subject = Subject {
+        strategy: *random.pick(&Matrix::strategies().collect::<Vec<_>>()),
+        profile: Some(*random.pick(Profile::value_variants())),
+        roots: (random.below(2) == 0).then(|| ROOT.to_owned()).into_iter().collect(),
+        ..Subject::default()
+    };
+    let source = |(at, file)| Source::text(format!("v{at}"), encode_set([file]));
+    subject.inputs.against = files.iter().enumerate().map(source).collect();
+    subject
+}
+
+/// The check of one version against others, with the settings of a history.
+fn step(history: &Subject, against: std::ops::Range<usize>, proposed: usize) -> Subject {
+    let versions = &history.inputs.against;
+    let Subject { inputs, .. } = Subject::new(versions[proposed].clone(), versions[against].to_vec());
+    Subject { inputs, ..history.clone() }
+}
+
+#[test]
+fn an_audit_finds_what_the_checks_of_its_versions_find() {
+    let mut verdicts = BTreeSet::new();
+    repeat(300, |random| {
+        let history = Subject { denies_warnings: random.below(4) == 0, ..random_history(random) };
+        let audited = audit(&history);
+        let checked: Vec<_> =
+            (1..history.inputs.against.len()).map(|at| check(&step(&history, 0..at, at))).collect();
+        assert_eq!(Some(audited.verdict()), checked.iter().map(crate::Report::verdict).max());
+        verdicts.insert(audited.verdict());
+
+        let key = |it: &Finding| (it.rule.id, it.element.clone(), it.level);
+        for (at, report) in (1..).zip(&checked) {
+            let is_of_version =
+                |it: &&Finding| it.newest().proposed.as_ref().is_some_and(|it| it.name() == format!("v{at}"));
+            let ours: BTreeSet<_> = audited.findings().filter(is_of_version).map(key).collect();
+            let theirs: BTreeSet<_> = report.findings().map(key).collect();
+            if at == 1 || !history.strategy.is_transitive() {
+                assert_eq!(ours, theirs, "v{at}");
+                continue;
+            }
+            // A check repeats the breaks of earlier versions, and an audit does not.
+            let elements = |it: &Finding| (it.level == Level::Error).then(|| it.element.clone());
+            let (all, own): (BTreeSet<_>, BTreeSet<_>) = (
+                audited.findings().filter_map(elements).collect(),
+                report.findings().filter_map(elements).collect(),
+            );
+            assert!(own.is_subset(&all), "v{at}: {own:?}, but {all:?}");
+            assert!(
+                ours.iter().all(|it| it.2 != Level::Error || own.contains(&it.1)),
+                "v{at}: {ours:?}, but {own:?}"
+            );
+        }
+    });
+    assert!(verdicts.len() >= 3, "{verdicts:?}");
+}
+
+#[test]
+fn each_cell_of_an_audit_is_the_check_of_two_versions() {
+    repeat(150, |random| {
+        // In `api`, an edit can fail a check although every reader understands every writer.
+        let mut history = random_history(random);
+        history.profile = history.profile.filter(|profile| *profile != Profile::Api);
+        let report = audit(&history);
+        let cells = &report.outcomes[0].matrix.as_ref().expect("a matrix").cells;
+        for (old, new) in (0..cells.len()).flat_map(|new| (0..new).map(move |old| (old, new))) {
+            for (strategy, cell) in
+                [(Strategy::Backward, cells[old][new]), (Strategy::Forward, cells[new][old])]
+            {
+                let verdict: Verdict =
+                    check(&Subject { strategy, ..step(&history, old..old + 1, new) }).verdict();
+                assert_eq!(cell.verdict, verdict, "v{new} against v{old}, {strategy}");
+            }
+        }
+    });
+}
