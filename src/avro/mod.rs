@@ -15,5 +15,5 @@ pub mod rules;
 #[cfg(test)]
 pub use error::ParseError;
 pub use parse::Names;
-pub use resolve::{Problem, Released, compare};
+pub use resolve::{Problem, compare};
 pub use schema::Schema;

@@ -109,12 +109,6 @@ impl Schema {
         self.types[self.root].full_name()
     }
 
-    /// The full name of the record and the name of each field.
-    pub fn fields(&self) -> impl Iterator<Item = (&str, &str)> {
-        let records = self.types.iter().filter_map(|found| Some((found.full_name()?, found.kind.fields())));
-        records.flat_map(|(record, fields)| fields.iter().map(move |field| (record, &*field.name)))
-    }
-
     /// A type as people write it: `int`, `shop.Money`, `null | string` or `array<int>`.
     pub(super) fn describe(&self, id: TypeId) -> String {
         let found = &self.types[id];

@@ -49,12 +49,10 @@ impl Audit {
             None if timeline.schemas[writer].is_ok() => READABLE,
             None => UNREAD,
         };
+        let row = |writer| all.clone().map(|reader| cell(writer, reader)).collect();
         let matrix = has_matrix.then(|| Matrix {
             versions: all.clone().map(|at| timeline.version(at).clone()).collect(),
-            cells: all
-                .clone()
-                .map(|writer| all.clone().map(|reader| cell(writer, reader)).collect())
-                .collect(),
+            cells: all.clone().map(row).collect(),
         });
         let mut audit = Self { rounds: all.map(|_| Vec::new()).collect(), comparisons: Vec::new(), matrix };
         for row in rows {
@@ -74,7 +72,8 @@ impl Row {
         let run = |question: &Question| compare(timeline, question, question.select(timeline).steps);
         let key = |pair: &Pair, found: &Found| {
             let (component, edit, element) = identity(pair, found);
-            (component, edit, element.to_owned(), timeline.level(&found.difference, found.is_rejected))
+            let level = timeline.level(&found.difference, found.is_rejected);
+            (component, edit, element.to_owned(), found.difference.values.clone(), level)
         };
         let (mut row, mut known) = (Self::default(), HashSet::default());
         for new in old + 1..timeline.schemas.len() {

@@ -1,6 +1,5 @@
 //! Carries out the steps of a plan: hands each pair of versions to the engine for its kind of schema.
 
-use std::cell::LazyCell;
 use std::sync::Arc;
 
 use super::pair::{Cause, Found, Gap, Pair};
@@ -42,6 +41,16 @@ pub fn compare(timeline: &Timeline<'_>, question: &Question, steps: Vec<Step>) -
     steps.into_iter().map(run).collect()
 }
 
+/// Whether to look for a rule about JSON or about an edit. Warnings are about the step from the latest version, but errors count
+/// against every version.
+fn is_wanted(timeline: &Timeline<'_>, question: &Question, pair: &Pair, rule: &Rule) -> bool {
+    let least = if pair.is_latest() { Level::Info } else { Level::Error };
+    match rule.levels {
+        Levels::Json => timeline.highest_level(rule) > Level::Off,
+        _ => question.is_about_edits && timeline.highest_level(rule) >= least,
+    }
+}
+
 fn compare_protobuf(
     timeline: &Timeline<'_>,
     question: &Question,
@@ -52,12 +61,7 @@ fn compare_protobuf(
         let with_name = |at| Some((Arc::clone(timeline.version(at)), timeline.pool(at, pair.component)?));
         (0..places.old).rev().filter_map(with_name).collect()
     };
-    // Warnings are about the step from the latest version, but errors count against every version.
-    let least = if pair.is_latest() { Level::Info } else { Level::Error };
-    let is_wanted = |rule: &Rule| match rule.levels {
-        Levels::Json => timeline.highest_level(rule) > Level::Off,
-        _ => question.is_about_edits && timeline.highest_level(rule) >= least,
-    };
+    let is_wanted = |rule: &Rule| is_wanted(timeline, question, pair, rule);
     let as_broker = timeline.profile == Profile::Pulsar && question.broker.checker == Checker::Advanced;
     let earlier = (places.old > 0).then_some(&earlier as protobuf::Earlier<'_>);
     let options =
@@ -102,19 +106,16 @@ fn compare_avro(
     let is_json = stored.old.schema_type().is_json();
     // The data of these topics is Protobuf, so brokers do not check them, and only Avro's own check says anything about it.
     let is_legacy = stored.old.schema_type().is_legacy() || stored.new.schema_type().is_legacy();
-    let latest = timeline.stored(pair.proposed - 1, pair.component).filter(|_| !pair.is_latest());
-    let latest = latest.and_then(|latest| latest.avro().ok());
     let mut found = Vec::new();
     // The broker looks at the other direction first.
     for &direction in pair.directions().iter().rev() {
         let compared = avro::compare(schemas, direction, is_json);
-        let released = LazyCell::new(|| {
-            latest.as_deref().map(|it| avro::Released::new(schemas.old, it, direction, is_json))
-        });
         for problem in compared.problems {
             let difference = problem.difference();
-            let is_new = || !released.as_ref().is_some_and(|released| released.explains(&problem));
-            if difference.rule.levels != Levels::Risk || (question.is_about_edits && !is_legacy && is_new()) {
+            let is_plausible = !is_legacy && (pair.is_latest() || !problem.kind.is_guess());
+            if difference.rule.levels != Levels::Risk
+                || (is_plausible && is_wanted(timeline, question, &pair, difference.rule))
+            {
                 let is_rejected = problem.kind.is_rejected() && !is_legacy;
                 found.push(Found { difference, cause: Cause::Avro(problem), is_rejected });
             }

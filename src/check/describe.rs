@@ -6,7 +6,10 @@ use std::sync::Arc;
 use super::merge::{Change, Seen};
 use super::pair::{Cause, Found, Pair};
 use super::timeline::Timeline;
-use crate::model::{Description, Evidence, Finding, Level, Location, Occurrence, OldNew, Profile, Status};
+use crate::model::{
+    Description, Evidence, Finding, Level, Location, Occurrence, OldNew, Profile, Role, Status,
+};
+use crate::parallel;
 use crate::protobuf::rules::comparison_limit_exceeded;
 use crate::protobuf::{self, FreeNumbers, Usage, Users};
 use crate::pulsar::line;
@@ -31,8 +34,13 @@ impl<'a> Describer<'a> {
 
     /// The findings of one proposed version. For files, they are sorted by position within each level.
     pub fn findings(&mut self, proposed: usize, changes: &[Change<'_>]) -> Vec<Finding> {
-        let files = self.timeline.files(proposed).filter(|_| !changes.is_empty());
-        let mut users = files.map(Users::new);
+        let timeline = self.timeline;
+        let files = timeline.files(proposed).filter(|_| !changes.is_empty());
+        // The first position in a file takes the longest to find.
+        let locate = |in_proposed| changes.first().and_then(|it| locate(timeline, it.main(), in_proposed));
+        let is_large = files.is_some_and(|files| files.pool().messages.len() > 1_000);
+        let (_, (_, mut users)) =
+            parallel::join(is_large, || locate(false), || (locate(true), files.map(Users::new)));
         let mut findings: Vec<Finding> =
             changes.iter().map(|change| self.finding(change, users.as_mut())).collect();
         if files.is_some() {
@@ -56,7 +64,7 @@ impl<'a> Describer<'a> {
             status: self.status(change, usage.as_ref()),
             element: difference.element.clone(),
             component: main.pair.component,
-            location: [main].iter().chain(&change.seen).find_map(|seen| self.locate(*seen, true)),
+            location: [main].iter().chain(&change.seen).find_map(|seen| locate(self.timeline, *seen, true)),
             used_by: usage.map(|usage| usage.used_by),
             occurrences: change.seen.iter().map(|seen| self.occurrence(*seen, with_examples)).collect(),
             description,
@@ -102,19 +110,30 @@ impl<'a> Describer<'a> {
             Cause::Avro(problem) => problem.describe(),
             Cause::TooComplex => comparison_limit_exceeded::describe(&found.difference.element),
             Cause::Refusal(refusal) => {
-                return refusal.describe(self.timeline.version(pair.existing.unwrap_or(pair.proposed)));
+                refusal.describe(self.timeline.version(pair.existing.unwrap_or(pair.proposed)))
             }
         };
-        let latest = pair.proposed - 1;
-        if change.seen.iter().any(|seen| seen.pair.existing == Some(latest)) {
-            return description;
+        Description { help: self.help(change, description.help), ..description }
+    }
+
+    /// A rule says how to correct the proposed version. That does not help if only earlier versions are at fault.
+    fn help(&self, change: &Change<'_>, of_rule: String) -> String {
+        let is_in_existing =
+            change.seen.iter().all(|it| it.found.difference.facts.schema == Some(Role::Existing));
+        let is_recent = change.seen.iter().any(|it| it.pair.existing.is_none() || it.pair.is_latest());
+        match (is_in_existing, is_recent) {
+            (false, true) => of_rule,
+            (true, true) => {
+                "an existing version cannot be corrected: accept this, or use a new topic".to_owned()
+            }
+            (true, false) => {
+                "only older versions are affected: use a strategy without `_TRANSITIVE`".to_owned()
+            }
+            (false, false) => {
+                let latest = self.timeline.version(change.main().pair.proposed - 1).name();
+                format!("{of_rule}; but if {latest} already has this change, accept it instead of undoing it")
+            }
         }
-        let latest = self.timeline.version(latest).name();
-        let help = format!(
-            "{}; but if {latest} already has this change, accept it instead of undoing it",
-            description.help
-        );
-        Description { help, ..description }
     }
 
     fn occurrence(&self, seen: Seen<'_>, with_example: bool) -> Occurrence {
@@ -128,7 +147,7 @@ impl<'a> Describer<'a> {
             age: pair.existing.map_or(0, |at| pair.proposed - at - 1),
             proposed: timeline.later_version(pair.proposed),
             direction: found.difference.direction,
-            location: self.locate(seen, false),
+            location: locate(timeline, seen, false),
             values: found.difference.values.clone(),
             impact: worst.difference.impact,
             evidence: evidence.map(|evidence| Box::new(evidence) as Box<dyn Evidence>),
@@ -143,23 +162,23 @@ impl<'a> Describer<'a> {
             .map(|at| self.timeline.pool(at, pair.component))
             .both()
     }
+}
 
-    /// The position of a difference in the proposed or in the existing version.
-    fn locate(&self, Seen { pair, found, .. }: Seen<'_>, in_proposed: bool) -> Option<Location> {
-        let at = if in_proposed { pair.proposed } else { pair.existing? };
-        let stored = || self.timeline.stored(at, pair.component);
-        match &found.cause {
-            Cause::Protobuf(cause) => {
-                let element = if in_proposed { cause.at.new } else { cause.at.old }?;
-                self.timeline
-                    .files(at)
-                    .map_or_else(|| stored()?.locate(element), |files| files.locate(element))
-            }
-            Cause::Avro(problem) => {
-                stored()?.avro_location(if in_proposed { problem.places.new } else { problem.places.old }?)
-            }
-            Cause::TooComplex | Cause::Refusal(_) => None,
+/// The position of a difference in the proposed or in the existing version.
+fn locate(
+    timeline: &Timeline<'_>,
+    Seen { pair, found, .. }: Seen<'_>,
+    in_proposed: bool,
+) -> Option<Location> {
+    let at = if in_proposed { pair.proposed } else { pair.existing? };
+    let stored = || timeline.stored(at, pair.component);
+    match &found.cause {
+        Cause::Protobuf(cause) => {
+            let element = if in_proposed { cause.at.new } else { cause.at.old }?;
+            timeline.files(at).map_or_else(|| stored()?.locate(element), |files| files.locate(element))
         }
+        Cause::Avro(it) => stored()?.avro_location(if in_proposed { it.places.new } else { it.places.old }?),
+        Cause::TooComplex | Cause::Refusal(_) => None,
     }
 }
 

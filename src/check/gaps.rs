@@ -8,7 +8,6 @@ use super::timeline::Timeline;
 use crate::model::{ErrorKind, InputError};
 use crate::protobuf::{BrokenFile, FileSet};
 use crate::pulsar::{self, StoredSchema};
-use crate::source::Input;
 use crate::wording;
 
 /// The errors and notices of a timeline.
@@ -18,7 +17,7 @@ pub struct Gaps<'a> {
     pub errors: Vec<InputError>,
     /// The notices.
     pub notices: Vec<String>,
-    /// Whether files were left out because their old versions have errors.
+    /// Whether files or versions were left out, because they had errors that cannot be corrected any more.
     pub skips_files: bool,
 }
 
@@ -30,9 +29,16 @@ impl<'a> Gaps<'a> {
             Err(errors) if at >= first_compared => errors,
             _ => history.versions[at].errors(),
         };
-        let errors =
+        let mut errors: Vec<InputError> =
             (0..history.versions.len()).flat_map(of_version).chain(&history.errors).cloned().collect();
-        let mut gaps = Self { timeline, errors, notices: history.notices.clone(), skips_files: false };
+        // A misspelled root is one mistake, however many versions lack it.
+        if timeline.schemas.iter().all(Result::is_err) {
+            errors.retain(|it| {
+                it.kind != ErrorKind::UnknownRoot || it.input == timeline.version(timeline.last()).origin
+            });
+        }
+        let mut gaps =
+            Self { timeline, errors, notices: history.notices.clone(), skips_files: history.is_incomplete };
         if timeline.root.is_some() && history.versions.iter().all(|input| input.stored().is_some()) {
             let help = "leave out `--root`, or `root` in the settings";
             gaps.fail(ErrorKind::Usage, "every input specifies its own root message", help);
@@ -40,6 +46,16 @@ impl<'a> Gaps<'a> {
         let [latest, proposed] = [1, 0].map(|back| timeline.stored(timeline.last().checked_sub(back)?, None));
         gaps.notices.extend(legacy(latest.or(proposed)).or_else(|| other_components(latest?, proposed?)));
         gaps.notices.extend(invalid_default(timeline));
+        let files = || (0..=timeline.last()).map(|at| timeline.files(at));
+        if files().flatten().any(|it| it.excluded() > 0)
+            && files().all(|it| it.is_some_and(|it| it.own().is_empty()))
+        {
+            gaps.fail(
+                ErrorKind::NothingToCompare,
+                "all files are excluded",
+                "correct the pattern for `--exclude`",
+            );
+        }
         gaps
     }
 
@@ -53,19 +69,10 @@ impl<'a> Gaps<'a> {
         }
         if let [only, _] = &history.versions[..]
             && question.strategy.is_transitive()
-            && (history.compared_with.is_some() || has_predecessors(only))
+            && history.compared_with.is_some()
         {
             let name = only.version.name();
             self.notices.push(format!("`_TRANSITIVE` has no effect: `--against` names only {name}"));
-        }
-        let is_empty = |at| self.timeline.files(at).is_some_and(|files| files.own().is_empty());
-        let has_excluded = self.timeline.files(question.proposed).is_some_and(|files| files.excluded() > 0);
-        if has_excluded && (0..=question.proposed).all(is_empty) {
-            self.fail(
-                ErrorKind::NothingToCompare,
-                "all files are excluded",
-                "correct the pattern for `--exclude`",
-            );
         }
     }
 
@@ -170,10 +177,4 @@ fn invalid_default(timeline: &Timeline<'_>) -> Option<String> {
             schema.version.name()
         ))
     })
-}
-
-/// Whether the number of a version shows that there were earlier ones. Pulsar counts from 0, and others from 1.
-fn has_predecessors(input: &Input) -> bool {
-    let is_from_pulsar = input.stored().is_some_and(|schema| schema.data().is_some());
-    input.version.number.is_some_and(|number| number > u64::from(!is_from_pulsar))
 }

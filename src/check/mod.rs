@@ -5,9 +5,9 @@
 //! | load | [`source`](crate::source), `timeline` | reads the versions, and finds the root message in each |
 //! | select | `select`, `audit` | decides which versions are compared, or rejects the schema without comparing |
 //! | compare | `compare`, `pair` | finds the differences between two versions: typed, and without prose |
-//! | merge | `merge` | makes one change of all differences that describe the same edit |
-//! | judge | `judge`, `accept` | gives it a level, and accepts it if the settings do |
-//! | describe | `describe` | puts it into words, with the whole history at hand |
+//! | judge | `judge` | gives each difference a level |
+//! | merge | `merge` | makes one change of all differences that describe the same edit; the highest level counts |
+//! | describe | `describe`, `accept` | makes it a finding: accepts it if the settings do, and puts it into words |
 //!
 //! `gaps` reports what could not be compared, and `pipeline` runs the steps.
 

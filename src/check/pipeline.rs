@@ -1,4 +1,4 @@
-//! Runs the steps from a subject to its report. A check and an audit differ only in which versions they select.
+//! Runs the steps from a subject to its report, for the last version of a history or for all of them.
 
 use std::cmp::Reverse;
 use std::hash::Hash;
@@ -40,18 +40,10 @@ pub fn audit(subject: &Subject) -> Report {
 }
 
 fn report(subject: &Subject, loaded: Loaded, is_audit: bool) -> Report {
-    let Loaded { mut histories, mut errors, mut notices, log, files, unused_excludes } = loaded;
-    errors.extend(
-        histories.extract_if(.., |history| history.versions.is_empty()).flat_map(|history| history.errors),
-    );
+    let Loaded { histories, errors, mut notices, log, files } = loaded;
     if histories.is_empty() && errors.is_empty() {
         notices.push("nothing to check: there is no schema, or no Avro schema was edited".to_owned());
     }
-    // The patterns for all subjects may be meant for others.
-    let unused = unused_excludes.iter().filter(|_| subject.name.is_none());
-    notices.extend(
-        unused.map(|pattern| format!("`{pattern}` matches no package or path, so it excludes nothing")),
-    );
     let named = subject.roots.iter().map(|root| Some(&**root));
     let roots = named.chain(subject.roots.is_empty().then_some(None));
     let timelines = histories

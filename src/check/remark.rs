@@ -20,17 +20,16 @@ pub fn remark(
         |pair: &Pair| OldNew { old: pair.existing?, new: pair.proposed }.map(|at| timeline.files(at)).both();
     let has_services =
         |files: &protobuf::FileSet| files.pool().services.iter().any(|it| files.is_own(it.file));
+    // A break is still one if the settings lower it.
+    let mut found = pairs.iter().flat_map(|pair| &pair.found);
+    let needs_attention = findings.iter().any(|finding| finding.level >= Level::Warning)
+        || found.any(|it| timeline.level_in_profile(&it.difference, it.is_rejected) == Level::Error);
     Some(match directions {
         _ if is_rejected => Remark::BrokerRejects,
         _ if gaps.skips_files => Remark::FilesSkipped,
         [_, ..] if pairs.is_empty() && operation == Operation::Test => Remark::NothingCompared,
-        _ if pairs.is_empty() || findings.iter().any(|finding| finding.level >= Level::Warning) => {
-            return None;
-        }
-        _ if pairs.iter().all(|pair| pair.is_identical) => match pairs.last().and_then(files) {
-            Some(OldNew { old, new }) if old.has_other_text(new) => Remark::SameDeclarations,
-            _ => Remark::Unchanged,
-        },
+        _ if pairs.is_empty() || needs_attention => return None,
+        _ if pairs.iter().all(|pair| pair.is_identical) => Remark::Unchanged,
         _ if operation == Operation::Consume => return None,
         [_] if timeline.files(timeline.last()).is_some_and(has_services) => Remark::ServicesNeedFull,
         [Direction::Backward] => Remark::ReadersFirst,

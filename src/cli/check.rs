@@ -3,16 +3,16 @@
 use std::path::{Path, PathBuf};
 
 use anyhow::{Error, bail, ensure};
-use indicatif::{ProgressBar, ProgressDrawTarget};
+use indicatif::ProgressBar;
 
 use super::args::{Audit, Check, Comparing, Denied, OutputArgs, TextOrJson};
 use super::files;
 use super::terminal::{Stream, print_details};
 use crate::check::{self, Subject};
-use crate::model::{Broker, ErrorKind, InputError, Level, Report, Verdict};
+use crate::model::{Broker, ErrorKind, InputError, Level, Profile, Report, Verdict};
 use crate::output::{self, Format};
 use crate::settings::{self, FILE_NAME, Selection, Settings};
-use crate::source::{Inputs, RepoPaths, SettingsFile, unread_schemas};
+use crate::source::{Inputs, RepoPaths, SettingsFile, Source, unread_schemas};
 use crate::{parallel, wording};
 
 pub fn check(args: Check) -> anyhow::Result<Verdict> {
@@ -24,8 +24,7 @@ pub fn check(args: Check) -> anyhow::Result<Verdict> {
         auto_update: args.no_auto_update.then_some(false),
         ..options(&args.comparing)
     };
-    let asks_broker =
-        args.format == Format::Broker || args.report.iter().any(|(format, _)| *format == Format::Broker);
+    let asks_broker = args.format == Format::Broker;
     let report = run(&args.comparing, options, (args.staged, asks_broker), |selection| {
         let subjects = selection.to_check().map_err(Error::msg)?;
         let mut report = check_all(&subjects, args.output.quiet);
@@ -37,6 +36,11 @@ pub fn check(args: Check) -> anyhow::Result<Verdict> {
         Ok(report)
     })?;
 
+    let has_topics = report.outcomes.iter().all(|it| it.profile == Profile::Pulsar && it.size.files == 0);
+    ensure!(
+        has_topics || args.report.iter().all(|(format, _)| *format != Format::Broker),
+        "the broker only answers questions about topics: add `--root MESSAGE`, with the profile `pulsar`"
+    );
     let paths = RepoPaths::here();
     let reports = args.report.iter().map(|(format, path)| {
         (&**path, output::check(&report, *format, args.output.style(Stream::File), &paths))
@@ -88,42 +92,38 @@ fn run(
     command: impl FnOnce(&Selection) -> anyhow::Result<Report>,
 ) -> anyhow::Result<Report> {
     let inputs = Inputs { staged, ..args.reading.inputs() };
+    let named = options.proposed.iter().chain(&options.against).filter_map(Source::path);
+    let mut files: Vec<PathBuf> = named.map(Path::to_owned).collect();
     let found = match &args.config {
         Some(path) => SettingsFile::read(path, staged, &inputs.environment).map(Some),
         None if args.no_config => Ok(None),
         None => SettingsFile::find(FILE_NAME, staged, &inputs.environment),
     };
-    let failed = |error| Report { errors: vec![error], ..Report::default() };
-    let found = match found {
-        Ok(found) => found,
-        Err(error) => return Ok(failed(error)),
-    };
-    let base = found.as_ref().and_then(|file| file.path.parent()).map_or_else(PathBuf::new, Path::to_owned);
+    let (mut base, mut notices) = (PathBuf::new(), Vec::new());
+    let file = found.and_then(|found| {
+        let Some(SettingsFile { path, bytes, notice }) = found else { return Ok(Settings::default()) };
+        base.extend(path.parent());
+        notices.extend(notice);
+        files.push(path.clone());
+        settings::parse(&bytes, &path)
+    });
     let common = Subject {
         inputs: Inputs { base, ..inputs },
         denies_warnings: args.deny.contains(&Denied::Warnings),
         broker: asks_broker.then(Broker::default),
         ..Subject::default()
     };
-    let mut report = match found.as_ref().map(|file| settings::parse(&file.bytes, &file.path)).transpose() {
-        Ok(file) => command(&Selection { options, file: file.unwrap_or_default(), common })?,
-        Err(error) => failed(error),
+    let report = match file {
+        Ok(file) => command(&Selection { options, file, common })?,
+        Err(error) => Report { errors: vec![error], ..Report::default() },
     };
-    if let Some(SettingsFile { path, notices, .. }) = found {
-        report.files.push(path);
-        report.notices.extend(notices);
-    }
-    Ok(report)
+    Ok([report, Report { notices, files, ..Report::default() }].into_iter().collect())
 }
 
 /// Checks subjects in parallel. A terminal shows the progress if there are several.
 fn check_all(subjects: &[Subject], is_quiet: bool) -> Report {
-    let target = if is_quiet || subjects.len() < 2 {
-        ProgressDrawTarget::hidden()
-    } else {
-        ProgressDrawTarget::stderr()
-    };
-    let progress = ProgressBar::with_draw_target(u64::try_from(subjects.len()).ok(), target);
+    let is_shown = !is_quiet && subjects.len() > 1;
+    let progress = if is_shown { ProgressBar::new(subjects.len() as u64) } else { ProgressBar::hidden() };
     let reports = parallel::map(subjects.iter().collect(), 2, |subject| {
         let report = check::check(subject);
         progress.inc(1);

@@ -4,21 +4,26 @@ use std::fs;
 use std::io::{self, ErrorKind, Write};
 use std::path::{Component, Path, PathBuf, absolute};
 
-use anyhow::{Context, bail, ensure};
+use anyhow::{Context, ensure};
 
 use super::terminal::print;
+use crate::source::is_schema;
 
-/// Fails if two outputs are the same file, or if one of them is an input.
+/// Fails if two outputs are the same file, or if one of them is an input. A run may have ended before it found all of its inputs, so
+/// every existing schema counts as one.
 pub fn refuse_overwrite(outputs: &[&Path], inputs: &[PathBuf]) -> anyhow::Result<()> {
+    let real =
+        |path: &Path| Some(absolute(path).ok()?.parent()?.canonicalize().ok()?.join(path.file_name()?));
     for (at, output) in outputs.iter().enumerate() {
-        let is_repeated = outputs[..at].iter().any(|other| absolute(other).ok() == absolute(output).ok());
+        let is_repeated = outputs[..at]
+            .iter()
+            .any(|it| it == output || real(it).is_some_and(|it| real(output) == Some(it)));
         ensure!(!is_repeated, "two reports would be written to `{}`", output.display());
         // Most outputs do not exist yet.
-        if let Ok(output) = output.canonicalize()
-            && let Some(input) = inputs.iter().find(|input| input.canonicalize().is_ok_and(|it| it == output))
-        {
-            bail!("the output would overwrite the input `{}`", input.display());
-        }
+        let Ok(file) = output.canonicalize() else { continue };
+        let is_input =
+            is_schema(&file) || inputs.iter().any(|it| it.canonicalize().is_ok_and(|it| it == file));
+        ensure!(!is_input, "the output would overwrite the input `{}`", output.display());
     }
     Ok(())
 }

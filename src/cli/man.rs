@@ -34,10 +34,10 @@ fn render(command: Command) -> anyhow::Result<String> {
     man.render_synopsis_section(&mut page)?;
     man.render_description_section(&mut page)?;
     man.render_options_section(&mut page)?;
-    if let Some(examples) = examples {
+    if let Some((examples, exit_codes)) = examples {
         rest.control("SH", ["EXAMPLES"]).control("nf", []);
-        examples.commands.lines().for_each(|line| _ = rest.text([roman(line)]));
-        rest.control("fi", []).control("SH", ["EXIT STATUS"]).text([roman(examples.exit_codes)]);
+        examples.lines().for_each(|line| _ = rest.text([roman(line)]));
+        rest.control("fi", []).control("SH", ["EXIT STATUS"]).text([roman(exit_codes)]);
     }
     if is_main {
         man.render_subcommands_section(&mut page)?;

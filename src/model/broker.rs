@@ -2,7 +2,8 @@
 
 use std::fmt;
 
-use super::old_new::OldNew;
+use serde::Serialize;
+use strum::Display;
 
 /// How the broker is set up, and what it is asked to do.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -37,7 +38,9 @@ pub enum Checker {
 }
 
 /// A part of a `KEY_VALUE` schema.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Display, Serialize)]
+#[strum(serialize_all = "lowercase")]
+#[serde(rename_all = "lowercase")]
 pub enum Component {
     /// The schema of keys.
     Key,
@@ -45,18 +48,10 @@ pub enum Component {
     Value,
 }
 
-impl Component {
-    /// In lower case.
-    pub fn name(self) -> &'static str {
-        match self {
-            Self::Key => "key",
-            Self::Value => "value",
-        }
-    }
-}
-
 /// A side of a comparison.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Display, Serialize)]
+#[strum(serialize_all = "lowercase")]
+#[serde(rename_all = "lowercase")]
 pub enum Side {
     /// The schema that values were written with.
     Writer,
@@ -64,21 +59,22 @@ pub enum Side {
     Reader,
 }
 
-impl Side {
-    /// In lower case.
-    pub fn name(self) -> &'static str {
-        match self {
-            Self::Writer => "writer",
-            Self::Reader => "reader",
-        }
-    }
+/// One of the two schemas that the broker compares.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Display, Serialize)]
+#[strum(serialize_all = "lowercase")]
+#[serde(rename_all = "lowercase")]
+pub enum Role {
+    /// A version that is already there.
+    Existing,
+    /// The new one.
+    Proposed,
 }
 
-/// The values in the broker's line, in its order and shortened as it shortens them. They are only printed.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+/// The values in the broker's line, in its order and shortened as it shortens them.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Facts {
-    /// `existing` or `proposed`: the schema with an unsupported construct.
-    pub schema: Option<&'static str>,
+    /// The schema that is invalid, or that has an unsupported construct.
+    pub schema: Option<Role>,
     /// The root message, and the names of the reader's fields that lead to the change.
     pub path: Option<String>,
     /// The field number.
@@ -97,13 +93,8 @@ pub struct Facts {
     pub limit: Option<u64>,
 }
 
-impl Facts {
-    /// What the broker calls the two schemas.
-    pub(crate) const SCHEMAS: OldNew<&'static str> = OldNew { old: "existing", new: "proposed" };
-}
-
 /// The work of a comparison in the broker's units.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Work {
     /// The cost of both support scans (G).
     pub graph: u64,

@@ -56,7 +56,11 @@ pub enum Edit {
 }
 
 /// What happens to a value, from harmless to worst.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, strum::IntoStaticStr, serde::Serialize,
+)]
+#[strum(serialize_all = "lowercase")]
+#[serde(rename_all = "lowercase")]
 pub enum Impact {
     /// The reader gets the value that was written.
     None,
@@ -66,16 +70,4 @@ pub enum Impact {
     Misread,
     /// The reader fails to parse the message, or the call fails.
     Refused,
-}
-
-impl Impact {
-    /// In lower case, as in reports.
-    pub fn name(self) -> &'static str {
-        match self {
-            Self::None => "none",
-            Self::Lost => "lost",
-            Self::Misread => "misread",
-            Self::Refused => "refused",
-        }
-    }
 }

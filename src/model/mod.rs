@@ -16,7 +16,7 @@ mod verdict;
 mod matrix;
 mod report;
 
-pub use broker::{Broker, Checker, Component, Facts, Fingerprint, Operation, Side, Work};
+pub use broker::{Broker, Checker, Component, Facts, Fingerprint, Operation, Role, Side, Work};
 pub use difference::{Difference, Edit, Impact};
 pub(crate) use error::Result;
 pub use error::{ErrorKind, InputError};
@@ -27,8 +27,8 @@ pub use old_new::OldNew;
 pub use origin::{Origin, Version};
 pub use profile::{Level, Profile};
 pub use report::{Comparison, Outcome, Remark, Report, Size};
-pub(crate) use rule::rule;
 pub use rule::{Levels, Rule};
+pub(crate) use rule::{rule, rules};
 pub use strategy::{Direction, Strategy};
 pub use verdict::Verdict;
 

@@ -120,10 +120,8 @@ pub enum Remark {
     FilesSkipped,
     /// There was no version to compare with.
     NothingCompared,
-    /// Nothing has changed.
+    /// The declarations are the same. Comments and most options are not compared.
     Unchanged,
-    /// The declarations are the same, but options or comments, which are not compared, have changed.
-    SameDeclarations,
     /// Clients and servers both read, so one direction promises nothing for services.
     ServicesNeedFull,
     /// Programs can be upgraded in any order, but servers first for new methods.
@@ -149,7 +147,7 @@ pub struct Comparison {
     pub direction: Direction,
     /// Whether the schemas are identical, so that nothing had to be compared.
     pub identical: bool,
-    /// The verdict of the findings that occur in it.
+    /// Whether the profile accepts it. Single levels and accepted breaks do not change that.
     pub verdict: Verdict,
     /// The fingerprint of the existing schema, if Pulsar stores it.
     pub fingerprint: Option<Fingerprint>,

@@ -27,7 +27,17 @@ macro_rules! rule {
     };
 }
 
-pub(crate) use rule;
+/// Declares the module of each rule, and lists the rules.
+macro_rules! rules {
+    ($(#[$doc:meta])* $list:ident: $kind:ty = $($rule:ident,)*) => {
+        $(pub mod $rule;)*
+
+        $(#[$doc])*
+        pub static $list: &[&$kind] = &[$(&$rule::RULE),*];
+    };
+}
+
+pub(crate) use {rule, rules};
 
 /// The levels of a rule in all profiles.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

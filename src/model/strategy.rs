@@ -46,7 +46,8 @@ impl Strategy {
 }
 
 /// Which schema reads data of the other one.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, strum::Display)]
+#[strum(serialize_all = "UPPERCASE")]
 pub enum Direction {
     /// The proposed schema reads what the existing one wrote.
     Backward,
@@ -55,14 +56,6 @@ pub enum Direction {
 }
 
 impl Direction {
-    /// As the broker writes it.
-    pub fn name(self) -> &'static str {
-        match self {
-            Self::Backward => "BACKWARD",
-            Self::Forward => "FORWARD",
-        }
-    }
-
     /// The writer and the reader.
     pub fn writer_reader<T>(self, OldNew { old, new }: OldNew<T>) -> [T; 2] {
         match self {

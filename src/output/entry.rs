@@ -8,8 +8,7 @@ use sha2::{Digest as _, Sha256};
 use super::printer::{CYAN, Color, MAGENTA, RED, YELLOW, escape};
 use super::{impact, words};
 use crate::model::{
-    Component, Direction, Finding, Fingerprint, InputError, Level, Location, Origin, Outcome, Report, Status,
-    UsedBy,
+    Direction, Finding, Fingerprint, InputError, Level, Location, Origin, Outcome, Report, Status, UsedBy,
 };
 use crate::source::RepoPaths;
 
@@ -212,7 +211,7 @@ fn users(UsedBy { count, first }: &UsedBy) -> Option<String> {
 fn broker_path(finding: &Finding) -> Option<String> {
     let facts = &finding.occurrences.first()?.facts;
     let field = facts.field.map(|number| format!(", field {number}")).unwrap_or_default();
-    let component = finding.component.map(|it| format!(" ({})", it.name())).unwrap_or_default();
+    let component = finding.component.map(|it| format!(" ({it})")).unwrap_or_default();
     Some(format!("{}{field}{component}", facts.path.as_ref()?))
 }
 
@@ -263,9 +262,9 @@ pub(super) fn with_fingerprints(report: &Report) -> Vec<(Entry<'_>, String)> {
     let mut fingerprint = |entry: &Entry<'_>| {
         let scope = match entry.about {
             About::Finding(outcome, finding) => {
-                [outcome.name.as_deref(), outcome.root.as_deref(), finding.component.map(Component::name)]
+                [outcome.name.clone(), outcome.root.clone(), finding.component.map(|it| it.to_string())]
             }
-            About::Error(_) | About::Run => [None; 3],
+            About::Error(_) | About::Run => Default::default(),
         };
         let scope = scope.map(Option::unwrap_or_default).join("\0");
         let key = [scope, entry.id(), entry.element()].join("\0");

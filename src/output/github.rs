@@ -3,29 +3,18 @@
 use super::entry::{self, Entry, Kind};
 use super::printer::{Printer, escape};
 use super::summary::Summary;
-use super::words;
 use crate::model::{Level, Report};
 use crate::source::RepoPaths;
 use crate::wording::cut_utf16;
 
-/// How many annotations of each level GitHub shows for a step. All of them are in the log.
-const MAX_SHOWN: usize = 10;
 /// The longest message that GitHub takes, in UTF-16 units.
 const MAX_MESSAGE: usize = 4_096;
 
 /// Prints the most serious entries first, since GitHub shows only some of them.
 pub(super) fn print(out: &mut Printer, report: &Report, paths: &RepoPaths) {
     let findings = entry::distinct_findings(report).into_iter().filter(|entry| entry.kind != Kind::Info);
-    let entries: Vec<_> = entry::errors(report).chain(findings).chain(entry::notices(report)).collect();
-    let number = |level| entries.iter().filter(|entry| entry.kind.level() == level).count();
-    let numbers = [Level::Error, Level::Warning, Level::Info].map(|level| (number(level), command(level)));
-    let too_many = words::counts(numbers.into_iter().filter(|(number, _)| *number > MAX_SHOWN));
-    if !too_many.is_empty() {
-        out.put("::notice title=protoward::").put(too_many.join(", "));
-        out.line(format!("; GitHub shows only {MAX_SHOWN} of each level, the log contains all of them"));
-    }
-    for entry in &entries {
-        print_annotation(out, entry, paths);
+    for entry in entry::errors(report).chain(findings).chain(entry::notices(report)) {
+        print_annotation(out, &entry, paths);
     }
 
     // The last line of a failed step should not say "compatible".

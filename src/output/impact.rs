@@ -22,12 +22,12 @@ pub(super) fn lines(finding: &Finding, profile: Profile) -> Vec<(&'static str, S
     if let Some(text) = finding.description.consequence.as_ref().filter(|_| !finding.is_harmless()) {
         let impacts = finding.occurrences.iter().filter_map(|it| it.impact);
         let worst = impacts.filter(|impact| *impact != Impact::None).max();
-        return vec![(worst.map_or("impact", Impact::name), text.clone())];
+        return vec![(worst.map_or("impact", Impact::into), text.clone())];
     }
     let line = |direction| {
         let occurrences = finding.occurrences.iter().filter(|it| it.direction == Some(direction));
         let worst = occurrences.min_by_key(|it| (Reverse(it.impact), it.age))?;
-        Some((worst.impact?.name(), sentence(worst, direction)?))
+        Some((worst.impact?.into(), sentence(worst, direction)?))
     };
     [Direction::Backward, Direction::Forward].into_iter().filter_map(line).collect()
 }

@@ -5,8 +5,8 @@ use serde::Serialize;
 use super::document::{self, each, object};
 use super::entry;
 use crate::model::{
-    Comparison, Component, Direction, Finding, Impact, InputError, Location, Matrix, Occurrence, Operation,
-    Outcome, Report, Side, Status, Strategy, Verdict, Version,
+    Comparison, Component, Finding, InputError, Location, Matrix, Occurrence, Operation, Outcome, Report,
+    Status, Strategy, Verdict, Version,
 };
 
 pub(super) fn render(report: &Report) -> String {
@@ -62,12 +62,12 @@ fn comparison(comparison: &Comparison) -> impl Serialize {
         existing: comparison.existing.origin.argument(),
         #[serde(flatten)]
         proposed: comparison.proposed.as_deref().map(later_version),
-        component: comparison.component.map(Component::name),
-        direction: comparison.direction.name(),
+        component: comparison.component,
+        direction: comparison.direction.to_string(),
         identical: comparison.identical,
         verdict: comparison.verdict.name(),
         fingerprint: comparison.fingerprint.map(|it| it.to_string()),
-        work: comparison.work.map(|it| object! { graph: it.graph, total: it.total, limit: it.limit }),
+        work: comparison.work,
     }
 }
 
@@ -99,21 +99,14 @@ fn occurrence(occurrence: &Occurrence, component: Option<Component>) -> impl Ser
         existing: existing.as_ref().map(|version| version.origin.argument()),
         #[serde(flatten)]
         proposed: occurrence.proposed.as_deref().map(later_version),
-        component: component.map(Component::name),
-        direction: occurrence.direction.map(Direction::name),
+        component: component,
+        direction: occurrence.direction.map(|it| it.to_string()),
         location: occurrence.location.as_ref().map(location),
         fingerprint: occurrence.fingerprint.map(|it| it.to_string()),
-        impact: occurrence.impact.map(Impact::name),
+        impact: occurrence.impact,
         example: occurrence.example().map(|it| object! { written: it.written, read: it.read }),
-        path: &facts.path,
-        field: facts.field,
-        writer: &facts.writer,
-        reader: &facts.reader,
-        schema: facts.schema,
-        side: facts.side.map(Side::name),
-        detail: &facts.detail,
-        work: facts.work,
-        limit: facts.limit,
+        #[serde(flatten)]
+        facts: facts,
         broker: &occurrence.broker_line,
     }
 }
@@ -122,7 +115,7 @@ fn matrix(matrix: &Matrix) -> impl Serialize {
     object! {
         versions: each(&matrix.versions, |it| object! { version: it.number, input: it.origin.argument() }),
         readable: each(&matrix.cells, |row| each(row, |cell| is_compatible(cell.verdict))),
-        impact: each(&matrix.cells, |row| each(row, |cell| cell.impact.map(Impact::name))),
+        impact: each(&matrix.cells, |row| each(row, |cell| cell.impact)),
         strictest: matrix.strictest().iter().map(Strategy::to_string).collect::<Vec<_>>(),
         strategies: Matrix::strategies().map(|it| strategy(matrix, it)).collect::<Vec<_>>(),
     }

@@ -89,7 +89,9 @@ pub fn details(report: &Report, format: Format, is_file: bool, style: Style) -> 
             _ if style.is_quiet() => {}
             Format::Short => entry::notices(report).for_each(|notice| short::print_line(out, &notice)),
             Format::Broker => {
-                text::print_warnings(out, &entry::distinct_findings(report));
+                let mut findings = entry::distinct_findings(report);
+                findings.retain(|entry| entry.finding().is_some_and(|it| it.newest().broker_line.is_none()));
+                text::print_findings(out, &findings);
                 text::print_notices(out, report);
                 // The broker's lines do not name their topics.
                 if report.outcomes.len() > 1 {

@@ -33,7 +33,7 @@ pub(super) fn print_line(out: &mut Printer, entry: &Entry<'_>) {
         out.put(": ").put(difference);
     }
     if let Some(component) = finding.component {
-        out.put(format!(" (in the {})", component.name()));
+        out.put(format!(" (in the {component})"));
     }
     if let Some(reason) = finding.accepted() {
         out.put(format!(" ({reason})"));

@@ -36,7 +36,7 @@ pub(super) fn print_findings(out: &mut Printer, findings: &[Entry<'_>]) {
     }
 }
 
-pub(super) fn print_warnings(out: &mut Printer, findings: &[Entry<'_>]) {
+fn print_warnings(out: &mut Printer, findings: &[Entry<'_>]) {
     let mut by_rule: BTreeMap<String, Vec<&Entry<'_>>> = BTreeMap::new();
     for entry in findings.iter().filter(|entry| entry.kind == Kind::Warning) {
         by_rule.entry(entry.id()).or_default().push(entry);

@@ -14,8 +14,8 @@ pub(super) fn print_log(out: &mut Printer, report: &Report) {
 }
 
 fn print_comparison(out: &mut Printer, comparison: &Comparison) {
-    let component = comparison.component.map(|it| format!(" ({})", it.name())).unwrap_or_default();
-    let (existing, direction) = (comparison.existing.name(), comparison.direction.name());
+    let component = comparison.component.map(|it| format!(" ({it})")).unwrap_or_default();
+    let (existing, direction) = (comparison.existing.name(), comparison.direction);
     out.put(format!("compared with {existing}{component}, {direction}: "));
     let verdict = comparison.verdict.name();
     match comparison.work {

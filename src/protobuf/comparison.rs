@@ -9,10 +9,10 @@ use super::diff::{Diff, Earlier};
 use super::difference::{Cause, of_hit, of_violation};
 use super::matching::{Matches, Start};
 use super::packages::PackageHistory;
-use super::rules::{DIFF_RULES, READ_RULES};
+use super::rules::{DIFF_RULES, READ_RULES, field_number_changed};
 use super::schema::{ElementId, EnumId, Pool, Schema, Service};
 use super::{FileSet, is_test_or_third_party};
-use crate::model::{Difference, Direction, Impact, Levels, OldNew, Rule, Work};
+use crate::model::{Difference, Direction, Edit, Impact, Levels, OldNew, Rule, Work};
 use crate::parallel;
 
 /// How to compare.
@@ -49,7 +49,17 @@ impl Options<'_> {
 
 impl Compared {
     fn add_violations(&mut self, violations: &[Violation], direction: Direction, pools: OldNew<&Arc<Pool>>) {
-        self.differences.extend(violations.iter().map(|it| of_violation(it, direction, pools)));
+        // A field with a new number is also compared with the one that had that number, but that is the same edit.
+        let mut moved = HashSet::default();
+        for violation in violations {
+            let (found, cause) = of_violation(violation, direction, pools);
+            moved.extend((*violation.rule == field_number_changed::RULE).then(|| found.element.clone()));
+            let is_moved = violation.rule.check.is_some()
+                && violation.replaced.is_none()
+                && moved.contains(&found.element);
+            let edit = if is_moved { Edit::Identity } else { found.edit };
+            self.differences.push((Difference { edit, ..found }, cause));
+        }
     }
 
     /// Applies the rules about edits. The diff is only made if one of them is wanted.

@@ -9,7 +9,7 @@ use super::rules::{
     DiffRule, Facts, Hit, MAX_VALUE, comparison_limit_exceeded, type_changed, unsupported_feature,
 };
 use super::schema::{ElementId, Pool, Target, simple_name};
-use crate::model::{self, Description, Difference, Direction, Edit, OldNew, Side};
+use crate::model::{self, Description, Difference, Direction, Edit, OldNew, Role, Side};
 use crate::wording::cut_utf16;
 
 /// How much of a path the broker prints, in UTF-16 units.
@@ -160,14 +160,15 @@ fn undecided(
 
 /// The values in the broker's line (contract, section 3).
 fn facts(violation: &Violation, direction: Direction) -> model::Facts {
-    let path = Some(cut_utf16(&violation.path, MAX_PATH));
+    let path = Some(cut_utf16(&violation.path, MAX_PATH)).filter(|path| !path.is_empty());
     let place = model::Facts { path, field: violation.field, ..model::Facts::default() };
     match violation.facts.clone() {
         Facts::Change { writer, reader } => {
             model::Facts { writer: Some(writer), reader: Some(reader), ..place }
         }
         Facts::Unsupported { side, detail } => {
-            let [writer, reader] = direction.writer_reader(model::Facts::SCHEMAS);
+            let [writer, reader] =
+                direction.writer_reader(OldNew { old: Role::Existing, new: Role::Proposed });
             let schema = Some(if side == Side::Writer { writer } else { reader });
             model::Facts {
                 schema,

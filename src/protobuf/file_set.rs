@@ -11,7 +11,7 @@ use super::schema::{ElementId, File, FileId, LinkError, MessageId, Pool};
 use super::source_info::SourceInfo;
 use super::source_text::SourceText;
 use crate::model::{ErrorKind, InputError, Location, Origin, Result};
-use crate::{parallel, wording};
+use crate::wording;
 
 /// How many errors of one input are reported.
 pub const MAX_ERRORS: usize = 100;
@@ -83,23 +83,23 @@ impl FileSet {
         InputError { help, location, ..InputError::new(ErrorKind::InvalidSchema, input, message) }
     }
 
-    /// Treats the files of a package and its subpackages, or those at a path, as if they were only imported. `*` in the pattern
-    /// matches any text. Returns whether there are such files.
-    pub fn exclude(&mut self, pattern: &str) -> bool {
-        let Self { pool, own, is_own, broken, prefix, .. } = self;
-        let is_path = pattern.contains('/');
-        let pattern = pattern.trim_start_matches("./").trim_end_matches('/');
-        let patterns = [pattern, &format!("{pattern}{}*", if is_path { '/' } else { '.' })];
-        let matches = |text: &str| patterns.iter().any(|pattern| wording::matches(pattern, text));
-        let has_path = |name: &str| matches(name) || matches(&format!("{prefix}{name}"));
-        let is_it = |file: &File| if is_path { has_path(&file.name) } else { matches(&file.package) };
-        let broken_count = broken.extract_if(.., |file| is_path && has_path(&file.name)).count();
-        for (id, _) in (0..).zip(&pool.files).filter(|(_, file)| is_it(file)) {
-            self.excluded.entry(FileId(id)).or_insert(std::mem::take(&mut is_own[id as usize]));
+    /// Treats the files of some packages and their subpackages, or those at some paths, as if they were only imported. A pattern
+    /// with a `/` is a path, and `*` matches any text.
+    pub fn exclude(&mut self, patterns: &[String]) {
+        let Self { pool, own, is_own, broken, prefix, excluded, .. } = self;
+        for pattern in patterns {
+            let is_path = pattern.contains('/');
+            let pattern = pattern.trim_start_matches("./").trim_end_matches('/');
+            let below = format!("{pattern}{}*", if is_path { '/' } else { '.' });
+            let matches = |text: &str| wording::matches(pattern, text) || wording::matches(&below, text);
+            let has_path = |name: &str| matches(name) || matches(&format!("{prefix}{name}"));
+            let is_it = |file: &File| if is_path { has_path(&file.name) } else { matches(&file.package) };
+            broken.retain(|file| !(is_path && has_path(&file.name)));
+            for (id, _) in (0..).zip(&pool.files).filter(|(_, file)| is_it(file)) {
+                excluded.entry(FileId(id)).or_insert(std::mem::take(&mut is_own[id as usize]));
+            }
         }
         own.retain(|id| is_own[id.0 as usize]);
-
-        broken_count > 0 || pool.files.iter().any(is_it)
     }
 
     /// How many own files were excluded.
@@ -128,19 +128,6 @@ impl FileSet {
             ids.filter_map(|id| it.path(id)).count() + it.skipped.len()
         };
         count(self) == count(proposed) && self.pool.is_part_of(&proposed.pool)
-    }
-
-    /// Whether the proposed schema has a source with the same name but different text.
-    pub fn has_other_text(&self, proposed: &Self) -> bool {
-        let pairs =
-            self.texts.iter().filter_map(|(name, was)| Some([was, proposed.texts.get(name)?])).collect();
-        let differs = |pair: [&SourceText; 2]| {
-            let [was, is] = pair.map(SourceText::read_again);
-            // Git may convert line endings.
-            was != is
-                && !was.iter().filter(|byte| **byte != b'\r').eq(is.iter().filter(|byte| **byte != b'\r'))
-        };
-        parallel::map(pairs, 64, differs).contains(&true)
     }
 
     /// The files that cannot be compared.

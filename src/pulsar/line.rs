@@ -17,7 +17,7 @@ pub fn of_protobuf(
 ) -> String {
     let start = [
         ("strategy", Some(strategy.to_string())),
-        ("direction", difference.direction.map(|direction| direction.name().to_owned())),
+        ("direction", difference.direction.map(|direction| direction.to_string())),
         ("existingSchemaSha256", fingerprint.map(|fingerprint| fingerprint.to_string())),
     ];
     with_rule(difference, version, pairs(start.into_iter().chain(facts(&difference.facts))))
@@ -66,12 +66,12 @@ fn pairs(values: impl IntoIterator<Item = (&'static str, Option<String>)>) -> im
 fn facts(facts: &Facts) -> [(&'static str, Option<String>); 9] {
     let Facts { schema, path, field, writer, reader, side, detail, work, limit } = facts.clone();
     [
-        ("schema", schema.map(str::to_owned)),
+        ("schema", schema.map(|schema| schema.to_string())),
         ("path", path),
         ("field", field.map(|field| field.to_string())),
         ("writer", writer),
         ("reader", reader),
-        ("side", side.map(|side| side.name().to_owned())),
+        ("side", side.map(|side| side.to_string())),
         ("detail", detail),
         ("work", work.map(|work| work.to_string())),
         ("limit", limit.map(|limit| limit.to_string())),

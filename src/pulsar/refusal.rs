@@ -3,7 +3,7 @@
 use super::rules::registry_rejects::{self, Reason};
 use super::rules::{always_incompatible, schema_reconstruction_failed, unknown_strategy};
 use super::{SchemaType, Unreadable};
-use crate::model::{Description, Difference, Edit, Facts, Strategy, Version};
+use crate::model::{Description, Difference, Edit, Facts, Role, Strategy, Version};
 use crate::protobuf::rules::unsupported_feature;
 
 /// Why a schema is rejected as a whole.
@@ -34,6 +34,8 @@ impl Refusal {
     /// The refusal as a difference. `existing` is the version that it is about, if any.
     pub fn difference(&self, existing: Option<&Version>, proposed: &Version) -> Difference {
         let input = existing.unwrap_or(proposed).origin.to_string();
+        let schema = Some(if existing.is_some() { Role::Existing } else { Role::Proposed });
+        let invalid = Facts { schema, ..Facts::default() };
         match self {
             Self::AlwaysIncompatible => {
                 Difference::new(&always_incompatible::RULE, Strategy::AlwaysIncompatible.to_string())
@@ -42,11 +44,12 @@ impl Refusal {
                 Difference::new(&unknown_strategy::RULE, Strategy::Undefined.to_string())
             }
             Self::Invalid(_, Unreadable { unsupported: true, .. }) => {
-                let schema = Some(if existing.is_some() { Facts::SCHEMAS.old } else { Facts::SCHEMAS.new });
-                let facts = Facts { schema, detail: Some(UNSUPPORTED.to_owned()), ..Facts::default() };
+                let facts = Facts { detail: Some(UNSUPPORTED.to_owned()), ..invalid };
                 Difference { facts, ..Difference::new(&unsupported_feature::RULE.rule, input) }
             }
-            Self::Invalid(..) | Self::Union => Difference::new(&schema_reconstruction_failed::RULE, input),
+            Self::Invalid(..) | Self::Union => {
+                Difference { facts: invalid, ..Difference::new(&schema_reconstruction_failed::RULE, input) }
+            }
             Self::Other(reason) => {
                 let difference = Difference::new(&registry_rejects::RULE, proposed.origin.to_string());
                 let edit = if matches!(reason, Reason::OtherRoot(_)) { Edit::Root } else { difference.edit };

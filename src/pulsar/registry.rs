@@ -180,11 +180,9 @@ impl Request<'_> {
                 let has_data = schema_type.is_primitive() && part.data().is_some_and(|data| !data.is_empty());
                 has_data.then(|| Reason::PrimitiveWithData(schema_type.clone()).into())
             };
-            plan.steps.extend(refusal.map(|it| Step {
-                existing: None,
-                component,
-                action: Action::Refuse(it),
-            }));
+            if let Some(refusal) = refusal {
+                plan.add(None, component, Action::Refuse(refusal));
+            }
         }
         plan.steps.is_empty()
     }
@@ -343,11 +341,8 @@ fn compare_avro(
 ) {
     for (at, schema) in existing.iter().map(|(at, schema)| (Some(*at), *schema)).chain([(None, proposed)]) {
         if let Err(why) = schema.avro() {
-            return plan.add(
-                at,
-                component,
-                Action::Refuse(Refusal::Invalid(schema.schema_type().clone(), why)),
-            );
+            let refusal = Refusal::Invalid(schema.schema_type().clone(), why);
+            return plan.add(at, component, Action::Refuse(refusal));
         }
     }
     for (at, _) in existing.iter().rev() {

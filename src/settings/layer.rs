@@ -104,7 +104,7 @@ pub fn by_name<T: ValueEnum>(name: &str) -> Result<T, String> {
     found.map(|(value, _)| value.clone()).ok_or_else(|| {
         let names: Vec<_> =
             values().filter(|(_, it)| !it.is_hide_set()).map(|(_, it)| it.get_name().to_owned()).collect();
-        format!("unknown value `{}`; use one of {}", wording::cut(name), names.join(", "))
+        format!("expected one of {}", names.join(", "))
     })
 }
 

@@ -85,7 +85,10 @@ impl Selection {
         match argument {
             // With `--against`, the path may have been deleted.
             Source::Path(path)
-                if found.is_empty() && !self.file.subject.is_empty() && !has_against && !path.exists() =>
+                if found.is_empty()
+                    && !self.file.subject.is_empty()
+                    && !has_against
+                    && matches!(path.try_exists(), Ok(false)) =>
             {
                 let names = wording::list(self.configured().filter_map(|it| Some(&*it.name.as_ref()?.0)));
                 Err(format!("`{argument}` is neither a subject nor a file: the subjects are {names}"))
@@ -140,7 +143,9 @@ impl Selection {
         let profile = match named.into_iter().zip(asks).find(|(profile, asks)| profile.is_some() || *asks) {
             Some((None | Some(Profile::Pulsar), true)) => Some(Profile::Pulsar),
             Some((_, true)) => {
-                return Err("`as`, `checker` and the format `broker` require the profile `pulsar`");
+                return Err(
+                    "`--as`, `--checker`, their settings and `--format broker` require the profile `pulsar`",
+                );
             }
             decisive => decisive.and_then(|(profile, _)| profile),
         };

@@ -56,8 +56,8 @@ fn excluded(context: &Context<'_>, directory: PathBuf, patterns: &[String]) -> R
         }
         _ => return Ok(HashSet::default()),
     };
-    for pattern in patterns {
-        Arc::get_mut(&mut files).map(|files| files.exclude(pattern));
+    if let Some(files) = Arc::get_mut(&mut files) {
+        files.exclude(patterns);
     }
     let all = (0..).map(FileId).zip(&files.pool().files);
     Ok(all.filter(|(id, _)| files.is_excluded(*id)).map(|(_, file)| Arc::clone(&file.name)).collect())

@@ -33,10 +33,7 @@ pub(super) fn read(context: &Context<'_>, against: &[Source], proposed: Proposed
     }
     out.notices.extend(directory::out_of_order(&out.versions));
     let read = out.versions.iter().filter(|input| input.content.is_ok()).map(|input| &input.version);
-    out.log.extend(read.map(|it| {
-        let number = it.number.map_or_else(String::new, |number| format!(" (version {number})"));
-        format!("existing: {}{number}", it.origin.argument().trim_end_matches(':'))
-    }));
+    out.log.extend(read.map(|version| format!("existing: {}", version.name())));
     out
 }
 
@@ -176,6 +173,7 @@ impl Commits<'_> {
             }
             ErrorKind::InvalidSchema if is_broken_avro || !is_latest => {
                 self.out.may_be_first |= is_broken_avro;
+                self.out.is_incomplete = true;
                 let notice = format!("not compared with `{name}`, which has errors: {}", error.message);
                 self.out.notices.push(notice);
             }

@@ -116,6 +116,8 @@ pub struct History {
     pub compared_with: Option<String>,
     /// Whether it is expected that there is no existing version, as for a new file or the first commit.
     pub may_be_first: bool,
+    /// Whether an old version was left out because of its errors.
+    pub is_incomplete: bool,
     pub(super) log: Vec<String>,
     /// Whether a registry deleted all versions before these.
     pub(super) restarts: bool,
@@ -139,6 +141,7 @@ impl History {
         self.notices.extend(newer.notices);
         self.log.extend(newer.log);
         self.restarts |= newer.restarts;
+        self.is_incomplete |= newer.is_incomplete;
         self.may_be_first |= newer.may_be_first;
     }
 

@@ -14,7 +14,7 @@ use super::inputs::Inputs;
 use super::paths::{is_avro, is_proto};
 use super::proposed;
 use super::resolve::Plan;
-use crate::model::{ErrorKind, InputError, Result};
+use crate::model::{ErrorKind, InputError, Origin, Result};
 use crate::parallel;
 
 /// Everything that was read for one subject.
@@ -31,8 +31,6 @@ pub struct Loaded {
     pub log: Vec<String>,
     /// The files and directories on disk that were read or tried, including imports.
     pub files: Vec<PathBuf>,
-    /// The patterns in [`Inputs::exclude`] that match no file.
-    pub unused_excludes: Vec<String>,
 }
 
 /// Loads the schemas of a check. `has_root` says whether only root messages are compared. Otherwise, a single existing version may
@@ -70,6 +68,7 @@ pub fn load_history(inputs: &Inputs) -> Loaded {
     let mut out = Loaded { log: std::mem::take(&mut history.log), ..Loaded::default() };
     out.record(inputs, history.versions.iter_mut().collect());
     match refuse_several_topics(&history.versions).and_then(|()| unaudited_avro(&context)) {
+        Ok(_) if history.versions.is_empty() => out.errors = no_versions(inputs, history),
         Ok(notice) => {
             out.notices.extend(notice);
             out.histories.push(history);
@@ -88,14 +87,12 @@ pub fn load_all(source: &Source, inputs: &Inputs) -> Vec<Input> {
 impl Loaded {
     /// Applies exclusions, and adds the files that were named or read. The versions must not have been cloned yet.
     fn record(&mut self, inputs: &Inputs, mut versions: Vec<&mut Input>) {
-        for pattern in &inputs.exclude {
-            let mut is_used = versions.is_empty();
-            for input in &mut versions {
-                if let Ok(Content::Files(files)) = &mut input.content {
-                    is_used |= Arc::get_mut(files).is_some_and(|files| files.exclude(pattern));
-                }
+        for input in &mut versions {
+            if let Ok(Content::Files(files)) = &mut input.content
+                && let Some(files) = Arc::get_mut(files)
+            {
+                files.exclude(&inputs.exclude);
             }
-            self.unused_excludes.extend((!is_used).then(|| pattern.clone()));
         }
         let named = inputs.proposed.iter().chain(&inputs.against).filter_map(Source::path);
         self.files.extend(named.map(Path::to_owned));
@@ -170,9 +167,6 @@ fn history(
         }
     }
     let mut history = existing.clone();
-    if context.inputs.is_for_commit() {
-        history.notices.extend(proposed::untracked_import(&input, &context.repositories)?);
-    }
     history.compared_with =
         plan.compared_with.clone().or_else(|| merge_base(&plan.against, &history.versions));
     history.may_be_first |= plan.against.is_empty();
@@ -189,6 +183,13 @@ fn merge_base(against: &[Source], existing: &[Input]) -> Option<String> {
     let ([against], [base @ Input { content: Ok(_), .. }]) = (against, existing) else { return None };
     let Revision::MergeBase(branch, other) = against.bare_revision()? else { return None };
     other.is_empty().then(|| format!("{}, where this branch left {branch}", base.version.name()))
+}
+
+/// Why an audit has no version.
+fn no_versions(inputs: &Inputs, History { errors, notices, .. }: History) -> Vec<InputError> {
+    let origin = inputs.against.first().map_or(Origin::Stdin, Source::origin);
+    let error = InputError::new(ErrorKind::NothingToCompare, &origin, "there is no version to audit");
+    if errors.is_empty() { vec![InputError { help: notices.into_iter().next(), ..error }] } else { errors }
 }
 
 /// Each topic starts with version 0.

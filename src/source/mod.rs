@@ -1,4 +1,4 @@
-//! Finds and reads schemas. Only this module reads files and runs git.
+//! Finds and reads schemas. Only this module reads their files, and runs git.
 //!
 //! A [`Source`] names one schema or a history of schemas: `order.proto`, `schemas/`, `git:main`. [`load`] completes what the user
 //! left out, and turns the sources into a [`History`] for each proposed schema.
@@ -55,5 +55,5 @@ pub use input::{History, Input};
 pub use inputs::Inputs;
 pub use load::{Loaded, load, load_all, load_history};
 pub use max_size::MaxSize;
-pub use paths::RepoPaths;
+pub use paths::{RepoPaths, is_schema};
 pub use settings_file::SettingsFile;

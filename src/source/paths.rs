@@ -49,6 +49,11 @@ pub(super) fn is_avro(path: impl AsRef<Path>) -> bool {
     path.as_ref().extension().is_some_and(|extension| extension.eq_ignore_ascii_case("avsc"))
 }
 
+/// Whether a file is a Protobuf or Avro source, by its name.
+pub fn is_schema(path: impl AsRef<Path>) -> bool {
+    is_proto(&path) || is_avro(&path)
+}
+
 /// Whether a path is in the directory of a git repository, whose settings may contain passwords.
 pub(super) fn is_in_git_directory(path: &Path) -> bool {
     path.iter().any(|part| part == ".git")

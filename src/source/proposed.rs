@@ -7,7 +7,6 @@ use super::context::Context;
 use super::disk;
 use super::git::{Repositories, Tracked};
 use super::input::{History, Input};
-use super::paths::is_proto;
 use super::reader::Reader;
 use crate::model::{Origin, Result};
 
@@ -43,27 +42,4 @@ fn is_left_out(path: &Path, repositories: &Repositories) -> Result<bool> {
     let found = if disk::exists(path)? { None } else { repositories.around(path)? };
     let Some((repository, path)) = found else { return Ok(false) };
     Ok(repository.left_out()?.iter().any(|file| Path::new(file).starts_with(&path)))
-}
-
-/// A notice if a schema imports a file that will not be in the next commit.
-pub(super) fn untracked_import(input: &Input, repositories: &Repositories) -> Result<Option<String>> {
-    let Some(files) = input.files() else { return Ok(None) };
-    let imports = files.pool().files.iter().flat_map(|file| &file.imports);
-    let missing: Vec<&str> = imports.filter(|import| import.is_missing).map(|import| &*import.path).collect();
-    // The index can only lack the file. On disk, it is found.
-    let is_staged = input.version.origin.is_in_git();
-    let found = if is_staged && missing.is_empty() { None } else { repositories.around(Path::new("."))? };
-    let Some((repository, _)) = found else { return Ok(None) };
-    let is_imported = |file: &Path, shown: &Path| {
-        if is_staged {
-            missing.iter().any(|import| file.ends_with(import))
-        } else {
-            files.origins().any(|origin| Path::new(origin.path()) == shown)
-        }
-    };
-    let untracked = repository.untracked()?;
-    let mut sources = untracked.paths().map(Path::new).filter(|file| is_proto(file));
-    let shown = sources.find_map(|file| repository.shown(file).filter(|shown| is_imported(file, shown)));
-    Ok(shown
-        .map(|it| format!("`{0}` is imported, but git does not track it: run `git add {0}`", it.display())))
 }

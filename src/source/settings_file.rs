@@ -7,6 +7,7 @@ use super::disk;
 use super::environment::Environment;
 use super::git::{Repositories, Snapshot};
 use super::max_size::MaxSize;
+use super::paths::repository_top;
 use crate::model::Result;
 
 /// The settings of a project, not parsed yet.
@@ -17,7 +18,7 @@ pub struct SettingsFile {
     /// The content.
     pub bytes: Vec<u8>,
     /// How the file differs from the one that will be committed.
-    pub notices: Vec<String>,
+    pub notice: Option<String>,
 }
 
 impl SettingsFile {
@@ -25,7 +26,8 @@ impl SettingsFile {
     pub fn find(name: &str, staged: bool, environment: &Environment) -> Result<Option<Self>> {
         let mut path = PathBuf::from(name);
         for _ in 0..env::current_dir().map_or(1, |working| working.ancestors().count()) {
-            if disk::file_type(&path)?.is_some_and(|found| !found.is_dir()) {
+            let is_on_disk = disk::file_type(&path)?.is_some_and(|found| !found.is_dir());
+            if is_on_disk || (staged && read_staged(&path, environment)?.is_some()) {
                 return Self::read(&path, staged, environment).map(Some);
             }
             path = Path::new("..").join(path);
@@ -35,20 +37,25 @@ impl SettingsFile {
 
     /// Reads the file at this path.
     pub fn read(path: &Path, staged: bool, environment: &Environment) -> Result<Self> {
-        let mut file =
-            Self { path: path.to_owned(), bytes: disk::read(path, MaxSize::default())?, notices: Vec::new() };
-        let found = if staged { Repositories::new(environment).around(path)? } else { None };
-        let Some((repository, inside)) = found else { return Ok(file) };
-        let (index, name) = (Snapshot::of_index(&repository)?, path.display());
-        if !index.exists(&inside)? {
-            file.notices.push(format!("`{name}` is used, but will not be committed: run `git add {name}`"));
-            return Ok(file);
-        }
-        let on_disk = std::mem::replace(&mut file.bytes, index.read(&inside, MaxSize::default())?);
+        let (on_disk, name) = (disk::read(path, MaxSize::default()), path.display());
+        let is_in_repository = staged && repository_top(path).is_some();
+        let Some(bytes) = staged.then(|| read_staged(path, environment)).transpose()?.flatten() else {
+            let notice = is_in_repository
+                .then(|| format!("`{name}` is used, but will not be committed: run `git add {name}`"));
+            return Ok(Self { path: path.to_owned(), bytes: on_disk?, notice });
+        };
         // Git may convert line endings.
-        if !String::from_utf8_lossy(&on_disk).lines().eq(String::from_utf8_lossy(&file.bytes).lines()) {
-            file.notices.push(format!("the changes to `{name}` do not count yet: run `git add {name}`"));
-        }
-        Ok(file)
+        let is_same = on_disk
+            .is_ok_and(|it| String::from_utf8_lossy(&it).lines().eq(String::from_utf8_lossy(&bytes).lines()));
+        let notice =
+            (!is_same).then(|| format!("the changes to `{name}` do not count yet: run `git add {name}`"));
+        Ok(Self { path: path.to_owned(), bytes, notice })
     }
+}
+
+/// The content of a file in the index, if it is there.
+fn read_staged(path: &Path, environment: &Environment) -> Result<Option<Vec<u8>>> {
+    let Some((repository, inside)) = Repositories::new(environment).around(path)? else { return Ok(None) };
+    let index = Snapshot::of_index(&repository)?;
+    index.exists(&inside)?.then(|| index.read(&inside, MaxSize::default())).transpose()
 }

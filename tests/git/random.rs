@@ -77,7 +77,7 @@ fn large_repository() -> Scratch {
 fn extensions_affect_files_that_do_not_import_them() {
     let scratch = large_repository();
     scratch.commit(&[("broken.proto", "service S { rpc Get(X) returns (X); }")]);
-    scratch.check("repo", &[]).is(0, &["nothing has changed"]);
+    scratch.check("repo", &[]).is(0, &["no declaration has changed"]);
     let import = "import 'google/protobuf/descriptor.proto';";
     let extension =
         |kind| format!("{import} extend google.protobuf.FileOptions {{ optional {kind} e = 5000; }}");

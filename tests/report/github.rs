@@ -59,21 +59,13 @@ fn columns_are_left_out_if_the_lines_differ() {
 }
 
 #[test]
-fn more_than_ten_annotations_have_a_notice() {
-    let with_errors = |count: usize| {
-        let folder = Scratch::new();
-        for kind in ["int32", "string"] {
-            let fields: Vec<_> =
-                (1..=count).map(|at| format!("{kind} f{at}{} = {at};", "x".repeat(9_000))).collect();
-            folder.write(
-                &format!("{kind}.proto"),
-                &format!("syntax = 'proto3'; message M {{ {} }}", fields.concat()),
-            );
-        }
-        commands(&Reports::of(&folder, "string.proto --against int32.proto"))
-    };
-    assert_eq!(with_errors(10).len(), 10);
-    let commands = with_errors(11);
-    assert_eq!((commands.len(), &*commands[0].level), (12, "notice"));
+fn long_annotations_are_cut() {
+    let folder = Scratch::new();
+    for kind in ["int32", "string"] {
+        let text = format!("syntax = 'proto3'; message M {{ {kind} {} = 1; }}", "x".repeat(9_000));
+        folder.write(&format!("{kind}.proto"), &text);
+    }
+    let commands = commands(&Reports::of(&folder, "string.proto --against int32.proto"));
+    assert_eq!(commands.len(), 1);
     assert!(commands.iter().all(|command| command.message.encode_utf16().count() <= 4_096));
 }

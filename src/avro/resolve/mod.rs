@@ -8,4 +8,4 @@ mod silent;
 mod problems;
 
 pub use problem::{Kind, Problem};
-pub use problems::{Released, compare};
+pub use problems::compare;

@@ -49,6 +49,11 @@ pub enum Kind {
 }
 
 impl Kind {
+    /// Whether it only looks like an edit. Across several versions, both fields may have existed side by side.
+    pub fn is_guess(self) -> bool {
+        self == Self::RenamedField
+    }
+
     /// Whether Avro's own check finds it.
     pub fn is_rejected(self) -> bool {
         use Kind::{InvalidDefault, MissingDefault, Root, Type, UnionMember, Unresolvable};

@@ -125,28 +125,3 @@ fn problem(schemas: [&Schema; 2], walk: &Walk<'_>, fault: &Fault, direction: Dir
     let element = if kind == problem::Kind::Root { values.new.clone() } else { shorten(element) };
     Problem { kind, element, values, places: direction.old_new(places), direction }
 }
-
-/// What the latest version shows about the problems between an older one and the proposed one.
-pub struct Released<'a> {
-    problems: HashSet<(problem::Kind, String)>,
-    fields: HashSet<(&'a str, &'a str)>,
-}
-
-impl<'a> Released<'a> {
-    /// Compares the two existing versions.
-    pub fn new(old: &Schema, latest: &'a Schema, direction: Direction, is_json: bool) -> Self {
-        let problems = compare(OldNew { old, new: latest }, direction, is_json).problems;
-        Self {
-            problems: problems.into_iter().map(|it| (it.kind, it.element)).collect(),
-            fields: latest.fields().collect(),
-        }
-    }
-
-    /// Whether the latest version has the same problem, or has both of two fields that look like one.
-    pub fn explains(&self, Problem { kind, element, values, .. }: &Problem) -> bool {
-        let record = element.rsplit_once('.').map_or("", |(record, _)| record);
-        let has_both = [&values.old, &values.new].iter().all(|name| self.fields.contains(&(record, name)));
-        self.problems.contains(&(*kind, element.clone()))
-            || (*kind == problem::Kind::RenamedField && has_both)
-    }
-}

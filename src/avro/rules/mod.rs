@@ -1,22 +1,17 @@
 //! The rules for Avro: one file and one page each. Every kind of problem belongs to one of them.
 
-mod avro_default_missing;
-mod avro_type_not_readable;
-mod avro_union_not_readable;
-mod avro_value_not_readable;
-mod avro_values_affected;
-
 use super::resolve::{Kind, Problem};
-use crate::model::{Description, Difference, Edit, Facts, Impact, Rule};
+use crate::model::{Description, Difference, Edit, Facts, Impact, Rule, rules};
 
-/// All rules.
-pub static RULES: &[&Rule] = &[
-    &avro_type_not_readable::RULE,
-    &avro_union_not_readable::RULE,
-    &avro_default_missing::RULE,
-    &avro_value_not_readable::RULE,
-    &avro_values_affected::RULE,
-];
+rules! {
+    /// All rules.
+    RULES: Rule =
+    avro_type_not_readable,
+    avro_union_not_readable,
+    avro_default_missing,
+    avro_value_not_readable,
+    avro_values_affected,
+}
 
 type Describe = fn(&Problem) -> Description;
 

@@ -25,25 +25,20 @@ pub struct Reading {
 /// Compares the root messages of two schemas and everything they reach, as the broker does.
 pub fn can_read(writer: &Schema, reader: &Schema) -> Reading {
     let roots = [writer.root(), reader.root()];
-    if let Some(violation) = renamed_root(writer, reader) {
-        let mut violations = vec![violation];
-        let mut impacts = Impacts::new([writer.pool(), reader.pool()], Compared::default());
-        add_impacts(&mut violations, &mut impacts);
-        return Reading { violations, work: None };
-    }
     let mut progress = Progress::with_limit(BROKER_LIMIT);
+    progress.violations.extend(renamed_root(writer, reader));
     for (schema, side) in [(writer, Side::Writer), (reader, Side::Reader)] {
         support::scan(schema.pool(), &[schema.root()], side, &mut progress);
     }
     progress.start_walk();
-    let is_supported = progress.violations.is_empty();
+    let is_reached = progress.violations.is_empty();
     let start = Start { pair: roots, replaced: None };
     let pools: [&Pool; 2] = [writer.pool(), reader.pool()];
     let Compared { required_enums, .. } = walk(pools, &[start], Scope::Topic, &mut progress);
-    // The broker reports only the first problem of each field, so everything inside counts.
+    // The broker reports only the first problem, so its impact includes everything inside.
     let compared = Compared { required_enums, ..Compared::default() };
     add_impacts(&mut progress.violations, &mut Impacts::new(pools, compared));
-    let work = (is_supported && !progress.is_exceeded).then_some(progress.work);
+    let work = (is_reached && !progress.is_exceeded).then_some(progress.work);
     Reading { violations: progress.violations, work }
 }
 

@@ -24,12 +24,8 @@ pub fn changed_services([existing, proposed]: [&Pool; 2], matches: &Matches) -> 
                 let now = new.map(ElementId::Service).or_else(file);
                 let facts = Facts::change(&*existing[old].name, successor);
                 let name = existing[old].name.to_string();
-                out.push(violation(
-                    &service_removed::RULE,
-                    name,
-                    facts,
-                    [Some(ElementId::Service(old)), now],
-                ));
+                let declarations = [Some(ElementId::Service(old)), now];
+                out.push(violation(&service_removed::RULE, name, facts, declarations));
             }
         }
     }

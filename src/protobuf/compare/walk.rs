@@ -142,14 +142,8 @@ impl<'s> Walk<'s> {
         if replaced.is_some() {
             let [writer, reader] = pair.map(|message| &*message.name);
             let declarations = ids.map(|id| Some(ElementId::Message(id)));
-            self.add(
-                at,
-                replaced,
-                &type_changed::RULE,
-                Facts::change(writer, reader),
-                (reader, 0),
-                declarations,
-            );
+            let facts = Facts::change(writer, reader);
+            self.add(at, replaced, &type_changed::RULE, facts, (reader, 0), declarations);
         }
     }
 
@@ -171,29 +165,30 @@ impl<'s> Walk<'s> {
         }
     }
 
-    /// Compares two fields with the same number. The first rule that applies wins. If none does, the messages or enums that the
-    /// fields use are compared.
+    /// Compares two fields with the same number, and then the messages or enums that they use. The broker stops at the first rule
+    /// that applies, but that one may be accepted here, so it must not hide other edits.
     fn compare_fields(&mut self, at: usize, indices: [u32; 2], [written, read]: [&Field; 2]) {
         if self.is_same_unknown_type([written, read]) {
             return;
         }
-        let violation = READ_RULES.iter().find_map(|rule| Some((*rule, (rule.check?)(written, read)?)));
-        let is_allowed = violation.is_none();
-        if let Some((rule, mut facts)) = violation {
+        let mut has_other_type = false;
+        for (rule, mut facts) in READ_RULES.iter().filter_map(|it| Some((*it, (it.check?)(written, read)?))) {
             if *rule == type_changed::RULE
                 && let Some([writer, reader]) = uncertain_types([self.writer, self.reader], [written, read])
             {
                 facts = Facts::change(writer, reader);
             }
             self.add_field(rule, facts, (Some(indices[0]), indices[1]), at);
+            // Whatever else differs follows from that.
+            has_other_type = matches!(rule.aspect, Aspect::Whole | Aspect::Type);
+            if has_other_type {
+                break;
+            }
         }
         match (written.target, read.target) {
-            // For files, changes inside a type are separate findings. They are reported even if the change of the field is accepted.
-            (Target::Enum(writer), Target::Enum(reader)) if is_allowed || self.scope != Scope::Topic => {
-                self.compare_enums(at, indices, [writer, reader]);
-            }
+            (Target::Enum(writer), Target::Enum(reader)) => self.compare_enums(at, indices, [writer, reader]),
             (Target::Message(writer), Target::Message(reader))
-                if is_allowed || self.scope != Scope::Topic && self.is_same([writer, reader]) =>
+                if !has_other_type || self.is_same([writer, reader]) =>
             {
                 self.queue_messages(at, indices, [writer, reader]);
             }

@@ -1,8 +1,7 @@
 //! A field became repeated, or stopped being repeated. `CARDINALITY_CHANGED.md` explains it to users.
 
-use super::rule::{Facts, ReadRule};
+use super::rule::{Change, Context, Facts, ReadRule};
 use crate::model::{Description, OldNew, rule};
-use crate::protobuf::change::{Change, Context};
 use crate::protobuf::schema::Field;
 use crate::protobuf::schema::element::Aspect;
 
@@ -11,7 +10,6 @@ pub static RULE: ReadRule = ReadRule {
     rule: rule!(CARDINALITY_CHANGED, Break, "a field became repeated, or stopped being repeated"),
     check: Some(check),
     aspect: Aspect::Label,
-    values,
     describe,
     ..ReadRule::DEFAULT
 };
@@ -22,12 +20,6 @@ fn check(writer: &Field, reader: &Field) -> Option<Facts> {
 
 fn cardinality(field: &Field) -> &'static str {
     if field.repeated { "repeated" } else { "singular" }
-}
-
-/// Adds the types if they differ, too. Otherwise, accepting one change would accept both.
-fn values(change: &Change<'_>) -> Option<OldNew<String>> {
-    let fields = change.fields().filter(|fields| fields.old.kind != fields.new.kind)?;
-    Some(fields.map(|field| format!("{} {}", cardinality(field), field.kind.name().to_lowercase())))
 }
 
 fn describe(change: &Change<'_>, values: OldNew<&str>, context: &mut Context<'_, '_>) -> Description {

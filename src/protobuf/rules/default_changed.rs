@@ -1,8 +1,7 @@
 //! The value of a missing field changed. `DEFAULT_CHANGED.md` explains it to users.
 
-use super::rule::{Facts, ReadRule};
+use super::rule::{Change, Context, Facts, ReadRule};
 use crate::model::{Description, Impact, OldNew, rule};
-use crate::protobuf::change::{Change, Context};
 use crate::protobuf::impact::Impacts;
 use crate::protobuf::schema::element::Aspect;
 use crate::protobuf::schema::{DefaultValue, ElementId, EnumId, Field, Pool, Target};

@@ -1,8 +1,7 @@
 //! A reader does not know an enum value, or reads it as a different one. `ENUM_VALUE_NOT_READABLE.md` explains it to users.
 
-use super::rule::{Facts, ReadRule};
+use super::rule::{Change, Context, Facts, ReadRule};
 use crate::model::{Description, Edit, Impact, OldNew, rule};
-use crate::protobuf::change::{Change, Context};
 use crate::protobuf::impact::{Impacts, unreadable_values};
 use crate::protobuf::schema::{ElementId, EnumId, Pool};
 

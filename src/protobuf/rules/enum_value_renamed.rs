@@ -1,9 +1,7 @@
 //! An enum value has a new name, and perhaps a new meaning. `ENUM_VALUE_RENAMED.md` explains it to users.
 
-use super::rule::{DiffRule, Hit};
+use super::rule::{Change, Context, Diff, DiffRule, Edited, Hit};
 use crate::model::{Description, Edit, rule};
-use crate::protobuf::change::{Change, Context};
-use crate::protobuf::diff::{Diff, Edited};
 
 /// The rule.
 pub static RULE: DiffRule = DiffRule {

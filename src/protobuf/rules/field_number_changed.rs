@@ -1,8 +1,7 @@
 //! A field's number changed. `FIELD_NUMBER_CHANGED.md` explains it to users.
 
-use super::rule::{Facts, ReadRule};
+use super::rule::{Change, Context, Facts, ReadRule};
 use crate::model::{Description, Edit, Impact, OldNew, rule};
-use crate::protobuf::change::{Change, Context};
 use crate::protobuf::impact::Impacts;
 use crate::protobuf::schema::element::Aspect;
 use crate::protobuf::schema::{ElementId, Field};

@@ -1,9 +1,7 @@
 //! A field has a new name, and perhaps a new meaning. `FIELD_RENAMED.md` explains it to users.
 
-use super::rule::{DiffRule, Hit};
-use crate::model::{Description, Edit, OldNew, rule};
-use crate::protobuf::change::{Change, Context};
-use crate::protobuf::diff::{Diff, Edited};
+use super::rule::{Change, Context, Diff, DiffRule, Edited, Hit};
+use crate::model::{Description, Edit, rule};
 
 /// The rule.
 pub static RULE: DiffRule =
@@ -15,14 +13,7 @@ fn find(diff: &Diff<'_>) -> Vec<Hit> {
 }
 
 fn describe(change: &Change<'_>, _: &mut Context<'_, '_>) -> Description {
-    let Some(OldNew { old, new }) = change.fields() else { return Description::default() };
-    let mut message = format!("field `{}` was renamed to `{}`", old.name, change.element());
-    if old.kind != new.kind {
-        let [old, new] = [old, new].map(|field| field.kind.name().to_lowercase());
-        message = format!("{message}, and changed from {old} to {new}");
-    }
-    Description::new(
-        message,
-        "if the meaning changed, too, use a new number: readers cannot tell the two apart",
-    )
+    let old = change.at.old.map_or("", |field| change.pools.old.simple_name(field));
+    let help = "if the meaning changed, too, use a new number: readers cannot tell the two apart";
+    Description::new(format!("field `{old}` was renamed to `{}`", change.element()), help)
 }

@@ -2,9 +2,8 @@
 
 use std::collections::HashMap;
 
-use super::rule::{Facts, ReadRule};
+use super::rule::{Change, Context, Facts, ReadRule};
 use crate::model::{Description, Edit, Impact, OldNew, rule};
-use crate::protobuf::change::{Change, Context};
 use crate::protobuf::schema::Enum;
 
 /// The rule.

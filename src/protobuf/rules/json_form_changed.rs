@@ -1,8 +1,7 @@
 //! A new type is written differently in JSON. `JSON_FORM_CHANGED.md` explains it to users.
 
-use super::rule::{Facts, ReadRule};
+use super::rule::{Change, Context, Facts, ReadRule};
 use crate::model::{Description, Impact, OldNew, rule};
-use crate::protobuf::change::{Change, Context};
 use crate::protobuf::schema::{Field, Kind, Message};
 
 /// The rule.

@@ -1,8 +1,7 @@
 //! A field has a different name in JSON. `JSON_NAME_CHANGED.md` explains it to users.
 
-use super::rule::{Facts, ReadRule};
+use super::rule::{Change, Context, Facts, ReadRule};
 use crate::model::{Description, Edit, Impact, OldNew, rule};
-use crate::protobuf::change::{Change, Context};
 use crate::protobuf::schema::Field;
 
 /// The rule.

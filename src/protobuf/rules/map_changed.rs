@@ -1,8 +1,7 @@
 //! A field became a map, or stopped being a map. `MAP_CHANGED.md` explains it to users.
 
-use super::rule::{Facts, ReadRule};
+use super::rule::{Change, Context, Facts, ReadRule};
 use crate::model::{Description, OldNew, rule};
-use crate::protobuf::change::{Change, Context};
 
 /// The rule.
 pub static RULE: ReadRule = ReadRule {

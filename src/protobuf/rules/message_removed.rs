@@ -1,9 +1,7 @@
 //! A message was removed. `MESSAGE_REMOVED.md` explains it to users.
 
-use super::rule::{DiffRule, Hit};
+use super::rule::{Change, Context, Diff, DiffRule, Hit};
 use crate::model::{Description, Edit, OldNew, rule};
-use crate::protobuf::change::{Change, Context};
-use crate::protobuf::diff::Diff;
 use crate::protobuf::schema::ElementId;
 
 /// The rule.

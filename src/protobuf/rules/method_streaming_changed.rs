@@ -1,8 +1,7 @@
 //! The request or response of a method became a stream, or stopped being one. `METHOD_STREAMING_CHANGED.md` explains it to users.
 
-use super::rule::{Facts, ReadRule};
+use super::rule::{Change, Context, Facts, ReadRule};
 use crate::model::{Description, OldNew, rule};
-use crate::protobuf::change::{Change, Context};
 use crate::protobuf::schema::Method;
 
 /// The rule.

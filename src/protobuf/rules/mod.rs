@@ -5,20 +5,11 @@
 
 mod rule;
 
+use crate::model::rules;
 pub use rule::{DiffRule, Facts, Hit, MAX_VALUE, ReadRule};
 
-/// Declares the module of each rule, and lists the rules.
-macro_rules! rules {
-    ($(#[$doc:meta])* $list:ident: $kind:ty = $($rule:ident,)*) => {
-        $(pub mod $rule;)*
-
-        $(#[$doc])*
-        pub static $list: &[&$kind] = &[$(&$rule::RULE),*];
-    };
-}
-
 rules! {
-    /// In the order in which a comparison applies them (contract, section 2). Of those with a `check`, the first match wins.
+    /// In the order in which a comparison applies them (contract, section 2).
     READ_RULES: ReadRule =
     root_message_changed,
     field_number_changed,

@@ -1,9 +1,7 @@
 //! A field or enum value was removed, but its number or name is not reserved. `NOT_RESERVED.md` explains it to users.
 
-use super::rule::{DiffRule, Hit};
+use super::rule::{Change, Diff, DiffRule, Edited, Hit};
 use crate::model::{Description, Edit, OldNew, rule};
-use crate::protobuf::change::Change;
-use crate::protobuf::diff::{Diff, Edited};
 
 /// The rule.
 pub static RULE: DiffRule = DiffRule {

@@ -1,8 +1,7 @@
 //! A new field or enum value has the number of a removed one. `NUMBER_REUSED.md` explains it to users.
 
-use super::rule::{DiffRule, Hit};
+use super::rule::{Diff, DiffRule, Edited, Hit, Member};
 use crate::model::{Description, Edit, OldNew, rule};
-use crate::protobuf::diff::{Diff, Edited, Member};
 
 /// The rule.
 pub static RULE: DiffRule = DiffRule {

@@ -1,8 +1,7 @@
 //! Fields that a writer can set together share a oneof in the reader. `ONEOF_CONFLICT.md` explains it to users.
 
-use super::rule::{Facts, ReadRule};
+use super::rule::{Change, Context, Facts, ReadRule};
 use crate::model::{Description, Impact, OldNew, rule};
-use crate::protobuf::change::{Change, Context};
 use crate::protobuf::impact::set_with_another;
 use crate::protobuf::schema::{ElementId, Message, Oneof};
 

@@ -2,10 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use super::rule::{DiffRule, Hit};
+use super::rule::{Change, Context, Diff, DiffRule, Hit};
 use crate::model::{Description, rule};
-use crate::protobuf::change::{Change, Context};
-use crate::protobuf::diff::Diff;
 use crate::protobuf::schema::ElementId;
 
 /// The rule.

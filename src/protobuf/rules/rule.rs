@@ -1,11 +1,14 @@
 //! The two kinds of rules: those about reading, which a walk applies in each direction, and those about edits, which look at a diff.
 
 use crate::model::{Description, Edit, Impact, Levels, OldNew, Rule, Side};
-use crate::protobuf::change::{Change, Context, Describe, Site};
-use crate::protobuf::diff::Diff;
+use crate::protobuf::change::{Describe, Site};
 use crate::protobuf::impact::Impacts;
 use crate::protobuf::schema::element::Aspect;
 use crate::protobuf::schema::{ElementId, Field, Unsupported};
+
+// What the functions of a rule are given.
+pub use crate::protobuf::change::{Change, Context};
+pub use crate::protobuf::diff::{Diff, Edited, Member};
 
 /// A rule about what a reader gets from a writer. In each pair, the writer comes first.
 #[derive(Debug)]
@@ -36,8 +39,7 @@ impl ReadRule {
         aspect: Aspect::Whole,
         impact: |declarations, impacts| impacts.of_declarations(declarations),
         cause: |_| None,
-        // With a new name, it is another field that took the number.
-        edit: |change| change.fields().filter(|it| it.old.name != it.new.name).map(|_| Edit::Identity),
+        edit: |_| None,
         values: |_| None,
         describe: |_, _, _| Description::default(),
     };

@@ -1,8 +1,7 @@
 //! A service was removed, or its full name changed. `SERVICE_REMOVED.md` explains it to users.
 
-use super::rule::ReadRule;
+use super::rule::{Change, Context, ReadRule};
 use crate::model::{Description, OldNew, rule};
-use crate::protobuf::change::{Change, Context};
 use crate::protobuf::schema::ElementId;
 
 /// The rule.

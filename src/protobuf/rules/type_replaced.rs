@@ -3,10 +3,8 @@
 use foldhash::{HashMap, HashSet};
 
 use super::json_form_changed;
-use super::rule::{DiffRule, Hit};
+use super::rule::{Change, Diff, DiffRule, Hit};
 use crate::model::{Description, Edit, OldNew, rule};
-use crate::protobuf::change::Change;
-use crate::protobuf::diff::Diff;
 use crate::protobuf::schema::{Enum, Field, Message, Pool, Target, simple_name};
 use crate::wording;
 

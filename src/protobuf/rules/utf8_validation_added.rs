@@ -1,8 +1,7 @@
 //! A reader rejects strings that are not valid UTF-8, and the writer does not check them. `UTF8_VALIDATION_ADDED.md` explains it to users.
 
-use super::rule::{Facts, ReadRule};
+use super::rule::{Change, Context, Facts, ReadRule};
 use crate::model::{Description, OldNew, rule};
-use crate::protobuf::change::{Change, Context};
 use crate::protobuf::schema::element::Aspect;
 use crate::protobuf::schema::{ElementId, Field};
 

@@ -7,6 +7,6 @@ pub static RULE: Rule = rule!(SCHEMA_RECONSTRUCTION_FAILED, Undecided, "stored d
 
 /// Says why a version cannot be read.
 pub fn describe(version: &Version, why: &str) -> Description {
-    let help = "correct the schema, or generate it again; if it is an older version, use a strategy without `_TRANSITIVE`";
-    Description::new(format!("`{}` is not a valid schema: {why}", version.name()), help)
+    let message = format!("`{}` is not a valid schema: {why}", version.name());
+    Description::new(message, "correct the schema, or generate it again")
 }

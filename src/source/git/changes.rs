@@ -11,7 +11,7 @@ use super::listing::{LIST_WITH_MARKS, Listing};
 use super::repository::Repository;
 use super::snapshot::Snapshot;
 use crate::model::Result;
-use crate::source::paths::{is_avro, is_proto, relative_to_here};
+use crate::source::paths::{is_schema, relative_to_here};
 
 impl Snapshot {
     /// The files that may differ, including those on disk that `git diff` does not look at, because they are marked with
@@ -75,7 +75,7 @@ pub fn changed_links_and_submodules(repository: &Repository, commit: &str) -> Re
             notices.push(format!("the submodule `{path}` changed: to compare its schemas, {help}"));
         } else if [old_mode, new_mode].contains(&"120000")
             && let Some(link) = repository.on_disk(Path::new(path))
-            && (is_proto(path) || is_avro(path) || link.is_dir())
+            && (is_schema(path) || link.is_dir())
             // Git also lists links that were only touched.
             && repository.query(&["cat-file", "blob", old_id])?.map(PathBuf::from) != link.read_link().ok()
         {

@@ -61,11 +61,6 @@ impl Repository {
         }
     }
 
-    /// The new files that git neither tracks nor ignores.
-    pub fn untracked(&self) -> Result<Listing> {
-        self.listing(&["ls-files", "-z", "--others", "--exclude-standard"])
-    }
-
     /// Runs a command that prints only paths.
     pub(super) fn listing(&self, args: &[&str]) -> Result<Listing> {
         Ok(Listing { text: self.output(args)?, has_modes: false })

@@ -184,7 +184,7 @@ impl Repository {
     pub(super) fn query(&self, args: &[&str]) -> Result<Option<String>> {
         let reply = self.commands.run(self.command(args))?;
         let is_nothing = match reply.status.code() {
-            Some(1) => !reply.stderr.contains("error: "),
+            Some(1) => !reply.stderr.contains("error: ") && !reply.stderr.lines().any(is_omission),
             Some(128) => was_not_fetched(&reply),
             _ => false,
         };
@@ -293,8 +293,13 @@ fn reason(reply: &Reply) -> String {
 
 /// With these warnings, git succeeds although its list is incomplete.
 fn is_omission(line: &str) -> bool {
-    let warnings =
-        ["could not open directory", "ignoring broken ref refs/tags/", "does not point to a valid object"];
+    // Not `refs/remotes/`: the default branch of a remote often dangles.
+    let warnings = [
+        "could not open directory",
+        "broken ref refs/tags/",
+        "broken ref refs/heads/",
+        "not point to a valid object",
+    ];
     // Git also warns about its own settings, which containers often cannot read.
     let is_unreadable_file = line.ends_with(": Permission denied") && !line.starts_with("warning: ");
     is_unreadable_file || warnings.iter().any(|warning| line.contains(warning))

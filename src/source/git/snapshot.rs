@@ -21,7 +21,7 @@ const MAX_LINK_LENGTH: usize = 4096;
 #[derive(Clone, Debug)]
 pub struct Snapshot {
     pub repository: Rc<Repository>,
-    /// What messages call it.
+    /// A name that both users and git know it by, unless it is the index.
     pub name: Rc<str>,
     /// The id of the top folder.
     root: Rc<str>,

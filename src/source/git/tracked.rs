@@ -11,7 +11,7 @@ use super::revision::{self, or_head};
 use super::snapshot::Snapshot;
 use crate::model::{ErrorKind, InputError, Result};
 use crate::source::argument::{GitPath, Revision, Source};
-use crate::source::paths::{is_avro, is_proto};
+use crate::source::paths::{is_proto, is_schema};
 
 /// A file or directory in a repository. It may not exist.
 pub struct Tracked {
@@ -117,7 +117,7 @@ impl Tracked {
         };
         let is_same = may_surprise
             && repository.commit(&latest.name)? == repository.commit(checked)?
-            && !latest.diff(self.snapshot.as_ref())?.paths().any(|file| is_proto(file) || is_avro(file));
+            && !latest.diff(self.snapshot.as_ref())?.paths().any(is_schema);
         let help = "name an earlier commit or release, or let CI find it without `--against`";
         Ok(is_same.then(|| {
             format!("`{}` is the checked commit, so it is compared with itself: {help}", latest.name)

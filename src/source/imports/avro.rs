@@ -27,7 +27,7 @@ pub fn avro_imports(
     }
     let (around, from) = around(context, tree, path)?;
     let mut indexes = vec![around];
-    for directory in context.inputs.proto_paths.iter().filter(|it| it.is_dir()) {
+    for directory in &context.inputs.proto_paths {
         indexes.push(context.avro_in_directory(directory)?);
     }
     let shared = |file: &Path| file.iter().zip(&from).take_while(|(one, other)| one == other).count();

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use crate::model::Direction;
 use crate::protobuf::descriptor::FileDescriptor;
 use crate::{Level, check};
 
@@ -111,10 +110,10 @@ fn on_the_order_of_decisions() {
         let first = errors.first().map(|finding| {
             let occurrence = &finding.occurrences[0];
             let version = occurrence.existing.as_ref().map(|it| it.name());
-            (finding.rule.id, version.zip(occurrence.direction.map(Direction::name)))
+            (finding.rule.id, version.zip(occurrence.direction.map(|it| it.to_string())))
         });
         let wanted = decisions.first().map(|Decision { of, finding }| {
-            (finding.rule, of.map(|(at, direction)| (format!("v{at}"), direction)))
+            (finding.rule, of.map(|(at, direction)| (format!("v{at}"), direction.to_owned())))
         });
         assert_eq!(first, wanted, "{decisions:?}");
         let occurrences: usize = errors.iter().map(|finding| finding.occurrences.len()).sum();

@@ -57,7 +57,6 @@ pub(crate) fn can_read(writer: &Side, reader: &Side) -> Reading {
     if writer.root != reader.root {
         let rule = "ROOT_MESSAGE_CHANGED";
         findings.push(Finding::change(rule, &writer.root, None, &writer.root, &reader.root));
-        return Reading { findings, work: None };
     }
     let mut budget = Budget::new();
     scan::scan(writer, "writer", &mut budget, &mut findings);

@@ -99,27 +99,44 @@ impl Walk<'_> {
 
     fn field(&mut self, written: &Field, read: &Field, path: &str) {
         let number = read.number;
-        if written.map != read.map {
+        let is_map_changed = written.map != read.map;
+        if is_map_changed {
             self.change("MAP_CHANGED", path, number, &written.map.to_string(), &read.map.to_string());
-        } else if written.repeated != read.repeated {
+        } else {
+            self.values(written, read, path);
+        }
+        // The broker stops at the first finding. The others are those that would be left without it.
+        let (Some(old), Some(new)) = (&written.target, &read.target) else { return };
+        let enums = [written, read].map(|field| field.kind == Kind::Enum);
+        if enums == [true; 2] {
+            return self.enums(old, new, number, path);
+        }
+        let has_same_type = !is_map_changed && written.kind == read.kind;
+        let is_plain = || !self.writer.message(old).map_entry && !self.reader.message(new).map_entry;
+        let is_compared = enums == [false; 2] && (has_same_type || (old == new && is_plain()));
+        if is_compared && !self.pairs.iter().any(|(a, b, _)| (a, b) == (old, new)) {
+            self.charge(1, path);
+            self.pairs.push((old.clone(), new.clone(), path.to_owned()));
+        }
+    }
+
+    fn values(&mut self, written: &Field, read: &Field, path: &str) {
+        let number = read.number;
+        if written.repeated != read.repeated {
             let word = |repeated| if repeated { "repeated" } else { "singular" };
             self.change("CARDINALITY_CHANGED", path, number, word(written.repeated), word(read.repeated));
-        } else if written.kind != read.kind {
-            self.change("TYPE_CHANGED", path, number, kind(written.kind), kind(read.kind));
-        } else if let (Some(old), Some(new)) = (&written.default, &read.default)
+        }
+        if written.kind != read.kind {
+            return self.change("TYPE_CHANGED", path, number, kind(written.kind), kind(read.kind));
+        }
+        if let (Some(old), Some(new)) = (&written.default, &read.default)
             && old.contents != new.contents
         {
             let (old, new) = (cut(&old.shown, 64), cut(&new.shown, 64));
             self.change("DEFAULT_CHANGED", path, number, &old, &new);
-        } else if read.utf8 && !written.utf8 {
+        }
+        if read.utf8 && !written.utf8 {
             self.change("UTF8_VALIDATION_ADDED", path, number, "unchecked", "checked");
-        } else if let (Some(old), Some(new)) = (&written.target, &read.target) {
-            if read.kind == Kind::Enum {
-                self.enums(old, new, number, path);
-            } else if !self.pairs.iter().any(|(a, b, _)| (a, b) == (old, new)) {
-                self.charge(1, path);
-                self.pairs.push((old.clone(), new.clone(), path.to_owned()));
-            }
         }
     }
 

@@ -35,7 +35,7 @@ help: add `reserved 6; reserved &quot;old&quot;;`</system-out>
       <error type="UNSUPPORTED_FEATURE" message="`shop.Order` cannot be compared: extension range or MessageSet">`shop.Order` cannot be compared: extension range or MessageSet
 existing: history/v1.proto:4:9
 path: shop.Order
-help: remove the extension ranges, or compare with `--profile standard`, which covers them; but if v2.proto already has this change, accept it instead of undoing it</error>
+help: only older versions are affected: use a strategy without `_TRANSITIVE`</error>
     </testcase>
     <testcase name="TYPE_CHANGED: shop.Order.id" classname="topic: shop.Order" file="order, next.proto">
       <failure type="TYPE_CHANGED" message="`shop.Order.id` changed from int64 to string">`shop.Order.id` changed from int64 to string
