@@ -107,13 +107,9 @@ impl<'a> Timeline<'a> {
     /// The full name of the root. For a key and a value, both names, or the type of one without a root: `STRING / shop.Order`.
     pub fn root_name(&self) -> Option<String> {
         let latest = (0..self.schemas.len()).rev().find_map(|at| self.stored(at, None));
+        let name_or_type = |it: &StoredSchema| it.root_name().unwrap_or_else(|| it.schema_type().to_string());
         let name = latest.and_then(|schema| match schema.components() {
-            Some(parts) => Some(
-                parts
-                    .each_ref()
-                    .map(|it| it.root_name().unwrap_or_else(|| it.schema_type().to_string()))
-                    .join(" / "),
-            ),
+            Some(parts) => Some(parts.each_ref().map(name_or_type).join(" / ")),
             None => schema.root_name(),
         });
         name.or(self.root.map(str::to_owned))

@@ -24,5 +24,5 @@ pub fn run(args: &Inspect) -> anyhow::Result<Verdict> {
         TextOrJson::Json => inspect::json(&inspections),
     };
     files::write(file, &text)?;
-    Ok(inspections.iter().map(Inspection::verdict).max().unwrap_or(Verdict::Compatible))
+    Ok(inspections.iter().map(|it| it.verdict).max().unwrap_or(Verdict::Compatible))
 }

@@ -1,12 +1,15 @@
 //! The positions of declarations in descriptor sets.
 
+use std::hash::BuildHasher as _;
 use std::ops::Range;
 use std::sync::OnceLock;
 
 use foldhash::HashMap;
+use foldhash::fast::FixedState;
+use prost_reflect::prost::encoding::encode_varint;
 
 use super::descriptor::wire::{Fields, bytes_fields};
-use super::schema::element::{DescriptorPath, hash_path};
+use super::schema::element::DescriptorPath;
 use super::schema::to_u32;
 use crate::model::{Location, Origin};
 
@@ -38,7 +41,7 @@ impl SourceInfo {
     pub fn locate(&self, wanted: &DescriptorPath) -> Option<Location> {
         let file = self.files.get_or_init(|| self.files()).get(&*wanted.file)?;
         let locations = file.locations.get_or_init(|| self.locations(self.bytes(&file.range)));
-        let exact = |path: &[i32]| position(self.bytes(locations.get(&hash_path(path.iter().copied()))?));
+        let exact = |path: &[i32]| position(self.bytes(locations.get(&hash(&packed(path.iter().copied())))?));
         let nearest = |path: &[i32], shortest| (shortest..=path.len()).rev().find_map(|n| exact(&path[..n]));
         let found = match &wanted.map_field {
             Some((shortest, field)) => nearest(&wanted.path, *shortest).or_else(|| nearest(field, 1)),
@@ -62,7 +65,11 @@ impl SourceInfo {
         let mut locations = HashMap::default();
         for location in bytes_fields(file, 9).flat_map(|info| bytes_fields(info, 1)) {
             let range = self.range(location);
-            let known = locations.entry(hash_path(numbers(location, 1))).or_insert_with(|| range.clone());
+            // Compilers write a path as one packed record, which need not be decoded.
+            let mut records = bytes_fields(location, 1);
+            let only = records.next().filter(|_| records.next().is_none());
+            let key = only.map_or_else(|| hash(&packed(numbers(location, 1))), hash);
+            let known = locations.entry(key).or_insert_with(|| range.clone());
             if *known != range && position(self.bytes(known)).is_none() {
                 *known = range;
             }
@@ -79,6 +86,18 @@ impl SourceInfo {
     fn bytes(&self, range: &Range<u32>) -> &[u8] {
         &self.set[range.start as usize..range.end as usize]
     }
+}
+
+/// A collision would only make a report point at the wrong line.
+fn hash(packed_path: &[u8]) -> u64 {
+    FixedState::default().hash_one(packed_path)
+}
+
+/// A path as compilers encode it.
+fn packed(path: impl Iterator<Item = i32>) -> Vec<u8> {
+    let mut bytes = Vec::new();
+    path.for_each(|number| encode_varint(number.cast_unsigned().into(), &mut bytes));
+    bytes
 }
 
 /// The start and end of a `SourceCodeInfo.Location`. `None` if they are invalid.

@@ -23,7 +23,8 @@ pub struct Inspection {
     /// Why schemas are left out: they use other languages.
     pub(super) unsupported: Vec<String>,
     pub(super) errors: Vec<InputError>,
-    verdict: Verdict,
+    /// [`Verdict::Invalid`] if the input cannot be read, and [`Verdict::Undecided`] if a registry's data is not a schema.
+    pub verdict: Verdict,
 }
 
 impl Inspection {
@@ -46,11 +47,6 @@ impl Inspection {
             _ => inspection.add_root(input, None),
         }
         inspection
-    }
-
-    /// [`Verdict::Invalid`] if the input cannot be read, and [`Verdict::Undecided`] if a registry's data is not a schema.
-    pub fn verdict(&self) -> Verdict {
-        self.verdict
     }
 
     fn add_root(&mut self, input: &Input, root: Option<&str>) {
