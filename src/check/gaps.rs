@@ -50,11 +50,8 @@ impl<'a> Gaps<'a> {
         if files().flatten().any(|it| it.excluded() > 0)
             && files().all(|it| it.is_some_and(|it| it.own().is_empty()))
         {
-            gaps.fail(
-                ErrorKind::NothingToCompare,
-                "all files are excluded",
-                "correct the pattern for `--exclude`",
-            );
+            let help = "correct the pattern for `--exclude`";
+            gaps.fail(ErrorKind::NothingToCompare, "all files are excluded", help);
         }
         gaps
     }
@@ -93,9 +90,8 @@ impl<'a> Gaps<'a> {
         self.errors.extend(errors);
         if !names.is_empty() && !pairs.iter().all(|pair| pair.is_identical) {
             let names = wording::list(names.into_iter());
-            self.notices.push(format!(
-                "cannot find {names}, so only names are compared; add their directory: `-I DIR`"
-            ));
+            let help = "add their directory: `-I DIR`";
+            self.notices.push(format!("cannot find {names}, so only names are compared; {help}"));
         }
     }
 

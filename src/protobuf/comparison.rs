@@ -78,13 +78,8 @@ pub fn compare_roots(schemas: OldNew<&Schema>, options: Options<'_>) -> Compared
         let [writer, reader] = direction.writer_reader(schemas);
         let by_specification = || {
             let start = Start { pair: [writer.root(), reader.root()], replaced: None };
-            can_read_files(
-                [writer.pool(), reader.pool()],
-                &[start],
-                &[],
-                Scope::Specification,
-                options.in_json(),
-            )
+            let pools: [&Pool; 2] = [writer.pool(), reader.pool()];
+            can_read_files(pools, &[start], &[], Scope::Specification, options.in_json())
         };
         let violations: Vec<Violation> = if options.as_broker {
             let reading = can_read(writer, reader);

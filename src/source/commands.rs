@@ -50,10 +50,22 @@ impl Commands {
     }
 }
 
+/// No command outlives the check: this waits for those that run in the background, and keeps the others from starting.
+impl Drop for Commands {
+    fn drop(&mut self) {
+        for slot in self.0.get_mut().unwrap_or_else(PoisonError::into_inner).values() {
+            slot.get_or_init(|| Err(error(ErrorKind::Git, "no longer needed")));
+        }
+    }
+}
+
+fn error(kind: ErrorKind, message: impl Into<String>) -> InputError {
+    InputError::new(kind, &Origin::Path(".".to_owned()), message)
+}
+
 fn run(mut command: Command) -> Result<Arc<Reply>> {
-    let error = |kind, message: String| InputError::new(kind, &Origin::Path(".".to_owned()), message);
     let (status, [stdout, stderr]) = capture(&mut command).map_err(|why| match why.kind() {
-        io::ErrorKind::NotFound => error(ErrorKind::NoRepository, "git is not installed".to_owned()),
+        io::ErrorKind::NotFound => error(ErrorKind::NoRepository, "git is not installed"),
         _ => error(ErrorKind::Git, format!("cannot run `git`: {why}")),
     })?;
     if stdout.len() as u64 == MAX_OUTPUT {

@@ -39,10 +39,8 @@ fn resolve(schemas: OldNew<&Schema>, direction: Direction, is_json: bool) -> Com
         Ok(renamed) => renamed,
         Err(Refusal::TooDeep) => return Compared { problems: Vec::new(), is_too_complex: true },
         Err(Refusal::Invalid(id, field, reason)) => {
-            return Compared {
-                problems: vec![refused(writer, id, field, reason, direction)],
-                is_too_complex: false,
-            };
+            let problems = vec![refused(writer, id, field, reason, direction)];
+            return Compared { problems, is_too_complex: false };
         }
     };
     let renamed = renamed.as_ref().unwrap_or(writer);
