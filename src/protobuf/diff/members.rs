@@ -35,7 +35,7 @@ pub struct Type<'p> {
     file: &'p File,
     fields: &'p [Field],
     values: &'p [EnumValue],
-    /// Empty until the type turns out to be edited.
+    /// Empty unless the type is edited and large. Most are searched faster than they could be indexed.
     by_number: HashMap<i32, Member<'p>>,
     by_name: HashMap<&'p str, Member<'p>>,
 }
@@ -58,6 +58,9 @@ impl<'p> Type<'p> {
     }
 
     fn indexed(self) -> Self {
+        if self.fields.len() + self.values.len() < 50 {
+            return self;
+        }
         let by_number = self.members().map(|member| (member.number, member)).collect();
         Self { by_number, by_name: self.members().map(|member| (member.name, member)).collect(), ..self }
     }
@@ -88,12 +91,14 @@ impl<'p> Type<'p> {
 
     /// A member with this number.
     pub fn numbered(&self, number: i32) -> Option<Member<'p>> {
-        self.by_number.get(&number).copied()
+        let search = || self.members().filter(|it| it.number == number).last();
+        if self.by_number.is_empty() { search() } else { self.by_number.get(&number).copied() }
     }
 
     /// The member with this name.
     pub fn named(&self, name: &str) -> Option<Member<'p>> {
-        self.by_name.get(name).copied()
+        let search = || self.members().find(|it| it.name == name);
+        if self.by_name.is_empty() { search() } else { self.by_name.get(name).copied() }
     }
 
     /// Whether a new member could have a number.
@@ -134,13 +139,11 @@ pub struct Edited<'p> {
 }
 
 impl<'p> Edited<'p> {
-    /// `None` if nothing was edited, or if nothing could be wrong with it: members were only appended, and nothing was used before.
-    pub(super) fn new(pools: OldNew<&'p Pool>, types: OldNew<Target>, has_earlier: bool) -> Option<Self> {
+    /// `None` if nothing was edited.
+    pub(super) fn new(pools: OldNew<&'p Pool>, types: OldNew<Target>) -> Option<Self> {
         let OldNew { old, new } = pools.zip(types).map(|(pool, target)| Type::new(pool, target)).both()?;
         let key = |member: Member<'p>| (member.number, member.name);
-        let may_reuse = has_earlier || *old.reserved != Reserved::default();
-        let relevant = if may_reuse { usize::MAX } else { old.fields.len() + old.values.len() };
-        if old.members().map(key).eq(new.members().take(relevant).map(key)) && old.reserved == new.reserved {
+        if old.members().map(key).eq(new.members().map(key)) && old.reserved == new.reserved {
             return None;
         }
         let (earlier_names, earlier_numbers) = (HashMap::default(), HashMap::default());

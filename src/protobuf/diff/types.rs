@@ -49,7 +49,7 @@ impl<'p> Diff<'p> {
         };
         let own = messages.iter().filter(is_own).map(|pair| pair.map(Target::Message));
         let types = own.chain(enums).chain(imported_types(files, matches));
-        let edit = |pair| Edited::new(pools, pair, earlier.is_some());
+        let edit = |pair| Edited::new(pools, pair);
         let edited = types.filter_map(edit).filter(Edited::has_same_name).collect();
         let only_message = matches.renamed.map(|it| it.pair.map(Target::Message).into());
         let renamed =
@@ -69,7 +69,7 @@ impl<'p> Diff<'p> {
         let messages: Vec<_> = types.iter().filter_map(|pair| pair.map(message).both()).collect();
 
         let replaced = replaced_by_fields(pools, &messages, &types);
-        let edit = |pair| Edited::new(pools, pair, earlier.is_some());
+        let edit = |pair| Edited::new(pools, pair);
         let renamed = renamed_types(pools, &replaced).into_iter().filter_map(edit).collect();
         let edited = types.into_iter().filter_map(edit).collect();
 
