@@ -99,10 +99,8 @@ impl Row {
             for mut pair in pairs {
                 let found = std::mem::take(&mut pair.found).into_iter();
                 let found: Vec<_> = found.filter(|found| !before.contains(&key(&pair, found))).collect();
-                row.pairs.extend(
-                    (!found.is_empty() || pair.gap.is_some() || pair.is_latest())
-                        .then_some(Pair { found, ..pair }),
-                );
+                let is_needed = !found.is_empty() || pair.gap.is_some() || pair.is_latest();
+                row.pairs.extend(is_needed.then_some(Pair { found, ..pair }));
             }
         }
         row

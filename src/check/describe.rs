@@ -39,8 +39,8 @@ impl<'a> Describer<'a> {
         // The first position in a file takes the longest to find.
         let locate = |in_proposed| changes.first().and_then(|it| locate(timeline, it.main(), in_proposed));
         let is_large = files.is_some_and(|files| files.pool().messages.len() > 1_000);
-        let (_, (_, mut users)) =
-            parallel::join(is_large, || locate(false), || (locate(true), files.map(Users::new)));
+        parallel::join(is_large, || locate(false), || locate(true));
+        let mut users = files.map(Users::new);
         let mut findings: Vec<Finding> =
             changes.iter().map(|change| self.finding(change, users.as_mut())).collect();
         if files.is_some() {

@@ -45,6 +45,13 @@ impl Options<'_> {
     fn in_json(&self) -> bool {
         READ_RULES.iter().any(|it| it.rule.levels == Levels::Json && (self.is_wanted)(&it.rule))
     }
+
+    /// Applies the rules about edits. The diff is only made if one of them is wanted.
+    fn edits<'p>(&self, diff: impl FnOnce() -> Diff<'p>) -> Vec<(Difference, Cause)> {
+        let diff = std::cell::LazyCell::new(diff);
+        let wanted = DIFF_RULES.iter().filter(|it| (self.is_wanted)(&it.rule));
+        wanted.flat_map(|rule| (rule.find)(&diff).into_iter().map(|hit| of_hit(rule, hit))).collect()
+    }
 }
 
 impl Compared {
@@ -59,14 +66,6 @@ impl Compared {
                 && moved.contains(&found.element);
             let edit = if is_moved { Edit::Identity } else { found.edit };
             self.differences.push((Difference { edit, ..found }, cause));
-        }
-    }
-
-    /// Applies the rules about edits. The diff is only made if one of them is wanted.
-    fn add_edits<'p>(&mut self, options: Options<'_>, diff: impl FnOnce() -> Diff<'p>) {
-        let diff = std::cell::LazyCell::new(diff);
-        for rule in DIFF_RULES.iter().filter(|it| (options.is_wanted)(&it.rule)) {
-            self.differences.extend((rule.find)(&diff).into_iter().map(|hit| of_hit(rule, hit)));
         }
     }
 }
@@ -99,7 +98,7 @@ pub fn compare_roots(schemas: OldNew<&Schema>, options: Options<'_>) -> Compared
         };
         compared.add_violations(&violations, direction, pools);
     }
-    compared.add_edits(options, || Diff::of_roots(schemas, options.earlier));
+    compared.differences.extend(options.edits(|| Diff::of_roots(schemas, options.earlier)));
     compared
 }
 
@@ -126,7 +125,10 @@ pub fn compare_files(files: OldNew<&FileSet>, packages: &PackageHistory, options
         (direction, violations)
     };
     let are_large = matches.starts.len() > 1_000;
-    let readings = parallel::map(options.directions.to_vec(), if are_large { 2 } else { usize::MAX }, read);
+    let readings =
+        || parallel::map(options.directions.to_vec(), if are_large { 2 } else { usize::MAX }, read);
+    let edits = || options.edits(|| Diff::of_files(files, &matches, options.earlier));
+    let (readings, edits) = parallel::join(are_large, readings, edits);
 
     let mut compared = Compared {
         has_nothing_in_common: matches.have_nothing_in_common(),
@@ -136,7 +138,7 @@ pub fn compare_files(files: OldNew<&FileSet>, packages: &PackageHistory, options
     for (direction, violations) in readings {
         compared.add_violations(&violations, direction, pools);
     }
-    compared.add_edits(options, || Diff::of_files(files, &matches, options.earlier));
+    compared.differences.extend(edits);
     compared
 }
 

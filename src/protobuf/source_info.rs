@@ -1,15 +1,12 @@
 //! The positions of declarations in descriptor sets.
 
-use std::hash::BuildHasher as _;
 use std::ops::Range;
-use std::sync::OnceLock;
+use std::sync::{Mutex, OnceLock};
 
 use foldhash::HashMap;
-use foldhash::fast::FixedState;
-use prost_reflect::prost::encoding::encode_varint;
 
 use super::descriptor::wire::{Fields, bytes_fields};
-use super::schema::element::DescriptorPath;
+use super::schema::element::{DescriptorPath, hash_path};
 use super::schema::to_u32;
 use crate::model::{Location, Origin};
 
@@ -21,14 +18,20 @@ pub struct SourceInfo {
     files: OnceLock<HashMap<Box<str>, FileInfo>>,
 }
 
-/// The source info of a file.
-#[derive(Debug)]
+/// The first two numbers of a path, which identify a top-level declaration.
+type Top = [i32; 2];
+
+/// The start and end of declarations, by the hashes of their paths.
+type Positions = HashMap<u64, [u32; 4]>;
+
+/// The source info of a file. It can have millions of locations, so only those of the wanted top-level declarations are decoded.
+#[derive(Debug, Default)]
 struct FileInfo {
     /// The bytes of the file in the set.
     range: Range<u32>,
-    /// Where the location of each declaration is in the set. A file can have millions of them, so the keys are only hashes of
-    /// the paths, and locations are decoded when they are needed.
-    locations: OnceLock<HashMap<u64, Range<u32>>>,
+    /// Where each location is in the set, sorted by its top-level declaration.
+    locations: OnceLock<Vec<(Top, Range<u32>)>>,
+    decoded: Mutex<HashMap<Top, Positions>>,
 }
 
 impl SourceInfo {
@@ -41,7 +44,11 @@ impl SourceInfo {
     pub fn locate(&self, wanted: &DescriptorPath) -> Option<Location> {
         let file = self.files.get_or_init(|| self.files()).get(&*wanted.file)?;
         let locations = file.locations.get_or_init(|| self.locations(self.bytes(&file.range)));
-        let exact = |path: &[i32]| position(self.bytes(locations.get(&hash(&packed(path.iter().copied())))?));
+        let exact = |path: &[i32]| {
+            let (top, mut decoded) = (top(path.iter().copied()), file.decoded.lock().ok()?);
+            let positions = decoded.entry(top).or_insert_with(|| self.positions(locations, top));
+            positions.get(&hash_path(path.iter().copied())).copied()
+        };
         let nearest = |path: &[i32], shortest| (shortest..=path.len()).rev().find_map(|n| exact(&path[..n]));
         let found = match &wanted.map_field {
             Some((shortest, field)) => nearest(&wanted.path, *shortest).or_else(|| nearest(field, 1)),
@@ -55,26 +62,24 @@ impl SourceInfo {
     fn files(&self) -> HashMap<Box<str>, FileInfo> {
         let files = bytes_fields(&self.set, 1).map(|file| {
             let name = bytes_fields(file, 1).last().map(String::from_utf8_lossy).unwrap_or_default();
-            (name.into(), FileInfo { range: self.range(file), locations: OnceLock::new() })
+            (name.into(), FileInfo { range: self.range(file), ..FileInfo::default() })
         });
         files.collect()
     }
 
-    /// The locations in an encoded file. If a path occurs twice, the first valid location counts.
-    fn locations(&self, file: &[u8]) -> HashMap<u64, Range<u32>> {
-        let mut locations = HashMap::default();
-        for location in bytes_fields(file, 9).flat_map(|info| bytes_fields(info, 1)) {
-            let range = self.range(location);
-            // Compilers write a path as one packed record, which need not be decoded.
-            let mut records = bytes_fields(location, 1);
-            let only = records.next().filter(|_| records.next().is_none());
-            let key = only.map_or_else(|| hash(&packed(numbers(location, 1))), hash);
-            let known = locations.entry(key).or_insert_with(|| range.clone());
-            if *known != range && position(self.bytes(known)).is_none() {
-                *known = range;
-            }
-        }
-        locations
+    /// The locations in an encoded file.
+    fn locations(&self, file: &[u8]) -> Vec<(Top, Range<u32>)> {
+        let all = bytes_fields(file, 9).flat_map(|info| bytes_fields(info, 1));
+        let mut all: Vec<_> = all.map(|location| (top(numbers(location, 1)), self.range(location))).collect();
+        all.sort_by_key(|(top, _)| *top);
+        all
+    }
+
+    /// Decodes the locations in a top-level declaration. If a path occurs twice, the first valid location counts.
+    fn positions(&self, locations: &[(Top, Range<u32>)], top: Top) -> Positions {
+        let [start, end] = [Top::lt, Top::le].map(|is| locations.partition_point(|(it, _)| is(it, &top)));
+        let inside = locations[start..end].iter().rev().map(|(_, range)| self.bytes(range));
+        inside.filter_map(|location| Some((hash_path(numbers(location, 1)), position(location)?))).collect()
     }
 
     /// Where a part of the set is.
@@ -88,16 +93,8 @@ impl SourceInfo {
     }
 }
 
-/// A collision would only make a report point at the wrong line.
-fn hash(packed_path: &[u8]) -> u64 {
-    FixedState::default().hash_one(packed_path)
-}
-
-/// A path as compilers encode it.
-fn packed(path: impl Iterator<Item = i32>) -> Vec<u8> {
-    let mut bytes = Vec::new();
-    path.for_each(|number| encode_varint(number.cast_unsigned().into(), &mut bytes));
-    bytes
+fn top(mut path: impl Iterator<Item = i32>) -> Top {
+    [path.next(), path.next()].map(|number| number.unwrap_or(-1))
 }
 
 /// The start and end of a `SourceCodeInfo.Location`. `None` if they are invalid.

@@ -29,12 +29,9 @@ impl MaxSize {
 
     /// The error for an input that is larger, alone or with its imports.
     pub(super) fn exceeded(self, input: &Origin) -> InputError {
-        InputError::new(
-            ErrorKind::TooLarge,
-            input,
-            format!("is larger than the limit of {self}, which includes imports"),
-        )
-        .help(format!("raise the limit with `--max-input-size SIZE`, up to {}", Self::LARGEST))
+        let message = format!("is larger than the limit of {self}, which includes imports");
+        InputError::new(ErrorKind::TooLarge, input, message)
+            .help(format!("raise the limit with `--max-input-size SIZE`, up to {}", Self::LARGEST))
     }
 }
 

@@ -1,5 +1,6 @@
 //! The fields of messages and the values of enums, which are added, removed and renamed alike.
 
+use std::cell::LazyCell;
 use std::sync::Arc;
 
 use foldhash::{HashMap, HashSet};
@@ -132,6 +133,8 @@ pub struct Edited<'p> {
     pub old: Type<'p>,
     /// The new version.
     pub new: Type<'p>,
+    /// How many members at the start are the same in both. Most edits only append.
+    unchanged: usize,
     /// For each number, its latest name in the versions before the old one.
     earlier_names: HashMap<i32, (String, Arc<Version>)>,
     /// For each name, its latest number there.
@@ -146,8 +149,10 @@ impl<'p> Edited<'p> {
         if old.members().map(key).eq(new.members().map(key)) && old.reserved == new.reserved {
             return None;
         }
+        let unchanged =
+            old.members().zip(new.members()).take_while(|(was, is)| key(*was) == key(*is)).count();
         let (earlier_names, earlier_numbers) = (HashMap::default(), HashMap::default());
-        Some(Self { old: old.indexed(), new: new.indexed(), earlier_names, earlier_numbers })
+        Some(Self { old: old.indexed(), new: new.indexed(), unchanged, earlier_names, earlier_numbers })
     }
 
     /// Whether the type kept its name inside its package. Otherwise, the two may be unrelated.
@@ -158,22 +163,24 @@ impl<'p> Edited<'p> {
 
     /// The new members whose name did not have their number before.
     pub fn added(&self) -> impl Iterator<Item = Member<'p>> {
-        self.new.members().filter(|it| self.old.named(it.name).is_none_or(|was| was.number != it.number))
+        let others = self.new.members().skip(self.unchanged);
+        others.filter(|it| self.old.named(it.name).is_none_or(|was| was.number != it.number))
     }
 
     /// The old members of which neither the number nor the name is left.
     pub fn removed(&self) -> impl Iterator<Item = Member<'p>> {
-        self.old
-            .members()
-            .filter(|it| self.new.numbered(it.number).is_none() && self.new.named(it.name).is_none())
+        let others = self.old.members().skip(self.unchanged);
+        others.filter(|it| self.new.numbered(it.number).is_none() && self.new.named(it.name).is_none())
     }
 
     /// The members that have the number of one whose name is gone. So an alias is no new name.
     pub fn renamed(&self) -> impl Iterator<Item = OldNew<ElementId>> {
-        let kept: HashSet<i32> =
-            self.old.members().filter(|it| self.new.named(it.name).is_some()).map(|it| it.number).collect();
-        let added = self.added().filter(move |member| !kept.contains(&member.number));
-        added.filter_map(|member| Some(OldNew { old: self.old.numbered(member.number)?.id, new: member.id }))
+        let kept = self.old.members().filter(|it| self.new.named(it.name).is_some());
+        let kept = LazyCell::new(|| kept.map(|it| it.number).collect::<HashSet<_>>());
+        self.added().filter_map(move |member| {
+            let old = self.old.numbered(member.number).filter(|it| !kept.contains(&it.number))?;
+            Some(OldNew { old: old.id, new: member.id })
+        })
     }
 
     /// The latest name of a number in the versions before the old one.

@@ -1,6 +1,9 @@
 //! Identifies the elements of a schema, and finds them in descriptors when a report needs a line.
 
+use std::hash::{BuildHasher as _, Hasher as _};
 use std::sync::Arc;
+
+use foldhash::fast::FixedState;
 
 use super::pool::{Enum, EnumId, Field, FileId, Message, MessageId, Pool, ServiceId, Target, simple_name};
 
@@ -50,6 +53,13 @@ pub struct DescriptorPath {
     /// For anything inside a map entry: the length of the entry's path, and the path of the map field. Descriptor sets
     /// have no positions for map entries, so reports point at the map field.
     pub map_field: Option<(usize, Vec<i32>)>,
+}
+
+/// A key for a path that needs no memory of its own. A collision would only make a report point at the wrong line.
+pub fn hash_path(path: impl IntoIterator<Item = i32>) -> u64 {
+    let mut hasher = FixedState::default().build_hasher();
+    path.into_iter().for_each(|step| hasher.write_i32(step));
+    hasher.finish()
 }
 
 impl Pool {

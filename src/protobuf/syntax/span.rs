@@ -3,10 +3,9 @@
 //! Descriptors do not contain them, because most are never needed. To report a line, [`super::Outline`] parses the
 //! source again.
 
-use std::hash::{BuildHasher as _, Hasher as _};
-
 use foldhash::HashMap;
-use foldhash::fast::FixedState;
+
+use crate::protobuf::schema::element::hash_path;
 
 /// A range of bytes of a source.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -90,11 +89,4 @@ impl Spans {
     pub fn iter(&self) -> impl Iterator<Item = Span> {
         self.by_path.values().copied()
     }
-}
-
-/// A key for a path that needs no memory of its own. A collision would only make a report point at the wrong line.
-fn hash_path(path: impl IntoIterator<Item = i32>) -> u64 {
-    let mut hasher = FixedState::default().build_hasher();
-    path.into_iter().for_each(|step| hasher.write_i32(step));
-    hasher.finish()
 }
