@@ -25,18 +25,14 @@ impl<'a> Gaps<'a> {
     /// What reading the versions found. Only those from `first_compared` on need the root message.
     pub fn new(timeline: &'a Timeline<'a>, first_compared: usize) -> Self {
         let history = timeline.history;
+        // If no version has the root message, that is one mistake.
+        let first = if timeline.schemas.iter().any(Result::is_ok) { first_compared } else { timeline.last() };
         let of_version = |at: usize| match &timeline.schemas[at] {
-            Err(errors) if at >= first_compared => errors,
+            Err(errors) if at >= first => errors,
             _ => history.versions[at].errors(),
         };
-        let mut errors: Vec<InputError> =
+        let errors =
             (0..history.versions.len()).flat_map(of_version).chain(&history.errors).cloned().collect();
-        // A misspelled root is one mistake, however many versions lack it.
-        if timeline.schemas.iter().all(Result::is_err) {
-            errors.retain(|it| {
-                it.kind != ErrorKind::UnknownRoot || it.input == timeline.version(timeline.last()).origin
-            });
-        }
         let mut gaps =
             Self { timeline, errors, notices: history.notices.clone(), skips_files: history.is_incomplete };
         if timeline.root.is_some() && history.versions.iter().all(|input| input.stored().is_some()) {

@@ -134,7 +134,7 @@ fn outcome(
         profile: timeline.profile,
         broker: subject.broker,
         compared_with: history.compared_with.clone(),
-        size: timeline.files(timeline.last()).map(size).unwrap_or_default(),
+        size: timeline.files(timeline.last()).map(size),
         comparisons,
         findings,
         errors: unique(gaps.errors),

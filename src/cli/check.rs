@@ -36,7 +36,7 @@ pub fn check(args: Check) -> anyhow::Result<Verdict> {
         Ok(report)
     })?;
 
-    let has_topics = report.outcomes.iter().all(|it| it.profile == Profile::Pulsar && it.size.files == 0);
+    let has_topics = report.outcomes.iter().all(|it| it.profile == Profile::Pulsar && it.size.is_none());
     ensure!(
         has_topics || args.report.iter().all(|(format, _)| *format != Format::Broker),
         "the broker only answers questions about topics: add `--root MESSAGE`, with the profile `pulsar`"

@@ -71,8 +71,8 @@ pub struct Outcome {
     pub broker: Option<Broker>,
     /// Which commit the schema was compared with, and why, unless the user named it.
     pub compared_with: Option<String>,
-    /// How large the proposed files are. Zero if there is a root.
-    pub size: Size,
+    /// How large the proposed files are. `None` if there is a root, or if they could not be read.
+    pub size: Option<Size>,
     /// The comparisons that the strategy asked for, in the order in which they were made.
     pub comparisons: Vec<Comparison>,
     /// Errors first. For a topic, the first occurrence of the first error is what the broker reports, unless its level was changed.

@@ -30,7 +30,7 @@ pub(super) fn tool() -> impl Serialize {
 }
 
 fn subject(outcome: &Outcome) -> impl Serialize {
-    let broker = outcome.broker.unwrap_or_default();
+    let (broker, size) = (outcome.broker.unwrap_or_default(), outcome.size.unwrap_or_default());
     object! {
         name: &outcome.name,
         proposed: outcome.proposed.origin.argument(),
@@ -43,10 +43,10 @@ fn subject(outcome: &Outcome) -> impl Serialize {
         verdict: outcome.verdict().name(),
         reused_version: outcome.reused_version,
         compared_with: &outcome.compared_with,
-        files: outcome.size.files,
-        excluded: outcome.size.excluded,
-        messages: outcome.size.messages,
-        services: outcome.size.services,
+        files: size.files,
+        excluded: size.excluded,
+        messages: size.messages,
+        services: size.services,
         comparisons: each(&outcome.comparisons, comparison),
         findings: each(&outcome.findings, finding),
         notices: &outcome.notices,

@@ -61,14 +61,15 @@ impl Summary {
             (number(Kind::Undecided), "undecided finding"),
             (outcome.errors.len(), "error"),
         ]);
+        let files = outcome.size.unwrap_or_default();
         let result = match &outcome.root {
             Some(root) if problems.is_empty() => format!("{name}compatible: {root}"),
             Some(root) => format!("{name}{} in {root}", problems.join(", ")),
-            None if problems.is_empty() => format!("{name}compatible{}", size(&outcome.size)),
+            None if problems.is_empty() => format!("{name}compatible{}", size(&files)),
             None => format!("{name}{}", problems.join(", ")),
         };
 
-        let excluded = words::more([(outcome.size.excluded, "excluded file")]);
+        let excluded = words::more([(files.excluded, "excluded file")]);
         let passing = passing(outcome.findings.iter());
         let remark = outcome.remark.filter(|_| problems.is_empty()).map(|it| format!("; {}", remark(it)));
         Self {

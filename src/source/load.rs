@@ -39,10 +39,10 @@ pub fn load(inputs: &Inputs, has_root: bool) -> Loaded {
     let context = Context::new(inputs);
     let plan = match Plan::new(&context, has_root) {
         Ok(plan) => plan,
-        Err(error) => return Loaded { errors: vec![error], ..Loaded::default() },
+        Err(error) => return Loaded { errors: vec![error], ..Loaded::new(inputs) },
     };
     let (mut existing, mut proposed) = read_both(&context, &plan, has_root);
-    let mut out = Loaded { notices: plan.notices.clone(), ..Loaded::default() };
+    let mut out = Loaded { notices: plan.notices.clone(), ..Loaded::new(inputs) };
     out.log.extend(existing.iter_mut().flat_map(|versions| std::mem::take(&mut versions.log)));
     out.record(inputs, existing.iter_mut().flat_map(|it| &mut it.versions).chain(&mut proposed).collect());
     // There is one history for all proposed schemas, or one for each.
@@ -65,7 +65,7 @@ pub fn load(inputs: &Inputs, has_root: bool) -> Loaded {
 pub fn load_history(inputs: &Inputs) -> Loaded {
     let context = Context::new(inputs);
     let mut history = existing::read(&context, &inputs.against, Proposed::default());
-    let mut out = Loaded { log: std::mem::take(&mut history.log), ..Loaded::default() };
+    let mut out = Loaded { log: std::mem::take(&mut history.log), ..Loaded::new(inputs) };
     out.record(inputs, history.versions.iter_mut().collect());
     match refuse_several_topics(&history.versions).and_then(|()| unaudited_avro(&context)) {
         Ok(_) if history.versions.is_empty() => out.errors = no_versions(inputs, history),
@@ -85,7 +85,13 @@ pub fn load_all(source: &Source, inputs: &Inputs) -> Vec<Input> {
 }
 
 impl Loaded {
-    /// Applies exclusions, and adds the files that were named or read. The versions must not have been cloned yet.
+    /// Nothing is read yet, but the named files already count as inputs.
+    fn new(inputs: &Inputs) -> Self {
+        let named = inputs.proposed.iter().chain(&inputs.against).filter_map(Source::path);
+        Self { files: named.map(Path::to_owned).collect(), ..Self::default() }
+    }
+
+    /// Applies exclusions, and adds the files that were read. The versions must not have been cloned yet.
     fn record(&mut self, inputs: &Inputs, mut versions: Vec<&mut Input>) {
         for input in &mut versions {
             if let Ok(Content::Files(files)) = &mut input.content
@@ -94,8 +100,6 @@ impl Loaded {
                 files.exclude(&inputs.exclude);
             }
         }
-        let named = inputs.proposed.iter().chain(&inputs.against).filter_map(Source::path);
-        self.files.extend(named.map(Path::to_owned));
         self.files.extend(versions.iter().flat_map(|input| input.paths()));
     }
 }
