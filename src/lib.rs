@@ -27,11 +27,11 @@
 mod parallel;
 mod wording;
 mod model;
-mod avro;
 mod protobuf;
+mod avro;
 mod pulsar;
-mod rules;
 mod source;
+mod rules;
 mod check;
 mod settings;
 mod output;

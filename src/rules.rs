@@ -1,13 +1,15 @@
-//! The list of all rules. Each is a file and a page in `protobuf/rules`, `avro/rules` or `pulsar/rules`.
+//! The list of all rules. Each is a file and a page in the `rules` folder of `protobuf`, `avro`, `pulsar` or `source`.
 
 use crate::model::Rule;
 use crate::protobuf::rules::{DIFF_RULES, READ_RULES};
-use crate::{avro, pulsar, wording};
+use crate::{avro, pulsar, source, wording};
 
 /// All rules.
 pub fn all() -> impl Iterator<Item = &'static Rule> {
     let protobuf = READ_RULES.iter().map(|it| &it.rule).chain(DIFF_RULES.iter().map(|it| &it.rule));
-    protobuf.chain(avro::rules::RULES.iter().chain(pulsar::rules::RULES).copied())
+    protobuf.chain(
+        [avro::rules::RULES, pulsar::rules::RULES, source::rules::RULES].into_iter().flatten().copied(),
+    )
 }
 
 impl Rule {

@@ -56,6 +56,14 @@ pub fn matches(pattern: &str, text: &str) -> bool {
     })
 }
 
+/// Whether a pattern for `--exclude` matches a text or something above it: a directory if it has a `/`, and otherwise a package.
+pub fn exclusion(pattern: &str) -> impl Fn(&str) -> bool {
+    let separator = if pattern.contains('/') { '/' } else { '.' };
+    let pattern = pattern.trim_start_matches("./").trim_end_matches('/');
+    let below = format!("{pattern}{separator}*");
+    move |text| matches(pattern, text) || matches(&below, text)
+}
+
 /// Cuts a text that is too long for a message.
 pub fn cut(text: &str) -> String {
     const LONG: usize = 120;

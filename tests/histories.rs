@@ -66,6 +66,11 @@ fn differences(expect: &Value, subject: &Value) -> Vec<String> {
     }
     out.extend(compare_services(expect, &mut found));
     out.extend(compare_findings(list(&expect["findings"]), &mut found));
+    // The broker does not look for these.
+    for name in texts(&expect["renumbered"]).into_iter().filter(|_| subject["profile"] != "pulsar") {
+        let change = ("ENUM_VALUE_RENUMBERED".to_owned(), name);
+        out.extend(found.remove(&change).is_none().then(|| format!("missing {change:?}")));
+    }
     out.extend(found.keys().map(|change| format!("unexpected {change:?}")));
 
     // Only the broker leaves anything open.
@@ -156,7 +161,8 @@ fn compare_findings(expected: &[Value], found: &mut BTreeMap<Change, BTreeSet<St
     for (fields, is_reported) in replaced {
         let count = found.len();
         found.retain(|(_, element), _| !fields.contains(element));
-        if !is_reported && found.len() == count {
+        let has_moved = exact.contains(&("FIELD_NUMBER_CHANGED".to_owned(), fields[0].clone()));
+        if !is_reported && !has_moved && found.len() == count {
             out.push(format!("missing: a difference between the types of {}", fields[0]));
         }
     }

@@ -33,13 +33,13 @@ pub(crate) fn rules() -> Vec<&'static Rule> {
     rules.into_iter().collect()
 }
 
-fn is_warning(rule: &Rule) -> bool {
-    rule.levels.of(Profile::Standard) == Level::Warning
+fn is_warning_or_info(rule: &Rule) -> bool {
+    matches!(rule.levels.of(Profile::Standard), Level::Warning | Level::Info)
 }
 
 /// The title of the section with the examples that a rule reports.
 fn reported(rule: &Rule) -> &'static str {
-    if is_warning(rule) { "Reported" } else { "Breaks" }
+    if is_warning_or_info(rule) { "Reported" } else { "Breaks" }
 }
 
 /// A writer and a reader, or some versions and a proposed schema.
@@ -101,16 +101,17 @@ impl Example {
         report
     }
 
-    /// The arguments of `check`, and its output. Other warnings are off, so that a new one changes no snapshot.
+    /// The arguments of `check`, and its output. Other warnings and infos are off, so that a new one changes no snapshot.
     fn transcript(&self, rule: &Rule, options: &str) -> (String, String) {
         let folder = Scratch::new();
         self.files.iter().for_each(|(name, text)| folder.write(name, text));
-        let others = rules().into_iter().filter(|other| is_warning(other) && *other != rule);
+        let others = rules().into_iter().filter(|other| is_warning_or_info(other) && *other != rule);
         let off: Vec<_> = others.map(|other| format!("{} = 'off'\n", other.id)).collect();
         folder.write("protoward.toml", &format!("[rules]\n{}", off.concat()));
         let mut names: Vec<&str> = self.files.iter().map(|(name, _)| &**name).collect();
         let mut args = format!("{} --against {}", names.pop().expect("a proposed schema"), names.join(" "));
         args.extend(self.profile.map(|profile| format!(" --profile {profile}")));
+        args.extend((rule.levels.of(Profile::Standard) == Level::Info).then_some(" -v"));
         args.extend(self.root.as_ref().map(|root| format!(" --root {root}")));
         let text = folder.transcript(&format!("{args} {options}"));
         (args, text)
@@ -170,7 +171,7 @@ fn examples_are_reported_by_their_rule_and_break_no_other() {
         for example in examples(rule, reported(rule)) {
             let report = example.check();
             assert!(ids(&report, |_| true).contains(rule.id), "{}: {:?}", rule.id, example.files);
-            let errors = (!is_warning(rule)).then_some(rule.id).into_iter().collect();
+            let errors = (!is_warning_or_info(rule)).then_some(rule.id).into_iter().collect();
             assert_eq!(ids(&report, Finding::fails), errors, "{}: {:?}", rule.id, example.files);
         }
     }
@@ -205,7 +206,7 @@ fn breaking_examples_show_what_happens_to_a_value() {
         }
     };
     let mut wrong = Vec::new();
-    for rule in rules().into_iter().filter(|rule| !is_warning(rule)) {
+    for rule in rules().into_iter().filter(|rule| !is_warning_or_info(rule)) {
         for example in examples(rule, "Breaks") {
             let (_, text) = example.transcript(rule, "--strategy BACKWARD");
             let lines = text.lines().filter_map(|line| line.trim_start().strip_prefix("= "));

@@ -19,6 +19,8 @@ const MAX_KNOWN: usize = 1_000_000;
 pub(super) enum Rule {
     CanBeWritten,
     Strict,
+    /// What all common libraries accept: also a known symbol for an enum, and the first member of a union.
+    Portable,
 }
 
 /// Checks default values of one schema.
@@ -51,7 +53,7 @@ impl<'a> Defaults<'a> {
         self.depth += 1;
         let is_valid = match self.rule {
             Rule::CanBeWritten => self.can_be_written(json, target),
-            Rule::Strict => self.is_strict(json, target),
+            Rule::Strict | Rule::Portable => self.is_strict(json, target),
         };
         self.depth -= 1;
         is_valid
@@ -89,6 +91,10 @@ impl<'a> Defaults<'a> {
             (Kind::Primitive(Primitive::Long), Value::Integer(text)) => text.parse::<i64>().is_ok(),
             (Kind::Primitive(Primitive::Int | Primitive::Long), _) => false,
             (kind @ Kind::Primitive(_), value) => kind.accepts(value),
+            (Kind::Enum { .. }, _) if self.rule == Rule::Portable => self.can_be_written(json, target),
+            (Kind::Union(members), _) if self.rule == Rule::Portable => {
+                members.first().is_some_and(|first| self.check(json, *first))
+            }
             (Kind::Fixed(_) | Kind::Enum { .. }, Value::String(_)) => true,
             (Kind::Array(items), Value::Array(values)) => {
                 values.iter().all(|value| self.check(value, *items))

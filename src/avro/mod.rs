@@ -12,7 +12,6 @@ mod parse;
 mod resolve;
 pub mod rules;
 
-#[cfg(test)]
 pub use error::ParseError;
 pub use parse::Names;
 pub use resolve::{Problem, compare};

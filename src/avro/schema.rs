@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use strum::{EnumString, IntoStaticStr, VariantArray};
 
+use super::error::ParseError;
 use super::json::{Json, Members};
 
 /// A parsed schema. Remembers the position of each declaration in its text.
@@ -13,6 +14,8 @@ pub struct Schema {
     pub(super) root: TypeId,
     /// Whether its readers ignore aliases.
     pub(super) is_json: bool,
+    /// The error of Avro for Java, if a name has a hyphen. Other registries allow that.
+    pub hyphen: Option<ParseError>,
 }
 
 /// An index into [`Schema::types`].
@@ -141,6 +144,11 @@ impl Type {
 }
 
 impl Kind {
+    /// Those of an enum, and otherwise none.
+    pub(super) fn symbols(&self) -> &[Box<str>] {
+        if let Self::Enum { symbols, .. } = self { symbols } else { &[] }
+    }
+
     /// The fields of a record. Other types have none.
     pub(super) fn fields(&self) -> &[Field] {
         if let Self::Record(fields) = self { fields } else { &[] }

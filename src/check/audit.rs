@@ -7,7 +7,7 @@ use super::merge::identity;
 use super::pair::{Found, Pair};
 use super::select::Question;
 use super::timeline::Timeline;
-use crate::model::{Cell, Comparison, Direction, Impact, Matrix, Strategy, Verdict};
+use crate::model::{Cell, Comparison, Direction, FileChange, Impact, Levels, Matrix, Strategy, Verdict};
 use crate::parallel;
 
 /// How many declarations are compared for the matrix, which takes some seconds. A pair counts as at least [`LEAST_WORK`].
@@ -48,6 +48,13 @@ impl Audit {
             Some(later) => rows[writer.min(reader)].cells[later][usize::from(writer > reader)],
             None if timeline.schemas[writer].is_ok() => READABLE,
             None => UNREAD,
+        };
+        let gaps = gaps(timeline);
+        let cell = |writer: usize, reader: usize| {
+            let between = gaps[writer.min(reader)..writer.max(reader)].iter().find_map(|it| *it);
+            between
+                .filter(|_| cell(writer, reader).verdict == Verdict::Compatible)
+                .unwrap_or(cell(writer, reader))
         };
         let row = |writer| all.clone().map(|reader| cell(writer, reader)).collect();
         let matrix = has_matrix.then(|| Matrix {
@@ -107,9 +114,19 @@ impl Row {
     }
 }
 
+/// For each version, what cannot be compared on the way to the next one, such as a submodule.
+fn gaps(timeline: &Timeline<'_>) -> Vec<Option<Cell>> {
+    let undecided =
+        || timeline.history.changes.iter().filter(|it| it.difference.rule.levels == Levels::Undecided);
+    let gap = |at| undecided().find(|it| it.existing.as_ref() == Some(timeline.version(at)));
+    let cell =
+        |it: &FileChange| Cell { verdict: Verdict::Undecided, impact: None, rule: Some(it.difference.rule) };
+    (0..timeline.schemas.len()).map(|at| gap(at).map(cell)).collect()
+}
+
 /// The worst results of all steps for two versions.
 fn cells(timeline: &Timeline<'_>, pairs: &[Pair]) -> [Cell; 2] {
-    [Direction::Backward, Direction::Forward].map(|direction| {
+    Direction::BOTH.map(|direction| {
         let cells = pairs.iter().map(|pair| pair.cell(timeline, direction));
         cells.max_by_key(|cell| (cell.verdict, cell.impact)).unwrap_or(READABLE)
     })

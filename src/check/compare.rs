@@ -1,12 +1,10 @@
 //! Carries out the steps of a plan: hands each pair of versions to the engine for its kind of schema.
 
-use std::sync::Arc;
-
 use super::pair::{Cause, Found, Gap, Pair};
 use super::select::Question;
 use super::timeline::Timeline;
-use crate::model::{Checker, Difference, Level, Levels, OldNew, Profile, Rule};
-use crate::protobuf::rules::comparison_limit_exceeded;
+use crate::model::{Checker, Difference, Direction, Level, Levels, OldNew, Profile, Rule};
+use crate::protobuf::rules::{added, comparison_limit_exceeded, not_compared};
 use crate::pulsar::{self, Action, Step, StoredSchema};
 use crate::{avro, protobuf};
 
@@ -46,7 +44,7 @@ pub fn compare(timeline: &Timeline<'_>, question: &Question, steps: Vec<Step>) -
 fn is_wanted(timeline: &Timeline<'_>, question: &Question, pair: &Pair, rule: &Rule) -> bool {
     let least = if pair.is_latest() { Level::Info } else { Level::Error };
     match rule.levels {
-        Levels::Json => timeline.highest_level(rule) > Level::Off,
+        Levels::Json | Levels::Loss => timeline.highest_level(rule) > Level::Off,
         _ => question.is_about_edits && timeline.highest_level(rule) >= least,
     }
 }
@@ -58,14 +56,25 @@ fn compare_protobuf(
     places: OldNew<usize>,
 ) -> Pair {
     let earlier = || {
-        let with_name = |at| Some((Arc::clone(timeline.version(at)), timeline.pool(at, pair.component)?));
-        (0..places.old).rev().filter_map(with_name).collect()
+        let in_git = timeline.history.memory.iter().flatten().filter(|_| pair.is_latest()).cloned();
+        let of_version = |at| {
+            let when = format!("in {}", timeline.version(at).name()).into();
+            Some(protobuf::Earlier { pool: timeline.pool(at, pair.component)?, when })
+        };
+        in_git.chain((0..places.old).rev().filter_map(of_version)).collect()
     };
-    let is_wanted = |rule: &Rule| is_wanted(timeline, question, pair, rule);
+    let counts_additions =
+        timeline.subject.is_brief && timeline.highest_level(&added::RULE.rule) == Level::Info;
+    let is_wanted = |rule: &Rule| {
+        is_wanted(timeline, question, pair, rule) && !(counts_additions && *rule == added::RULE.rule)
+    };
     let as_broker = timeline.profile == Profile::Pulsar && question.broker.checker == Checker::Advanced;
-    let earlier = (places.old > 0).then_some(&earlier as protobuf::Earlier<'_>);
-    let options =
-        protobuf::Options { directions: pair.directions(), as_broker, is_wanted: &is_wanted, earlier };
+    let options = protobuf::Options {
+        directions: pair.directions(),
+        as_broker,
+        is_wanted: &is_wanted,
+        earlier: &earlier,
+    };
 
     let files = places.map(|at| timeline.files(at)).both();
     let root = |at| pulsar::protobuf(timeline.stored(at, pair.component)?, timeline.profile).ok();
@@ -87,12 +96,20 @@ fn compare_protobuf(
         _ => (compared.has_nothing_in_common && !timeline.version(places.old).origin.is_in_git())
             .then_some(Gap::NothingInCommon),
     };
+    let is_rejected = |it: &Difference| {
+        let is_brokers = matches!(it.rule.levels, Levels::Break | Levels::Undecided)
+            && *it.rule != not_compared::RULE.rule;
+        as_broker && is_brokers && !it.is_in_response
+    };
     let found = compared.differences.into_iter().map(|(difference, cause)| Found {
-        is_rejected: as_broker && matches!(difference.rule.levels, Levels::Break | Levels::Undecided),
+        is_rejected: is_rejected(&difference),
         difference,
         cause: Cause::Protobuf(cause),
     });
-    Pair { found: found.collect(), work: compared.work, gap, is_identical, ..*pair }
+    let (found, opposite) =
+        found.partition(|it| pair.directions().iter().any(|own| it.difference.counts_for(*own)));
+    let unlisted = if counts_additions && pair.is_latest() { compared.additions.len() } else { 0 };
+    Pair { found, opposite, unlisted, work: compared.work, gap, is_identical, ..*pair }
 }
 
 fn compare_avro(
@@ -106,14 +123,12 @@ fn compare_avro(
     let is_json = stored.old.schema_type().is_json();
     // The data of these topics is Protobuf, so brokers do not check them, and only Avro's own check says anything about it.
     let is_legacy = stored.old.schema_type().is_legacy() || stored.new.schema_type().is_legacy();
-    let mut found = Vec::new();
-    // The broker looks at the other direction first.
-    for &direction in pair.directions().iter().rev() {
-        let compared = avro::compare(schemas, direction, is_json);
+    let read = |&direction: &Direction| {
+        let (compared, mut found) = (avro::compare(schemas, direction, is_json), Vec::new());
         for problem in compared.problems {
             let difference = problem.difference();
             let is_plausible = !is_legacy && (pair.is_latest() || !problem.kind.is_guess());
-            if difference.rule.levels != Levels::Risk
+            if difference.rule.levels.is_about_reading()
                 || (is_plausible && is_wanted(timeline, question, &pair, difference.rule))
             {
                 let is_rejected = problem.kind.is_rejected() && !is_legacy;
@@ -127,6 +142,12 @@ fn compare_avro(
             let difference = Difference { direction: Some(direction), ..difference };
             found.push(Found { difference, cause: Cause::TooComplex, is_rejected: false });
         }
-    }
-    Pair { found, ..pair }
+        found
+    };
+    // The broker looks at the other direction first.
+    let found: Vec<Found> = pair.directions().iter().rev().flat_map(read).collect();
+    let is_broken = found.iter().any(|it| it.difference.direction.is_some());
+    let others = Direction::BOTH.iter().filter(|it| is_broken && !pair.directions().contains(it));
+    let opposite = others.flat_map(read).collect();
+    Pair { found, opposite, ..pair }
 }

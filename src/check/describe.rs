@@ -1,19 +1,21 @@
 //! Turns merged changes into findings: decides whether each is accepted, finds its lines, and puts it into words.
 
+use std::cell::LazyCell;
 use std::cmp::Reverse;
 use std::sync::Arc;
 
+use super::advice::Advice;
 use super::merge::{Change, Seen};
 use super::pair::{Cause, Found, Pair};
 use super::timeline::Timeline;
 use crate::model::{
-    Description, Evidence, Finding, Level, Location, Occurrence, OldNew, Profile, Role, Status,
+    Description, Evidence, Finding, Level, Levels, Location, Occurrence, OldNew, Profile, Role, Status,
 };
 use crate::parallel;
 use crate::protobuf::rules::comparison_limit_exceeded;
 use crate::protobuf::{self, FreeNumbers, Usage, Users};
 use crate::pulsar::line;
-use crate::source::Input;
+use crate::source::{Input, rules::settings_changed};
 
 /// Why changes in some directories do not count.
 const ONLY_FOR_TESTS: &str = "only files in test or third-party directories use it";
@@ -28,50 +30,72 @@ pub struct Describer<'a> {
 impl<'a> Describer<'a> {
     /// Starts with a timeline.
     pub fn new(timeline: &'a Timeline<'a>) -> Self {
-        let numbers = FreeNumbers::new(|| timeline.history.versions.iter().flat_map(Input::pools).collect());
+        let history = timeline.history;
+        let remembered = history.memory.iter().flatten().map(|it| Arc::clone(&it.pool));
+        let numbers =
+            FreeNumbers::new(|| history.versions.iter().flat_map(Input::pools).chain(remembered).collect());
         Self { timeline, numbers }
     }
 
     /// The findings of one proposed version. For files, they are sorted by position within each level.
-    pub fn findings(&mut self, proposed: usize, changes: &[Change<'_>]) -> Vec<Finding> {
-        let timeline = self.timeline;
-        let files = timeline.files(proposed).filter(|_| !changes.is_empty());
+    pub fn findings(&mut self, proposed: usize, pairs: &[Pair], changes: &[Change<'_>]) -> Vec<Finding> {
+        let (timeline, files) = (self.timeline, self.timeline.files(proposed));
         // The first position in a file takes the longest to find.
         let locate = |in_proposed| changes.first().and_then(|it| locate(timeline, it.main(), in_proposed));
         let is_large = files.is_some_and(|files| files.pool().messages.len() > 1_000);
         parallel::join(is_large, || locate(false), || locate(true));
-        let mut users = files.map(Users::new);
-        let mut findings: Vec<Finding> =
-            changes.iter().map(|change| self.finding(change, users.as_mut())).collect();
+        let (mut users, advice) = (None, LazyCell::new(|| Advice::new(timeline, pairs)));
+        let mut findings = Vec::with_capacity(changes.len());
+        for change in changes {
+            let Seen { pair, found, .. } = change.main();
+            // Who uses an addition does not matter, and those files may not have been read.
+            let usage = match (&found.cause, files, self.pools(pair)) {
+                _ if found.difference.rule.levels == Levels::Info => None,
+                (Cause::Protobuf(cause), Some(files), Some(pools)) => {
+                    users.get_or_insert_with(|| Users::new(files)).of(cause.at, &pools.old)
+                }
+                _ => None,
+            };
+            let is_in_request = usage.as_ref().is_some_and(|it| it.is_in_request);
+            let advice = (change.level == Level::Error).then(|| advice.of(change, is_in_request)).flatten();
+            findings.push(self.finding(change, usage, advice));
+        }
         if files.is_some() {
             findings.sort_by(|one, other| position(one).cmp(&position(other)));
         }
         findings
     }
 
-    fn finding(&mut self, change: &Change<'_>, users: Option<&mut Users<'_>>) -> Finding {
+    fn finding(&mut self, change: &Change<'_>, usage: Option<Usage>, advice: Option<String>) -> Finding {
         let main = change.main();
-        let difference = &main.found.difference;
-        let usage = users.zip(self.pools(main.pair)).and_then(|(users, pools)| match &main.found.cause {
-            Cause::Protobuf(cause) => users.of(cause.at, &pools.old),
-            _ => None,
-        });
-        let description = self.description(change, main);
+        let description = self.description(main);
+        let help =
+            self.help(change, description.help) + &advice.map_or(String::new(), |it| format!("; or {it}"));
         let with_examples = description.consequence.is_none();
+        let mut all = [main].into_iter().chain(change.seen.iter().copied());
+        let status = self.status(change, usage.as_ref());
+        // Requests are only affected in the directions of the strategy.
+        let is_asked = |it: &Seen<'_>| {
+            it.found.difference.direction.is_none_or(|own| it.pair.directions().contains(&own))
+        };
+        let with_requests = change.seen.iter().any(is_asked);
+        let (used_by, methods) =
+            usage.map(|it| (it.used_by, if with_requests { it.methods } else { it.responses })).unzip();
         Finding {
-            rule: difference.rule,
+            rule: main.found.difference.rule,
             level: change.level,
-            status: self.status(change, usage.as_ref()),
-            element: difference.element.clone(),
+            status,
+            element: main.found.difference.element.clone(),
             component: main.pair.component,
-            location: [main].iter().chain(&change.seen).find_map(|seen| locate(self.timeline, *seen, true)),
-            used_by: usage.map(|usage| usage.used_by),
+            location: all.find_map(|seen| locate(self.timeline, seen, true)),
+            used_by,
+            methods,
             occurrences: change.seen.iter().map(|seen| self.occurrence(*seen, with_examples)).collect(),
-            description,
+            description: Description { help, ..description },
         }
     }
 
-    /// A change is only accepted if it is in all versions and directions.
+    /// A change is only accepted if it is in all versions and directions. Settings cannot accept their own edit.
     fn status(&self, change: &Change<'_>, usage: Option<&Usage>) -> Status {
         let main = &change.main().found.difference;
         let entries: Vec<_> = self
@@ -79,7 +103,7 @@ impl<'a> Describer<'a> {
             .subject
             .accepted
             .iter()
-            .filter(|it| it.is_about(main.rule, &main.element))
+            .filter(|it| it.is_about(main.rule, &main.element) && *main.rule != settings_changed::RULE)
             .collect();
         let entry = |seen: &Seen<'_>| {
             // Rules about edits have no values, and add nothing to one about reading.
@@ -95,9 +119,8 @@ impl<'a> Describer<'a> {
         }
     }
 
-    fn description(&mut self, change: &Change<'_>, main: Seen<'_>) -> Description {
-        let Seen { pair, found, .. } = main;
-        let description = match &found.cause {
+    fn description(&mut self, Seen { pair, found, .. }: Seen<'_>) -> Description {
+        match &found.cause {
             Cause::Protobuf(cause) => self.pools(pair).map_or_else(Description::default, |pools| {
                 let change = protobuf::Change { pools: pools.as_ref().map(|pool| &**pool), at: cause.at };
                 let later = self.timeline.later_version(pair.proposed);
@@ -112,8 +135,8 @@ impl<'a> Describer<'a> {
             Cause::Refusal(refusal) => {
                 refusal.describe(self.timeline.version(pair.existing.unwrap_or(pair.proposed)))
             }
-        };
-        Description { help: self.help(change, description.help), ..description }
+            Cause::File(change) => change.description.clone(),
+        }
     }
 
     /// A rule says how to correct the proposed version. That does not help if only earlier versions are at fault.
@@ -121,7 +144,7 @@ impl<'a> Describer<'a> {
         let is_in_existing =
             change.seen.iter().all(|it| it.found.difference.facts.schema == Some(Role::Existing));
         let is_recent = change.seen.iter().any(|it| it.pair.existing.is_none() || it.pair.is_latest());
-        match (is_in_existing, is_recent) {
+        match (is_in_existing, is_recent || matches!(change.main().found.cause, Cause::File(_))) {
             (false, true) => of_rule,
             (true, true) => {
                 "an existing version cannot be corrected: accept this, or use a new topic".to_owned()
@@ -178,6 +201,7 @@ fn locate(
             timeline.files(at).map_or_else(|| stored()?.locate(element), |files| files.locate(element))
         }
         Cause::Avro(it) => stored()?.avro_location(if in_proposed { it.places.new } else { it.places.old }?),
+        Cause::File(change) => change.location.clone().filter(|_| in_proposed),
         Cause::TooComplex | Cause::Refusal(_) => None,
     }
 }
@@ -195,6 +219,7 @@ pub fn broker_line(timeline: &Timeline<'_>, pair: &Pair, found: &Found) -> Optio
     Some(match &found.cause {
         Cause::Refusal(refusal) => line::of_refusal(refusal, &found.difference, version),
         Cause::Avro(_) | Cause::TooComplex => line::of_avro(pair.strategy?),
+        Cause::File(_) => return None,
         Cause::Protobuf(_) => {
             line::of_protobuf(&found.difference, pair.strategy?, version, pair.fingerprint(timeline))
         }

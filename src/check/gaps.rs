@@ -1,14 +1,13 @@
-//! What was not compared although it should have been. If that could hide a break in the proposed version, it is an error, and
-//! otherwise a notice.
+//! What was not compared although it should have been. That is an error if the user can correct it, and otherwise a finding.
 
-use super::missing_types::{self, Files};
+use super::missing_types;
 use super::pair::{Gap, Pair};
 use super::select::Question;
 use super::timeline::Timeline;
-use crate::model::{ErrorKind, InputError};
+use crate::model::{ErrorKind, InputError, OldNew};
 use crate::protobuf::{BrokenFile, FileSet};
 use crate::pulsar::{self, StoredSchema};
-use crate::wording;
+use crate::source::rules::file_skipped;
 
 /// The errors and notices of a timeline.
 pub struct Gaps<'a> {
@@ -17,8 +16,6 @@ pub struct Gaps<'a> {
     pub errors: Vec<InputError>,
     /// The notices.
     pub notices: Vec<String>,
-    /// Whether files or versions were left out, because they had errors that cannot be corrected any more.
-    pub skips_files: bool,
 }
 
 impl<'a> Gaps<'a> {
@@ -33,8 +30,7 @@ impl<'a> Gaps<'a> {
         };
         let errors =
             (0..history.versions.len()).flat_map(of_version).chain(&history.errors).cloned().collect();
-        let mut gaps =
-            Self { timeline, errors, notices: history.notices.clone(), skips_files: history.is_incomplete };
+        let mut gaps = Self { timeline, errors, notices: history.notices.clone() };
         if timeline.root.is_some() && history.versions.iter().all(|input| input.stored().is_some()) {
             let help = "leave out `--root`, or `root` in the settings";
             gaps.fail(ErrorKind::Usage, "every input specifies its own root message", help);
@@ -43,7 +39,8 @@ impl<'a> Gaps<'a> {
         gaps.notices.extend(legacy(latest.or(proposed)).or_else(|| other_components(latest?, proposed?)));
         gaps.notices.extend(invalid_default(timeline));
         let files = || (0..=timeline.last()).map(|at| timeline.files(at));
-        if files().flatten().any(|it| it.excluded() > 0)
+        if history.unread == 0
+            && files().flatten().any(|it| it.excluded() > 0)
             && files().all(|it| it.is_some_and(|it| it.own().is_empty()))
         {
             let help = "correct the pattern for `--exclude`";
@@ -69,26 +66,60 @@ impl<'a> Gaps<'a> {
         }
     }
 
-    /// Adds what the comparisons of a proposed version left out.
-    pub fn add_comparisons(&mut self, question: &Question, pairs: &[Pair]) {
-        let versions = &self.timeline.history.versions;
-        let with_files = |at: usize| Some((&*versions[at].version, &**versions[at].files()?));
-        let Some(proposed) = with_files(question.proposed) else { return };
-        let existing: Vec<_> = question.compared().filter_map(with_files).collect();
-        if self.timeline.files(question.proposed).is_some() {
-            self.add_broken_files(&existing, proposed.1);
+    /// Adds the errors that the comparisons of a proposed version show. Returns the changes that they do not find.
+    pub fn add_comparisons(&mut self, question: &Question, pairs: &[Pair]) -> Vec<Pair> {
+        let (timeline, proposed) = (self.timeline, question.proposed);
+        let files = |at: usize| Some(&**timeline.history.versions[at].files()?);
+        let mut changes = self.file_changes(question);
+        let Some(new) = files(proposed) else { return changes };
+        let existing: Vec<_> = question.compared().filter_map(|at| Some((at, files(at)?))).collect();
+        let is_unchanged = |file: &BrokenFile, old: &FileSet| old.text(&file.name) == new.text(&file.name);
+        for &(at, old) in &existing {
+            let mut found = missing_types::find(timeline.version(at), OldNew { old, new });
+            if timeline.files(proposed).is_some() && old.has_sources() {
+                // Nobody can have used these files, and otherwise their correction could never be merged.
+                let corrected =
+                    old.broken().iter().filter(|it| !new.is_broken(&it.name) && !is_unchanged(it, old));
+                found.extend(corrected.map(|file| file_skipped::had_errors(&file.name, &file.errors[0])));
+            } else if timeline.files(proposed).is_some() {
+                self.errors.extend(old.errors());
+            }
+            changes.extend(found.into_iter().map(|change| Pair::of_file(Some(at), proposed, change)));
         }
-        for (gap, old) in pairs.iter().filter_map(|pair| Some((pair.gap?, &versions[pair.existing?].version)))
-        {
-            self.add_gap(gap, &old.name());
+        // A source that is equally broken in an existing version has not changed.
+        let is_known = |file: &BrokenFile| {
+            new.has_sources()
+                && existing.iter().any(|(_, old)| old.is_broken(&file.name) && is_unchanged(file, old))
+        };
+        let broken =
+            timeline.files(proposed).into_iter().flat_map(FileSet::broken).filter(|file| !is_known(file));
+        self.errors.extend(broken.flat_map(|file| file.errors.iter().cloned()));
+        for (gap, old) in pairs.iter().filter_map(|pair| pair.gap.zip(pair.existing)) {
+            self.add_gap(gap, &timeline.version(old).name());
         }
-        let (errors, names) = missing_types::find(&existing, proposed);
-        self.errors.extend(errors);
-        if !names.is_empty() && !pairs.iter().all(|pair| pair.is_identical) {
-            let names = wording::list(names.into_iter());
-            let help = "add their directory: `-I DIR`";
-            self.notices.push(format!("cannot find {names}, so only names are compared; {help}"));
-        }
+        changes
+    }
+
+    /// The changes around the schemas that concern a proposed version.
+    fn file_changes(&self, question: &Question) -> Vec<Pair> {
+        let (timeline, proposed) = (self.timeline, question.proposed);
+        let changes = timeline.history.changes.iter().filter_map(|change| {
+            let place = |version| (0..=timeline.last()).find(|at| timeline.version(*at) == version);
+            let existing = change.existing.as_ref().and_then(place).filter(|at| *at < timeline.last());
+            let counts = match existing {
+                Some(at) if timeline.is_audit => at + 1 == proposed,
+                Some(at) => question.compared().contains(&at),
+                // A version that was left out is never the latest one.
+                None => {
+                    proposed == timeline.last()
+                        && (change.existing.as_ref().is_none_or(|it| it == timeline.version(proposed))
+                            || timeline.is_audit
+                            || question.strategy.is_transitive())
+                }
+            };
+            counts.then(|| Pair::of_file(existing, proposed, change.clone()))
+        });
+        changes.collect()
     }
 
     fn add_gap(&mut self, gap: Gap, old: &str) {
@@ -107,39 +138,11 @@ impl<'a> Gaps<'a> {
         }
     }
 
-    /// A source that is equally broken in an existing version, or that was corrected, only needs a notice: nobody can use it there.
-    fn add_broken_files(&mut self, existing: &[Files<'_>], proposed: &FileSet) {
-        let is_unchanged = |file: &&BrokenFile| {
-            let text = proposed.text(&file.name);
-            let is_same = |old: &FileSet| old.is_broken(&file.name) && old.text(&file.name) == text;
-            proposed.has_sources() && existing.iter().any(|(_, old)| is_same(old))
-        };
-        let (unchanged, changed): (Vec<_>, Vec<_>) = proposed.broken().iter().partition(is_unchanged);
-        self.errors.extend(changed.into_iter().flat_map(|file| file.errors.iter().cloned()));
-        self.notices.extend(skipped(&unchanged, "both versions"));
-        for (version, old) in existing {
-            if old.has_sources() {
-                let corrected: Vec<_> =
-                    old.broken().iter().filter(|file| !proposed.is_broken(&file.name)).collect();
-                self.skips_files |= !corrected.is_empty();
-                self.notices.extend(skipped(&corrected, &version.name()));
-            } else {
-                self.errors.extend(old.errors());
-            }
-        }
-    }
-
     /// Adds an error about the proposed schema.
     pub fn fail(&mut self, kind: ErrorKind, message: &str, help: &str) {
         let proposed = &self.timeline.version(self.timeline.last()).origin;
         self.errors.push(InputError::new(kind, proposed, message).help(help));
     }
-}
-
-fn skipped(files: &[&BrokenFile], versions: &str) -> Option<String> {
-    let first = files.first()?.errors.first()?;
-    let names = wording::list(files.iter().map(|file| &*file.name));
-    Some(format!("not compared, because of errors in {versions}: {names} ({first})"))
 }
 
 fn legacy(schema: Option<&StoredSchema>) -> Option<String> {
@@ -157,10 +160,11 @@ fn other_components(latest: &StoredSchema, proposed: &StoredSchema) -> Option<St
     (was != is).then(|| format!("the types of key and value changed from {was} to {is}, so readers may fail"))
 }
 
-/// A check ignores defaults that no reader needs, but a registration does not. Pulsar also looks at the versions that it stores.
+/// Pulsar refuses to register any schema if a version that it stores has an invalid default. Nor does a comparison
+/// find one in a first version.
 fn invalid_default(timeline: &Timeline<'_>) -> Option<String> {
     (0..=timeline.last()).rev().find_map(|at| {
-        let schema = timeline.stored(at, None).filter(|it| at == timeline.last() || it.data().is_some())?;
+        let schema = timeline.stored(at, None).filter(|it| timeline.last() == 0 || it.data().is_some())?;
         let why = (schema.schema_type().is_avro() && schema.avro().is_ok())
             .then(|| schema.parse_avro(true).err())??
             .why;

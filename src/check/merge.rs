@@ -6,7 +6,7 @@ use foldhash::HashMap;
 
 use super::pair::{Found, Pair};
 use super::timeline::Timeline;
-use crate::model::{Component, Edit, Level};
+use crate::model::{Component, Edit, Level, Levels};
 
 /// An edit, with the differences of the highest level that describe it.
 pub struct Change<'a> {
@@ -33,24 +33,32 @@ pub fn identity<'a>(pair: &Pair, found: &'a Found) -> (Option<Component>, Edit, 
     (pair.component, difference.edit, if difference.edit == Edit::Root { "" } else { &difference.element })
 }
 
-/// The changes that are not turned off: the highest level first, and otherwise in the order in which they were found.
+/// The changes that are not turned off: the highest level first, then by the kind of their rule, and otherwise in the order
+/// in which they were found.
 pub fn merge<'a>(timeline: &Timeline<'_>, pairs: &'a [Pair]) -> Vec<Change<'a>> {
     let all = pairs.iter().flat_map(|pair| pair.found.iter().map(move |found| (pair, found)));
     let mut all: Vec<_> = all
         .map(|(pair, found)| (timeline.level(&found.difference, found.is_rejected), pair, found))
         .collect();
-    all.sort_by_key(|(level, ..)| Reverse(*level));
+    all.sort_by_key(|(level, _, found)| (Reverse(*level), rank(found)));
 
     let (mut changes, mut places) = (Vec::<Change<'_>>::new(), HashMap::default());
     for (level, pair, found) in all.into_iter().take_while(|(level, ..)| *level > Level::Off) {
         let place = *places.entry(identity(pair, found)).or_insert(changes.len());
         match changes.get_mut(place) {
-            Some(change) if change.level == level => change.add(pair, found),
+            Some(change) if change.level == level && rank(change.seen[0].found) == rank(found) => {
+                change.add(pair, found);
+            }
             Some(_) => {}
             None => changes.push(Change { level, seen: vec![Seen { pair, found, worst: found }] }),
         }
     }
     changes
+}
+
+/// The broker's rules keep their order.
+fn rank(found: &Found) -> Levels {
+    Some(found.difference.rule.levels).filter(|it| *it != Levels::Undecided).unwrap_or(Levels::Break)
 }
 
 impl<'a> Change<'a> {

@@ -1,73 +1,45 @@
-//! Reports types that no file declares. Only their names are compared.
+//! Finds the types that an existing version declares, but that cannot be found any more.
 
 use std::cell::LazyCell;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
-use foldhash::{HashMap, HashSet};
+use foldhash::HashMap;
 
-use crate::model::{ErrorKind, InputError, Origin, Version};
+use crate::model::{Difference, Edit, FileChange, OldNew, Version};
+use crate::protobuf::rules::not_compared;
 use crate::protobuf::schema::element::Aspect;
-use crate::protobuf::schema::{ElementId, MessageId, Pool, ServiceId, Target, simple_name};
+use crate::protobuf::schema::{ElementId, MessageId, Pool, ServiceId, Target};
 use crate::protobuf::{FileSet, is_test_or_third_party};
 use crate::wording;
 
-/// The files of a version, with its name.
-pub type Files<'a> = (&'a Version, &'a FileSet);
-
-/// Returns an error for each missing type that an existing version declares: its file was removed, or its name or import is wrong.
-/// Also returns the names of the other missing types, except those in files that were not edited since a commit.
-pub fn find<'a>(
-    existing: &[Files<'a>],
-    (version, proposed): Files<'a>,
-) -> (Vec<InputError>, BTreeSet<&'a str>) {
-    let (pool, used) = (&**proposed.pool(), users(proposed.pool()));
-    let older: Vec<_> = existing
-        .iter()
-        .filter(|_| !used.is_empty())
-        .map(|&(version, files)| {
-            (version, files, users(files.pool()), LazyCell::new(|| declaring_files(files, proposed)))
+/// The fields and methods whose types are missing, the first in each file: the file of the type was removed, or the name or the
+/// import is wrong. A type that was always missing has not changed.
+pub fn find(version: &Version, OldNew { old, new }: OldNew<&FileSet>) -> Vec<FileChange> {
+    let (pool, mut used) = (&**new.pool(), users(new.pool()));
+    let known = LazyCell::new(|| users(old.pool()));
+    used.retain(|key @ (_, file), user| {
+        !new.is_excluded(pool.file(*user)) && !old.is_skipped(file) && !known.contains_key(key)
+    });
+    let types = LazyCell::new(|| declaring_files(old, new));
+    let changes = used.into_iter().filter_map(|((name, _), user)| {
+        let file = full_names(pool, user, name).find_map(|name| types.get(&*name))?;
+        // If the file has errors, they are the reason.
+        (!new.is_broken(file)).then(|| FileChange {
+            location: new.locate(user),
+            ..change(pool.full_name(user), name, file, version)
         })
-        .collect();
-    let current: HashSet<&str> = pool.unknown_types().collect();
-    let old_names = existing.iter().flat_map(|(_, files)| files.pool().unknown_types());
-    let mut names: BTreeSet<&str> = old_names.filter(|name| !current.contains(name)).collect();
-    let (mut errors, mut reported, mut is_unedited) = (Vec::new(), HashSet::default(), HashMap::default());
+    });
+    changes.collect()
+}
 
-    for (key @ (name, file), user) in
-        used.into_iter().filter(|(_, user)| !proposed.is_excluded(pool.file(*user)))
-    {
-        // The file may have lacked the type before, too.
-        let mut newly_missing =
-            older.iter().rev().filter(|(_, old, used, _)| !old.is_skipped(file) && !used.contains_key(&key));
-        let declared = newly_missing.find_map(|(version, _, _, types)| {
-            Some((version, *full_names(pool, user, name).find_map(|name| types.get(&*name))?))
-        });
-        match declared {
-            // The errors of the file are the reason.
-            Some((_, file)) if proposed.is_broken(file) || !reported.insert((file, simple_name(name))) => {}
-            Some((old, file)) => {
-                let message = format!("cannot find `{}`, which exists in {}", wording::cut(name), old.name());
-                let help = format!(
-                    "it was in `{file}`: restore it, correct the name or the import, or add `-I DIR`; if another repository has \
-                     it now, leave out its package: `--exclude PACKAGE`"
-                );
-                let error = InputError::new(ErrorKind::MissingType, &version.origin, message).help(help);
-                errors.push(InputError { location: proposed.locate(user), ..error });
-            }
-            None => {
-                let is_unchanged = older.last().is_some_and(|(version, old, used, _)| {
-                    let has_same_text =
-                        || proposed.text(file).is_some_and(|text| old.text(file) == Some(text));
-                    let was_missing =
-                        matches!(version.origin, Origin::Commit { .. }) && used.contains_key(&key);
-                    old.is_skipped(file)
-                        || (was_missing && *is_unedited.entry(file).or_insert_with(has_same_text))
-                });
-                names.extend((!is_unchanged).then_some(name));
-            }
-        }
-    }
-    (errors, names)
+fn change(element: String, name: &str, file: &str, version: &Version) -> FileChange {
+    let message =
+        format!("`{element}` uses `{}`, which only {} declares", wording::cut(name), version.name());
+    let help = format!(
+        "it was in `{file}`: restore it, correct the name or the import, or add `-I DIR` if another repository has it now"
+    );
+    let change = not_compared::change(element, message, help);
+    FileChange { difference: Difference { edit: Edit::Type, ..change.difference }, ..change }
 }
 
 /// What a name may mean in a field or method: it may lack any start of the full name of their message or service.

@@ -7,9 +7,9 @@
 //! | compare | `compare`, `pair` | finds the differences between two versions: typed, and without prose |
 //! | judge | `judge` | gives each difference a level |
 //! | merge | `merge` | makes one change of all differences that describe the same edit; the highest level counts |
-//! | describe | `describe`, `accept` | makes it a finding: accepts it if the settings do, and puts it into words |
+//! | describe | `describe`, `accept`, `advice` | makes it a finding: accepts it if the settings do, and puts it into words |
 //!
-//! `gaps` reports what could not be compared, and `pipeline` runs the steps.
+//! `gaps` finds what could not be compared, and `pipeline` runs the steps.
 
 mod accept;
 mod subject;
@@ -19,6 +19,7 @@ mod select;
 mod pair;
 mod compare;
 mod merge;
+mod advice;
 mod describe;
 mod audit;
 mod missing_types;

@@ -4,7 +4,8 @@ use std::sync::Arc;
 
 use super::timeline::Timeline;
 use crate::model::{
-    Cell, Comparison, Component, Difference, Direction, Fingerprint, Impact, Level, Strategy, Verdict, Work,
+    Cell, Comparison, Component, Difference, Direction, FileChange, Fingerprint, Impact, Level, Strategy,
+    Verdict, Work,
 };
 use crate::pulsar::Refusal;
 use crate::{avro, protobuf};
@@ -28,6 +29,10 @@ pub struct Pair {
     pub work: Vec<(Direction, Work)>,
     /// What differs, in the broker's order.
     pub found: Vec<Found>,
+    /// What would differ in the direction that the strategy does not ask about. It is only known if something was found.
+    pub opposite: Vec<Found>,
+    /// How many additions were only counted.
+    pub unlisted: usize,
 }
 
 /// Why two sets of files were not compared completely.
@@ -61,9 +66,21 @@ pub enum Cause {
     TooComplex,
     /// A whole schema.
     Refusal(Refusal),
+    /// A file, or something else around the declarations.
+    File(Box<FileChange>),
 }
 
 impl Pair {
+    /// A change that no comparison finds.
+    pub fn of_file(existing: Option<usize>, proposed: usize, change: FileChange) -> Self {
+        let found = Found {
+            difference: change.difference.clone(),
+            cause: Cause::File(change.into()),
+            is_rejected: false,
+        };
+        Self { existing, proposed, found: vec![found], ..Self::default() }
+    }
+
     /// The directions of the comparison. A refusal has none.
     pub fn directions(&self) -> &'static [Direction] {
         self.strategy.map_or(&[], Strategy::directions)
@@ -96,12 +113,14 @@ impl Pair {
         })
     }
 
-    /// Whether the reader of one direction can read the writer, by the profile alone.
+    /// Whether the reader of one direction can read the writer, by the profile alone. If it is a server, its clients must also be
+    /// able to read its responses.
     pub fn cell(&self, timeline: &Timeline<'_>, direction: Direction) -> Cell {
+        let is_about_reading = |it: &Difference| it.direction.is_some() || it.rule.levels.is_about_reading();
         let found = self
             .found
             .iter()
-            .filter(|it| self.strategy.is_none() || it.difference.direction == Some(direction));
+            .filter(|it| it.difference.counts_for(direction) && is_about_reading(&it.difference));
         let errors = found
             .clone()
             .filter(|it| timeline.level_in_profile(&it.difference, it.is_rejected) == Level::Error);

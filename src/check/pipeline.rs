@@ -16,10 +16,10 @@ use super::remark::remark;
 use super::select::Question;
 use super::subject::Subject;
 use super::timeline::Timeline;
-use crate::model::{Comparison, ErrorKind, Finding, Level, Outcome, Report, Size, Verdict};
+use crate::model::{Comparison, ErrorKind, Finding, Level, Outcome, Profile, Report, Size, Verdict};
 use crate::parallel;
 use crate::protobuf::FileSet;
-use crate::source::{self, Loaded};
+use crate::source::{self, Extent, Loaded};
 
 /// How many findings one version can have. More would not be useful, and hostile input could fill the memory.
 const MAX_FINDINGS: usize = 20_000;
@@ -28,7 +28,13 @@ const MAX_FINDINGS: usize = 20_000;
 ///
 /// This does not fail: an input that cannot be read is an error in the report, and part of its [verdict](Report::verdict).
 pub fn check(subject: &Subject) -> Report {
-    report(subject, source::load(&subject.inputs, subject.has_root()), false)
+    let extent = match subject.profile {
+        _ if subject.has_root() => Extent::Roots,
+        // The broker's rules also object to messages that only use a changed enum.
+        Some(Profile::Pulsar) => Extent::Files,
+        _ => Extent::Changes,
+    };
+    report(subject, source::load(&subject.inputs, extent), false)
 }
 
 /// Checks each version in `against` as if it were proposed after the earlier ones, and finds out which versions can read which
@@ -40,7 +46,8 @@ pub fn audit(subject: &Subject) -> Report {
 }
 
 fn report(subject: &Subject, loaded: Loaded, is_audit: bool) -> Report {
-    let Loaded { histories, errors, mut notices, log, files } = loaded;
+    let Loaded { histories, errors, log, files } = loaded;
+    let mut notices = Vec::new();
     if histories.is_empty() && errors.is_empty() {
         notices.push("nothing to check: there is no schema, or no Avro schema was edited".to_owned());
     }
@@ -58,28 +65,34 @@ fn report(subject: &Subject, loaded: Loaded, is_audit: bool) -> Report {
 fn check_last(timeline: &Timeline<'_>) -> Outcome {
     let question = Question::new(timeline, timeline.last());
     let plan = question.select(timeline);
-    let pairs = compare(timeline, &question, plan.steps);
+    let mut pairs = compare(timeline, &question, plan.steps);
 
     let mut gaps = Gaps::new(timeline, question.compared().start);
     gaps.add_check(&question);
     let reused = plan.reused.map(|at| timeline.version(at));
     gaps.notices
         .extend(reused.map(|version| format!("already registered as {}, which is reused", version.name())));
-    let findings = findings(&mut Describer::new(timeline), &question, &pairs, &mut gaps);
+    let findings = findings(&mut Describer::new(timeline), &question, &mut pairs, &mut gaps);
 
     let broker_line =
         pairs.iter().find_map(|pair| pair.found.iter().find_map(|it| broker_line(timeline, pair, it)));
     let is_compatible = Verdict::of(&findings, &gaps.errors) == Verdict::Compatible;
-    let remark =
-        is_compatible.then(|| remark(timeline, &pairs, &findings, &gaps, broker_line.is_some())).flatten();
+    let remark = is_compatible.then(|| remark(timeline, &pairs, &findings, broker_line.is_some())).flatten();
     let comparisons = pairs.iter().flat_map(|pair| pair.comparisons(timeline)).collect();
     let reused_version = reused.and_then(|version| version.number);
-    Outcome { broker_line, reused_version, remark, ..outcome(timeline, comparisons, findings, gaps) }
+    let unlisted = pairs.iter().map(|pair| pair.unlisted).sum();
+    Outcome {
+        unlisted,
+        broker_line,
+        reused_version,
+        remark,
+        ..outcome(timeline, comparisons, findings, gaps)
+    }
 }
 
 /// Checks all versions.
 fn check_all(timeline: &Timeline<'_>) -> Outcome {
-    let Audit { rounds, comparisons, matrix } = Audit::new(timeline);
+    let Audit { mut rounds, comparisons, matrix } = Audit::new(timeline);
     let mut gaps = Gaps::new(timeline, 0);
     // Each version has to be compared with the next one, too.
     gaps.errors.extend((0..rounds.len()).filter_map(|at| timeline.files(at)).flat_map(FileSet::errors));
@@ -90,7 +103,7 @@ fn check_all(timeline: &Timeline<'_>) -> Outcome {
             .push("the history is too large to show who can read whom: name fewer versions".to_owned());
     }
     let (mut describer, mut all) = (Describer::new(timeline), Vec::new());
-    for (proposed, pairs) in rounds.iter().enumerate().skip(1) {
+    for (proposed, pairs) in rounds.iter_mut().enumerate().skip(1) {
         all.extend(findings(&mut describer, &Question::new(timeline, proposed), pairs, &mut gaps));
     }
     all.sort_by_key(|finding| Reverse(finding.level));
@@ -101,10 +114,10 @@ fn check_all(timeline: &Timeline<'_>) -> Outcome {
 fn findings(
     describer: &mut Describer<'_>,
     question: &Question,
-    pairs: &[Pair],
+    pairs: &mut Vec<Pair>,
     gaps: &mut Gaps<'_>,
 ) -> Vec<Finding> {
-    gaps.add_comparisons(question, pairs);
+    pairs.extend(gaps.add_comparisons(question, pairs));
     let changes = merge(describer.timeline, pairs);
     let (listed, omitted) = changes.split_at(changes.len().min(MAX_FINDINGS));
     let message = format!("there are {} more findings", omitted.len());
@@ -116,7 +129,7 @@ fn findings(
         Some(_) => gaps.notices.push(message),
         None => {}
     }
-    describer.findings(question.proposed, listed)
+    describer.findings(question.proposed, pairs, listed)
 }
 
 fn outcome(
@@ -134,9 +147,10 @@ fn outcome(
         profile: timeline.profile,
         broker: subject.broker,
         compared_with: history.compared_with.clone(),
-        size: timeline.files(timeline.last()).map(size),
+        size: timeline.files(timeline.last()).map(|files| size(files, history.unread)),
         comparisons,
         findings,
+        unlisted: 0,
         errors: unique(gaps.errors),
         notices: unique(gaps.notices),
         broker_line: None,
@@ -146,11 +160,12 @@ fn outcome(
     }
 }
 
-fn size(files: &FileSet) -> Size {
+fn size(files: &FileSet, unread: usize) -> Size {
     let pool = &**files.pool();
     let counts = |file| files.is_own(file) && !pool[file].is_broken;
     Size {
-        files: files.own().iter().filter(|file| counts(**file)).count(),
+        files: files.own().iter().filter(|file| counts(**file)).count() + unread,
+        unread,
         messages: pool.messages.iter().filter(|it| !it.map_entry && counts(it.file)).count(),
         services: pool.services.iter().filter(|it| counts(it.file)).count(),
         excluded: files.excluded(),

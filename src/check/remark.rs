@@ -1,9 +1,8 @@
 //! What a compatible result means. It promises an order of upgrades only if everything was compared, and nothing needs attention.
 
-use super::gaps::Gaps;
 use super::pair::Pair;
 use super::timeline::Timeline;
-use crate::model::{Direction, Finding, Level, OldNew, Operation, Remark};
+use crate::model::{Calls, Finding, Level, OldNew, Operation, Remark};
 use crate::protobuf;
 
 /// The remark for a check whose verdict is compatible. `is_rejected` says whether Pulsar's broker would reject the schema.
@@ -11,7 +10,6 @@ pub fn remark(
     timeline: &Timeline<'_>,
     pairs: &[Pair],
     findings: &[Finding],
-    gaps: &Gaps<'_>,
     is_rejected: bool,
 ) -> Option<Remark> {
     let operation = timeline.subject.broker.and_then(|broker| broker.operation).unwrap_or(Operation::Test);
@@ -24,17 +22,20 @@ pub fn remark(
     let mut found = pairs.iter().flat_map(|pair| &pair.found);
     let needs_attention = findings.iter().any(|finding| finding.level >= Level::Warning)
         || found.any(|it| timeline.level_in_profile(&it.difference, it.is_rejected) == Level::Error);
+    let mut compared = pairs.iter().filter(|pair| pair.strategy.is_some()).peekable();
+    let calls = || match timeline.files(timeline.last()).is_some_and(has_services) {
+        false => Calls::None,
+        true if pairs.iter().filter_map(files).any(protobuf::adds_methods) => Calls::New,
+        true => Calls::Known,
+    };
     Some(match directions {
         _ if is_rejected => Remark::BrokerRejects,
-        _ if gaps.skips_files => Remark::FilesSkipped,
-        [_, ..] if pairs.is_empty() && operation == Operation::Test => Remark::NothingCompared,
-        _ if pairs.is_empty() || needs_attention => return None,
-        _ if pairs.iter().all(|pair| pair.is_identical) => Remark::Unchanged,
+        _ if needs_attention => return None,
+        [_, ..] if compared.peek().is_none() && operation == Operation::Test => Remark::NothingCompared,
+        _ if compared.peek().is_none() => return None,
+        _ if findings.is_empty() && compared.all(|pair| pair.is_identical) => Remark::Unchanged,
         _ if operation == Operation::Consume => return None,
-        [_] if timeline.files(timeline.last()).is_some_and(has_services) => Remark::ServicesNeedFull,
-        [Direction::Backward] => Remark::ReadersFirst,
-        [Direction::Forward] => Remark::WritersFirst,
-        _ if pairs.iter().filter_map(files).any(protobuf::adds_methods) => Remark::NewMethods,
-        _ => Remark::AnyOrder,
+        [only] => Remark::Order(Some(*only), calls()),
+        _ => Remark::Order(None, calls()),
     })
 }

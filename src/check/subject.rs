@@ -24,6 +24,8 @@ pub struct Subject {
     pub denies_warnings: bool,
     /// Acts as Pulsar's broker. This needs one root message, and [`Profile::Pulsar`].
     pub broker: Option<Broker>,
+    /// Whether harmless additions to Protobuf schemas are only counted. That is much faster if there are thousands.
+    pub is_brief: bool,
     /// The errors and warnings that do not count.
     pub accepted: Vec<AcceptedBreak>,
 }

@@ -42,7 +42,10 @@ impl<'a> Timeline<'a> {
     pub fn new(subject: &'a Subject, history: &'a History, root: Option<&'a str>, is_audit: bool) -> Self {
         let inputs = &history.versions;
         let stored = || inputs.iter().filter_map(Input::stored);
-        let is_topic = subject.has_root() || stored().any(|schema| schema.data().is_some());
+        // A history may have no schema at all, if only something around the schemas changed.
+        let is_empty =
+            matches!(&inputs[..], [only] if only.files().is_some_and(|it| it.pool().files.is_empty()));
+        let is_topic = subject.has_root() && !is_empty || stored().any(|schema| schema.data().is_some());
         let profile = subject.profile.unwrap_or(if is_topic { Profile::Pulsar } else { Profile::Standard });
         let schemas = if is_topic || stored().next().is_some() {
             let wanted = root.map(str::to_owned).or_else(|| implied_root(inputs));
@@ -50,10 +53,12 @@ impl<'a> Timeline<'a> {
             let exists =
                 root.is_none() || inputs.iter().any(|it| it.files().is_some() && it.topic(root).is_ok());
             let proposed = inputs.last().filter(|_| exists);
-            inputs
-                .iter()
-                .map(|input| find_root(input, wanted.as_deref(), proposed).map(Schema::Root))
-                .collect()
+            let schema = |input| {
+                let schema = find_root(input, wanted.as_deref(), proposed)?;
+                let error = (profile == Profile::Pulsar).then(|| schema.invalid_in_pulsar()).flatten();
+                error.map_or(Ok(Schema::Root(schema)), |error| Err(error.into()))
+            };
+            inputs.iter().map(schema).collect()
         } else {
             let files = |input: &'a Input| {
                 input.files().map(|files| Schema::Files(files)).ok_or_else(|| input.errors().to_vec())

@@ -111,8 +111,8 @@ pub struct Check {
     /// `git:v*` is all matching tags in version order (pre-releases only if nothing else matches); `git:v1.4..v*` starts at v1.4.
     /// `git:` is the staged files.
     ///
-    /// A directory contains one file or directory per version, in numeric order: `1.proto`, `v2.proto`, `0003-add-note.binpb`.
-    /// Use `tree:DIR` if all files in DIR are a single version.
+    /// A directory contains one file or directory per version, ordered by number or date: `1.proto`, `v2/`, `order-2024-03-01.proto`.
+    /// Without such names, or as `tree:DIR`, it is a single version.
     ///
     /// List multiple versions from oldest to newest. Put PROPOSED before this option, or after `--`.
     #[arg(long, num_args = 1.., value_name = "HISTORY", value_hint = ValueHint::AnyPath)]
@@ -179,8 +179,8 @@ const PULSAR: &str = "Apache Pulsar";
 pub struct Audit {
     /// Versions from oldest to newest, or a directory.
     ///
-    /// A directory contains one file or directory per version, in numeric order: `1.proto`, `v2.proto`, `0003-add-note.binpb`.
-    /// Use `tree:DIR` if all files in DIR are a single version.
+    /// A directory contains one file or directory per version, ordered by number or date: `1.proto`, `v2/`, `order-2024-03-01.proto`.
+    /// Without such names, or as `tree:DIR`, it is a single version.
     ///
     /// In git, `git:REF:FILE` is one version. `git:A..B:PATH` is A and every commit after it up to B that changed PATH, and
     /// `git:v*:PATH` is all matching tags in version order (pre-releases only if nothing else matches). Without a path, all

@@ -9,11 +9,11 @@ use super::args::{Audit, Check, Comparing, Denied, OutputArgs, TextOrJson};
 use super::files;
 use super::terminal::{Stream, print_details};
 use crate::check::{self, Subject};
-use crate::model::{Broker, ErrorKind, InputError, Level, Profile, Report, Verdict};
-use crate::output::{self, Format};
+use crate::model::{Broker, ErrorKind, FileChange, InputError, Level, Profile, Report, Verdict};
+use crate::output::{self, Format, Verbosity};
+use crate::parallel;
 use crate::settings::{self, FILE_NAME, Selection, Settings};
-use crate::source::{Inputs, RepoPaths, SettingsFile, Source, unread_schemas};
-use crate::{parallel, wording};
+use crate::source::{Branch, Inputs, RepoPaths, SettingsFile, Source};
 
 pub fn check(args: Check) -> anyhow::Result<Verdict> {
     let options = Settings {
@@ -25,15 +25,21 @@ pub fn check(args: Check) -> anyhow::Result<Verdict> {
         ..options(&args.comparing)
     };
     let asks_broker = args.format == Format::Broker;
-    let report = run(&args.comparing, options, (args.staged, asks_broker), |selection| {
-        let subjects = selection.to_check().map_err(Error::msg)?;
-        let mut report = check_all(&subjects, args.output.quiet);
-        report.notices.extend(selection.unused_entries(&report));
-        match uncovered(selection, &subjects, &report.files) {
-            Ok(notice) => report.notices.extend(notice),
-            Err(error) => report.errors.push(error),
+    let is_brief = args.output.result_style().verbosity != Verbosity::Verbose
+        && args.report.iter().map(|(format, _)| format).chain([&args.format]).all(|it| *it != Format::Json);
+    let report = run(&args.comparing, options, (args.staged, asks_broker), |selection, file| {
+        let mut subjects = selection.to_check().map_err(Error::msg)?;
+        for subject in &mut subjects {
+            subject.is_brief = is_brief;
         }
-        Ok(report)
+        let mut errors = Vec::new();
+        match changes_of_branch(&args.comparing, selection, file, &subjects) {
+            Ok(changes) => subjects[0].inputs.changes = changes,
+            Err(error) => errors.push(error),
+        }
+        let report = check_all(&subjects, args.output.quiet);
+        let notices = selection.unused_entries(&report);
+        Ok([report, Report { errors, notices, ..Report::default() }].into_iter().collect())
     })?;
 
     let has_topics = report.outcomes.iter().all(|it| it.profile == Profile::Pulsar && it.size.is_none());
@@ -52,7 +58,7 @@ pub fn check(args: Check) -> anyhow::Result<Verdict> {
 
 pub fn audit(args: Audit) -> anyhow::Result<Verdict> {
     let options = Settings { against: args.history, ..options(&args.comparing) };
-    let report = run(&args.comparing, options, (false, false), |selection| {
+    let report = run(&args.comparing, options, (false, false), |selection, _| {
         let subject = selection.to_audit().map_err(Error::msg)?;
         ensure!(
             !subject.strategy.directions().is_empty(),
@@ -89,7 +95,7 @@ fn run(
     args: &Comparing,
     options: Settings,
     (staged, asks_broker): (bool, bool),
-    command: impl FnOnce(&Selection) -> anyhow::Result<Report>,
+    command: impl FnOnce(&Selection, Option<&SettingsFile>) -> anyhow::Result<Report>,
 ) -> anyhow::Result<Report> {
     let inputs = Inputs { staged, ..args.reading.inputs() };
     let named = options.proposed.iter().chain(&options.against).filter_map(Source::path);
@@ -99,14 +105,12 @@ fn run(
         None if args.no_config => Ok(None),
         None => SettingsFile::find(FILE_NAME, staged, &inputs.environment),
     };
-    let (mut base, mut notices) = (PathBuf::new(), Vec::new());
-    let file = found.and_then(|found| {
-        let Some(SettingsFile { path, bytes, notice }) = found else { return Ok(Settings::default()) };
-        base.extend(path.parent());
-        notices.extend(notice);
-        files.push(path.clone());
-        settings::parse(&bytes, &path)
-    });
+    let own = found.as_ref().ok().and_then(Option::as_ref);
+    let base: PathBuf = own.and_then(|it| it.path.parent()).into_iter().collect();
+    let notices = own.and_then(|it| it.notice.clone()).into_iter().collect();
+    files.extend(own.map(|it| it.path.clone()));
+    let parse = |it: &SettingsFile| settings::parse(&it.bytes, &it.path);
+    let file = found.clone().and_then(|_| own.map_or(Ok(Settings::default()), parse));
     let common = Subject {
         inputs: Inputs { base, ..inputs },
         denies_warnings: args.deny.contains(&Denied::Warnings),
@@ -114,7 +118,7 @@ fn run(
         ..Subject::default()
     };
     let report = match file {
-        Ok(file) => command(&Selection { options, file, common })?,
+        Ok(file) => command(&Selection { options, file, common }, own)?,
         Err(error) => Report { errors: vec![error], ..Report::default() },
     };
     Ok([report, Report { notices, files, ..Report::default() }].into_iter().collect())
@@ -133,24 +137,27 @@ fn check_all(subjects: &[Subject], is_quiet: bool) -> Report {
     reports.into_iter().collect()
 }
 
-/// A notice about the schemas in the repository that belong to no subject, if all subjects were checked in the working tree.
-fn uncovered(
+/// The edits of the settings, and of schemas that belong to no subject if all subjects are checked.
+fn changes_of_branch(
+    args: &Comparing,
     selection: &Selection,
+    file: Option<&SettingsFile>,
     subjects: &[Subject],
-    read: &[PathBuf],
-) -> Result<Option<String>, InputError> {
-    let is_on_disk = |it: &Subject| {
-        !it.inputs.proposed.is_empty() && it.inputs.proposed.iter().all(|it| it.path().is_some())
+) -> Result<Vec<FileChange>, InputError> {
+    let Settings { proposed, against, .. } = selection.options.clone();
+    // A deleted settings file is only looked for if git is asked anyway.
+    let has_settings =
+        file.is_some() || !args.no_config && against.iter().all(|it| it.bare_revision().is_some());
+    let inputs = Inputs { proposed, against, ..selection.common.inputs.clone() };
+    let Some(branch) = has_settings.then(|| Branch::find(&inputs)).transpose()?.flatten() else {
+        return Ok(Vec::new());
     };
-    if !selection.is_everything() || !subjects.iter().all(is_on_disk) {
-        return Ok(None);
+    let mut changes = branch.settings(file, args.config.is_none().then_some(FILE_NAME))?;
+    let subjects: Vec<&Inputs> = subjects.iter().map(|subject| &subject.inputs).collect();
+    if selection.is_everything() && subjects.iter().all(|it| !it.proposed.is_empty()) {
+        changes.extend(branch.uncovered(&subjects)?);
     }
-    let exclude: Vec<String> = subjects.iter().flat_map(|subject| subject.inputs.exclude.clone()).collect();
-    let Inputs { base, environment, .. } = &selection.common.inputs;
-    let unread = unread_schemas(base, read, &exclude, environment)?;
-    let list = wording::list(unread.iter().map(String::as_str));
-    Ok((!unread.is_empty())
-        .then(|| format!("no subject covers {list}; add one for these files, or one without `proposed`")))
+    Ok(changes)
 }
 
 /// Writes the details to standard error, and then the result and the other reports.

@@ -18,6 +18,8 @@ pub struct Difference {
     pub is_undecided: bool,
     /// Which readers it affects. `None` if the rule is not about reading.
     pub direction: Option<Direction>,
+    /// Whether it was found in the response of a method. Responses go the opposite way, so it counts in any direction.
+    pub is_in_response: bool,
     /// What happens to a value in the worst case, if that is known.
     pub impact: Option<Impact>,
     /// What both versions have, as `from` and `to` name it in `protoward.toml`: `int32` and `string`.
@@ -35,10 +37,16 @@ impl Difference {
             edit: Edit::Other(rule.id),
             is_undecided: rule.levels == Levels::Undecided,
             direction: None,
+            is_in_response: false,
             impact: None,
             values: None,
             facts: Facts::default(),
         }
+    }
+
+    /// Whether it counts for a strategy with this direction.
+    pub fn counts_for(&self, direction: Direction) -> bool {
+        self.is_in_response || self.direction.is_none_or(|own| own == direction)
     }
 }
 

@@ -37,8 +37,6 @@ pub enum ErrorKind {
     NoRoot,
     /// The root message does not exist.
     UnknownRoot,
-    /// A type that an existing version declares cannot be found.
-    MissingType,
     /// There is no version, file or message to compare.
     NothingToCompare,
     /// The input exceeds a limit.

@@ -29,8 +29,10 @@ pub struct Finding {
     pub description: Description,
     /// The position in the proposed schema. `None` if its file was deleted, or has no positions.
     pub location: Option<Location>,
-    /// The messages that use the element. Only known if whole files are compared.
+    /// The messages that use the element, except the one that declares it. Only known if whole files are compared.
     pub used_by: Option<UsedBy>,
+    /// The methods that it affects. Likewise.
+    pub methods: Option<UsedBy>,
     /// The versions and directions in which it was found, in the order of the comparisons. There is at least one.
     pub occurrences: Vec<Occurrence>,
 }
@@ -105,7 +107,7 @@ impl Description {
     }
 }
 
-/// The messages that use an element, directly or indirectly. The message that declares it does not count.
+/// Messages or methods that use an element, directly or indirectly.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct UsedBy {
     /// How many there are.

@@ -8,7 +8,7 @@ use super::error::InputError;
 use super::finding::Finding;
 use super::matrix::Matrix;
 use super::origin::Version;
-use super::profile::Profile;
+use super::profile::{Level, Profile};
 use super::strategy::{Direction, Strategy};
 use super::verdict::Verdict;
 
@@ -36,6 +36,12 @@ impl Report {
     /// The findings of all schemas.
     pub fn findings(&self) -> impl Iterator<Item = &Finding> {
         self.outcomes.iter().flat_map(|outcome| &outcome.findings)
+    }
+
+    /// Whether there is an error or a warning anywhere, accepted or not. Programs use several schemas, so one that is compatible
+    /// then promises nothing about the order of upgrades.
+    pub fn needs_attention(&self) -> bool {
+        self.verdict() != Verdict::Compatible || self.findings().any(|it| it.level >= Level::Warning)
     }
 }
 
@@ -77,6 +83,8 @@ pub struct Outcome {
     pub comparisons: Vec<Comparison>,
     /// Errors first. For a topic, the first occurrence of the first error is what the broker reports, unless its level was changed.
     pub findings: Vec<Finding>,
+    /// How many more harmless additions there are, if the subject is brief.
+    pub unlisted: usize,
     /// The inputs that could not be checked, each once.
     pub errors: Vec<InputError>,
     /// Remarks about the check, usually that less was compared than one may expect. Each is a sentence without a period.
@@ -109,6 +117,8 @@ pub struct Size {
     pub services: usize,
     /// The number of files that were excluded.
     pub excluded: usize,
+    /// How many of the files were not read, because no change can affect them. Their messages and services are not counted.
+    pub unread: usize,
 }
 
 /// What a compatible verdict means.
@@ -116,22 +126,23 @@ pub struct Size {
 pub enum Remark {
     /// The breaks are accepted or lowered here, but the broker rejects them.
     BrokerRejects,
-    /// Some files were not compared, because their old versions have errors.
-    FilesSkipped,
     /// There was no version to compare with.
     NothingCompared,
     /// The declarations are the same. Comments and most options are not compared.
     Unchanged,
-    /// Clients and servers both read, so one direction promises nothing for services.
-    ServicesNeedFull,
-    /// Programs can be upgraded in any order, but servers first for new methods.
-    NewMethods,
-    /// Readers must be upgraded first.
-    ReadersFirst,
-    /// Writers must be upgraded first.
-    WritersFirst,
-    /// Programs can be upgraded in any order.
-    AnyOrder,
+    /// Programs can be upgraded in any order, or in the one that a single direction needs.
+    Order(Option<Direction>, Calls),
+}
+
+/// What the services of a schema mean for the order of upgrades.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Calls {
+    /// There are none.
+    None,
+    /// Servers have all methods already.
+    Known,
+    /// There are new methods, which servers need first.
+    New,
 }
 
 /// An existing version compared with the proposed one, in one direction.

@@ -2,7 +2,7 @@
 
 use super::profile::{Level, Profile};
 
-/// A kind of change. What it looks for is in the `rules` folder of `protobuf`, `avro` or `pulsar`.
+/// A kind of change. What it looks for is in the `rules` folder of `protobuf`, `avro`, `pulsar` or `source`.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Rule {
     /// The name, such as `TYPE_CHANGED`.
@@ -39,7 +39,7 @@ macro_rules! rules {
 
 pub(crate) use {rule, rules};
 
-/// The levels of a rule in all profiles.
+/// The levels of a rule in all profiles. Of several rules with the same level that describe one edit, the first kind is reported.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Levels {
     /// An error. In `wire`, it is only an info if no value is affected.
@@ -50,6 +50,12 @@ pub enum Levels {
     Json,
     /// A warning, and an error in `api`.
     Risk,
+    /// An info, and an error in `api`.
+    Api,
+    /// A warning in all profiles.
+    Warning,
+    /// An info in all profiles.
+    Info,
     /// Something could not be compared. This is always an error, which can only be accepted.
     Undecided,
 }
@@ -58,12 +64,19 @@ impl Levels {
     /// The level of a finding that affects values and, in `pulsar`, that the broker rejects.
     pub fn of(self, profile: Profile) -> Level {
         match (self, profile) {
-            (Self::Loss, Profile::Pulsar) => Level::Warning,
+            (Self::Loss, Profile::Pulsar) | (Self::Warning, _) => Level::Warning,
+            (Self::Info, _) => Level::Info,
             (Self::Break | Self::Loss | Self::Undecided, _)
             | (_, Profile::Api)
             | (Self::Json, Profile::Json) => Level::Error,
             (Self::Json, _) => Level::Off,
             (Self::Risk, _) => Level::Warning,
+            (Self::Api, _) => Level::Info,
         }
+    }
+
+    /// Whether the rule is about what readers get, and so decides who can read whom.
+    pub fn is_about_reading(self) -> bool {
+        matches!(self, Self::Break | Self::Loss | Self::Json | Self::Undecided)
     }
 }

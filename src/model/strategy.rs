@@ -34,7 +34,7 @@ impl Strategy {
         match self {
             Self::Backward | Self::BackwardTransitive => &[Direction::Backward],
             Self::Forward | Self::ForwardTransitive => &[Direction::Forward],
-            Self::Full | Self::FullTransitive => &[Direction::Backward, Direction::Forward],
+            Self::Full | Self::FullTransitive => &Direction::BOTH,
             Self::AlwaysCompatible | Self::AlwaysIncompatible | Self::Undefined => &[],
         }
     }
@@ -56,6 +56,15 @@ pub enum Direction {
 }
 
 impl Direction {
+    /// Both, in the broker's order.
+    pub const BOTH: [Self; 2] = [Self::Backward, Self::Forward];
+
+    /// The other one.
+    #[must_use]
+    pub fn opposite(self) -> Self {
+        if self == Self::Backward { Self::Forward } else { Self::Backward }
+    }
+
     /// The writer and the reader.
     pub fn writer_reader<T>(self, OldNew { old, new }: OldNew<T>) -> [T; 2] {
         match self {

@@ -19,6 +19,9 @@ pub(super) fn print(out: &mut Printer, report: &Report) {
         history.print_timeline(out);
     }
     text::print_findings(out, &findings);
+    if !out.style.is_verbose() {
+        text::print_harmless(out, &findings);
+    }
     for history in &histories {
         history.print_grid(out);
         history.print_strategies(out);
@@ -61,7 +64,7 @@ impl<'a> History<'a> {
             let findings = changes.remove(&**version).unwrap_or_default();
             let (verdict, result) = self.result(at, &findings);
             out.put(format!("{:width$}  ", self.names[at])).paint(summary::color(verdict), result);
-            out.line(summary::passing(findings.iter().copied()));
+            out.line(summary::passing(findings.iter().copied(), 0));
         }
         out.end();
     }

@@ -164,7 +164,8 @@ impl<'a> Entry<'a> {
             details.extend(finding.accepted().map(|reason| ("accepted", reason.to_owned())));
             details.extend(impact::lines(finding, outcome.profile));
             details.extend(older_versions(finding).map(|text| ("also affects", text)));
-            details.extend(finding.used_by.as_ref().and_then(users).map(|text| ("used by", text)));
+            details.extend(users(finding.used_by.as_ref(), 2, "message").map(|text| ("used by", text)));
+            details.extend(users(finding.methods.as_ref(), 3, "method").map(|text| ("methods", text)));
             details.extend(outcome.root.as_ref().and(broker_path(finding)).map(|text| ("path", text)));
         }
         details.extend(self.help.map(|help| ("help", help.to_owned())));
@@ -201,10 +202,11 @@ fn older_versions(finding: &Finding) -> Option<String> {
     (!older.is_empty()).then(|| words::first_of(names, older.len(), "version"))
 }
 
-/// Up to two names, or one name and the number of others.
-fn users(UsedBy { count, first }: &UsedBy) -> Option<String> {
-    let names = first.iter().take(if *count > 2 { 1 } else { 2 }).cloned();
-    (*count > 0).then(|| words::first_of(names, *count, "message"))
+/// Up to `most` names, or fewer and the number of others.
+fn users(users: Option<&UsedBy>, most: usize, noun: &str) -> Option<String> {
+    let UsedBy { count, first } = users.filter(|it| it.count > 0)?;
+    let names = first.iter().take(if *count > most { most - 1 } else { most }).cloned();
+    Some(words::first_of(names, *count, noun))
 }
 
 /// What operators search the broker's log for.
@@ -243,7 +245,7 @@ pub(super) fn distinct_findings(report: &Report) -> Vec<Entry<'_>> {
         for finding in &outcome.findings {
             let entry = Entry::of_finding(outcome, finding);
             let affects = |direction| finding.occurrences.iter().any(|it| it.direction == Some(direction));
-            let directions = [Direction::Backward, Direction::Forward].map(affects);
+            let directions = Direction::BOTH.map(affects);
             let place = finding.location.as_ref().ok_or(entry.input);
             let key = (entry.kind, finding.rule.id, entry.message, place, directions);
             let claim = (finding.occurrences.len(), Reverse(at));
@@ -256,7 +258,7 @@ pub(super) fn distinct_findings(report: &Report) -> Vec<Entry<'_>> {
     entries.into_iter().map(|(.., entry)| entry).collect()
 }
 
-/// All entries, for tools that track them from run to run. Their fingerprints do not depend on line numbers or wording.
+/// All entries except harmless changes, for tools that track them from run to run. Their fingerprints do not depend on line numbers or wording.
 pub(super) fn with_fingerprints(report: &Report) -> Vec<(Entry<'_>, String)> {
     let mut seen: HashMap<String, usize> = HashMap::default();
     let mut fingerprint = |entry: &Entry<'_>| {
@@ -271,6 +273,7 @@ pub(super) fn with_fingerprints(report: &Report) -> Vec<(Entry<'_>, String)> {
         let repeats = seen.entry(key.clone()).and_modify(|repeats| *repeats += 1).or_default();
         Fingerprint(Sha256::digest(format!("{key}\0{repeats}")).into()).to_string()
     };
-    let all = report.outcomes.iter().flat_map(findings).chain(errors(report)).chain(notices(report));
+    let found = report.outcomes.iter().flat_map(findings).filter(|entry| entry.kind != Kind::Info);
+    let all = found.chain(errors(report)).chain(notices(report));
     all.map(|entry| (entry, fingerprint(&entry))).collect()
 }

@@ -17,7 +17,8 @@ pub fn list(style: Style) -> String {
         for (level, is_undecided, title) in [
             (Level::Error, false, "errors: fail the check"),
             (Level::Error, true, "undecided: fail the check, because something cannot be compared"),
-            (Level::Warning, false, "warnings: fail the check with --profile api or --deny"),
+            (Level::Warning, false, "warnings: fail the check with --deny, and most with --profile api"),
+            (Level::Info, false, "harmless changes: counted, and listed with --verbose"),
             (Level::Off, false, "JSON: fail the check with --profile json or api, and are otherwise off"),
         ] {
             out.paint(BOLD, title).end();

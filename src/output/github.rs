@@ -18,11 +18,11 @@ pub(super) fn print(out: &mut Printer, report: &Report, paths: &RepoPaths) {
     }
 
     // The last line of a failed step should not say "compatible".
-    let mut outcomes: Vec<_> = report.outcomes.iter().collect();
-    outcomes.sort_by_cached_key(|outcome| outcome.verdict());
-    for outcome in outcomes {
+    let mut outcomes: Vec<_> = Summary::all(report).collect();
+    outcomes.sort_by_cached_key(|(outcome, _)| outcome.verdict());
+    for (_, summary) in outcomes {
         // The runner would read a command in the middle of a line, too.
-        out.put("protoward: ").line(Summary::of(outcome).to_string().replace("##[", "# #["));
+        out.put("protoward: ").line(summary.to_string().replace("##[", "# #["));
     }
 }
 

@@ -29,7 +29,7 @@ pub(super) fn lines(finding: &Finding, profile: Profile) -> Vec<(&'static str, S
         let worst = occurrences.min_by_key(|it| (Reverse(it.impact), it.age))?;
         Some((worst.impact?.into(), sentence(worst, direction)?))
     };
-    [Direction::Backward, Direction::Forward].into_iter().filter_map(line).collect()
+    Direction::BOTH.into_iter().filter_map(line).collect()
 }
 
 /// What a reader gets from a writer, unless it is what was written.

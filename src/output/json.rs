@@ -6,7 +6,7 @@ use super::document::{self, each, object};
 use super::entry;
 use crate::model::{
     Comparison, Component, Finding, InputError, Location, Matrix, Occurrence, Operation, Outcome, Report,
-    Status, Strategy, Verdict, Version,
+    Status, Strategy, UsedBy, Verdict, Version,
 };
 
 pub(super) fn render(report: &Report) -> String {
@@ -45,6 +45,7 @@ fn subject(outcome: &Outcome) -> impl Serialize {
         compared_with: &outcome.compared_with,
         files: size.files,
         excluded: size.excluded,
+        unread: size.unread,
         messages: size.messages,
         services: size.services,
         comparisons: each(&outcome.comparisons, comparison),
@@ -86,10 +87,15 @@ fn finding(finding: &Finding) -> impl Serialize {
         help: Some(&finding.description.help).filter(|help| !help.is_empty()),
         fix: (),
         allowed: finding.accepted(),
-        used_by: finding.used_by.as_ref().map(|it| object! { count: it.count, first: &it.first }),
+        used_by: finding.used_by.as_ref().map(users),
+        methods: finding.methods.as_ref().map(users),
         location: finding.location.as_ref().map(location),
         occurrences: each(&finding.occurrences, |it| occurrence(it, finding.component)),
     }
+}
+
+fn users(users: &UsedBy) -> impl Serialize {
+    object! { count: users.count, first: &users.first }
 }
 
 fn occurrence(occurrence: &Occurrence, component: Option<Component>) -> impl Serialize {

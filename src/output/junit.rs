@@ -10,7 +10,8 @@ use crate::model::{InputError, Outcome, Report};
 use crate::source::RepoPaths;
 
 pub(super) fn print(out: &mut Printer, report: &Report, paths: &RepoPaths) {
-    let mut suites: Vec<_> = report.outcomes.iter().map(|outcome| Suite::of(outcome, paths)).collect();
+    let mut suites: Vec<_> =
+        Summary::all(report).map(|(outcome, summary)| Suite::of(outcome, &summary, paths)).collect();
     if !report.errors.is_empty() || !report.notices.is_empty() {
         suites.push(Suite::new("protoward".to_owned(), others(&report.errors, &report.notices)));
     }
@@ -37,14 +38,14 @@ struct Suite<'a> {
 }
 
 impl<'a> Suite<'a> {
-    fn of(outcome: &'a Outcome, paths: &RepoPaths) -> Self {
+    fn of(outcome: &'a Outcome, summary: &Summary, paths: &RepoPaths) -> Self {
         let proposed = &outcome.proposed.origin;
         let name = outcome.name.clone().unwrap_or_else(|| proposed.to_string());
         let root = outcome.root.as_ref().map(|root| format!(": {root}")).unwrap_or_default();
         let entries = entry::findings(outcome).chain(others(&outcome.errors, &outcome.notices));
         let mut suite = Self::new(name + &root, entries);
         suite.file = paths.path(proposed).filter(|path| !path.is_empty());
-        suite.output.insert(0, Summary::of(outcome).to_string());
+        suite.output.insert(0, summary.to_string());
         suite
     }
 

@@ -23,7 +23,7 @@ pub(super) fn render(report: &Report, paths: &RepoPaths) -> String {
         }
     }
     let version = env!("CARGO_PKG_VERSION");
-    let summaries: Vec<_> = report.outcomes.iter().map(|it| Summary::of(it).to_string()).collect();
+    let summaries: Vec<_> = Summary::all(report).map(|(_, summary)| summary.to_string()).collect();
     document::to_string(&json!({
         "$schema": SCHEMA,
         "version": "2.1.0",

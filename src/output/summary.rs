@@ -7,12 +7,11 @@ use foldhash::HashSet;
 use super::entry::Kind;
 use super::printer::{BOLD, Color, GREEN, MAGENTA, Printer, RED};
 use super::words;
-use crate::model::{Finding, Level, Origin, Outcome, Remark, Report, Size, Verdict};
+use crate::model::{Calls, Direction, Finding, Level, Origin, Outcome, Remark, Report, Size, Verdict};
 
 /// Prints a line for each outcome, and one for all of them if that says more.
 pub(super) fn print(out: &mut Printer, report: &Report) {
-    for outcome in &report.outcomes {
-        let Summary { result, rest } = Summary::of(outcome);
+    for (outcome, Summary { result, rest }) in Summary::all(report) {
         out.paint(color(outcome.verdict()), result).put(rest);
         let failing = outcome.findings.iter().filter(|finding| finding.fails());
         if let Some(finding) = failing.min_by_key(|it| (Kind::of(it), it.rule.id)) {
@@ -53,7 +52,13 @@ pub(super) struct Summary {
 }
 
 impl Summary {
-    pub(super) fn of(outcome: &Outcome) -> Self {
+    /// Each outcome with its summary.
+    pub(super) fn all(report: &Report) -> impl Iterator<Item = (&Outcome, Self)> {
+        let needs_attention = report.needs_attention();
+        report.outcomes.iter().map(move |outcome| (outcome, Self::of(outcome, needs_attention)))
+    }
+
+    fn of(outcome: &Outcome, needs_attention: bool) -> Self {
         let name = outcome.name.as_ref().map(|name| format!("{name}: ")).unwrap_or_default();
         let number = |kind| outcome.findings.iter().filter(|it| Kind::of(it) == kind).count();
         let problems = words::counts([
@@ -70,8 +75,9 @@ impl Summary {
         };
 
         let excluded = words::more([(files.excluded, "excluded file")]);
-        let passing = passing(outcome.findings.iter());
-        let remark = outcome.remark.filter(|_| problems.is_empty()).map(|it| format!("; {}", remark(it)));
+        let passing = passing(outcome.findings.iter(), outcome.unlisted);
+        let is_true = |it: &Remark| !(needs_attention && matches!(it, Remark::Order(..)));
+        let remark = outcome.remark.filter(is_true).map(|it| format!("; {}", remark(it)));
         Self {
             result,
             rest: format!(" ({}){excluded}{passing}{}", scope(outcome), remark.unwrap_or_default()),
@@ -86,21 +92,24 @@ impl fmt::Display for Summary {
 }
 
 /// Counts the findings that do not fail the check: `, 1 accepted break, 2 warnings`.
-pub(super) fn passing<'a>(findings: impl Iterator<Item = &'a Finding>) -> String {
+pub(super) fn passing<'a>(findings: impl Iterator<Item = &'a Finding>, unlisted: usize) -> String {
     let nouns = [
         (Kind::Accepted, Level::Error, "accepted break"),
         (Kind::Warning, Level::Warning, "warning"),
         (Kind::Accepted, Level::Warning, "accepted warning"),
         (Kind::Info, Level::Info, "harmless change"),
     ];
-    let classes: Vec<_> = findings.map(|finding| (Kind::of(finding), finding.level)).collect();
+    let unlisted = std::iter::repeat_n((Kind::Info, Level::Info), unlisted);
+    let classes: Vec<_> =
+        findings.map(|finding| (Kind::of(finding), finding.level)).chain(unlisted).collect();
     let number = |class| classes.iter().filter(|it| **it == class).count();
     words::more(nouns.map(|(kind, level, noun)| (number((kind, level)), noun)))
 }
 
 /// `: 2 files, 5 messages`, or nothing.
-fn size(&Size { files, messages, services, .. }: &Size) -> String {
-    let counts = words::counts([(files, "file"), (messages, "message"), (services, "service")]);
+fn size(&Size { files, messages, services, unread, .. }: &Size) -> String {
+    let declared = [(messages, "message"), (services, "service")].into_iter().filter(|_| unread == 0);
+    let counts = words::counts([(files, "file")].into_iter().chain(declared));
     if counts.is_empty() { String::new() } else { format!(": {}", counts.join(", ")) }
 }
 
@@ -129,13 +138,18 @@ fn existing(outcome: &Outcome) -> Option<String> {
 fn remark(remark: Remark) -> &'static str {
     match remark {
         Remark::BrokerRejects => "the broker still rejects it",
-        Remark::FilesSkipped => "some files were not compared",
         Remark::NothingCompared => "there was nothing to compare",
         Remark::Unchanged => "no declaration has changed",
-        Remark::ServicesNeedFull => "clients and servers both read, so services need FULL",
-        Remark::NewMethods => "upgrade in any order, but servers first for new methods",
-        Remark::ReadersFirst => "upgrade readers first",
-        Remark::WritersFirst => "upgrade writers first",
-        Remark::AnyOrder => "upgrade in any order",
+        Remark::Order(None, Calls::New) => "upgrade in any order, but servers first for new methods",
+        Remark::Order(None, _) => "upgrade in any order",
+        Remark::Order(Some(Direction::Backward), Calls::None) => "upgrade readers first",
+        Remark::Order(Some(Direction::Backward), _) => "upgrade servers first, and other readers first",
+        Remark::Order(Some(Direction::Forward), Calls::None) => "upgrade writers first",
+        Remark::Order(Some(Direction::Forward), Calls::Known) => {
+            "upgrade clients first, and other writers first"
+        }
+        Remark::Order(Some(Direction::Forward), Calls::New) => {
+            "upgrade writers first, but servers before clients call new methods"
+        }
     }
 }

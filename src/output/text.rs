@@ -32,8 +32,12 @@ pub(super) fn print_findings(out: &mut Printer, findings: &[Entry<'_>]) {
     print_entries(out, failing);
     print_warnings(out, findings);
     if out.style.is_verbose() {
-        print_lines(out, findings.iter().filter(|entry| entry.kind == Kind::Info));
+        print_harmless(out, findings);
     }
+}
+
+pub(super) fn print_harmless(out: &mut Printer, findings: &[Entry<'_>]) {
+    print_lines(out, findings.iter().filter(|entry| entry.kind == Kind::Info));
 }
 
 fn print_warnings(out: &mut Printer, findings: &[Entry<'_>]) {

@@ -1,15 +1,17 @@
-//! Compares two versions completely: a walk in each direction, the services, and a diff.
+//! Compares two versions completely: walks in both directions, the services, and a diff.
 
 use std::sync::Arc;
 
 use foldhash::HashSet;
 
+use super::change::Change;
 use super::compare::{Scope, Violation, can_read, can_read_files, changed_services, renamed_root};
 use super::diff::{Diff, Earlier};
 use super::difference::{Cause, of_hit, of_violation};
 use super::matching::{Matches, Start};
 use super::packages::PackageHistory;
-use super::rules::{DIFF_RULES, READ_RULES, field_number_changed};
+use super::rules::{DIFF_RULES, READ_RULES, name_reused, number_reused};
+use super::schema::element::Aspect;
 use super::schema::{ElementId, EnumId, Pool, Schema, Service};
 use super::{FileSet, is_test_or_third_party};
 use crate::model::{Difference, Direction, Edit, Impact, Levels, OldNew, Rule, Work};
@@ -18,14 +20,14 @@ use crate::parallel;
 /// How to compare.
 #[derive(Clone, Copy)]
 pub struct Options<'a> {
-    /// Who reads.
+    /// Who must read. If they cannot, the opposite direction is compared, too: it shows whether an order of upgrades helps.
     pub directions: &'a [Direction],
     /// Whether to walk as Pulsar's broker does, and not as the specification says.
     pub as_broker: bool,
     /// Whether to look for a rule about JSON or about an edit. The others always apply.
     pub is_wanted: &'a dyn Fn(&Rule) -> bool,
-    /// The versions before the old one, if there are any.
-    pub earlier: Option<Earlier<'a>>,
+    /// The versions before the old one, newest first. It is only called if something was added.
+    pub earlier: &'a dyn Fn() -> Vec<Earlier>,
 }
 
 /// The result of a comparison.
@@ -33,6 +35,8 @@ pub struct Options<'a> {
 pub struct Compared {
     /// Those about reading come first, in the order of the directions. For root messages, the first is the broker's.
     pub differences: Vec<(Difference, Cause)>,
+    /// The new declarations that no difference is about.
+    pub additions: Vec<ElementId>,
     /// The broker's work in each direction in which it finishes.
     pub work: Vec<(Direction, Work)>,
     /// Whether the old files have messages or services, but none of them has a counterpart.
@@ -46,41 +50,116 @@ impl Options<'_> {
         READ_RULES.iter().any(|it| it.rule.levels == Levels::Json && (self.is_wanted)(&it.rule))
     }
 
-    /// Applies the rules about edits. The diff is only made if one of them is wanted.
-    fn edits<'p>(&self, diff: impl FnOnce() -> Diff<'p>) -> Vec<(Difference, Cause)> {
-        let diff = std::cell::LazyCell::new(diff);
+    /// The direction that the strategy does not ask about.
+    fn opposite(&self) -> Option<Direction> {
+        if let [only] = self.directions { Some(only.opposite()) } else { None }
+    }
+
+    /// Applies the rules about edits.
+    fn edits(&self, diff: Diff<'_>) -> Edits {
+        let needs_memory =
+            [&number_reused::RULE, &name_reused::RULE].iter().any(|it| (self.is_wanted)(&it.rule));
+        let diff = if needs_memory { diff.with_memory(self.earlier) } else { diff };
         let wanted = DIFF_RULES.iter().filter(|it| (self.is_wanted)(&it.rule));
-        wanted.flat_map(|rule| (rule.find)(&diff).into_iter().map(|hit| of_hit(rule, hit))).collect()
+        let hits = wanted.flat_map(|rule| (rule.find)(&diff).into_iter().map(|hit| of_hit(rule, hit)));
+        let added = diff
+            .edited
+            .iter()
+            .filter(|it| !it.changed.is_empty())
+            .flat_map(|it| it.added.iter().filter(|new| it.old.named(new.name).is_some()));
+        Edits {
+            differences: hits.collect(),
+            additions: diff.additions().collect(),
+            heirs: added.map(|it| it.id).collect(),
+        }
     }
 }
 
+/// What a diff shows.
+struct Edits {
+    differences: Vec<(Difference, Cause)>,
+    additions: Vec<ElementId>,
+    /// The new fields that have the name of a renamed one. They only seem to have a new number.
+    heirs: HashSet<ElementId>,
+}
+
+/// The result of a walk.
+struct Reading {
+    direction: Direction,
+    /// Whether it started with the responses of methods only.
+    is_in_response: bool,
+    violations: Vec<Violation>,
+}
+
 impl Compared {
-    fn add_violations(&mut self, violations: &[Violation], direction: Direction, pools: OldNew<&Arc<Pool>>) {
-        // A field with a new number is also compared with the one that had that number, but that is the same edit.
-        let mut moved = HashSet::default();
-        for violation in violations {
-            let (found, cause) = of_violation(violation, direction, pools);
-            moved.extend((*violation.rule == field_number_changed::RULE).then(|| found.element.clone()));
-            let is_moved = violation.rule.check.is_some()
-                && violation.replaced.is_none()
-                && moved.contains(&found.element);
-            let edit = if is_moved { Edit::Identity } else { found.edit };
-            self.differences.push((Difference { edit, ..found }, cause));
+    /// Adds the results of the walks and of the diff. The broker knows no renamed fields, and looks into any message that it finds
+    /// at a number.
+    fn with_results(
+        mut self,
+        readings: &[Reading],
+        edits: Edits,
+        pools: OldNew<&Arc<Pool>>,
+        Options { as_broker, directions, .. }: Options<'_>,
+    ) -> Self {
+        let walked = readings.iter().flat_map(|&Reading { direction, is_in_response, ref violations }| {
+            let found = violations.iter().map(move |violation| of_violation(violation, direction, pools));
+            found.map(move |(found, cause)| (Difference { is_in_response, ..found }, cause))
+        });
+        let (mut moved, mut described) = (HashSet::default(), HashSet::default());
+        for (mut found, cause) in walked.chain(edits.differences) {
+            let fields = Change { pools: pools.map(|pool| &**pool), at: cause.at }.fields();
+            match (cause.at.new, fields) {
+                (Some(ElementId::Field(id, at, Aspect::Number)), _) => {
+                    moved.insert(found.element.clone());
+                    if !as_broker && edits.heirs.contains(&ElementId::Field(id, at, Aspect::Whole)) {
+                        found.impact = Some(Impact::None);
+                    }
+                }
+                _ if as_broker && found.edit == Edit::Type => {}
+                // A field with a new number is also compared with the one that had that number, but that is the same edit.
+                (_, Some(OldNew { old, new })) if old.name != new.name && moved.contains(&found.element) => {
+                    found.edit = Edit::Identity;
+                }
+                _ => {}
+            }
+            if found.edit == Edit::Identity && directions.iter().any(|it| found.counts_for(*it)) {
+                described.extend(cause.at.new.map(|it| match it {
+                    ElementId::Field(id, at, _) => ElementId::Field(id, at, Aspect::Whole),
+                    other => other,
+                }));
+            }
+            self.differences.push((found, cause));
         }
+        self.additions = edits.additions.into_iter().filter(|it| !described.contains(it)).collect();
+        self
+    }
+
+    /// Leaves out the differences in well-known files, whose versions depend on the compiler. That is not done if the user
+    /// asks about nothing else.
+    fn without_well_known(mut self, pools: OldNew<&Arc<Pool>>) -> Self {
+        self.additions.retain(|it| !pools.new[pools.new.file(*it)].is_well_known());
+        self.differences.retain(|(_, cause)| {
+            let OldNew { old, new } =
+                pools.zip(cause.at).map(|(pool, at)| Some(pool[pool.file(at?)].is_well_known()));
+            // For a removed type, the new side is only some file.
+            let new = new.filter(|_| !matches!(cause.at.new, Some(ElementId::File(_))) || old.is_none());
+            old.into_iter().chain(new).min() != Some(true)
+        });
+        self
     }
 }
 
 /// Compares two root messages and everything that they reach.
 pub fn compare_roots(schemas: OldNew<&Schema>, options: Options<'_>) -> Compared {
     let (mut compared, pools) = (Compared::default(), schemas.map(Schema::pool));
-    for &direction in options.directions {
+    let mut read = |direction: Direction| {
         let [writer, reader] = direction.writer_reader(schemas);
         let by_specification = || {
             let start = Start { pair: [writer.root(), reader.root()], replaced: None };
             let pools: [&Pool; 2] = [writer.pool(), reader.pool()];
             can_read_files(pools, &[start], &[], Scope::Specification, options.in_json())
         };
-        let violations: Vec<Violation> = if options.as_broker {
+        let violations = if options.as_broker {
             let reading = can_read(writer, reader);
             compared.work.extend(reading.work.map(|work| (direction, work)));
             // The broker knows nothing about JSON.
@@ -96,50 +175,69 @@ pub fn compare_roots(schemas: OldNew<&Schema>, options: Options<'_>) -> Compared
             let renamed = renamed.map(|it| Violation { impact: Some(Impact::None), ..it });
             renamed.into_iter().chain(by_specification()).collect()
         };
-        compared.add_violations(&violations, direction, pools);
-    }
-    compared.differences.extend(options.edits(|| Diff::of_roots(schemas, options.earlier)));
-    compared
+        Reading { direction, is_in_response: false, violations }
+    };
+    let mut readings: Vec<Reading> = options.directions.iter().copied().map(&mut read).collect();
+    readings.extend(options.opposite().filter(|_| has_violations(&readings)).map(read));
+    let compared = compared.with_results(&readings, options.edits(Diff::of_roots(schemas)), pools, options);
+    let is_asked = options.as_broker || pools.new[pools.new[schemas.new.root()].file].is_well_known();
+    if is_asked { compared } else { compared.without_well_known(pools) }
 }
 
 /// Compares all messages, enums and services of two sets of files.
 pub fn compare_files(files: OldNew<&FileSet>, packages: &PackageHistory, options: Options<'_>) -> Compared {
     let pools = files.map(FileSet::pool);
     let matches = Matches::new(files.old, files.new, packages);
+    let all: Vec<Start> = matches.starts.iter().chain(&matches.renamed).copied().collect();
     let enums = shared_enums(pools.new, &matches);
     let (scope, in_json) =
         (if options.as_broker { Scope::Files } else { Scope::Specification }, options.in_json());
     let mut services = changed_services([pools.old, pools.new], &matches);
     services.retain(|it| !is_removed_test(it, pools.old));
 
-    let read = |direction: Direction| {
+    let read = |(direction, is_in_response): (Direction, bool)| {
+        // Old clients fail in both directions if a method is gone: they send requests, and read responses.
+        let (starts, enums, services, scope) = if is_in_response {
+            (&matches.responses, &[][..], &[][..], Scope::Specification)
+        } else {
+            (&all, &enums[..], &services[..], scope)
+        };
         let is_forward = direction == Direction::Forward;
-        let starts = matches.starts.iter().chain(&matches.renamed);
-        let starts: Vec<Start> = starts.map(|it| if is_forward { it.reversed() } else { *it }).collect();
+        let starts: Vec<Start> =
+            starts.iter().map(|it| if is_forward { it.reversed() } else { *it }).collect();
         let enums: Vec<_> = enums.iter().map(|pair| direction.writer_reader((*pair).into())).collect();
-        let sides = direction.writer_reader(files);
-        let mut violations = can_read_files(sides.map(|it| &**it.pool()), &starts, &enums, scope, in_json);
-        violations.retain(|it| it.replaced.is_some() || !is_built_in(it, sides));
-        // Old clients fail in both directions: they send requests, and read responses.
+        let sides = direction.writer_reader(pools).map(|pool| &**pool);
+        let mut violations = can_read_files(sides, &starts, &enums, scope, in_json);
         violations.extend(services.iter().cloned().map(|it| if is_forward { it.reversed() } else { it }));
-        (direction, violations)
+        Reading { direction, is_in_response, violations }
     };
+    // Responses go the other way than requests. The remaining walks only tell more about what the first ones find.
+    let whole = options.directions.iter().map(|direction| (*direction, false));
+    let first: Vec<_> = whole.chain(options.opposite().map(|direction| (direction, true))).collect();
+    let rest = first.iter().map(|(direction, is_in_response)| (*direction, !is_in_response)).collect();
     let are_large = matches.starts.len() > 1_000;
-    let readings =
-        || parallel::map(options.directions.to_vec(), if are_large { 2 } else { usize::MAX }, read);
-    let edits = || options.edits(|| Diff::of_files(files, &matches, options.earlier));
-    let (readings, edits) = parallel::join(are_large, readings, edits);
+    let readings = || {
+        let many = if are_large { 2 } else { usize::MAX };
+        let mut readings = parallel::map(first, many, read);
+        readings.extend(parallel::map(if has_violations(&readings) { rest } else { Vec::new() }, many, read));
+        readings
+    };
+    let (readings, edits) =
+        parallel::join(are_large, readings, || options.edits(Diff::of_files(files, &matches)));
 
-    let mut compared = Compared {
+    let compared = Compared {
         has_nothing_in_common: matches.have_nothing_in_common(),
         is_incomplete: matches.is_incomplete,
         ..Compared::default()
     };
-    for (direction, violations) in readings {
-        compared.add_violations(&violations, direction, pools);
-    }
-    compared.differences.extend(edits);
-    compared
+    let compared = compared.with_results(&readings, edits, pools, options);
+    let is_asked =
+        !files.new.own().is_empty() && files.new.own().iter().all(|id| pools.new[*id].is_well_known());
+    if is_asked { compared } else { compared.without_well_known(pools) }
+}
+
+fn has_violations(readings: &[Reading]) -> bool {
+    readings.iter().any(|it| !it.violations.is_empty())
 }
 
 /// The enums in files without messages. These are made for others to import, so they count even if no field here uses them.
@@ -154,15 +252,6 @@ fn is_removed_test(violation: &Violation, existing: &Pool) -> bool {
     let [Some(old), None] = violation.declarations else { return false };
     let file = &existing[existing.file(old)];
     is_test_or_third_party(&file.name, &file.package)
-}
-
-/// Whether a violation is in a built-in file, whose version may differ from the copy in the repository.
-fn is_built_in(violation: &Violation, writer_reader: [&FileSet; 2]) -> bool {
-    let is_in_built_in = |(files, element): (&FileSet, Option<ElementId>)| {
-        let file = element.map(|element| files.pool().file(element));
-        file.is_some_and(|file| !files.is_own(file) && &*files.pool()[file].package == "google.protobuf")
-    };
-    writer_reader.into_iter().zip(violation.declarations).any(is_in_built_in)
 }
 
 /// Whether the new files have a method that the old ones lack.

@@ -6,7 +6,7 @@ use super::change::{Change, Context, Describe, Site};
 use super::compare::Violation;
 use super::example::Evidence;
 use super::rules::{
-    DiffRule, Facts, Hit, MAX_VALUE, comparison_limit_exceeded, type_changed, unsupported_feature,
+    DiffRule, Facts, Hit, MAX_VALUE, comparison_limit_exceeded, not_compared, unsupported_feature,
 };
 use super::schema::{ElementId, Pool, Target, simple_name};
 use crate::model::{self, Description, Difference, Direction, Edit, OldNew, Role, Side};
@@ -90,9 +90,14 @@ fn changed(violation: &Violation, found: Change<'_>, values: OldNew<&String>) ->
 fn replaced((difference, inner): (Difference, Cause), users: Change<'_>) -> (Difference, Cause) {
     let element = users.at.new.map_or_else(String::new, |user| users.pools.new.full_name(user));
     let types = used_types(&users);
-    let values = Some(types.clone());
-    let describe: Describe =
-        Box::new(move |users, context| describe_replaced(users, &types, &inner, context));
+    let (values, is_undecided) = (Some(types.clone()), difference.is_undecided);
+    let describe: Describe = Box::new(move |users, context| {
+        if is_undecided {
+            (not_compared::RULE.describe)(users, types.as_ref().map(String::as_str), context)
+        } else {
+            describe_replaced(users, &types, &inner, context)
+        }
+    });
     (
         Difference { element, edit: Edit::Type, values, ..difference },
         Cause { at: users.at, describe, evidence: None },
@@ -131,14 +136,6 @@ fn describe_replaced(
 ) -> Description {
     let OldNew { old, new } = types;
     let message = format!("{} changed from `{old}` to `{new}`", users.subject());
-    let is_unknown = users
-        .pools
-        .zip(inner.at)
-        .map(|(pool, at)| matches!(at, Some(ElementId::Message(id)) if pool.is_incomplete(id)));
-    if is_unknown.old || is_unknown.new {
-        return Description::new(message, type_changed::UNKNOWN_TYPE_HELP)
-            .consequence("one of the types cannot be found, so its values may be lost");
-    }
     let help = match users.at.new {
         Some(ElementId::Method(..)) => format!("keep `{old}`, and add a new method that uses `{new}`"),
         _ => users.add_field_instead("_v2", context),

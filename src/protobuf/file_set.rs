@@ -52,7 +52,7 @@ impl FileSet {
     pub fn new(pool: Pool, own: &[Arc<str>]) -> Self {
         let wanted: HashSet<&str> = own.iter().map(|name| &**name).collect();
         let is_own: Vec<bool> = pool.files.iter().map(|file| wanted.contains(&*file.name)).collect();
-        let ids = (0..).map(FileId).take(is_own.len());
+        let ids = pool.file_ids();
         let mut own: Vec<FileId> = ids.filter(|id| is_own[id.0 as usize]).collect();
         own.sort_by_key(|id| &pool[*id].name);
         Self { own, is_own, pool: Arc::new(pool), ..Self::default() }
@@ -88,10 +88,7 @@ impl FileSet {
     pub fn exclude(&mut self, patterns: &[String]) {
         let Self { pool, own, is_own, broken, prefix, excluded, .. } = self;
         for pattern in patterns {
-            let is_path = pattern.contains('/');
-            let pattern = pattern.trim_start_matches("./").trim_end_matches('/');
-            let below = format!("{pattern}{}*", if is_path { '/' } else { '.' });
-            let matches = |text: &str| wording::matches(pattern, text) || wording::matches(&below, text);
+            let (is_path, matches) = (pattern.contains('/'), wording::exclusion(pattern));
             let has_path = |name: &str| matches(name) || matches(&format!("{prefix}{name}"));
             let is_it = |file: &File| if is_path { has_path(&file.name) } else { matches(&file.package) };
             broken.retain(|file| !(is_path && has_path(&file.name)));
@@ -123,10 +120,7 @@ impl FileSet {
             return self.pool == proposed.pool;
         }
         // Built-in files are only there if they are imported.
-        let count = |it: &Self| {
-            let ids = (0..).map(FileId).take(it.pool.files.len());
-            ids.filter_map(|id| it.path(id)).count() + it.skipped.len()
-        };
+        let count = |it: &Self| it.pool.file_ids().filter_map(|id| it.path(id)).count() + it.skipped.len();
         count(self) == count(proposed) && self.pool.is_part_of(&proposed.pool)
     }
 

@@ -41,8 +41,12 @@ impl Start {
 pub struct Matches {
     /// Pairs of an existing and a proposed message.
     pub starts: Vec<Start>,
-    /// Existing messages without a counterpart.
-    pub removed: Vec<MessageId>,
+    /// Pairs of an existing and a proposed method.
+    pub methods: Vec<[ElementId; 2]>,
+    /// Their responses.
+    pub responses: Vec<Start>,
+    /// Existing messages and enums without a counterpart.
+    pub removed: Vec<ElementId>,
     /// The renamed message, if each side is one file with one message, and only their fields show that they belong together.
     pub renamed: Option<Start>,
     /// Pairs of an existing and a proposed enum.
@@ -62,8 +66,10 @@ impl Matches {
     /// Whether the existing version has messages or services, but none of them has a counterpart.
     pub fn have_nothing_in_common(&self) -> bool {
         let has_matches = !self.starts.is_empty() || !self.enums.is_empty() || self.renamed.is_some();
-        let is_empty = self.removed.is_empty() && self.services.is_empty();
-        !has_matches && !is_empty && self.services.iter().all(|(_, new)| new.is_none())
+        let has_messages = self.removed.iter().any(|it| matches!(it, ElementId::Message(_)));
+        !has_matches
+            && (has_messages || !self.services.is_empty())
+            && self.services.iter().all(|(_, new)| new.is_none())
     }
 
     /// Matches messages by full name and file, then by full name, then by the longest common end of the full name: a renamed
@@ -75,29 +81,45 @@ impl Matches {
         let mut budget = Budget::default();
         let mut pairs = match_names(&old, &new, history, &mut budget);
         remove_unrelated([old_pool, new_pool], &mut pairs);
-        let mut is_matched = vec![false; old_pool.messages.len()];
-        for (old, _) in &pairs {
-            is_matched[*old as usize] = true;
-        }
-        let names = LazyCell::new(|| moved_names(&old, &new));
-        let removed = old
-            .iter()
-            .filter(|it| it.is_own && !is_matched[it.id as usize] && is_removed(it, &names, proposed));
-        let removed = removed.filter(|_| !budget.is_exceeded).map(|it| MessageId(it.id)).collect();
         let services = match_services(&sides, history, &mut budget);
-        let enums = match_names(&sides[0].enums(), &sides[1].enums(), history, &mut budget);
+        let (old_enums, new_enums) = (sides[0].enums(), sides[1].enums());
+        let enums = match_names(&old_enums, &new_enums, history, &mut budget);
+        let messages = removed(&old, &new, &pairs, proposed).map(|it| ElementId::Message(MessageId(it.id)));
+        let gone = removed(&old_enums, &new_enums, &enums, proposed).map(|it| ElementId::Enum(EnumId(it.id)));
+        let removed = messages.chain(gone).filter(|_| !budget.is_exceeded).collect();
         let enums = enums.into_iter().map(|(old, new)| [EnumId(old), EnumId(new)]).collect();
         let start =
             |(old, new): &(u32, u32)| Start { pair: [MessageId(*old), MessageId(*new)], replaced: None };
         let mut starts: Vec<Start> = pairs.iter().map(start).collect();
-        add_methods([old_pool, new_pool], &services, &mut starts);
+        let (methods, responses) = add_methods([old_pool, new_pool], &services, &mut starts);
+        starts.extend(extended_imports(existing, proposed));
         let is_incomplete = budget.is_exceeded;
-        let mut found = Self { starts, removed, renamed: None, enums, services, is_incomplete };
+        let mut found =
+            Self { starts, methods, responses, removed, renamed: None, enums, services, is_incomplete };
         if found.have_nothing_in_common() {
             found.renamed = renamed_message([existing, proposed]);
         }
         found
     }
+}
+
+/// The messages that both sides only import, but that their own files extend.
+fn extended_imports(existing: &FileSet, proposed: &FileSet) -> Vec<Start> {
+    let mut names = HashSet::new();
+    for files in [existing, proposed] {
+        for (id, mut extending) in files.pool().extended_messages() {
+            names.extend(extending.any(|file| files.is_own(file)).then_some(&files.pool()[id].name));
+        }
+    }
+    let [old, new] = [existing, proposed].map(|files| {
+        let pool = files.pool();
+        let is_wanted = |id: &MessageId| names.contains(&pool[*id].name) && !files.is_own(pool[*id].file);
+        let ids = pool.message_ids().take_while(|_| !names.is_empty());
+        ids.filter(is_wanted).map(|id| (&pool[id].name, id)).collect::<BTreeMap<_, _>>()
+    });
+    old.into_iter()
+        .filter_map(|(name, id)| Some(Start { pair: [id, *new.get(name)?], replaced: None }))
+        .collect()
 }
 
 fn renamed_message(sides: [&FileSet; 2]) -> Option<Start> {
@@ -206,13 +228,9 @@ impl<'p> Named<'p> {
         self.name.strip_prefix(self.package()).unwrap_or(self.name).trim_start_matches('.')
     }
 
-    /// Whether a change from another version matters. Not if both sides only import it. The built-in files are also in many
-    /// repositories, perhaps in another version.
+    /// Whether a change from another version matters. Not if both sides only import it.
     fn is_relevant(&self, old: &Self) -> bool {
-        match self.package() {
-            "google.protobuf" => old.is_own && self.is_own,
-            _ => old.is_own || self.is_own,
-        }
+        old.is_own || self.is_own
     }
 
     /// What two names have in common: the number of equal parts at the end, whether only the package differs, and the
@@ -392,19 +410,26 @@ fn remove_unrelated([existing, proposed]: [&Pool; 2], pairs: &mut Vec<(u32, u32)
     });
 }
 
-/// The names of declarations in files that did not have them before.
-fn moved_names<'p>(old: &[Named<'_>], new: &[Named<'p>]) -> HashSet<&'p str> {
-    let known: HashSet<(&str, &str)> = old.iter().map(|it| (it.path(), it.name)).collect();
-    new.iter()
-        .filter(|it| !it.is_skipped && !known.contains(&(it.path(), it.name)))
-        .map(|it| it.name)
-        .collect()
-}
-
-/// Whether a declaration without a counterpart was removed. Otherwise, its file only has errors now, or several copies became one.
-/// A copy that was there before does not count: it may be an old version.
-fn is_removed(old: &Named<'_>, moved_names: &HashSet<&str>, proposed: &FileSet) -> bool {
-    old.is_own && !moved_names.contains(old.name) && !proposed.is_broken(old.path())
+/// The own declarations that are in no pair, unless their file only has errors now, or several copies became one. A copy that was
+/// there before does not count: it may be an old version.
+fn removed<'n, 'p>(
+    old: &'n [Named<'p>],
+    new: &'n [Named<'p>],
+    pairs: &[(u32, u32)],
+    proposed: &'n FileSet,
+) -> impl Iterator<Item = &'n Named<'p>> + use<'n, 'p> {
+    let mut is_matched = vec![false; old.last().map_or(0, |last| last.id as usize + 1)];
+    for (old, _) in pairs {
+        is_matched[*old as usize] = true;
+    }
+    let moved = LazyCell::new(|| {
+        let known: HashSet<(&str, &str)> = old.iter().map(|it| (it.path(), it.name)).collect();
+        let moved = new.iter().filter(|it| !it.is_skipped && !known.contains(&(it.path(), it.name)));
+        moved.map(|it| it.name).collect::<HashSet<_>>()
+    });
+    old.iter().filter(move |it| {
+        it.is_own && !is_matched[it.id as usize] && !moved.contains(it.name) && !proposed.is_broken(it.path())
+    })
 }
 
 fn match_services<'p>(
@@ -421,9 +446,6 @@ fn match_services<'p>(
     let known: HashSet<_> = existing().map(|it| (it.path(), it.name)).collect();
     new.retain(|it| !it.is_test() || !in_use.contains(it.name) || known.contains(&(it.path(), it.name)));
     let pairs = match_names(&old, &new, history, budget);
-    let matched: HashSet<u32> = pairs.iter().map(|(old, _)| *old).collect();
-    let names = moved_names(&old, &new);
-    let removed = old.iter().filter(|old| !matched.contains(&old.id) && is_removed(old, &names, proposed));
     let [old_pool, new_pool] = sides.each_ref().map(|side| &**side.files.pool());
     let matched: HashSet<u32> = pairs.iter().map(|(_, new)| *new).collect();
     // A new service in the same file with the same methods is a renamed one.
@@ -432,7 +454,7 @@ fn match_services<'p>(
         added.map(|it| ((it.path(), signatures(new_pool, it)), ServiceId(it.id))).collect();
     let with_successor =
         |old: &Named<'p>| (ServiceId(old.id), added.remove(&(old.path(), signatures(old_pool, old))));
-    let mut out: Vec<_> = removed.map(with_successor).collect();
+    let mut out: Vec<_> = removed(&old, &new, &pairs, proposed).map(with_successor).collect();
     out.extend(pairs.into_iter().map(|(old, new)| (ServiceId(old), Some(ServiceId(new)))));
     out.sort_unstable();
     out
@@ -444,13 +466,14 @@ fn signatures<'p>(pool: &'p Pool, service: &Named<'_>) -> Vec<[&'p str; 3]> {
     methods.map(|it| [&*it.name, &*pool[it.request].name, &*pool[it.response].name]).collect()
 }
 
-/// Adds the requests and responses of methods whose type is not a version of the old one.
+/// Adds the requests and responses of methods whose type is not a version of the old one. Returns all pairs of methods, and
+/// their responses.
 fn add_methods(
     [existing, proposed]: [&Pool; 2],
     services: &[(ServiceId, Option<ServiceId>)],
     starts: &mut Vec<Start>,
-) {
-    let count = starts.len();
+) -> (Vec<[ElementId; 2]>, Vec<Start>) {
+    let (count, mut found) = (starts.len(), Vec::new());
     let is_matched = |matched: &[Start], pair: [MessageId; 2]| {
         let found = matched.binary_search_by_key(&pair[1], |start| start.pair[1]);
         found.is_ok_and(|at| matched[at].pair == pair)
@@ -462,14 +485,18 @@ fn add_methods(
         for (at, method) in (0..).zip(&proposed[new].methods) {
             let Some(&(old_at, old_method)) = was.get(&*method.name) else { continue };
             let methods = [ElementId::Method(old, old_at), ElementId::Method(new, at)];
-            for pair in [[old_method.request, method.request], [old_method.response, method.response]] {
-                if !is_matched(&starts[..count], pair) {
-                    let is_same = is_same_type([existing, proposed], pair);
-                    starts.push(Start { pair, replaced: (!is_same).then_some(methods) });
-                }
-            }
+            let pairs = [[old_method.request, method.request], [old_method.response, method.response]];
+            let [_, response] = pairs.map(|pair| {
+                let is_known = is_matched(&starts[..count], pair);
+                let is_replaced = !is_known && !is_same_type([existing, proposed], pair);
+                let start = Start { pair, replaced: is_replaced.then_some(methods) };
+                starts.extend((!is_known).then_some(start));
+                start
+            });
+            found.push((methods, response));
         }
     }
+    found.into_iter().unzip()
 }
 
 /// Whether two messages have the same name. If no file declares one of them, its package may be missing.

@@ -1,13 +1,15 @@
-//! Finds the messages that use a changed declaration, and whether any of them is more than a test or third-party code.
+//! Finds the messages and methods that use a changed declaration, and whether any of them is more than a test or third-party code.
+
+use std::collections::BTreeSet;
 
 use foldhash::HashMap;
 
 use super::change::Site;
-use super::schema::{ElementId, File, MessageId, Pool, Target};
+use super::schema::{ElementId, File, MessageId, Pool, ServiceId, Target};
 use super::{FileSet, is_test_or_third_party};
 use crate::model::UsedBy;
 
-/// How many names of messages [`UsedBy`] contains.
+/// How many names [`UsedBy`] contains.
 const FIRST_USERS: usize = 3;
 
 /// How many users of one declaration are counted.
@@ -21,6 +23,8 @@ pub struct Users<'p> {
     pool: &'p Pool,
     /// For each message or enum, the messages with a field of that type.
     direct: HashMap<Target, Vec<MessageId>>,
+    /// For each message, the methods whose request it is, and those whose response it is.
+    methods: HashMap<MessageId, [Vec<(ServiceId, u32)>; 2]>,
     /// For each message, whether it or a method that uses it is in a file that counts.
     in_production: Vec<bool>,
     /// Whether some own file is neither a test nor third-party code. Otherwise, those are what the user asks about.
@@ -35,6 +39,12 @@ pub struct Users<'p> {
 pub struct Usage {
     /// The messages.
     pub used_by: UsedBy,
+    /// The methods whose requests or responses contain it.
+    pub methods: UsedBy,
+    /// Those whose responses do.
+    pub responses: UsedBy,
+    /// Whether any request does.
+    pub is_in_request: bool,
     /// Whether it is, was and is only used in test or third-party files.
     pub is_only_for_tests: bool,
 }
@@ -46,11 +56,14 @@ impl<'p> Users<'p> {
         let counts: Vec<bool> = pool.files.iter().map(|file| !is_test(file)).collect();
         let mut in_production: Vec<bool> =
             pool.messages.iter().map(|it| counts[it.file.0 as usize]).collect();
-        let services = pool.services.iter().filter(|service| counts[service.file.0 as usize]);
-        for message in
-            services.flat_map(|it| &it.methods).flat_map(|method| [method.request, method.response])
-        {
-            in_production[message.0 as usize] = true;
+        let mut methods: HashMap<MessageId, [Vec<_>; 2]> = HashMap::default();
+        for (id, service) in (0..).map(ServiceId).zip(&pool.services) {
+            for (at, method) in (0..).zip(&service.methods) {
+                for (side, message) in [method.request, method.response].into_iter().enumerate() {
+                    in_production[message.0 as usize] |= counts[service.file.0 as usize];
+                    methods.entry(message).or_default()[side].push((id, at));
+                }
+            }
         }
         let mut direct: HashMap<Target, Vec<MessageId>> = HashMap::default();
         for id in pool.message_ids() {
@@ -61,7 +74,16 @@ impl<'p> Users<'p> {
         }
         let has_production = files.own().iter().any(|file| counts[file.0 as usize]);
         let seen = vec![0; pool.messages.len()];
-        Self { pool, direct, in_production, has_production, seen, searches: 0, steps_left: MAX_STEPS }
+        Self {
+            pool,
+            direct,
+            methods,
+            in_production,
+            has_production,
+            seen,
+            searches: 0,
+            steps_left: MAX_STEPS,
+        }
     }
 
     /// The users of a changed declaration. `old` is the version that it changed from. `None` if its file is gone, or if too many
@@ -86,10 +108,21 @@ impl<'p> Users<'p> {
         // The file may have been moved among the tests only now.
         let is_in_test =
             is_test(&pool[pool.file(declaration)]) && site.old.is_none_or(|was| is_test(&old[old.file(was)]));
+        let [requests, responses] = [0, 1].map(|side| {
+            reaching
+                .iter()
+                .filter_map(|id| self.methods.get(id))
+                .flat_map(|it| &it[side])
+                .collect::<BTreeSet<_>>()
+        });
+        self.steps_left = self.steps_left.saturating_sub(requests.len() + responses.len());
+        let name = |(id, at): &&(ServiceId, u32)| pool.full_name(ElementId::Method(*id, *at));
         let others = reaching.into_iter().filter(|id| Some(*id) != own && !pool[*id].map_entry);
-        let first = others.clone().take(FIRST_USERS).map(|id| pool[id].name.to_string()).collect();
         Some(Usage {
-            used_by: UsedBy { count: others.count(), first },
+            used_by: used_by(others, |id| pool[id].name.to_string()),
+            methods: used_by(requests.union(&responses), name),
+            responses: used_by(responses.iter(), name),
+            is_in_request: !requests.is_empty(),
             is_only_for_tests: self.has_production && is_in_test && !is_in_production,
         })
     }
@@ -109,6 +142,10 @@ impl<'p> Users<'p> {
         }
         found
     }
+}
+
+fn used_by<T>(users: impl Iterator<Item = T> + Clone, name: impl Fn(T) -> String) -> UsedBy {
+    UsedBy { first: users.clone().take(FIRST_USERS).map(name).collect(), count: users.count() }
 }
 
 fn is_test(file: &File) -> bool {

@@ -10,7 +10,7 @@ const ENGINE: GeneralPurpose =
     GeneralPurpose::new(&STANDARD, GeneralPurposeConfig::new().with_decode_allow_trailing_bits(true));
 
 /// Decodes base64. The error says which character is wrong, counted from 1.
-pub(super) fn decode(text: &[u8]) -> Result<Vec<u8>, String> {
+pub fn decode(text: &[u8]) -> Result<Vec<u8>, String> {
     // Most texts contain no white space. The others are decoded group by group, which also finds the error.
     ENGINE.decode(text).or_else(|_| by_groups(text))
 }

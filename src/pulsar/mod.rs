@@ -1,6 +1,6 @@
 //! Everything that knows Pulsar: the schemas that its registry stores, what it does with a new one, and what its broker logs.
 
-mod base_64;
+pub mod base_64;
 pub mod envelope;
 mod schema_type;
 mod stored_schema;

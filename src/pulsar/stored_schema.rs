@@ -75,14 +75,27 @@ impl StoredSchema {
     /// A file with an Avro schema. It can be the schema of an AVRO, JSON or PROTOBUF topic. Fails if it is not valid.
     pub fn avro_file(version: Arc<Version>, files: Vec<AvroFile>) -> Result<Self, InputError> {
         let schema = Self::avro_text(version, files);
-        let Err(error) = avro::Schema::parse_all(&schema.avro_texts(), false) else { return Ok(schema) };
-        let lacks_type = schema.version.number.is_none() && error.lacks_type;
+        match avro::Schema::parse_all(&schema.avro_texts(), false) {
+            Ok(parsed) => _ = schema.stored.avro.set(Ok(Arc::new(parsed))),
+            Err(error) => return Err(schema.input_error(&error)),
+        }
+        Ok(schema)
+    }
+
+    fn input_error(&self, error: &avro::ParseError) -> InputError {
+        let lacks_type = self.version.number.is_none() && error.lacks_type;
         let help = "add the `.avsc` file that defines it to the repository, or name its directory: `-I DIR`";
-        Err(InputError {
-            location: schema.avro_location(error.at),
+        InputError {
+            location: self.avro_location(error.at),
             help: lacks_type.then(|| help.to_owned()),
-            ..InputError::new(ErrorKind::InvalidSchema, &schema.version.origin, error.message)
-        })
+            ..InputError::new(ErrorKind::InvalidSchema, &self.version.origin, &*error.message)
+        }
+    }
+
+    /// The error if it is an `.avsc` file with names that only other registries than Pulsar's allow.
+    pub fn invalid_in_pulsar(&self) -> Option<InputError> {
+        let error = self.input_error(self.avro().ok()?.hyphen.as_ref()?);
+        Some(error.help("Pulsar does not allow hyphens in names; the other profiles do"))
     }
 
     /// Like [`avro_file`](Self::avro_file), but valid or not.
@@ -185,13 +198,18 @@ impl StoredSchema {
         self.stored.avro.get_or_init(|| self.parse_avro(false).map(Arc::new)).clone()
     }
 
-    /// Parses an Avro schema. Registration requires strict defaults.
+    /// Parses an Avro schema. Registration requires strict defaults, and what Pulsar stores cannot have hyphens.
     pub fn parse_avro(&self, strict_defaults: bool) -> Result<avro::Schema, Unreadable> {
         let texts = self.avro_texts();
         let Some(bytes) = texts.first() else {
             return Err(unreadable("not an Avro schema".to_owned(), None));
         };
-        avro::Schema::parse_all(&texts, strict_defaults).map_err(|error| {
+        let parsed =
+            avro::Schema::parse_all(&texts, strict_defaults).and_then(|schema| match &schema.hyphen {
+                Some(error) if self.data().is_some() => Err(error.clone()),
+                _ => Ok(schema),
+            });
+        parsed.map_err(|error| {
             let in_data = || Location::in_text(&self.version.origin, bytes, error.at..error.at);
             let Location { line, column, .. } = self.avro_location(error.at).unwrap_or_else(in_data);
             unreadable(format!("{} (line {line}, column {column})", error.message), None)

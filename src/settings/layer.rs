@@ -10,6 +10,7 @@ use toml::Spanned;
 use crate::check::AcceptedBreak;
 use crate::model::{Checker, Level, Levels, Operation, Profile, Rule, Strategy};
 use crate::source::Source;
+use crate::source::rules::settings_changed;
 use crate::wording;
 
 /// One layer of settings. What it does not set is left to the next one.
@@ -123,6 +124,8 @@ fn named<'de, D: Deserializer<'de>, T: ValueEnum>(input: D) -> Result<Option<T>,
 
 fn levels<'de, D: Deserializer<'de>>(input: D) -> Result<Vec<(&'static Rule, Level)>, D::Error> {
     let levels = BTreeMap::<RuleName, Named<Level>>::deserialize(input)?.into_iter();
+    // Settings cannot hide their own edit.
+    let levels = levels.filter(|(RuleName(rule), _)| **rule != settings_changed::RULE);
     let checked = levels.map(|(RuleName(rule), Named(level))| match rule.levels {
         Levels::Undecided if level != Level::Error => Err(de::Error::custom(format!(
             "{} cannot be lowered, because it means that something was not compared; accept its findings with `[[allow]]`",

@@ -126,9 +126,9 @@ impl Selection {
             strategy: layers.iter().find_map(|it| it.strategy).unwrap_or_default(),
             profile,
             levels: layers.iter().rev().flat_map(|it| it.rules.iter().copied()).collect(),
-            denies_warnings: common.denies_warnings,
             broker,
             accepted: [&own.accepted[..], &file.accepted].concat(),
+            ..*common
         })
     }
 

@@ -7,11 +7,11 @@ use std::rc::Rc;
 use foldhash::{HashMap, HashSet};
 
 use super::avro_index::AvroIndex;
+use super::avro_sets;
 use super::context::Context;
-use super::disk;
 use super::git::{Snapshot, Tracked};
-use super::paths::is_avro;
-use crate::model::Result;
+use super::paths::{is_avro, with_slashes};
+use crate::model::{FileChange, Result};
 use crate::protobuf::shared_parts;
 
 /// What happened to the Avro schemas in a directory. Paths start at the top of the repository.
@@ -19,19 +19,22 @@ use crate::protobuf::shared_parts;
 pub(super) struct AvroChanges {
     /// The schemas to check.
     pub(super) changed: BTreeSet<PathBuf>,
-    /// Deleted schemas that no new file is compared with.
-    pub(super) deleted: BTreeSet<PathBuf>,
+    /// The schemas of the latest commit that were deleted.
+    pub(super) deleted: Vec<FileChange>,
 }
 
 impl AvroChanges {
-    /// Adds the changes since a commit.
+    /// Adds the changes since a commit. The latest one comes last.
     pub(super) fn add(&mut self, context: &Context<'_>, old: &Snapshot, directory: &Tracked) -> Result<()> {
-        let differing = differing(context, old, directory)?;
+        let is_excluded =
+            |file: &Path| context.inputs.exclude.iter().any(|it| directory.is_excluded(file, it));
+        let differing = directory.differing(old, context.inputs.max_size, |file| is_avro(file))?;
+        self.deleted.clear();
         if differing.is_empty() {
             return Ok(());
         }
         let [was, is] = indexes(context, old, directory)?;
-        let is_inside = |file: &&Path| file.starts_with(&directory.path);
+        let is_inside = |file: &&Path| file.starts_with(&directory.path) && !is_excluded(file);
         let (mut changed, deleted): (Vec<&Path>, Vec<_>) =
             differing.iter().map(PathBuf::as_path).partition(|file| is.files.contains_key(*file));
         changed.retain(is_inside);
@@ -48,31 +51,16 @@ impl AvroChanges {
         let new = changed.iter().filter(|file| !was.files.contains_key(**file));
         let moved: HashSet<&Path> = new.filter_map(|file| predecessor(file, &was, &is)).collect();
         self.changed.extend(changed.into_iter().map(Path::to_owned));
-        let is_lost = |file: &&Path| was.files.contains_key(*file) && !moved.contains(file);
-        self.deleted.extend(deleted.into_iter().filter(is_inside).filter(is_lost).map(Path::to_owned));
+        for file in deleted
+            .into_iter()
+            .filter(is_inside)
+            .filter(|it| was.files.contains_key(*it) && !moved.contains(it))
+        {
+            let name = was.defined_by(file).first().cloned().unwrap_or_else(|| with_slashes(file));
+            self.deleted.push(avro_sets::removed(&name, &old.origin(file)));
+        }
         Ok(())
     }
-}
-
-/// The Avro schemas in the whole repository that were edited, added or deleted.
-fn differing(context: &Context<'_>, old: &Snapshot, new: &Tracked) -> Result<BTreeSet<PathBuf>> {
-    let mut found = BTreeSet::new();
-    for file in old.changed_in(new.snapshot.as_ref())?.iter().map(Path::new).filter(|file| is_avro(file)) {
-        // Git also lists files that were only touched. One that cannot be read counts as changed, so its check reports why.
-        let max_size = context.inputs.max_size;
-        let on_disk = new.repository.on_disk(file).filter(|_| new.snapshot.is_none());
-        let text = on_disk.and_then(|path| disk::read(&path, max_size).ok());
-        if text.is_none() || text != old.read(file, max_size).ok() {
-            found.insert(file.to_owned());
-        }
-    }
-    // Git may not track new files yet.
-    for file in new.all_files()?.paths().map(Path::new).filter(|file| is_avro(file)) {
-        if !old.exists(file)? {
-            found.insert(file.to_owned());
-        }
-    }
-    Ok(found)
 }
 
 /// The files that use some types, directly or indirectly.

@@ -14,13 +14,20 @@ use crate::model::{Origin, Result};
 pub(super) struct Context<'a> {
     pub(super) inputs: &'a Inputs,
     pub(super) repositories: Repositories,
+    /// Whether the Avro schemas in a directory are read with it. In a comparison with a commit, only the changed ones are read.
+    pub(super) reads_avro: bool,
     /// By their git directory, if they have one, and their top.
-    avro_indexes: Cache<(PathBuf, Origin), Rc<AvroIndex>>,
+    pub(super) avro_indexes: Cache<(PathBuf, Origin), Rc<AvroIndex>>,
 }
 
 impl<'a> Context<'a> {
     pub(super) fn new(inputs: &'a Inputs) -> Self {
-        Self { inputs, repositories: Repositories::new(&inputs.environment), avro_indexes: Cache::default() }
+        Self {
+            inputs,
+            repositories: Repositories::new(&inputs.environment),
+            reads_avro: true,
+            avro_indexes: Cache::default(),
+        }
     }
 
     /// The Avro schemas that git knows in a snapshot, or else in the work tree.

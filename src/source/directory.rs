@@ -1,16 +1,17 @@
 //! Directories: either a history, with one version per file or subdirectory, or one schema, with all files in it.
 //!
-//! The version number is at the start of a name, or after a `v`, or at the end: `1.proto`, `v2.proto`,
-//! `0003-add-note.binpb`, `order-v10.json`, `v4/`. Other names are skipped, but a schema file without a
-//! number is an error.
+//! In a history, entries without a version in their name are skipped, but such a schema file is an error.
 
 use std::collections::BTreeMap;
 use std::path::Path;
+
+use foldhash::{HashMap, HashSet};
 
 use super::detect::InputType;
 use super::disk;
 use super::file_tree::{Child, FileTree};
 use super::input::{History, Input};
+use super::version_name;
 use crate::model::{ErrorKind, InputError, Origin, Result};
 use crate::wording;
 
@@ -20,49 +21,79 @@ const MAX_DEPTH: usize = 64;
 /// How many files and directories are looked at to find the files of one schema.
 const MAX_NAMES: usize = 1_000_000;
 
-/// Reads the versions in a directory in the order of their numbers. Fails if it contains files, but no version.
+/// Reads a file or a directory that is one version, with the number in its name.
+type Read<'r> = &'r dyn Fn(Option<u64>, &Path, bool) -> History;
+
+/// Reads the versions in a directory in the order of their names, or the directory itself if it is not a list of versions.
+/// `proposed` are the names in the proposed directory. If both have some in common, an entry such as `v1` is only a version if it
+/// declares the same as another one, and the proposed directory lacks it.
 pub(super) fn versions(
     tree: &FileTree,
     directory: &Path,
-    read: impl Fn(u64, &Child) -> History,
+    proposed: &[String],
+    read: Read<'_>,
 ) -> Result<History> {
     let origin = tree.origin(directory);
     let children = tree.list(directory)?;
     let mut out = History::default();
-    let mut numbered: BTreeMap<u64, Vec<&Child>> = BTreeMap::new();
-    let mut unnumbered = Vec::new();
+    let mut numbered: BTreeMap<Vec<u64>, Vec<&Child>> = BTreeMap::new();
+    let (mut unnumbered, mut words) = (Vec::new(), HashMap::<&str, usize>::default());
+    for word in children.iter().filter_map(|child| version_name::numbered_word(stem(child))) {
+        *words.entry(word).or_default() += 1;
+    }
     for child in &children {
-        let stem = if child.is_dir { Some(child.name.as_ref()) } else { Path::new(&child.name).file_stem() };
-        let digits = stem.and_then(|stem| number(stem.to_str()?));
+        let is_word = version_name::numbered_word(stem(child)).is_some_and(|word| words[word] < 2);
+        let version = version_name::of(stem(child)).filter(|_| !is_word);
         let is_schema =
-            if child.is_dir { digits.is_some() } else { InputType::of_name(&child.path).is_some() };
+            if child.is_dir { version.is_some() } else { InputType::of_name(&child.path).is_some() };
         if !is_schema || child.name.starts_with('.') {
             out.skip(tree.origin(&child.path), "hidden, or neither a schema file nor a numbered directory");
-        } else if let Some(Ok(number)) = digits.map(str::parse) {
-            numbered.entry(number).or_default().push(child);
+        } else if let Some(version) = version {
+            numbered.entry(version).or_default().push(child);
         } else {
             unnumbered.push(child);
+        }
+    }
+    let all: Vec<&Child> = numbered.values().flatten().copied().collect();
+    let is_shared = |child: &Child| !is_hidden_or_document(&child.name) && proposed.contains(&child.name);
+    if children.iter().all(|child| is_hidden_or_document(&child.name)) && all.is_empty() {
+        out.notices.push(format!("`{origin}` contains no version yet"));
+    } else if all.is_empty() || children.iter().any(is_shared) {
+        let whole = read(None, directory, true);
+        let is_alike = children.iter().any(is_shared) && all.iter().all(|it| is_shared(it));
+        if is_alike || !whole.versions.iter().any(has_copies) {
+            return Ok(whole);
+        } else if all.is_empty() {
+            return Err(no_history(&origin, "has copies of a schema, but no version numbers"));
         }
     }
     if !unnumbered.is_empty() {
         let message = format!("no version number in the name of {}", names(&unnumbered));
         out.errors.push(no_history(&origin, message));
-    } else if children.iter().all(|child| is_hidden_or_document(&child.name)) && numbered.is_empty() {
-        out.notices.push(format!("`{origin}` contains no version yet"));
-    } else if numbered.is_empty() {
-        return Err(no_history(&origin, "no versions in this directory"));
+    } else if version_name::are_unclear_dates(all.iter().map(|it| stem(it))) {
+        return Err(no_history(&origin, format!("the order of {} is not clear", names(&all))));
     }
-    for (number, found) in numbered {
-        out.append(if let [only] = found[..] {
-            read(number, only)
-        } else {
-            let message = format!("several files for version {number}: {}", names(&found));
-            Input::unreadable(origin.clone(), InputError::new(ErrorKind::InvalidInput, &origin, message))
-                .into()
-        });
+    for (version, found) in numbered {
+        let [only] = found[..] else {
+            let message = format!("several files for the same version: {}", names(&found));
+            let error = InputError::new(ErrorKind::InvalidInput, &origin, message);
+            out.append(Input::unreadable(origin.clone(), error).into());
+            continue;
+        };
+        let minor = minor_versions(tree, only)?;
+        if minor.is_empty() {
+            out.append(read(
+                <[u64; 1]>::try_from(version).ok().map(|[number]| number),
+                &only.path,
+                only.is_dir,
+            ));
+        }
+        for (_, child) in minor {
+            out.append(read(None, &child.path, true));
+        }
     }
     if out.versions.len() > 1 && out.versions.iter().all(is_package) {
-        return Err(no_history(&origin, "contains packages, not versions"));
+        return Ok(read(None, directory, true));
     }
     // Registry responses contain version numbers, which can contradict the names of their files.
     let error = |message| InputError::new(ErrorKind::InvalidInput, &origin, message);
@@ -70,9 +101,33 @@ pub(super) fn versions(
     Ok(out)
 }
 
+fn stem(child: &Child) -> &str {
+    if child.is_dir { &child.name } else { child.name.rsplit_once('.').map_or(&child.name, |(stem, _)| stem) }
+}
+
+/// The entries of a version like `7/`, in order, if it has only such as `0/` and `1/`. No package has such a name.
+fn minor_versions(tree: &FileTree, version: &Child) -> Result<Vec<(u64, Child)>> {
+    let children =
+        if version.is_dir && !tree.is_link(&version.path)? { tree.list(&version.path)? } else { Vec::new() };
+    let children = children.into_iter().filter(|it| !is_hidden_or_document(&it.name));
+    let numbered = children.map(|it| Some((it.name.parse().ok().filter(|_| it.is_dir)?, it)));
+    let mut minor: Vec<_> = numbered.collect::<Option<_>>().unwrap_or_default();
+    minor.sort_by_key(|(number, _)| *number);
+    Ok(minor)
+}
+
+/// Whether two files of a directory declare the same name, as versions of one schema would.
+fn has_copies(input: &Input) -> bool {
+    let (mut seen, avro) = (HashSet::default(), input.avro.iter().flat_map(|(_, schema)| schema.roots()));
+    let messages = input.files().into_iter().flat_map(|files| {
+        files.pool().messages.iter().filter(|it| files.is_own(it.file)).map(|it| it.name.to_string())
+    });
+    !messages.chain(avro).all(|name| seen.insert(name))
+}
+
 fn no_history(directory: &Origin, message: impl Into<String>) -> InputError {
     InputError::new(ErrorKind::InvalidInput, directory, message).help(format!(
-        "name versions like `1.proto`, `0003-add-note.proto` or `v4/`; if all of it is one version, use `tree:{}`",
+        "name versions like `1.proto`, `order-2024-03-01.proto` or `v4/`; if all of it is one version, use `tree:{}`",
         directory.argument()
     ))
 }
@@ -103,20 +158,6 @@ fn is_hidden_or_document(name: &str) -> bool {
     let lower = name.to_ascii_lowercase();
     let is_document = [".md", ".txt"].iter().any(|ending| lower.ends_with(ending));
     lower.starts_with('.') || is_document || lower == "readme" || lower == "license"
-}
-
-/// The digits in a name that are its version number.
-fn number(stem: &str) -> Option<&str> {
-    let digits = |text: &str| text.bytes().take_while(u8::is_ascii_digit).count();
-    // The `v` in `rev2` is inside a word, so it does not mark a version number.
-    let starts_word = |at: usize| !stem[..at].ends_with(|c: char| c.is_alphanumeric());
-    let after_v = stem.match_indices(['v', 'V']).filter(|(at, _)| starts_word(*at)).map(|(at, _)| at + 1);
-    let trailing = stem.len() - stem.bytes().rev().take_while(u8::is_ascii_digit).count();
-    let mut starts = std::iter::once(0).chain(after_v).chain([trailing]);
-    starts.find_map(|start| {
-        let rest = &stem[start..];
-        Some(&rest[..digits(rest)]).filter(|found| !found.is_empty())
-    })
 }
 
 /// The schema files of any type in a directory that is one schema, as sorted paths from there. Skips hidden files, and links to
@@ -150,32 +191,4 @@ pub(super) fn schema_files(tree: &FileTree, directory: &Path) -> Result<Vec<Stri
     }
     found.sort();
     Ok(found)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn numbers_in_names() {
-        for (stem, expected) in [
-            ("1", Some("1")),
-            ("0003-add-note", Some("0003")),
-            ("v2", Some("2")),
-            ("V2", Some("2")),
-            ("order-v10", Some("10")),
-            ("order_v2_final3", Some("2")),
-            ("order7", Some("7")),
-            ("rev2-x", None),
-            ("rev2", Some("2")),
-            ("vv3x", None),
-            ("order.v3", Some("3")),
-            ("order", None),
-            ("", None),
-            ("v", None),
-            ("é9", Some("9")),
-        ] {
-            assert_eq!(number(stem), expected, "{stem}");
-        }
-    }
 }

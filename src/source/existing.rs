@@ -3,16 +3,19 @@
 //! `git:REF` without a path follows the proposed schema, which may have been moved, or may be new.
 
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use super::argument::{GitPath, Revision, Source};
 use super::context::Context;
 use super::detect::InputType;
+use super::file_tree::FileTree;
 use super::git::{Snapshot, Tracked};
 use super::input::{History, Input};
 use super::paths::is_avro;
-use super::reader::Reader;
-use super::{avro_changes, directory, disk, proposed};
-use crate::model::{ErrorKind, InputError, Result};
+use super::reader::{Needed, Reader};
+use super::rules::file_skipped;
+use super::{avro_changes, avro_sets, directory, disk, proposed, version_name};
+use crate::model::{ErrorKind, FileChange, InputError, Result};
 use crate::protobuf::FileSet;
 use crate::wording;
 
@@ -40,7 +43,9 @@ pub(super) fn read(context: &Context<'_>, against: &[Source], proposed: Proposed
 fn read_source(context: &Context<'_>, source: &Source, proposed: Proposed<'_>) -> Result<History> {
     let on_disk = Reader::new(context, None);
     match source {
-        Source::Path(path) if disk::is_dir(path)? => on_disk.history(path),
+        Source::Path(path) if disk::is_dir(path)? => {
+            on_disk.history(path, &names_in(context, proposed.source))
+        }
         Source::Path(path) if disk::exists(path)? => Ok(on_disk.schema(path, false)),
         Source::Path(path) => {
             // Users often forget `git:` before a revision.
@@ -59,10 +64,26 @@ fn read_source(context: &Context<'_>, source: &Source, proposed: Proposed<'_>) -
             };
             let mut out = History::default();
             let snapshots = new.history(revision, &mut out.notices)?;
+            out.repository = Some(new.repository.directory().to_owned());
             let commits = Commits { context, revision, new: &new, is_tree: *is_tree, follows, out };
-            if follows { commits.follow(&snapshots, proposed.files) } else { commits.read_path(&snapshots) }
+            if follows {
+                commits.follow(&snapshots, proposed.files)
+            } else {
+                commits.read_path(&snapshots, proposed.source)
+            }
         }
     }
+}
+
+/// The names in a proposed directory. If it cannot be listed, reading it reports why.
+fn names_in(context: &Context<'_>, proposed: Option<&Source>) -> Vec<String> {
+    let children = proposed.and_then(|source| match source.path() {
+        Some(path) => FileTree::DISK.list(path).ok(),
+        None => Tracked::find(source, &context.repositories)
+            .and_then(|it| FileTree(it.snapshot).list(&it.path))
+            .ok(),
+    });
+    children.into_iter().flatten().map(|child| child.name).collect()
 }
 
 /// Reads one version from each commit of a revision.
@@ -78,13 +99,13 @@ struct Commits<'a> {
 
 impl Commits<'_> {
     /// Reads `git:REF:PATH`.
-    fn read_path(self, snapshots: &[Snapshot]) -> Result<History> {
+    fn read_path(self, snapshots: &[Snapshot], proposed: Option<&Source>) -> Result<History> {
         let path = &self.new.path;
         // As on disk, a directory contains one version per file.
         if let ([only], false) = (snapshots, self.is_tree || self.revision.is_list())
             && only.is_dir(path)?
         {
-            return Reader::new(self.context, Some(only)).history(path);
+            return Reader::new(self.context, Some(only)).history(path, &names_in(self.context, proposed));
         }
         self.read_each(snapshots, &vec![path.clone(); snapshots.len()], None)
     }
@@ -105,8 +126,37 @@ impl Commits<'_> {
             self.out.notices.extend(new.self_comparison(self.revision, latest)?);
             self.out.notices.extend(new.moved_into(latest)?);
         }
+        if is_avro(&new.path)
+            && !snapshots
+                .iter()
+                .zip(&paths)
+                .try_fold(false, |is, (old, path)| old.exists(path).map(|it| is || it))?
+        {
+            return self.read_lower_versions();
+        }
         let files = files.filter(|_| matches!(&paths[..], [only] if *only == new.path));
         self.read_each(snapshots, &paths, files)
+    }
+
+    /// Reads what comes before an Avro schema that no commit has.
+    fn read_lower_versions(mut self) -> Result<History> {
+        let (new, reader) = (self.new, Reader::new(self.context, self.new.snapshot.as_ref()));
+        let index = self.context.avro_in_repository(&new.repository, new.snapshot.as_ref())?;
+        let name = |file: &Path| index.defined_by(file).first().map(String::as_str);
+        let files = index.files.keys().map(|file| (&**file, name(file), file));
+        let paths = version_name::lower_versions((&new.path, name(&new.path)), files);
+        let in_tree = |path: &Path| {
+            new.repository.shown(path).filter(|_| new.snapshot.is_none()).unwrap_or_else(|| path.to_owned())
+        };
+        for (at, path) in paths.iter().enumerate() {
+            self.add(reader.schema(&in_tree(path), false), at + 1 == paths.len());
+        }
+        if paths.is_empty() {
+            let file = reader.tree.editable(&in_tree(&new.path));
+            self.out.changes.extend(name(&new.path).map(|name| avro_sets::new(name, &file)));
+            self.out.may_be_first = true;
+        }
+        Ok(self.out)
     }
 
     /// Reads each snapshot at its path. Those that lack it are skipped.
@@ -132,9 +182,14 @@ impl Commits<'_> {
                     lacking.retain(|_| !self.follows && matches!(self.revision, Revision::Tags { .. }));
                     let moved = || format!("`{shown}` was moved: comparing with `{}`", origin.argument());
                     self.out.notices.extend((*path != new.path).then(moved));
-                    let mut reader = Reader::new(self.context, Some(snapshot));
-                    reader.proposed = files.map(|files| (files, new.snapshot.as_ref()));
-                    self.add(reader.schema(path, self.is_tree), path, at + 1 == snapshots.len());
+                    let needed =
+                        files.map_or(Needed::All, |files| Needed::Affected(files, new.snapshot.as_ref()));
+                    let reader = Reader::new(self.context, Some(snapshot)).needing(needed);
+
+                    if let Some(before) = at.checked_sub(1) {
+                        self.add_submodules([&snapshots[before], snapshot], path)?;
+                    }
+                    self.add(reader.schema(path, self.is_tree), at + 1 == snapshots.len());
                 }
             }
         }
@@ -153,14 +208,30 @@ impl Commits<'_> {
         Ok(self.out)
     }
 
+    /// Adds the submodules that changed between the last version and the next commit.
+    fn add_submodules(&mut self, [old, new]: [&Snapshot; 2], path: &Path) -> Result<()> {
+        if let Some(last) = self.out.versions.last()
+            && old.exists(Path::new(".gitmodules"))?
+        {
+            let mut next = self.new.clone();
+            (next.path, next.snapshot) = (path.to_owned(), Some(new.clone()));
+            let files = last.files().cloned().unwrap_or_default();
+            let changes = next.changed_elsewhere(old, &files, self.context)?.into_iter();
+            self.out
+                .changes
+                .extend(changes.map(|it| FileChange { existing: Some(Arc::clone(&last.version)), ..it }));
+        }
+        Ok(())
+    }
+
     /// Adds the version of one commit. Old commits cannot be corrected, so some of their errors must not fail the check.
-    fn add(&mut self, mut version: History, path: &Path, is_latest: bool) {
-        let [Input { version: only, content: Err(errors) }] = &version.versions[..] else {
+    fn add(&mut self, mut version: History, is_latest: bool) {
+        let [Input { version: only, content: Err(errors), avro }] = &version.versions[..] else {
             return self.out.append(version);
         };
         let (name, error) = (only.origin.argument(), &errors[0]);
-        let is_broken_avro = self.follows && is_avro(path);
         match error.kind {
+            ErrorKind::NoSchema if !avro.is_empty() => self.out.append(version),
             ErrorKind::NoSchema if !self.out.versions.is_empty() => {
                 version.versions[0].clear();
                 self.out.append(version);
@@ -171,11 +242,11 @@ impl Commits<'_> {
                 self.out.notices.extend(is_latest.then_some(notice));
                 self.out.skip(name, "has no schemas");
             }
-            ErrorKind::InvalidSchema if is_broken_avro || !is_latest => {
-                self.out.may_be_first |= is_broken_avro;
-                self.out.is_incomplete = true;
-                let notice = format!("not compared with `{name}`, which has errors: {}", error.message);
-                self.out.notices.push(notice);
+            ErrorKind::InvalidSchema if self.follows || !is_latest => {
+                self.out.may_be_first |= is_latest;
+                let file = error.location.as_ref().map_or(&only.origin, |at| &at.file).path();
+                let existing = (!is_latest).then(|| Arc::clone(only));
+                self.out.changes.push(FileChange { existing, ..file_skipped::had_errors(file, error) });
             }
             _ => self.out.append(version),
         }

@@ -1,4 +1,4 @@
-//! The `.proto` files of a repository, and which of them an import means.
+//! The schema files of a repository, and which of them an import means.
 
 use std::cell::RefCell;
 
@@ -33,6 +33,11 @@ impl FileIndex {
     fn get(&self, path: &str) -> Option<&str> {
         let at = self.files.binary_search_by(|known| known.bytes().rev().cmp(path.bytes().rev())).ok()?;
         Some(&self.files[at])
+    }
+
+    /// Whether some files have a second name.
+    pub(super) fn has_links(&self) -> bool {
+        !self.links.is_empty()
     }
 
     /// Whether a path is a source or a symbolic link to one.

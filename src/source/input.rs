@@ -3,9 +3,9 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use crate::model::{ErrorKind, InputError, Origin, Version};
-use crate::protobuf::FileSet;
+use crate::model::{ErrorKind, FileChange, InputError, Origin, Version};
 use crate::protobuf::schema::Pool;
+use crate::protobuf::{Earlier, FileSet};
 use crate::pulsar::StoredSchema;
 
 /// One version of a schema. Cheap to clone.
@@ -15,6 +15,8 @@ pub struct Input {
     pub version: Arc<Version>,
     /// The schema, or at least one error. An unreadable version keeps its place, so that an older one never becomes the latest.
     pub content: Result<Content, Vec<InputError>>,
+    /// If it is a directory, the Avro schemas in it, each with its path from there. They have histories of their own.
+    pub(super) avro: Vec<(String, Input)>,
 }
 
 /// A schema that was read.
@@ -27,9 +29,18 @@ pub enum Content {
 }
 
 impl Input {
+    pub(super) fn new(version: Arc<Version>, content: Result<Content, Vec<InputError>>) -> Self {
+        Self { version, content, avro: Vec::new() }
+    }
+
     /// A version without a number that cannot be read.
     pub(super) fn unreadable(origin: Origin, error: InputError) -> Self {
-        Self { version: Arc::new(Version { origin, number: None }), content: Err(vec![error]) }
+        Self::new(Arc::new(Version { origin, number: None }), Err(vec![error]))
+    }
+
+    /// Whether it cannot be read for this reason.
+    pub(super) fn fails_with(&self, kind: ErrorKind) -> bool {
+        self.errors().first().is_some_and(|error| error.kind == kind)
     }
 
     /// Makes it a schema whose files were deleted.
@@ -116,8 +127,14 @@ pub struct History {
     pub compared_with: Option<String>,
     /// Whether it is expected that there is no existing version, as for a new file or the first commit.
     pub may_be_first: bool,
-    /// Whether an old version was left out because of its errors.
-    pub is_incomplete: bool,
+    /// What changed besides the declarations of these versions.
+    pub changes: Vec<FileChange>,
+    /// What git remembers from before the latest existing version, once it was asked.
+    pub memory: Option<Vec<Earlier>>,
+    /// How many files were left out on both sides, because no change can affect them.
+    pub unread: usize,
+    /// The repository of the latest version from git.
+    pub(super) repository: Option<PathBuf>,
     pub(super) log: Vec<String>,
     /// Whether a registry deleted all versions before these.
     pub(super) restarts: bool,
@@ -141,7 +158,8 @@ impl History {
         self.notices.extend(newer.notices);
         self.log.extend(newer.log);
         self.restarts |= newer.restarts;
-        self.is_incomplete |= newer.is_incomplete;
+        self.changes.extend(newer.changes);
+        self.repository = newer.repository.or(self.repository.take());
         self.may_be_first |= newer.may_be_first;
     }
 

@@ -6,6 +6,7 @@ use super::argument::Source;
 use super::detect::InputType;
 use super::environment::Environment;
 use super::max_size::MaxSize;
+use crate::model::FileChange;
 
 /// The schemas of a check, and how to read them.
 #[derive(Clone, Debug, Default)]
@@ -29,6 +30,8 @@ pub struct Inputs {
     pub base: PathBuf,
     /// The variables of CI systems and hooks.
     pub environment: Environment,
+    /// Changes that belong to no subject, but are reported with this one.
+    pub changes: Vec<FileChange>,
 }
 
 impl Inputs {

@@ -10,16 +10,20 @@
 //! | `disk`, `git/`, `file_tree` | the files on disk, in a commit or in the index |
 //! | `file_index`, `avro_index` | which file an import or the name of an Avro type means |
 //! | `context`, `cache`, `commands` | what is already open or known |
-//! | `detect`, `directory`, `registry/`, `imports/` | what a file or directory contains, and which other files it needs |
+//! | `detect`, `version_name`, `directory`, `registry/`, `imports/` | what a file or directory contains, and which other files it needs |
 //! | `reader` | reads a file or directory in any of these formats |
 //! | `proposed`, `existing` | read the two sides of a check |
-//! | `resolve`, `avro_changes` | decide what to check and what to compare it with |
+//! | `resolve`, `avro_changes`, `avro_sets` | decide what to check and what to compare it with |
+//! | `memory` | the earlier versions of files with new members |
+//! | `additions` | reads only the changed files, if that is enough |
 //! | `load` | puts these steps together |
-//! | `settings_file`, `coverage` | `protoward.toml`, and the schemas that its subjects leave out |
+//! | `settings_file`, `branch` | `protoward.toml`, its changes, and those of schemas that its subjects leave out |
+//! | `rules/` | the rules about whole files |
 //!
 //! A failed git command or an unreadable directory never looks like a missing file or an empty list, because a check of nothing
 //! passes. So even the question whether a file exists returns a `Result`.
 
+pub mod rules;
 mod argument;
 mod max_size;
 mod commands;
@@ -36,24 +40,28 @@ mod file_tree;
 mod avro_index;
 mod context;
 mod imports;
+mod version_name;
 mod directory;
 mod registry;
 mod reader;
+mod avro_sets;
 mod avro_changes;
 mod proposed;
 mod existing;
 mod resolve;
+mod memory;
+mod additions;
 mod load;
 mod settings_file;
-mod coverage;
+mod branch;
 
 pub use argument::Source;
-pub use coverage::unread_schemas;
+pub use branch::Branch;
 pub use detect::InputType;
 pub use environment::Environment;
 pub use input::{History, Input};
 pub use inputs::Inputs;
-pub use load::{Loaded, load, load_all, load_history};
+pub use load::{Extent, Loaded, load, load_all, load_history};
 pub use max_size::MaxSize;
 pub use paths::{RepoPaths, is_schema};
 pub use settings_file::SettingsFile;

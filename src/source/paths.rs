@@ -42,11 +42,16 @@ pub(super) fn with_slashes(path: &Path) -> String {
 }
 
 pub(super) fn is_proto(path: impl AsRef<Path>) -> bool {
-    path.as_ref().extension().is_some_and(|extension| extension.eq_ignore_ascii_case("proto"))
+    ends_with(path.as_ref(), b".proto")
 }
 
 pub(super) fn is_avro(path: impl AsRef<Path>) -> bool {
-    path.as_ref().extension().is_some_and(|extension| extension.eq_ignore_ascii_case("avsc"))
+    ends_with(path.as_ref(), b".avsc")
+}
+
+/// This is asked about every file of a repository, and is much faster than [`Path::extension`].
+fn ends_with<const N: usize>(path: &Path, ending: &[u8; N]) -> bool {
+    path.as_os_str().as_encoded_bytes().last_chunk::<N>().is_some_and(|it| it.eq_ignore_ascii_case(ending))
 }
 
 /// Whether a file is a Protobuf or Avro source, by its name.

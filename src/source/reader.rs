@@ -11,7 +11,7 @@ use super::file_tree::FileTree;
 use super::git::Snapshot;
 use super::imports::{self, MANY_FILES, Own, Place, Resolver};
 use super::input::{Content, History, Input};
-use super::paths::is_proto;
+use super::paths::{is_avro, is_proto};
 use super::{directory, registry};
 use crate::model::{ErrorKind, InputError, Origin, Result, Version};
 use crate::protobuf::{FileSet, SourceText, descriptor_set};
@@ -25,24 +25,40 @@ type Read = Result<History, Vec<InputError>>;
 #[derive(Clone)]
 pub(super) struct Reader<'a> {
     context: &'a Context<'a>,
-    tree: FileTree,
+    pub(super) tree: FileTree,
     /// The version number in the name of the file.
     number: Option<u64>,
-    /// The proposed version of the same directory, and its snapshot unless it is in the work tree. Old files that no change
-    /// affects are then left out.
-    pub(super) proposed: Option<(&'a FileSet, Option<&'a Snapshot>)>,
+    /// Which sources of a directory are needed.
+    needed: Needed<'a>,
+}
+
+/// The sources of a directory that are read, besides their imports.
+#[derive(Clone, Copy, Default)]
+pub(super) enum Needed<'a> {
+    #[default]
+    All,
+    /// Those that a change affects. These are the proposed files, and their snapshot unless they are in the work tree.
+    Affected(&'a FileSet, Option<&'a Snapshot>),
+    /// Those with these names.
+    Only(&'a [String]),
 }
 
 impl<'a> Reader<'a> {
     /// Reads from a snapshot, or else from disk.
     pub(super) fn new(context: &'a Context<'a>, snapshot: Option<&Snapshot>) -> Self {
-        Self { context, tree: FileTree(snapshot.cloned()), number: None, proposed: None }
+        Self { context, tree: FileTree(snapshot.cloned()), number: None, needed: Needed::All }
     }
 
-    /// Reads a directory with one version per numbered name.
-    pub(super) fn history(&self, directory: &Path) -> Result<History> {
-        directory::versions(&self.tree, directory, |number, child| {
-            Self { number: Some(number), ..self.clone() }.schema(&child.path, child.is_dir)
+    /// Reads only some sources of a directory.
+    pub(super) fn needing(self, needed: Needed<'a>) -> Self {
+        Self { needed, ..self }
+    }
+
+    /// Reads a directory with one version per numbered name, or else as one version. `proposed` are the names in the proposed
+    /// directory.
+    pub(super) fn history(&self, directory: &Path, proposed: &[String]) -> Result<History> {
+        directory::versions(&self.tree, directory, proposed, &|number, path, is_dir| {
+            Self { number, ..self.clone() }.schema(path, is_dir)
         })
     }
 
@@ -56,14 +72,13 @@ impl<'a> Reader<'a> {
             }
             false => self.file(self.tree.read(path, self.context.inputs.max_size)?, Some(path), &version),
         };
-        read().unwrap_or_else(|errors| Input { version, content: Err(errors) }.into())
+        read().unwrap_or_else(|errors| Input::new(version, Err(errors)).into())
     }
 
     /// Reads a file that has no path.
     pub(super) fn text(&self, origin: Origin, bytes: Vec<u8>) -> History {
         let version = Arc::new(Version { origin, number: None });
-        self.file(bytes, None, &version)
-            .unwrap_or_else(|errors| Input { version, content: Err(errors) }.into())
+        self.file(bytes, None, &version).unwrap_or_else(|errors| Input::new(version, Err(errors)).into())
     }
 
     fn file(&self, bytes: Vec<u8>, path: Option<&Path>, version: &Arc<Version>) -> Read {
@@ -95,32 +110,46 @@ impl<'a> Reader<'a> {
                 Content::Files(imports::load(Own::Text(name, place, texts), &resolver, origin)?)
             }
         };
-        Ok(Input { version: Arc::clone(version), content: Ok(content) }.into())
+        Ok(Input::new(Arc::clone(version), Ok(content)).into())
     }
 
-    /// Reads a directory of sources, or a directory with one schema file of another type. In a repository, the sources are those
-    /// that git knows.
+    /// Reads a directory of sources and Avro schemas, or a directory with one schema file of another type. In a repository, its
+    /// schemas are those that git knows.
     fn directory(&self, directory: &Path, version: &Arc<Version>) -> Read {
         let resolver = Resolver::new(self.context, &self.tree, directory)?;
         let place = resolver.place(directory)?;
-        let files = if let Some(files) = resolver.known_sources(&place)? {
-            files
-        } else {
-            let all = directory::schema_files(&self.tree, directory)?;
-            match &all[..] {
-                [only] if !is_proto(only) => return Ok(self.schema(&directory.join(only), false)),
-                [_, _, ..] if !all.iter().any(is_proto) => {
-                    let message =
-                        format!("name one of its schemas: {}", wording::list(all.iter().map(|it| &**it)));
-                    return Err(InputError::new(ErrorKind::InvalidInput, &version.origin, message).into());
-                }
-                _ => all.iter().filter(|it| is_proto(it)).map(|it| (it.clone(), place.join(it))).collect(),
+        let with_places =
+            |names: Vec<String>| names.into_iter().map(|it| (it.clone(), place.join(&it))).collect();
+        let all = match self.needed {
+            Needed::Only([]) => {
+                return Ok(Input::new(Arc::clone(version), Ok(Content::Files(Arc::default()))).into());
             }
+            Needed::Only(names) => with_places(names.to_vec()),
+            _ => resolver
+                .known_sources(&place)?
+                .map_or_else(|| directory::schema_files(&self.tree, directory).map(with_places), Ok)?,
         };
+        let (files, mut others): (Vec<_>, Vec<_>) = all.into_iter().partition(|(name, _)| is_proto(name));
+        others.retain(|(name, _)| self.context.reads_avro || !is_avro(name));
+        let read = |name: &str| self.schema(&directory.join(name), false);
+        let avro = others.iter().filter(|(name, _)| is_avro(name));
+        match &others[..] {
+            [(only, _)] if files.is_empty() && !is_avro(only) => return Ok(read(only)),
+            [_, ..] if files.is_empty() && avro.clone().next().is_none() => {
+                let message = format!(
+                    "name one of its schemas: {}",
+                    wording::list(others.iter().map(|(name, _)| &**name))
+                );
+                return Err(InputError::new(ErrorKind::InvalidInput, &version.origin, message).into());
+            }
+            _ => {}
+        }
+        let avro = avro.map(|(name, _)| (name.clone(), read(name).into_only(&version.origin))).collect();
         resolver.add_files(&files)?;
         let skipped = self.files_to_skip(&files, &place, &resolver)?;
-        let files = imports::load(Own::Files(files, skipped), &resolver, &version.origin)?;
-        Ok(Input { version: Arc::clone(version), content: Ok(Content::Files(files)) }.into())
+        let content =
+            imports::load(Own::Files(files, skipped), &resolver, &version.origin).map(Content::Files);
+        Ok(Input { version: Arc::clone(version), content, avro }.into())
     }
 
     /// The names of the files in a directory that are the same in the proposed version, with all their imports.
@@ -131,7 +160,9 @@ impl<'a> Reader<'a> {
         resolver: &Resolver<'_>,
     ) -> Result<HashSet<Arc<str>>> {
         let old = self.tree.snapshot().filter(|_| files.len() >= MANY_FILES);
-        let Some(((proposed, new), old)) = self.proposed.zip(old) else { return Ok(HashSet::default()) };
+        let (Needed::Affected(proposed, new), Some(old)) = (self.needed, old) else {
+            return Ok(HashSet::default());
+        };
         let changed = old.changed_in(new)?;
         // A file with another place is behind a symbolic link.
         let is_unchanged =

@@ -7,9 +7,9 @@ use foldhash::HashSet;
 use super::argument::{GitPath, Revision, Source};
 use super::avro_changes::AvroChanges;
 use super::context::Context;
-use super::git::{self, Base, Repositories, Snapshot, Tracked};
+use super::git::{Base, Repositories, Snapshot, Tracked};
 use super::paths::{is_avro, is_proto, repository_top};
-use crate::model::{ErrorKind, InputError, Result};
+use crate::model::{ErrorKind, FileChange, InputError, Result};
 
 /// The sources of a check.
 #[derive(Default)]
@@ -20,7 +20,10 @@ pub(super) struct Plan {
     pub(super) against: Vec<Source>,
     /// Which commit `against` is, if the user did not name it.
     pub(super) compared_with: Option<String>,
-    pub(super) notices: Vec<String>,
+    /// Whether `against` has only revisions without a path, so that each proposed schema is compared with itself.
+    pub(super) follows: bool,
+    /// The changes in a directory that belong to no proposed schema.
+    pub(super) changes: Vec<(Source, Vec<FileChange>)>,
 }
 
 impl Plan {
@@ -38,7 +41,8 @@ impl Plan {
         if plan.against.is_empty() {
             plan.choose_base(context)?;
         }
-        if plan.against.iter().all(|source| source.bare_revision().is_some()) {
+        plan.follows = plan.against.iter().all(|source| source.bare_revision().is_some());
+        if plan.follows {
             for mut source in std::mem::take(&mut plan.proposed) {
                 // `git:REF` without a path means all schemas in that revision.
                 if let Source::Git { path: path @ None, .. } = &mut source {
@@ -89,9 +93,6 @@ impl Plan {
             self.proposed = self.proposed.iter().map(|source| source.at_revision(&pushed)).collect();
         }
         if let Some(commit) = base.commit {
-            if inputs.proposed.is_empty() {
-                self.notices.extend(git::changed_links_and_submodules(&repository, &commit)?);
-            }
             self.against.push(Source::Git { revision: Revision::Commit(commit), path: None, is_tree: false });
         }
         self.compared_with = Some(base.description);
@@ -101,29 +102,18 @@ impl Plan {
     /// Adds the schemas of a source that is compared with git. All `.proto` files of a directory are one schema, and each Avro
     /// file in it that changed is another.
     fn add_schemas(&mut self, context: &Context<'_>, source: Source, has_root: bool) -> Result<()> {
-        let Some(directory) = directory_with_avro(context, &source)? else {
+        let Some((directory, snapshots)) = self.with_avro(context, &source)? else {
             self.proposed.push(source);
             return Ok(());
         };
-        let mut snapshots = Vec::new();
-        for revision in self.against.iter().filter_map(Source::bare_revision) {
-            snapshots.extend(directory.history(revision, &mut Vec::new())?);
-        }
-        for snapshot in [directory.snapshot.as_ref()].into_iter().chain(snapshots.iter().map(Some)) {
-            if directory.repository.files(snapshot)?.below(&directory.path).any(is_proto) {
-                self.proposed.push(source.clone());
-                // The root message is in one of the sources.
-                if has_root {
-                    return Ok(());
-                }
-                break;
-            }
-        }
+        let has_sources = has_sources(&directory, &snapshots)?;
+        // The root message is in one of the sources.
         let mut changes = AvroChanges::default();
-        snapshots.iter().try_for_each(|old| changes.add(context, old, &directory))?;
-        for file in changes.deleted.iter().map(|file| file.display()) {
-            self.notices.push(format!("the Avro schema `{file}` was deleted, so it is not compared"));
+        for old in snapshots.iter().filter(|_| !(has_sources && has_root)) {
+            changes.add(context, old, &directory)?;
         }
+        self.proposed.extend(has_sources.then(|| source.clone()));
+        self.changes.push((source.clone(), changes.deleted));
         self.proposed.extend(changes.changed.into_iter().map(|file| match &source {
             Source::Git { revision, .. } => {
                 let path =
@@ -134,22 +124,57 @@ impl Plan {
         }));
         Ok(())
     }
+
+    /// Finds a source in git with its commits, if it is a directory that has Avro schemas, or had them.
+    fn with_avro(&self, context: &Context<'_>, source: &Source) -> Result<Option<(Tracked, Vec<Snapshot>)>> {
+        let may_be_directory =
+            source.path().map_or(matches!(source, Source::Git { .. }), |path| !path.is_file());
+        if !may_be_directory || context.inputs.input_type.is_some() {
+            return Ok(None);
+        }
+        match in_git(context, source, &self.against) {
+            Ok((directory, snapshots)) => {
+                let mut has_avro = directory.all_files()?.below(&directory.path).any(is_avro);
+                for old in &snapshots {
+                    has_avro = has_avro
+                        || old
+                            .diff(directory.snapshot.as_ref())?
+                            .iter()
+                            .any(|it| is_avro(&it.path) && Path::new(&it.path).starts_with(&directory.path));
+                }
+                Ok((has_avro && !is_avro(&directory.path)).then_some((directory, snapshots)))
+            }
+            Err(error) if error.kind == ErrorKind::Git => Err(error),
+            // A mistake in one source is reported when it is read, and does not keep the others from being checked.
+            Err(_) => Ok(None),
+        }
+    }
 }
 
-/// Finds a source in git, if it is a directory with Avro schemas.
-fn directory_with_avro(context: &Context<'_>, source: &Source) -> Result<Option<Tracked>> {
-    let may_be_directory = source.path().map_or(matches!(source, Source::Git { .. }), |path| !path.is_file());
-    if !may_be_directory || context.inputs.input_type.is_some() {
-        return Ok(None);
+/// Finds a source in git, with the commits of the revisions that follow it. For a directory on disk, git starts to compare them.
+pub(super) fn in_git(
+    context: &Context<'_>,
+    source: &Source,
+    against: &[Source],
+) -> Result<(Tracked, Vec<Snapshot>)> {
+    let (found, mut snapshots) = (Tracked::find(source, &context.repositories)?, Vec::new());
+    for revision in against.iter().filter_map(Source::bare_revision) {
+        snapshots.extend(found.history(revision, &mut Vec::new())?);
     }
-    let found = match Tracked::find(source, &context.repositories) {
-        Ok(found) => found,
-        Err(error) if error.kind == ErrorKind::Git => return Err(error),
-        // A mistake in one source is reported when it is read, and does not keep the others from being checked.
-        Err(_) => return Ok(None),
-    };
-    let has_avro = !is_avro(&found.path) && found.all_files()?.below(&found.path).any(is_avro);
-    Ok(has_avro.then_some(found))
+    if let Some(latest) = snapshots.last().filter(|_| source.path().is_some_and(Path::is_dir)) {
+        latest.prefetch();
+    }
+    Ok((found, snapshots))
+}
+
+/// Whether a directory has `.proto` files, or had them in any of the commits.
+fn has_sources(directory: &Tracked, snapshots: &[Snapshot]) -> Result<bool> {
+    for snapshot in [directory.snapshot.as_ref()].into_iter().chain(snapshots.iter().map(Some)) {
+        if directory.repository.files(snapshot)?.below(&directory.path).any(is_proto) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }
 
 /// The source for all schemas in the repository.

@@ -66,7 +66,8 @@ fn test(vector: &Value) -> (&'static str, Option<(usize, &'static str)>) {
     let text = |value: &Value| value.as_str().expect("text").to_owned();
     let (strategy, proposed) = (text(&vector["strategy"]), text(&vector["proposed"]));
     let existing: Vec<String> = vector["existing"].as_array().expect("a history").iter().map(text).collect();
-    let Ok(schema) = try_parse(&proposed, false) else { return ("unreadable", None) };
+    let parse = |text: &str| try_parse(text, false).ok().filter(|schema| schema.hyphen.is_none());
+    let Some(schema) = parse(&proposed) else { return ("unreadable", None) };
     let schema_type = vector["type"].as_str().unwrap_or("AVRO");
     if schema_type == "AVRO" && schema.is_union() {
         return ("unreadable", None);
@@ -81,9 +82,8 @@ fn test(vector: &Value) -> (&'static str, Option<(usize, &'static str)>) {
     // By default, the registry does not compare schemas of this type.
     let is_compared = schema_type != "PROTOBUF";
     let first = if is_transitive { 0 } else { existing.len() - 1 };
-    let entries: Result<Vec<Schema>, _> =
-        existing[first..].iter().map(|entry| try_parse(entry, false)).collect();
-    let Ok(entries) = entries else { return ("unreadable", None) };
+    let entries: Option<Vec<Schema>> = existing[first..].iter().map(|entry| parse(entry)).collect();
+    let Some(entries) = entries else { return ("unreadable", None) };
     for (at, entry) in entries.iter().enumerate().rev() {
         for (direction, writer, reader) in [("FORWARD", &schema, entry), ("BACKWARD", entry, &schema)] {
             let is_checked = is_compared && (strategy.starts_with(direction) || strategy.starts_with("FULL"));

@@ -1,7 +1,9 @@
-//! In a large repository, the old versions of unaffected files are not read. That must not change the report.
+//! In a large repository, unaffected files are not read. That must not change the report.
 
 use std::fmt::Write as _;
 use std::fs;
+
+use serde_json::Value;
 
 use crate::support::random::{Random, repeat};
 use crate::support::scratch::Scratch;
@@ -110,10 +112,92 @@ fn skipping_unaffected_files_changes_nothing() {
             [&["."], &["a"], &[".", "--staged"], &[".", "--exclude=p0"], &[".", "-Ia"]];
         let profile = random.pick(&["--profile=wire", "--profile=pulsar"]);
         let args = [*random.pick(&options), &[profile, "--format=json", "--against", "git:HEAD"]].concat();
-        // With two versions, all files are read. Only the latest one is compared.
-        let complete = scratch.check("repo", &[&args[..], &["git:HEAD"]].concat());
-        assert!(complete.text.contains("\"existing\""), "{}", complete.text);
-        let text = scratch.check("repo", &args).text;
-        assert!(text == complete.text, "{text}\nwith all files:\n{}", complete.text);
+        compare_with_reading_all(&scratch, &args);
     });
+}
+
+/// Whether some proposed files were not read.
+fn compare_with_reading_all(scratch: &Scratch, args: &[&str]) -> bool {
+    let run = |more: &[&str]| {
+        let text = scratch.check("repo", &[args, more].concat()).text;
+        let (json, errors) = text.split_once("\n}\n").expect(&text);
+        let mut report: Value = serde_json::from_str(&format!("{json}}}")).expect(&text);
+        report["stderr"] = errors.into();
+        let subject = report["subjects"][0].as_object_mut().expect(&text);
+        // What a file declares, and so whether it is excluded, is only known if it is read.
+        let [unread, ..] =
+            ["unread", "files", "excluded", "messages", "services"].map(|it| subject.remove(it));
+        (report, unread != Some(0.into()))
+    };
+    // With two versions, all files are read. Only the latest one is compared.
+    let ((report, has_unread), (complete, is_partial)) = (run(&[]), run(&["git:HEAD"]));
+    assert!(!is_partial && complete.to_string().contains("\"existing\""), "{complete:#}");
+    assert!(report == complete, "{report:#}\nwith all files:\n{complete:#}");
+    has_unread
+}
+
+/// What can be added to a file, and after which comment. `#` is the number of the file. Some of it breaks other files.
+const ADDITIONS: [(&str, &str); 14] = [
+    ("/*fields*/", "optional string note = 5;"),
+    ("/*fields*/", "optional Shared more = 6;"),
+    ("/*fields*/", "optional int32 old = 7 [deprecated = true];"),
+    ("/*fields*/", "message Shared { optional string a = 1; }"),
+    ("/*fields*/", "message Inner {}"),
+    ("/*values*/", "C# = 6;"),
+    ("/*methods*/", "rpc Put(M#) returns (M#);"),
+    ("/*types*/", "message New# {}"),
+    ("/*types*/", "message Shared { optional string a = 1; }"),
+    ("/*types*/", "enum Shared { SHARED# = 0; }"),
+    ("/*types*/", "message p {}"),
+    ("/*types*/", "message M0 {}"),
+    ("/*types*/", "import public 'other.proto';"),
+    ("/*types*/", "import public 'f0.proto';"),
+];
+
+/// A file that uses the types of an earlier one, and `p.Shared` by a name that other types can hide.
+fn importing(at: usize, random: &mut Random) -> String {
+    let syntax = if at < FILES / 2 { "proto3" } else { "proto2" };
+    let (other, public) = (random.below(at.max(1)), random.pick(&["", "public"]));
+    let shared = random.pick(&["Shared", "p.Shared", ".p.Shared"]);
+    let (import, fields) = match at {
+        0 => (String::new(), String::new()),
+        _ => (
+            format!("import {public} 'f{other}.proto';"),
+            format!("optional M{other} m = 2; optional E{other} e = 3;"),
+        ),
+    };
+    format!(
+        "syntax = '{syntax}'; package p.q; import 'shared.proto'; {import} /*types*/
+        message M{at} {{ optional {shared} shared = 1; {fields} /*fields*/ }}
+        enum E{at} {{ A{at} = 0; /*values*/ }}
+        service S{at} {{ rpc Get(M{at}) returns (M{at}); /*methods*/ }}"
+    )
+}
+
+#[test]
+fn reading_only_files_with_additions_changes_nothing() {
+    let scratch = large_repository();
+    let shared = |package, kind| format!("package {package}; message Shared {{ optional {kind} a = 1; }}");
+    scratch.commit(&[("shared.proto", &shared("p", "int32")), ("other.proto", &shared("p.q", "bytes"))]);
+    let (mut partial, mut complete) = (0, 0);
+    repeat(60, |random| {
+        let mut files: Vec<String> = (0..FILES).map(|at| importing(at, random)).collect();
+        let write = |files: &[String]| {
+            for (at, text) in files.iter().enumerate() {
+                scratch.write(&format!("repo/f{at}.proto"), text);
+            }
+            scratch.git("repo", &["add", "."]);
+        };
+        write(&files);
+        scratch.commit(&[]);
+        for _ in 0..=random.below(2) {
+            let (at, (place, text)) = (random.below(FILES), random.pick(&ADDITIONS));
+            files[at] = files[at].replace(place, &text.replace('#', &at.to_string()));
+        }
+        write(&files);
+        let option = random.pick(&["--staged", "--profile=wire", "--profile=api", "--strategy=BACKWARD"]);
+        let args = [".", option, "--format=json", "--against", "git:HEAD"];
+        *if compare_with_reading_all(&scratch, &args) { &mut partial } else { &mut complete } += 1;
+    });
+    assert!(partial >= 10 && complete >= 5, "{partial} partial and {complete} complete readings");
 }

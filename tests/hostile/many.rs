@@ -133,9 +133,7 @@ fn many_renamed_aliases() {
             &format!("enum E {{ option allow_alias = true; {} }}", values.concat()),
         );
     }
-    scratch
-        .run_safely(&["check", "b.proto", "--against", "a.proto"])
-        .is(0, &["20000 warnings", "80000 more"]);
+    scratch.run_safely(&["check", "b.proto", "--against", "a.proto"]).is(0, &["1 warning", "80000 more"]);
 }
 
 #[test]

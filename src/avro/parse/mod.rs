@@ -104,7 +104,7 @@ struct Parser {
 impl Parser {
     /// Parses a schema, but leaves references to types that are not yet defined.
     fn of(texts: &[&[u8]]) -> Result<Self> {
-        let schema = Schema { types: Vec::new(), root: 0, is_json: false };
+        let schema = Schema { types: Vec::new(), root: 0, is_json: false, hyphen: None };
         let mut parser = Self { schema, complete: HashMap::new(), names: 0 };
         // The id of a primitive type is its number.
         for primitive in Primitive::VARIANTS {
@@ -159,7 +159,7 @@ impl Parser {
         let (name, at) = self.name(&mut object, namespace)?;
         let keys = [&TYPE_KEYS[..], if kind == "enum" { &["default"] } else { &[] }].concat();
         let kind = match kind {
-            "enum" => enumeration(&mut object)?,
+            "enum" => enumeration(self, &mut object)?,
             "fixed" => fixed(&mut object)?,
             _ => self.record(&mut object, &name.full)?,
         };
@@ -180,20 +180,26 @@ impl Parser {
             _ => outer.into(),
         };
         let full = self.full_name(&name, &namespace, at)?;
-        if !is_namespace(&full) {
-            return error(at, format!("`{}` is not a valid name", wording::cut(&full)));
-        }
+        self.check_name(is_namespace(&full), &full, "name", at)?;
         if full.parse::<Primitive>().is_ok() {
             return error(at, format!("`{full}` is the name of a primitive type"));
         }
         let mut aliases = object.aliases()?;
         for alias in &mut aliases {
-            if !is_name(split_name(alias).1) {
-                return error(at, format!("`{}` is not a valid alias", wording::cut(alias)));
-            }
+            let name = split_name(alias).1;
+            self.check_name(is_name(name), name, "alias", at)?;
             *alias = self.full_name(alias, split_name(&full).0, at)?;
         }
         Ok((Name { full: full.into(), aliases }, at))
+    }
+
+    /// Fails if a name is not valid, and remembers the first one with a hyphen.
+    fn check_name(&mut self, is_valid: bool, name: &str, kind: &str, at: usize) -> Result<()> {
+        let invalid = || error(at, format!("`{}` is not a valid {kind}", wording::cut(name)));
+        if self.schema.hyphen.is_none() && name.contains('-') {
+            self.schema.hyphen = invalid().err();
+        }
+        if is_valid { Ok(()) } else { invalid() }
     }
 
     /// Adds the namespace to a name without a dot.
@@ -230,9 +236,7 @@ impl Parser {
         let Value::Object(members) = json.value else { return error(json.at, "a field is an object") };
         let mut object = Object { at: json.at, members };
         let (name, at) = object.string("name")?;
-        if !is_name(&name) {
-            return error(at, format!("`{}` is not a valid name", wording::cut(&name)));
-        }
+        self.check_name(is_name(&name), &name, "name", at)?;
         let target = self.parse(object.require("type")?, namespace)?;
         let mut default = object.take("default");
         if let (Kind::Primitive(Primitive::Float | Primitive::Double), Some(default)) =
@@ -289,6 +293,12 @@ impl Parser {
     }
 
     fn not_defined(&self, name: &str, at: usize) -> ParseError {
+        if let kind @ ("record" | "enum" | "fixed" | "array" | "map") = split_name(name).1 {
+            let message = format!(
+                "`{kind}` is not a type by itself: nest the definition, as in `\"type\": {{\"type\": \"{kind}\", …}}`"
+            );
+            return ParseError { message, at, lacks_type: false };
+        }
         // A long namespace would make all names look similar.
         let names = || self.complete.keys().map(|name| &**name);
         let short = wording::nearest(split_name(name).1, names().map(|name| split_name(name).1));
@@ -299,14 +309,12 @@ impl Parser {
     }
 }
 
-fn enumeration(object: &mut Object) -> Result<Kind> {
+fn enumeration(parser: &mut Parser, object: &mut Object) -> Result<Kind> {
     let mut symbols: Vec<Box<str>> = Vec::new();
     let mut known = HashSet::new();
     for json in object.array("symbols")? {
         let Value::String(symbol) = json.value else { return error(json.at, "a symbol is a string") };
-        if !is_name(&symbol) {
-            return error(json.at, format!("`{}` is not a valid symbol", wording::cut(&symbol)));
-        }
+        parser.check_name(is_name(&symbol), &symbol, "symbol", json.at)?;
         if !known.insert(symbol.clone()) {
             return error(json.at, format!("symbol `{}` is defined twice", wording::cut(&symbol)));
         }

@@ -7,10 +7,10 @@ const DIGITS: [u32; 36] = [
     0x1C40, 0x1C50, 0xA620, 0xA8D0, 0xA900, 0xA9D0, 0xA9F0, 0xAA50, 0xABF0, 0xFF10,
 ];
 
-/// The name of a type, field or symbol, without a namespace.
+/// The name of a type, field or symbol, without a namespace. Unlike in Java, it may contain hyphens.
 pub(super) fn is_name(name: &str) -> bool {
     let is_start = |c: char| c == '_' || c == '$' || is_letter(c);
-    name.starts_with(is_start) && name.chars().all(|c| is_start(c) || is_digit(c))
+    name.starts_with(is_start) && name.chars().all(|c| is_start(c) || is_digit(c) || c == '-')
 }
 
 /// Names that are separated by dots.
@@ -47,10 +47,10 @@ mod tests {
 
     #[test]
     fn names() {
-        for name in ["a", "_", "$1", "Größe2", "名前", "a٣"] {
+        for name in ["a", "_", "$1", "Größe2", "名前", "a٣", "a-b"] {
             assert!(is_name(name), "{name}");
         }
-        for name in ["", "1a", "a-b", "a.b", "m²", "Ⅷ", "a😀", "𝒳"] {
+        for name in ["", "1a", "-a", "a.b", "m²", "Ⅷ", "a😀", "𝒳"] {
             assert!(!is_name(name), "{name}");
         }
         assert!(is_namespace("a.b1") && !is_namespace("a..b") && !is_namespace("a."));

@@ -100,9 +100,9 @@ impl<'a> Aliases<'a> {
         let map = self.fields.get(&*name.full).map(|map| &self.maps[*map]);
         let is_rebuilt = new_name.is_some() || matches!(found.kind, Kind::Record(_));
         let has_dollar = |name: &str| name.contains('$');
-        let symbols = if let Kind::Enum { symbols, .. } = &found.kind { &**symbols } else { &[] };
         if is_rebuilt
-            && (found.short_name().is_some_and(has_dollar) || symbols.iter().any(|it| has_dollar(it)))
+            && (found.short_name().is_some_and(has_dollar)
+                || found.kind.symbols().iter().any(|it| has_dollar(it)))
         {
             return refuse(None, DOLLAR);
         }

@@ -5,7 +5,8 @@ mod endless;
 mod read;
 mod aliases;
 mod silent;
+mod edits;
 mod problems;
 
-pub use problem::{Kind, Problem};
+pub use problem::{Kind, Member, Problem};
 pub use problems::compare;

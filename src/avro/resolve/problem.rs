@@ -17,6 +17,22 @@ pub struct Problem {
     pub direction: Direction,
 }
 
+/// How many problems of one kind are reported. This limits the memory for a large enum that many small ones replace.
+pub(super) const MAX_PROBLEMS: usize = 10_000;
+
+/// A problem with the writer's and the reader's value and place.
+pub(super) fn problem(
+    kind: Kind,
+    element: String,
+    values: [&str; 2],
+    places: [usize; 2],
+    direction: Direction,
+) -> Problem {
+    let (values, places) =
+        (direction.old_new(values.map(str::to_owned)), direction.old_new(places.map(Some)));
+    Problem { kind, element, values, places, direction }
+}
+
 /// The kinds of [`Problem`]. Avro's own check, which registries use, finds only the first six.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Kind {
@@ -38,17 +54,42 @@ pub enum Kind {
     Scale,
     /// A member of a union is read as another one, whose fields it has.
     ConfusedMember,
+    /// A record has another simple name.
+    RenamedRecord,
+    /// The writer lacks the field, and common libraries cannot use the reader's default.
+    UnusableDefault,
+    /// The new version has such a default, which a reader may need later.
+    UnneededDefault,
+    /// A type has another namespace.
+    RenamedNamespace,
+    /// A field or symbol is new.
+    Added(Member),
+    /// A field or symbol is gone.
+    Removed(Member),
     /// The reader sees the default of an enum instead of a symbol.
     ReplacedSymbol,
     /// A field has the place of another one and a similar type, but no alias for it.
     RenamedField,
-    /// A record has another name, but the same fields.
-    RenamedRecord,
     /// The reader's type cannot hold all values of the writer's exactly.
     Inexact,
 }
 
+/// A part of a record or an enum.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, strum::IntoStaticStr)]
+#[strum(serialize_all = "lowercase")]
+pub enum Member {
+    /// Of a record.
+    Field,
+    /// Of an enum.
+    Symbol,
+}
+
 impl Kind {
+    /// Whether it is the same whichever version reads.
+    pub fn is_edit(self) -> bool {
+        matches!(self, Self::UnneededDefault | Self::Added(_) | Self::Removed(_))
+    }
+
     /// Whether it only looks like an edit. Across several versions, both fields may have existed side by side.
     pub fn is_guess(self) -> bool {
         self == Self::RenamedField

@@ -47,7 +47,8 @@ fn resolve(schemas: OldNew<&Schema>, direction: Direction, is_json: bool) -> Com
     let walk = Walk::new(renamed, reader);
     let mut seen = HashSet::new();
     // People know the names before renaming.
-    let faults = walk.faults.iter().filter(|fault| seen.insert(element([writer, reader], &walk, fault).0));
+    let faults =
+        walk.faults.iter().filter(|fault| seen.insert(element([writer, reader], &walk, fault, direction).0));
     let mut problems: Vec<_> =
         faults.map(|fault| problem([writer, reader], &walk, fault, direction)).collect();
     problems.sort_by_key(|problem| problem.places.new);
@@ -78,25 +79,29 @@ fn refused(
     Problem { kind: problem::Kind::Unresolvable(reason), element, values, places, direction }
 }
 
-/// The name of the declaration that people have to edit, and where it is.
-fn element(schemas: [&Schema; 2], walk: &Walk<'_>, fault: &Fault) -> (String, [Option<usize>; 2]) {
-    let place = fault.place;
+/// The name of the declaration that people have to edit, which is the same in both directions, and where it is.
+fn element(
+    schemas: [&Schema; 2],
+    walk: &Walk<'_>,
+    fault: &Fault,
+    direction: Direction,
+) -> (String, [Option<usize>; 2]) {
+    let (place, new) = (fault.place, direction.old_new([0, 1]).new);
     let types = if let FaultKind::Size(types) = fault.kind { types } else { walk.pairs[place.pair].types };
     let found = [0, 1].map(|side| &schemas[side].types[types[side]]);
     if types != walk.pairs[place.pair].types || place.fields == [None; 2] {
         let is_union = found.iter().any(|found| matches!(found.kind, Kind::Union(_)));
-        let name = if is_union { "top-level union".to_owned() } else { schemas[1].describe(types[1]) };
+        let name = if is_union { "top-level union".to_owned() } else { schemas[new].describe(types[new]) };
         return (name, found.map(|found| Some(found.at)));
     }
     let fields = [0, 1].map(|side| place.fields[side].map(|field| &found[side].kind.fields()[field]));
-    let side = usize::from(fields[1].is_some());
-    let name = fields[side].map_or("", |field| &*field.name);
-    let record = schemas[side].describe(types[side]);
+    let name = fields[new].or(fields[1 - new]).map_or("", |field| &*field.name);
+    let record = schemas[new].describe(types[new]);
     (format!("{record}.{name}"), fields.map(|field| field.map(|field| field.at)))
 }
 
 fn problem(schemas: [&Schema; 2], walk: &Walk<'_>, fault: &Fault, direction: Direction) -> Problem {
-    let (element, places) = element(schemas, walk, fault);
+    let (element, places) = element(schemas, walk, fault, direction);
     let types = walk.pairs[fault.place.pair].types;
     let texts = [0, 1].map(|side| {
         let schema = schemas[side];
@@ -109,7 +114,7 @@ fn problem(schemas: [&Schema; 2], walk: &Walk<'_>, fault: &Fault, direction: Dir
             (.., None) => "absent".to_owned(),
         }
     });
-    let is_root = fault.place.fields == [None; 2] && element == texts[1];
+    let is_root = fault.place.fields == [None; 2] && element == *direction.old_new(texts.each_ref()).new;
     let kind = match fault.kind {
         FaultKind::MissingDefault => problem::Kind::MissingDefault,
         FaultKind::BadDefault => problem::Kind::InvalidDefault,
@@ -119,7 +124,5 @@ fn problem(schemas: [&Schema; 2], walk: &Walk<'_>, fault: &Fault, direction: Dir
         FaultKind::Type | FaultKind::Size(_) => problem::Kind::Type,
     };
     let values = direction.old_new(texts.map(shorten));
-    // The whole schema has the same name in both directions.
-    let element = if kind == problem::Kind::Root { values.new.clone() } else { shorten(element) };
-    Problem { kind, element, values, places: direction.old_new(places), direction }
+    Problem { kind, element: shorten(element), values, places: direction.old_new(places), direction }
 }

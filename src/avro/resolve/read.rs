@@ -3,7 +3,7 @@
 //! The reader chooses a member of a union by comparing all records in it, so the walk also visits pairs that turn out not
 //! to matter. Afterwards, only problems in pairs that the root types reach count.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
 use super::endless;
 use crate::avro::defaults::{Defaults, Rule};
@@ -27,6 +27,8 @@ pub(super) struct Walk<'a> {
     /// The pairs that the root types reach.
     pub(super) reached: Vec<usize>,
     known: HashMap<[TypeId; 2], usize>,
+    /// The pairs of enums whose symbols count as steps already.
+    enums: HashSet<[TypeId; 2]>,
     /// Where each pair of records is used.
     pub(super) uses: Vec<(Place, usize)>,
     /// Pairs of enums, promoted types and types with properties, which may have changed silently.
@@ -88,6 +90,7 @@ impl<'a> Walk<'a> {
             pairs: vec![Pair { types, is_unfit: false, lacks_default: false }],
             reached: Vec::new(),
             known: HashMap::new(),
+            enums: HashSet::new(),
             uses: Vec::new(),
             leaves: Vec::new(),
             faults: Vec::new(),
@@ -154,6 +157,9 @@ impl<'a> Walk<'a> {
             (Kind::Fixed(_), Kind::Fixed(_)) | (Kind::Enum { .. }, Kind::Enum { .. })
                 if w.short_name() == r.short_name() && w.kind.fixed_size() == r.kind.fixed_size() =>
             {
+                if self.enums.insert(types) {
+                    self.steps += w.kind.symbols().len() + r.kind.symbols().len();
+                }
                 self.leaves.push((place, types));
                 return true;
             }

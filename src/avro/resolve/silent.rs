@@ -4,14 +4,12 @@
 
 use std::collections::{HashMap, HashSet, VecDeque};
 
-use super::problem::{self, Problem};
+use super::edits;
+use super::problem::{self, MAX_PROBLEMS, Problem, problem};
 use super::read::{Place, Walk};
 use crate::avro::json::Value;
-use crate::avro::schema::{Field, Kind, Primitive, Schema, Type, TypeId};
+use crate::avro::schema::{Field, Kind, Primitive, Schema, Type, TypeId, split_name};
 use crate::model::Direction;
-
-/// How many problems of one kind are reported. This limits the memory for a large enum that many small ones replace.
-const MAX_PROBLEMS: usize = 10_000;
 
 /// The problems in the pairs of types that a walk reached.
 pub(super) fn problems(schemas: [&Schema; 2], walk: &Walk<'_>, direction: Direction) -> Vec<Problem> {
@@ -33,28 +31,18 @@ pub(super) fn problems(schemas: [&Schema; 2], walk: &Walk<'_>, direction: Direct
 
     let mut found: Vec<Problem> = symbols(false).take(MAX_PROBLEMS).collect();
     found.extend(
-        leaves.iter().filter_map(|(place, leaf)| changed_value(*leaf, schemas[1], walk, *place, direction)),
+        leaves.iter().filter_map(|(place, leaf)| changed_value(*leaf, schemas, walk, *place, direction)),
     );
     found.extend(confused.iter().map(|pair| confused_member(types(walk.pairs[*pair].types), direction)));
     // For old readers, the default of an enum is there to take new symbols.
     found.extend(symbols(true).take(if direction == Direction::Backward { MAX_PROBLEMS } else { 0 }));
-    found
-        .extend(records().filter(|_| !schemas[1].is_json).filter_map(|pair| renamed_record(pair, direction)));
+    let named = records().chain(leaves.iter().map(|(_, types)| *types));
+    found.extend(named.filter(|_| !schemas[1].is_json).filter_map(|pair| renamed_type(pair, direction)));
     found.extend(records().flat_map(|pair| renamed_fields(schemas, pair, direction)).take(MAX_PROBLEMS));
+    let pairs: Vec<_> = records().chain(leaves.iter().map(|(_, types)| *types)).collect();
+    found.extend(edits::problems(schemas, &pairs, &found, direction));
     found.sort_by_key(|problem| problem.places.new);
     found
-}
-
-fn problem(
-    kind: problem::Kind,
-    element: String,
-    values: [&str; 2],
-    places: [usize; 2],
-    direction: Direction,
-) -> Problem {
-    let (values, places) =
-        (direction.old_new(values.map(str::to_owned)), direction.old_new(places.map(Some)));
-    Problem { kind, element, values, places, direction }
 }
 
 fn full_name(found: &Type) -> &str {
@@ -100,11 +88,16 @@ fn confused_member(records: [&Type; 2], direction: Direction) -> Problem {
     problem(problem::Kind::ConfusedMember, names[0].to_owned(), names, records.map(|it| it.at), direction)
 }
 
-fn renamed_record(records: [&Type; 2], direction: Direction) -> Option<Problem> {
-    let names = records.map(full_name);
-    let element = || direction.old_new(names).new.to_owned();
-    (names[0] != names[1])
-        .then(|| problem(problem::Kind::RenamedRecord, element(), names, records.map(|it| it.at), direction))
+/// Readers match types by their simple names.
+fn renamed_type(types: [&Type; 2], direction: Direction) -> Option<Problem> {
+    let names = types.map(full_name);
+    let (new, [written, read]) = (direction.old_new(names).new, names.map(split_name));
+    let (kind, element, values) = match (written.1 == read.1, written.0 == read.0) {
+        (true, true) => return None,
+        (true, false) => (problem::Kind::RenamedNamespace, split_name(new).0, [written.0, read.0]),
+        (false, _) => (problem::Kind::RenamedRecord, new, names),
+    };
+    Some(problem(kind, element.to_owned(), values, types.map(|it| it.at), direction))
 }
 
 fn renamed_fields(schemas: [&Schema; 2], records: [&Type; 2], direction: Direction) -> Vec<Problem> {
@@ -187,7 +180,7 @@ fn missing_symbols(enums: [&Type; 2], has_default: bool, direction: Direction) -
 
 fn changed_value(
     types: [&Type; 2],
-    reader: &Schema,
+    schemas: [&Schema; 2],
     walk: &Walk<'_>,
     place: Place,
     direction: Direction,
@@ -196,14 +189,15 @@ fn changed_value(
         [Some((written, scale)), Some((read, other))] if scale != other => {
             (problem::Kind::Scale, [written, read])
         }
-        _ => (problem::Kind::Inexact, inexact_promotion(types, reader.is_json)?.map(str::to_owned)),
+        _ => (problem::Kind::Inexact, inexact_promotion(types, schemas[1].is_json)?.map(str::to_owned)),
     };
-    let record = walk.pairs[place.pair].types[1];
-    let field = place.fields[1].map(|field| &reader.types[record].kind.fields()[field]);
-    let element = match (types[1].full_name(), field) {
+    let side = direction.old_new([0, 1]).new;
+    let (schema, record) = (schemas[side], walk.pairs[place.pair].types[side]);
+    let field = place.fields[side].map(|field| &schema.types[record].kind.fields()[field]);
+    let element = match (types[side].full_name(), field) {
         (Some(name), _) => name.to_owned(),
-        (None, Some(field)) => format!("{}.{}", reader.describe(record), field.name),
-        (None, None) => reader.describe(reader.root),
+        (None, Some(field)) => format!("{}.{}", schema.describe(record), field.name),
+        (None, None) => schema.describe(schema.root),
     };
     Some(problem(kind, element, [&written, &read], types.map(|it| it.at), direction))
 }

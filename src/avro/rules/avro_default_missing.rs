@@ -21,7 +21,7 @@ pub(super) fn describe(Problem { kind, element, direction, .. }: &Problem) -> De
         .labels("", "new field without a default"),
         (Direction::Forward, _) => Description::new(
             format!("field `{element}` was removed, but old readers have no valid default for it"),
-            "keep the field as long as readers without a `default` exist; if readers are upgraded first, use BACKWARD",
+            "keep the field as long as readers without a `default` exist",
         )
         .labels("no valid default", ""),
     }

@@ -10,7 +10,7 @@ pub static RULE: Rule =
 pub(super) fn describe(Problem { element, values, direction, .. }: &Problem) -> Description {
     let help = match direction {
         Direction::Backward => "keep all members of the union; a renamed type needs `aliases`",
-        Direction::Forward => "keep the type; to add a member, upgrade readers first and use BACKWARD",
+        Direction::Forward => "keep the type, and add a new field with a default",
     };
     Description::new(format!("`{element}` changed from {} to {}", values.old, values.new), help)
         .compare(values.as_ref())

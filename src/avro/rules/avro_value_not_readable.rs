@@ -16,7 +16,7 @@ pub(super) fn describe(
         ),
         (Kind::UnknownSymbol, Direction::Forward) => Description::new(
             format!("symbol `{element}` was added, and old readers fail on it"),
-            "upgrade all readers before a writer uses it, and use BACKWARD",
+            "give the enum a `default` in an earlier version",
         ),
         (Kind::ConfusedMember, Direction::Backward) => Description::new(
             format!("`{old}` was removed from a union, so it is read as `{new}`"),
@@ -24,7 +24,21 @@ pub(super) fn describe(
         ),
         (Kind::ConfusedMember, Direction::Forward) => Description::new(
             format!("`{new}` was added to a union, and old readers read it as `{old}`"),
-            "upgrade all readers before a writer uses it, and use BACKWARD",
+            "keep the union, and add a new field with a default",
+        ),
+        (Kind::RenamedRecord, _) => Description::new(
+            format!("record `{old}` was renamed to `{new}`"),
+            "keep the name: only new readers follow `aliases`, which need the old namespace",
+        ),
+        (Kind::UnusableDefault, Direction::Backward) => Description::new(
+            format!(
+                "the default of the new field `{element}` does not fit its type, or the first member of its union"
+            ),
+            "correct the `default`, or put its type first: `[\"null\", …]`",
+        ),
+        (Kind::UnusableDefault, Direction::Forward) => Description::new(
+            format!("field `{element}` was removed, but common libraries cannot use its old default"),
+            "keep the field until all readers have a default that fits the first member of its union",
         ),
         _ => Description::new(
             format!("`{element}` changed from {old} to {new}"),

@@ -18,7 +18,10 @@ pub(super) fn describe(Problem { kind, element, values: OldNew { old, new }, .. 
             format!("field `{old}` was replaced by `{element}`, so its values are lost"),
             keep_name,
         ),
-        Kind::RenamedRecord => Description::new(format!("record `{old}` was renamed to `{new}`"), keep_name),
+        Kind::UnneededDefault => Description::new(
+            format!("the default of `{element}` does not fit its type, or the first member of its union"),
+            "correct it before a reader needs it: a registry may also refuse the schema",
+        ),
         _ => Description::new(
             format!("`{element}` changed from {old} to {new}, so readers cannot hold every value exactly"),
             "keep the type unless you know that all values fit",

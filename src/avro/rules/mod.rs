@@ -1,7 +1,9 @@
-//! The rules for Avro: one file and one page each. Every kind of problem belongs to one of them.
+//! The rules for Avro: one file and one page each. Every kind of problem belongs to one of them, or to a rule about edits
+//! that Protobuf has, too.
 
-use super::resolve::{Kind, Problem};
+use super::resolve::{Kind, Member, Problem};
 use crate::model::{Description, Difference, Edit, Facts, Impact, Rule, rules};
+use crate::protobuf::rules::{added, enum_value_removed, field_removed, package_renamed};
 
 rules! {
     /// All rules.
@@ -26,25 +28,41 @@ impl Problem {
             Kind::MissingDefault | Kind::InvalidDefault => {
                 (&avro_default_missing::RULE, avro_default_missing::describe)
             }
-            Kind::UnknownSymbol | Kind::Scale | Kind::ConfusedMember => {
-                (&avro_value_not_readable::RULE, avro_value_not_readable::describe)
-            }
-            Kind::ReplacedSymbol | Kind::RenamedField | Kind::RenamedRecord | Kind::Inexact => {
+            Kind::UnknownSymbol
+            | Kind::Scale
+            | Kind::ConfusedMember
+            | Kind::RenamedRecord
+            | Kind::UnusableDefault => (&avro_value_not_readable::RULE, avro_value_not_readable::describe),
+            Kind::ReplacedSymbol | Kind::RenamedField | Kind::Inexact | Kind::UnneededDefault => {
                 (&avro_values_affected::RULE, avro_values_affected::describe)
             }
+            Kind::RenamedNamespace => (&package_renamed::RULE.rule, |it| {
+                package_renamed::describe_names("types", "namespace", it.values.as_ref().map(String::as_str))
+            }),
+            Kind::Added(_) => (&added::RULE.rule, |it| added::describe(it.noun(), &it.element)),
+            Kind::Removed(member) => {
+                let rule =
+                    if member == Member::Field { &field_removed::RULE } else { &enum_value_removed::RULE };
+                (&rule.rule, |it| field_removed::describe(it.noun(), &it.element))
+            }
         }
+    }
+
+    fn noun(&self) -> &'static str {
+        if let Kind::Added(member) | Kind::Removed(member) = self.kind { member.into() } else { "type" }
     }
 
     /// The problem as a difference.
     pub fn difference(&self) -> Difference {
         let difference = Difference::new(self.rule().0, self.element.clone());
         let edit = match self.kind {
+            kind if kind.is_edit() => return Difference { edit: Edit::Identity, ..difference },
             Kind::Type | Kind::Root | Kind::Unresolvable(_) | Kind::UnionMember | Kind::Inexact => Edit::Type,
-            Kind::Scale => difference.edit,
+            Kind::Scale | Kind::RenamedNamespace => difference.edit,
             _ => Edit::Identity,
         };
         let impact = match self.kind {
-            Kind::RenamedRecord => None,
+            Kind::RenamedNamespace => None,
             Kind::RenamedField => Some(Impact::Lost),
             Kind::Scale | Kind::ConfusedMember | Kind::ReplacedSymbol | Kind::Inexact => {
                 Some(Impact::Misread)

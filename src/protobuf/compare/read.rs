@@ -8,7 +8,7 @@ use super::walk::{Scope, walk};
 use super::{json, support};
 use crate::model::{Impact, Levels, Side, Work};
 use crate::parallel;
-use crate::protobuf::impact::{Compared, Impacts, uncertain_types};
+use crate::protobuf::impact::{Compared, Impacts};
 use crate::protobuf::matching::Start;
 use crate::protobuf::rules::{enum_value_not_readable, root_message_changed};
 use crate::protobuf::schema::{ElementId, EnumId, Pool, Schema};
@@ -126,12 +126,14 @@ fn add_impacts(violations: &mut [Violation], impacts: &mut Impacts<'_>) {
             Some([ElementId::Method(old, old_at), ElementId::Method(new, new_at)]) => {
                 let methods =
                     (&pools[0][old].methods[old_at as usize], &pools[1][new].methods[new_at as usize]);
-                let request = impacts.of_message([methods.0.request, methods.1.request]);
-                request.max(impacts.of_message([methods.0.response, methods.1.response]))
+                let pairs =
+                    [[methods.0.request, methods.1.request], [methods.0.response, methods.1.response]];
+                let users = [ElementId::Method(old, old_at), ElementId::Method(new, new_at)];
+                let walked = pairs.map(|it| impacts.compared.replaced.contains(&(it, users)).then_some(it));
+                walked.into_iter().flatten().map(|it| impacts.of_message(it)).fold(Impact::None, Impact::max)
             }
             _ => (violation.rule.impact)(violation.declarations, impacts),
         };
-        let uncertain = impacts.fields(violation.declarations).and_then(|it| uncertain_types(pools, it));
-        violation.impact = (impacts.is_complete() && uncertain.is_none()).then_some(impact);
+        violation.impact = impacts.is_complete().then_some(impact);
     }
 }

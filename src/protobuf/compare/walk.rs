@@ -9,7 +9,7 @@ use super::violation::Violation;
 use crate::protobuf::impact::{Compared, uncertain_types};
 use crate::protobuf::matching::Start;
 use crate::protobuf::rules::{
-    Facts, READ_RULES, ReadRule, enum_value_not_readable, field_number_changed, oneof_conflict,
+    Facts, READ_RULES, ReadRule, enum_value_not_readable, field_number_changed, not_compared, oneof_conflict,
     required_field_not_guaranteed, type_changed,
 };
 use crate::protobuf::schema::element::Aspect;
@@ -99,8 +99,10 @@ impl<'s> Walk<'s> {
     fn compare_messages(&mut self, at: usize) {
         let [writer, reader] = self.steps[at].pair;
         let is_incomplete = self.writer.is_incomplete(writer) || self.reader.is_incomplete(reader);
+        // The extension fields of a message from a missing import are known.
+        let is_unknown = self.writer.is_unknown(writer) && self.reader.is_unknown(reader);
         let (writer, reader) = (&self.writer[writer], &self.reader[reader]);
-        if is_incomplete {
+        if is_incomplete && (!is_unknown || self.steps[at].replaced.is_some()) {
             return self.compare_names(at, [writer, reader]);
         }
         self.charge(reader.fields.len().saturating_mul(3), at, None);
@@ -143,7 +145,7 @@ impl<'s> Walk<'s> {
             let [writer, reader] = pair.map(|message| &*message.name);
             let declarations = ids.map(|id| Some(ElementId::Message(id)));
             let facts = Facts::change(writer, reader);
-            self.add(at, replaced, &type_changed::RULE, facts, (reader, 0), declarations);
+            self.add(at, replaced, &not_compared::RULE, facts, (reader, 0), declarations);
         }
     }
 
@@ -172,18 +174,20 @@ impl<'s> Walk<'s> {
             return;
         }
         let mut has_other_type = false;
-        for (rule, mut facts) in READ_RULES.iter().filter_map(|it| Some((*it, (it.check?)(written, read)?))) {
+        for (mut rule, mut facts) in
+            READ_RULES.iter().filter_map(|it| Some((*it, (it.check?)(written, read)?)))
+        {
+            // Except for a default, whatever else differs follows from another type.
+            if has_other_type && rule.aspect != Aspect::Default {
+                break;
+            }
             if *rule == type_changed::RULE
                 && let Some([writer, reader]) = uncertain_types([self.writer, self.reader], [written, read])
             {
-                facts = Facts::change(writer, reader);
+                (rule, facts) = (&not_compared::RULE, Facts::change(writer, reader));
             }
             self.add_field(rule, facts, (Some(indices[0]), indices[1]), at);
-            // Whatever else differs follows from that.
-            has_other_type = matches!(rule.aspect, Aspect::Whole | Aspect::Type);
-            if has_other_type {
-                break;
-            }
+            has_other_type |= matches!(rule.aspect, Aspect::Whole | Aspect::Type);
         }
         match (written.target, read.target) {
             (Target::Enum(writer), Target::Enum(reader)) => self.compare_enums(at, indices, [writer, reader]),

@@ -70,6 +70,8 @@ pub struct MessageDescriptor<'a> {
     pub features: Raw<'a>,
     /// Whether a source declares it as `local`. Descriptor sets are read without this, as in the reference runtime.
     pub is_local: bool,
+    /// The option `deprecated`.
+    pub is_deprecated: bool,
 }
 
 /// `google.protobuf.FieldDescriptorProto`.
@@ -99,6 +101,8 @@ pub struct FieldDescriptor<'a> {
     pub packed: Option<bool>,
     /// The feature set of the field.
     pub features: Raw<'a>,
+    /// The option `deprecated`.
+    pub is_deprecated: bool,
 }
 
 impl<'a> FieldDescriptor<'a> {
@@ -146,6 +150,8 @@ pub struct EnumDescriptor<'a> {
     pub features: Raw<'a>,
     /// Whether a source declares it as `local`.
     pub is_local: bool,
+    /// The option `deprecated`.
+    pub is_deprecated: bool,
 }
 
 /// `google.protobuf.EnumValueDescriptorProto`.
@@ -157,6 +163,8 @@ pub struct EnumValueDescriptor<'a> {
     pub number: i32,
     /// The feature set of the value.
     pub features: Raw<'a>,
+    /// The option `deprecated`.
+    pub is_deprecated: bool,
 }
 
 /// `google.protobuf.ServiceDescriptorProto`.
@@ -166,6 +174,8 @@ pub struct ServiceDescriptor<'a> {
     pub name: Cow<'a, str>,
     /// Methods in declaration order.
     pub methods: Vec<MethodDescriptor<'a>>,
+    /// The option `deprecated`.
+    pub is_deprecated: bool,
 }
 
 /// `google.protobuf.MethodDescriptorProto`.
@@ -179,6 +189,8 @@ pub struct MethodDescriptor<'a> {
     pub output: Cow<'a, str>,
     /// Whether there is a stream of requests, and a stream of responses.
     pub streams: [bool; 2],
+    /// The option `deprecated`.
+    pub is_deprecated: bool,
 }
 
 /// `google.protobuf.FieldDescriptorProto.Label`.

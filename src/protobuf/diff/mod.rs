@@ -1,10 +1,16 @@
-//! A plain diff of two versions: which types belong together, and which of them were edited, replaced or removed.
+//! A plain diff of two versions: which declarations belong together, and which were added, edited, replaced or removed.
 //!
 //! It knows no rule and no direction. The walk in `compare` cannot do this job: its order and its work are the broker's contract.
 
 mod members;
+mod prefixes;
+mod edited;
+mod memory;
 mod successors;
 mod types;
 
-pub use members::{Earlier, Edited, Member};
+pub use edited::Edited;
+pub use members::Member;
+pub use memory::{Earlier, files_with_new_members};
+pub use prefixes::without_name_of;
 pub use types::Diff;

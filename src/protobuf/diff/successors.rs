@@ -1,59 +1,72 @@
-//! Finds what took the place of removed messages.
+//! Finds the messages, enums and services that only one version has, and what took the place of removed messages.
 
 use foldhash::{HashMap, HashSet};
 
 use crate::model::OldNew;
 use crate::protobuf::FileSet;
 use crate::protobuf::matching::Matches;
-use crate::protobuf::schema::{ElementId, FileId, Kind, Message, MessageId};
+use crate::protobuf::schema::{ElementId, FileId, Kind, Message, Pool, ServiceId};
 
-/// The removed messages, except those inside other removed ones. Each comes with a new message in its file that has the same
+/// The declarations of the new version's own files that are in no pair, except those inside other ones. A file that had errors
+/// has none, because what it declared is not known.
+pub(super) fn added(files: OldNew<&FileSet>, kept: &[OldNew<ElementId>]) -> Vec<ElementId> {
+    let pool = &**files.new.pool();
+    let mut is_compared = vec![false; pool.files.len()];
+    for (id, file) in files.new.own().iter().map(|id| (id, &pool[*id])) {
+        is_compared[id.0 as usize] =
+            !file.is_broken && !files.old.is_broken(&file.name) && !files.old.is_skipped(&file.name);
+    }
+    let services = (0..).zip(&pool.services).flat_map(|(id, service)| {
+        let methods = (0..).zip(&service.methods).map(move |(at, _)| ElementId::Method(ServiceId(id), at));
+        methods.chain([ElementId::Service(ServiceId(id))])
+    });
+    let kept: HashSet<ElementId> = kept.iter().map(|pair| pair.new).collect();
+    let all = pool.types().filter_map(ElementId::of).chain(services);
+    outermost(pool, all.filter(|it| is_compared[pool.file(*it).0 as usize] && !kept.contains(it)).collect())
+}
+
+/// The removed messages and enums, except those inside other ones. Each comes with an added message in its file that has the same
 /// fields, or else with the file, if that still exists.
-pub(super) fn removed_messages(
+pub(super) fn removed(
     files: OldNew<&FileSet>,
     matches: &Matches,
-) -> Vec<(MessageId, Option<ElementId>)> {
+    added: &[ElementId],
+) -> Vec<(ElementId, Option<ElementId>)> {
     if matches.removed.is_empty() {
         return Vec::new();
     }
     let OldNew { old, new } = files.map(|files| &**files.pool());
-    let names: HashSet<&str> = new.messages.iter().map(|it| &*it.name).collect();
     let file_ids: HashMap<&str, FileId> =
-        new.files.iter().map(|file| &*file.name).zip((0..).map(FileId)).collect();
-    let successors = added_messages(files, matches);
-    let with_successor = |id: MessageId| {
+        new.files.iter().map(|file| &*file.name).zip(new.file_ids()).collect();
+    let successors: HashMap<_, _> =
+        added.iter().rev().filter_map(|it| Some(((new.file(*it), shape(new, *it)?), *it))).collect();
+    let with_successor = |element: ElementId| {
         let file = match (files.old.own(), files.new.own()) {
             // Two single files may have different names.
             ([_], [only]) => Some(*only),
-            _ => file_ids.get(&*old[old[id].file].name).copied(),
+            _ => file_ids.get(&*old[old.file(element)].name).copied(),
         };
-        let renamed = matches.renamed.map(|it| it.pair[1]);
-        let successor = renamed.or_else(|| successors.get(&(file?, shape(&old[id]))).copied());
-        (id, successor.map(ElementId::Message).or(file.map(ElementId::File)))
+        let renamed = matches.renamed.map(|it| it.pair.map(ElementId::Message)).filter(|it| it[0] == element);
+        let successor =
+            renamed.map(|it| it[1]).or_else(|| successors.get(&(file?, shape(old, element)?)).copied());
+        (element, successor.or(file.map(ElementId::File)))
     };
-    let is_outermost =
-        |id: &MessageId| old[*id].parent.is_none_or(|parent| names.contains(&*old[parent].name));
-    matches.removed.iter().copied().filter(is_outermost).map(with_successor).collect()
+    outermost(old, matches.removed.clone()).into_iter().map(with_successor).collect()
 }
 
-/// The new messages that have fields, by their file and shape.
-fn added_messages<'p>(
-    files: OldNew<&'p FileSet>,
-    matches: &Matches,
-) -> HashMap<(FileId, Shape<'p>), MessageId> {
-    let pool = &**files.new.pool();
-    let matched: HashSet<MessageId> = matches.versions().map(|pair| pair.new).collect();
-    let is_added = |id: &MessageId| {
-        let Message { file, map_entry, fields, .. } = &pool[*id];
-        let is_compared = files.new.is_own(*file) && !files.old.is_skipped(&pool[*file].name);
-        is_compared && !map_entry && !fields.is_empty() && !matched.contains(id)
-    };
-    pool.message_ids().rev().filter(is_added).map(|id| ((pool[id].file, shape(&pool[id])), id)).collect()
+fn outermost(pool: &Pool, mut elements: Vec<ElementId>) -> Vec<ElementId> {
+    let all: HashSet<ElementId> = elements.iter().copied().collect();
+    elements.retain(|element| match *element {
+        ElementId::Method(service, _) => !all.contains(&ElementId::Service(service)),
+        _ => pool.parent(*element).is_none_or(|parent| !all.contains(&ElementId::Message(parent))),
+    });
+    elements
 }
 
-/// The number, name and type of each field, and whether it is repeated.
-type Shape<'p> = Vec<(i32, &'p str, Kind, bool)>;
-
-fn shape(message: &Message) -> Shape<'_> {
-    message.fields.iter().map(|field| (field.number, &*field.name, field.kind, field.repeated)).collect()
+/// The number, name and type of each field, and whether it is repeated. `None` unless it is a message with fields.
+fn shape(pool: &Pool, element: ElementId) -> Option<Vec<(i32, &str, Kind, bool)>> {
+    let ElementId::Message(id) = element else { return None };
+    let Message { fields, .. } = &pool[id];
+    (!fields.is_empty())
+        .then(|| fields.iter().map(|it| (it.number, &*it.name, it.kind, it.repeated)).collect())
 }

@@ -2,8 +2,9 @@
 
 use foldhash::{HashMap, HashSet};
 
-use super::members::{Earlier, Edited, recall};
-use super::successors::removed_messages;
+use super::edited::Edited;
+use super::memory::{Earlier, Memory};
+use super::successors;
 use crate::model::OldNew;
 use crate::protobuf::matching::Matches;
 use crate::protobuf::schema::element::Aspect;
@@ -19,19 +20,25 @@ pub struct Diff<'p> {
     pub has_root: bool,
     /// All messages that are versions of each other.
     pub messages: Vec<OldNew<MessageId>>,
+    /// The messages, enums, services and methods that both versions have, unless both only import them from elsewhere.
+    pub kept: Vec<OldNew<ElementId>>,
     /// The messages and enums whose members were edited.
     pub edited: Vec<Edited<'p>>,
     /// The same for types that only belong together because one is used instead of the other.
     pub renamed: Vec<Edited<'p>>,
     /// The fields and methods whose type is not a version of their old one, with both types.
     pub replaced: Vec<(OldNew<ElementId>, OldNew<Target>)>,
-    /// The messages that are gone, each with the message that seems to replace it, or else the file that lacks it.
-    pub removed: Vec<(MessageId, Option<ElementId>)>,
+    /// The new messages, enums, services and methods.
+    pub added: Vec<ElementId>,
+    /// The messages and enums that are gone, each with the message that seems to replace it, or else the file that lacks it.
+    pub removed: Vec<(ElementId, Option<ElementId>)>,
+    /// What had the numbers and names of new members earlier.
+    pub memory: Memory,
 }
 
 impl<'p> Diff<'p> {
     /// Compares all types of two sets of files, and those that they use from other files of the project.
-    pub fn of_files(files: OldNew<&'p FileSet>, matches: &Matches, earlier: Option<Earlier<'_>>) -> Self {
+    pub fn of_files(files: OldNew<&'p FileSet>, matches: &Matches) -> Self {
         let pools = files.map(|files| &**files.pool());
         let messages: Vec<_> = matches.versions().collect();
         let enums: Vec<_> = matches.enums.iter().map(|pair| OldNew::from(pair.map(Target::Enum))).collect();
@@ -44,45 +51,77 @@ impl<'p> Diff<'p> {
         replaced.extend(methods);
 
         let is_own = |pair: &&OldNew<MessageId>| {
-            let is_own = files.zip(**pair).map(|(files, id)| files.is_own(files.pool()[id].file));
-            (is_own.old || is_own.new) && !pools.new.is_incomplete(pair.new)
+            let OldNew { old, new } = files.zip(**pair).map(|(files, id)| {
+                files.is_own(files.pool()[id].file) || files.pool().with_extensions(id) != id
+            });
+            (old || new) && pools.old.is_incomplete(pair.old) == pools.new.is_incomplete(pair.new)
         };
         let own = messages.iter().filter(is_own).map(|pair| pair.map(Target::Message));
-        let types = own.chain(enums).chain(imported_types(files, matches));
-        let edit = |pair| Edited::new(pools, pair);
-        let edited = types.filter_map(edit).filter(Edited::has_same_name).collect();
-        let only_message = matches.renamed.map(|it| it.pair.map(Target::Message).into());
-        let renamed =
-            renamed_types(pools, &replaced).into_iter().chain(only_message).filter_map(edit).collect();
+        let types: Vec<_> = own.chain(enums).chain(imported_types(files, matches)).collect();
+        let mut diff = Self::of_types(pools, messages, &types, replaced);
+        diff.edited.retain(Edited::has_same_name);
+        diff.renamed
+            .extend(matches.renamed.and_then(|it| Edited::new(pools, it.pair.map(Target::Message).into())));
+        for (old, new) in matches.services.iter().filter_map(|(old, new)| Some((*old, (*new)?))) {
+            diff.kept.push(OldNew { old, new }.map(ElementId::Service));
+        }
+        diff.kept.extend(matches.methods.iter().copied().map(OldNew::from));
 
-        let removed = removed_messages(files, matches);
-        Self { pools, has_root: false, messages, edited, renamed, replaced, removed }.with_memory(earlier)
+        diff.added = successors::added(files, &diff.kept);
+        diff.removed = successors::removed(files, matches, &diff.added);
+        let successors: HashSet<_> = diff.removed.iter().filter_map(|(_, instead)| *instead).collect();
+        diff.added.retain(|it| !successors.contains(it));
+        diff
     }
 
     /// Compares two root messages, whatever their names are, and the types that they reach.
-    pub fn of_roots(schemas: OldNew<&'p Schema>, earlier: Option<Earlier<'_>>) -> Self {
+    pub fn of_roots(schemas: OldNew<&'p Schema>) -> Self {
         let (pools, roots) = (schemas.map(|it| &**it.pool()), schemas.map(Schema::root));
         let mut types = reached_types(pools, roots.map(|root| vec![root]));
         types.retain(|pair| pair.new != Target::Message(roots.new));
         types.insert(0, roots.map(Target::Message));
         let message = |target| if let Target::Message(id) = target { Some(id) } else { None };
         let messages: Vec<_> = types.iter().filter_map(|pair| pair.map(message).both()).collect();
+        types.retain(|pair| pair.map(message).both().is_none_or(|it| !pools.new.is_incomplete(it.new)));
 
         let replaced = replaced_by_fields(pools, &messages, &types);
-        let edit = |pair| Edited::new(pools, pair);
-        let renamed = renamed_types(pools, &replaced).into_iter().filter_map(edit).collect();
-        let edited = types.into_iter().filter_map(edit).collect();
-
-        let is_renamed = schemas.old.root_name() != schemas.new.root_name();
-        let removed = Vec::from_iter(is_renamed.then_some((roots.old, Some(ElementId::Message(roots.new)))));
-        Self { pools, has_root: true, messages, edited, renamed, replaced, removed }.with_memory(earlier)
+        let OldNew { old, new } = roots.map(ElementId::Message);
+        let removed =
+            Vec::from_iter((schemas.old.root_name() != schemas.new.root_name()).then_some((old, Some(new))));
+        Self { has_root: true, removed, ..Self::of_types(pools, messages, &types, replaced) }
     }
 
-    fn with_memory(mut self, earlier: Option<Earlier<'_>>) -> Self {
-        if let Some(earlier) = earlier {
-            recall(self.edited.iter_mut().chain(&mut self.renamed), earlier);
+    fn of_types(
+        pools: OldNew<&'p Pool>,
+        messages: Vec<OldNew<MessageId>>,
+        types: &[OldNew<Target>],
+        replaced: Vec<(OldNew<ElementId>, OldNew<Target>)>,
+    ) -> Self {
+        let edit = |pair: &OldNew<Target>| Edited::new(pools, *pair);
+        Self {
+            pools,
+            has_root: false,
+            messages,
+            kept: types.iter().filter_map(|pair| pair.map(ElementId::of).both()).collect(),
+            edited: types.iter().filter_map(edit).collect(),
+            renamed: renamed_types(pools, &replaced).iter().filter_map(edit).collect(),
+            replaced,
+            added: Vec::new(),
+            removed: Vec::new(),
+            memory: Memory::default(),
         }
-        self
+    }
+
+    /// All new declarations, including members.
+    pub fn additions(&self) -> impl Iterator<Item = ElementId> {
+        let members = self.edited.iter().flat_map(|it| &it.added).map(|member| member.id);
+        self.added.iter().copied().chain(members)
+    }
+
+    /// Adds what earlier versions say about the new members.
+    #[must_use]
+    pub fn with_memory(self, earlier: impl FnOnce() -> Vec<Earlier>) -> Self {
+        Self { memory: Memory::new(self.edited.iter().chain(&self.renamed), earlier), ..self }
     }
 }
 
@@ -152,17 +191,19 @@ fn imported_types(files: OldNew<&FileSet>, matches: &Matches) -> Vec<OldNew<Targ
         let file = &files.pool()[id];
         !files.is_own(id)
             && !file.is_broken
-            && &*file.package != "google.protobuf"
+            && !file.is_well_known()
             && files.path(id).is_some_and(|path| !is_test_or_third_party(path, &file.package))
     };
     let pools = files.map(|files| &**files.pool());
-    if !(0..).map(FileId).take(pools.old.files.len()).any(|id| is_imported(files.old, id)) {
+    if !pools.old.file_ids().any(|id| is_imported(files.old, id)) {
         return Vec::new();
     }
     let starts = [0, 1].map(|side| matches.starts.iter().map(|start| start.pair[side]).collect());
     let mut types = reached_types(pools, starts.into());
     types.retain(|types| {
-        let Some(OldNew { old, new }) = pools.zip(*types).map(|(pool, it)| file_of(pool, it)).both() else {
+        let Some(OldNew { old, new }) =
+            pools.zip(*types).map(|(pool, it)| Some(pool.file(ElementId::of(it)?))).both()
+        else {
             return false;
         };
         // Other files may have unrelated copies.
@@ -171,14 +212,6 @@ fn imported_types(files: OldNew<&FileSet>, matches: &Matches) -> Vec<OldNew<Targ
             && is_imported(files.new, new)
     });
     types
-}
-
-fn file_of(pool: &Pool, target: Target) -> Option<FileId> {
-    match target {
-        Target::Scalar => None,
-        Target::Message(id) => Some(pool[id].file),
-        Target::Enum(id) => Some(pool[id].file),
-    }
 }
 
 /// The messages and enums that some messages reach in both versions, paired by their full names.

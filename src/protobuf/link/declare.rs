@@ -84,7 +84,12 @@ impl Declarations {
         Self::new(file, file.name.as_ref().into(), false)
     }
 
-    /// Like [`Self::of`], for a file from the parser.
+    /// Like [`Self::of`], for a file with another name than its descriptor says.
+    pub fn named(file: &FileDescriptor<'_>, name: &Arc<str>) -> Self {
+        Self::new(file, Arc::clone(name), false)
+    }
+
+    /// Like [`Self::named`], for a file from the parser.
     pub fn of_source(file: &FileDescriptor<'_>, name: &Arc<str>) -> Self {
         Self::new(file, Arc::clone(name), true)
     }
@@ -224,6 +229,7 @@ impl Declarations {
             message_set: message.message_set_wire_format,
             map_entry: message.map_entry,
             map_field: 0,
+            is_deprecated: message.is_deprecated,
             features: features::unsupported(raw),
             extensions,
             // The ends of these ranges are not reserved.
@@ -301,6 +307,7 @@ impl Declarations {
         let values = enumeration.values.iter().map(|value| EnumValue {
             name: value.name.as_ref().into(),
             number: value.number,
+            is_deprecated: value.is_deprecated,
             features: features::unsupported(value.features.as_bytes()),
         });
         let values: Vec<EnumValue> = values.collect();
@@ -319,6 +326,7 @@ impl Declarations {
             reserved: Reserved::new(enumeration.reserved_ranges.iter().copied(), &enumeration.reserved_names),
             features: features::unsupported(raw),
             by_name,
+            is_deprecated: enumeration.is_deprecated,
         });
     }
 
@@ -335,9 +343,10 @@ impl Declarations {
             request: MessageId(0),
             response: MessageId(0),
             streams: method.streams,
+            is_deprecated: method.is_deprecated,
         });
-        let methods = methods.collect();
-        self.services.push(Service { name, file: FileId(0), index: self.index(), methods });
+        let (methods, is_deprecated) = (methods.collect(), service.is_deprecated);
+        self.services.push(Service { name, file: FileId(0), index: self.index(), methods, is_deprecated });
     }
 
     fn add_extension(&mut self, extension: &FieldDescriptor<'_>, scope: &Scope) {

@@ -77,6 +77,7 @@ impl FileFacts {
             legacy_closed_enum: features.java_legacy_closed_enum && self.has_imports,
             oneof,
             index: at,
+            is_deprecated: field.is_deprecated,
             rare: (rare != RareFacts::default()).then(|| Box::new(rare)),
         };
         let field_type = FieldType::of(field, features, message.map_entry);

@@ -22,6 +22,9 @@ use crate::protobuf::schema::{
 
 type Result<T> = std::result::Result<T, LinkError>;
 
+/// The types that no file declares, by their names as they are written.
+type Unknown = BTreeMap<Box<str>, MessageId>;
+
 /// How many errors of one file are reported.
 const MAX_ERRORS: usize = 100;
 
@@ -57,10 +60,7 @@ pub fn link(files: Vec<Declarations>, root: Option<&str>) -> (Pool, Vec<LinkErro
     let resolver = Resolver::new(&names, &packages, &visible, &mut files);
     parallel::for_each(&mut files, MANY, |(at, file)| resolver.resolve(to_u32(at), file));
     let Resolver { enums, unknown, .. } = resolver;
-    let ((), (mut pool, errors)) =
-        parallel::join(files.len() >= MANY, || drop(names), || join(files, enums, &imports));
-    pool.add_unknown(unknown);
-    (pool, errors)
+    parallel::join(files.len() >= MANY, || drop(names), || join(files, enums, unknown, &imports)).1
 }
 
 /// Common imports that define options, and their packages. Repositories often lack them.
@@ -98,11 +98,7 @@ fn lack_imports(files: &[Declarations], visible: &[Vec<u32>]) -> Vec<bool> {
 }
 
 /// Finds the types that no file declares, in files with missing imports. Their ids follow those of all other messages.
-fn unknown_types(
-    files: &[Declarations],
-    lacks_imports: &[bool],
-    names: &Names<'_>,
-) -> BTreeMap<Box<str>, MessageId> {
+fn unknown_types(files: &[Declarations], lacks_imports: &[bool], names: &Names<'_>) -> Unknown {
     let first = to_u32(files.iter().map(|file| file.messages.len()).sum());
     let mut unknown = BTreeMap::new();
     for (at, file) in (0..).zip(files) {
@@ -156,9 +152,8 @@ fn declare_names(names: &mut Names<'_>, at: u32, file: &mut Declarations, messag
 /// Resolves the names of types in fields, methods and extensions.
 struct Resolver<'a> {
     names: &'a Names<'a>,
-    /// Types that no file declares.
-    unknown: BTreeMap<Box<str>, MessageId>,
-    /// The ids from this one on belong to them.
+    unknown: Unknown,
+    /// The ids from this one on belong to unknown types.
     first_unknown: MessageId,
     /// Whether each file may use them.
     lacks_imports: Vec<bool>,
@@ -251,8 +246,7 @@ impl<'a> Resolver<'a> {
         for extension in std::mem::take(&mut file.extensions) {
             let (element, path) = (format!("extension `{}`", extension.field.name), extension.path.clone());
             match self.extension(at, extension) {
-                Ok(Some((message, field))) => file.resolved_extensions.push((message, field, path)),
-                Ok(None) => {}
+                Ok((message, field)) => file.resolved_extensions.push((message, field, path)),
                 Err(error) => errors.push(error.inside(&element, &path)),
             }
         }
@@ -282,19 +276,15 @@ impl<'a> Resolver<'a> {
         self.first_unknown <= id
     }
 
-    /// `None` if the extended message is unknown.
-    fn extension(&self, file: u32, extension: Extension) -> Result<Option<(MessageId, Field)>> {
+    fn extension(&self, file: u32, extension: Extension) -> Result<(MessageId, Field)> {
         let Extension { scope, extendee, mut field, field_type, .. } = extension;
         let extended = self.message(file, &extendee, &scope, 2)?;
-        if self.is_unknown(extended) {
-            return Ok(None);
-        }
         let ranges = self.extension_ranges.get(&extended);
         let is_in_range = ranges.is_some_and(|ExtensionRanges { starts, ends, .. }| {
             let after = starts.partition_point(|start| *start <= field.number);
             after.checked_sub(1).is_some_and(|at| field.number < ends[at])
         });
-        if !is_in_range {
+        if !is_in_range && !self.is_unknown(extended) {
             let text = format!("has number {}, which is in no extension range of `{extendee}`", field.number);
             return Err(self.error(file, 3, text));
         }
@@ -307,7 +297,7 @@ impl<'a> Resolver<'a> {
             // for groups.
             field.kind = Kind::Group;
         }
-        Ok(Some((extended, field)))
+        Ok((extended, field))
     }
 
     /// Finds a message by name. `part` is the number of the descriptor field that contains the name.
@@ -380,7 +370,12 @@ fn nearest_scalar(name: &str) -> Option<String> {
 }
 
 /// Puts all declarations into one pool, and marks files with errors as broken.
-fn join(files: Vec<Declarations>, enums: Vec<Enum>, imports: &[Vec<u32>]) -> (Pool, Vec<LinkError>) {
+fn join(
+    files: Vec<Declarations>,
+    enums: Vec<Enum>,
+    unknown: Unknown,
+    imports: &[Vec<u32>],
+) -> (Pool, Vec<LinkError>) {
     let mut pool = Pool {
         files: Vec::with_capacity(files.len()),
         messages: Vec::with_capacity(files.iter().map(|file| file.messages.len()).sum()),
@@ -419,6 +414,7 @@ fn join(files: Vec<Declarations>, enums: Vec<Enum>, imports: &[Vec<u32>]) -> (Po
         pool.files.push(file);
         all_errors.extend(errors);
     }
+    pool.add_unknown(unknown);
     // If numbers conflict, the result must not depend on the order of imports.
     for fields in extensions.values_mut() {
         fields.sort_by_key(|(_, file, _)| &pool[*file].name);
@@ -430,7 +426,7 @@ fn join(files: Vec<Declarations>, enums: Vec<Enum>, imports: &[Vec<u32>]) -> (Po
 
 impl Pool {
     /// Adds messages that no file declares, in a file without a name.
-    fn add_unknown(&mut self, unknown: BTreeMap<Box<str>, MessageId>) {
+    fn add_unknown(&mut self, unknown: Unknown) {
         if unknown.is_empty() {
             return;
         }

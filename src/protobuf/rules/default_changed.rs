@@ -22,11 +22,19 @@ pub static RULE: ReadRule = ReadRule {
 /// How much of a default the broker prints, in UTF-16 units.
 const MAX_DEFAULT: usize = 64;
 
-/// Both sides have a default, and the defaults differ.
+/// Both sides have a default, and the defaults differ. Those of different types only count if both are numbers.
 fn check(writer: &Field, reader: &Field) -> Option<Facts> {
     let (written, read) = (writer.default_value()?, reader.default_value()?);
     let value = |default: &DefaultValue| cut_utf16(&default.to_string(), MAX_DEFAULT);
-    (written != read).then(|| Facts::change(value(written), value(read)))
+    let number = |(field, default): (&Field, &DefaultValue)| {
+        value(default).parse().ok().map(f64::to_bits).filter(|_| field.target == Target::Scalar)
+    };
+    let differs = if writer.kind == reader.kind {
+        written != read
+    } else {
+        number((writer, written))? != number((reader, read))?
+    };
+    differs.then(|| Facts::change(value(written), value(read)))
 }
 
 /// A required field is always written, but the reader may not know its enum value.

@@ -8,11 +8,11 @@ use crate::protobuf::schema::ElementId;
 pub static RULE: DiffRule = DiffRule { rule: rule!(MESSAGE_REMOVED, Risk, "a message was removed"), find };
 
 fn find(diff: &Diff<'_>) -> Vec<Hit> {
-    let hits = diff.removed.iter().map(|(removed, instead)| Hit {
-        element: diff.pools.old[*removed].name.to_string(),
+    let messages = diff.removed.iter().filter(|(removed, _)| matches!(removed, ElementId::Message(_)));
+    let hits = messages.map(|&(removed, instead)| Hit {
+        element: diff.pools.old.full_name(removed),
         edit: diff.has_root.then_some(Edit::Root),
-        at: OldNew { old: Some(ElementId::Message(*removed)), new: *instead },
-        describe: Box::new(describe),
+        ..Hit::at(diff, OldNew { old: Some(removed), new: instead }, describe)
     });
     hits.collect()
 }
@@ -27,10 +27,14 @@ fn describe(change: &Change<'_>, _: &mut Context<'_, '_>) -> Description {
             ),
             "keep the name if the message is the type of a topic, or is sent in a `google.protobuf.Any`",
         ),
-        _ => Description::new(
-            format!("message `{name}` was removed"),
-            "keep it as long as stored data or other programs use it",
-        )
-        .labels("", format!("without `{name}` now")),
+        _ => describe_removed("message", &name).labels("", format!("without `{name}` now")),
     }
+}
+
+/// Says that a message or an Avro schema was removed.
+pub fn describe_removed(noun: &str, name: &str) -> Description {
+    Description::new(
+        format!("{noun} `{name}` was removed"),
+        "keep it as long as stored data or other programs use it",
+    )
 }

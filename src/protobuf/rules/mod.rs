@@ -27,6 +27,7 @@ rules! {
     json_name_changed,
     json_enum_value_renamed,
     json_form_changed,
+    not_compared,
     unsupported_feature,
     comparison_limit_exceeded,
 }
@@ -34,6 +35,8 @@ rules! {
 rules! {
     /// Of several rules with the same level that describe one edit, the first is reported.
     DIFF_RULES: DiffRule =
+    enum_value_renumbered,
+    presence_changed,
     field_renamed,
     enum_value_renamed,
     package_renamed,
@@ -42,4 +45,9 @@ rules! {
     not_reserved,
     number_reused,
     name_reused,
+    field_removed,
+    enum_value_removed,
+    enum_removed,
+    added,
+    deprecated,
 }

@@ -16,20 +16,22 @@ pub static RULE: DiffRule = DiffRule {
 fn find(diff: &Diff<'_>) -> Vec<Hit> {
     diff.edited
         .iter()
-        .flat_map(|edited| edited.added().filter_map(|member| reuse(diff, edited, member)))
+        .flat_map(|edited| edited.newcomers().filter_map(|member| reuse(diff, edited, member)))
         .collect()
 }
 
-fn reuse(diff: &Diff<'_>, edited: &Edited<'_>, Member { id, number, name }: Member<'_>) -> Option<Hit> {
-    let Edited { old, new, .. } = edited;
+fn reuse(diff: &Diff<'_>, edited: &Edited<'_>, member: Member<'_>) -> Option<Hit> {
+    let (Edited { old, new, .. }, Member { id, number, name, .. }) = (edited, member);
     let rename = || format!("use a new name, and add `{}`", new.reserving(&[], &[name]));
-    let (before, help) = match (old.named(name), edited.earlier_number(name)) {
+    let (before, help) = match (old.named(name), diff.memory.of_name(&member)) {
+        // That is `FIELD_NUMBER_CHANGED`.
+        (Some(_), _) if !new.is_enum() => return None,
         // This only shows for enums that no field uses: otherwise, a reader is affected.
         (Some(was), _) => {
             (format!("had number {}", was.number), format!("change `{name}` back to number {}", was.number))
         }
-        _ if edited.is_restored(number, name) => return None,
-        (None, Some((was, version))) => (format!("had number {was} in {}", version.name()), rename()),
+        (None, Some(former)) if former.number == number => return None,
+        (None, Some(former)) => (format!("had number {} {}", former.number, former.when), rename()),
         (None, None) if old.reserved.has_name(name) => ("was reserved".to_owned(), rename()),
         (None, None) => return None,
     };

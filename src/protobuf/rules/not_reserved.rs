@@ -23,7 +23,9 @@ fn find(diff: &Diff<'_>) -> Vec<Hit> {
 
 fn removed_members<'a>(diff: &'a Diff<'_>, edited: &'a Edited<'_>) -> impl Iterator<Item = Hit> + 'a {
     let Edited { new, .. } = edited;
-    edited.removed().filter_map(move |member| {
+    // A number that is still in use cannot be reserved, and neither can that of an extension.
+    let removed = edited.removed.iter().filter(|it| new.numbered(it.number).is_none() && !it.is_extension());
+    removed.filter_map(move |member| {
         let number = new.is_free(member.number).then_some((member.number, member.number));
         let name = new.is_free_name(member.name).then_some(member.name);
         let how = match (number, name) {
@@ -32,7 +34,7 @@ fn removed_members<'a>(diff: &'a Diff<'_>, edited: &'a Edited<'_>) -> impl Itera
             (_, None) => "reserved only by name",
             _ => "not reserved",
         };
-        let (what, lines) = (new.kind_of_member(), new.reserving(number.as_slice(), name.as_slice()));
+        let (what, lines) = (member.id.noun(), new.reserving(number.as_slice(), name.as_slice()));
         let hit = Hit::new(diff, OldNew { old: member.id, new: new.id }, move |change, _| {
             let message = format!("{what} {} was removed but {how}", change.subject());
             Description::new(message, format!("add `{lines}`"))

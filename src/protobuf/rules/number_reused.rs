@@ -11,20 +11,21 @@ pub static RULE: DiffRule = DiffRule {
 
 fn find(diff: &Diff<'_>) -> Vec<Hit> {
     let types = diff.edited.iter().chain(&diff.renamed);
-    types.flat_map(|edited| edited.added().filter_map(|member| reuse(diff, edited, member))).collect()
+    types.flat_map(|edited| edited.newcomers().filter_map(|member| reuse(diff, edited, member))).collect()
 }
 
-fn reuse(diff: &Diff<'_>, edited: &Edited<'_>, Member { id, number, name }: Member<'_>) -> Option<Hit> {
-    let Edited { old, new, .. } = edited;
-    if old.numbered(number).is_some() || edited.is_restored(number, name) {
+fn reuse(diff: &Diff<'_>, edited: &Edited<'_>, member: Member<'_>) -> Option<Hit> {
+    let (Edited { old, new, .. }, Member { id, number, .. }) = (edited, member);
+    if old.numbered(number).is_some() || diff.memory.is_restored(&member, diff.pools.new) {
         return None;
     }
-    let earlier = edited.earlier_name(number);
-    let was = match earlier {
-        Some((name, version)) => format!("`{name}` in {}", version.name()),
+    let former = diff.memory.of_number(&member);
+    let was = match former {
+        Some(it) if it.name == member.name => format!("`{} {}` {}", it.simple_type, it.name, it.when),
+        Some(it) => format!("`{}` {}", it.name, it.when),
         None => old.reserved.has_number(number).then(|| "reserved".to_owned())?,
     };
-    let old_name = earlier.map(|(name, _)| name).filter(|name| new.is_free_name(name));
+    let old_name = former.map(|it| &*it.name).filter(|name| new.is_free_name(name));
     let lines = new.reserving(&[(number, number)], old_name.as_slice());
     let hit = Hit::new(diff, OldNew { old: old.id, new: id }, move |change, context| {
         let example =

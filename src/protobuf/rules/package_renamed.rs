@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::rule::{Change, Context, Diff, DiffRule, Hit};
-use crate::model::{Description, rule};
+use crate::model::{Description, OldNew, rule};
 use crate::protobuf::schema::ElementId;
 
 /// The rule.
@@ -29,12 +29,16 @@ fn find(diff: &Diff<'_>) -> Vec<Hit> {
 
 fn describe(change: &Change<'_>, _: &mut Context<'_, '_>) -> Description {
     let packages =
-        change.pools.zip(change.at).map(|(pool, at)| match at.map(|it| &*pool[pool.file(it)].package) {
-            None | Some("") => "no package".to_owned(),
-            Some(name) => format!("package `{name}`"),
-        });
-    Description::new(
-        format!("messages were moved from {} to {}", packages.old, packages.new),
-        "keep the package if these messages are in a schema registry, or are sent in a `google.protobuf.Any`",
-    )
+        change.pools.zip(change.at).map(|(pool, at)| at.map_or("", |it| &*pool[pool.file(it)].package));
+    let help =
+        "keep the package if these messages are in a schema registry, or are sent in a `google.protobuf.Any`";
+    Description { help: help.to_owned(), ..describe_names("messages", "package", packages) }
+}
+
+/// Says that types were moved to another package or namespace.
+pub fn describe_names(types: &str, scope: &str, names: OldNew<&str>) -> Description {
+    let OldNew { old, new } =
+        names.map(|name| if name.is_empty() { format!("no {scope}") } else { format!("{scope} `{name}`") });
+    let help = format!("keep the {scope} if generated classes or the names of subjects depend on it");
+    Description::new(format!("{types} were moved from {old} to {new}"), help)
 }

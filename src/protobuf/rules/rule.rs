@@ -21,7 +21,7 @@ pub struct ReadRule {
     pub aspect: Aspect,
     /// What happens to a value in the worst case.
     pub impact: fn([Option<ElementId>; 2], &mut Impacts<'_>) -> Impact,
-    /// What was really edited, if that is not the field: for example its enum, or the syntax of its file.
+    /// What was really edited, if that is not the field: for example its enum.
     pub cause: fn(&Change<'_>) -> Option<OldNew<ElementId>>,
     /// What was done to the element, if other rules may describe that, too.
     pub edit: fn(&Change<'_>) -> Option<Edit>,
@@ -116,7 +116,15 @@ impl Hit {
         declarations: OldNew<ElementId>,
         describe: impl Fn(&Change<'_>, &mut Context<'_, '_>) -> Description + Send + Sync + 'static,
     ) -> Self {
-        let at = declarations.map(Some);
+        Self::at(diff, declarations.map(Some), describe)
+    }
+
+    /// An edit of a declaration that one version may lack.
+    pub fn at(
+        diff: &Diff<'_>,
+        at: Site,
+        describe: impl Fn(&Change<'_>, &mut Context<'_, '_>) -> Description + Send + Sync + 'static,
+    ) -> Self {
         Self {
             element: Change { pools: diff.pools, at }.element(),
             edit: None,

@@ -5,7 +5,8 @@ use foldhash::{HashMap, HashSet};
 use super::json_form_changed;
 use super::rule::{Change, Diff, DiffRule, Hit};
 use crate::model::{Description, Edit, OldNew, rule};
-use crate::protobuf::schema::{Enum, Field, Message, Pool, Target, simple_name};
+use crate::protobuf::diff::without_name_of;
+use crate::protobuf::schema::{Enum, Field, Message, Pool, Target};
 use crate::wording;
 
 /// The rule.
@@ -61,22 +62,14 @@ fn lacking_fields(was: &Message, is: &Message) -> Vec<String> {
 }
 
 fn lacking_values(was: &Enum, is: &Enum) -> Vec<String> {
-    let values: HashSet<_> = is.values.iter().map(|it| (it.number, without_prefix(&it.name, is))).collect();
+    let values: HashSet<_> =
+        is.values.iter().map(|it| (it.number, without_name_of(&is.name, &it.name))).collect();
     let lacking = was.values.iter().filter(|it| {
         is.value_named(&it.name).is_none()
             && !is.reserved.has_number(it.number)
-            && !values.contains(&(it.number, without_prefix(&it.name, was)))
+            && !values.contains(&(it.number, without_name_of(&was.name, &it.name)))
     });
     lacking.take(MAX_NAMES).map(|value| value.name.to_string()).collect()
-}
-
-/// The name of a value without that of its enum: `PAID` for `ORDER_STATUS_PAID` in `OrderStatus`.
-fn without_prefix<'v>(value: &'v str, enumeration: &Enum) -> &'v str {
-    let strip = |rest: &'v str, letter: char| {
-        rest.trim_start_matches('_').strip_prefix(|first: char| first.eq_ignore_ascii_case(&letter))
-    };
-    let mut letters = simple_name(&enumeration.name).chars().filter(|letter| *letter != '_');
-    letters.try_fold(value, strip).and_then(|rest| rest.strip_prefix('_')).unwrap_or(value)
 }
 
 fn describe(change: &Change<'_>, types: OldNew<Target>, lacking: &[String]) -> Description {

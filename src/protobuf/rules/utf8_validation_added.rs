@@ -2,8 +2,8 @@
 
 use super::rule::{Change, Context, Facts, ReadRule};
 use crate::model::{Description, OldNew, rule};
+use crate::protobuf::schema::Field;
 use crate::protobuf::schema::element::Aspect;
-use crate::protobuf::schema::{ElementId, Field};
 
 /// The rule.
 pub static RULE: ReadRule = ReadRule {
@@ -14,7 +14,6 @@ pub static RULE: ReadRule = ReadRule {
     ),
     check: Some(check),
     aspect: Aspect::Type,
-    cause,
     describe,
     ..ReadRule::DEFAULT
 };
@@ -26,26 +25,16 @@ fn check(writer: &Field, reader: &Field) -> Option<Facts> {
     (reader.utf8_validated && !writer.utf8_validated).then(|| Facts::change("unchecked", CHECKED))
 }
 
-/// A new syntax is one edit of a file, and not one of each string in it.
-fn cause(change: &Change<'_>) -> Option<OldNew<ElementId>> {
-    let files = change.pools.zip(change.at.both()?).map(|(pool, field)| pool.file(field));
-    (change.pools.old[files.old].dialect != change.pools.new[files.new].dialect)
-        .then(|| files.map(ElementId::File))
-}
-
 fn describe(change: &Change<'_>, values: OldNew<&str>, context: &mut Context<'_, '_>) -> Description {
-    let (subject, have) = match change.fields() {
-        Some(_) => (change.subject(), "has"),
-        None => (format!("strings in {}", change.subject()), "have"),
-    };
+    let subject = change.subject();
     let (description, reader) = if values.new == CHECKED {
         let help =
             "make sure that all stored text is valid UTF-8, or turn validation off (possible in editions)";
-        let description = Description::new(format!("{subject} now {have} to be valid UTF-8"), help);
+        let description = Description::new(format!("{subject} now has to be valid UTF-8"), help);
         (description.labels("any bytes", "valid UTF-8 only now"), &context.places.new)
     } else {
         let help = "keep validation on, and use `bytes` for content that may not be UTF-8";
-        let description = Description::new(format!("{subject} no longer {have} to be valid UTF-8"), help);
+        let description = Description::new(format!("{subject} no longer has to be valid UTF-8"), help);
         (description.labels("valid UTF-8 only", "any bytes now"), &context.places.old)
     };
     description.consequence(format!("text that is not valid UTF-8 cannot be parsed {reader}"))

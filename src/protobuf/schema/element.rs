@@ -28,6 +28,31 @@ pub enum ElementId {
     Method(ServiceId, u32),
 }
 
+impl ElementId {
+    /// The declaration of a message or enum.
+    pub fn of(target: Target) -> Option<Self> {
+        match target {
+            Target::Scalar => None,
+            Target::Message(id) => Some(Self::Message(id)),
+            Target::Enum(id) => Some(Self::Enum(id)),
+        }
+    }
+
+    /// What sentences call it.
+    pub fn noun(self) -> &'static str {
+        match self {
+            Self::File(_) => "file",
+            Self::Message(_) => "message",
+            Self::Field(..) => "field",
+            Self::Oneof(..) => "oneof",
+            Self::Enum(_) => "enum",
+            Self::EnumValue(..) => "value",
+            Self::Service(_) => "service",
+            Self::Method(..) => "method",
+        }
+    }
+}
+
 /// The part of a field that a finding points at.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Aspect {
@@ -111,6 +136,28 @@ impl Pool {
             ElementId::EnumValue(id, at) => &self[id].values[at as usize].name,
             ElementId::Service(id) => simple_name(&self[id].name),
             ElementId::Method(id, at) => &self[id].methods[at as usize].name,
+        }
+    }
+
+    /// Whether a declaration has the option `deprecated`.
+    pub fn is_deprecated(&self, element: ElementId) -> bool {
+        match element {
+            ElementId::File(_) | ElementId::Oneof(..) => false,
+            ElementId::Message(id) => self[id].is_deprecated,
+            ElementId::Field(id, at, _) => self[id].fields[at as usize].is_deprecated,
+            ElementId::Enum(id) => self[id].is_deprecated,
+            ElementId::EnumValue(id, at) => self[id].values[at as usize].is_deprecated,
+            ElementId::Service(id) => self[id].is_deprecated,
+            ElementId::Method(id, at) => self[id].methods[at as usize].is_deprecated,
+        }
+    }
+
+    /// The message around the declaration of a message or enum.
+    pub fn parent(&self, element: ElementId) -> Option<MessageId> {
+        match element {
+            ElementId::Message(id) => self[id].parent,
+            ElementId::Enum(id) => self[id].parent,
+            _ => None,
         }
     }
 

@@ -2,7 +2,7 @@
 
 use foldhash::HashMap;
 
-use super::pool::{Enum, Field, File, FileId, Message, Method, Pool, Service, Target, in_file};
+use super::pool::{Enum, Field, File, FileId, Message, Method, Pool, Service, Target};
 
 impl Pool {
     /// Whether another pool has all files of this one, with the same declarations.
@@ -32,17 +32,20 @@ impl Pool {
     }
 
     fn enum_facts(&self, file: FileId) -> impl Iterator<Item = impl PartialEq> {
-        let enums = self.enums[in_file(&self.enums, file, |it| it.file)].iter();
-        enums.map(|Enum { name, values, closed, reserved, features, .. }| {
-            (name, values, closed, reserved, features)
-        })
+        self.enums_of(file).iter().map(
+            |Enum { name, values, closed, reserved, features, is_deprecated, .. }| {
+                (name, values, closed, reserved, features, is_deprecated)
+            },
+        )
     }
 
     fn service_facts<'p>(&'p self, file: FileId) -> impl Iterator<Item = impl PartialEq> {
-        let facts = |it: &'p Method| (&it.name, &self[it.request].name, &self[it.response].name, it.streams);
-        let services = self.services[in_file(&self.services, file, |it| it.file)].iter();
-        services
-            .map(move |Service { name, methods, .. }| (name, methods.iter().map(facts).collect::<Vec<_>>()))
+        let facts = |it: &'p Method| {
+            (&it.name, &self[it.request].name, &self[it.response].name, it.streams, it.is_deprecated)
+        };
+        self.services_of(file).iter().map(move |Service { name, methods, is_deprecated, .. }| {
+            (name, methods.iter().map(facts).collect::<Vec<_>>(), is_deprecated)
+        })
     }
 }
 

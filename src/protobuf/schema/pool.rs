@@ -131,6 +131,16 @@ impl Pool {
         self[self[id].file].is_broken
     }
 
+    /// Whether no file declares a message.
+    pub fn is_unknown(&self, id: MessageId) -> bool {
+        self[self[id].file].name.is_empty()
+    }
+
+    /// The messages that have extension fields, each with the files that declare these.
+    pub fn extended_messages(&self) -> impl Iterator<Item = (MessageId, impl Iterator<Item = FileId>)> {
+        self.extended.iter().map(|it| (it.original, it.paths.values().map(|(file, _)| *file)))
+    }
+
     /// The names of types that no available file declares.
     pub fn unknown_types(&self) -> impl Iterator<Item = &str> {
         let unknown = self.messages.iter().rev().take_while(|message| self[message.file].name.is_empty());
@@ -142,8 +152,30 @@ impl Pool {
         self.messages_of(file).filter(|id| self[*id].parent.is_none())
     }
 
-    pub(super) fn messages_of(&self, file: FileId) -> impl Iterator<Item = MessageId> + use<> {
+    /// The messages of a file, including nested ones.
+    pub fn messages_of(&self, file: FileId) -> impl Iterator<Item = MessageId> + use<> {
         in_file(&self.messages, file, |it| it.file).map(|at| MessageId(to_u32(at)))
+    }
+
+    /// The enums of a file, including nested ones.
+    pub fn enums_of(&self, file: FileId) -> &[Enum] {
+        &self.enums[in_file(&self.enums, file, |it| it.file)]
+    }
+
+    /// The services of a file.
+    pub fn services_of(&self, file: FileId) -> &[Service] {
+        &self.services[in_file(&self.services, file, |it| it.file)]
+    }
+
+    /// The ids of all files.
+    pub fn file_ids(&self) -> impl Iterator<Item = FileId> + use<> {
+        (0..to_u32(self.files.len())).map(FileId)
+    }
+
+    /// All messages and enums, except the entries of maps.
+    pub fn types(&self) -> impl Iterator<Item = Target> {
+        let messages = self.message_ids().filter(|id| !self[*id].map_entry).map(Target::Message);
+        messages.chain((0..to_u32(self.enums.len())).map(|id| Target::Enum(EnumId(id))))
     }
 }
 
@@ -169,6 +201,16 @@ pub struct File {
     /// Why the reference runtime cannot build the file or one of its imports. It also rejects some editions that
     /// `protoward` can read.
     pub error: Option<Arc<LinkError>>,
+}
+
+impl File {
+    /// Whether it comes with Protobuf. Compilers and repositories have other versions of these files than `protoward`.
+    pub fn is_well_known(&self) -> bool {
+        let mut directories = self.name.match_indices("google/protobuf/");
+        &*self.package == "google.protobuf"
+            || (&*self.package == "pb" || self.package.starts_with("google.protobuf."))
+                && directories.any(|(at, _)| at == 0 || self.name[..at].ends_with('/'))
+    }
 }
 
 /// An import of a file.
@@ -227,6 +269,8 @@ pub struct Message {
     pub extensions: Box<[(Box<str>, i32)]>,
     /// Numbers and names that fields must not use.
     pub reserved: Reserved,
+    /// The option `deprecated`.
+    pub is_deprecated: bool,
 }
 
 impl Message {
@@ -280,6 +324,8 @@ pub struct Field {
     pub index: u32,
     /// `None` if all of it is unset, as in most fields.
     pub(in crate::protobuf) rare: Option<Box<RareFacts>>,
+    /// The option `deprecated`.
+    pub is_deprecated: bool,
 }
 
 /// What few fields have. Fields take up most of the memory, so this is stored separately.
@@ -368,6 +414,8 @@ pub struct Enum {
     pub features: Option<Box<Unsupported>>,
     /// Indices in `values`, ordered by name.
     pub(in crate::protobuf) by_name: Box<[u32]>,
+    /// The option `deprecated`.
+    pub is_deprecated: bool,
 }
 
 impl Enum {
@@ -388,6 +436,8 @@ pub struct EnumValue {
     pub number: i32,
     /// A feature of the value that the contract does not cover.
     pub features: Option<Box<Unsupported>>,
+    /// The option `deprecated`.
+    pub is_deprecated: bool,
 }
 
 /// A service.
@@ -401,6 +451,8 @@ pub struct Service {
     pub index: u32,
     /// Methods in declaration order.
     pub methods: Vec<Method>,
+    /// The option `deprecated`.
+    pub is_deprecated: bool,
 }
 
 /// A method of a service.
@@ -414,6 +466,8 @@ pub struct Method {
     pub response: MessageId,
     /// Whether there is a stream of requests, and a stream of responses.
     pub streams: [bool; 2],
+    /// The option `deprecated`.
+    pub is_deprecated: bool,
 }
 
 /// Defines the type of an id, and `pool[id]`.
@@ -447,7 +501,7 @@ define_id!(EnumId, Enum, enums, "The index of an enum in [`Pool::enums`].");
 define_id!(ServiceId, Service, services, "The index of a service in [`Pool::services`].");
 
 /// The indices of the declarations of a file.
-pub(super) fn in_file<T>(all: &[T], file: FileId, file_of: fn(&T) -> FileId) -> std::ops::Range<usize> {
+fn in_file<T>(all: &[T], file: FileId, file_of: fn(&T) -> FileId) -> std::ops::Range<usize> {
     all.partition_point(|it| file_of(it) < file)..all.partition_point(|it| file_of(it) <= file)
 }
 

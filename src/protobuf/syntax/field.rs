@@ -246,7 +246,7 @@ impl<'a> Parser<'a> {
             _ => parser.option(b"packed", &mut options),
         })?;
         field.packed = options.flag;
-        field.features = options.features;
+        (field.features, field.is_deprecated) = (options.features, options.is_deprecated);
         self.symbol(b']', "`,` or `]`")
     }
 

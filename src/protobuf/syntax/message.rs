@@ -47,7 +47,7 @@ impl<'a> Parser<'a> {
         let done = self.block(|parser| parser.message_statement(message, &mut options));
         self.depth -= 1;
         message.message_set_wire_format = options.flag == Some(true);
-        message.features = options.features;
+        (message.features, message.is_deprecated) = (options.features, options.is_deprecated);
         message.fields.shrink_to_fit();
         exclude_range_ends(message);
         if self.edition == PROTO3 {
@@ -216,7 +216,7 @@ impl<'a> Parser<'a> {
             _ => parser.enum_value(&mut declared.values),
         });
         declared.allow_alias = options.flag == Some(true);
-        declared.features = options.features;
+        (declared.features, declared.is_deprecated) = (options.features, options.is_deprecated);
         self.end(start);
         enums.push(declared);
         done
@@ -241,28 +241,28 @@ impl<'a> Parser<'a> {
         let start = self.token.span;
         value.number = self.integer("a number")?;
         self.mark(&[2], start.to(self.last));
-        value.features = self.option_list()?;
+        Options { features: value.features, is_deprecated: value.is_deprecated, .. } = self.option_list()?;
         self.semicolon()
     }
 
     /// Reads `service Name { … }`.
     pub(super) fn service(&mut self, file: &mut FileDescriptor<'a>) -> Option<()> {
         let (name, start) = self.begin("a service name", 6, file.services.len())?;
-        let mut service = ServiceDescriptor { name, methods: Vec::new() };
+        let (mut methods, mut options) = (Vec::new(), Options::default());
         let done = self.block(|parser| match parser.word() {
-            b"option" => parser.option_statement(b"", &mut Options::default()),
+            b"option" => parser.option_statement(b"", &mut options),
             b"rpc" => {
-                parser.enter(2, service.methods.len());
+                parser.enter(2, methods.len());
                 let method = parser.method();
                 parser.leave();
-                service.methods.push(method?);
+                methods.push(method?);
                 Some(())
             }
             _ if parser.take(b';') => Some(()),
             _ => parser.expected("`rpc` or `option`"),
         });
         self.end(start);
-        file.services.push(service);
+        file.services.push(ServiceDescriptor { name, methods, is_deprecated: options.is_deprecated });
         done
     }
 
@@ -279,9 +279,10 @@ impl<'a> Parser<'a> {
         }
         self.next();
         let (output, receives_stream) = self.method_type(3)?;
+        let mut options = Options::default();
         if self.token.is(b'{') {
             self.block(|parser| match parser.word() {
-                b"option" => parser.option_statement(b"", &mut Options::default()),
+                b"option" => parser.option_statement(b"", &mut options),
                 _ if parser.take(b';') => Some(()),
                 _ => parser.expected("`option`"),
             })?;
@@ -289,7 +290,8 @@ impl<'a> Parser<'a> {
             self.semicolon()?;
         }
         self.mark(&[], start.to(self.last));
-        Some(MethodDescriptor { name, input, output, streams: [sends_stream, receives_stream] })
+        let (streams, is_deprecated) = ([sends_stream, receives_stream], options.is_deprecated);
+        Some(MethodDescriptor { name, input, output, streams, is_deprecated })
     }
 
     /// Reads `(Name)` or `(stream Name)`. Also returns whether this is a stream.

@@ -1,5 +1,5 @@
-//! Options. The parser keeps only those that affect how values are read, most of which are features. It skips all
-//! others, even if they do not exist.
+//! Options. The parser keeps only `deprecated` and those that affect how values are read, most of which are features. It
+//! skips all others, even if they do not exist.
 
 use std::borrow::Cow;
 
@@ -16,6 +16,7 @@ pub(super) struct Options<'a> {
     /// The value of the only other option that matters for the element, such as `packed` for a field.
     pub(super) flag: Option<bool>,
     pub(super) features: Raw<'a>,
+    pub(super) is_deprecated: bool,
 }
 
 impl<'a> Parser<'a> {
@@ -26,20 +27,26 @@ impl<'a> Parser<'a> {
         self.semicolon()
     }
 
-    /// Reads `[name = value, …]`, if there is one. Returns the features in it.
-    pub(super) fn option_list(&mut self) -> Option<Raw<'a>> {
+    /// Reads `[name = value, …]`, if there is one.
+    pub(super) fn option_list(&mut self) -> Option<Options<'a>> {
         let mut options = Options::default();
         if self.take(b'[') {
             self.list(|parser| parser.option(b"", &mut options))?;
             self.symbol(b']', "`,` or `]`")?;
         }
-        Some(options.features)
+        Some(options)
     }
 
     /// Reads `name = value`.
     pub(super) fn option(&mut self, flag: &[u8], options: &mut Options<'_>) -> Option<()> {
         match self.word() {
             b"features" => self.features(&mut options.features),
+            b"deprecated" => {
+                self.next();
+                self.symbol(b'=', "`=`")?;
+                options.is_deprecated = self.boolean()? == "true";
+                Some(())
+            }
             name if !name.is_empty() && name == flag => {
                 self.next();
                 self.symbol(b'=', "`=`")?;
@@ -61,7 +68,7 @@ impl<'a> Parser<'a> {
         if matches!(self.word(), b"true" | b"false") { self.name(EXPECTED) } else { self.expected(EXPECTED) }
     }
 
-    /// Skips an option with a name such as `deprecated` or `(google.api.http).get`.
+    /// Skips an option with a name such as `go_package` or `(google.api.http).get`.
     fn skip_option(&mut self) -> Option<()> {
         loop {
             if self.take(b'(') {

@@ -21,7 +21,7 @@ pub struct Base {
 impl Base {
     /// Finds the base of a commit, or else of the work tree. `is_named` says whether the user named the commit.
     pub fn find(repository: &Repository, checked: Option<&str>, is_named: bool) -> Result<Self> {
-        repository.start(&repository.files_command(None));
+        repository.prefetch();
         if checked.is_none() && repository.commit("HEAD")?.is_none() && repository.is_unborn()? {
             return Ok(Self::nothing("the repository has no commit yet"));
         }

@@ -2,43 +2,65 @@
 //!
 //! `new` is the snapshot of the proposed files, or `None` for the work tree.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use foldhash::HashSet;
 
-use super::fetch::quote;
-use super::listing::{LIST_WITH_MARKS, Listing};
-use super::repository::Repository;
+use super::objects::EntryKind;
 use super::snapshot::Snapshot;
-use crate::model::Result;
-use crate::source::paths::{is_schema, relative_to_here};
+use crate::model::{OldNew, Result};
+
+/// A path that may differ. Git also lists files that were only touched.
+pub struct Changed {
+    pub path: String,
+    /// What is there. `None` if nothing is.
+    pub kinds: OldNew<Option<EntryKind>>,
+    /// The ids of the objects or, for a submodule, of its commits. In the work tree, the new one may be all zeros.
+    pub ids: OldNew<String>,
+}
+
+impl Changed {
+    /// Decodes what `--raw --no-renames -z` prints: `:MODE MODE ID ID STATUS`, and then the path.
+    pub(super) fn parse(facts: &str, path: &str) -> Option<Self> {
+        let facts: Vec<&str> = facts.trim_start().strip_prefix(':')?.split(' ').collect();
+        let [old_mode, new_mode, old, new, _] = facts[..] else { return None };
+        let kind = |mode: &str| (mode != "000000").then(|| EntryKind::from_mode(mode.as_bytes()));
+        let kinds = OldNew { old: kind(old_mode), new: kind(new_mode) };
+        Some(Self { path: path.to_owned(), kinds, ids: OldNew { old, new }.map(str::to_owned) })
+    }
+
+    /// Whether it is a link or a submodule, or was one.
+    pub fn leads_elsewhere(&self) -> bool {
+        [self.kinds.old, self.kinds.new].into_iter().flatten().any(|kind| kind != EntryKind::File)
+    }
+}
 
 impl Snapshot {
-    /// The files that may differ, including those on disk that `git diff` does not look at, because they are marked with
-    /// `--assume-unchanged` or `--skip-worktree`.
+    /// The files that may differ, including those on disk that `git diff` does not look at.
     pub fn changed_in(&self, new: Option<&Self>) -> Result<HashSet<String>> {
-        let mut changed: HashSet<String> = self.diff(new)?.paths().map(str::to_owned).collect();
+        let mut changed: HashSet<String> = self.diff(new)?.into_iter().map(|it| it.path).collect();
         if new.is_none() {
-            let marked = self.repository.listing(LIST_WITH_MARKS)?;
-            let unwatched = marked.paths().filter(|file| !file.starts_with("H "));
-            changed.extend(unwatched.filter_map(|file| file.get(2..)).map(str::to_owned));
+            changed.extend(self.repository.files(None)?.unwatched().map(str::to_owned));
         }
         Ok(changed)
     }
 
-    /// Starts listing the files, and comparing them with the work tree.
+    /// Starts listing the files of the work tree, and comparing them with these.
     pub fn prefetch(&self) {
-        self.repository.start(&self.repository.files_command(Some(self)));
         self.repository.start(&self.diff_command(None));
-        self.repository.start(LIST_WITH_MARKS);
+        self.repository.prefetch();
     }
 
-    pub(super) fn diff(&self, new: Option<&Self>) -> Result<Listing> {
-        self.repository.listing(&self.diff_command(new))
+    /// What `git diff` lists.
+    pub fn diff(&self, new: Option<&Self>) -> Result<Vec<Changed>> {
+        let output = self.repository.output(&self.diff_command(new))?;
+        let parts: Vec<&str> = output.split('\0').collect();
+        Ok(parts.chunks_exact(2).filter_map(|it| Changed::parse(it[0], it[1])).collect())
     }
 
     fn diff_command<'s>(&'s self, new: Option<&'s Self>) -> Vec<&'s str> {
-        let mut args = vec!["diff", "--name-only", "--no-renames", "-z"];
+        let mut args =
+            vec!["diff", "--raw", "--no-abbrev", "--no-renames", "--ignore-submodules=untracked", "-z"];
         args.extend(self.tree());
         if let Some(new) = new {
             args.extend(new.tree());
@@ -58,30 +80,4 @@ impl Snapshot {
         let parts: Vec<&str> = output.split('\0').collect();
         Ok(parts.chunks_exact(3).map(|rename| [rename[1].into(), rename[2].into()]).collect())
     }
-}
-
-/// Notices about changes since a commit that a check of the whole repository misses. Schemas in submodules belong to other
-/// repositories, and those behind symbolic links are compared where they really are.
-pub fn changed_links_and_submodules(repository: &Repository, commit: &str) -> Result<Vec<String>> {
-    let options = ["--raw", "--no-renames", "--diff-filter=MT", "--ignore-submodules=dirty"];
-    let output =
-        repository.output(&[&["diff"], &options[..], &["--end-of-options", commit, "--"]].concat())?;
-    let mut notices = Vec::new();
-    for (facts, path) in output.lines().filter_map(|line| line.split_once('\t')) {
-        let facts: Vec<&str> = facts.trim_start_matches(':').split(' ').collect();
-        let [old_mode, new_mode, old_id, ..] = facts[..] else { continue };
-        if [old_mode, new_mode] == ["160000"; 2] {
-            let help = format!("run `protoward check --against git:{old_id}` in it");
-            notices.push(format!("the submodule `{path}` changed: to compare its schemas, {help}"));
-        } else if [old_mode, new_mode].contains(&"120000")
-            && let Some(link) = repository.on_disk(Path::new(path))
-            && (is_schema(path) || link.is_dir())
-            // Git also lists links that were only touched.
-            && repository.query(&["cat-file", "blob", old_id])?.map(PathBuf::from) != link.read_link().ok()
-        {
-            let help = format!("run `protoward check {}`", quote(&relative_to_here(&link).to_string_lossy()));
-            notices.push(format!("the symbolic link `{path}` changed: to compare its schemas, {help}"));
-        }
-    }
-    Ok(notices)
 }

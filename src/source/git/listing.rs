@@ -14,17 +14,14 @@ use crate::parallel;
 use crate::source::cache::cached;
 use crate::source::disk;
 use crate::source::file_index::FileIndex;
-use crate::source::paths::{is_in_git_directory, is_proto};
-
-/// Lists the files of the index, each with a letter for its state.
-pub(super) const LIST_WITH_MARKS: &[&str] = &["ls-files", "-v", "-z"];
+use crate::source::paths::{is_in_git_directory, is_schema};
 
 /// Paths from the top of a repository, as git prints them.
 pub struct Listing {
     /// Separated by NUL.
     text: Arc<str>,
-    /// Whether each path follows `MODE … TAB`.
-    has_modes: bool,
+    /// What is between the facts about a file and its path: `MODE … TAB`, or for the work tree a letter and a space.
+    separator: char,
 }
 
 impl Listing {
@@ -39,16 +36,29 @@ impl Listing {
         self.paths().filter(move |path| path.starts_with(first) && Path::new(path).starts_with(above))
     }
 
+    /// The files of the work tree that `git diff` does not look at: those that are new, or marked with `--assume-unchanged` or
+    /// `--skip-worktree`.
+    pub(super) fn unwatched(&self) -> impl Iterator<Item = &str> {
+        self.entries().filter(|(letter, _)| *letter != "H").map(|(_, path)| path)
+    }
+
     fn entries(&self) -> impl Iterator<Item = (&str, &str)> {
-        let lines = self.text.split_terminator('\0');
-        lines.filter_map(|line| if self.has_modes { line.split_once('\t') } else { Some(("", line)) })
+        self.text.split_terminator('\0').filter_map(|line| line.split_once(self.separator))
     }
 }
 
 impl Repository {
     /// All files in a snapshot, or else in the work tree.
     pub fn files(&self, snapshot: Option<&Snapshot>) -> Result<Listing> {
-        Ok(Listing { text: self.output(&self.files_command(snapshot))?, has_modes: snapshot.is_some() })
+        Ok(Listing {
+            text: self.output(&self.files_command(snapshot))?,
+            separator: if snapshot.is_some() { '\t' } else { ' ' },
+        })
+    }
+
+    /// Starts listing the files of the work tree.
+    pub fn prefetch(&self) {
+        self.start(&self.files_command(None));
     }
 
     pub(super) fn files_command<'s>(&self, snapshot: Option<&'s Snapshot>) -> Vec<&'s str> {
@@ -56,14 +66,9 @@ impl Repository {
             Some(Some(tree)) => vec!["ls-tree", "-r", "-z", "--full-tree", tree],
             Some(None) => LIST_INDEX.to_vec(),
             // New files do not belong to the commit that a hook checks.
-            None if self.environment.is_hook() => vec!["ls-files", "-z", "--cached"],
-            None => vec!["ls-files", "-z", "--cached", "--others", "--exclude-standard"],
+            None if self.environment.is_hook() => vec!["ls-files", "-z", "-v", "--cached"],
+            None => vec!["ls-files", "-z", "-v", "--cached", "--others", "--exclude-standard"],
         }
-    }
-
-    /// Runs a command that prints only paths.
-    pub(super) fn listing(&self, args: &[&str]) -> Result<Listing> {
-        Ok(Listing { text: self.output(args)?, has_modes: false })
     }
 
     /// The files that a sparse checkout leaves out.
@@ -71,20 +76,24 @@ impl Repository {
         if !disk::exists(&self.git_dir.join("info/sparse-checkout"))? {
             return Ok(HashSet::default());
         }
-        let marked = self.listing(LIST_WITH_MARKS)?;
-        Ok(marked.paths().filter_map(|it| it.strip_prefix("S ")).map(str::to_owned).collect())
+        Ok(self
+            .files(None)?
+            .entries()
+            .filter(|(letter, _)| *letter == "S")
+            .map(|(_, path)| path.to_owned())
+            .collect())
     }
 
-    /// The `.proto` files in the work tree: those that git tracks, and new ones that it does not ignore.
+    /// The `.proto` and `.avsc` files in the work tree: those that git tracks, and new ones that it does not ignore.
     pub fn sources(&self) -> Result<Rc<FileIndex>> {
         cached(&self.sources, "", || self.read_sources().map(Rc::new))
     }
 
     fn read_sources(&self) -> Result<FileIndex> {
-        let top = self.top.as_ref().unwrap_or(&self.git_dir);
+        let top = self.directory();
         let (listed, mut left_out) = (self.files(None)?, self.left_out()?);
         let (mut files, mut links, mut not_utf8) = (Vec::new(), Vec::new(), Vec::new());
-        let paths: Vec<&str> = listed.paths().filter(|path| is_proto(path)).collect();
+        let paths: Vec<&str> = listed.paths().filter(|path| is_schema(path)).collect();
         let with_type = |path| (path, disk::file_type(&top.join(path)).map_err(Box::new));
         for (path, file_type) in parallel::map(paths, 1_000, with_type) {
             let file_type = file_type.map_err(|error| *error)?;
@@ -102,8 +111,8 @@ impl Repository {
         }
         // Reading a file whose name is not UTF-8 leads to an error, so that it is not left out silently.
         if !not_utf8.is_empty() {
-            let deleted = self.listing(&["ls-files", "-z", "--deleted"])?;
-            let deleted: HashSet<&str> = deleted.paths().collect();
+            let deleted = self.output(&["ls-files", "-z", "--deleted"])?;
+            let deleted: HashSet<&str> = deleted.split('\0').collect();
             files.extend(not_utf8.into_iter().filter(|path| !deleted.contains(&**path)));
         }
         Ok(FileIndex::new(files, links, left_out))
@@ -118,12 +127,12 @@ fn link_target(top: &Path, link: &str) -> Result<Option<String>> {
 }
 
 impl Snapshot {
-    /// All `.proto` files.
+    /// All `.proto` and `.avsc` files.
     pub fn sources(&self) -> Result<Rc<FileIndex>> {
         cached(&self.repository.sources, self.tree().unwrap_or(INDEX), || {
             let (mut files, mut links) = (Vec::new(), Vec::new());
             let listed = self.repository.files(Some(self))?;
-            for (mode, path) in listed.entries().filter(|(_, path)| is_proto(path)) {
+            for (mode, path) in listed.entries().filter(|(_, path)| is_schema(path)) {
                 if mode.starts_with("100") {
                     files.push(path.to_owned());
                 } else if mode.starts_with("120") {

@@ -6,6 +6,8 @@
 //! | `snapshot`, `listing`, `changes` | the files of a commit, of the index or of the work tree, and how they differ |
 //! | `revision`, `tags`, `release` | find the commits that a revision names |
 //! | `tracked` | follows a proposed schema through these commits |
+//! | `elsewhere` | the submodules and links that changed |
+//! | `log` | the earlier texts of files |
 //! | `base`, `ci` | find the commit to compare with if the user names none |
 //! | `fetch` | the commands that get what a clone lacks |
 
@@ -20,10 +22,12 @@ mod ci;
 mod tags;
 mod revision;
 mod tracked;
+mod elsewhere;
+mod log;
 mod base;
 
 pub(super) use base::Base;
-pub(super) use changes::changed_links_and_submodules;
+pub(super) use changes::Changed;
 pub(super) use repository::{Repositories, Repository};
 pub(super) use snapshot::Snapshot;
 pub(super) use tracked::Tracked;

@@ -64,7 +64,7 @@ pub(super) struct Entry {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum EntryKind {
+pub enum EntryKind {
     File,
     Folder,
     Link,
@@ -74,7 +74,7 @@ pub(super) enum EntryKind {
 }
 
 impl EntryKind {
-    fn from_mode(mode: &[u8]) -> Self {
+    pub(super) fn from_mode(mode: &[u8]) -> Self {
         match mode {
             b"40000" | b"040000" => Self::Folder,
             b"120000" => Self::Link,

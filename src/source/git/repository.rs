@@ -151,9 +151,19 @@ impl Repository {
         Some(relative_to_here(&self.on_disk(path)?))
     }
 
+    /// Like [`Self::shown`], for a report.
+    pub fn origin_on_disk(&self, path: &Path) -> Origin {
+        Origin::from(self.shown(path).as_deref().unwrap_or(path))
+    }
+
     /// Converts a path on disk to a path in the repository.
     pub fn inside(&self, path: &Path) -> Option<PathBuf> {
         path_below(self.top.as_ref()?, path)
+    }
+
+    /// A directory from which it is found.
+    pub fn directory(&self) -> &Path {
+        self.top.as_ref().unwrap_or(&self.git_dir)
     }
 
     /// Whether there is a work tree, and a path does not exist in it.
@@ -201,6 +211,21 @@ impl Repository {
         self.object_id(&format!("{name}^{{commit}}"))
     }
 
+    /// Whether a name is that of a tag.
+    pub fn is_tag(&self, name: &str) -> Result<bool> {
+        Ok(self.object_id(&format!("refs/tags/{name}"))?.is_some())
+    }
+
+    /// Whether the index has a file.
+    pub fn is_tracked(&self, path: &Path) -> Result<bool> {
+        Ok(!self.output(&["ls-files", "-z", "--", &path.to_string_lossy()])?.is_empty())
+    }
+
+    /// Whether the clone left out objects on purpose.
+    pub(super) fn is_partial(&self) -> Result<bool> {
+        Ok(self.query(&["config", "--get-regexp", r"^remote\..*\.promisor$"])?.is_some())
+    }
+
     /// Whether the current branch has no commit yet. Fails if `HEAD` is damaged, which looks the same to `git rev-parse`.
     pub(super) fn is_unborn(&self) -> Result<bool> {
         Ok(self.object_id("HEAD")?.is_none() && !self.output(&["symbolic-ref", "HEAD"])?.is_empty())
@@ -223,11 +248,12 @@ impl Repository {
                 .help(REFETCH)
         };
         let mut objects = self.objects.borrow_mut();
-        let objects = match &mut *objects {
-            Some(running) => running,
-            none => none.insert(ObjectReader::start(self.command(&["cat-file", "--batch"])).map_err(failed)?),
-        };
-        objects.read(id, max_size.bytes()).map_err(failed)?.ok_or_else(|| max_size.exceeded(&origin()))
+        // After an error, the next object needs a new process.
+        let start = || ObjectReader::start(self.command(&["cat-file", "--batch"]));
+        let mut reader = objects.take().map_or_else(start, Ok).map_err(failed)?;
+        let bytes = reader.read(id, max_size.bytes()).map_err(failed)?;
+        *objects = Some(reader);
+        bytes.ok_or_else(|| max_size.exceeded(&origin()))
     }
 
     /// The entries of a folder; see [`Self::folders`] for the ids.
@@ -248,7 +274,7 @@ impl Repository {
 
     /// The repository as errors name it.
     pub(super) fn origin(&self) -> Origin {
-        Origin::from(&*relative_to_here(self.top.as_ref().unwrap_or(&self.git_dir)))
+        Origin::from(&*relative_to_here(self.directory()))
     }
 
     fn error(&self, message: String) -> InputError {
@@ -256,7 +282,7 @@ impl Repository {
     }
 
     fn command(&self, args: &[&str]) -> Command {
-        let mut command = git(self.top.as_ref().unwrap_or(&self.git_dir), args);
+        let mut command = git(self.directory(), args);
         command.env("GIT_DIR", &self.git_dir).envs(self.top.as_ref().map(|top| ("GIT_WORK_TREE", top)));
         let inherited = HOOK_VARIABLES.iter().filter(|_| self.is_current);
         command.envs(inherited.filter_map(|name| Some((name, self.environment.get_os(name)?))));

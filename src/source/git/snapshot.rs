@@ -100,6 +100,16 @@ impl Snapshot {
         Err(InputError::new(ErrorKind::Unreadable, &self.origin(path), why))
     }
 
+    /// The id of the object at a path.
+    pub(super) fn id(&self, path: &Path) -> Result<Option<Rc<str>>> {
+        Ok(self.follow(path)?.map(|(_, entry)| entry.id))
+    }
+
+    /// The path of a file or folder without symbolic links, if it exists.
+    pub(super) fn real(&self, path: &Path) -> Result<Option<PathBuf>> {
+        Ok(self.follow(path)?.map(|(real, _)| real))
+    }
+
     /// The path of a file without symbolic links, if there is such a file.
     pub fn real_file(&self, path: &Path) -> Result<Option<PathBuf>> {
         Ok(self.follow(path)?.filter(|(_, entry)| entry.kind != EntryKind::Folder).map(|(real, _)| real))

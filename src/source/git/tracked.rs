@@ -1,6 +1,6 @@
 //! Follows a file or directory through git. A moved schema must not be mistaken for a new one, which always passes.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
@@ -11,9 +11,13 @@ use super::revision::{self, or_head};
 use super::snapshot::Snapshot;
 use crate::model::{ErrorKind, InputError, Result};
 use crate::source::argument::{GitPath, Revision, Source};
-use crate::source::paths::{is_proto, is_schema};
+use crate::source::disk;
+use crate::source::max_size::MaxSize;
+use crate::source::paths::{is_proto, is_schema, with_slashes};
+use crate::wording;
 
 /// A file or directory in a repository. It may not exist.
+#[derive(Clone)]
 pub struct Tracked {
     pub repository: Rc<Repository>,
     /// From the top of the repository.
@@ -58,6 +62,42 @@ impl Tracked {
         self.repository.files(self.snapshot.as_ref())
     }
 
+    /// Reads any file of its snapshot or work tree.
+    pub fn read(&self, file: &Path, max_size: MaxSize) -> Result<Vec<u8>> {
+        let on_disk = || disk::read(&self.repository.directory().join(file), max_size);
+        self.snapshot.as_ref().map_or_else(on_disk, |snapshot| snapshot.read(file, max_size))
+    }
+
+    /// The wanted files in the whole repository that were edited, added or deleted since a commit.
+    pub fn differing(
+        &self,
+        old: &Snapshot,
+        max_size: MaxSize,
+        is_wanted: impl Fn(&Path) -> bool,
+    ) -> Result<BTreeSet<PathBuf>> {
+        let (mut found, left_out) = (BTreeSet::new(), self.repository.left_out()?);
+        for file in old.changed_in(self.snapshot.as_ref())?.iter().filter(|it| is_wanted(Path::new(it))) {
+            // Git also lists files that were only touched. One that cannot be read counts as changed, so its check reports why.
+            let is_left_out = self.snapshot.is_none() && left_out.contains(file);
+            let file = Path::new(file);
+            let text = if is_left_out {
+                Snapshot::of_index(&self.repository)?.read(file, max_size)
+            } else {
+                self.read(file, max_size)
+            };
+            if text.is_err() || text.ok() != old.read(file, max_size).ok() {
+                found.insert(file.to_owned());
+            }
+        }
+        Ok(found)
+    }
+
+    /// Whether a pattern for `--exclude` matches the path of a file, from the top of the repository or from this directory.
+    pub fn is_excluded(&self, file: &Path, pattern: &str) -> bool {
+        let mut paths = [Ok(file), file.strip_prefix(&self.path)].into_iter().flatten();
+        pattern.contains('/') && paths.any(|path| wording::exclusion(pattern)(&with_slashes(path)))
+    }
+
     /// Its path in each snapshot. That stays the same where it did not exist.
     pub fn old_paths(&self, snapshots: &[Snapshot]) -> Result<Vec<PathBuf>> {
         let mut paths = vec![self.path.clone(); snapshots.len()];
@@ -90,7 +130,11 @@ impl Tracked {
         }
         let changed = old.diff(new)?;
         let mut deleted = HashMap::new();
-        for file in changed.paths().map(Path::new).filter(|it| is_proto(it) && !it.starts_with(directory)) {
+        for file in changed
+            .iter()
+            .map(|it| Path::new(&it.path))
+            .filter(|it| is_proto(it) && !it.starts_with(directory))
+        {
             if new.map_or_else(|| old.repository.lacks(file), |new| Ok(!new.exists(file)?))? {
                 deleted.insert(file.file_name(), file.display());
             }
@@ -117,7 +161,7 @@ impl Tracked {
         };
         let is_same = may_surprise
             && repository.commit(&latest.name)? == repository.commit(checked)?
-            && !latest.diff(self.snapshot.as_ref())?.paths().any(is_schema);
+            && !latest.diff(self.snapshot.as_ref())?.iter().any(|it| is_schema(&it.path));
         let help = "name an earlier commit or release, or let CI find it without `--against`";
         Ok(is_same.then(|| {
             format!("`{}` is the checked commit, so it is compared with itself: {help}", latest.name)

@@ -11,11 +11,12 @@ use foldhash::{HashMap, HashSet};
 
 use super::resolver::{Place, Resolver};
 use crate::model::{ErrorKind, InputError, Lines, Origin, Result};
-use crate::protobuf::descriptor::decode::{MAX_DECLARED, TOO_MANY};
+use crate::protobuf::descriptor::decode::{MAX_DECLARED, TOO_MANY, decode_file};
 use crate::protobuf::link::import_root;
 use crate::protobuf::link::{Declarations, link};
 use crate::protobuf::syntax::{self, Diagnostic, Span};
 use crate::protobuf::{BrokenFile, FileSet, MAX_ERRORS, SourceText};
+use crate::pulsar::base_64;
 use crate::{parallel, wording};
 
 /// The maximum number of files in one input, including imports.
@@ -89,6 +90,8 @@ struct Found {
     taken: HashSet<Arc<str>>,
     /// Own files that nothing has needed so far.
     skipped: HashSet<Arc<str>>,
+    /// Those of them that are copies of built-in files, which the resolver never finds.
+    built_in: HashMap<Arc<str>, Place>,
     /// What the paths of own files have before their names.
     prefix: Option<String>,
     /// The total size of the files in bytes.
@@ -112,7 +115,7 @@ impl Loader<'_, '_> {
                 return Ok(vec![Unread { text: self.found.given.remove(&*name), name, place, from: None }]);
             }
         };
-        let mut queue = Vec::with_capacity(files.len() - skipped.len());
+        let mut queue = Vec::with_capacity(files.len().saturating_sub(skipped.len()));
         self.found.reserve(files.len(), queue.capacity());
         for (name, place) in files {
             let name = skipped.get(&*name).cloned().unwrap_or_else(|| name.into());
@@ -120,6 +123,8 @@ impl Loader<'_, '_> {
             if !skipped.contains(&name) {
                 let text = Some(self.resolver.text(&place)?);
                 queue.push(Unread { name, text, place: Some(place), from: None });
+            } else if syntax::bundled(&name).is_some() {
+                self.found.built_in.insert(name, place);
             }
         }
         self.found.skipped = skipped;
@@ -201,7 +206,9 @@ impl Loader<'_, '_> {
         }
         let (name, text, place) = if let Some(text) = found.given.remove(import) {
             (import.into(), Some(text), None)
-        } else if let Some(file) = self.resolver.find(import, place, root)? {
+        } else if let Some(file) =
+            self.resolver.find(import, place, root)?.or_else(|| found.built_in.get(import).cloned())
+        {
             let name = match found.names.get(&file) {
                 Some(name) if found.skipped.remove(name) => Arc::clone(name),
                 Some(name) => return Ok(Some(Arc::clone(name))),
@@ -281,6 +288,9 @@ fn parse(file: &Unread, input: &Origin) -> Result<ParsedFile> {
         None => Cow::Borrowed(syntax::bundled(&file.name).unwrap_or_default().as_bytes()),
     };
     // Texts without a place come from a registry, perhaps through standard input.
+    if let Some(parsed) = file.place.is_none().then(|| decode(&file.name, &bytes)).flatten() {
+        return Ok(parsed);
+    }
     let parse = if file.place.is_some() { syntax::parse } else { syntax::parse_generated };
     let parsed = parse(&file.name, &bytes);
     if parsed.declared > MAX_DECLARED {
@@ -296,6 +306,15 @@ fn parse(file: &Unread, input: &Origin) -> Result<ParsedFile> {
         size: bytes.len(),
         declared: parsed.declared,
     })
+}
+
+/// Reads a `FileDescriptorProto` in base64, which Confluent's clients upload instead of a source.
+fn decode(name: &Arc<str>, text: &[u8]) -> Option<ParsedFile> {
+    let bytes = base_64::decode(text).ok().filter(|bytes| !bytes.is_empty())?;
+    let (file, declared) = decode_file(&bytes).ok()?;
+    let mut declarations = Declarations::named(&file, name);
+    let imports = vec![Span::default(); declarations.imports_mut().len()];
+    Some(ParsedFile { declarations, imports, errors: Vec::new(), size: text.len(), declared })
 }
 
 fn syntax_errors(errors: &[Diagnostic], bytes: &[u8], file: &Origin, input: &Origin) -> Vec<InputError> {

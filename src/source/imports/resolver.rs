@@ -170,7 +170,7 @@ impl<'a> Resolver<'a> {
         Ok(Place { tree: 0, path: inside })
     }
 
-    /// The sources in a directory that git knows, with their paths from there. `None` if git cannot tell, because the directory
+    /// The schemas in a directory that git knows, with their paths from there. `None` if git cannot tell, because the directory
     /// is ignored or in no repository.
     pub fn known_sources(&self, directory: &Place) -> Result<Option<Vec<(String, Place)>>> {
         let Some(index) = self.index()? else { return Ok(None) };
@@ -282,7 +282,7 @@ impl<'a> Resolver<'a> {
     }
 
     /// The text of a file. Files on disk are read later, in parallel.
-    pub(super) fn text(&self, file: &Place) -> Result<SourceText> {
+    pub fn text(&self, file: &Place) -> Result<SourceText> {
         let (tree, max_size) = (&self.trees[file.tree], self.context.inputs.max_size);
         let path = tree.path(&file.path);
         let origin = tree.files.editable(&path);

@@ -8,7 +8,7 @@ use super::resolver::{Place, Resolver};
 use crate::model::Result;
 use crate::parallel;
 use crate::protobuf::link::import_root;
-use crate::protobuf::schema::{FileId, Pool, Target};
+use crate::protobuf::schema::{Pool, Target};
 use crate::protobuf::{FileSet, syntax};
 
 /// Where the old version of a file is.
@@ -34,9 +34,7 @@ pub fn files_to_skip(
     // The imports of a file that is read are read, too. Otherwise, a type that it starts to use would look new. Imports come
     // before their files, so one pass from the end finds them all.
     for (file, has_extensions) in pool.files.iter().zip(extensions).rev() {
-        // The repository's copy of a built-in file is never looked up as an import, so it has to be read from the start.
-        let replaces_built_in = syntax::bundled(&file.name).is_some();
-        if has_extensions || replaces_built_in || !skipped.contains_key(&*file.name) {
+        if has_extensions || !skipped.contains_key(&*file.name) {
             for needed in file.imports.iter().map(|import| &import.path).chain([&file.name]) {
                 skipped.remove(&**needed);
             }
@@ -54,7 +52,9 @@ fn unaffected<'p>(
 ) -> Result<HashMap<Arc<str>, OldFile<'p>>> {
     let mut found: HashMap<Arc<str>, OldFile<'p>> = HashMap::default();
     // Imports come before the files that import them.
-    for (id, file) in (0..).map(FileId).zip(&proposed.pool().files).filter(|(_, file)| !file.is_broken) {
+    for (id, file) in
+        proposed.pool().file_ids().zip(&proposed.pool().files).filter(|(_, file)| !file.is_broken)
+    {
         let place = match old.get(&*file.name) {
             Some(Some(place)) if proposed.is_own(id) => Some(*place),
             None if proposed.path(id).is_none() => None,

@@ -7,8 +7,9 @@ use std::sync::Arc;
 
 use super::imports::{self, Own, Resolver, is_import_path};
 use super::input::{Content, History, Input};
-use crate::model::{ErrorKind, InputError, Origin, Result, Version};
+use crate::model::{ErrorKind, FileChange, InputError, Origin, Result, Version};
 use crate::protobuf::descriptor::decode::{MAX_DECLARED, TOO_MANY};
+use crate::protobuf::rules::not_compared;
 use crate::protobuf::{SourceText, syntax};
 use crate::pulsar::{AvroFile, StoredSchema, envelope};
 use crate::wording;
@@ -47,7 +48,7 @@ pub(super) fn read<'r>(
             out.skip(with_version(origin, version), "deleted");
         } else if let Some(schema) = stored {
             let version = Arc::clone(&schema.version);
-            out.versions.push(Input { version, content: Ok(Content::Stored(schema)) });
+            out.versions.push(Input::new(version, Ok(Content::Stored(schema))));
         }
     }
     Ok(out)
@@ -65,9 +66,6 @@ fn read_with_references(
         let subject = response.subject.as_deref();
         by_version.extend([((subject, response.version), response), ((subject, None), response)]);
     }
-    let references = responses.iter().filter(|it| !it.deleted).flat_map(|response| &response.references);
-    let missing = references.filter(|it| !by_version.contains_key(&(it.subject.as_deref(), it.version)));
-    out.notices.extend(missing.filter(|it| syntax::bundled(&it.name).is_none()).map(missing_reference));
 
     let (mut size, mut declared) = (0, 0);
     for response in own_versions(responses, origin, &mut out)? {
@@ -79,7 +77,23 @@ fn read_with_references(
         size += files.values().filter_map(|file| file.schema).map(|it| it.get().len() as u64).sum::<u64>();
         resolver.context.inputs.max_size.check(size, origin)?;
         let version = Arc::new(Version { origin: origin.clone(), number: response.version });
-        let input = Input { content: read_version(name, files, &version, resolver), version };
+        let references = files.values().flat_map(|file| &file.references);
+        let missing = references.filter(|it| !by_version.contains_key(&(it.subject.as_deref(), it.version)));
+        let missing: Vec<_> = missing.filter(|it| syntax::bundled(&it.name).is_none()).collect();
+        let content = read_version(name, files, &version, resolver);
+        // An Avro schema cannot even be read without its references, so it has no place in the history.
+        let is_left_out = content.is_err() && !missing.is_empty();
+        let existing = (!is_left_out).then(|| Arc::clone(&version));
+        out.changes.extend(
+            missing
+                .iter()
+                .map(|it| FileChange { existing: existing.clone(), ..missing_reference(it, &version) }),
+        );
+        if is_left_out {
+            out.may_be_first = true;
+            continue;
+        }
+        let input = Input::new(version, content);
         declared += input.files().map_or(0, |files| files.pool().declarations());
         if declared > MAX_DECLARED {
             let message = format!("its versions and their references declare {TOO_MANY}");
@@ -173,11 +187,16 @@ fn refuse_mixed(responses: &[&Response<'_>], origin: &Origin) -> Result<()> {
     }
 }
 
-/// The notice that no response contains a reference. A file with the same name is no substitute, because it may have changed since.
-fn missing_reference(reference: &Reference) -> String {
+/// No response contains a reference. A file with the same name is no substitute, because it may have changed since.
+fn missing_reference(reference: &Reference, version: &Version) -> FileChange {
     let subject = format!("`{}`", wording::cut(reference.subject.as_deref().unwrap_or(&reference.name)));
     let (name, subject) = (wording::cut(&reference.name), with_version(subject, reference.version));
-    format!("to find changes in `{name}`, append the response for {subject} to those that reference it")
+    let message = format!("{} references `{name}`, which it does not contain", version.name());
+    not_compared::change(
+        name,
+        message,
+        format!("append the response for {subject} to those that reference it"),
+    )
 }
 
 fn with_version(name: impl std::fmt::Display, number: Option<u64>) -> String {

@@ -126,16 +126,23 @@ impl Walk<'_> {
             let word = |repeated| if repeated { "repeated" } else { "singular" };
             self.change("CARDINALITY_CHANGED", path, number, word(written.repeated), word(read.repeated));
         }
-        if written.kind != read.kind {
-            return self.change("TYPE_CHANGED", path, number, kind(written.kind), kind(read.kind));
+        let has_same_type = written.kind == read.kind;
+        if !has_same_type {
+            self.change("TYPE_CHANGED", path, number, kind(written.kind), kind(read.kind));
         }
+        let has_enum = [written, read].iter().any(|field| kind(field.kind) == "ENUM");
+        let parsed = |shown: &str| cut(shown, 64).parse().ok().map(f64::to_bits).filter(|_| !has_enum);
         if let (Some(old), Some(new)) = (&written.default, &read.default)
-            && old.contents != new.contents
+            && if has_same_type {
+                old.contents != new.contents
+            } else {
+                parsed(&old.shown).zip(parsed(&new.shown)).is_some_and(|(a, b)| a != b)
+            }
         {
             let (old, new) = (cut(&old.shown, 64), cut(&new.shown, 64));
             self.change("DEFAULT_CHANGED", path, number, &old, &new);
         }
-        if read.utf8 && !written.utf8 {
+        if has_same_type && read.utf8 && !written.utf8 {
             self.change("UTF8_VALIDATION_ADDED", path, number, "unchecked", "checked");
         }
     }

@@ -1,12 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <testsuites name="protoward" tests="11" failures="7" errors="2" skipped="1">
   <testsuite name="files" tests="4" failures="3" errors="0" skipped="1">
-    <testcase name="UTF8_VALIDATION_ADDED: order, next.proto" classname="files" file="order, next.proto">
-      <failure type="UTF8_VALIDATION_ADDED" message="strings in `order, next.proto` now have to be valid UTF-8">strings in `order, next.proto` now have to be valid UTF-8
-existing: history/v1.proto:1:1
-refused: text that is not valid UTF-8 cannot be parsed here
-help: make sure that all stored text is valid UTF-8, or turn validation off (possible in editions); but if v2.proto already has this change, accept it instead of undoing it</failure>
-    </testcase>
     <testcase name="TYPE_CHANGED: shop.Order.id" classname="files" file="order, next.proto">
       <failure type="TYPE_CHANGED" message="`shop.Order.id` changed from int64 to string">`shop.Order.id` changed from int64 to string
 existing: history/v2.proto:5:3
@@ -15,6 +9,12 @@ lost: {&quot;id&quot;: &quot;abc&quot;} written here reads as {} in v2.proto
 also affects: v1.proto
 help: keep `id`, and add a new field, for example `string id_text = 7;`</failure>
     </testcase>
+    <testcase name="UTF8_VALIDATION_ADDED: shop.Order.customer" classname="files" file="order, next.proto">
+      <failure type="UTF8_VALIDATION_ADDED" message="`shop.Order.customer` now has to be valid UTF-8">`shop.Order.customer` now has to be valid UTF-8
+existing: history/v1.proto:6:12
+refused: text that is not valid UTF-8 cannot be parsed here
+help: make sure that all stored text is valid UTF-8, or turn validation off (possible in editions); but if v2.proto already has this change, accept it instead of undoing it; or upgrade all writers first, if no old data is stored, and use `--strategy FORWARD_TRANSITIVE`</failure>
+    </testcase>
     <testcase name="TYPE_CHANGED: shop.Order.note" classname="files" file="order, next.proto">
       <skipped message="accepted: no client reads note, 100% &quot;sure&quot; &lt;yes&gt;"/>
     </testcase>
@@ -22,13 +22,18 @@ help: keep `id`, and add a new field, for example `string id_text = 7;`</failure
       <failure type="ONEOF_CONFLICT" message="oneof `shop.Order.payment` now contains fields that could previously be set together">oneof `shop.Order.payment` now contains fields that could previously be set together
 existing: history/v2.proto:11:3
 lost: {&quot;card&quot;: &quot;abc&quot;, &quot;invoice&quot;: &quot;xyz&quot;} written in v2.proto reads as {&quot;invoice&quot;: &quot;xyz&quot;} here
-help: keep existing fields outside the oneof, and add new ones to it</failure>
+help: keep existing fields outside the oneof, and add new ones to it; or upgrade all writers first, if no old data is stored, and use `--strategy FORWARD_TRANSITIVE`</failure>
     </testcase>
-    <system-out>files: 3 breaking changes (order, next.proto compared with 2 versions, FULL_TRANSITIVE, standard profile), 1 accepted break, 1 warning
+    <system-out>files: 3 breaking changes (order, next.proto compared with 2 versions, FULL_TRANSITIVE, standard profile), 1 accepted break, 2 warnings
 
 NOT_RESERVED: field `shop.Order.old` was removed but not reserved
 existing: history/v2.proto:12:3
-help: add `reserved 6; reserved &quot;old&quot;;`</system-out>
+help: add `reserved 6; reserved &quot;old&quot;;`
+
+PRESENCE_CHANGED: `shop.Order.invoice` gained presence
+existing: history/v2.proto:11:3
+impact: a zero or empty value written in v2.proto is not set here
+help: make sure that readers treat a missing `invoice` like zero, or add a new field</system-out>
   </testsuite>
   <testsuite name="topic: shop.Order" tests="5" failures="4" errors="1" skipped="0">
     <testcase name="UNSUPPORTED_FEATURE: shop.Order" classname="topic: shop.Order" file="order, next.proto">
@@ -46,12 +51,12 @@ also affects: v1.proto
 path: shop.Order.id, field 1
 help: keep `id`, and add a new field, for example `string id_text = 7;`</failure>
     </testcase>
-    <testcase name="UTF8_VALIDATION_ADDED: order, next.proto" classname="topic: shop.Order" file="order, next.proto">
-      <failure type="UTF8_VALIDATION_ADDED" message="strings in `order, next.proto` now have to be valid UTF-8">strings in `order, next.proto` now have to be valid UTF-8
-existing: history/v1.proto:1:1
+    <testcase name="UTF8_VALIDATION_ADDED: shop.Order.customer" classname="topic: shop.Order" file="order, next.proto">
+      <failure type="UTF8_VALIDATION_ADDED" message="`shop.Order.customer` now has to be valid UTF-8">`shop.Order.customer` now has to be valid UTF-8
+existing: history/v1.proto:6:12
 refused: text that is not valid UTF-8 cannot be parsed here
 path: shop.Order.customer, field 2
-help: make sure that all stored text is valid UTF-8, or turn validation off (possible in editions); but if v2.proto already has this change, accept it instead of undoing it</failure>
+help: make sure that all stored text is valid UTF-8, or turn validation off (possible in editions); but if v2.proto already has this change, accept it instead of undoing it; or upgrade all writers first, if no old data is stored, and use `--strategy FORWARD_TRANSITIVE`</failure>
     </testcase>
     <testcase name="TYPE_CHANGED: shop.Order.note" classname="topic: shop.Order" file="order, next.proto">
       <failure type="TYPE_CHANGED" message="`shop.Order.note` changed from bytes to string">`shop.Order.note` changed from bytes to string
@@ -66,9 +71,14 @@ help: keep `note`, and add a new field, for example `string note_text = 8;`</fai
 existing: history/v2.proto:11:3
 lost: {&quot;card&quot;: &quot;abc&quot;, &quot;invoice&quot;: &quot;xyz&quot;} written in v2.proto reads as {&quot;invoice&quot;: &quot;xyz&quot;} here
 path: shop.Order.payment, field 5
-help: keep existing fields outside the oneof, and add new ones to it</failure>
+help: keep existing fields outside the oneof, and add new ones to it; or upgrade all writers first, if no old data is stored, and use `--strategy FORWARD_TRANSITIVE`</failure>
     </testcase>
-    <system-out>topic: 4 breaking changes, 1 undecided finding in shop.Order (order, next.proto compared with 2 versions, FULL_TRANSITIVE, pulsar profile), 1 warning
+    <system-out>topic: 4 breaking changes, 1 undecided finding in shop.Order (order, next.proto compared with 2 versions, FULL_TRANSITIVE, pulsar profile), 2 warnings
+
+PRESENCE_CHANGED: `shop.Order.invoice` gained presence
+existing: history/v2.proto:11:3
+impact: a zero or empty value written in v2.proto is not set here
+help: make sure that readers treat a missing `invoice` like zero, or add a new field
 
 NOT_RESERVED: field `shop.Order.old` was removed but not reserved
 existing: history/v2.proto:12:3

@@ -1,0 +1,11 @@
+//! An enum value was removed. `ENUM_VALUE_REMOVED.md` explains it to users.
+
+use super::field_removed::removed_members;
+use super::rule::DiffRule;
+use crate::model::rule;
+
+/// The rule.
+pub static RULE: DiffRule = DiffRule {
+    rule: rule!(ENUM_VALUE_REMOVED, Api, "an enum value was removed"),
+    find: |diff| removed_members(diff, true),
+};

@@ -1,0 +1,33 @@
+//! Something changed, but cannot be compared. `NOT_COMPARED.md` explains it to users.
+
+use super::rule::{Change, ReadRule};
+use crate::model::{Description, Edit, FileChange, OldNew, rule};
+use crate::protobuf::schema::element::Aspect;
+
+/// The rule.
+pub static RULE: ReadRule = ReadRule {
+    rule: rule!(NOT_COMPARED, Undecided, "something changed, but cannot be compared"),
+    aspect: Aspect::Type,
+    edit: |_| Some(Edit::Type),
+    values,
+    describe: |change, OldNew { old, new }, _| {
+        let message =
+            format!("{} changed from `{old}` to `{new}`, but a type cannot be found", change.subject());
+        Description::new(
+            message,
+            "check the names of the types, or add the directory with their files: `-I DIR`",
+        )
+    },
+    ..ReadRule::DEFAULT
+};
+
+/// The types of two fields as in a source.
+fn values(change: &Change<'_>) -> Option<OldNew<String>> {
+    let fields = change.pools.zip(change.at.both()?).zip(change.fields()?);
+    Some(fields.map(|((pool, at), field)| pool.type_name(pool.file(at), field)))
+}
+
+/// Something other than a pair of declarations that cannot be compared.
+pub fn change(element: impl Into<String>, message: String, help: impl Into<String>) -> FileChange {
+    FileChange::new(&RULE.rule, element, Description::new(message, help))
+}

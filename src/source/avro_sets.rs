@@ -1,0 +1,164 @@
+//! Splits a history of directories into one for their Protobuf sources, and one for each Avro schema.
+
+use std::collections::VecDeque;
+use std::path::Path;
+use std::sync::Arc;
+
+use foldhash::HashMap;
+
+use super::input::{History, Input};
+use super::rules::file_skipped;
+use super::version_name;
+use crate::model::{ErrorKind, FileChange, Origin};
+use crate::protobuf::rules::{added, message_removed};
+use crate::protobuf::schema::simple_name;
+
+/// An Avro schema in one version of a directory.
+#[derive(Clone)]
+struct Member {
+    /// The place of that version.
+    at: usize,
+    /// From the directory.
+    path: String,
+    /// Its full name, unless it has none or cannot be read.
+    name: Option<String>,
+    input: Input,
+}
+
+/// The histories of all schemas. In a check, those of Avro schemas that are new, deleted or unchanged are left out.
+pub(super) fn split(mut history: History, is_audit: bool) -> Vec<History> {
+    if history.versions.iter().all(|it| it.avro.is_empty()) {
+        return vec![history];
+    }
+    let last = history.versions.len() - 1;
+    let is_only_avro = |it: &Input| !it.avro.is_empty() && it.fails_with(ErrorKind::NoSchema);
+    let (is_one_file, members) = (history.versions[last].stored().is_some(), members(&history));
+    // A directory with one schema is a version of it, whatever its name is.
+    if history.versions.iter().all(|it| it.avro.is_empty() || it.avro.len() == 1 && is_only_avro(it)) {
+        history
+            .versions
+            .iter_mut()
+            .for_each(|it| *it = it.avro.pop().map_or_else(|| it.clone(), |(_, only)| only));
+        return vec![history];
+    }
+    let (mut all, compared_with) = (Vec::new(), history.compared_with.clone());
+    let latest = members[last].clone();
+    for mut chain in chains(members).into_iter().filter(|chain| !is_one_file || chain[0].at == last) {
+        if !is_audit && chain.len() == 1 && chain[0].at == last {
+            let files = latest.iter().map(|it| (Path::new(&it.path), it.name.as_deref(), it));
+            let lower =
+                version_name::lower_versions((Path::new(&chain[0].path), chain[0].name.as_deref()), files);
+            chain.extend(lower.into_iter().rev().cloned());
+        }
+        let (newest, oldest) = (&chain[0], &chain[chain.len() - 1]);
+        let before = |at: usize| Some(Arc::clone(&history.versions[at.checked_sub(1)?].version));
+        let name = |it: &Member| it.name.clone().unwrap_or_else(|| it.path.clone());
+        let mut changes = Vec::new();
+        if newest.at < last && (is_audit || newest.at + 1 == last) {
+            changes.push(FileChange {
+                existing: before(newest.at + 1),
+                ..removed(&name(newest), &newest.input.version.origin)
+            });
+        }
+        if oldest.at > 0 && !is_one_file && (is_audit || oldest.at == last && chain.len() == 1) {
+            changes.push(FileChange {
+                existing: before(oldest.at),
+                ..new(&name(oldest), &oldest.input.version.origin)
+            });
+        }
+        let mut versions: Vec<Input> = chain.iter().rev().map(|it| it.input.clone()).collect();
+        let is_changed = versions.windows(2).any(|it| !is_same(&it[0], &it[1]));
+        let is_wrong = versions.len() == 1 && (is_one_file || newest.input.content.is_err());
+        if is_audit && versions.len() > 1 || newest.at == last && (is_changed || is_wrong || is_one_file) {
+            // An old version cannot be corrected any more.
+            let proposed = versions.pop();
+            let broken: Vec<_> =
+                versions.extract_if(.., |it| !is_audit && it.fails_with(ErrorKind::InvalidSchema)).collect();
+            let changes: Vec<_> =
+                broken.iter().map(|it| file_skipped::had_errors(&newest.path, &it.errors()[0])).collect();
+            versions.extend(proposed);
+            let may_be_first = !changes.is_empty();
+            all.push(History {
+                versions,
+                changes,
+                may_be_first,
+                compared_with: compared_with.clone(),
+                ..History::default()
+            });
+        }
+        history.changes.extend(changes);
+    }
+    for input in &mut history.versions {
+        if is_only_avro(input) || input.stored().is_some_and(|it| it.schema_type().is_avro()) {
+            input.clear();
+        }
+    }
+    let has_more = |it: &Input| it.files().is_none_or(|files| !is_one_file && !files.own().is_empty());
+    if all.is_empty()
+        || !history.changes.is_empty()
+        || !history.errors.is_empty()
+        || history.versions.iter().any(has_more)
+    {
+        all.insert(0, history);
+    }
+    all
+}
+
+/// An Avro schema that only the new version of a directory has.
+pub(super) fn new(name: &str, file: &Origin) -> FileChange {
+    FileChange::new(&added::RULE.rule, name, added::describe("schema", name)).in_file(file)
+}
+
+/// An Avro schema that only the old version of a directory has.
+pub(super) fn removed(name: &str, file: &Origin) -> FileChange {
+    FileChange::new(&message_removed::RULE.rule, name, message_removed::describe_removed("schema", name))
+        .in_file(file)
+}
+
+fn is_same(old: &Input, new: &Input) -> bool {
+    match (old.stored(), new.stored()) {
+        (Some(old), Some(new)) => old.is_identical(new),
+        _ => old.errors().iter().map(|it| &it.message).eq(new.errors().iter().map(|it| &it.message)),
+    }
+}
+
+/// The Avro schemas of each version, which is a directory or such a schema itself.
+fn members(history: &History) -> Vec<Vec<Member>> {
+    let of_version = |(at, version): (usize, &Input)| {
+        let itself = version
+            .stored()
+            .filter(|it| it.schema_type().is_avro())
+            .map(|_| (String::new(), version.clone()));
+        let member = |(path, input): (String, Input)| Member { at, path, name: input.roots().pop(), input };
+        version.avro.iter().cloned().chain(itself).map(member).collect()
+    };
+    history.versions.iter().enumerate().map(of_version).collect()
+}
+
+/// The versions of each schema, newest first. They have the same full name, or else the same path or simple name.
+fn chains(versions: Vec<Vec<Member>>) -> Vec<Vec<Member>> {
+    type Key = fn(&Member) -> Option<(&str, &str)>;
+    const KEYS: [Key; 4] = [
+        |it| Some((it.name.as_deref()?, &it.path)),
+        |it| Some((it.name.as_deref()?, "")),
+        |it| Some(("", &it.path)),
+        |it| Some((simple_name(it.name.as_deref()?), "")),
+    ];
+    let mut chains: Vec<Vec<Member>> = Vec::new();
+    for mut members in versions.into_iter().rev() {
+        let Some(at) = members.first().map(|it| it.at) else { continue };
+        for key in KEYS {
+            let mut open: HashMap<_, VecDeque<usize>> = HashMap::default();
+            let oldest = chains.iter().filter_map(|it| it.last()).enumerate().filter(|(_, it)| it.at > at);
+            for (place, key) in oldest.filter_map(|(place, it)| Some((place, key(it)?))) {
+                open.entry(key).or_default().push_back(place);
+            }
+            let places: Vec<_> = members.iter().map(|it| open.get_mut(&key(it)?)?.pop_front()).collect();
+            for (member, place) in std::mem::take(&mut members).into_iter().zip(places) {
+                place.map_or(&mut members, |place| &mut chains[place]).push(member);
+            }
+        }
+        chains.extend(members.into_iter().map(|member| vec![member]));
+    }
+    chains
+}

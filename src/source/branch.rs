@@ -1,0 +1,130 @@
+//! Finds the changes of a branch that no subject can see: to the settings, and to schemas that belong to no subject. Without them, a
+//! branch could turn its own check off, and a new directory could break anything.
+
+use std::path::{Path, PathBuf};
+
+use super::argument::{GitPath, Revision, Source};
+use super::context::Context;
+use super::git::{Base, Snapshot, Tracked};
+use super::inputs::Inputs;
+use super::paths::{is_proto, is_schema, repository_top};
+use super::proposed;
+use super::rules::{file_skipped, settings_changed};
+use super::settings_file::SettingsFile;
+use crate::model::{ErrorKind, FileChange, Result};
+use crate::protobuf::syntax;
+use crate::wording;
+
+/// The work tree or the index, and the commit that it is compared with.
+pub struct Branch<'a> {
+    context: Context<'a>,
+    /// The directory of the settings.
+    new: Tracked,
+    old: Snapshot,
+}
+
+impl<'a> Branch<'a> {
+    /// The branch that the settings are on. `inputs` must come from the command line, because the branch may have edited those in
+    /// the settings. `None` if there is no such branch, or no commit to compare it with.
+    pub fn find(inputs: &'a Inputs) -> Result<Option<Self>> {
+        let directory = Path::new(".").join(&inputs.base);
+        // Settings that several repositories share are on none of their branches.
+        let top = repository_top(&directory)
+            .filter(|top| repository_top(Path::new(".")).is_none_or(|it| it == *top));
+        if top.is_none() {
+            return Ok(None);
+        }
+        match Self::open(inputs, directory) {
+            Err(error) if matches!(error.kind, ErrorKind::NoRepository | ErrorKind::NoRevision) => Ok(None),
+            found => found,
+        }
+    }
+
+    fn open(inputs: &'a Inputs, directory: PathBuf) -> Result<Option<Self>> {
+        let context = Context::new(inputs);
+        let mut new = Tracked::at(&GitPath::OnDisk(directory), None, &context.repositories)?;
+        new.snapshot = inputs.staged.then(|| Snapshot::of_index(&new.repository)).transpose()?;
+        // What has changed since a release is not the work of this branch.
+        let revision = match inputs.against.last().and_then(Source::bare_revision) {
+            Some(named) if !named.is_list() && !new.repository.is_tag(&named.to_string())? => {
+                Some(named.clone())
+            }
+            _ => Base::find(&new.repository, None, false)?.commit.map(Revision::Commit),
+        };
+        let old =
+            revision.map(|it| new.history(&it, &mut Vec::new())).transpose()?.and_then(|mut it| it.pop());
+        Ok(old.map(|old| Self { context, new, old }))
+    }
+
+    /// The changes to the settings. If they were searched for by a `name`, a nearer file with that name may have been deleted. A file
+    /// that git does not track is not part of the branch.
+    pub fn settings(&self, file: Option<&SettingsFile>, name: Option<&str>) -> Result<Vec<FileChange>> {
+        let Self { new: Tracked { repository, .. }, old, context } = self;
+        let own = file.and_then(|file| repository.inside(&file.path));
+        let here = repository.inside(Path::new(".")).unwrap_or_default();
+        let searched = name.into_iter().flat_map(|name| here.ancestors().map(move |above| above.join(name)));
+        let mut changes = Vec::new();
+        for path in searched.take_while(|path| Some(path) != own.as_ref()).chain(own.clone()) {
+            let is = file.filter(|_| Some(&path) == own.as_ref()).map(|file| &*file.bytes);
+            let was = old.exists(&path)?.then(|| old.read(&path, context.inputs.max_size)).transpose()?;
+            if was.is_some() || is.is_some() && repository.is_tracked(&path)? {
+                changes.extend(settings_changed::compare(
+                    &repository.origin_on_disk(&path),
+                    &old.name,
+                    was.as_deref(),
+                    is,
+                ));
+            }
+        }
+        Ok(changes)
+    }
+
+    /// The changed schemas below the settings that none of these subjects contains, imports or excludes.
+    pub fn uncovered(&self, subjects: &[&Inputs]) -> Result<Vec<FileChange>> {
+        let Self { new, old, context } = self;
+        let inside = |path: &Path| new.repository.inside(path);
+        let mut named = Vec::new();
+        for source in subjects.iter().flat_map(|it| it.proposed.iter().chain(&it.against)) {
+            named.extend(match source {
+                Source::Git { path: Some(path), .. } => Some(context.repositories.locate(path)?.1),
+                _ => source.path().and_then(inside),
+            });
+        }
+        let is_open =
+            |file: &Path| file.starts_with(&new.path) && !named.iter().any(|it| file.starts_with(it));
+        let mut files =
+            new.differing(old, context.inputs.max_size, |file| is_schema(file) && is_open(file))?;
+        let patterns: Vec<&String> = subjects.iter().flat_map(|it| &it.exclude).collect();
+        files.retain(|file| !self.is_excluded(file, &patterns));
+        for (inputs, source) in
+            subjects.iter().flat_map(|it| it.proposed.iter().map(move |source| (it, source)))
+        {
+            if files.is_empty() {
+                break;
+            }
+            for input in proposed::read(&Context::new(inputs), source).versions {
+                input.paths().filter_map(|path| inside(&path)).for_each(|path| _ = files.remove(&path));
+            }
+        }
+        Ok(files
+            .iter()
+            .map(|file| file_skipped::has_no_subject(&new.repository.origin_on_disk(file)))
+            .collect())
+    }
+
+    /// Only the text of a file tells its package.
+    fn is_excluded(&self, file: &Path, patterns: &[&String]) -> bool {
+        let max_size = self.context.inputs.max_size;
+        let package = std::cell::LazyCell::new(|| {
+            let text = self.new.read(file, max_size).or_else(|_| self.old.read(file, max_size));
+            syntax::parse("", &text.unwrap_or_default()).file.package.into_owned()
+        });
+        patterns.iter().any(|pattern| {
+            if pattern.contains('/') {
+                self.new.is_excluded(file, pattern)
+            } else {
+                is_proto(file) && wording::exclusion(pattern)(&package)
+            }
+        })
+    }
+}
