@@ -63,8 +63,9 @@ EXAMPLES = {
     "FILE_NO_DELETE PACKAGE_NO_DELETE": f"[message Order {{}} {SERVICE}|]",
     "FILE_SAME_PACKAGE": f'syntax = "proto3"; package [shop.v1|shop.v2]; message Order {{}} {SERVICE}',
     "FILE_SAME_SYNTAX": 'syntax = "[proto2|proto3]"; message Order { optional string note = 1; }',
-    "EXTENSION_NO_DELETE PACKAGE_EXTENSION_NO_DELETE EXTENSION_MESSAGE_NO_DELETE":
-        'syntax = "proto2"; message Order { extensions 8; [extensions 9;|] } extend Order { optional int32 [id|key] = 8; }',
+    "EXTENSION_NO_DELETE PACKAGE_EXTENSION_NO_DELETE":
+        'syntax = "proto2"; message Order { extensions 8; } extend Order { optional int32 [id|key] = 8; }',
+    "EXTENSION_MESSAGE_NO_DELETE": 'syntax = "proto2"; message Order { extensions 8; [extensions 9;|] }',
     "MESSAGE_SAME_JSON_FORMAT ENUM_SAME_JSON_FORMAT":
         'edition = "2023"; option features.json_format = [ALLOW|LEGACY_BEST_EFFORT]; message Order {} enum State { NEW = 0; }',
     "FIELD_SAME_JSTYPE": "message Order { int64 id = 1 [jstype = [JS_NORMAL|JS_STRING]]; }",

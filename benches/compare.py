@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Compares the speed and memory of `protoward check` with those of `buf breaking` and `protoc`.
+"""Compares the speed and memory of `protoward check` with those of `buf breaking`, `protoc` and `git status`.
 
     cargo build --release
     npm install --prefix benches/out @bufbuild/buf google-proto-files
@@ -56,7 +56,7 @@ CASES = {
         CHANGED,
         big=True,
     ),
-    "git": Case("the same tree in git with four changed files", inputs.git_tree, (0,), ("buf breaking",), big=True),
+    "git": Case("the same tree in git with four changed files", inputs.git_tree, (0,), ("buf breaking", "git status"), big=True),
 }
 
 
@@ -77,6 +77,8 @@ def peer_command(name, pair, options):
     old, new = pair.peers
     if name == "buf breaking":
         return [measure.native_buf(), "breaking", new, "--against", old]
+    if name == "git status":
+        return ["git", "-C", new, "status", "--porcelain"]
     return ["sh", "-c", " && ".join(shlex.join(compile_all(folder)) for folder in dict.fromkeys(pair.peers))]
 
 
@@ -96,7 +98,7 @@ def compile_all(folder):
 def rows(case, options):
     """Runs all programs of a case alternately. Returns a row for each comparison."""
     tree = options.tree
-    program = {"buf breaking": measure.native_buf(), "protoc, both sides": measure.native_protoc()}
+    program = {"buf breaking": measure.native_buf(), "protoc, both sides": measure.native_protoc(), "git status": "git"}
     program["protoc, one side"] = program["protoc, both sides"]
     if case.big and not tree.is_dir():
         return absent(case, f"left out: {tree.name} is not installed")
