@@ -151,7 +151,7 @@ impl Plan {
     }
 }
 
-/// Finds a source in git, with the commits of the revisions that follow it. For a directory on disk, git starts to compare them.
+/// Finds a source in git, with the commits of the revisions that follow it. For a directory on disk, git starts to list them.
 pub(super) fn in_git(
     context: &Context<'_>,
     source: &Source,

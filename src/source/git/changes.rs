@@ -45,20 +45,18 @@ impl Snapshot {
         Ok(changed)
     }
 
-    /// Starts listing the files of the work tree, and comparing them with these.
+    /// Starts listing these files and those of the work tree, which [`Self::diff`] needs.
     pub fn prefetch(&self) {
-        self.repository.start(&self.diff_command(None));
+        self.repository.start(&self.repository.files_command(Some(self)));
         self.repository.prefetch();
     }
 
     /// What `git diff` lists.
     pub fn diff(&self, new: Option<&Self>) -> Result<Vec<Changed>> {
-        let output = self.repository.output(&self.diff_command(new))?;
-        let parts: Vec<&str> = output.split('\0').collect();
-        Ok(parts.chunks_exact(2).filter_map(|it| Changed::parse(it[0], it[1])).collect())
-    }
-
-    fn diff_command<'s>(&'s self, new: Option<&'s Self>) -> Vec<&'s str> {
+        // Git prints nothing until it has compared everything, so only a listing shows in time that there are billions of files.
+        for snapshot in std::iter::once(self).chain(new) {
+            self.repository.files(Some(snapshot))?;
+        }
         let mut args =
             vec!["diff", "--raw", "--no-abbrev", "--no-renames", "--ignore-submodules=untracked", "-z"];
         args.extend(self.tree());
@@ -67,7 +65,9 @@ impl Snapshot {
             args.extend((self.is_index() || new.is_index()).then_some("--cached"));
         }
         args.push("--");
-        args
+        let output = self.repository.output(&args)?;
+        let parts: Vec<&str> = output.split('\0').collect();
+        Ok(parts.chunks_exact(2).filter_map(|it| Changed::parse(it[0], it[1])).collect())
     }
 
     /// The old and the new path of each renamed file. In the work tree, git only knows staged renames.
