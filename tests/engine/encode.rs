@@ -44,6 +44,7 @@ fn encode_message(message: &MessageDescriptor<'_>, w: &mut Writer) {
     message.extensions.iter().for_each(|e| w.message(6, |w| encode_field(e, w)));
     w.options(7, |w| {
         w.flag(1, message.message_set_wire_format.then_some(true));
+        w.flag(3, message.is_deprecated.then_some(true));
         w.flag(7, message.map_entry.then_some(true));
         w.bytes_unless_empty(12, message.features.as_bytes());
     });
@@ -67,6 +68,7 @@ fn encode_field(field: &FieldDescriptor<'_>, w: &mut Writer) {
     w.maybe_text(7, field.default.as_deref());
     w.options(8, |w| {
         w.flag(2, field.packed);
+        w.flag(3, field.is_deprecated.then_some(true));
         w.bytes_unless_empty(21, field.features.as_bytes());
     });
     w.maybe_text(10, field.json_name.as_deref());
@@ -84,6 +86,7 @@ fn encode_enum(found: &EnumDescriptor<'_>, w: &mut Writer) {
     found.values.iter().for_each(|v| w.message(2, |w| encode_enum_value(v, w)));
     w.options(3, |w| {
         w.flag(2, found.allow_alias.then_some(true));
+        w.flag(3, found.is_deprecated.then_some(true));
         w.bytes_unless_empty(7, found.features.as_bytes());
     });
     found.reserved_ranges.iter().for_each(|r| w.message(4, |w| encode_range(*r, w)));
@@ -93,18 +96,23 @@ fn encode_enum(found: &EnumDescriptor<'_>, w: &mut Writer) {
 fn encode_enum_value(value: &EnumValueDescriptor<'_>, w: &mut Writer) {
     w.text(1, &value.name);
     w.int(2, value.number);
-    w.options(3, |w| w.bytes_unless_empty(2, value.features.as_bytes()));
+    w.options(3, |w| {
+        w.flag(1, value.is_deprecated.then_some(true));
+        w.bytes_unless_empty(2, value.features.as_bytes());
+    });
 }
 
 fn encode_service(service: &ServiceDescriptor<'_>, w: &mut Writer) {
     w.text(1, &service.name);
     service.methods.iter().for_each(|m| w.message(2, |w| encode_method(m, w)));
+    w.options(3, |w| w.flag(33, service.is_deprecated.then_some(true)));
 }
 
 fn encode_method(method: &MethodDescriptor<'_>, w: &mut Writer) {
     w.text(1, &method.name);
     w.text(2, &method.input);
     w.text(3, &method.output);
+    w.options(4, |w| w.flag(33, method.is_deprecated.then_some(true)));
     w.flag(5, method.streams[0].then_some(true));
     w.flag(6, method.streams[1].then_some(true));
 }
