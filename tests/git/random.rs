@@ -90,6 +90,15 @@ fn extensions_affect_files_that_do_not_import_them() {
 }
 
 #[test]
+fn a_built_in_import_does_not_hide_a_repaired_file() {
+    let scratch = large_repository();
+    let user = "import 'google/protobuf/any.proto'; message U { optional google.protobuf.Any a = 1; }";
+    scratch.commit(&[("u.proto", user), ("broken.proto", "message {")]);
+    scratch.write("repo/broken.proto", "message Repaired {}");
+    compare_with_reading_all(&scratch, &[".", "--format=json", "--against", "git:HEAD"]);
+}
+
+#[test]
 fn skipping_unaffected_files_changes_nothing() {
     let scratch = large_repository();
     let mut files = [[0; 10]; FILES];
@@ -123,15 +132,17 @@ fn compare_with_reading_all(scratch: &Scratch, args: &[&str]) -> bool {
         let (json, errors) = text.split_once("\n}\n").expect(&text);
         let mut report: Value = serde_json::from_str(&format!("{json}}}")).expect(&text);
         report["stderr"] = errors.into();
-        let subject = report["subjects"][0].as_object_mut().expect(&text);
-        // What a file declares, and so whether it is excluded, is only known if it is read.
-        let [unread, ..] =
-            ["unread", "files", "excluded", "messages", "services"].map(|it| subject.remove(it));
-        (report, unread != Some(0.into()))
+        report
     };
     // With two versions, all files are read. Only the latest one is compared.
-    let ((report, has_unread), (complete, is_partial)) = (run(&[]), run(&["git:HEAD"]));
-    assert!(!is_partial && complete.to_string().contains("\"existing\""), "{complete:#}");
+    let (mut report, complete) = (run(&[]), run(&["git:HEAD"]));
+    let (subject, all) = (&mut report["subjects"][0], &complete["subjects"][0]);
+    assert!(all["unread"] == 0 && complete.to_string().contains("\"existing\""), "{complete:#}");
+    let has_unread = subject["unread"] != 0;
+    // What a file declares, and so whether it is excluded, is only known if it is read.
+    for count in ["unread", "files", "excluded", "messages", "services"].iter().filter(|_| has_unread) {
+        subject[count] = all[count].clone();
+    }
     assert!(report == complete, "{report:#}\nwith all files:\n{complete:#}");
     has_unread
 }

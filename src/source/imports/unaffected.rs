@@ -40,7 +40,7 @@ pub fn files_to_skip(
             }
         }
     }
-    Ok(skipped.into_keys().collect())
+    Ok(skipped.into_iter().filter(|(_, file)| *file != OldFile::BuiltIn).map(|(name, _)| name).collect())
 }
 
 /// A file is affected if it changed, has errors or imports an affected file, or if an import now means a different file. `old`
