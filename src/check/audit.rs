@@ -44,17 +44,16 @@ impl Audit {
         let has_matrix = all.clone().map(|at| size(at) * at).sum::<usize>() <= MAX_WORK;
         let rows = parallel::map(all.clone().collect(), 3, |old| Row::new(timeline, old, has_matrix));
 
-        let cell = |writer: usize, reader: usize| match writer.abs_diff(reader).checked_sub(1) {
-            Some(later) => rows[writer.min(reader)].cells[later][usize::from(writer > reader)],
-            None if timeline.schemas[writer].is_ok() => READABLE,
-            None => UNREAD,
-        };
         let gaps = gaps(timeline);
         let cell = |writer: usize, reader: usize| {
-            let between = gaps[writer.min(reader)..writer.max(reader)].iter().find_map(|it| *it);
-            between
-                .filter(|_| cell(writer, reader).verdict == Verdict::Compatible)
-                .unwrap_or(cell(writer, reader))
+            let (old, new) = (writer.min(reader), writer.max(reader));
+            let compared = match (new - old).checked_sub(1) {
+                Some(later) => rows[old].cells[later][usize::from(writer > reader)],
+                None if timeline.schemas[old].is_ok() => READABLE,
+                None => UNREAD,
+            };
+            let gap = gaps[old..new].iter().find_map(|it| *it);
+            gap.filter(|_| compared.verdict == Verdict::Compatible).unwrap_or(compared)
         };
         let row = |writer| all.clone().map(|reader| cell(writer, reader)).collect();
         let matrix = has_matrix.then(|| Matrix {

@@ -26,15 +26,14 @@ pub(super) struct AvroChanges {
 impl AvroChanges {
     /// Adds the changes since a commit. The latest one comes last.
     pub(super) fn add(&mut self, context: &Context<'_>, old: &Snapshot, directory: &Tracked) -> Result<()> {
-        let is_excluded =
-            |file: &Path| context.inputs.exclude.iter().any(|it| directory.is_excluded(file, it));
         let differing = directory.differing(old, context.inputs.max_size, |file| is_avro(file))?;
         self.deleted.clear();
         if differing.is_empty() {
             return Ok(());
         }
         let [was, is] = indexes(context, old, directory)?;
-        let is_inside = |file: &&Path| file.starts_with(&directory.path) && !is_excluded(file);
+        let is_inside =
+            |file: &&Path| file.starts_with(&directory.path) && !directory.is_excluded(file, context.inputs);
         let (mut changed, deleted): (Vec<&Path>, Vec<_>) =
             differing.iter().map(PathBuf::as_path).partition(|file| is.files.contains_key(*file));
         changed.retain(is_inside);

@@ -94,8 +94,7 @@ impl<'a> Branch<'a> {
             |file: &Path| file.starts_with(&new.path) && !named.iter().any(|it| file.starts_with(it));
         let mut files =
             new.differing(old, context.inputs.max_size, |file| is_schema(file) && is_open(file))?;
-        let patterns: Vec<&String> = subjects.iter().flat_map(|it| &it.exclude).collect();
-        files.retain(|file| !self.is_excluded(file, &patterns));
+        files.retain(|file| !self.is_excluded(file, subjects));
         for (inputs, source) in
             subjects.iter().flat_map(|it| it.proposed.iter().map(move |source| (it, source)))
         {
@@ -113,18 +112,14 @@ impl<'a> Branch<'a> {
     }
 
     /// Only the text of a file tells its package.
-    fn is_excluded(&self, file: &Path, patterns: &[&String]) -> bool {
+    fn is_excluded(&self, file: &Path, subjects: &[&Inputs]) -> bool {
         let max_size = self.context.inputs.max_size;
         let package = std::cell::LazyCell::new(|| {
             let text = self.new.read(file, max_size).or_else(|_| self.old.read(file, max_size));
             syntax::parse("", &text.unwrap_or_default()).file.package.into_owned()
         });
-        patterns.iter().any(|pattern| {
-            if pattern.contains('/') {
-                self.new.is_excluded(file, pattern)
-            } else {
-                is_proto(file) && wording::exclusion(pattern)(&package)
-            }
-        })
+        let mut packages = subjects.iter().flat_map(|it| &it.exclude).filter(|_| is_proto(file));
+        subjects.iter().any(|inputs| self.new.is_excluded(file, inputs))
+            || packages.any(|pattern| wording::exclusion(pattern)(&package))
     }
 }

@@ -13,7 +13,7 @@ use super::inputs::Inputs;
 use super::resolve::{Plan, in_git};
 use super::{additions, avro_sets, memory, proposed};
 use crate::model::{ErrorKind, FileChange, InputError, Origin, Result, Version};
-use crate::{parallel, wording};
+use crate::parallel;
 
 /// What a check compares. That decides which files have to be read.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -118,8 +118,7 @@ impl Loaded {
     /// Applies exclusions, and adds the files that were read. The versions must not have been cloned yet.
     fn record(&mut self, inputs: &Inputs, mut versions: Vec<&mut Input>) {
         for input in &mut versions {
-            let paths = || inputs.exclude.iter().filter(|pattern| pattern.contains('/'));
-            input.avro.retain(|(path, _)| !paths().any(|pattern| wording::exclusion(pattern)(path)));
+            input.avro.retain(|(path, _)| !inputs.excludes_path(path));
             if let Ok(Content::Files(files)) = &mut input.content
                 && let Some(files) = Arc::get_mut(files)
             {

@@ -150,7 +150,7 @@ fn file<'a>(mut reader: Reader<'a, '_>) -> Result<FileDescriptor<'a>> {
 }
 
 fn message<'a>(mut reader: Reader<'a, '_>) -> Result<MessageDescriptor<'a>> {
-    let (mut out, [mut is_set, mut is_entry, mut deprecated]) = (MessageDescriptor::default(), [None; 3]);
+    let (mut out, mut is_set, mut is_entry) = (MessageDescriptor::default(), None, None);
     while let Some((number, value)) = reader.fields.next()? {
         let Value::Bytes(b) = value else { continue };
         match number {
@@ -161,8 +161,8 @@ fn message<'a>(mut reader: Reader<'a, '_>) -> Result<MessageDescriptor<'a>> {
             5 => reader.add(&mut out.extension_ranges, number, b, range)?,
             6 => reader.add(&mut out.extensions, number, b, field)?,
             7 => {
-                let flags = &mut [(1, &mut is_set), (3, &mut deprecated), (7, &mut is_entry)];
-                reader.options(b, 12, &mut out.features, flags)?;
+                reader.options(b, 12, &mut out.features, &mut [(1, &mut is_set), (7, &mut is_entry)])?;
+                out.is_deprecated |= is_deprecated(b, 3);
             }
             8 => reader.add(&mut out.oneofs, number, b, oneof)?,
             9 => reader.add(&mut out.reserved_ranges, number, b, range)?,
@@ -171,11 +171,8 @@ fn message<'a>(mut reader: Reader<'a, '_>) -> Result<MessageDescriptor<'a>> {
         }
     }
     out.message_set_wire_format = is_set == Some(true);
-    Ok(MessageDescriptor {
-        map_entry: is_entry == Some(true),
-        is_deprecated: deprecated == Some(true),
-        ..out
-    })
+    out.map_entry = is_entry == Some(true);
+    Ok(out)
 }
 
 fn range(mut reader: Reader<'_, '_>) -> Result<(i32, i32)> {
@@ -191,7 +188,7 @@ fn range(mut reader: Reader<'_, '_>) -> Result<(i32, i32)> {
 }
 
 fn field<'a>(mut reader: Reader<'a, '_>) -> Result<FieldDescriptor<'a>> {
-    let (mut out, mut json_name, mut deprecated) = (FieldDescriptor::default(), None, None);
+    let (mut out, mut json_name) = (FieldDescriptor::default(), None);
     let variant = |v: u64| int(v).cast_unsigned() as usize;
     while let Some(found) = reader.fields.next()? {
         match found {
@@ -203,12 +200,8 @@ fn field<'a>(mut reader: Reader<'a, '_>) -> Result<FieldDescriptor<'a>> {
             (6, Value::Bytes(b)) => out.type_name = Some(text(b)),
             (7, Value::Bytes(b)) => out.default = Some(Box::new(text(b))),
             (8, Value::Bytes(b)) => {
-                reader.options(
-                    b,
-                    21,
-                    &mut out.features,
-                    &mut [(2, &mut out.packed), (3, &mut deprecated)],
-                )?;
+                reader.options(b, 21, &mut out.features, &mut [(2, &mut out.packed)])?;
+                out.is_deprecated |= is_deprecated(b, 3);
             }
             (9, Value::Varint(v)) => out.oneof_index = Some(int(v)),
             (10, Value::Bytes(b)) => json_name = Some(text(b)),
@@ -217,7 +210,6 @@ fn field<'a>(mut reader: Reader<'a, '_>) -> Result<FieldDescriptor<'a>> {
         }
     }
     out.set_json_name(json_name);
-    out.is_deprecated = deprecated == Some(true);
     Ok(out)
 }
 
@@ -234,43 +226,38 @@ fn oneof<'a>(mut reader: Reader<'a, '_>) -> Result<OneofDescriptor<'a>> {
 }
 
 fn enumeration<'a>(mut reader: Reader<'a, '_>) -> Result<EnumDescriptor<'a>> {
-    let (mut out, mut allow_alias, mut deprecated) = (EnumDescriptor::default(), None, None);
+    let (mut out, mut allow_alias) = (EnumDescriptor::default(), None);
     while let Some((number, value)) = reader.fields.next()? {
         let Value::Bytes(b) = value else { continue };
         match number {
             1 => out.name = text(b),
             2 => reader.add(&mut out.values, number, b, enum_value)?,
             3 => {
-                reader.options(
-                    b,
-                    7,
-                    &mut out.features,
-                    &mut [(2, &mut allow_alias), (3, &mut deprecated)],
-                )?;
+                reader.options(b, 7, &mut out.features, &mut [(2, &mut allow_alias)])?;
+                out.is_deprecated |= is_deprecated(b, 3);
             }
             4 => reader.add(&mut out.reserved_ranges, number, b, range)?,
             5 => reader.push(&mut out.reserved_names, number, text(b))?,
             _ => {}
         }
     }
-    Ok(EnumDescriptor {
-        allow_alias: allow_alias == Some(true),
-        is_deprecated: deprecated == Some(true),
-        ..out
-    })
+    Ok(EnumDescriptor { allow_alias: allow_alias == Some(true), ..out })
 }
 
 fn enum_value<'a>(mut reader: Reader<'a, '_>) -> Result<EnumValueDescriptor<'a>> {
-    let (mut value, mut deprecated) = (EnumValueDescriptor::default(), None);
+    let mut value = EnumValueDescriptor::default();
     while let Some(found) = reader.fields.next()? {
         match found {
             (1, Value::Bytes(b)) => value.name = text(b),
             (2, Value::Varint(v)) => value.number = int(v),
-            (3, Value::Bytes(b)) => reader.options(b, 2, &mut value.features, &mut [(1, &mut deprecated)])?,
+            (3, Value::Bytes(b)) => {
+                reader.options(b, 2, &mut value.features, &mut [])?;
+                value.is_deprecated |= is_deprecated(b, 1);
+            }
             _ => {}
         }
     }
-    Ok(EnumValueDescriptor { is_deprecated: deprecated == Some(true), ..value })
+    Ok(value)
 }
 
 fn service<'a>(mut reader: Reader<'a, '_>) -> Result<ServiceDescriptor<'a>> {
@@ -279,7 +266,7 @@ fn service<'a>(mut reader: Reader<'a, '_>) -> Result<ServiceDescriptor<'a>> {
         match found {
             (1, Value::Bytes(b)) => service.name = text(b),
             (2, Value::Bytes(b)) => reader.add(&mut service.methods, 2, b, method)?,
-            (3, Value::Bytes(b)) => service.is_deprecated |= is_deprecated_call(b),
+            (3, Value::Bytes(b)) => service.is_deprecated |= is_deprecated(b, 33),
             _ => {}
         }
     }
@@ -293,7 +280,7 @@ fn method<'a>(mut reader: Reader<'a, '_>) -> Result<MethodDescriptor<'a>> {
             (1, Value::Bytes(b)) => method.name = text(b),
             (2, Value::Bytes(b)) => method.input = text(b),
             (3, Value::Bytes(b)) => method.output = text(b),
-            (4, Value::Bytes(b)) => method.is_deprecated |= is_deprecated_call(b),
+            (4, Value::Bytes(b)) => method.is_deprecated |= is_deprecated(b, 33),
             (5, Value::Varint(v)) => method.streams[0] = v != 0,
             (6, Value::Varint(v)) => method.streams[1] = v != 0,
             _ => {}
@@ -302,9 +289,9 @@ fn method<'a>(mut reader: Reader<'a, '_>) -> Result<MethodDescriptor<'a>> {
     Ok(method)
 }
 
-/// Whether the options of a service or method have `deprecated`.
-fn is_deprecated_call(options: &[u8]) -> bool {
-    Fields::new(options).well_formed().any(|option| option == (33, Value::Varint(1)))
+/// Whether encoded options set `deprecated`, which has this number in them.
+fn is_deprecated(options: &[u8], number: u32) -> bool {
+    Fields::new(options).well_formed().any(|option| option == (number, Value::Varint(1)))
 }
 
 fn text(bytes: &[u8]) -> Cow<'_, str> {

@@ -32,7 +32,7 @@ impl Tracked {
         for changed in old.diff(self.snapshot.as_ref())?.into_iter().filter(Changed::leads_elsewhere) {
             let path = Path::new(&changed.path);
             let change = match changed.kinds.old {
-                _ if context.inputs.exclude.iter().any(|pattern| self.is_excluded(path, pattern)) => None,
+                _ if self.is_excluded(path, context.inputs) => None,
                 Some(EntryKind::Submodule) => self.submodule(&changed, files, &context.repositories)?,
                 Some(EntryKind::Link) if self.is_above(path) && changed.kinds.new.is_some() => {
                     self.link(old, path)?

@@ -12,9 +12,9 @@ use super::snapshot::Snapshot;
 use crate::model::{ErrorKind, InputError, Result};
 use crate::source::argument::{GitPath, Revision, Source};
 use crate::source::disk;
+use crate::source::inputs::Inputs;
 use crate::source::max_size::MaxSize;
 use crate::source::paths::{is_proto, is_schema, with_slashes};
-use crate::wording;
 
 /// A file or directory in a repository. It may not exist.
 #[derive(Clone)]
@@ -92,10 +92,10 @@ impl Tracked {
         Ok(found)
     }
 
-    /// Whether a pattern for `--exclude` matches the path of a file, from the top of the repository or from this directory.
-    pub fn is_excluded(&self, file: &Path, pattern: &str) -> bool {
+    /// Whether `--exclude` matches the path of a file, from the top of the repository or from this directory.
+    pub fn is_excluded(&self, file: &Path, inputs: &Inputs) -> bool {
         let mut paths = [Ok(file), file.strip_prefix(&self.path)].into_iter().flatten();
-        pattern.contains('/') && paths.any(|path| wording::exclusion(pattern)(&with_slashes(path)))
+        paths.any(|path| inputs.excludes_path(&with_slashes(path)))
     }
 
     /// Its path in each snapshot. That stays the same where it did not exist.
