@@ -36,7 +36,7 @@ Register-ArgumentCompleter -Native -CommandName 'protoward' -ScriptBlock {
             break
         }
         'protoward;check' {
-            [CompletionResult]::new('--against', '--against', [CompletionResultType]::ParameterName, 'Earlier versions: files, a directory or git:REF')
+            [CompletionResult]::new('--against', '--against', [CompletionResultType]::ParameterName, 'Earlier versions: files, git:REF, pulsar:TOPIC, …')
             [CompletionResult]::new('--profile', '--profile', [CompletionResultType]::ParameterName, 'What fails: wire, standard, json, api or pulsar')
             [CompletionResult]::new('--strategy', '--strategy', [CompletionResultType]::ParameterName, 'Required compatibility, such as FULL (default)')
             [CompletionResult]::new('--deny', '--deny', [CompletionResultType]::ParameterName, 'Fail on a rule, or on all `warnings`')
@@ -46,6 +46,9 @@ Register-ArgumentCompleter -Native -CommandName 'protoward' -ScriptBlock {
             [CompletionResult]::new('--proto-path', '--proto-path', [CompletionResultType]::ParameterName, 'Search this directory for imports first')
             [CompletionResult]::new('--input-type', '--input-type', [CompletionResultType]::ParameterName, 'Input type: proto, descriptor-set, native, registry or avro')
             [CompletionResult]::new('--max-input-size', '--max-input-size', [CompletionResultType]::ParameterName, 'The maximum size of an input, including imports')
+            [CompletionResult]::new('--registry', '--registry', [CompletionResultType]::ParameterName, 'The address of a live registry')
+            [CompletionResult]::new('--client-cert', '--client-cert', [CompletionResultType]::ParameterName, 'A PEM file with a client certificate for the registry, and its key')
+            [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'How long a request to a registry may take. The default is 30')
             [CompletionResult]::new('--config', '--config', [CompletionResultType]::ParameterName, 'Read settings from this file instead of protoward.toml')
             [CompletionResult]::new('--format', '--format', [CompletionResultType]::ParameterName, 'Output format: text (default), json, sarif, …')
             [CompletionResult]::new('--report', '--report', [CompletionResultType]::ParameterName, 'Also write a report to a file: sarif=FILE')
@@ -74,6 +77,9 @@ Register-ArgumentCompleter -Native -CommandName 'protoward' -ScriptBlock {
             [CompletionResult]::new('--proto-path', '--proto-path', [CompletionResultType]::ParameterName, 'Search this directory for imports first')
             [CompletionResult]::new('--input-type', '--input-type', [CompletionResultType]::ParameterName, 'Input type: proto, descriptor-set, native, registry or avro')
             [CompletionResult]::new('--max-input-size', '--max-input-size', [CompletionResultType]::ParameterName, 'The maximum size of an input, including imports')
+            [CompletionResult]::new('--registry', '--registry', [CompletionResultType]::ParameterName, 'The address of a live registry')
+            [CompletionResult]::new('--client-cert', '--client-cert', [CompletionResultType]::ParameterName, 'A PEM file with a client certificate for the registry, and its key')
+            [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'How long a request to a registry may take. The default is 30')
             [CompletionResult]::new('--config', '--config', [CompletionResultType]::ParameterName, 'Read settings from this file instead of protoward.toml')
             [CompletionResult]::new('--format', '--format', [CompletionResultType]::ParameterName, 'Output format')
             [CompletionResult]::new('--output', '--output', [CompletionResultType]::ParameterName, 'Write to this file instead of standard output')
@@ -93,6 +99,9 @@ Register-ArgumentCompleter -Native -CommandName 'protoward' -ScriptBlock {
             [CompletionResult]::new('--proto-path', '--proto-path', [CompletionResultType]::ParameterName, 'Search this directory for imports first')
             [CompletionResult]::new('--input-type', '--input-type', [CompletionResultType]::ParameterName, 'Input type: proto, descriptor-set, native, registry or avro')
             [CompletionResult]::new('--max-input-size', '--max-input-size', [CompletionResultType]::ParameterName, 'The maximum size of an input, including imports')
+            [CompletionResult]::new('--registry', '--registry', [CompletionResultType]::ParameterName, 'The address of a live registry')
+            [CompletionResult]::new('--client-cert', '--client-cert', [CompletionResultType]::ParameterName, 'A PEM file with a client certificate for the registry, and its key')
+            [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'How long a request to a registry may take. The default is 30')
             [CompletionResult]::new('--format', '--format', [CompletionResultType]::ParameterName, 'Output format')
             [CompletionResult]::new('--output', '--output', [CompletionResultType]::ParameterName, 'Write to this file instead of standard output')
             [CompletionResult]::new('--color', '--color', [CompletionResultType]::ParameterName, 'When to use colors')

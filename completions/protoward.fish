@@ -34,7 +34,7 @@ complete -c protoward -n "__fish_protoward_needs_command" -f -a "explain" -d 'Ex
 complete -c protoward -n "__fish_protoward_needs_command" -f -a "man" -d 'Print a man page'
 complete -c protoward -n "__fish_protoward_needs_command" -f -a "completions" -d 'Print a completion script for a shell'
 complete -c protoward -n "__fish_protoward_needs_command" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
-complete -c protoward -n "__fish_protoward_using_subcommand check" -l against -d 'Earlier versions: files, a directory or git:REF' -r -F
+complete -c protoward -n "__fish_protoward_using_subcommand check" -l against -d 'Earlier versions: files, git:REF, pulsar:TOPIC, …' -r -F
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l profile -d 'What fails: wire, standard, json, api or pulsar' -r -f -a "wire\t'A value is lost, misread or refused, or a call fails'
 standard\t'Also what a conservative rule rejects, such as int32 to int64 with BACKWARD'
 json\t'Also a changed name or form in JSON'
@@ -51,6 +51,9 @@ native\t'Native schema data, a JSON object that contains a descriptor set'
 registry\t'A registry response with one version or several'
 avro\t'An Avro schema, a JSON text'"
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l max-input-size -d 'The maximum size of an input, including imports' -r
+complete -c protoward -n "__fish_protoward_using_subcommand check" -l registry -d 'The address of a live registry' -r -f
+complete -c protoward -n "__fish_protoward_using_subcommand check" -l client-cert -d 'A PEM file with a client certificate for the registry, and its key' -r -F
+complete -c protoward -n "__fish_protoward_using_subcommand check" -l timeout -d 'How long a request to a registry may take. The default is 30' -r
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l config -d 'Read settings from this file instead of protoward.toml' -r -F
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l format -d 'Output format: text (default), json, sarif, …' -r -f -a "text\t'For people'
 short\t'One line for each finding'
@@ -92,6 +95,9 @@ native\t'Native schema data, a JSON object that contains a descriptor set'
 registry\t'A registry response with one version or several'
 avro\t'An Avro schema, a JSON text'"
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l max-input-size -d 'The maximum size of an input, including imports' -r
+complete -c protoward -n "__fish_protoward_using_subcommand audit" -l registry -d 'The address of a live registry' -r -f
+complete -c protoward -n "__fish_protoward_using_subcommand audit" -l client-cert -d 'A PEM file with a client certificate for the registry, and its key' -r -F
+complete -c protoward -n "__fish_protoward_using_subcommand audit" -l timeout -d 'How long a request to a registry may take. The default is 30' -r
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l config -d 'Read settings from this file instead of protoward.toml' -r -F
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l format -d 'Output format' -r -f -a "text\t''
 json\t''"
@@ -111,6 +117,9 @@ native\t'Native schema data, a JSON object that contains a descriptor set'
 registry\t'A registry response with one version or several'
 avro\t'An Avro schema, a JSON text'"
 complete -c protoward -n "__fish_protoward_using_subcommand inspect" -l max-input-size -d 'The maximum size of an input, including imports' -r
+complete -c protoward -n "__fish_protoward_using_subcommand inspect" -l registry -d 'The address of a live registry' -r -f
+complete -c protoward -n "__fish_protoward_using_subcommand inspect" -l client-cert -d 'A PEM file with a client certificate for the registry, and its key' -r -F
+complete -c protoward -n "__fish_protoward_using_subcommand inspect" -l timeout -d 'How long a request to a registry may take. The default is 30' -r
 complete -c protoward -n "__fish_protoward_using_subcommand inspect" -l format -d 'Output format' -r -f -a "text\t''
 json\t''"
 complete -c protoward -n "__fish_protoward_using_subcommand inspect" -l output -d 'Write to this file instead of standard output' -r -F

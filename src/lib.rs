@@ -17,7 +17,7 @@
 //! assert_eq!((finding.rule.id, &*finding.element), ("TYPE_CHANGED", "Order.id"));
 //!
 //! // That does not matter if readers are upgraded first.
-//! let report = check(&Subject { strategy: Strategy::Backward, ..subject });
+//! let report = check(&Subject { strategy: Some(Strategy::Backward), ..subject });
 //! assert_eq!(report.verdict(), Verdict::Compatible);
 //! ```
 //!

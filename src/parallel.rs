@@ -22,6 +22,19 @@ pub fn map<T: Send, R: Send>(items: Vec<T>, many: usize, work: impl Fn(T) -> R +
     }
 }
 
+/// How many requests are sent at a time.
+pub const REQUESTS: usize = 8;
+
+/// Applies `work`, which mostly waits for a server, to [`REQUESTS`] items at a time.
+pub fn request<T: Send, R: Send>(items: Vec<T>, work: impl Fn(T) -> R + Send + Sync) -> Vec<R> {
+    static POOL: OnceLock<Option<rayon::ThreadPool>> = OnceLock::new();
+    let start = || rayon::ThreadPoolBuilder::new().num_threads(REQUESTS).build().ok();
+    match (items.len() > 1).then(|| POOL.get_or_init(start)) {
+        Some(Some(pool)) => pool.install(|| items.into_par_iter().with_max_len(1).map(work).collect()),
+        _ => items.into_iter().map(work).collect(),
+    }
+}
+
 /// Runs two tasks, in parallel if they are large. The second one stays on this thread.
 pub fn join<A: Send, B>(
     are_large: bool,

@@ -16,6 +16,7 @@ mod hostile;
 mod limits;
 mod man;
 mod modules;
+mod registries;
 mod report;
 mod rule_pages;
 #[cfg(unix)]

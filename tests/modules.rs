@@ -4,7 +4,10 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The modules that may use certain crates or parts of the standard library.
-const LIMITED: [(&str, &[&str]); 12] = [
+const LIMITED: [(&str, &[&str]); 15] = [
+    ("ureq", &["source/http"]),
+    ("rustls", &["source/http"]),
+    ("std::net", &[]),
     ("anyhow", &["cli"]),
     ("clap_complete", &["cli"]),
     ("clap_mangen", &["cli"]),

@@ -92,7 +92,7 @@ impl Example {
     fn check(&self) -> Report {
         let mut sources: Vec<_> = self.files.iter().map(|(name, text)| Source::text(name, &**text)).collect();
         let report = check(&Subject {
-            strategy: if self.is_pair { Strategy::Backward } else { Strategy::Full },
+            strategy: self.is_pair.then_some(Strategy::Backward),
             profile: self.profile,
             roots: self.root.iter().cloned().collect(),
             ..Subject::new(sources.pop().expect("a proposed schema"), sources)

@@ -9,6 +9,8 @@ use rayon::prelude::*;
 use serde::Deserialize;
 use serde_json::Value;
 
+use crate::support::server::{self, Server};
+
 const PROGRAM: &str = env!("CARGO_BIN_EXE_protoward");
 
 type Result<T = ()> = std::result::Result<T, Box<dyn std::error::Error>>;
@@ -25,6 +27,9 @@ struct Scenario {
     #[serde(default)]
     files: Files,
     setup: Option<String>,
+    /// The answers of a registry, by request.
+    #[serde(default)]
+    server: BTreeMap<String, String>,
     run: Vec<Run>,
 }
 
@@ -59,6 +64,7 @@ struct Run {
     says: Vec<String>,
     #[serde(default)]
     never_says: Vec<String>,
+    requests: Option<Vec<String>>,
     after: Option<String>,
 }
 
@@ -96,12 +102,24 @@ fn play(file: &Path) -> Result {
     let scenario: Scenario = toml::from_str(&fs::read_to_string(file)?)?;
     // Not in `target/`, where the program would find this repository.
     let home = tempfile::tempdir()?;
-    let sandbox = Sandbox::new(home.path())?;
+    let sandbox = Sandbox::new(home.path(), serve(scenario.server.clone()))?;
     sandbox.prepare(&scenario).map_err(|why| format!("setup: {why}"))?;
     for (number, run) in (1..).zip(&scenario.run) {
         sandbox.run(run).map_err(|why| format!("{}\nrun {number}, `{}`: {why}", scenario.about, run.args))?;
     }
     Ok(())
+}
+
+/// A registry with these answers, if there are any. It knows no other paths.
+fn serve(answers: BTreeMap<String, String>) -> Option<Server> {
+    let is_needed = !answers.is_empty();
+    let handler = move |request: &server::Request, out: &mut dyn std::io::Write| {
+        let answer = answers.get(&request.line).map_or("404 ", String::as_str);
+        let status = answer.split_once(' ').and_then(|(status, body)| Some((status.parse().ok()?, body)));
+        let (status, body) = status.unwrap_or((200, answer));
+        server::answer(out, status, "", body)
+    };
+    is_needed.then(|| Server::start(None, handler))
 }
 
 /// The directories and the environment of one scenario.
@@ -110,16 +128,17 @@ struct Sandbox {
     work: PathBuf,
     /// The value of `PATH`, in which scripts find the program.
     path: String,
+    server: Option<Server>,
 }
 
 impl Sandbox {
-    fn new(home: &Path) -> Result<Self> {
+    fn new(home: &Path, server: Option<Server>) -> Result<Self> {
         let home = home.canonicalize()?;
         let work = home.join("work");
         fs::create_dir(&work)?;
         let directory = Path::new(PROGRAM).parent().ok_or("the program has no directory")?;
         let path = format!("{}:{}", directory.display(), std::env::var("PATH")?);
-        Ok(Self { home, work, path })
+        Ok(Self { home, work, path, server })
     }
 
     fn command(&self, program: &str) -> Command {
@@ -128,6 +147,9 @@ impl Sandbox {
         command.env("PATH", &self.path).env("HOME", &self.home).env("GIT_CONFIG_NOSYSTEM", "1");
         for who in ["GIT_AUTHOR", "GIT_COMMITTER"] {
             command.env(format!("{who}_NAME"), "a").env(format!("{who}_EMAIL"), "a@example.com");
+        }
+        for name in ["PULSAR_ADMIN_URL", "SCHEMA_REGISTRY_URL"] {
+            command.envs(self.server.as_ref().map(|server| (name, &server.url)));
         }
         command
     }
@@ -181,6 +203,15 @@ impl Sandbox {
         compare(run, &output, &report).map_err(|why| format!("{why}\n{}", text(&output)))?;
         if args.first().is_some_and(|command| command == "check") {
             compare_verdict(run.exit, &report)?;
+        }
+        let requests = self.server.iter().flat_map(Server::requests);
+        let requests: Vec<String> =
+            requests.map(|it| format!("{} {}", it.line, it.body).trim_end().to_owned()).collect();
+        if let Some(expected) = &run.requests {
+            let is_sent = |pattern: &String| requests.iter().any(|it| matches_pattern(pattern, it));
+            ensure(expected.len() == requests.len() && expected.iter().all(is_sent), || {
+                format!("it sent {requests:#?}")
+            })?;
         }
         self.shell(run.after.as_deref())
     }

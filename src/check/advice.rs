@@ -54,11 +54,14 @@ impl<'a> Advice<'a> {
             (Direction::Forward, true) => "all clients and other writers first, if no old data is stored",
             (Direction::Forward, false) => "all writers first, if no old data is stored",
         };
-        let transitive = if timeline.subject.strategy.is_transitive() { "_TRANSITIVE" } else { "" };
+        let transitive = if timeline.strategy.is_transitive() { "_TRANSITIVE" } else { "" };
         let fails = |it: &&Found| {
             it.difference.counts_for(safe) && timeline.level(&it.difference, it.is_rejected) == Level::Error
         };
         let how = match (all.iter().any(fails), timeline.profile) {
+            (false, _) if timeline.history.strategy.is_some() => {
+                format!("set the strategy in the registry to {safe}{transitive}")
+            }
             (false, _) => format!("use `--strategy {safe}{transitive}`"),
             (true, Profile::Standard) => format!("use `--profile wire --strategy {safe}{transitive}`"),
             (true, Profile::Pulsar) => return None,

@@ -83,7 +83,7 @@ impl Row {
         };
         let (mut row, mut known) = (Self::default(), HashSet::default());
         for new in old + 1..timeline.schemas.len() {
-            let is_selected = new == old + 1 || timeline.subject.strategy.is_transitive();
+            let is_selected = new == old + 1 || timeline.strategy.is_transitive();
             let question = Question::between(timeline, old, new);
             let pairs = if is_selected { run(&question) } else { Vec::new() };
             let is_read = timeline.schemas[old].is_ok() && timeline.schemas[new].is_ok();

@@ -86,6 +86,16 @@ impl<'a> Gaps<'a> {
             }
             changes.extend(found.into_iter().map(|change| Pair::of_file(Some(at), proposed, change)));
         }
+        for at in question
+            .compared()
+            .filter(|at| files(*at).is_none() && new.pool().unknown_types().next().is_some())
+        {
+            // What a registry stores contains all imports.
+            let stored = timeline.history.versions[at].pools().pop().map(|pool| FileSet::new(pool, &[]));
+            let found =
+                stored.iter().flat_map(|old| missing_types::find(timeline.version(at), OldNew { old, new }));
+            changes.extend(found.map(|change| Pair::of_file(Some(at), proposed, change)));
+        }
         // A source that is equally broken in an existing version has not changed.
         let is_known = |file: &BrokenFile| {
             new.has_sources()

@@ -9,7 +9,7 @@
 //! | merge | `merge` | makes one change of all differences that describe the same edit; the highest level counts |
 //! | describe | `describe`, `accept`, `advice` | makes it a finding: accepts it if the settings do, and puts it into words |
 //!
-//! `gaps` finds what could not be compared, and `pipeline` runs the steps.
+//! `gaps` finds what could not be compared, `admission` whom Pulsar's broker refuses, and `pipeline` runs the steps.
 
 mod accept;
 mod subject;
@@ -22,6 +22,7 @@ mod merge;
 mod advice;
 mod describe;
 mod audit;
+mod admission;
 mod missing_types;
 mod gaps;
 mod remark;

@@ -8,6 +8,7 @@ use crate::model::{
     Verdict, Work,
 };
 use crate::pulsar::Refusal;
+use crate::pulsar::rules::registry_rejects;
 use crate::{avro, protobuf};
 
 /// Two versions, and what differs between them.
@@ -75,8 +76,8 @@ impl Pair {
     pub fn of_file(existing: Option<usize>, proposed: usize, change: FileChange) -> Self {
         let found = Found {
             difference: change.difference.clone(),
+            is_rejected: *change.difference.rule == registry_rejects::RULE,
             cause: Cause::File(change.into()),
-            is_rejected: false,
         };
         Self { existing, proposed, found: vec![found], ..Self::default() }
     }

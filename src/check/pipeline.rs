@@ -6,13 +6,14 @@ use std::sync::Arc;
 
 use foldhash::HashSet;
 
+use super::admission::{admission, with_other_bytes};
 use super::audit::Audit;
 use super::compare::compare;
 use super::describe::{Describer, broker_line};
 use super::gaps::Gaps;
 use super::merge::merge;
-use super::pair::Pair;
-use super::remark::remark;
+use super::pair::{Found, Pair};
+use super::remark::{accepts_all, remark};
 use super::select::Question;
 use super::subject::Subject;
 use super::timeline::Timeline;
@@ -34,7 +35,7 @@ pub fn check(subject: &Subject) -> Report {
         Some(Profile::Pulsar) => Extent::Files,
         _ => Extent::Changes,
     };
-    report(subject, source::load(&subject.inputs, extent), false)
+    report(subject, source::load(&subject.inputs, extent, subject.strategy), false)
 }
 
 /// Checks each version in `against` as if it were proposed after the earlier ones, and finds out which versions can read which
@@ -42,7 +43,7 @@ pub fn check(subject: &Subject) -> Report {
 ///
 /// A change is reported once, with the version that made it. Like [`check`], this does not fail.
 pub fn audit(subject: &Subject) -> Report {
-    report(subject, source::load_history(&subject.inputs), true)
+    report(subject, source::load_history(&subject.inputs, subject.strategy), true)
 }
 
 fn report(subject: &Subject, loaded: Loaded, is_audit: bool) -> Report {
@@ -58,7 +59,7 @@ fn report(subject: &Subject, loaded: Loaded, is_audit: bool) -> Report {
         .flat_map(|it| roots.clone().map(move |root| Timeline::new(subject, it, root, is_audit)));
     let outcomes = timelines.map(|it| if is_audit { check_all(&it) } else { check_last(&it) }).collect();
     parallel::drop_later(histories);
-    Report { outcomes, errors, notices, log, files }
+    Report { outcomes, errors, notices, log, files, is_overview: false }
 }
 
 /// Checks the last version.
@@ -72,6 +73,8 @@ fn check_last(timeline: &Timeline<'_>) -> Outcome {
     let reused = plan.reused.map(|at| timeline.version(at));
     gaps.notices
         .extend(reused.map(|version| format!("already registered as {}, which is reused", version.name())));
+    gaps.notices.extend(reused.and_then(|_| with_other_bytes(timeline, &question)));
+    pairs.extend(refusal(timeline, &pairs));
     let findings = findings(&mut Describer::new(timeline), &question, &mut pairs, &mut gaps);
 
     let broker_line =
@@ -90,24 +93,44 @@ fn check_last(timeline: &Timeline<'_>) -> Outcome {
     }
 }
 
+/// The refusal of a live registry, unless an error explains it.
+fn refusal(timeline: &Timeline<'_>, pairs: &[Pair]) -> Option<Pair> {
+    let refusal = timeline.history.refusal.clone()?;
+    let is_error = |it: &Found| {
+        !it.difference.is_undecided && timeline.level(&it.difference, it.is_rejected) == Level::Error
+    };
+    let is_explained = pairs.iter().flat_map(|pair| &pair.found).any(is_error);
+    (!is_explained).then(|| Pair::of_file(None, timeline.last(), refusal))
+}
+
 /// Checks all versions.
 fn check_all(timeline: &Timeline<'_>) -> Outcome {
     let Audit { mut rounds, comparisons, matrix } = Audit::new(timeline);
     let mut gaps = Gaps::new(timeline, 0);
     // Each version has to be compared with the next one, too.
     gaps.errors.extend((0..rounds.len()).filter_map(|at| timeline.files(at)).flat_map(FileSet::errors));
-    if rounds.len() < 2 && gaps.errors.is_empty() {
+    let history = timeline.history;
+    if history.has_no_schema() && history.changes.is_empty() {
+        gaps.notices.push("nothing to compare: there is no schema yet".to_owned());
+    } else if rounds.len() < 2 && gaps.errors.is_empty() && history.changes.is_empty() {
         gaps.notices.push("nothing to compare: there is only one version".to_owned());
     } else if matrix.is_none() {
         gaps.notices
             .push("the history is too large to show who can read whom: name fewer versions".to_owned());
     }
     let (mut describer, mut all) = (Describer::new(timeline), Vec::new());
-    for (proposed, pairs) in rounds.iter_mut().enumerate().skip(1) {
+    for (proposed, pairs) in rounds.iter_mut().enumerate() {
         all.extend(findings(&mut describer, &Question::new(timeline, proposed), pairs, &mut gaps));
     }
     all.sort_by_key(|finding| Reverse(finding.level));
-    Outcome { matrix, ..outcome(timeline, comparisons, all, gaps) }
+    let admission = admission(timeline, matrix.as_ref());
+    let remark = accepts_all(timeline);
+    Outcome {
+        matrix: matrix.filter(|_| !history.has_no_schema()),
+        admission,
+        remark,
+        ..outcome(timeline, comparisons, all, gaps)
+    }
 }
 
 /// Merges, judges and describes the differences of one proposed version.
@@ -143,7 +166,8 @@ fn outcome(
         name: subject.name.clone(),
         proposed: Arc::clone(timeline.version(timeline.last())),
         root: timeline.root_name(),
-        strategy: subject.strategy,
+        strategy: timeline.strategy,
+        is_strategy_of_registry: history.strategy.is_some(),
         profile: timeline.profile,
         broker: subject.broker,
         compared_with: history.compared_with.clone(),
@@ -157,6 +181,7 @@ fn outcome(
         reused_version: None,
         remark: None,
         matrix: None,
+        admission: None,
     }
 }
 

@@ -2,8 +2,13 @@
 
 use super::pair::Pair;
 use super::timeline::Timeline;
-use crate::model::{Calls, Finding, Level, OldNew, Operation, Remark};
+use crate::model::{Calls, Finding, Level, OldNew, Operation, Remark, Strategy};
 use crate::protobuf;
+
+/// The remark if the user has set no strategy, and that of the registry compares nothing.
+pub fn accepts_all(timeline: &Timeline<'_>) -> Option<Remark> {
+    (timeline.history.strategy == Some(Strategy::AlwaysCompatible)).then_some(Remark::RegistryAcceptsAll)
+}
 
 /// The remark for a check whose verdict is compatible. `is_rejected` says whether Pulsar's broker would reject the schema.
 pub fn remark(
@@ -13,7 +18,7 @@ pub fn remark(
     is_rejected: bool,
 ) -> Option<Remark> {
     let operation = timeline.subject.broker.and_then(|broker| broker.operation).unwrap_or(Operation::Test);
-    let directions = timeline.subject.strategy.directions();
+    let directions = timeline.strategy.directions();
     let files =
         |pair: &Pair| OldNew { old: pair.existing?, new: pair.proposed }.map(|at| timeline.files(at)).both();
     let has_services =
@@ -30,8 +35,10 @@ pub fn remark(
     };
     Some(match directions {
         _ if is_rejected => Remark::BrokerRejects,
+        _ if timeline.history.refusal.is_some() => Remark::RegistryRejects,
+        [] => return accepts_all(timeline),
         _ if needs_attention => return None,
-        [_, ..] if compared.peek().is_none() && operation == Operation::Test => Remark::NothingCompared,
+        _ if compared.peek().is_none() && operation == Operation::Test => Remark::NothingCompared,
         _ if compared.peek().is_none() => return None,
         _ if findings.is_empty() && compared.all(|pair| pair.is_identical) => Remark::Unchanged,
         _ if operation == Operation::Consume => return None,

@@ -19,15 +19,17 @@ pub struct Question {
     pub broker: Broker,
     /// Whether to look for edits, too, and not only for what readers get.
     pub is_about_edits: bool,
+    /// Whether the version comes with bytes that the registry does not recognize.
+    pub has_other_bytes: bool,
 }
 
 impl Question {
     /// The subject's question about a version.
     pub fn new(timeline: &Timeline<'_>, proposed: usize) -> Self {
-        let (strategy, broker) = (timeline.subject.strategy, timeline.subject.broker.unwrap_or_default());
+        let (strategy, broker) = (timeline.strategy, timeline.subject.broker.unwrap_or_default());
         // A consumer edits nothing.
         let is_about_edits = broker.operation != Some(Operation::Consume);
-        Self { existing: 0..proposed, proposed, strategy, broker, is_about_edits }
+        Self { existing: 0..proposed, proposed, strategy, broker, is_about_edits, has_other_bytes: false }
     }
 
     /// The question for the broker's checker about only two versions.
@@ -53,7 +55,7 @@ impl Question {
                 let compared =
                     &registered[registered.partition_point(|(at, _)| *at < self.compared().start)..];
                 let is_first = self.existing.is_empty() && timeline.history.errors.is_empty();
-                let Self { strategy, broker, .. } = *self;
+                let Self { strategy, broker, has_other_bytes, .. } = *self;
                 Request {
                     strategy,
                     broker,
@@ -62,6 +64,7 @@ impl Question {
                     compared,
                     is_first,
                     proposed,
+                    has_other_bytes,
                 }
                 .plan()
             }

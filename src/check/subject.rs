@@ -13,8 +13,8 @@ pub struct Subject {
     pub inputs: Inputs,
     /// Only these messages are compared, each with what it reaches. If there are none, all messages and services are.
     pub roots: Vec<String>,
-    /// Which readers must understand which writers.
-    pub strategy: Strategy,
+    /// Which readers must understand which writers. By default, it is the strategy of a live registry, or else [`Strategy::Full`].
+    pub strategy: Option<Strategy>,
     /// Sets the levels of all rules. By default, it is [`Profile::Pulsar`] if the question is about a topic, and otherwise
     /// [`Profile::Standard`].
     pub profile: Option<Profile>,

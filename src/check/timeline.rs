@@ -5,11 +5,11 @@ use std::sync::Arc;
 use foldhash::HashSet;
 
 use super::subject::Subject;
-use crate::model::{Component, ErrorKind, InputError, Profile, Version};
+use crate::model::{Component, ErrorKind, InputError, Profile, Strategy, Version};
 use crate::protobuf::schema::{Message, Pool, Target, simple_name};
 use crate::protobuf::{FileSet, PackageHistory};
 use crate::pulsar::{self, StoredSchema};
-use crate::source::{History, Input};
+use crate::source::{History, Input, Source};
 
 /// The versions of a schema, oldest first. One that cannot be read keeps its place, so that no older one counts as the latest.
 pub struct Timeline<'a> {
@@ -19,6 +19,8 @@ pub struct Timeline<'a> {
     pub history: &'a History,
     /// The subject's profile, or the default for these inputs.
     pub profile: Profile,
+    /// The subject's strategy, or that of the registry, or the default.
+    pub strategy: Strategy,
     /// The root message that the user named.
     pub root: Option<&'a str>,
     /// The schema of each version.
@@ -42,20 +44,28 @@ impl<'a> Timeline<'a> {
     pub fn new(subject: &'a Subject, history: &'a History, root: Option<&'a str>, is_audit: bool) -> Self {
         let inputs = &history.versions;
         let stored = || inputs.iter().filter_map(Input::stored);
-        // A history may have no schema at all, if only something around the schemas changed.
-        let is_empty =
-            matches!(&inputs[..], [only] if only.files().is_some_and(|it| it.pool().files.is_empty()));
-        let is_topic = subject.has_root() && !is_empty || stored().any(|schema| schema.data().is_some());
-        let profile = subject.profile.unwrap_or(if is_topic { Profile::Pulsar } else { Profile::Standard });
+        // A history may have no schema at all, if only something around the schemas changed. And a topic without versions names no root.
+        let is_live = subject.inputs.against.iter().any(Source::is_topic);
+        let needs_root =
+            !history.has_no_schema() && (root.is_some() || !is_live || implied_root(inputs).is_some());
+        let is_topic = subject.has_root() && needs_root || stored().any(|schema| schema.data().is_some());
+        let is_kafka = subject.inputs.against.iter().any(|it| it.locator().is_some() && !it.is_topic());
+        let profile = subject.profile.unwrap_or(if is_topic && !is_kafka {
+            Profile::Pulsar
+        } else {
+            Profile::Standard
+        });
         let schemas = if is_topic || stored().next().is_some() {
             let wanted = root.map(str::to_owned).or_else(|| implied_root(inputs));
             // If no version has the message that the user names, it is misspelled.
             let exists =
                 root.is_none() || inputs.iter().any(|it| it.files().is_some() && it.topic(root).is_ok());
             let proposed = inputs.last().filter(|_| exists);
+            let latest = stored().rfind(|schema| schema.data().is_some());
             let schema = |input| {
                 let schema = find_root(input, wanted.as_deref(), proposed)?;
                 let error = (profile == Profile::Pulsar).then(|| schema.invalid_in_pulsar()).flatten();
+                let schema = latest.into_iter().fold(schema, StoredSchema::on_topic);
                 error.map_or(Ok(Schema::Root(schema)), |error| Err(error.into()))
             };
             inputs.iter().map(schema).collect()
@@ -66,7 +76,17 @@ impl<'a> Timeline<'a> {
             inputs.iter().map(files).collect()
         };
         let files = inputs.iter().filter(|_| !is_topic).filter_map(|input| Some(&**input.files()?));
-        Self { subject, history, profile, root, schemas, packages: PackageHistory::new(files), is_audit }
+        let strategy = subject.strategy.or(history.strategy).unwrap_or_default();
+        Self {
+            subject,
+            history,
+            profile,
+            strategy,
+            root,
+            schemas,
+            packages: PackageHistory::new(files),
+            is_audit,
+        }
     }
 
     /// The place of the proposed version.
@@ -125,7 +145,7 @@ impl<'a> Timeline<'a> {
 fn implied_root(inputs: &[Input]) -> Option<String> {
     let (proposed, existing) = inputs.split_last()?;
     let files = inputs.iter().rfind(|input| input.files().is_some())?;
-    let is_avro = |input: &Input| input.stored().is_some_and(|schema| schema.schema_type().is_avro());
+    let is_avro = |input: &Input| input.stored().is_some_and(|schema| schema.value().schema_type().is_avro());
     if is_avro(proposed) {
         // Any message shows that the types differ.
         return files.roots().into_iter().next();

@@ -3,6 +3,7 @@
 use std::env;
 use std::path::PathBuf;
 use std::sync::LazyLock;
+use std::time::Duration;
 
 use clap::{Args, ColorChoice, Parser, Subcommand, ValueEnum, ValueHint};
 use clap_complete::Shell;
@@ -14,7 +15,7 @@ use crate::output::{Format, Style, Verbosity};
 use crate::protobuf::descriptor::features::COVERED;
 use crate::protobuf::syntax::PROTOC;
 use crate::settings::by_name;
-use crate::source::{Environment, InputType, Inputs, MaxSize, Source};
+use crate::source::{Environment, InputType, Inputs, MaxSize, Registries, Source};
 
 /// The output of `--version`. `-V` prints only the first line.
 static LONG_VERSION: LazyLock<String> = LazyLock::new(|| {
@@ -101,7 +102,7 @@ pub struct Check {
     #[arg(value_hint = ValueHint::AnyPath)]
     pub proposed: Vec<Source>,
 
-    /// Earlier versions: files, a directory or git:REF.
+    /// Earlier versions: files, git:REF, pulsar:TOPIC, ….
     ///
     /// By default, this is the commit where the branch left the default branch. In CI, it is the commit where the pull request
     /// left its target, the one before the push, or the previous tag.
@@ -113,6 +114,8 @@ pub struct Check {
     ///
     /// A directory contains one file or directory per version, ordered by number or date: `1.proto`, `v2/`, `order-2024-03-01.proto`.
     /// Without such names, or as `tree:DIR`, it is a single version.
+    ///
+    /// `pulsar:TOPIC` and `confluent:SUBJECT` are the versions in a live registry, whose strategy then applies. See --registry.
     ///
     /// List multiple versions from oldest to newest. Put PROPOSED before this option, or after `--`.
     #[arg(long, num_args = 1.., value_name = "HISTORY", value_hint = ValueHint::AnyPath)]
@@ -185,6 +188,9 @@ pub struct Audit {
     /// In git, `git:REF:FILE` is one version. `git:A..B:PATH` is A and every commit after it up to B that changed PATH, and
     /// `git:v*:PATH` is all matching tags in version order (pre-releases only if nothing else matches). Without a path, all
     /// `.proto` files are compared.
+    ///
+    /// `pulsar:TOPIC` and `confluent:SUBJECT` are the versions in a live registry. With several of them, or with a pattern such as
+    /// 'pulsar:shop/prod/*', the result is a table of those that have a problem.
     #[arg(required = true, value_hint = ValueHint::AnyPath)]
     pub history: Vec<Source>,
 
@@ -247,6 +253,8 @@ pub struct Comparing {
     /// BACKWARD: new readers can read old data. FORWARD: old readers can read new data. FULL: both. These compare with the
     /// latest version only. Add _TRANSITIVE to compare with all earlier versions, for example FULL_TRANSITIVE.
     /// ALWAYS_COMPATIBLE and ALWAYS_INCOMPATIBLE compare nothing. Case-insensitive; `-` and `_` are interchangeable.
+    ///
+    /// With a live registry, the default is the strategy of the topic or subject.
     #[arg(long, value_parser = by_name::<Strategy>)]
     pub strategy: Option<Strategy>,
 
@@ -308,6 +316,23 @@ pub struct Reading {
     /// In bytes, or with a suffix of K, M or G. Larger inputs are rejected.
     #[arg(long, value_name = "SIZE", default_value_t, hide_short_help = true)]
     pub max_input_size: MaxSize,
+
+    /// The address of a live registry.
+    ///
+    /// By default, this is PULSAR_ADMIN_URL for `pulsar:TOPIC`, and SCHEMA_REGISTRY_URL for `confluent:SUBJECT`. Credentials come from
+    /// PULSAR_TOKEN, and from SCHEMA_REGISTRY_USER_INFO (key:secret) or SCHEMA_REGISTRY_TOKEN. To trust a private CA, set SSL_CERT_FILE.
+    #[arg(long, value_name = "URL", value_hint = ValueHint::Url, hide_short_help = true)]
+    pub registry: Option<String>,
+
+    /// A PEM file with a client certificate for the registry, and its key.
+    ///
+    /// Repeat the option if they are in two files.
+    #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath, hide_short_help = true)]
+    pub client_cert: Vec<PathBuf>,
+
+    /// How long a request to a registry may take. The default is 30.
+    #[arg(long, value_name = "SECONDS", value_parser = clap::value_parser!(u64).range(1..=3600), hide_short_help = true)]
+    pub timeout: Option<u64>,
 }
 
 /// Where the output goes, and how much there is.
@@ -370,6 +395,12 @@ impl Reading {
             input_type: self.input_type,
             max_size: self.max_input_size,
             environment,
+            registries: Registries {
+                address: self.registry.clone(),
+                client_cert: self.client_cert.clone(),
+                timeout: self.timeout.map(Duration::from_secs),
+                ..Registries::default()
+            },
             ..Inputs::default()
         }
     }

@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use anyhow::{Error, bail, ensure};
+use foldhash::HashSet;
 use indicatif::ProgressBar;
 
 use super::args::{Audit, Check, Comparing, Denied, OutputArgs, TextOrJson};
@@ -13,7 +14,7 @@ use crate::model::{Broker, ErrorKind, FileChange, InputError, Level, Profile, Re
 use crate::output::{self, Format, Verbosity};
 use crate::parallel;
 use crate::settings::{self, FILE_NAME, Selection, Settings};
-use crate::source::{Branch, Inputs, RepoPaths, SettingsFile, Source};
+use crate::source::{self, Branch, Inputs, Locator, RepoPaths, SettingsFile, Source};
 
 pub fn check(args: Check) -> anyhow::Result<Verdict> {
     let options = Settings {
@@ -37,7 +38,7 @@ pub fn check(args: Check) -> anyhow::Result<Verdict> {
             Ok(changes) => subjects[0].inputs.changes = changes,
             Err(error) => errors.push(error),
         }
-        let report = check_all(&subjects, args.output.quiet);
+        let report = run_all(&subjects, check::check, args.output.quiet);
         let notices = selection.unused_entries(&report);
         Ok([report, Report { errors, notices, ..Report::default() }].into_iter().collect())
     })?;
@@ -57,15 +58,23 @@ pub fn check(args: Check) -> anyhow::Result<Verdict> {
 }
 
 pub fn audit(args: Audit) -> anyhow::Result<Verdict> {
+    // Each topic or subject is a history of its own.
+    let names: Vec<Locator> = args.history.iter().filter_map(Source::locator).cloned().collect();
+    let is_overview = names.len() == args.history.len() && (names.len() > 1 || names[0].is_pattern());
     let options = Settings { against: args.history, ..options(&args.comparing) };
     let report = run(&args.comparing, options, (false, false), |selection, _| {
-        let subject = selection.to_audit().map_err(Error::msg)?;
-        ensure!(
-            !subject.strategy.directions().is_empty(),
-            "{} compares nothing: choose another strategy",
-            subject.strategy
-        );
-        Ok(check::audit(&subject))
+        if !is_overview {
+            return Ok(check::audit(&selection.to_audit(&selection.options.against).map_err(Error::msg)?));
+        }
+        let (mut subjects, mut errors, mut seen) = (Vec::new(), Vec::new(), HashSet::default());
+        for name in &names {
+            let found = source::expand(name, &selection.common.inputs).map_err(|error| errors.push(error));
+            for history in found.into_iter().flatten().filter(|it| seen.insert(it.clone())) {
+                subjects.push(selection.to_audit(&[history]).map_err(Error::msg)?);
+            }
+        }
+        let report = run_all(&subjects, check::audit, args.output.quiet);
+        Ok([report, Report { errors, is_overview, ..Report::default() }].into_iter().collect())
     })?;
     let style = args.output.result_style();
     let result = match args.format {
@@ -124,15 +133,18 @@ fn run(
     Ok([report, Report { notices, files, ..Report::default() }].into_iter().collect())
 }
 
-/// Checks subjects in parallel. A terminal shows the progress if there are several.
-fn check_all(subjects: &[Subject], is_quiet: bool) -> Report {
+/// Checks or audits subjects in parallel. A terminal shows the progress if there are several.
+fn run_all(subjects: &[Subject], run: fn(&Subject) -> Report, is_quiet: bool) -> Report {
     let is_shown = !is_quiet && subjects.len() > 1;
     let progress = if is_shown { ProgressBar::new(subjects.len() as u64) } else { ProgressBar::hidden() };
-    let reports = parallel::map(subjects.iter().collect(), 2, |subject| {
-        let report = check::check(subject);
+    let run = |subject| {
+        let report = run(subject);
         progress.inc(1);
         report
-    });
+    };
+    let is_live = subjects.iter().flat_map(|it| &it.inputs.against).any(|it| it.locator().is_some());
+    let subjects = subjects.iter().collect();
+    let reports = if is_live { parallel::request(subjects, run) } else { parallel::map(subjects, 2, run) };
     progress.finish_and_clear();
     reports.into_iter().collect()
 }

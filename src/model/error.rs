@@ -33,6 +33,8 @@ pub enum ErrorKind {
     NoRevision,
     /// A git command failed.
     Git,
+    /// A live registry cannot be reached, refuses a request, or gives an answer that cannot be used.
+    Registry,
     /// No root message was named, and there is not exactly one.
     NoRoot,
     /// The root message does not exist.

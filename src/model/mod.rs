@@ -15,8 +15,10 @@ mod finding;
 mod file_change;
 mod verdict;
 mod matrix;
+mod admission;
 mod report;
 
+pub use admission::{Admission, Rejection};
 pub use broker::{Broker, Checker, Component, Facts, Fingerprint, Operation, Role, Side, Work};
 pub use difference::{Difference, Edit, Impact};
 pub(crate) use error::Result;

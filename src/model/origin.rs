@@ -19,6 +19,8 @@ pub enum Origin {
         /// From the top of the repository.
         path: String,
     },
+    /// A topic or subject in a live registry, as users write it: `pulsar:shop/prod/orders`.
+    Registry(String),
 }
 
 impl Origin {
@@ -26,16 +28,16 @@ impl Origin {
     pub fn argument(&self) -> String {
         match self {
             Self::Stdin => "-".to_owned(),
-            Self::Path(path) => path.clone(),
+            Self::Path(path) | Self::Registry(path) => path.clone(),
             Self::Staged(path) => format!("git::{path}"),
             Self::Commit { revision, path } => format!("git:{revision}:{path}"),
         }
     }
 
-    /// The path without the revision. Empty for standard input.
+    /// The path without the revision. Empty for standard input and registries.
     pub fn path(&self) -> &str {
         match self {
-            Self::Stdin => "",
+            Self::Stdin | Self::Registry(_) => "",
             Self::Path(path) | Self::Staged(path) | Self::Commit { path, .. } => path,
         }
     }
@@ -50,7 +52,9 @@ impl Origin {
         let mut part = self.clone();
         match &mut part {
             Self::Stdin => return Self::Path(format!("{self}{suffix}")),
-            Self::Path(path) | Self::Staged(path) | Self::Commit { path, .. } => path.push_str(suffix),
+            Self::Path(path) | Self::Staged(path) | Self::Commit { path, .. } | Self::Registry(path) => {
+                path.push_str(suffix);
+            }
         }
         part
     }
@@ -67,7 +71,7 @@ impl fmt::Display for Origin {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Stdin => f.write_str("standard input"),
-            Self::Path(path) => f.write_str(path),
+            Self::Path(path) | Self::Registry(path) => f.write_str(path),
             Self::Staged(path) if path.is_empty() => f.write_str("staged files"),
             Self::Staged(path) => write!(f, "staged {path}"),
             Self::Commit { revision, path } if path.is_empty() => f.write_str(revision),
@@ -92,6 +96,7 @@ impl Version {
             (Origin::Commit { revision, .. }, None) => revision.clone(),
             (Origin::Staged(_), None) => "the git index".to_owned(),
             (origin, None) => origin.to_string(),
+            (Origin::Registry(_), Some(number)) => format!("version {number}"),
             (_, Some(_)) if self.has_number_in_name() => self.file_name().to_owned(),
             (Origin::Commit { revision: name, .. } | Origin::Staged(name), Some(number)) => {
                 format!("{name} (version {number})")

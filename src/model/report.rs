@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use super::admission::{Admission, Rejection};
 use super::broker::{Broker, Component, Fingerprint, Work};
 use super::error::InputError;
 use super::finding::Finding;
@@ -25,6 +26,8 @@ pub struct Report {
     pub log: Vec<String>,
     /// The files on disk that were read or tried, including imports.
     pub files: Vec<PathBuf>,
+    /// Whether it is the audit of many topics or subjects, of which people need one line each.
+    pub is_overview: bool,
 }
 
 impl Report {
@@ -49,12 +52,13 @@ impl Report {
 impl FromIterator<Self> for Report {
     fn from_iter<I: IntoIterator<Item = Self>>(reports: I) -> Self {
         let mut all = Self::default();
-        for Self { outcomes, errors, notices, log, files } in reports {
+        for Self { outcomes, errors, notices, log, files, is_overview } in reports {
             all.outcomes.extend(outcomes);
             all.errors.extend(errors);
             all.notices.extend(notices);
             all.log.extend(log);
             all.files.extend(files);
+            all.is_overview |= is_overview;
         }
         all
     }
@@ -63,7 +67,7 @@ impl FromIterator<Self> for Report {
 /// The result for one proposed schema and root message, or for a whole history.
 #[derive(Debug)]
 pub struct Outcome {
-    /// The name of the subject in `protoward.toml`.
+    /// The name of the subject in `protoward.toml`. In an audit of a live registry, that of the topic or subject there.
     pub name: Option<String>,
     /// The proposed schema. In an audit, the latest version.
     pub proposed: Arc<Version>,
@@ -71,6 +75,8 @@ pub struct Outcome {
     pub root: Option<String>,
     /// Which readers had to understand which writers.
     pub strategy: Strategy,
+    /// Whether a live registry supplied the strategy.
+    pub is_strategy_of_registry: bool,
     /// The profile that set the levels.
     pub profile: Profile,
     /// What the broker was asked, if the user said so.
@@ -97,12 +103,19 @@ pub struct Outcome {
     pub remark: Option<Remark>,
     /// In an audit, which versions can read which others.
     pub matrix: Option<Matrix>,
+    /// In an audit of a topic, whom the broker refuses.
+    pub admission: Option<Admission>,
 }
 
 impl Outcome {
-    /// The verdict of its findings and errors.
+    /// The verdict of its findings, errors and rejections.
     pub fn verdict(&self) -> Verdict {
-        Verdict::of(&self.findings, &self.errors)
+        self.rejections().map(|it| it.verdict).fold(Verdict::of(&self.findings, &self.errors), Verdict::max)
+    }
+
+    /// What an audit found that the broker refuses.
+    pub fn rejections(&self) -> impl Iterator<Item = &Rejection> {
+        self.admission.iter().flat_map(Admission::rejections)
     }
 }
 
@@ -126,6 +139,10 @@ pub struct Size {
 pub enum Remark {
     /// The breaks are accepted or lowered here, but the broker rejects them.
     BrokerRejects,
+    /// The same for a registry with Confluent's interface.
+    RegistryRejects,
+    /// The strategy of the registry compares nothing.
+    RegistryAcceptsAll,
     /// There was no version to compare with.
     NothingCompared,
     /// The declarations are the same. Comments and most options are not compared.

@@ -6,13 +6,14 @@ use foldhash::{HashMap, HashSet};
 
 use super::entry::{self, Kind};
 use super::printer::{BOLD, Color, GREEN, MAGENTA, Printer, RED, YELLOW};
-use super::{summary, text, words};
-use crate::model::{Cell, Finding, Impact, Matrix, Outcome, Report, Strategy, Verdict, Version};
+use super::{overview, summary, text, words};
+use crate::model::{Admission, Cell, Finding, Impact, Matrix, Outcome, Report, Strategy, Verdict, Version};
 
 pub(super) fn print(out: &mut Printer, report: &Report) {
     let findings = entry::distinct_findings(report);
     if out.style.is_quiet() {
-        return text::print_findings(out, &findings);
+        text::print_findings(out, &findings);
+        return report.outcomes.iter().flat_map(|it| &it.admission).for_each(|it| print_rejections(out, it));
     }
     let histories: Vec<_> = report.outcomes.iter().filter_map(History::of).collect();
     for history in &histories {
@@ -22,12 +23,40 @@ pub(super) fn print(out: &mut Printer, report: &Report) {
     if !out.style.is_verbose() {
         text::print_harmless(out, &findings);
     }
-    for history in &histories {
-        history.print_grid(out);
-        history.print_strategies(out);
+    for outcome in &report.outcomes {
+        if let Some(history) = History::of(outcome) {
+            history.print_grid(out);
+            history.print_strategies(out);
+        }
+        if let (Some(admission), Some(_)) = (&outcome.admission, &outcome.root) {
+            if admission.rejections().next().is_none() {
+                out.paint(GREEN, "accepted")
+                    .line(" by the broker: consumers with any version, and new versions");
+            }
+            print_rejections(out, admission);
+            out.end();
+        }
     }
     text::print_notices(out, report);
     summary::print(out, report);
+}
+
+/// Consecutive versions that are refused for the same cause share a line.
+fn print_rejections(out: &mut Printer, admission: &Admission) {
+    for alike in
+        admission.refused_consumers.chunk_by(|one, other| overview::cause(one) == overview::cause(other))
+    {
+        let (versions, cause) = (overview::consumers(alike.iter()), overview::cause(&alike[0]));
+        out.paint(RED, "refused")
+            .put(format!(" by the broker: consumers with version {versions}: {cause}"))
+            .wrap(2);
+    }
+    if let Some(blocked) = &admission.blocked {
+        let (novelty, cause) = (overview::novelty(blocked), overview::cause(blocked));
+        out.paint(RED, "blocked")
+            .put(format!(" by the broker: new versions that resemble the latest{novelty}: {cause}"))
+            .wrap(2);
+    }
 }
 
 struct History<'a> {
@@ -82,7 +111,9 @@ impl<'a> History<'a> {
                 (verdict, format!("cannot be compared with {}", self.affected(&worst)))
             }
             _ if at == 0 => (verdict, "first version".to_owned()),
-            _ if self.is_read(at - 1) => (verdict, "no new breaks".to_owned()),
+            _ if self.is_read(at - 1) && !self.outcome.strategy.directions().is_empty() => {
+                (verdict, "no new breaks".to_owned())
+            }
             _ => (Verdict::Undecided, format!("not compared with {}", self.names[at - 1])),
         }
     }

@@ -5,8 +5,8 @@ use serde::Serialize;
 use super::document::{self, each, object};
 use super::entry;
 use crate::model::{
-    Comparison, Component, Finding, InputError, Location, Matrix, Occurrence, Operation, Outcome, Report,
-    Status, Strategy, UsedBy, Verdict, Version,
+    Admission, Comparison, Component, Finding, InputError, Location, Matrix, Occurrence, Operation, Outcome,
+    Rejection, Report, Status, Strategy, UsedBy, Verdict, Version,
 };
 
 pub(super) fn render(report: &Report) -> String {
@@ -37,6 +37,7 @@ fn subject(outcome: &Outcome) -> impl Serialize {
         version: outcome.proposed.number,
         roots: outcome.root.as_slice(),
         strategy: outcome.strategy.to_string(),
+        strategy_from_registry: outcome.is_strategy_of_registry,
         profile: outcome.profile.to_string(),
         operation: broker.operation.unwrap_or(Operation::Test).to_string(),
         checker: broker.checker.to_string(),
@@ -54,7 +55,23 @@ fn subject(outcome: &Outcome) -> impl Serialize {
         errors: each(&outcome.errors, error),
         #[serde(flatten)]
         matrix: outcome.matrix.as_ref().map(matrix),
+        #[serde(flatten)]
+        admission: outcome.admission.as_ref().map(admission),
     }
+}
+
+fn admission(Admission { refused_consumers, blocked }: &Admission) -> impl Serialize {
+    let keys = |is_listed: fn(&Rejection) -> bool| {
+        let consumers = refused_consumers.iter().filter(|it| is_listed(it)).map(|it| {
+            let input = it.version.number.is_none().then(|| it.version.origin.argument());
+            object! { version: it.version.number, #[serde(flatten)] input: input.map(|it| object! { input: it }), broker: &it.broker_line }
+        });
+        object! {
+            refused_consumers: consumers.collect::<Vec<_>>(),
+            blocked: blocked.as_ref().filter(|it| is_listed(it)).map(|it| &it.broker_line),
+        }
+    };
+    object! { admission: keys(|_| true), not_new: keys(|it| !it.is_new) }
 }
 
 fn comparison(comparison: &Comparison) -> impl Serialize {

@@ -12,6 +12,7 @@ mod summary;
 mod diagnostic;
 mod short;
 mod text;
+mod overview;
 mod audit;
 mod json;
 mod github;
@@ -70,7 +71,9 @@ fn print_broker_lines(out: &mut Printer, report: &Report) {
 
 /// The result of an audit, for people.
 pub fn audit(report: &Report, style: Style) -> String {
-    style.print(|out| audit::print(out, report))
+    style.print(
+        |out| if report.is_overview { overview::print(out, report) } else { audit::print(out, report) },
+    )
 }
 
 /// The text for standard error: what the user must see but the result does not show, and what `--verbose` adds.
@@ -83,7 +86,9 @@ pub fn details(report: &Report, format: Format, is_file: bool, style: Style) -> 
         }
         let result_shows_errors = matches!(format, Format::Short | Format::Github) && !is_file;
         if !result_shows_errors {
-            entry::errors(report).for_each(|error| diagnostic::print(out, &error));
+            // The rows of a table have the other errors, which are usually alike.
+            let shown = if report.is_overview { report.errors.len() + 1 } else { usize::MAX };
+            entry::errors(report).take(shown).for_each(|error| diagnostic::print(out, &error));
         }
         match format {
             _ if style.is_quiet() => {}

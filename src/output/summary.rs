@@ -64,6 +64,7 @@ impl Summary {
         let problems = words::counts([
             (number(Kind::Error), "breaking change"),
             (number(Kind::Undecided), "undecided finding"),
+            (outcome.rejections().filter(|it| it.verdict != Verdict::Compatible).count(), "refusal"),
             (outcome.errors.len(), "error"),
         ]);
         let files = outcome.size.unwrap_or_default();
@@ -123,7 +124,8 @@ fn scope(outcome: &Outcome) -> String {
             (proposed, None) => proposed.to_string(),
         },
     };
-    format!("{what}, {}, {} profile", outcome.strategy, outcome.profile)
+    let source = if outcome.is_strategy_of_registry { " from the registry" } else { "" };
+    format!("{what}, {}{source}, {} profile", outcome.strategy, outcome.profile)
 }
 
 /// The existing versions that were compared: `main`, `3 versions`.
@@ -131,13 +133,22 @@ fn existing(outcome: &Outcome) -> Option<String> {
     outcome.compared_with.clone().or_else(|| {
         let versions: HashSet<_> = outcome.comparisons.iter().map(|it| &it.existing).collect();
         let any = versions.iter().next()?;
-        Some(if versions.len() == 1 { any.name() } else { words::count(versions.len(), "version") })
+        let name = if versions.len() == 1 { any.name() } else { words::count(versions.len(), "version") };
+        Some(if let Origin::Registry(registry) = &any.origin {
+            format!("{name} of {registry}")
+        } else {
+            name
+        })
     })
 }
 
 fn remark(remark: Remark) -> &'static str {
     match remark {
         Remark::BrokerRejects => "the broker still rejects it",
+        Remark::RegistryRejects => "the registry still rejects it",
+        Remark::RegistryAcceptsAll => {
+            "nothing was compared, because the registry accepts everything: set `--strategy`"
+        }
         Remark::NothingCompared => "there was nothing to compare",
         Remark::Unchanged => "no declaration has changed",
         Remark::Order(None, Calls::New) => "upgrade in any order, but servers first for new methods",

@@ -49,13 +49,14 @@ pub struct BrokenFile {
 
 impl FileSet {
     /// `own` are the import paths of the files that the input consists of.
-    pub fn new(pool: Pool, own: &[Arc<str>]) -> Self {
+    pub fn new(pool: impl Into<Arc<Pool>>, own: &[Arc<str>]) -> Self {
+        let pool = pool.into();
         let wanted: HashSet<&str> = own.iter().map(|name| &**name).collect();
         let is_own: Vec<bool> = pool.files.iter().map(|file| wanted.contains(&*file.name)).collect();
         let ids = pool.file_ids();
         let mut own: Vec<FileId> = ids.filter(|id| is_own[id.0 as usize]).collect();
         own.sort_by_key(|id| &pool[*id].name);
-        Self { own, is_own, pool: Arc::new(pool), ..Self::default() }
+        Self { own, is_own, pool, ..Self::default() }
     }
 
     /// Adds the errors of files that could not be parsed or linked. Their positions must be known by now.

@@ -53,7 +53,7 @@ impl Refusal {
             Self::Other(reason) => {
                 let difference = Difference::new(&registry_rejects::RULE, proposed.origin.to_string());
                 let edit = if matches!(reason, Reason::OtherRoot(_)) { Edit::Root } else { difference.edit };
-                Difference { edit, is_undecided: matches!(reason, Reason::UnknownBytes), ..difference }
+                Difference { edit, ..difference }
             }
         }
     }

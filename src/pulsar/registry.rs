@@ -26,6 +26,8 @@ pub struct Request<'a> {
     pub is_first: bool,
     /// The proposed schema.
     pub proposed: &'a StoredSchema,
+    /// Whether it comes with bytes that the registry does not recognize, even if it is a registered version.
+    pub has_other_bytes: bool,
 }
 
 /// A version, and its place in the history.
@@ -142,7 +144,7 @@ impl Request<'_> {
         // Consumers only ask whether they can read existing data.
         let strategy = if operation == Operation::Consume { Strategy::Backward } else { self.strategy };
         match self.compared.last() {
-            Some((at, latest)) if latest.is_identical(self.proposed) => {
+            Some((at, latest)) if !self.has_other_bytes && latest.is_identical(self.proposed) => {
                 for (component, _) in parts(latest) {
                     plan.add(Some(*at), component, Action::Skip(strategy));
                 }
@@ -197,17 +199,17 @@ impl Request<'_> {
     fn is_decided(&self, plan: &mut Plan) -> bool {
         let Self { proposed, registered, .. } = *self;
         if !proposed.schema_type().is_avro() {
-            plan.reused =
-                registered.iter().find(|(_, known)| known.is_stored_as(proposed)).map(|(at, _)| *at);
+            let is_it = |known: &StoredSchema| known.is_stored_as(proposed) || proposed.is_source_of(known);
+            plan.reused = registered.iter().find(|(_, known)| is_it(known)).map(|(at, _)| *at);
         } else if !registered.is_empty() {
             match self.find_equal_avro() {
                 Ok(found) => plan.reused = found,
                 Err(step) => plan.steps.push(step),
             }
         }
+        plan.reused.take_if(|_| self.has_other_bytes);
         if plan.reused.is_none() && plan.steps.is_empty() && self.broker.no_auto_update {
-            let may_be_known = proposed.files().is_some() && !registered.is_empty();
-            plan.refuse(if may_be_known { Reason::UnknownBytes } else { Reason::NoAutoUpdate });
+            plan.refuse(Reason::NoAutoUpdate);
         }
         plan.reused.is_some() || !plan.steps.is_empty()
     }
@@ -262,8 +264,10 @@ impl Request<'_> {
     ) {
         let types = |parts: &[StoredSchema; 2]| parts.each_ref().map(|part| part.schema_type().clone());
         let own_types = Some(types(proposed));
+        let fits =
+            |parts: &[StoredSchema; 2]| parts.iter().zip(proposed).all(|(old, new)| old.has_type_of(new));
         let (existing, others): (Vec<Existing<'_>>, Vec<_>) =
-            existing.iter().rev().partition(|(_, it)| it.components().map(types) == own_types);
+            existing.iter().rev().partition(|(_, it)| it.components().is_some_and(fits));
         if let Some((at, other)) = others.first() {
             let types = OldNew { old: other.components().map(types), new: own_types };
             plan.add(Some(*at), None, Action::Refuse(Reason::OtherComponents(types).into()));
@@ -314,7 +318,10 @@ impl Request<'_> {
         let mut new = None;
         for &(at, schema) in existing {
             // The root-name checker looks at every version, changed or not.
-            if self.broker.checker == Checker::Advanced && schema.is_identical(proposed) {
+            if self.broker.checker == Checker::Advanced
+                && !self.has_other_bytes
+                && schema.is_identical(proposed)
+            {
                 plan.add(Some(at), component, Action::Skip(strategy));
                 continue;
             }

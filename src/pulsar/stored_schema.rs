@@ -62,8 +62,8 @@ enum Data {
     Files(Arc<FileSet>, MessageId),
     /// An Avro schema, and then those whose types it uses.
     AvroFiles(Vec<AvroFile>),
-    /// The stored bytes, and the schemas of the key and the value.
-    KeyValue(Vec<u8>, Box<[StoredSchema; 2]>),
+    /// The stored bytes if both parts have some, and the schemas of the key and the value.
+    KeyValue(Option<Vec<u8>>, Box<[StoredSchema; 2]>),
 }
 
 impl StoredSchema {
@@ -105,12 +105,11 @@ impl StoredSchema {
 
     /// A pair of schemas. The stored data is the length and the bytes of each (contract, section 8).
     pub fn key_value(version: Arc<Version>, key: Self, value: Self) -> Self {
-        let mut bytes = Vec::new();
-        for component in [&key, &value] {
-            let data = component.data().unwrap_or_default();
-            bytes.extend(u32::try_from(data.len()).unwrap_or(u32::MAX).to_be_bytes());
-            bytes.extend_from_slice(data);
-        }
+        let length = |data: &[u8]| u32::try_from(data.len()).unwrap_or(u32::MAX).to_be_bytes();
+        let bytes = key
+            .data()
+            .zip(value.data())
+            .map(|(key, value)| [&length(key), key, &length(value), value].concat());
         Self::new(version, SchemaType::KEY_VALUE, Data::KeyValue(bytes, Box::new([key, value])))
     }
 
@@ -147,6 +146,21 @@ impl StoredSchema {
         }
     }
 
+    /// The value of a `KEY_VALUE` schema, or any other schema itself.
+    pub fn value(&self) -> &Self {
+        self.components().map_or(self, |[_, value]| value)
+    }
+
+    /// What a topic with this `latest` version would store for a file: on a `KEY_VALUE` topic, it is the value, and the key stays.
+    pub fn on_topic(self, latest: &Self) -> Self {
+        match latest.components() {
+            Some([key, _]) if self.data().is_none() => {
+                Self::key_value(Arc::clone(&self.version), key.clone(), self)
+            }
+            _ => self,
+        }
+    }
+
     /// The files and the root message, unless the schema is stored in a registry.
     pub fn files(&self) -> Option<(&Arc<FileSet>, MessageId)> {
         match &self.stored.data {
@@ -158,7 +172,8 @@ impl StoredSchema {
     /// The stored bytes. `None` if the schema is not stored in a registry: only its client knows the bytes.
     pub fn data(&self) -> Option<&[u8]> {
         match &self.stored.data {
-            Data::Bytes(bytes) | Data::KeyValue(bytes, _) => Some(bytes),
+            Data::Bytes(bytes) => Some(bytes),
+            Data::KeyValue(bytes, _) => bytes.as_deref(),
             Data::Files(..) | Data::AvroFiles(..) => None,
         }
     }
@@ -171,6 +186,22 @@ impl StoredSchema {
     /// Whether both are the same schema for the registry: same type and same bytes.
     pub fn is_stored_as(&self, other: &Self) -> bool {
         self.schema_type() == other.schema_type() && self.data().is_some() && self.data() == other.data()
+    }
+
+    /// Whether a file declares exactly what a stored schema does. Each client sends other bytes for it, so it counts as that schema.
+    pub fn is_source_of(&self, stored: &Self) -> bool {
+        match (&self.stored.data, &stored.stored.data) {
+            (Data::KeyValue(None, own), Data::KeyValue(_, other)) => {
+                own[0].is_stored_as(&other[0]) && own[1].is_source_of(&other[1])
+            }
+            (Data::Files(files, root), _) => {
+                stored.reconstruct().is_ok_and(|it| it.is_same(&Schema::new(Arc::clone(files.pool()), *root)))
+            }
+            (Data::AvroFiles(_), _) => {
+                self.avro().is_ok_and(|own| stored.avro().is_ok_and(|it| it.equals(&own)))
+            }
+            _ => false,
+        }
     }
 
     /// Whether nothing has to be compared: the stored bytes are the same, or all parsed files are equal.
@@ -225,7 +256,8 @@ impl StoredSchema {
         if let Data::AvroFiles(files) = &self.stored.data { files } else { &[] }
     }
 
-    fn avro_texts(&self) -> Vec<&[u8]> {
+    /// The text of an Avro schema, and then those whose types it uses.
+    pub fn avro_texts(&self) -> Vec<&[u8]> {
         match &self.stored.data {
             Data::Bytes(bytes) if !self.is_native() => vec![bytes],
             _ => self.avro_files().iter().map(|file| &*file.bytes).collect(),

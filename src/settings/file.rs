@@ -10,6 +10,7 @@ use toml::Spanned;
 use super::layer::{Allow, Settings, Text};
 use crate::check::AcceptedBreak;
 use crate::model::{ErrorKind, InputError, Location, Operation, Origin};
+use crate::source::Source;
 
 /// The name of the settings file.
 pub const FILE_NAME: &str = "protoward.toml";
@@ -58,7 +59,10 @@ impl File<'_> {
         if let Some(key) = key(&["name", "proposed", "against", "root"]) {
             return Err(self.error(Some(key.span()), format!("`{key}` belongs in a `[[subject]]`")));
         }
-        let registers = |it: &Settings| it.operation.or(top.operation) == Some(Operation::Register);
+        let registers = |it: &Settings| {
+            let default = it.against.iter().any(Source::is_topic).then_some(Operation::Register);
+            it.operation.or(top.operation).or(default) == Some(Operation::Register)
+        };
         if top.auto_update == Some(false)
             && !registers(top)
             && !top.subject.iter().any(|it| registers(it.get_ref()))

@@ -48,21 +48,25 @@ impl Selection {
         chosen.retain(|subject| seen.insert(&subject.name));
         let others = Settings { proposed: schemas, ..Settings::default() };
         chosen.extend((chosen.is_empty() || !others.proposed.is_empty()).then_some(&others));
-        chosen.into_iter().map(|settings| self.subject(settings, revision)).collect()
+        chosen.into_iter().map(|settings| self.subject(settings, revision, &self.options.against)).collect()
     }
 
-    /// The history on the command line, with the settings of the first subject that has this history.
+    /// A history, with the settings of the first subject that has it.
     ///
     /// # Errors
     ///
     /// If the settings contradict each other.
-    pub fn to_audit(&self) -> Result<Subject, String> {
-        let history = &self.options.against;
+    pub fn to_audit(&self, history: &[Source]) -> Result<Subject, String> {
         let own = self.configured().find(|Settings { against, .. }| {
             against.len() == history.len()
                 && against.iter().zip(history).all(|(one, other)| is_same(one, other))
         });
-        self.subject(own.unwrap_or(&Settings::default()), None)
+        let subject = self.subject(own.unwrap_or(&Settings::default()), None, history)?;
+        if let Some(strategy) = subject.strategy.filter(|it| it.directions().is_empty()) {
+            return Err(format!("{strategy} compares nothing: choose another strategy"));
+        }
+        let name = if let [Source::Registry(only)] = history { Some(only.name()) } else { subject.name };
+        Ok(Subject { name, ..subject })
     }
 
     fn configured(&self) -> impl Iterator<Item = &Settings> {
@@ -97,13 +101,25 @@ impl Selection {
         }
     }
 
-    fn subject(&self, own: &Settings, revision: Option<&Source>) -> Result<Subject, String> {
+    /// `against` is what the command line has. A live registry replaces the strategy at the top of the file, and a topic the profile.
+    fn subject(
+        &self,
+        own: &Settings,
+        revision: Option<&Source>,
+        against: &[Source],
+    ) -> Result<Subject, String> {
+        let against = if against.is_empty() { &own.against } else { against };
+        let registries = against.iter().filter_map(Source::locator).count();
+        if registries > 1 {
+            return Err("a history has one topic or subject: give each its own `[[subject]]`".to_owned());
+        }
         let Self { options, file, common } = self;
         let layers = [options, own, file];
         let name = own.name.clone().map(|Text(name)| name);
         let of_subject = name.as_ref().map_or(String::new(), |name| format!(" (subject `{name}`)"));
-        let (profile, broker) =
-            self.profile_and_broker(own).map_err(|error| format!("{error}{of_subject}"))?;
+        let (profile, broker) = self
+            .profile_and_broker(own, against.iter().any(Source::is_topic))
+            .map_err(|error| format!("{error}{of_subject}"))?;
         let proposed = match (revision, revision.and_then(Source::bare_revision)) {
             (Some(whole), _) if own.proposed.is_empty() => vec![whole.clone()],
             (_, Some(revision)) => own.proposed.iter().map(|source| source.at_revision(revision)).collect(),
@@ -112,7 +128,7 @@ impl Selection {
         let excluded = [options.exclude.as_ref(), own.exclude.as_ref().or(file.exclude.as_ref())];
         let inputs = Inputs {
             proposed,
-            against: if options.against.is_empty() { &own.against } else { &options.against }.clone(),
+            against: against.to_vec(),
             exclude: excluded.into_iter().flatten().flatten().cloned().collect(),
             proto_paths: layers.iter().find_map(|it| it.proto_path.clone()).unwrap_or_default(),
             ..common.inputs.clone()
@@ -123,7 +139,7 @@ impl Selection {
             name,
             inputs,
             roots: roots.iter().filter(|root| seen.insert(*root)).cloned().collect(),
-            strategy: layers.iter().find_map(|it| it.strategy).unwrap_or_default(),
+            strategy: options.strategy.or(own.strategy).or(file.strategy.filter(|_| registries == 0)),
             profile,
             levels: layers.iter().rev().flat_map(|it| it.rules.iter().copied()).collect(),
             broker,
@@ -134,12 +150,17 @@ impl Selection {
 
     /// The broker needs the profile `pulsar`. The first layer that names a profile or asks the broker decides between them, except
     /// that the options cannot silently change the profile of a subject.
-    fn profile_and_broker(&self, own: &Settings) -> Result<(Option<Profile>, Option<Broker>), &'static str> {
+    fn profile_and_broker(
+        &self,
+        own: &Settings,
+        is_topic: bool,
+    ) -> Result<(Option<Profile>, Option<Broker>), &'static str> {
         let Self { options, file, common } = self;
         let layers = [options, own, file];
         let asks = |layer: &Settings| layer.operation.is_some() || layer.checker.is_some();
         let asks = [asks(options) || common.broker.is_some(), asks(own), asks(file)];
-        let named = [options.profile.or(own.profile.filter(|_| asks[0])), own.profile, file.profile];
+        let of_subject = own.profile.or(is_topic.then_some(Profile::Pulsar));
+        let named = [options.profile.or(own.profile.filter(|_| asks[0])), of_subject, file.profile];
         let profile = match named.into_iter().zip(asks).find(|(profile, asks)| profile.is_some() || *asks) {
             Some((None | Some(Profile::Pulsar), true)) => Some(Profile::Pulsar),
             Some((_, true)) => {
@@ -149,11 +170,15 @@ impl Selection {
             }
             decisive => decisive.and_then(|(profile, _)| profile),
         };
-        let broker = (profile == Some(Profile::Pulsar) && asks.contains(&true)).then(|| Broker {
-            operation: layers.iter().find_map(|it| it.operation),
-            checker: layers.iter().find_map(|it| it.checker).unwrap_or_default(),
-            no_auto_update: layers.iter().find_map(|it| it.auto_update) == Some(false),
-        });
+        let broker =
+            (profile == Some(Profile::Pulsar) && (is_topic || asks.contains(&true))).then(|| Broker {
+                operation: layers
+                    .iter()
+                    .find_map(|it| it.operation)
+                    .or(is_topic.then_some(Operation::Register)),
+                checker: layers.iter().find_map(|it| it.checker).unwrap_or_default(),
+                no_auto_update: layers.iter().find_map(|it| it.auto_update) == Some(false),
+            });
         if options.auto_update.is_some() && broker.and_then(|it| it.operation) != Some(Operation::Register) {
             return Err("--no-auto-update requires `--as register`");
         }

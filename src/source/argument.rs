@@ -1,11 +1,12 @@
-//! Sources as users write them: `-`, `PATH`, `tree:DIR`, `git:REF` and `git:REF:PATH`. No other code knows this syntax.
+//! Sources as users write them: `-`, `PATH`, `tree:DIR`, `git:REF`, `git:REF:PATH`, `pulsar:TOPIC` and
+//! `confluent:SUBJECT`. No other code knows this syntax.
 
-use std::convert::Infallible;
 use std::fmt;
 use std::path::{Component, Path, PathBuf};
 use std::str::FromStr;
 use std::sync::Arc;
 
+use super::locator::Locator;
 use crate::model::Origin;
 
 /// Where to read a schema, or several versions of one.
@@ -33,6 +34,8 @@ pub enum Source {
         /// Whether a directory is always one schema: `tree:git:REF:PATH`.
         is_tree: bool,
     },
+    /// The versions in a live registry: `pulsar:TOPIC` or `confluent:SUBJECT`.
+    Registry(Locator),
 }
 
 /// One or several commits. As in git, an empty name before or after the dots means `HEAD`.
@@ -94,6 +97,16 @@ impl Source {
         }
     }
 
+    /// The topic or subject, if it is read from a live registry.
+    pub fn locator(&self) -> Option<&Locator> {
+        if let Self::Registry(locator) = self { Some(locator) } else { None }
+    }
+
+    /// Whether it is a topic on a running broker.
+    pub fn is_topic(&self) -> bool {
+        matches!(self, Self::Registry(Locator::Topic(_)))
+    }
+
     /// The same file or directory at a revision. Sources that are not on disk stay the same.
     #[must_use]
     pub fn at_revision(&self, revision: &Revision) -> Self {
@@ -124,7 +137,15 @@ impl Source {
             Self::Git { revision, path, .. } => {
                 revision.origin(path.as_ref().map(GitPath::to_string).unwrap_or_default())
             }
+            Self::Registry(locator) => locator.origin(),
         }
+    }
+}
+
+impl Locator {
+    pub(super) fn origin(&self) -> Origin {
+        let registry = if matches!(self, Self::Topic(_)) { "pulsar" } else { "confluent" };
+        Origin::Registry(format!("{registry}:{}", self.name()))
     }
 }
 
@@ -175,9 +196,14 @@ fn is_anchored(path: &Path) -> bool {
 }
 
 impl FromStr for Source {
-    type Err = Infallible;
+    type Err = String;
 
-    fn from_str(argument: &str) -> Result<Self, Infallible> {
+    fn from_str(argument: &str) -> Result<Self, String> {
+        match argument.split_once(':') {
+            Some(("pulsar", topic)) => return topic.parse().map(Locator::Topic).map(Self::Registry),
+            Some(("confluent", subject)) => return Locator::subject(subject).map(Self::Registry),
+            _ => {}
+        }
         let (is_tree, rest) = argument.strip_prefix("tree:").map_or((false, argument), |rest| (true, rest));
         Ok(match rest.strip_prefix("git:") {
             Some(rest) => {
@@ -231,8 +257,7 @@ mod tests {
     use super::*;
 
     fn parse(argument: &str) -> Source {
-        let Ok(source) = argument.parse();
-        source
+        argument.parse().expect("a source")
     }
 
     #[test]
@@ -251,6 +276,8 @@ mod tests {
             ("./git:main", None),
             ("tree:-", None),
             ("-", None),
+            ("pulsar:shop/prod/orders", None),
+            ("confluent::.eu:shop/money.proto", None),
         ] {
             assert_eq!(parse(argument).bare_revision(), expected.as_ref(), "{argument}");
             assert_eq!(parse(argument).to_string(), argument);

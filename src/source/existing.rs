@@ -1,4 +1,4 @@
-//! Reads the existing versions of a schema: files, directories of versions, and commits.
+//! Reads the existing versions of a schema: files, directories of versions, commits and registries.
 //!
 //! `git:REF` without a path follows the proposed schema, which may have been moved, or may be new.
 
@@ -14,17 +14,21 @@ use super::input::{History, Input};
 use super::paths::is_avro;
 use super::reader::{Needed, Reader};
 use super::rules::file_skipped;
-use super::{avro_changes, avro_sets, directory, disk, proposed, version_name};
-use crate::model::{ErrorKind, FileChange, InputError, Result};
+use super::{avro_changes, avro_sets, directory, disk, proposed, registry, version_name};
+use crate::model::{ErrorKind, FileChange, InputError, Result, Strategy};
 use crate::protobuf::FileSet;
 use crate::wording;
 
-/// The schema that existing versions are compared with. An audit has none.
+/// The schema that existing versions are compared with, and how. An audit has no schema.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Proposed<'a> {
     pub(super) source: Option<&'a Source>,
     /// Its files, if all of them are compared. A single existing version may then lack those that no change affects.
     pub(super) files: Option<&'a FileSet>,
+    /// The schema itself, if a registry is asked about it.
+    pub(super) input: Option<&'a Input>,
+    /// The strategy, unless that of a registry applies.
+    pub(super) strategy: Option<Strategy>,
 }
 
 /// Reads the versions of all sources, oldest first.
@@ -54,6 +58,7 @@ fn read_source(context: &Context<'_>, source: &Source, proposed: Proposed<'_>) -
         }
         Source::Tree(path) => Ok(on_disk.schema(path, true)),
         Source::Stdin | Source::Text { .. } => Ok(proposed::read(context, source)),
+        Source::Registry(locator) => registry::fetch(context, locator, proposed.strategy, proposed.input),
         Source::Git { revision, path, is_tree } => {
             let follows = path.is_none();
             let repositories = &context.repositories;

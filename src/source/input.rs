@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use crate::model::{ErrorKind, FileChange, InputError, Origin, Version};
+use crate::model::{ErrorKind, FileChange, InputError, Origin, Strategy, Version};
 use crate::protobuf::schema::Pool;
 use crate::protobuf::{Earlier, FileSet};
 use crate::pulsar::StoredSchema;
@@ -38,6 +38,11 @@ impl Input {
         Self::new(Arc::new(Version { origin, number: None }), Err(vec![error]))
     }
 
+    /// Stands for a place that has no schema.
+    pub(super) fn empty(origin: Origin) -> Self {
+        Self::new(Arc::new(Version { origin, number: None }), Ok(Content::Files(Arc::default())))
+    }
+
     /// Whether it cannot be read for this reason.
     pub(super) fn fails_with(&self, kind: ErrorKind) -> bool {
         self.errors().first().is_some_and(|error| error.kind == kind)
@@ -69,12 +74,12 @@ impl Input {
         self.content.as_ref().err().map_or(&[], Vec::as_slice)
     }
 
-    /// The full names of possible root messages. Registry data has one; files have the top-level messages of all files that no
+    /// The full names of possible root messages. Registry data has one, which is that of the value if there is also a key; files have the top-level messages of all files that no
     /// other file imports.
     pub fn roots(&self) -> Vec<String> {
         match self.files() {
             Some(files) => files.roots().into_iter().map(|id| files.pool()[id].name.to_string()).collect(),
-            None => self.stored().and_then(StoredSchema::root_name).into_iter().collect(),
+            None => self.stored().and_then(|it| it.value().root_name()).into_iter().collect(),
         }
     }
 
@@ -129,6 +134,10 @@ pub struct History {
     pub may_be_first: bool,
     /// What changed besides the declarations of these versions.
     pub changes: Vec<FileChange>,
+    /// The strategy of a live registry, if it was asked for one.
+    pub strategy: Option<Strategy>,
+    /// A live registry's refusal of the proposed schema.
+    pub refusal: Option<FileChange>,
     /// What git remembers from before the latest existing version, once it was asked.
     pub memory: Option<Vec<Earlier>>,
     /// How many files were left out on both sides, because no change can affect them.
@@ -141,6 +150,11 @@ pub struct History {
 }
 
 impl History {
+    /// Whether its only version stands for a place without schemas, such as a new topic.
+    pub fn has_no_schema(&self) -> bool {
+        matches!(&self.versions[..], [only] if only.files().is_some_and(|it| it.pool().files.is_empty()))
+    }
+
     /// Records in the log why something is not a version.
     pub(super) fn skip(&mut self, what: impl std::fmt::Display, why: &str) {
         self.log.push(format!("skipped: {what}: {why}"));
@@ -160,6 +174,8 @@ impl History {
         self.restarts |= newer.restarts;
         self.changes.extend(newer.changes);
         self.repository = newer.repository.or(self.repository.take());
+        self.strategy = newer.strategy.or(self.strategy);
+        self.refusal = newer.refusal.or(self.refusal.take());
         self.may_be_first |= newer.may_be_first;
     }
 

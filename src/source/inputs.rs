@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use super::argument::Source;
 use super::detect::InputType;
 use super::environment::Environment;
+use super::http::Registries;
 use super::max_size::MaxSize;
 use crate::model::FileChange;
 
@@ -30,6 +31,8 @@ pub struct Inputs {
     pub base: PathBuf,
     /// The variables of CI systems and hooks.
     pub environment: Environment,
+    /// How to reach live registries.
+    pub registries: Registries,
     /// Changes that belong to no subject, but are reported with this one.
     pub changes: Vec<FileChange>,
 }

@@ -12,7 +12,7 @@ use super::input::{Content, History, Input};
 use super::inputs::Inputs;
 use super::resolve::{Plan, in_git};
 use super::{additions, avro_sets, memory, proposed};
-use crate::model::{ErrorKind, FileChange, InputError, Origin, Result, Version};
+use crate::model::{ErrorKind, FileChange, InputError, Origin, Result, Strategy};
 use crate::parallel;
 
 /// What a check compares. That decides which files have to be read.
@@ -41,18 +41,22 @@ pub struct Loaded {
     pub files: Vec<PathBuf>,
 }
 
-/// Loads the schemas of a check.
-pub fn load(inputs: &Inputs, extent: Extent) -> Loaded {
+/// Loads the schemas of a check. Without a strategy, a live registry is asked for its own.
+pub fn load(inputs: &Inputs, extent: Extent, strategy: Option<Strategy>) -> Loaded {
     let mut out = Loaded::new(inputs);
-    if let Err(error) = out.add_all(Context::new(inputs), extent) {
+    if let Err(error) = out.add_all(Context::new(inputs), extent, strategy) {
         out.errors.push(error);
     }
     out
 }
 
 /// Loads the versions in [`Inputs::against`] for an audit. There, `git:REF` means the whole repository.
-pub fn load_history(inputs: &Inputs) -> Loaded {
-    let mut history = existing::read(&Context::new(inputs), &inputs.against, Proposed::default());
+pub fn load_history(inputs: &Inputs, strategy: Option<Strategy>) -> Loaded {
+    let proposed = Proposed { strategy, ..Proposed::default() };
+    let mut history = existing::read(&Context::new(inputs), &inputs.against, proposed);
+    if let ([], [only @ Source::Registry(_)]) = (&history.versions[..], &inputs.against[..]) {
+        history.versions.push(Input::empty(only.origin()));
+    }
     let mut out = Loaded { log: std::mem::take(&mut history.log), ..Loaded::new(inputs) };
     out.record(inputs, history.versions.iter_mut().collect());
     match refuse_several_topics(&history.versions) {
@@ -76,10 +80,15 @@ impl Loaded {
         Self { files: named.map(Path::to_owned).collect(), ..Self::default() }
     }
 
-    fn add_all(&mut self, mut context: Context<'_>, extent: Extent) -> Result<()> {
+    fn add_all(
+        &mut self,
+        mut context: Context<'_>,
+        extent: Extent,
+        strategy: Option<Strategy>,
+    ) -> Result<()> {
         let (inputs, plan) = (context.inputs, Plan::new(&context, extent == Extent::Roots)?);
         context.reads_avro = !plan.follows || inputs.input_type.is_some();
-        let (mut existing, mut proposed) = read_both(&context, &plan, extent);
+        let (mut existing, mut proposed) = read_both(&context, &plan, extent, strategy);
         self.log.extend(existing.iter_mut().flat_map(|versions| std::mem::take(&mut versions.log)));
         self.record(
             inputs,
@@ -132,13 +141,19 @@ impl Loaded {
 }
 
 /// Reads the existing versions and the proposed schemas, in the order that is fastest.
-fn read_both(context: &Context<'_>, plan: &Plan, extent: Extent) -> (Vec<History>, Vec<Input>) {
+fn read_both(
+    context: &Context<'_>,
+    plan: &Plan,
+    extent: Extent,
+    strategy: Option<Strategy>,
+) -> (Vec<History>, Vec<Input>) {
     // `git:REF` means the path of the proposed schema, so each schema has its own history.
     let follows = plan.against.iter().any(|it| it.bare_revision().is_some());
     let count = plan.proposed.len().min(if follows { usize::MAX } else { 1 });
     let read_existing = |context: &Context<'_>| -> Vec<History> {
-        let sides =
-            plan.proposed[..count].iter().map(|source| Proposed { source: Some(source), files: None });
+        let sides = plan.proposed[..count]
+            .iter()
+            .map(|source| Proposed { source: Some(source), ..Proposed::default() });
         sides.map(|proposed| existing::read(context, &plan.against, proposed)).collect()
     };
     let read = |source| proposed::read(context, source).into_only(&source.origin());
@@ -152,9 +167,17 @@ fn read_both(context: &Context<'_>, plan: &Plan, extent: Extent) -> (Vec<History
             only_changes.and_then(Result::ok).flatten().unwrap_or_else(|| {
                 // The proposed files show which old ones are needed.
                 let input = read(source);
-                let proposed = Proposed { source: Some(source), files: input.files().map(|files| &**files) };
+                let files = input.files().map(|files| &**files);
+                let proposed = Proposed { source: Some(source), files, ..Proposed::default() };
                 (existing::read(context, &plan.against, proposed), input)
             })
+        };
+        plan.proposed.iter().map(read_one).unzip()
+    } else if plan.against.iter().any(|it| it.locator().is_some()) {
+        let read_one = |source| {
+            let input = read(source);
+            let proposed = Proposed { source: Some(source), files: None, input: Some(&input), strategy };
+            (existing::read(context, &plan.against, proposed), input)
         };
         plan.proposed.iter().map(read_one).unzip()
     } else if plan.proposed.iter().filter_map(Source::path).any(is_large) {
@@ -189,8 +212,7 @@ fn other_changes(context: &Context<'_>, plan: &Plan, proposed: &[Input]) -> Resu
 /// A history for changes that belong to no schema.
 fn without_schemas(plan: &Plan) -> History {
     let source = plan.changes.first().map(|(directory, _)| directory).or(plan.proposed.first());
-    let version = Arc::new(Version { origin: source.map_or(Origin::Stdin, Source::origin), number: None });
-    let input = Input::new(version, Ok(Content::Files(Arc::default())));
+    let input = Input::empty(source.map_or(Origin::Stdin, Source::origin));
     History { may_be_first: true, compared_with: plan.compared_with.clone(), ..input.into() }
 }
 

@@ -1,13 +1,14 @@
-//! Finds and reads schemas. Only this module reads their files, and runs git.
+//! Finds and reads schemas. Only this module reads their files, runs git, and asks registries.
 //!
 //! A [`Source`] names one schema or a history of schemas: `order.proto`, `schemas/`, `git:main`. [`load`] completes what the user
 //! left out, and turns the sources into a [`History`] for each proposed schema.
 //!
 //! | file | job |
 //! |---|---|
-//! | `argument`, `inputs`, `environment`, `max_size` | what to read, and how |
+//! | `argument`, `locator`, `inputs`, `environment`, `max_size` | what to read, and how |
 //! | `input` | what was read |
 //! | `disk`, `git/`, `file_tree` | the files on disk, in a commit or in the index |
+//! | `http/` | the connections to live registries |
 //! | `file_index`, `avro_index` | which file an import or the name of an Avro type means |
 //! | `context`, `cache`, `commands` | what is already open or known |
 //! | `detect`, `version_name`, `directory`, `registry/`, `imports/` | what a file or directory contains, and which other files it needs |
@@ -24,12 +25,14 @@
 //! passes. So even the question whether a file exists returns a `Result`.
 
 pub mod rules;
+mod locator;
 mod argument;
 mod max_size;
 mod commands;
 mod environment;
 mod paths;
 mod disk;
+mod http;
 mod detect;
 mod inputs;
 mod input;
@@ -59,9 +62,12 @@ pub use argument::Source;
 pub use branch::Branch;
 pub use detect::InputType;
 pub use environment::Environment;
+pub use http::Registries;
 pub use input::{History, Input};
 pub use inputs::Inputs;
 pub use load::{Extent, Loaded, load, load_all, load_history};
+pub use locator::Locator;
 pub use max_size::MaxSize;
 pub use paths::{RepoPaths, is_schema};
+pub use registry::expand;
 pub use settings_file::SettingsFile;

@@ -4,13 +4,13 @@ use std::path::Path;
 
 use super::argument::{Revision, Source};
 use super::context::Context;
-use super::disk;
 use super::git::{Repositories, Tracked};
 use super::input::{History, Input};
 use super::reader::Reader;
-use crate::model::{Origin, Result};
+use super::{disk, registry};
+use crate::model::{Origin, Result, Strategy};
 
-/// Reads a source in which a directory is one schema. Only a registry response has several versions.
+/// Reads a source in which a directory is one schema. Only a registry or its response has several versions.
 pub(super) fn read(context: &Context<'_>, source: &Source) -> History {
     try_read(context, source).unwrap_or_else(|error| Input::unreadable(source.origin(), error).into())
 }
@@ -25,6 +25,7 @@ fn try_read(context: &Context<'_>, source: &Source) -> Result<History> {
         }
         Source::Path(path) => on_disk.schema(path, false),
         Source::Tree(path) => on_disk.schema(path, true),
+        Source::Registry(locator) => registry::fetch(context, locator, Some(Strategy::FullTransitive), None)?,
         Source::Git { is_tree, .. } => {
             let found = Tracked::find(source, &context.repositories)?;
             match &found.snapshot {

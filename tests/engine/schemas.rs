@@ -42,7 +42,7 @@ pub(crate) fn subject(
     let text = |(at, bytes)| Source::text(format!("v{at}"), bytes);
     let mut sources: Vec<Source> = versions.into_iter().enumerate().map(text).collect();
     let mut subject = Subject::new(sources.pop().expect("a proposed version"), sources);
-    (subject.strategy, subject.inputs.input_type) = (strategy, input_type);
+    (subject.strategy, subject.inputs.input_type) = (Some(strategy), input_type);
     subject
 }
 

@@ -117,8 +117,10 @@ pub(crate) fn settings(bytes: &[u8]) {
 /// Reads bytes as a history, inspects each version, checks them as files and as a topic, and writes every format.
 fn history(bytes: &[u8], input_type: Option<InputType>) {
     let source = Source::text("fuzz", bytes);
-    let mut subject =
-        Subject { strategy: Strategy::FullTransitive, ..Subject::new(source.clone(), [source.clone()]) };
+    let mut subject = Subject {
+        strategy: Some(Strategy::FullTransitive),
+        ..Subject::new(source.clone(), [source.clone()])
+    };
     subject.inputs.input_type = input_type;
     let inputs = source::load_all(&source, &subject.inputs);
     inputs.iter().take(8).for_each(inspect);

@@ -14,7 +14,7 @@ fn order(fields: &str) -> String {
 /// The report on two sources.
 fn report(old: String, new: String, color: bool, width: usize) -> String {
     let subject = Subject::new(Source::text("new.proto", new), [Source::text("old.proto", old)]);
-    let report = check(&Subject { strategy: Strategy::Backward, ..subject });
+    let report = check(&Subject { strategy: Some(Strategy::Backward), ..subject });
     output::check(
         &report,
         Format::Text,

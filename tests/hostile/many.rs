@@ -10,7 +10,8 @@ fn an_audit_of_many_versions_does_not_compare_all_pairs() {
     let version = |at: u32| json!({ "version": at, "type": "PROTOBUF_NATIVE", "data": "{}" });
     let history = |count| Value::from((1..=count).map(version).collect::<Vec<_>>()).to_string();
     scratch.write("a.json", &history(10_001));
-    scratch.run_safely(&["audit", "a.json", "--format=json"]).is(0, &["too large"]).lacks("\"readable\"");
+    // The broker cannot read the latest version, so new ones are blocked.
+    scratch.run_safely(&["audit", "a.json", "--format=json"]).is(3, &["too large"]).lacks("\"readable\"");
 }
 
 /// A source in which each message uses the next one, and the last one uses the first.

@@ -4,6 +4,7 @@ pub(crate) mod json_schema;
 pub(crate) mod page;
 pub(crate) mod random;
 pub(crate) mod scratch;
+pub(crate) mod server;
 pub(crate) mod snapshot;
 
 use std::process::Command;

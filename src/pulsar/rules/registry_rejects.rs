@@ -1,6 +1,6 @@
 //! A registry rejects the schema for a reason that is no other rule. `REGISTRY_REJECTS.md` explains it to users.
 
-use crate::model::{Description, OldNew, Rule, rule};
+use crate::model::{Description, FileChange, OldNew, Rule, rule};
 use crate::pulsar::SchemaType;
 
 /// The rule.
@@ -24,8 +24,6 @@ pub enum Reason {
     NoSchema,
     /// The schema is new, and auto-update is off.
     NoAutoUpdate,
-    /// Auto-update is off, and a source does not show whether the schema is new.
-    UnknownBytes,
 }
 
 impl Reason {
@@ -60,10 +58,6 @@ impl Reason {
                 "the schema is not registered, and auto-update is off",
                 "check it without `--no-auto-update`; if it is compatible, upload it, or let clients register new schemas",
             ),
-            Self::UnknownBytes => Description::new(
-                "cannot tell whether this schema is already registered: only its client knows the stored bytes",
-                "check the client's schema data instead: in Java, save `schema.getSchemaInfo().getSchema()` to a file",
-            ),
         }
     }
 
@@ -87,11 +81,19 @@ impl Reason {
             }
             Self::AlwaysIncompatible => "Schema compatibility strategy is ALWAYS_INCOMPATIBLE".to_owned(),
             Self::NoSchema => "Topic does not have schema to check".to_owned(),
-            Self::NoAutoUpdate | Self::UnknownBytes => {
+            Self::NoAutoUpdate => {
                 "Schema not found and schema auto updating is disabled.".to_owned()
             }
         }
     }
+}
+
+/// The refusal of a registry with Confluent's interface. Its `reasons` may be empty.
+pub fn of_subject(subject: &str, reasons: &str) -> FileChange {
+    let message = format!("the registry would refuse this schema for `{subject}`");
+    let help = "undo what the registry objects to, change the subject's compatibility level, or use a new subject";
+    let reasons = if reasons.is_empty() { "it gives no reason; removed fields and messages are common ones" } else { reasons };
+    FileChange::new(&RULE, subject, Description::new(format!("{message}: {reasons}"), help))
 }
 
 fn names(types: Option<&[SchemaType; 2]>) -> [&str; 2] {

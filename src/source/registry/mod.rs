@@ -1,208 +1,67 @@
-//! Turns registry responses into a history: leaves out deleted versions, and follows references to other subjects.
+//! Schema registries: their responses in files, and the servers themselves, which are never changed.
 
 mod response;
+mod history;
+mod pulsar;
+mod confluent;
 
-use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
-use std::sync::Arc;
+use super::argument::Source;
+use super::context::Context;
+use super::input::{History, Input};
+use super::inputs::Inputs;
+use super::locator::Locator;
+use crate::model::{ErrorKind, InputError, Result, Strategy};
+pub(super) use history::read;
 
-use super::imports::{self, Own, Resolver, is_import_path};
-use super::input::{Content, History, Input};
-use crate::model::{ErrorKind, FileChange, InputError, Origin, Result, Version};
-use crate::protobuf::descriptor::decode::{MAX_DECLARED, TOO_MANY};
-use crate::protobuf::rules::not_compared;
-use crate::protobuf::{SourceText, syntax};
-use crate::pulsar::{AvroFile, StoredSchema, envelope};
-use crate::wording;
-use response::{Reference, Response, bytes_of, parse_versions};
-
-/// Responses by their subject and version. Without a version, it is the latest one.
-type ByVersion<'r> = HashMap<(Option<&'r str>, Option<u64>), &'r Response<'r>>;
-
-/// Reads the versions in a response, oldest first. `resolver` finds the imports that the response does not contain.
-pub(super) fn read<'r>(
-    bytes: &[u8],
-    file: &Version,
-    resolver: impl FnOnce() -> Result<Resolver<'r>>,
+/// Asks a live registry for the versions of a topic or subject, and for its strategy unless there is one. With a proposed schema, only
+/// the versions that the strategy needs are fetched.
+pub(super) fn fetch(
+    context: &Context<'_>,
+    locator: &Locator,
+    strategy: Option<Strategy>,
+    proposed: Option<&Input>,
 ) -> Result<History> {
-    let (text, origin) = (envelope::to_utf8(bytes), &file.origin);
-    let mut responses = parse_versions(&text, file)
-        .map_err(|why| invalid(origin, format!("cannot read this registry response: {why}")))?;
-    responses.sort_by_key(|response| response.version.unwrap_or(u64::MAX));
-    // Deleted versions may lack their type.
-    let has = |is_source: bool| responses.iter().any(|it| it.stored.is_none() == is_source && !it.deleted);
-    if has(true) && has(false) {
-        return Err(invalid(origin, "contains both Protobuf sources and schemas of other types"));
+    let (inputs, origin) = (context.inputs, &locator.origin());
+    if locator.is_pattern() && proposed.is_some() {
+        let error = InputError::new(ErrorKind::Usage, origin, "only `audit` takes a pattern");
+        return Err(error.help("name one topic or subject"));
     }
-    if has(true) || responses.iter().any(|response| !response.references.is_empty()) {
-        return read_with_references(&responses, origin, &resolver()?);
-    }
-    refuse_mixed(&responses.iter().collect::<Vec<_>>(), origin)?;
-    let mut out = History::default();
-    if responses.is_empty() {
-        out.notices.push(format!("`{origin}` contains no versions; check the name of the topic"));
-    }
-    for Response { version, deleted, subject, stored, .. } in responses {
-        if deleted {
-            // In Pulsar, which has no subjects, a deleted version deletes all versions before it.
-            out.append(History { restarts: subject.is_none(), ..History::default() });
-            out.skip(with_version(origin, version), "deleted");
-        } else if let Some(schema) = stored {
-            let version = Arc::clone(&schema.version);
-            out.versions.push(Input::new(version, Ok(Content::Stored(schema))));
+    let server = inputs.registries.server(locator, &inputs.environment).map_err(|it| it.at(origin))?;
+    match locator {
+        Locator::Topic(topic) => {
+            pulsar::fetch(server, topic, origin, strategy, proposed.is_some()).map_err(|it| it.at(origin))
+        }
+        Locator::Subject(name) => {
+            confluent::Subject { context, server, name, origin }.fetch(strategy, proposed)
         }
     }
-    Ok(out)
 }
 
-/// Reads the versions of the subject that no other subject references. Imports are found in the other responses first.
-fn read_with_references(
-    responses: &[Response<'_>],
-    origin: &Origin,
-    resolver: &Resolver<'_>,
-) -> Result<History> {
-    let mut out = History::default();
-    let mut by_version = ByVersion::new();
-    for response in responses {
-        let subject = response.subject.as_deref();
-        by_version.extend([((subject, response.version), response), ((subject, None), response)]);
-    }
-
-    let (mut size, mut declared) = (0, 0);
-    for response in own_versions(responses, origin, &mut out)? {
-        let subject = response.subject.as_deref().filter(|subject| is_import_path(subject));
-        let extension = if response.stored.is_none() { "proto" } else { "avsc" };
-        let name = format!("{}.{extension}", subject.unwrap_or("schema"));
-        let files = with_references(&name, response, &by_version);
-        // The limits count a shared reference once for each version.
-        size += files.values().filter_map(|file| file.schema).map(|it| it.get().len() as u64).sum::<u64>();
-        resolver.context.inputs.max_size.check(size, origin)?;
-        let version = Arc::new(Version { origin: origin.clone(), number: response.version });
-        let references = files.values().flat_map(|file| &file.references);
-        let missing = references.filter(|it| !by_version.contains_key(&(it.subject.as_deref(), it.version)));
-        let missing: Vec<_> = missing.filter(|it| syntax::bundled(&it.name).is_none()).collect();
-        let content = read_version(name, files, &version, resolver);
-        // An Avro schema cannot even be read without its references, so it has no place in the history.
-        let is_left_out = content.is_err() && !missing.is_empty();
-        let existing = (!is_left_out).then(|| Arc::clone(&version));
-        out.changes.extend(
-            missing
-                .iter()
-                .map(|it| FileChange { existing: existing.clone(), ..missing_reference(it, &version) }),
+/// The topics or subjects that a pattern matches, in the order of their names. Any other name stands for itself.
+///
+/// # Errors
+///
+/// If the registry cannot list them, or if there are none.
+pub fn expand(locator: &Locator, inputs: &Inputs) -> Result<Vec<Source>> {
+    let list = || {
+        let server = inputs.registries.server(locator, &inputs.environment)?;
+        match locator {
+            _ if !locator.is_pattern() => Ok(vec![locator.clone()]),
+            Locator::Topic(pattern) => {
+                Ok(pulsar::topics(server, pattern)?.into_iter().map(Locator::Topic).collect())
+            }
+            Locator::Subject(pattern) => confluent::subjects(server, pattern)
+                .map(|all| all.into_iter().map(Locator::Subject).collect()),
+        }
+    };
+    let found = list().map_err(|failure| failure.at(&locator.origin()))?;
+    if found.is_empty() {
+        let error = InputError::new(
+            ErrorKind::NotFound,
+            &locator.origin(),
+            "nothing in the registry matches this pattern",
         );
-        if is_left_out {
-            out.may_be_first = true;
-            continue;
-        }
-        let input = Input::new(version, content);
-        declared += input.files().map_or(0, |files| files.pool().declarations());
-        if declared > MAX_DECLARED {
-            let message = format!("its versions and their references declare {TOO_MANY}");
-            return Err(InputError::new(ErrorKind::TooLarge, origin, message));
-        }
-        out.versions.push(input);
+        return Err(error.help("check its spelling, and the address of the registry"));
     }
-    Ok(out)
-}
-
-/// The responses that are neither deleted nor referenced by another subject.
-fn own_versions<'r>(
-    responses: &'r [Response<'r>],
-    origin: &Origin,
-    out: &mut History,
-) -> Result<Vec<&'r Response<'r>>> {
-    let mut referenced = HashSet::new();
-    for response in responses {
-        let subjects = response.references.iter().map(|reference| &reference.subject);
-        referenced.extend(subjects.filter(|subject| subject.is_some() && **subject != response.subject));
-    }
-    let (others, mut own): (Vec<_>, Vec<_>) =
-        responses.iter().partition(|it| referenced.contains(&it.subject));
-    if own.is_empty() {
-        return Err(invalid(origin, "its subjects reference each other in a cycle"));
-    }
-    refuse_mixed(&own, origin)?;
-    for response in others {
-        let subject = wording::cut(response.subject.as_deref().unwrap_or_default());
-        out.skip(with_version(format!("{origin}#{subject}"), response.version), "only a reference");
-    }
-    for response in own.extract_if(.., |response| response.deleted) {
-        out.skip(with_version(origin, response.version), "deleted");
-    }
-    Ok(own)
-}
-
-/// Reads the schema with a name. `files` contains it and everything that it references.
-fn read_version(
-    name: String,
-    files: BTreeMap<String, &Response<'_>>,
-    version: &Arc<Version>,
-    resolver: &Resolver<'_>,
-) -> Result<Content, Vec<InputError>> {
-    let text = |file: &Response<'_>| file.schema.and_then(|text| bytes_of(text).ok()).unwrap_or_default();
-    let origin = |name: &str| version.origin.part(&format!("#{name}"));
-    let own = files[&name];
-    if own.stored.is_some() {
-        let all = [(&name, &own)].into_iter().chain(files.iter().filter(|(other, _)| **other != name));
-        let all = all.map(|(name, file)| AvroFile::new(origin(name), text(file))).collect();
-        return Ok(Content::Stored(StoredSchema::avro_file(Arc::clone(version), all)?));
-    }
-    let texts =
-        files.into_iter().map(|(name, file)| (name.clone(), SourceText::new(origin(&name), text(file))));
-    imports::load(Own::Text(name, None, texts.collect()), resolver, &version.origin).map(Content::Files)
-}
-
-/// A source, and all sources that it references, directly or indirectly, by import path.
-fn with_references<'r>(
-    name: &str,
-    response: &'r Response<'r>,
-    by_version: &ByVersion<'r>,
-) -> BTreeMap<String, &'r Response<'r>> {
-    let mut files = BTreeMap::new();
-    let mut open = vec![(name, response)];
-    while let Some((name, response)) = open.pop() {
-        if files.contains_key(name) {
-            continue;
-        }
-        files.insert(name.to_owned(), response);
-        open.extend(response.references.iter().filter_map(|reference| {
-            let found = by_version.get(&(reference.subject.as_deref(), reference.version))?;
-            Some((reference.name.as_str(), *found))
-        }));
-    }
-    files
-}
-
-/// Fails unless the sorted responses are different versions of one subject.
-fn refuse_mixed(responses: &[&Response<'_>], origin: &Origin) -> Result<()> {
-    let subjects: BTreeSet<&str> =
-        responses.iter().filter_map(|response| response.subject.as_deref()).collect();
-    if subjects.len() > 1 {
-        let message = format!("contains several subjects: {}", wording::list(subjects.into_iter()));
-        return Err(invalid(origin, message).help("pass one subject, and the subjects that it references"));
-    }
-    let numbers: Vec<u64> = responses.iter().filter_map(|response| response.version).collect();
-    match numbers.windows(2).find(|pair| pair[0] == pair[1]) {
-        Some(pair) => Err(invalid(origin, format!("contains version {} more than once", pair[0]))),
-        None => Ok(()),
-    }
-}
-
-/// No response contains a reference. A file with the same name is no substitute, because it may have changed since.
-fn missing_reference(reference: &Reference, version: &Version) -> FileChange {
-    let subject = format!("`{}`", wording::cut(reference.subject.as_deref().unwrap_or(&reference.name)));
-    let (name, subject) = (wording::cut(&reference.name), with_version(subject, reference.version));
-    let message = format!("{} references `{name}`, which it does not contain", version.name());
-    not_compared::change(
-        name,
-        message,
-        format!("append the response for {subject} to those that reference it"),
-    )
-}
-
-fn with_version(name: impl std::fmt::Display, number: Option<u64>) -> String {
-    number.map_or_else(|| name.to_string(), |number| format!("{name} (version {number})"))
-}
-
-fn invalid(origin: &Origin, message: impl Into<String>) -> InputError {
-    InputError::new(ErrorKind::InvalidInput, origin, message)
+    Ok(found.into_iter().map(Source::Registry).collect())
 }

@@ -6,7 +6,7 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use serde::{Deserialize, Deserializer};
+use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::value::RawValue;
 
 use crate::model::Version;
@@ -15,11 +15,11 @@ use crate::source::detect::ALL_VERSIONS;
 use crate::wording;
 
 /// One version of a schema.
-pub(super) struct Response<'a> {
+pub(super) struct Response {
     pub(super) version: Option<u64>,
     pub(super) deleted: bool,
-    /// The text of a source.
-    pub(super) schema: Option<&'a RawValue>,
+    /// The text of a source or an Avro schema. Empty for Pulsar, which has no references.
+    pub(super) text: Vec<u8>,
     /// `None` for a Protobuf source, which cannot be read without its imports.
     pub(super) stored: Option<StoredSchema>,
     pub(super) subject: Option<String>,
@@ -49,12 +49,12 @@ impl<'a> Object<'a> {
 }
 
 /// An import of a source whose text belongs to another subject, or to another version.
-#[derive(Deserialize)]
+#[derive(Deserialize, Serialize)]
 pub(super) struct Reference {
     /// The import path.
     pub(super) name: String,
     pub(super) subject: Option<String>,
-    #[serde(default, deserialize_with = "reference_version")]
+    #[serde(default, deserialize_with = "reference_version", skip_serializing_if = "Option::is_none")]
     pub(super) version: Option<u64>,
 }
 
@@ -62,7 +62,7 @@ pub(super) struct Reference {
 const MAX_VERSIONS: usize = 100_000;
 
 /// Parses all versions in a response.
-pub(super) fn parse_versions<'a>(text: &'a [u8], file: &Version) -> Result<Vec<Response<'a>>, String> {
+pub(super) fn parse_versions(text: &[u8], file: &Version) -> Result<Vec<Response>, String> {
     let text = std::str::from_utf8(text).map_err(|error| format!("not UTF-8: {error}"))?;
     // `pulsar-admin` prints all versions after each other, without a list.
     let items = serde_json::Deserializer::from_str(text).into_iter().take(MAX_VERSIONS + 1);
@@ -74,17 +74,22 @@ pub(super) fn parse_versions<'a>(text: &'a [u8], file: &Version) -> Result<Vec<R
         let Some(list) = list else { return Ok(vec![parse_version(text, None, file)?]) };
         items = parse(list)?;
     }
+    parse_list(items, file)
+}
+
+/// Parses the items of a list of versions.
+pub(super) fn parse_list(items: Vec<&RawValue>, file: &Version) -> Result<Vec<Response>, String> {
     if items.len() > MAX_VERSIONS {
         return Err(format!("more than {MAX_VERSIONS} versions"));
     }
-    let item = |(at, item): (usize, &'a RawValue)| {
+    let item = |(at, item): (usize, &RawValue)| {
         parse_version(item.get(), Some(at), file).map_err(|why| format!("item {at}: {why}"))
     };
     (1..).zip(items).map(item).collect()
 }
 
 /// Parses the only version, or the one at a place in a list. Without a number, it has that of its file.
-fn parse_version<'a>(text: &'a str, place: Option<usize>, file: &Version) -> Result<Response<'a>, String> {
+fn parse_version(text: &str, place: Option<usize>, file: &Version) -> Result<Response, String> {
     let outer = Object::parse(text)?;
     let version = outer.get("version").and_then(version_number).or(file.number);
     let deleted = outer.get("deleted").is_some_and(|raw| raw.get() == "true");
@@ -94,9 +99,11 @@ fn parse_version<'a>(text: &'a str, place: Option<usize>, file: &Version) -> Res
     let suffix = place.filter(|_| version.is_none()).map(|at| format!(" (item {at})"));
     let origin = suffix.map_or_else(|| file.origin.clone(), |suffix| file.origin.part(&suffix));
     let stored = stored_schema(&object, deleted, Arc::new(Version { origin, number: version }))?;
-    let references = if object.get("type").is_none() { object.value("references")? } else { None };
-    let (schema, subject) = (object.get("schema"), object.value("subject")?);
-    Ok(Response { version, deleted, schema, stored, subject, references: references.unwrap_or_default() })
+    let confluent = Some(&object).filter(|it| it.get("type").is_none());
+    let references = confluent.map(|it| it.value("references")).transpose()?.flatten();
+    let text = confluent.and_then(|it| bytes_of(it.get("schema")?).ok()).unwrap_or_default();
+    let subject = object.value("subject")?;
+    Ok(Response { version, deleted, text, stored, subject, references: references.unwrap_or_default() })
 }
 
 /// The stored schema of a response, or `None` if the response contains the text of a Protobuf source.
@@ -176,7 +183,7 @@ fn reference_version<'de, D: Deserializer<'de>>(json: D) -> Result<Option<u64>, 
 }
 
 /// The bytes of a schema: the contents of a string, or the compact text of any other JSON.
-pub(super) fn bytes_of(raw: &RawValue) -> Result<Vec<u8>, String> {
+fn bytes_of(raw: &RawValue) -> Result<Vec<u8>, String> {
     match raw.get() {
         "null" => Ok(Vec::new()),
         string if string.starts_with('"') => parse::<String>(string).map(String::into_bytes),

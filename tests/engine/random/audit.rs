@@ -20,7 +20,7 @@ fn random_history(random: &mut Random) -> Subject {
         files.extend(schema_of(&next).is_some().then_some(next));
     }
     let mut subject = Subject {
-        strategy: *random.pick(&Matrix::strategies().collect::<Vec<_>>()),
+        strategy: Some(*random.pick(&Matrix::strategies().collect::<Vec<_>>())),
         profile: Some(*random.pick(Profile::value_variants())),
         roots: (random.below(2) == 0).then(|| ROOT.to_owned()).into_iter().collect(),
         ..Subject::default()
@@ -54,7 +54,7 @@ fn an_audit_finds_what_the_checks_of_its_versions_find() {
                 |it: &&Finding| it.newest().proposed.as_ref().is_some_and(|it| it.name() == format!("v{at}"));
             let ours: BTreeSet<_> = audited.findings().filter(is_of_version).map(key).collect();
             let theirs: BTreeSet<_> = report.findings().map(key).collect();
-            if at == 1 || !history.strategy.is_transitive() {
+            if at == 1 || !history.strategy.is_some_and(Strategy::is_transitive) {
                 assert_eq!(ours, theirs, "v{at}");
                 continue;
             }
@@ -87,7 +87,8 @@ fn each_cell_of_an_audit_is_the_check_of_two_versions() {
                 [(Strategy::Backward, cells[old][new]), (Strategy::Forward, cells[new][old])]
             {
                 let verdict: Verdict =
-                    check(&Subject { strategy, ..step(&history, old..old + 1, new) }).verdict();
+                    check(&Subject { strategy: Some(strategy), ..step(&history, old..old + 1, new) })
+                        .verdict();
                 assert_eq!(cell.verdict, verdict, "v{new} against v{old}, {strategy}");
             }
         }

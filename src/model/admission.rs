@@ -1,0 +1,40 @@
+//! Whom Pulsar's broker refuses once it applies PIP-246 to a history that exists already.
+
+use std::sync::Arc;
+
+use super::origin::Version;
+use super::rule::Rule;
+use super::verdict::Verdict;
+
+/// What the broker refuses. A producer with a registered version never is, because that version is reused.
+#[derive(Debug, Default)]
+pub struct Admission {
+    /// The versions with which a consumer cannot connect, oldest first.
+    pub refused_consumers: Vec<Rejection>,
+    /// The latest version, if it would be refused with other bytes. Then no schema that resembles it can be registered.
+    pub blocked: Option<Rejection>,
+}
+
+/// The first reason for which the broker refuses a version.
+#[derive(Debug)]
+pub struct Rejection {
+    /// The version.
+    pub version: Arc<Version>,
+    /// The rule.
+    pub rule: &'static Rule,
+    /// The declaration that it is about, as in a finding.
+    pub element: String,
+    /// The line that the broker logs.
+    pub broker_line: String,
+    /// Whether the root-name checker, which brokers use before PIP-246, accepts the version.
+    pub is_new: bool,
+    /// What it means for the audit. It is compatible if the settings accept or lower the break.
+    pub verdict: Verdict,
+}
+
+impl Admission {
+    /// The refused consumers, and then what is blocked.
+    pub fn rejections(&self) -> impl Iterator<Item = &Rejection> {
+        self.refused_consumers.iter().chain(&self.blocked)
+    }
+}

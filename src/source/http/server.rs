@@ -1,0 +1,260 @@
+//! Requests to one registry, with redirects, retries and limits.
+
+use std::io::ErrorKind::{BrokenPipe, ConnectionAborted, ConnectionReset, UnexpectedEof};
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use std::time::Duration;
+
+use foldhash::HashMap;
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
+use serde::de::DeserializeOwned;
+use serde_json::Value;
+use ureq::http::{Request, Response, Uri};
+use ureq::tls::TlsConfig;
+use ureq::{Agent, Error};
+
+use super::address::{Address, Api};
+use super::failure::Failure;
+use crate::parallel::REQUESTS;
+use crate::wording;
+
+const MAX_REDIRECTS: usize = 10;
+const MAX_BYTES: u64 = 64 << 20;
+/// The pause before each further attempt, unless the server asks for another one, which may be up to [`MAX_PAUSE`].
+const PAUSES: [Duration; 3] =
+    [Duration::from_millis(250), Duration::from_millis(750), Duration::from_secs(2)];
+const MAX_PAUSE: Duration = Duration::from_secs(10);
+const BUSY: [u16; 4] = [429, 502, 503, 504];
+
+type Answer = Result<Vec<u8>, Failure>;
+
+/// A registry. Its connections stay open, and several threads can use it at once.
+pub struct Server {
+    address: Address,
+    agent: Agent,
+    timeout: Duration,
+    /// The answers that several topics or subjects need, by path.
+    shared: Mutex<HashMap<String, Arc<OnceLock<Answer>>>>,
+    /// How many requests in a row got no answer, or only heard that the server is busy.
+    unanswered: AtomicUsize,
+}
+
+/// A name as one part of a path.
+pub fn encode(name: &str) -> String {
+    const ENCODED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'.');
+    utf8_percent_encode(name, ENCODED).to_string()
+}
+
+impl Server {
+    pub(super) fn new(address: Address, tls: TlsConfig, timeout: Duration) -> Self {
+        let config = Agent::config_builder()
+            .tls_config(tls)
+            .timeout_global(Some(timeout))
+            .http_status_as_error(false)
+            .max_redirects(0)
+            .max_idle_connections(8 * REQUESTS)
+            .max_idle_connections_per_host(REQUESTS)
+            .accept("application/json")
+            .user_agent(concat!("protoward/", env!("CARGO_PKG_VERSION")));
+        Self {
+            address,
+            agent: config.build().into(),
+            timeout,
+            shared: Mutex::default(),
+            unanswered: 0.into(),
+        }
+    }
+
+    /// The JSON at a path. An empty answer is `null`.
+    pub fn get<T: DeserializeOwned>(&self, path: &str) -> Result<T, Failure> {
+        self.parse(path, &self.fetch(path, None)?)
+    }
+
+    /// The same, but the server is asked only once.
+    pub fn get_shared<T: DeserializeOwned>(&self, path: &str) -> Result<T, Failure> {
+        let mut shared = self.shared.lock().unwrap_or_else(PoisonError::into_inner);
+        let answer = Arc::clone(shared.entry(path.to_owned()).or_default());
+        drop(shared);
+        self.parse(path, answer.get_or_init(|| self.fetch(path, None)).as_ref().map_err(Failure::clone)?)
+    }
+
+    /// Asks a question in JSON. It may be sent more than once.
+    pub fn post<T: DeserializeOwned>(&self, path: &str, question: &Value) -> Result<T, Failure> {
+        self.parse(path, &self.fetch(path, Some(&question.to_string()))?)
+    }
+
+    /// A text from the server as it can be shown: in one line, and without credentials.
+    pub fn quote(&self, text: &str) -> String {
+        wording::shorten(self.address.redact(text).split_whitespace().collect::<Vec<_>>().join(" "))
+    }
+
+    /// The failure for an answer that a registry would not give.
+    pub fn unexpected(&self, path: &str, why: &str) -> Failure {
+        self.failure(
+            path,
+            &format!("this is not the answer of a registry: {why}"),
+            self.address.api.address_help(),
+        )
+    }
+
+    fn failure(&self, path: &str, why: &str, help: impl Into<String>) -> Failure {
+        Failure { url: Some(format!("{}{path}", self.address.base)), ..Failure::new(self.quote(why), help) }
+    }
+
+    /// Reads the JSON that was fetched from a path.
+    pub fn parse<T: DeserializeOwned>(&self, path: &str, body: &[u8]) -> Result<T, Failure> {
+        serde_json::from_slice(if body.is_empty() { b"null" } else { body }).map_err(|why| {
+            let is_html = body.trim_ascii_start().starts_with(b"<");
+            self.unexpected(
+                path,
+                &if is_html { "it is a web page, perhaps for logging in".into() } else { why.to_string() },
+            )
+        })
+    }
+
+    /// The body of a successful answer, after all redirects.
+    fn fetch(&self, path: &str, body: Option<&str>) -> Answer {
+        let fail = |why: &str| self.failure(path, why, self.address.api.address_help());
+        let first: Uri =
+            format!("{}{path}", self.address.base).parse().map_err(|_| fail("the name is too long"))?;
+        let mut uri = first.clone();
+        for _ in 0..=MAX_REDIRECTS {
+            // Pulsar redirects to the broker that owns a topic, which needs the token too.
+            let is_trusted = self.address.api == Api::Pulsar || origin(&uri) == origin(&first);
+            let response = self.send(path, &uri, body, is_trusted)?;
+            let location = response.headers().get("location").filter(|_| response.status().is_redirection());
+            match location.map(|to| redirect(&uri, to.to_str().unwrap_or_default())) {
+                // At another path, the same body could register a schema.
+                Some(Ok(next)) if body.is_some() && next.path() != first.path() => {
+                    return Err(fail("the server redirects the question to another path"));
+                }
+                Some(next) => uri = next.map_err(fail)?,
+                None if response.status().is_success() => return Ok(response.into_body()),
+                None => return Err(self.refusal(path, &response)),
+            }
+        }
+        Err(fail("the server redirects in a circle"))
+    }
+
+    /// Sends a request until the server is not busy. If it seems to be down, a thousand topics do not each wait for it.
+    fn send(
+        &self,
+        path: &str,
+        uri: &Uri,
+        body: Option<&str>,
+        is_trusted: bool,
+    ) -> Result<Response<Vec<u8>>, Failure> {
+        if self.unanswered.load(Relaxed) >= 2 * REQUESTS {
+            return Err(self.failure(path, "the server has stopped answering", "try again later"));
+        }
+        let mut pauses = PAUSES.into_iter();
+        loop {
+            let result = self.send_once(uri, body, is_trusted);
+            let is_busy = result.as_ref().is_ok_and(|it| BUSY.contains(&it.status().as_u16()));
+            // A server may close a connection that was kept open.
+            let is_closed = matches!(&result, Err(Error::Io(it)) if [BrokenPipe, ConnectionAborted, ConnectionReset, UnexpectedEof].contains(&it.kind()));
+            if let Some(pause) = pauses.next().filter(|_| is_busy || is_closed) {
+                std::thread::sleep(result.ok().and_then(|it| retry_after(&it)).unwrap_or(pause));
+                continue;
+            }
+            if is_busy || result.is_err() {
+                self.unanswered.fetch_add(1, Relaxed);
+            } else {
+                self.unanswered.store(0, Relaxed);
+            }
+            return result.map_err(|error| self.no_answer(path, uri, &error));
+        }
+    }
+
+    fn send_once(&self, uri: &Uri, body: Option<&str>, is_trusted: bool) -> Result<Response<Vec<u8>>, Error> {
+        let mut request = Request::builder().uri(uri);
+        if let Some(credentials) = self.address.authorization.as_ref().filter(|_| is_trusted) {
+            request = request.header("authorization", credentials);
+        }
+        let response = match body {
+            Some(body) => {
+                self.agent.run(request.method("POST").header("content-type", "application/json").body(body)?)
+            }
+            None => self.agent.run(request.body(())?),
+        };
+        let (head, body) = response?.into_parts();
+        Ok(Response::from_parts(head, body.into_with_config().limit(MAX_BYTES).read_to_vec()?))
+    }
+
+    fn no_answer(&self, path: &str, uri: &Uri, error: &Error) -> Failure {
+        let cause = if let Error::Io(error) = error { error.get_ref() } else { None };
+        let (why, help) = match (error, cause.and_then(|it| it.downcast_ref())) {
+            (Error::Timeout(_), _) => (
+                format!("no complete answer after {:?}", self.timeout),
+                "try again later, or raise `--timeout`".into(),
+            ),
+            (Error::BodyExceedsLimit(_), _) => (
+                format!("the answer is larger than {} MiB", MAX_BYTES >> 20),
+                self.address.api.address_help(),
+            ),
+            (Error::Http(_), _) => (
+                "the credentials contain a line break or the like".into(),
+                self.address.api.credentials_help().into(),
+            ),
+            (_, Some(why @ rustls::Error::InvalidCertificate(_))) => (
+                why.to_string(),
+                "check the host name; for a private CA, set SSL_CERT_FILE to its PEM file".into(),
+            ),
+            (_, Some(why @ rustls::Error::AlertReceived(_))) => (
+                why.to_string(),
+                "if the server needs a client certificate, name it with `--client-cert`".into(),
+            ),
+            (Error::Io(why), _) => (why.to_string(), self.address.api.address_help()),
+            (why, _) => (why.to_string(), self.address.api.address_help()),
+        };
+        let is_redirected = !self.address.base.starts_with(&origin(uri));
+        self.failure(
+            path,
+            &if is_redirected { format!("it redirects to {}: {why}", origin(uri)) } else { why },
+            help,
+        )
+    }
+
+    /// The failure for an answer with an error status. Of its body, only the reason in JSON is shown, without a stack trace.
+    fn refusal(&self, path: &str, response: &Response<Vec<u8>>) -> Failure {
+        let is_small = response.body().len() < 1 << 20;
+        let json: Value =
+            is_small.then(|| serde_json::from_slice(response.body()).ok()).flatten().unwrap_or_default();
+        let reason = json["reason"].as_str().or(json["message"].as_str());
+        let reason = reason.and_then(|it| it.split("Stacktrace:").next()?.split("\n\tat ").next());
+        let status = response.status();
+        let help = match status.as_u16() {
+            401 | 403 => self.address.api.credentials_help().to_owned(),
+            429 | 500.. => "try again later, or look into the server's log".to_owned(),
+            _ => self.address.api.address_help(),
+        };
+        let why = reason.map_or_else(|| status.to_string(), |reason| format!("{status}: {reason}"));
+        Failure {
+            status: Some(status.as_u16()),
+            code: json["error_code"].as_u64(),
+            ..self.failure(path, &why, help)
+        }
+    }
+}
+
+/// The scheme, the host and the port.
+fn origin(uri: &Uri) -> String {
+    let port = uri.port().map(|port| format!(":{port}")).unwrap_or_default();
+    format!("{}://{}{port}", uri.scheme_str().unwrap_or_default(), uri.host().unwrap_or_default())
+}
+
+/// Where a `Location` header leads.
+fn redirect(from: &Uri, location: &str) -> Result<Uri, &'static str> {
+    let absolute = if location.starts_with('/') { origin(from) + location } else { location.to_owned() };
+    let to: Uri = absolute.parse().unwrap_or_default();
+    match (from.scheme_str(), to.scheme_str()) {
+        (_, Some("https")) | (Some("http"), Some("http")) => Ok(to),
+        (_, Some("http")) => Err("the server redirects from `https` to `http`, which is not encrypted"),
+        _ => Err("the server redirects to something that is not an address"),
+    }
+}
+
+fn retry_after(response: &Response<Vec<u8>>) -> Option<Duration> {
+    let seconds = response.headers().get("retry-after")?.to_str().ok()?.parse().ok()?;
+    Some(Duration::from_secs(seconds).min(MAX_PAUSE))
+}

@@ -1,0 +1,180 @@
+#!/usr/bin/env python3
+"""Tests the program against a real broker with real clients, and against a real registry. `.ci/test-servers` runs this."""
+
+import base64
+import hmac
+import json
+import os
+import pathlib
+import subprocess
+import tempfile
+import time
+import unittest
+from concurrent.futures import ThreadPoolExecutor
+
+import _pulsar
+import pulsar
+import servers
+
+PROTOWARD = os.path.abspath(os.environ.get("PROTOWARD", "target/debug/protoward"))
+
+
+def proto(body, imports=""):
+    return f'syntax = "proto3";\npackage shop;\n{imports}{body}\n'
+
+
+def record(kind):
+    return json.dumps({"type": "record", "name": "User", "fields": [{"name": "id", "type": kind}]})
+
+
+# `message Order { int32 id = 1; oneof pay { string card = 2; string iban = 3; } }`, as a client uploads it.
+ORDER = {
+    "fileDescriptorSet": "CmcKC29yZGVyLnByb3RvEgRzaG9wIkoKBU9yZGVyEg4KAmlkGAEgASgFUgJpZBIUCgRjYXJkGAIgASgJSABSBGNhcmQSFAoEaWJhbhgDIAEoCUgAUgRp"
+    "YmFuQgUKA3BheWIGcHJvdG8z",
+    "rootMessageTypeName": "shop.Order",
+    "rootFileDescriptorName": "order.proto",
+}
+
+
+def order(fields):
+    return {"order.proto": proto(f"message Order {{ {fields} oneof pay {{ string card = 2; string iban = 3; }} }} ")}
+
+
+class Case(unittest.TestCase):
+    def run_program(self, *arguments, files={}, **env):
+        """The exit code and the report."""
+        with tempfile.TemporaryDirectory() as folder:
+            for name, text in files.items():
+                pathlib.Path(folder, name).write_text(text)
+            done = subprocess.run([PROTOWARD, *arguments, "--format", "json"], cwd=folder, env=self.env | env, capture_output=True, text=True)
+        return done.returncode, json.loads(done.stdout)
+
+    def check(self, files, against, status, says, *options, **env):
+        code, report = self.run_program("check", next(iter(files)), "--against", against, *options, files=files, **env)
+        self.assertEqual(code, status, report)
+        self.assertIn(says, json.dumps(report))
+
+
+class Pulsar(Case):
+    @classmethod
+    def setUpClass(cls):
+        key, encode = os.urandom(32), lambda data: base64.urlsafe_b64encode(data).rstrip(b"=")
+
+        def token(role):
+            message = encode(b'{"alg":"HS256"}') + b"." + encode(json.dumps({"sub": role}).encode())
+            return (message + b"." + encode(hmac.digest(key, message, "sha256"))).decode()
+
+        cls.consumer = token("consumer")
+        broker = cls.broker = cls.enterClassContext(servers.pulsar(
+            token("admin"), authenticationEnabled="true", authorizationEnabled="true", superUserRoles="admin",
+            authenticationProviders="org.apache.pulsar.broker.authentication.AuthenticationProviderToken",
+            tokenSecretKey=f"data:;base64,{base64.b64encode(key).decode()}",
+            brokerClientAuthenticationPlugin="org.apache.pulsar.client.impl.auth.AuthenticationToken",
+            brokerClientAuthenticationParameters=f"token:{token('admin')}",
+        ))
+        cls.env = {"PULSAR_ADMIN_URL": broker.url, "PULSAR_TOKEN": broker.token}
+        for namespace in ["prod", "old"]:
+            servers.create_namespace(broker, namespace)
+        broker.call("POST", "/namespaces/shop/prod/permissions/consumer", ["consume"])
+        native = {"type": "PROTOBUF_NATIVE", "schema": json.dumps(ORDER)}
+        types = {"key.schema.type": "STRING", "value.schema.type": "PROTOBUF_NATIVE", "kv.encoding.type": "INLINE"}
+        keyed = {"type": "KEY_VALUE", "schema": json.dumps({"key": "", "value": ORDER}), "properties": types}
+        servers.create_topic(broker, "shop/prod/orders", [native], "FULL", partitions=2)
+        servers.create_topic(broker, "shop/prod/sealed", [native], "ALWAYS_INCOMPATIBLE")
+        servers.create_topic(broker, "shop/prod/keyed", [keyed], "FULL")
+        servers.create_topic(broker, "shop/prod/empty", [], "FULL")
+        broker.call("POST", "/schemas/shop/prod/unused/schema", {"type": "JSON", "schema": record("int"), "properties": {}})
+        create = lambda it: servers.create_topic(broker, f"shop/old/{it['topic']}", it["schemas"], it["strategy"], it["partitions"])
+        first, *others = servers.topics()
+        create(first)
+        with ThreadPoolExecutor(4) as pool:
+            list(pool.map(create, others))
+        time.sleep(2)  # Policies take effect a moment later.
+
+    def test_check(self):
+        same, added, retyped = order("int32 id = 1;"), order("int32 id = 1; bool paid = 4;"), order("string id = 1;")
+        self.check(added, "pulsar:shop/prod/orders-partition-1", 0, '"strategy": "FULL"')
+        self.check(retyped, "pulsar:shop/prod/orders", 1, "TYPE_CHANGED: existingSchemaVersion=0")
+        self.check(retyped, "pulsar:shop/prod/keyed", 1, '"component": "value"')
+        self.check(same, "pulsar:shop/prod/sealed", 0, '"reused_version": 0')
+        self.check(added, "pulsar:shop/prod/sealed", 1, "ALWAYS_INCOMPATIBLE")
+        self.check(added, "pulsar:shop/prod/empty", 0, '"comparisons": []')
+        self.check({"user.avsc": record("string")}, "pulsar:shop/prod/unused", 0, "ALWAYS_COMPATIBLE")
+        self.check(added, "pulsar:shop/prod/ordrs", 3, "did you mean `shop/prod/orders`")
+        self.check(added, "pulsar:shop/prd/orders", 3, "did you mean `shop/prod/orders`")
+        self.check(added, "pulsar:shop/prod/orders", 2, "PULSAR_TOKEN", PULSAR_TOKEN="")
+        self.check(added, "pulsar:shop/prod/orders", 2, "--strategy", PULSAR_TOKEN=self.consumer)
+        self.check(retyped, "pulsar:shop/prod/orders", 1, "TYPE_CHANGED", "--strategy", "FULL", PULSAR_TOKEN=self.consumer)
+
+    def test_audit_names_exactly_the_clients_that_are_refused(self):
+        _, report = self.run_program("audit", "pulsar:sh*/ol*/*")
+        said = {subject["name"]: subject["admission"] for subject in report["subjects"]}
+        quiet = pulsar.FileLogger(pulsar.LoggerLevel.Error, os.devnull)
+        client = pulsar.Client(self.broker.service, pulsar.AuthenticationToken(self.broker.token), logger=quiet)
+        self.addCleanup(client.close)
+
+        def is_refused(connect, schema, padding=""):
+            typed = pulsar.schema.BytesSchema()
+            typed._schema_info = _pulsar.SchemaInfo(_pulsar.SchemaType.__members__[schema["type"]], "", schema["schema"] + padding)
+            try:
+                connect(typed).close()
+            except pulsar.IncompatibleSchema:
+                return True
+            return False
+
+        refusals = 0
+        for topic in servers.topics():
+            name, schemas = f"shop/old/{topic['topic']}", topic["schemas"]
+            consume = lambda schema: client.subscribe(f"persistent://{name}", "test", pulsar.ConsumerType.Shared, schema=schema)
+            produce = lambda schema: client.create_producer(f"persistent://{name}", schema=schema)
+            refused = [version for version, schema in enumerate(schemas) if is_refused(consume, schema)]
+            refusals += len(refused)
+            with self.subTest(name):
+                self.assertEqual([it["version"] for it in said[name]["refused_consumers"]], refused)
+                self.assertFalse(any(is_refused(produce, schema) for schema in schemas))
+                if schemas and schemas[-1]["type"] == "PROTOBUF_NATIVE":
+                    self.assertEqual(said[name]["blocked"] is not None, is_refused(produce, schemas[-1], padding=" "))
+        self.assertGreater(refusals, 20)
+
+
+class Apicurio(Case):
+    @classmethod
+    def setUpClass(cls):
+        registry = cls.registry = cls.enterClassContext(servers.apicurio())
+        cls.env = {"SCHEMA_REGISTRY_URL": registry.url}
+        upload = lambda subject, **body: registry.call("POST", f"/subjects/{subject}/versions", body)
+        upload("shop%2Fmoney.proto", schemaType="PROTOBUF", schema=cls.bill("")["money.proto"])
+        references = [{"name": "money.proto", "subject": "shop/money.proto", "version": 1}]
+        for fields in ["int32 code = 2; string note = 3;", "string code = 2; string note = 3;"]:
+            upload("bills", schemaType="PROTOBUF", schema=cls.bill(fields)["bill.proto"], references=references)
+        upload("users", schema=record("int"))
+        for subject in ["bills", "users"]:
+            registry.call("PUT", f"/config/{subject}", {"compatibility": "BACKWARD"})
+
+    @staticmethod
+    def bill(fields, units="int64"):
+        return {
+            "bill.proto": proto(f"message Bill {{ Money total = 1; {fields} }}", 'import "money.proto";\n'),
+            "money.proto": proto(f"message Money {{ {units} units = 1; }}"),
+        }
+
+    def test_check(self):
+        fields = "string code = 2; string note = 3;"
+        self.check(self.bill(fields + " bool paid = 4;"), "confluent:bills", 0, '"strategy": "BACKWARD"')
+        self.check(self.bill(fields), "confluent:bills", 1, "shop.Bill.code", "--strategy", "BACKWARD_TRANSITIVE")
+        self.check(self.bill(fields, units="string"), "confluent:bills", 1, "shop.Money.units")
+        self.check(self.bill("string code = 2;"), "confluent:bills", 1, "REGISTRY_REJECTS")
+        self.check(self.bill(fields), "confluent:bils", 3, "did you mean `bills`")
+        self.check({"user.avsc": record("long")}, "confluent:users", 0, '"verdict": "compatible"')
+        self.check({"user.avsc": record("string")}, "confluent:users", 1, "AVRO_TYPE_NOT_READABLE")
+        self.check(self.bill(fields), "confluent:bills", 2, "SCHEMA_REGISTRY_URL", "--registry", self.registry.url + "/wrong")
+        self.assertEqual(json.loads(self.registry.call("GET", "/subjects/bills/versions")), [1, 2])
+
+    def test_audit(self):
+        code, report = self.run_program("audit", "confluent:*")
+        verdicts = {subject["name"]: subject["verdict"] for subject in report["subjects"]}
+        self.assertEqual((code, verdicts), (1, {"bills": "incompatible", "shop/money.proto": "compatible", "users": "compatible"}))
+
+
+if __name__ == "__main__":
+    unittest.main()
