@@ -70,13 +70,9 @@ fn first_rejection(
 ) -> Option<(Difference, String)> {
     let is_known = |step: &Step| match (&step.action, step.existing, matrix) {
         (Action::Compare(strategy), Some(old), Some(matrix)) if !question.has_other_bytes => {
-            let pairs = strategy
-                .directions()
-                .iter()
-                .map(|it| it.writer_reader(OldNew { old, new: question.proposed }));
-            pairs
-                .into_iter()
-                .all(|[writer, reader]| matrix.cells[writer][reader].verdict == Verdict::Compatible)
+            let places = OldNew { old, new: question.proposed };
+            let mut pairs = strategy.directions().iter().map(|it| it.writer_reader(places));
+            pairs.all(|[writer, reader]| matrix.cells[writer][reader].verdict == Verdict::Compatible)
         }
         _ => false,
     };

@@ -109,10 +109,8 @@ fn check_all(timeline: &Timeline<'_>) -> Outcome {
     let mut gaps = Gaps::new(timeline, 0);
     // Each version has to be compared with the next one, too.
     gaps.errors.extend((0..rounds.len()).filter_map(|at| timeline.files(at)).flat_map(FileSet::errors));
-    let history = timeline.history;
-    if history.has_no_schema() && history.changes.is_empty() {
-        gaps.notices.push("nothing to compare: there is no schema yet".to_owned());
-    } else if rounds.len() < 2 && gaps.errors.is_empty() && history.changes.is_empty() {
+    let has_schema = !timeline.history.has_no_schema();
+    if has_schema && rounds.len() < 2 && gaps.errors.is_empty() {
         gaps.notices.push("nothing to compare: there is only one version".to_owned());
     } else if matrix.is_none() {
         gaps.notices
@@ -126,7 +124,7 @@ fn check_all(timeline: &Timeline<'_>) -> Outcome {
     let admission = admission(timeline, matrix.as_ref());
     let remark = accepts_all(timeline);
     Outcome {
-        matrix: matrix.filter(|_| !history.has_no_schema()),
+        matrix: matrix.filter(|_| has_schema),
         admission,
         remark,
         ..outcome(timeline, comparisons, all, gaps)

@@ -18,9 +18,9 @@ pub(super) fn print(out: &mut Printer, report: &Report) {
     };
     if !table.rows.is_empty() {
         print_line(&table.head, [BOLD; 2]);
-        table.rows.iter().for_each(|(outcome, cells)| {
+        for (outcome, cells) in &table.rows {
             print_line(cells, [summary::color(outcome.verdict()), Color::new()]);
-        });
+        }
         out.end();
     }
     if !out.style.is_quiet() && !report.outcomes.is_empty() {
@@ -34,15 +34,15 @@ pub(super) fn print(out: &mut Printer, report: &Report) {
 }
 
 /// The outcomes with a problem, those that the broker refuses something of first.
-pub(super) struct Table<'a> {
-    pub(super) head: Vec<String>,
-    pub(super) rows: Vec<(&'a Outcome, Vec<String>)>,
+struct Table<'a> {
+    head: Vec<String>,
+    rows: Vec<(&'a Outcome, Vec<String>)>,
     /// The counts, and the command that shows the details of the first row.
-    pub(super) summary: String,
+    summary: String,
 }
 
 impl<'a> Table<'a> {
-    pub(super) fn of(report: &'a Report) -> Self {
+    fn of(report: &'a Report) -> Self {
         let has_topics = report.outcomes.iter().any(|it| it.admission.is_some() || it.broker.is_some());
         let head: &[&str] = if has_topics {
             &["topic", "strategy", "versions", "consumers refused", "new versions", "cause"]

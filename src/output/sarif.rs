@@ -1,6 +1,7 @@
 //! SARIF 2.1.0, for code scanning. Findings are results, and accepted ones are suppressed. Input errors and notices are
 //! notifications.
 
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use serde_json::{Value, json};
 
 use super::document;
@@ -121,16 +122,14 @@ fn physical(path: &str, range: Option<&Location>) -> Value {
 
 /// A path as a URI, which is relative if the path is.
 fn uri(path: &str) -> String {
+    const ENCODED: &AsciiSet =
+        &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'~').remove(b'/');
     let scheme = match path.as_bytes() {
         [b'/', ..] => "file://",
         [drive, b':', b'/', ..] if drive.is_ascii_alphabetic() => "file:///",
         _ => "",
     };
-    let encode = |byte: u8| {
-        let is_plain = byte.is_ascii_alphanumeric() || b"-._~/".contains(&byte);
-        if is_plain { char::from(byte).to_string() } else { format!("%{byte:02X}") }
-    };
-    std::iter::once(scheme.to_owned()).chain(path.bytes().map(encode)).collect()
+    format!("{scheme}{}", utf8_percent_encode(path, ENCODED))
 }
 
 #[cfg(test)]

@@ -9,16 +9,39 @@ use ureq::http::uri::Authority;
 use super::failure::Failure;
 use crate::source::environment::Environment;
 
-/// The interface of a registry.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Api {
-    Pulsar,
-    Confluent,
+/// What differs between the interfaces of registries.
+pub struct Api {
+    /// What follows the address in all paths.
+    prefix: &'static str,
+    /// The variables for the address, for `user:password` (if there is one), and for a token.
+    variables: [&'static str; 3],
+    /// Whether credentials follow a redirect to another host.
+    pub is_cluster: bool,
+    /// What to do if the address may be wrong, and if a request is not allowed.
+    pub address_help: &'static str,
+    pub credentials_help: &'static str,
 }
+
+/// A broker redirects to the one that owns a topic, which needs the token too.
+pub const PULSAR: Api = Api {
+    prefix: "/admin/v2",
+    variables: ["PULSAR_ADMIN_URL", "", "PULSAR_TOKEN"],
+    is_cluster: true,
+    address_help: "set PULSAR_ADMIN_URL or `--registry` to the broker's web service, such as https://pulsar.example.com:8443",
+    credentials_help: "set PULSAR_TOKEN to a token that may read this",
+};
+
+pub const CONFLUENT: Api = Api {
+    prefix: "",
+    variables: ["SCHEMA_REGISTRY_URL", "SCHEMA_REGISTRY_USER_INFO", "SCHEMA_REGISTRY_TOKEN"],
+    is_cluster: false,
+    address_help: "set SCHEMA_REGISTRY_URL or `--registry` to the registry's address, such as https://registry.example.com",
+    credentials_help: "set SCHEMA_REGISTRY_USER_INFO (`key:secret`) or SCHEMA_REGISTRY_TOKEN to credentials that may read this",
+};
 
 /// An address with its credentials taken out.
 pub struct Address {
-    pub api: Api,
+    pub api: &'static Api,
     /// What all paths start with.
     pub base: String,
     /// The value of the `Authorization` header.
@@ -26,68 +49,33 @@ pub struct Address {
     secrets: Vec<String>,
 }
 
-impl Api {
-    /// The variables for the address and for a token.
-    fn variables(self) -> [&'static str; 2] {
-        match self {
-            Self::Pulsar => ["PULSAR_ADMIN_URL", "PULSAR_TOKEN"],
-            Self::Confluent => ["SCHEMA_REGISTRY_URL", "SCHEMA_REGISTRY_TOKEN"],
-        }
-    }
-
-    /// What to do if the address may be wrong.
-    pub fn address_help(self) -> String {
-        let example = match self {
-            Self::Pulsar => "the broker's web service, such as https://pulsar.example.com:8443",
-            Self::Confluent => "the registry, such as https://registry.example.com",
-        };
-        format!("set {} or `--registry` to the address of {example}", self.variables()[0])
-    }
-
-    /// What to do if the server refuses a request.
-    pub fn credentials_help(self) -> &'static str {
-        match self {
-            Self::Pulsar => "set PULSAR_TOKEN to a token that may read this",
-            Self::Confluent => {
-                "set SCHEMA_REGISTRY_USER_INFO (`key:secret`) or SCHEMA_REGISTRY_TOKEN to credentials that may read this"
-            }
-        }
-    }
-}
-
 impl Address {
     /// The address from the option, or else from the environment. Errors do not repeat it, because it may contain a password.
-    pub fn new(api: Api, option: Option<&str>, environment: &Environment) -> Result<Self, Failure> {
-        let variable = |name| environment.get(name).map(str::trim);
-        let [address, token] = api.variables().map(variable);
-        let fail = |message| Failure::new(message, api.address_help());
+    pub fn new(api: &'static Api, option: Option<&str>, environment: &Environment) -> Result<Self, Failure> {
+        let [address, user_info, token] = api.variables.map(|name| environment.get(name).map(str::trim));
+        let fail = |message| Failure::new(message, api.address_help);
         let address = option.or(address).ok_or_else(|| fail("the address of the registry is not set"))?;
         let (scheme, rest) = address.split_once("://").unwrap_or_default();
         // Generated passwords often contain a `/` that nobody has encoded.
         let (user, host) = rest.rsplit_once('@').unzip();
-        let base = format!("{scheme}://{}", host.unwrap_or(rest).trim_end_matches('/'));
-        let has_port =
+        let host = host.unwrap_or(rest).trim_end_matches('/').trim_end_matches(api.prefix);
+        let base = format!("{scheme}://{host}{}", api.prefix);
+        // What follows a `:` is a port, and not a password without a host.
+        let is_plain =
             |uri: Uri| uri.port().is_some() || uri.host() == uri.authority().map(Authority::as_str);
-        if !["http", "https"].contains(&scheme)
-            || base.contains(['?', '#'])
-            || !base.parse().is_ok_and(has_port)
-        {
+        let is_valid = !host.contains(['?', '#']) && base.parse().is_ok_and(is_plain);
+        if !is_valid || !["http", "https"].contains(&scheme) {
             return Err(fail("the address of the registry is not an `http://` or `https://` URL"));
         }
 
         let user = user.map(|user| percent_decode_str(user).decode_utf8_lossy());
-        let user =
-            user.as_deref().or(variable("SCHEMA_REGISTRY_USER_INFO").filter(|_| api == Api::Confluent));
+        let user = user.as_deref().or(user_info);
         let basic = user.map(|user| STANDARD.encode(user));
         let password = user.map(|user| user.split_once(':').map_or(user, |(_, password)| password));
         let secrets = [basic.as_deref(), password, token].into_iter().flatten().filter(|it| !it.is_empty());
         Ok(Self {
             api,
-            base: if api == Api::Pulsar {
-                format!("{}/admin/v2", base.trim_end_matches("/admin/v2"))
-            } else {
-                base
-            },
+            base,
             secrets: secrets.map(str::to_owned).collect(),
             authorization: basic.map(|it| format!("Basic {it}")).or(token.map(|it| format!("Bearer {it}"))),
         })

@@ -20,6 +20,10 @@ impl Failure {
         Self { status: None, code: None, why: why.into(), url: None, help: help.into() }
     }
 
+    pub(super) fn help(self, help: &str) -> Self {
+        Self { help: help.to_owned(), ..self }
+    }
+
     /// Says what else helps if the credentials do not allow the request.
     pub fn if_denied(self, help: &str) -> Self {
         let is_denied = matches!(self.status, Some(401 | 403));

@@ -15,7 +15,7 @@ use std::time::Duration;
 
 use super::environment::Environment;
 use super::locator::Locator;
-use address::{Address, Api};
+use address::{Address, CONFLUENT, PULSAR};
 pub(super) use failure::{Failure, Optional};
 pub(super) use server::{Server, encode};
 
@@ -34,13 +34,15 @@ pub struct Registries {
 impl Registries {
     /// The server that has a topic or subject.
     pub(super) fn server(&self, locator: &Locator, environment: &Environment) -> Result<&Server, Failure> {
-        let api = if matches!(locator, Locator::Topic(_)) { Api::Pulsar } else { Api::Confluent };
+        let [pulsar, confluent] = &*self.servers;
+        let (server, api) =
+            if matches!(locator, Locator::Topic(_)) { (pulsar, &PULSAR) } else { (confluent, &CONFLUENT) };
         let open = || {
             let address = Address::new(api, self.address.as_deref(), environment)?;
             let timeout = self.timeout.unwrap_or(Duration::from_secs(30));
             Ok(Server::new(address, tls::config(&self.client_cert)?, timeout))
         };
-        self.servers[api as usize].get_or_init(open).as_ref().map_err(Failure::clone)
+        server.get_or_init(open).as_ref().map_err(Failure::clone)
     }
 }
 

@@ -1,19 +1,21 @@
 //! Requests to one registry, with redirects, retries and limits.
 
-use std::io::ErrorKind::{BrokenPipe, ConnectionAborted, ConnectionReset, UnexpectedEof};
+use std::fmt::Display;
+use std::io::ErrorKind::{self, BrokenPipe, ConnectionAborted, ConnectionReset, UnexpectedEof};
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::time::Duration;
 
 use foldhash::HashMap;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
+use rustls::Error::{AlertReceived, InvalidCertificate};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 use ureq::http::{Request, Response, Uri};
 use ureq::tls::TlsConfig;
 use ureq::{Agent, Error};
 
-use super::address::{Address, Api};
+use super::address::Address;
 use super::failure::Failure;
 use crate::parallel::REQUESTS;
 use crate::wording;
@@ -25,8 +27,11 @@ const PAUSES: [Duration; 3] =
     [Duration::from_millis(250), Duration::from_millis(750), Duration::from_secs(2)];
 const MAX_PAUSE: Duration = Duration::from_secs(10);
 const BUSY: [u16; 4] = [429, 502, 503, 504];
+/// A server may close a connection that was kept open.
+const CLOSED: [ErrorKind; 4] = [BrokenPipe, ConnectionAborted, ConnectionReset, UnexpectedEof];
 
 type Answer = Result<Vec<u8>, Failure>;
+type Reply = Response<Vec<u8>>;
 
 /// A registry. Its connections stay open, and several threads can use it at once.
 pub struct Server {
@@ -90,38 +95,34 @@ impl Server {
 
     /// The failure for an answer that a registry would not give.
     pub fn unexpected(&self, path: &str, why: &str) -> Failure {
-        self.failure(
-            path,
-            &format!("this is not the answer of a registry: {why}"),
-            self.address.api.address_help(),
-        )
+        self.failure(path, &format!("this is not the answer of a registry: {why}"))
     }
 
-    fn failure(&self, path: &str, why: &str, help: impl Into<String>) -> Failure {
-        Failure { url: Some(format!("{}{path}", self.address.base)), ..Failure::new(self.quote(why), help) }
+    /// Unless more is known, the address may be wrong.
+    fn failure(&self, path: &str, why: &str) -> Failure {
+        let Address { base, api, .. } = &self.address;
+        Failure { url: Some(format!("{base}{path}")), ..Failure::new(self.quote(why), api.address_help) }
     }
 
     /// Reads the JSON that was fetched from a path.
     pub fn parse<T: DeserializeOwned>(&self, path: &str, body: &[u8]) -> Result<T, Failure> {
-        serde_json::from_slice(if body.is_empty() { b"null" } else { body }).map_err(|why| {
-            let is_html = body.trim_ascii_start().starts_with(b"<");
-            self.unexpected(
-                path,
-                &if is_html { "it is a web page, perhaps for logging in".into() } else { why.to_string() },
-            )
-        })
+        if body.trim_ascii_start().starts_with(b"<") {
+            return Err(self.unexpected(path, "it is a web page, perhaps for logging in"));
+        }
+        let json = if body.is_empty() { b"null" } else { body };
+        serde_json::from_slice(json).map_err(|why| self.unexpected(path, &why.to_string()))
     }
 
     /// The body of a successful answer, after all redirects.
     fn fetch(&self, path: &str, body: Option<&str>) -> Answer {
-        let fail = |why: &str| self.failure(path, why, self.address.api.address_help());
+        let fail = |why: &str| self.failure(path, why);
         let first: Uri =
             format!("{}{path}", self.address.base).parse().map_err(|_| fail("the name is too long"))?;
         let mut uri = first.clone();
         for _ in 0..=MAX_REDIRECTS {
-            // Pulsar redirects to the broker that owns a topic, which needs the token too.
-            let is_trusted = self.address.api == Api::Pulsar || origin(&uri) == origin(&first);
-            let response = self.send(path, &uri, body, is_trusted)?;
+            let is_trusted = self.address.api.is_cluster || origin(&uri) == origin(&first);
+            let credentials = self.address.authorization.as_deref().filter(|_| is_trusted);
+            let response = self.send(path, &uri, || self.send_once(&uri, body, credentials))?;
             let location = response.headers().get("location").filter(|_| response.status().is_redirection());
             match location.map(|to| redirect(&uri, to.to_str().unwrap_or_default())) {
                 // At another path, the same body could register a schema.
@@ -137,22 +138,15 @@ impl Server {
     }
 
     /// Sends a request until the server is not busy. If it seems to be down, a thousand topics do not each wait for it.
-    fn send(
-        &self,
-        path: &str,
-        uri: &Uri,
-        body: Option<&str>,
-        is_trusted: bool,
-    ) -> Result<Response<Vec<u8>>, Failure> {
+    fn send(&self, path: &str, uri: &Uri, send: impl Fn() -> Result<Reply, Error>) -> Result<Reply, Failure> {
         if self.unanswered.load(Relaxed) >= 2 * REQUESTS {
-            return Err(self.failure(path, "the server has stopped answering", "try again later"));
+            return Err(self.failure(path, "the server has stopped answering").help("try again later"));
         }
         let mut pauses = PAUSES.into_iter();
         loop {
-            let result = self.send_once(uri, body, is_trusted);
+            let result = send();
             let is_busy = result.as_ref().is_ok_and(|it| BUSY.contains(&it.status().as_u16()));
-            // A server may close a connection that was kept open.
-            let is_closed = matches!(&result, Err(Error::Io(it)) if [BrokenPipe, ConnectionAborted, ConnectionReset, UnexpectedEof].contains(&it.kind()));
+            let is_closed = matches!(&result, Err(Error::Io(it)) if CLOSED.contains(&it.kind()));
             if let Some(pause) = pauses.next().filter(|_| is_busy || is_closed) {
                 std::thread::sleep(result.ok().and_then(|it| retry_after(&it)).unwrap_or(pause));
                 continue;
@@ -166,9 +160,9 @@ impl Server {
         }
     }
 
-    fn send_once(&self, uri: &Uri, body: Option<&str>, is_trusted: bool) -> Result<Response<Vec<u8>>, Error> {
+    fn send_once(&self, uri: &Uri, body: Option<&str>, credentials: Option<&str>) -> Result<Reply, Error> {
         let mut request = Request::builder().uri(uri);
-        if let Some(credentials) = self.address.authorization.as_ref().filter(|_| is_trusted) {
+        if let Some(credentials) = credentials {
             request = request.header("authorization", credentials);
         }
         let response = match body {
@@ -182,41 +176,29 @@ impl Server {
     }
 
     fn no_answer(&self, path: &str, uri: &Uri, error: &Error) -> Failure {
-        let cause = if let Error::Io(error) = error { error.get_ref() } else { None };
-        let (why, help) = match (error, cause.and_then(|it| it.downcast_ref())) {
-            (Error::Timeout(_), _) => (
-                format!("no complete answer after {:?}", self.timeout),
-                "try again later, or raise `--timeout`".into(),
-            ),
-            (Error::BodyExceedsLimit(_), _) => (
-                format!("the answer is larger than {} MiB", MAX_BYTES >> 20),
-                self.address.api.address_help(),
-            ),
-            (Error::Http(_), _) => (
-                "the credentials contain a line break or the like".into(),
-                self.address.api.credentials_help().into(),
-            ),
-            (_, Some(why @ rustls::Error::InvalidCertificate(_))) => (
-                why.to_string(),
-                "check the host name; for a private CA, set SSL_CERT_FILE to its PEM file".into(),
-            ),
-            (_, Some(why @ rustls::Error::AlertReceived(_))) => (
-                why.to_string(),
-                "if the server needs a client certificate, name it with `--client-cert`".into(),
-            ),
-            (Error::Io(why), _) => (why.to_string(), self.address.api.address_help()),
-            (why, _) => (why.to_string(), self.address.api.address_help()),
-        };
         let is_redirected = !self.address.base.starts_with(&origin(uri));
-        self.failure(
-            path,
-            &if is_redirected { format!("it redirects to {}: {why}", origin(uri)) } else { why },
-            help,
-        )
+        let host = if is_redirected { format!("it redirects to {}: ", origin(uri)) } else { String::new() };
+        let fail = |why: &dyn Display| self.failure(path, &format!("{host}{why}"));
+        match error {
+            Error::Timeout(_) => fail(&format!("no complete answer after {:?}", self.timeout))
+                .help("try again later, or raise `--timeout`"),
+            Error::BodyExceedsLimit(_) => fail(&format!("the answer is larger than {} MiB", MAX_BYTES >> 20)),
+            Error::Http(_) => fail(&"the credentials are not valid").help(self.address.api.credentials_help),
+            Error::Io(why) => match why.get_ref().and_then(|it| it.downcast_ref()) {
+                Some(InvalidCertificate(_)) => {
+                    fail(why).help("for a private CA, set SSL_CERT_FILE to its PEM file")
+                }
+                Some(AlertReceived(_)) => {
+                    fail(why).help("if a client certificate is needed, add `--client-cert`")
+                }
+                _ => fail(why),
+            },
+            why => fail(why),
+        }
     }
 
     /// The failure for an answer with an error status. Of its body, only the reason in JSON is shown, without a stack trace.
-    fn refusal(&self, path: &str, response: &Response<Vec<u8>>) -> Failure {
+    fn refusal(&self, path: &str, response: &Reply) -> Failure {
         let is_small = response.body().len() < 1 << 20;
         let json: Value =
             is_small.then(|| serde_json::from_slice(response.body()).ok()).flatten().unwrap_or_default();
@@ -224,16 +206,13 @@ impl Server {
         let reason = reason.and_then(|it| it.split("Stacktrace:").next()?.split("\n\tat ").next());
         let status = response.status();
         let help = match status.as_u16() {
-            401 | 403 => self.address.api.credentials_help().to_owned(),
-            429 | 500.. => "try again later, or look into the server's log".to_owned(),
-            _ => self.address.api.address_help(),
+            401 | 403 => self.address.api.credentials_help,
+            429 | 500.. => "try again later, or look into the server's log",
+            _ => self.address.api.address_help,
         };
         let why = reason.map_or_else(|| status.to_string(), |reason| format!("{status}: {reason}"));
-        Failure {
-            status: Some(status.as_u16()),
-            code: json["error_code"].as_u64(),
-            ..self.failure(path, &why, help)
-        }
+        let (status, code) = (Some(status.as_u16()), json["error_code"].as_u64());
+        Failure { status, code, ..self.failure(path, &why).help(help) }
     }
 }
 
@@ -254,7 +233,7 @@ fn redirect(from: &Uri, location: &str) -> Result<Uri, &'static str> {
     }
 }
 
-fn retry_after(response: &Response<Vec<u8>>) -> Option<Duration> {
+fn retry_after(response: &Reply) -> Option<Duration> {
     let seconds = response.headers().get("retry-after")?.to_str().ok()?.parse().ok()?;
     Some(Duration::from_secs(seconds).min(MAX_PAUSE))
 }

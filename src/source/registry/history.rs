@@ -57,13 +57,13 @@ pub(super) fn of_topic(versions: &[Box<RawValue>], topic: &Version) -> Result<Hi
 
 /// The history of a name that a live registry does not know. `what` says whether it is a topic or a subject.
 pub(super) fn unknown(origin: &Origin, what: &str, similar: Option<String>) -> History {
-    let correct = similar.map_or_else(
-        || "check its name.".to_owned(),
-        |name| format!("did you mean `{}`?", wording::cut(&name)),
+    let correct = similar.map(|name| format!("did you mean `{}`? Or if", wording::cut(&name)));
+    let help = format!(
+        "{} it is yet to be created, accept this",
+        correct.as_deref().unwrap_or("check the name; or if")
     );
-    let help = format!("{correct} If the {what} is yet to be created, accept this");
-    let change =
-        not_compared::change(origin.to_string(), format!("the {what} `{origin}` does not exist"), help);
+    let message = format!("the {what} `{origin}` does not exist");
+    let change = not_compared::change(origin.to_string(), message, help);
     History { changes: vec![change], may_be_first: true, ..History::default() }
 }
 
@@ -116,11 +116,8 @@ pub(super) fn of_subject(
         // An Avro schema cannot even be read without its references, so it has no place in the history.
         let is_left_out = content.is_err() && !missing.is_empty();
         let existing = (!is_left_out).then(|| Arc::clone(&version));
-        out.changes.extend(
-            missing
-                .iter()
-                .map(|it| FileChange { existing: existing.clone(), ..missing_reference(it, &version) }),
-        );
+        let change = |it| FileChange { existing: existing.clone(), ..missing_reference(it, &version) };
+        out.changes.extend(missing.into_iter().map(change));
         if is_left_out {
             out.may_be_first = true;
             continue;

@@ -43,24 +43,21 @@ pub(super) fn fetch(
 ///
 /// If the registry cannot list them, or if there are none.
 pub fn expand(locator: &Locator, inputs: &Inputs) -> Result<Vec<Source>> {
-    let list = || {
-        let server = inputs.registries.server(locator, &inputs.environment)?;
-        match locator {
-            _ if !locator.is_pattern() => Ok(vec![locator.clone()]),
-            Locator::Topic(pattern) => {
-                Ok(pulsar::topics(server, pattern)?.into_iter().map(Locator::Topic).collect())
-            }
-            Locator::Subject(pattern) => confluent::subjects(server, pattern)
-                .map(|all| all.into_iter().map(Locator::Subject).collect()),
+    if !locator.is_pattern() {
+        return Ok(vec![Source::Registry(locator.clone())]);
+    }
+    let origin = &locator.origin();
+    let found = inputs.registries.server(locator, &inputs.environment).and_then(|server| match locator {
+        Locator::Topic(pattern) => {
+            Ok(pulsar::topics(server, pattern)?.into_iter().map(Locator::Topic).collect())
         }
-    };
-    let found = list().map_err(|failure| failure.at(&locator.origin()))?;
+        Locator::Subject(pattern) => {
+            Ok(confluent::subjects(server, pattern)?.into_iter().map(Locator::Subject).collect())
+        }
+    });
+    let found: Vec<Locator> = found.map_err(|it| it.at(origin))?;
     if found.is_empty() {
-        let error = InputError::new(
-            ErrorKind::NotFound,
-            &locator.origin(),
-            "nothing in the registry matches this pattern",
-        );
+        let error = InputError::new(ErrorKind::NotFound, origin, "nothing in the registry matches this");
         return Err(error.help("check its spelling, and the address of the registry"));
     }
     Ok(found.into_iter().map(Source::Registry).collect())

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use clap::ValueEnum;
 use serde::Deserialize;
+use serde::de::IgnoredAny;
 use serde_json::value::RawValue;
 
 use super::history;
@@ -21,13 +22,6 @@ struct Versions {
     get_schema_responses: Vec<Box<RawValue>>,
 }
 
-#[derive(Deserialize)]
-#[serde(expecting = "an object with the number of partitions")]
-struct Partitions {
-    #[serde(rename = "partitions")]
-    _count: u32,
-}
-
 /// All versions of a topic. `is_check` says whether a new schema is proposed for it.
 pub(super) fn fetch(
     server: &Server,
@@ -39,14 +33,14 @@ pub(super) fn fetch(
     let path = format!("/schemas/{}/schemas", topic.path());
     let versions = server.get::<Versions>(&path)?.get_schema_responses;
     // The broker also has no schemas for a topic that does not exist.
-    if versions.is_empty()
-        && server.get::<Partitions>(&topic.resource("partitions")).unless(&[404])?.is_none()
-    {
+    let partitions = || server.get::<IgnoredAny>(&topic.resource("partitions")).unless(&[404]);
+    if versions.is_empty() && partitions()?.is_none() {
         return Ok(history::unknown(origin, "topic", similar(server, topic).map(|it| it.to_string())));
     }
     let file = Version { origin: origin.clone(), number: None };
     let mut out = history::of_topic(&versions, &file).map_err(|why| server.unexpected(&path, &why))?;
     out.may_be_first = true;
+    out.notices.extend(versions.is_empty().then(|| format!("`{topic}` has no schema yet")));
     if strategy.is_none() {
         out.strategy = policy(server, topic)
             .map_err(|it| it.if_denied("name the topic's strategy with `--strategy`"))?;
@@ -56,35 +50,25 @@ pub(super) fn fetch(
     let auto_update =
         || server.get_shared(&topic.of_namespace("isAllowAutoUpdateSchema")).unless(&[401, 403, 404]);
     if is_check && auto_update()? == Some(Some(false)) {
-        let Topic { tenant, namespace, .. } = topic;
-        out.notices.push(format!(
-            "auto-update is off in `{tenant}/{namespace}`: upload a new schema before producers use it"
-        ));
+        out.notices.push("auto-update is off: upload a new schema before producers use it".to_owned());
     }
     Ok(out)
 }
 
 /// The strategy that applies to a topic. If the broker keeps no policies for topics, it only tells that of the namespace.
 fn policy(server: &Server, topic: &Topic) -> Result<Option<Strategy>> {
-    let paths = [
-        topic.resource("schemaCompatibilityStrategy?applied=true"),
-        topic.of_namespace("schemaCompatibilityStrategy"),
-        topic.of_namespace("schemaAutoUpdateCompatibilityStrategy"),
-    ];
-    for (at, path) in paths.iter().enumerate() {
-        let name: Option<String> = if at == 0 {
-            server.get(path).unless(&[404, 405])?.flatten()
-        } else {
-            server.get_shared(path)?
-        };
-        let Some(name) = name else { continue };
+    let own = topic.resource("schemaCompatibilityStrategy?applied=true");
+    let of_namespace = ["schemaCompatibilityStrategy", "schemaAutoUpdateCompatibilityStrategy"];
+    let inherited = of_namespace.into_iter().map(|name| server.get_shared(&topic.of_namespace(name)));
+    for name in [server.get(&own).unless(&[404, 405]).map(Option::flatten)].into_iter().chain(inherited) {
+        let Some(name): Option<String> = name? else { continue };
         // The older policy has names such as `FullTransitive`.
         let known = name.replace("AutoUpdateDisabled", "AlwaysIncompatible").replace('_', "");
         let mut all = Strategy::value_variants().iter();
         match all.find(|it| it.to_string().replace('_', "").eq_ignore_ascii_case(&known)) {
             Some(Strategy::Undefined) => {}
             Some(strategy) => return Ok(Some(*strategy)),
-            None => return Err(server.unexpected(path, &format!("`{name}` is not a strategy"))),
+            None => return Err(server.unexpected(&own, &format!("`{name}` is not a strategy"))),
         }
     }
     Ok(None)
@@ -95,11 +79,8 @@ pub(super) fn topics(server: &Server, pattern: &Topic) -> Result<BTreeSet<Topic>
     let mut namespaces = Vec::new();
     for tenant in matching(server, "/tenants", &pattern.tenant)? {
         let names = matching(server, &format!("/namespaces/{}", encode(&tenant)), &pattern.namespace)?;
-        namespaces.extend(names.into_iter().map(|namespace| Topic {
-            tenant: tenant.clone(),
-            namespace,
-            ..pattern.clone()
-        }));
+        let topic = |namespace| Topic { tenant: tenant.clone(), namespace, ..pattern.clone() };
+        namespaces.extend(names.into_iter().map(topic));
     }
     let mut found = BTreeSet::new();
     for topics in parallel::request(namespaces, |namespace| neighbors(server, &namespace)) {
