@@ -56,7 +56,7 @@ impl FileSet {
         let ids = pool.file_ids();
         let mut own: Vec<FileId> = ids.filter(|id| is_own[id.0 as usize]).collect();
         own.sort_by_key(|id| &pool[*id].name);
-        Self { own, is_own, pool, ..Self::default() }
+        Self { pool, own, is_own, ..Self::default() }
     }
 
     /// Adds the errors of files that could not be parsed or linked. Their positions must be known by now.
