@@ -81,9 +81,7 @@ impl Reason {
             }
             Self::AlwaysIncompatible => "Schema compatibility strategy is ALWAYS_INCOMPATIBLE".to_owned(),
             Self::NoSchema => "Topic does not have schema to check".to_owned(),
-            Self::NoAutoUpdate => {
-                "Schema not found and schema auto updating is disabled.".to_owned()
-            }
+            Self::NoAutoUpdate => "Schema not found and schema auto updating is disabled.".to_owned(),
         }
     }
 }
@@ -91,8 +89,13 @@ impl Reason {
 /// The refusal of a registry with Confluent's interface. Its `reasons` may be empty.
 pub fn of_subject(subject: &str, reasons: &str) -> FileChange {
     let message = format!("the registry would refuse this schema for `{subject}`");
-    let help = "undo what the registry objects to, change the subject's compatibility level, or use a new subject";
-    let reasons = if reasons.is_empty() { "it gives no reason; removed fields and messages are common ones" } else { reasons };
+    let help =
+        "undo what the registry objects to, change the subject's compatibility level, or use a new subject";
+    let reasons = if reasons.is_empty() {
+        "it gives no reason; removed fields and messages are common ones"
+    } else {
+        reasons
+    };
     FileChange::new(&RULE, subject, Description::new(format!("{message}: {reasons}"), help))
 }
 
