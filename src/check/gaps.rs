@@ -74,27 +74,21 @@ impl<'a> Gaps<'a> {
         let Some(new) = files(proposed) else { return changes };
         let existing: Vec<_> = question.compared().filter_map(|at| Some((at, files(at)?))).collect();
         let is_unchanged = |file: &BrokenFile, old: &FileSet| old.text(&file.name) == new.text(&file.name);
+        for at in question.compared().filter(|_| new.pool().unknown_types().next().is_some()) {
+            let Some(old) = timeline.history.versions[at].declarations() else { continue };
+            let found = missing_types::find(timeline.version(at), OldNew { old: &old, new }).into_iter();
+            changes.extend(found.map(|change| Pair::of_file(Some(at), proposed, change)));
+        }
         for &(at, old) in &existing {
-            let mut found = missing_types::find(timeline.version(at), OldNew { old, new });
             if timeline.files(proposed).is_some() && old.has_sources() {
                 // Nobody can have used these files, and otherwise their correction could never be merged.
                 let corrected =
                     old.broken().iter().filter(|it| !new.is_broken(&it.name) && !is_unchanged(it, old));
-                found.extend(corrected.map(|file| file_skipped::had_errors(&file.name, &file.errors[0])));
+                let found = corrected.map(|file| file_skipped::had_errors(&file.name, &file.errors[0]));
+                changes.extend(found.map(|change| Pair::of_file(Some(at), proposed, change)));
             } else if timeline.files(proposed).is_some() {
                 self.errors.extend(old.errors());
             }
-            changes.extend(found.into_iter().map(|change| Pair::of_file(Some(at), proposed, change)));
-        }
-        for at in question
-            .compared()
-            .filter(|at| files(*at).is_none() && new.pool().unknown_types().next().is_some())
-        {
-            // What a registry stores contains all imports.
-            let stored = timeline.history.versions[at].pools().pop().map(|pool| FileSet::new(pool, &[]));
-            let found =
-                stored.iter().flat_map(|old| missing_types::find(timeline.version(at), OldNew { old, new }));
-            changes.extend(found.map(|change| Pair::of_file(Some(at), proposed, change)));
         }
         // A source that is equally broken in an existing version has not changed.
         let is_known = |file: &BrokenFile| {

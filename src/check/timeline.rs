@@ -9,7 +9,7 @@ use crate::model::{Component, ErrorKind, InputError, Profile, Strategy, Version}
 use crate::protobuf::schema::{Message, Pool, Target, simple_name};
 use crate::protobuf::{FileSet, PackageHistory};
 use crate::pulsar::{self, StoredSchema};
-use crate::source::{History, Input, Source};
+use crate::source::{History, Input, Locator};
 
 /// The versions of a schema, oldest first. One that cannot be read keeps its place, so that no older one counts as the latest.
 pub struct Timeline<'a> {
@@ -44,17 +44,15 @@ impl<'a> Timeline<'a> {
     pub fn new(subject: &'a Subject, history: &'a History, root: Option<&'a str>, is_audit: bool) -> Self {
         let inputs = &history.versions;
         let stored = || inputs.iter().filter_map(Input::stored);
-        // A history may have no schema at all, if only something around the schemas changed. And a topic without versions names no root.
-        let is_live = subject.inputs.against.iter().any(Source::is_topic);
-        let needs_root =
-            !history.has_no_schema() && (root.is_some() || !is_live || implied_root(inputs).is_some());
+        // A history may have no schema at all, if only something around the schemas changed. And a live topic names the root, unless
+        // it has no versions.
+        let live = subject.inputs.live();
+        let is_named =
+            || root.is_some() || !matches!(live, Some(Locator::Topic(_))) || implied_root(inputs).is_some();
+        let needs_root = !history.has_no_schema() && is_named();
         let is_topic = subject.has_root() && needs_root || stored().any(|schema| schema.data().is_some());
-        let is_kafka = subject.inputs.against.iter().any(|it| it.locator().is_some() && !it.is_topic());
-        let profile = subject.profile.unwrap_or(if is_topic && !is_kafka {
-            Profile::Pulsar
-        } else {
-            Profile::Standard
-        });
+        let is_pulsar = is_topic && !matches!(live, Some(Locator::Subject(_)));
+        let profile = subject.profile.unwrap_or(if is_pulsar { Profile::Pulsar } else { Profile::Standard });
         let schemas = if is_topic || stored().next().is_some() {
             let wanted = root.map(str::to_owned).or_else(|| implied_root(inputs));
             // If no version has the message that the user names, it is misspelled.

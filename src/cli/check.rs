@@ -142,7 +142,7 @@ fn run_all(subjects: &[Subject], run: fn(&Subject) -> Report, is_quiet: bool) ->
         progress.inc(1);
         report
     };
-    let is_live = subjects.iter().flat_map(|it| &it.inputs.against).any(|it| it.locator().is_some());
+    let is_live = subjects.iter().any(|it| it.inputs.live().is_some());
     let subjects = subjects.iter().collect();
     let reports = if is_live { parallel::request(subjects, run) } else { parallel::map(subjects, 2, run) };
     progress.finish_and_clear();

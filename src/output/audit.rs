@@ -28,7 +28,7 @@ pub(super) fn print(out: &mut Printer, report: &Report) {
             history.print_grid(out);
             history.print_strategies(out);
         }
-        if let (Some(admission), Some(_)) = (&outcome.admission, &outcome.root) {
+        if let Some(admission) = &outcome.admission {
             if admission.rejections().next().is_none() {
                 out.paint(GREEN, "accepted")
                     .line(" by the broker: consumers with any version, and new versions");

@@ -197,17 +197,17 @@ impl Request<'_> {
 
     /// Whether a registration is decided without comparing anything.
     fn is_decided(&self, plan: &mut Plan) -> bool {
-        let Self { proposed, registered, .. } = *self;
+        let (proposed, registered, is_recognized) = (self.proposed, self.registered, !self.has_other_bytes);
         if !proposed.schema_type().is_avro() {
             let is_it = |known: &StoredSchema| known.is_stored_as(proposed) || proposed.is_source_of(known);
-            plan.reused = registered.iter().find(|(_, known)| is_it(known)).map(|(at, _)| *at);
+            plan.reused =
+                registered.iter().find(|(_, known)| is_recognized && is_it(known)).map(|(at, _)| *at);
         } else if !registered.is_empty() {
             match self.find_equal_avro() {
-                Ok(found) => plan.reused = found,
+                Ok(found) => plan.reused = found.filter(|_| is_recognized),
                 Err(step) => plan.steps.push(step),
             }
         }
-        plan.reused.take_if(|_| self.has_other_bytes);
         if plan.reused.is_none() && plan.steps.is_empty() && self.broker.no_auto_update {
             plan.refuse(Reason::NoAutoUpdate);
         }

@@ -8,7 +8,7 @@ use super::cache::{Cache, cached};
 use super::file_tree::FileTree;
 use super::git::{Repositories, Repository, Snapshot};
 use super::inputs::Inputs;
-use crate::model::{Origin, Result};
+use crate::model::{Origin, Result, Strategy};
 
 /// The options, and what is already open or known.
 pub(super) struct Context<'a> {
@@ -16,6 +16,8 @@ pub(super) struct Context<'a> {
     pub(super) repositories: Repositories,
     /// Whether the Avro schemas in a directory are read with it. In a comparison with a commit, only the changed ones are read.
     pub(super) reads_avro: bool,
+    /// The strategy, unless that of a live registry applies.
+    pub(super) strategy: Option<Strategy>,
     /// By their git directory, if they have one, and their top.
     pub(super) avro_indexes: Cache<(PathBuf, Origin), Rc<AvroIndex>>,
 }
@@ -26,6 +28,7 @@ impl<'a> Context<'a> {
             inputs,
             repositories: Repositories::new(&inputs.environment),
             reads_avro: true,
+            strategy: None,
             avro_indexes: Cache::default(),
         }
     }

@@ -15,11 +15,11 @@ use super::paths::is_avro;
 use super::reader::{Needed, Reader};
 use super::rules::file_skipped;
 use super::{avro_changes, avro_sets, directory, disk, proposed, registry, version_name};
-use crate::model::{ErrorKind, FileChange, InputError, Result, Strategy};
+use crate::model::{ErrorKind, FileChange, InputError, Result};
 use crate::protobuf::FileSet;
 use crate::wording;
 
-/// The schema that existing versions are compared with, and how. An audit has no schema.
+/// The schema that existing versions are compared with. An audit has none.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Proposed<'a> {
     pub(super) source: Option<&'a Source>,
@@ -27,8 +27,6 @@ pub(super) struct Proposed<'a> {
     pub(super) files: Option<&'a FileSet>,
     /// The schema itself, if a registry is asked about it.
     pub(super) input: Option<&'a Input>,
-    /// The strategy, unless that of a registry applies.
-    pub(super) strategy: Option<Strategy>,
 }
 
 /// Reads the versions of all sources, oldest first.
@@ -58,7 +56,7 @@ fn read_source(context: &Context<'_>, source: &Source, proposed: Proposed<'_>) -
         }
         Source::Tree(path) => Ok(on_disk.schema(path, true)),
         Source::Stdin | Source::Text { .. } => Ok(proposed::read(context, source)),
-        Source::Registry(locator) => registry::fetch(context, locator, proposed.strategy, proposed.input),
+        Source::Registry(locator) => registry::fetch(context, locator, context.strategy, proposed.input),
         Source::Git { revision, path, is_tree } => {
             let follows = path.is_none();
             let repositories = &context.repositories;

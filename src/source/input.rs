@@ -92,6 +92,11 @@ impl Input {
         parts.filter_map(|part| Some(Arc::clone(part.reconstruct().ok()?.pool()))).collect()
     }
 
+    /// The files, or those in the registry data of a message or a value.
+    pub fn declarations(&self) -> Option<Arc<FileSet>> {
+        self.files().cloned().or_else(|| Some(Arc::new(FileSet::new(self.pools().pop()?, &[]))))
+    }
+
     /// The schema of a topic with this root message. Registry data ignores `root`. Other inputs need it unless they have only
     /// one top-level message.
     ///

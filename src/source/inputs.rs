@@ -6,6 +6,7 @@ use super::argument::Source;
 use super::detect::InputType;
 use super::environment::Environment;
 use super::http::Registries;
+use super::locator::Locator;
 use super::max_size::MaxSize;
 use crate::model::FileChange;
 
@@ -38,6 +39,11 @@ pub struct Inputs {
 }
 
 impl Inputs {
+    /// The topic or subject among the existing versions, if there is one.
+    pub(crate) fn live(&self) -> Option<&Locator> {
+        self.against.iter().find_map(Source::locator)
+    }
+
     /// Whether a pattern in [`Self::exclude`] matches a path.
     pub(super) fn excludes_path(&self, path: &str) -> bool {
         self.exclude.iter().any(|pattern| pattern.contains('/') && crate::wording::exclusion(pattern)(path))

@@ -44,7 +44,7 @@ pub struct Loaded {
 /// Loads the schemas of a check. Without a strategy, a live registry is asked for its own.
 pub fn load(inputs: &Inputs, extent: Extent, strategy: Option<Strategy>) -> Loaded {
     let mut out = Loaded::new(inputs);
-    if let Err(error) = out.add_all(Context::new(inputs), extent, strategy) {
+    if let Err(error) = out.add_all(Context { strategy, ..Context::new(inputs) }, extent) {
         out.errors.push(error);
     }
     out
@@ -52,8 +52,8 @@ pub fn load(inputs: &Inputs, extent: Extent, strategy: Option<Strategy>) -> Load
 
 /// Loads the versions in [`Inputs::against`] for an audit. There, `git:REF` means the whole repository.
 pub fn load_history(inputs: &Inputs, strategy: Option<Strategy>) -> Loaded {
-    let proposed = Proposed { strategy, ..Proposed::default() };
-    let mut history = existing::read(&Context::new(inputs), &inputs.against, proposed);
+    let context = Context { strategy, ..Context::new(inputs) };
+    let mut history = existing::read(&context, &inputs.against, Proposed::default());
     if let ([], [only @ Source::Registry(_)]) = (&history.versions[..], &inputs.against[..]) {
         history.versions.push(Input::empty(only.origin()));
     }
@@ -80,15 +80,10 @@ impl Loaded {
         Self { files: named.map(Path::to_owned).collect(), ..Self::default() }
     }
 
-    fn add_all(
-        &mut self,
-        mut context: Context<'_>,
-        extent: Extent,
-        strategy: Option<Strategy>,
-    ) -> Result<()> {
+    fn add_all(&mut self, mut context: Context<'_>, extent: Extent) -> Result<()> {
         let (inputs, plan) = (context.inputs, Plan::new(&context, extent == Extent::Roots)?);
         context.reads_avro = !plan.follows || inputs.input_type.is_some();
-        let (mut existing, mut proposed) = read_both(&context, &plan, extent, strategy);
+        let (mut existing, mut proposed) = read_both(&context, &plan, extent);
         self.log.extend(existing.iter_mut().flat_map(|versions| std::mem::take(&mut versions.log)));
         self.record(
             inputs,
@@ -141,12 +136,7 @@ impl Loaded {
 }
 
 /// Reads the existing versions and the proposed schemas, in the order that is fastest.
-fn read_both(
-    context: &Context<'_>,
-    plan: &Plan,
-    extent: Extent,
-    strategy: Option<Strategy>,
-) -> (Vec<History>, Vec<Input>) {
+fn read_both(context: &Context<'_>, plan: &Plan, extent: Extent) -> (Vec<History>, Vec<Input>) {
     // `git:REF` means the path of the proposed schema, so each schema has its own history.
     let follows = plan.against.iter().any(|it| it.bare_revision().is_some());
     let count = plan.proposed.len().min(if follows { usize::MAX } else { 1 });
@@ -173,10 +163,10 @@ fn read_both(
             })
         };
         plan.proposed.iter().map(read_one).unzip()
-    } else if plan.against.iter().any(|it| it.locator().is_some()) {
+    } else if context.inputs.live().is_some() {
         let read_one = |source| {
             let input = read(source);
-            let proposed = Proposed { source: Some(source), files: None, input: Some(&input), strategy };
+            let proposed = Proposed { source: Some(source), files: None, input: Some(&input) };
             (existing::read(context, &plan.against, proposed), input)
         };
         plan.proposed.iter().map(read_one).unzip()

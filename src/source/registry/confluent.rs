@@ -10,13 +10,12 @@ use serde_json::json;
 use serde_json::value::RawValue;
 
 use super::history;
-use super::response::{Reference, Response};
+use super::response::{Reference, Response, in_language};
 use crate::avro::Names;
 use crate::model::{ErrorKind, FileChange, InputError, Origin, Result, Strategy, Version};
 use crate::protobuf::FileSet;
 use crate::protobuf::rules::not_compared;
 use crate::pulsar::rules::registry_rejects;
-use crate::pulsar::{AvroFile, StoredSchema};
 use crate::source::context::Context;
 use crate::source::file_tree::FileTree;
 use crate::source::http::{Failure, Optional, Server, encode};
@@ -161,19 +160,9 @@ impl Subject<'_> {
 
     fn response(&self, subject: String, number: Option<u64>, schema: Schema) -> Result<Response, FileChange> {
         let text = schema.text.into_bytes();
-        let stored = match schema.language.as_deref().unwrap_or("AVRO") {
-            "PROTOBUF" => None,
-            "AVRO" => {
-                let version = Arc::new(Version { origin: self.origin.clone(), number });
-                Some(StoredSchema::avro_text(version, vec![AvroFile::new(self.origin.clone(), text.clone())]))
-            }
-            other => {
-                let message =
-                    format!("`{}` has the type {}", wording::cut(&subject), self.server.quote(other));
-                let help = "only PROTOBUF and AVRO can be compared: accept this";
-                return Err(not_compared::change(subject, message, help));
-            }
-        };
+        let version = Arc::new(Version { origin: self.origin.clone(), number });
+        let stored = in_language(schema.language.as_deref(), text.clone(), &subject, version)
+            .map_err(|why| not_compared::change(&subject, self.server.quote(&why), "accept this"))?;
         // A reference without a context is in that of its parent.
         let context =
             subject.strip_prefix(":.").and_then(|rest| rest.split_once(':')).map(|(context, _)| context);

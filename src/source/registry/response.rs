@@ -158,8 +158,19 @@ fn component<'a>(
 /// The Avro schema in a response from Confluent's registry, or `None` if the response contains the text of a Protobuf source.
 fn confluent_schema(object: &Object<'_>, version: Arc<Version>) -> Result<Option<StoredSchema>, String> {
     let text = bytes_of(object.get("schema").ok_or("neither `type` nor `schema` is present")?)?;
-    let name = wording::cut(object.value::<String>("subject")?.as_deref().unwrap_or("schema"));
-    match object.value::<String>("schemaType")?.as_deref().unwrap_or("AVRO") {
+    let (subject, language) = (object.value::<String>("subject")?, object.value::<String>("schemaType")?);
+    in_language(language.as_deref(), text, subject.as_deref().unwrap_or("schema"), version)
+}
+
+/// The same for the `schemaType` and the text of a subject. Fails for other languages, such as JSON Schema.
+pub(super) fn in_language(
+    language: Option<&str>,
+    text: Vec<u8>,
+    subject: &str,
+    version: Arc<Version>,
+) -> Result<Option<StoredSchema>, String> {
+    let name = wording::cut(subject);
+    match language.unwrap_or("AVRO") {
         "PROTOBUF" => Ok(None),
         "AVRO" => {
             let file = AvroFile::new(version.origin.part(&format!("#{name}.avsc")), text);
