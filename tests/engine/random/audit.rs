@@ -9,7 +9,7 @@ use super::file::{ROOT, random_file, schema_of};
 use super::{Random, repeat};
 use crate::engine::encode::encode_set;
 use crate::model::Matrix;
-use crate::{Finding, Level, Profile, Source, Strategy, Subject, Verdict, audit, check};
+use crate::{Broker, Finding, Level, Operation, Profile, Source, Strategy, Subject, Verdict, audit, check};
 
 /// Two to four valid versions, with random settings.
 fn random_history(random: &mut Random) -> Subject {
@@ -37,6 +37,19 @@ fn step(history: &Subject, against: std::ops::Range<usize>, proposed: usize) -> 
     Subject { inputs, ..history.clone() }
 }
 
+/// The name and the broker's line for each version of a topic that a check refuses as a consumer.
+fn refused_consumers(history: &Subject) -> Vec<(String, String)> {
+    let is_topic = history.profile == Some(Profile::Pulsar) && !history.roots.is_empty();
+    let (all, operation) = (0..history.inputs.against.len(), Some(Operation::Consume));
+    let refusal = |at| {
+        let broker = Some(Broker { operation, ..Broker::default() });
+        let line =
+            check(&Subject { broker, ..step(history, all.clone(), at) }).outcomes.remove(0).broker_line;
+        Some((format!("v{at}"), line?))
+    };
+    all.clone().filter(|_| is_topic).filter_map(refusal).collect()
+}
+
 #[test]
 fn an_audit_finds_what_the_checks_of_its_versions_find() {
     let mut verdicts = BTreeSet::new();
@@ -45,7 +58,15 @@ fn an_audit_finds_what_the_checks_of_its_versions_find() {
         let audited = audit(&history);
         let checked: Vec<_> =
             (1..history.inputs.against.len()).map(|at| check(&step(&history, 0..at, at))).collect();
-        assert_eq!(Some(audited.verdict()), checked.iter().map(crate::Report::verdict).max());
+        let outcome = &audited.outcomes[0];
+        let of_steps = checked.iter().map(crate::Report::verdict).max();
+        assert_eq!(Some(Verdict::of(&outcome.findings, &outcome.errors)), of_steps);
+        // A consumer can be refused although every step is compatible.
+        let refused = outcome.admission.iter().flat_map(|it| &it.refused_consumers);
+        let refused: Vec<_> = refused.map(|it| (it.version.name(), it.broker_line.clone())).collect();
+        assert_eq!(refused, refused_consumers(&history));
+        assert!(outcome.rejections().all(|it| it.verdict != Verdict::Compatible));
+        assert_eq!(Some(audited.verdict()), outcome.rejections().map(|it| it.verdict).chain(of_steps).max());
         verdicts.insert(audited.verdict());
 
         let key = |it: &Finding| (it.rule.id, it.element.clone(), it.level);
