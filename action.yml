@@ -4,13 +4,29 @@ inputs:
   args:
     description: The arguments, separated by spaces and without quotes
     default: check --format github
+  summary:
+    description: Whether to add the report to the summary of the job
+    default: "true"
+  comment:
+    description: Whether to keep a comment with the report on the pull request. This needs the permission `pull-requests` to be `write`
+    default: "false"
+  token:
+    description: The token for the comment
+    default: ${{ github.token }}
 runs:
   using: composite
   steps:
-    - shell: bash
+    - name: Run protoward
+      shell: bash
       env:
         ARGS: ${{ inputs.args }}
+        SUMMARY: ${{ inputs.summary }}
       run: |
+        # If the program ends before it writes a report, an earlier one must not stay.
+        report=$RUNNER_TEMP/protoward.md
+        echo '### ❓ protoward: no report, see the log of the job' > "$report"
+        trap 'if [[ $SUMMARY = true ]]; then cat "$report" >> "$GITHUB_STEP_SUMMARY"; fi' EXIT
+
         # Download the release that belongs to this version of the action. GitHub does not tell an action which version it is.
         field() { sed -n "s/^$1 = \"\(.*\)\"$/\1/p" "$GITHUB_ACTION_PATH/Cargo.toml"; }
         case $RUNNER_OS-$RUNNER_ARCH in
@@ -31,4 +47,32 @@ runs:
         fi
         set -f # Arguments such as git:v* are not file names.
         # shellcheck disable=SC2086
-        "$bin/protoward" $ARGS
+        set -- $ARGS
+        case ${1-} in
+          check | audit) "$bin/protoward" "$1" --report "markdown=$report" "${@:2}" ;;
+          *) SUMMARY=false; "$bin/protoward" "$@" ;;
+        esac
+
+    - name: Comment on the pull request
+      if: ${{ !cancelled() && inputs.comment == 'true' && github.event.pull_request.number }}
+      shell: bash
+      env:
+        GH_TOKEN: ${{ inputs.token }}
+        GH_ENTERPRISE_TOKEN: ${{ inputs.token }}
+        NUMBER: ${{ github.event.pull_request.number }}
+      run: |
+        export GH_HOST=${GITHUB_SERVER_URL#https://} GH_REPO=$GITHUB_REPOSITORY
+        # Each job has its own comment. Anyone can copy the marker, so the author counts, too.
+        marker="<!-- protoward $GITHUB_JOB -->"
+        body=$RUNNER_TEMP/protoward-comment.md
+        { echo "$marker"; cat "$RUNNER_TEMP/protoward.md"; } > "$body"
+        comment() {
+          own="[.comments[] | select(.viewerDidAuthor and (.body | startswith(\"$marker\")))][0].url // empty"
+          url=$(gh pr view "$NUMBER" --json comments --jq "$own") || return
+          if [[ $url ]]; then
+            gh api --silent --method PATCH "repos/$GH_REPO/issues/comments/${url##*-}" --field "body=@$body"
+          else
+            gh api --silent --method POST "repos/$GH_REPO/issues/$NUMBER/comments" --field "body=@$body"
+          fi
+        }
+        comment || echo "::warning title=protoward::Cannot comment. This needs 'pull-requests: write', which forks never get."

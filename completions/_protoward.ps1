@@ -26,6 +26,7 @@ Register-ArgumentCompleter -Native -CommandName 'protoward' -ScriptBlock {
             [CompletionResult]::new('-V', '-V ', [CompletionResultType]::ParameterName, 'Print version')
             [CompletionResult]::new('--version', '--version', [CompletionResultType]::ParameterName, 'Print version')
             [CompletionResult]::new('check', 'check', [CompletionResultType]::ParameterValue, 'Check schemas against earlier versions')
+            [CompletionResult]::new('accept', 'accept', [CompletionResultType]::ParameterValue, 'Record that breaks are intended')
             [CompletionResult]::new('audit', 'audit', [CompletionResultType]::ParameterValue, 'Show how a schema evolved, and who can read whom')
             [CompletionResult]::new('inspect', 'inspect', [CompletionResultType]::ParameterValue, 'Show a Protobuf schema as protoward reads it')
             [CompletionResult]::new('init', 'init', [CompletionResultType]::ParameterValue, 'Create a protoward.toml with the default settings')
@@ -50,19 +51,54 @@ Register-ArgumentCompleter -Native -CommandName 'protoward' -ScriptBlock {
             [CompletionResult]::new('--client-cert', '--client-cert', [CompletionResultType]::ParameterName, 'A PEM file with a client certificate for the registry, and its key')
             [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'How long a request to a registry may take. The default is 30')
             [CompletionResult]::new('--config', '--config', [CompletionResultType]::ParameterName, 'Read settings from this file instead of protoward.toml')
-            [CompletionResult]::new('--format', '--format', [CompletionResultType]::ParameterName, 'Output format: text (default), json, sarif, …')
+            [CompletionResult]::new('--format', '--format', [CompletionResultType]::ParameterName, 'Output format: text (default), markdown, json, …')
             [CompletionResult]::new('--report', '--report', [CompletionResultType]::ParameterName, 'Also write a report to a file: sarif=FILE')
             [CompletionResult]::new('--output', '--output', [CompletionResultType]::ParameterName, 'Write to this file instead of standard output')
             [CompletionResult]::new('--color', '--color', [CompletionResultType]::ParameterName, 'When to use colors')
             [CompletionResult]::new('--as', '--as', [CompletionResultType]::ParameterName, 'Act as a registry: test, register or consume')
             [CompletionResult]::new('--checker', '--checker', [CompletionResultType]::ParameterName, 'The broker''s checker: advanced or root-name')
             [CompletionResult]::new('--staged', '--staged', [CompletionResultType]::ParameterName, 'Check staged files instead of the working tree')
+            [CompletionResult]::new('--fix', '--fix', [CompletionResultType]::ParameterName, 'Reserve removed numbers and names, and check again')
             [CompletionResult]::new('--no-config', '--no-config', [CompletionResultType]::ParameterName, 'Ignore protoward.toml')
             [CompletionResult]::new('-q', '-q', [CompletionResultType]::ParameterName, 'Print only problems')
             [CompletionResult]::new('--quiet', '--quiet', [CompletionResultType]::ParameterName, 'Print only problems')
             [CompletionResult]::new('-v', '-v', [CompletionResultType]::ParameterName, 'Also print harmless changes, and what was read')
             [CompletionResult]::new('--verbose', '--verbose', [CompletionResultType]::ParameterName, 'Also print harmless changes, and what was read')
             [CompletionResult]::new('--no-auto-update', '--no-auto-update', [CompletionResultType]::ParameterName, 'With --as register: reject new schemas')
+            [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
+            break
+        }
+        'protoward;accept' {
+            [CompletionResult]::new('--reason', '--reason', [CompletionResultType]::ParameterName, 'Why the breaks are intended. Reviewers see it')
+            [CompletionResult]::new('--against', '--against', [CompletionResultType]::ParameterName, 'Earlier versions: files, git:REF, pulsar:TOPIC, …')
+            [CompletionResult]::new('--profile', '--profile', [CompletionResultType]::ParameterName, 'What fails: wire, standard, json, api or pulsar')
+            [CompletionResult]::new('--strategy', '--strategy', [CompletionResultType]::ParameterName, 'Required compatibility, such as FULL (default)')
+            [CompletionResult]::new('--deny', '--deny', [CompletionResultType]::ParameterName, 'Fail on a rule, or on all `warnings`')
+            [CompletionResult]::new('--root', '--root', [CompletionResultType]::ParameterName, 'Check only this message and the types it uses')
+            [CompletionResult]::new('--exclude', '--exclude', [CompletionResultType]::ParameterName, 'Leave out packages or paths: ''acme.*.v1alpha1''')
+            [CompletionResult]::new('-I', '-I ', [CompletionResultType]::ParameterName, 'Search this directory for imports first')
+            [CompletionResult]::new('--proto-path', '--proto-path', [CompletionResultType]::ParameterName, 'Search this directory for imports first')
+            [CompletionResult]::new('--input-type', '--input-type', [CompletionResultType]::ParameterName, 'Input type: proto, descriptor-set, native, registry or avro')
+            [CompletionResult]::new('--max-input-size', '--max-input-size', [CompletionResultType]::ParameterName, 'The maximum size of an input, including imports')
+            [CompletionResult]::new('--registry', '--registry', [CompletionResultType]::ParameterName, 'The address of a live registry')
+            [CompletionResult]::new('--client-cert', '--client-cert', [CompletionResultType]::ParameterName, 'A PEM file with a client certificate for the registry, and its key')
+            [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'How long a request to a registry may take. The default is 30')
+            [CompletionResult]::new('--config', '--config', [CompletionResultType]::ParameterName, 'Read settings from this file instead of protoward.toml')
+            [CompletionResult]::new('--format', '--format', [CompletionResultType]::ParameterName, 'Output format: text (default), markdown, json, …')
+            [CompletionResult]::new('--report', '--report', [CompletionResultType]::ParameterName, 'Also write a report to a file: sarif=FILE')
+            [CompletionResult]::new('--output', '--output', [CompletionResultType]::ParameterName, 'Write to this file instead of standard output')
+            [CompletionResult]::new('--color', '--color', [CompletionResultType]::ParameterName, 'When to use colors')
+            [CompletionResult]::new('--as', '--as', [CompletionResultType]::ParameterName, 'Act as a registry: test, register or consume')
+            [CompletionResult]::new('--checker', '--checker', [CompletionResultType]::ParameterName, 'The broker''s checker: advanced or root-name')
+            [CompletionResult]::new('--staged', '--staged', [CompletionResultType]::ParameterName, 'Check staged files instead of the working tree')
+            [CompletionResult]::new('--fix', '--fix', [CompletionResultType]::ParameterName, 'Reserve removed numbers and names, and check again')
+            [CompletionResult]::new('-q', '-q', [CompletionResultType]::ParameterName, 'Print only problems')
+            [CompletionResult]::new('--quiet', '--quiet', [CompletionResultType]::ParameterName, 'Print only problems')
+            [CompletionResult]::new('-v', '-v', [CompletionResultType]::ParameterName, 'Also print harmless changes, and what was read')
+            [CompletionResult]::new('--verbose', '--verbose', [CompletionResultType]::ParameterName, 'Also print harmless changes, and what was read')
+            [CompletionResult]::new('--no-auto-update', '--no-auto-update', [CompletionResultType]::ParameterName, 'With --as register: reject new schemas')
+            [CompletionResult]::new('--no-config', '--no-config', [CompletionResultType]::ParameterName, 'Ignore protoward.toml')
             [CompletionResult]::new('-h', '-h', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
             [CompletionResult]::new('--help', '--help', [CompletionResultType]::ParameterName, 'Print help (see more with ''--help'')')
             break
@@ -82,6 +118,7 @@ Register-ArgumentCompleter -Native -CommandName 'protoward' -ScriptBlock {
             [CompletionResult]::new('--timeout', '--timeout', [CompletionResultType]::ParameterName, 'How long a request to a registry may take. The default is 30')
             [CompletionResult]::new('--config', '--config', [CompletionResultType]::ParameterName, 'Read settings from this file instead of protoward.toml')
             [CompletionResult]::new('--format', '--format', [CompletionResultType]::ParameterName, 'Output format')
+            [CompletionResult]::new('--report', '--report', [CompletionResultType]::ParameterName, 'Also write a report to a file: html=FILE')
             [CompletionResult]::new('--output', '--output', [CompletionResultType]::ParameterName, 'Write to this file instead of standard output')
             [CompletionResult]::new('--color', '--color', [CompletionResultType]::ParameterName, 'When to use colors')
             [CompletionResult]::new('--no-config', '--no-config', [CompletionResultType]::ParameterName, 'Ignore protoward.toml')
@@ -138,6 +175,7 @@ Register-ArgumentCompleter -Native -CommandName 'protoward' -ScriptBlock {
         }
         'protoward;help' {
             [CompletionResult]::new('check', 'check', [CompletionResultType]::ParameterValue, 'Check schemas against earlier versions')
+            [CompletionResult]::new('accept', 'accept', [CompletionResultType]::ParameterValue, 'Record that breaks are intended')
             [CompletionResult]::new('audit', 'audit', [CompletionResultType]::ParameterValue, 'Show how a schema evolved, and who can read whom')
             [CompletionResult]::new('inspect', 'inspect', [CompletionResultType]::ParameterValue, 'Show a Protobuf schema as protoward reads it')
             [CompletionResult]::new('init', 'init', [CompletionResultType]::ParameterValue, 'Create a protoward.toml with the default settings')
@@ -148,6 +186,9 @@ Register-ArgumentCompleter -Native -CommandName 'protoward' -ScriptBlock {
             break
         }
         'protoward;help;check' {
+            break
+        }
+        'protoward;help;accept' {
             break
         }
         'protoward;help;audit' {

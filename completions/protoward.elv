@@ -23,6 +23,7 @@ set edit:completion:arg-completer[protoward] = {|@words|
             cand -V 'Print version'
             cand --version 'Print version'
             cand check 'Check schemas against earlier versions'
+            cand accept 'Record that breaks are intended'
             cand audit 'Show how a schema evolved, and who can read whom'
             cand inspect 'Show a Protobuf schema as protoward reads it'
             cand init 'Create a protoward.toml with the default settings'
@@ -46,19 +47,53 @@ set edit:completion:arg-completer[protoward] = {|@words|
             cand --client-cert 'A PEM file with a client certificate for the registry, and its key'
             cand --timeout 'How long a request to a registry may take. The default is 30'
             cand --config 'Read settings from this file instead of protoward.toml'
-            cand --format 'Output format: text (default), json, sarif, …'
+            cand --format 'Output format: text (default), markdown, json, …'
             cand --report 'Also write a report to a file: sarif=FILE'
             cand --output 'Write to this file instead of standard output'
             cand --color 'When to use colors'
             cand --as 'Act as a registry: test, register or consume'
             cand --checker 'The broker''s checker: advanced or root-name'
             cand --staged 'Check staged files instead of the working tree'
+            cand --fix 'Reserve removed numbers and names, and check again'
             cand --no-config 'Ignore protoward.toml'
             cand -q 'Print only problems'
             cand --quiet 'Print only problems'
             cand -v 'Also print harmless changes, and what was read'
             cand --verbose 'Also print harmless changes, and what was read'
             cand --no-auto-update 'With --as register: reject new schemas'
+            cand -h 'Print help (see more with ''--help'')'
+            cand --help 'Print help (see more with ''--help'')'
+        }
+        &'protoward;accept'= {
+            cand --reason 'Why the breaks are intended. Reviewers see it'
+            cand --against 'Earlier versions: files, git:REF, pulsar:TOPIC, …'
+            cand --profile 'What fails: wire, standard, json, api or pulsar'
+            cand --strategy 'Required compatibility, such as FULL (default)'
+            cand --deny 'Fail on a rule, or on all `warnings`'
+            cand --root 'Check only this message and the types it uses'
+            cand --exclude 'Leave out packages or paths: ''acme.*.v1alpha1'''
+            cand -I 'Search this directory for imports first'
+            cand --proto-path 'Search this directory for imports first'
+            cand --input-type 'Input type: proto, descriptor-set, native, registry or avro'
+            cand --max-input-size 'The maximum size of an input, including imports'
+            cand --registry 'The address of a live registry'
+            cand --client-cert 'A PEM file with a client certificate for the registry, and its key'
+            cand --timeout 'How long a request to a registry may take. The default is 30'
+            cand --config 'Read settings from this file instead of protoward.toml'
+            cand --format 'Output format: text (default), markdown, json, …'
+            cand --report 'Also write a report to a file: sarif=FILE'
+            cand --output 'Write to this file instead of standard output'
+            cand --color 'When to use colors'
+            cand --as 'Act as a registry: test, register or consume'
+            cand --checker 'The broker''s checker: advanced or root-name'
+            cand --staged 'Check staged files instead of the working tree'
+            cand --fix 'Reserve removed numbers and names, and check again'
+            cand -q 'Print only problems'
+            cand --quiet 'Print only problems'
+            cand -v 'Also print harmless changes, and what was read'
+            cand --verbose 'Also print harmless changes, and what was read'
+            cand --no-auto-update 'With --as register: reject new schemas'
+            cand --no-config 'Ignore protoward.toml'
             cand -h 'Print help (see more with ''--help'')'
             cand --help 'Print help (see more with ''--help'')'
         }
@@ -77,6 +112,7 @@ set edit:completion:arg-completer[protoward] = {|@words|
             cand --timeout 'How long a request to a registry may take. The default is 30'
             cand --config 'Read settings from this file instead of protoward.toml'
             cand --format 'Output format'
+            cand --report 'Also write a report to a file: html=FILE'
             cand --output 'Write to this file instead of standard output'
             cand --color 'When to use colors'
             cand --no-config 'Ignore protoward.toml'
@@ -127,6 +163,7 @@ set edit:completion:arg-completer[protoward] = {|@words|
         }
         &'protoward;help'= {
             cand check 'Check schemas against earlier versions'
+            cand accept 'Record that breaks are intended'
             cand audit 'Show how a schema evolved, and who can read whom'
             cand inspect 'Show a Protobuf schema as protoward reads it'
             cand init 'Create a protoward.toml with the default settings'
@@ -136,6 +173,8 @@ set edit:completion:arg-completer[protoward] = {|@words|
             cand help 'Print this message or the help of the given subcommand(s)'
         }
         &'protoward;help;check'= {
+        }
+        &'protoward;help;accept'= {
         }
         &'protoward;help;audit'= {
         }

@@ -27,6 +27,7 @@ end
 complete -c protoward -n "__fish_protoward_needs_command" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c protoward -n "__fish_protoward_needs_command" -s V -l version -d 'Print version'
 complete -c protoward -n "__fish_protoward_needs_command" -f -a "check" -d 'Check schemas against earlier versions'
+complete -c protoward -n "__fish_protoward_needs_command" -f -a "accept" -d 'Record that breaks are intended'
 complete -c protoward -n "__fish_protoward_needs_command" -f -a "audit" -d 'Show how a schema evolved, and who can read whom'
 complete -c protoward -n "__fish_protoward_needs_command" -f -a "inspect" -d 'Show a Protobuf schema as protoward reads it'
 complete -c protoward -n "__fish_protoward_needs_command" -f -a "init" -d 'Create a protoward.toml with the default settings'
@@ -55,9 +56,10 @@ complete -c protoward -n "__fish_protoward_using_subcommand check" -l registry -
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l client-cert -d 'A PEM file with a client certificate for the registry, and its key' -r -F
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l timeout -d 'How long a request to a registry may take. The default is 30' -r
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l config -d 'Read settings from this file instead of protoward.toml' -r -F
-complete -c protoward -n "__fish_protoward_using_subcommand check" -l format -d 'Output format: text (default), json, sarif, …' -r -f -a "text\t'For people'
+complete -c protoward -n "__fish_protoward_using_subcommand check" -l format -d 'Output format: text (default), markdown, json, …' -r -f -a "text\t'For people'
 short\t'One line for each finding'
 json\t'For programs, documented and stable'
+markdown\t'For reviewers and release notes'
 github\t'Annotations for GitHub Actions'
 gitlab\t'GitLab\'s code quality report'
 sarif\t'For code scanning'
@@ -74,11 +76,60 @@ consume\t'A consumer connects, and must be able to read the topic\'s data'"
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l checker -d 'The broker\'s checker: advanced or root-name' -r -f -a "advanced\t'All rules of PIP-246'
 root-name\t'Only the names of the root messages. Brokers use it unless they are configured otherwise'"
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l staged -d 'Check staged files instead of the working tree'
+complete -c protoward -n "__fish_protoward_using_subcommand check" -l fix -d 'Reserve removed numbers and names, and check again'
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l no-config -d 'Ignore protoward.toml'
 complete -c protoward -n "__fish_protoward_using_subcommand check" -s q -l quiet -d 'Print only problems'
 complete -c protoward -n "__fish_protoward_using_subcommand check" -s v -l verbose -d 'Also print harmless changes, and what was read'
 complete -c protoward -n "__fish_protoward_using_subcommand check" -l no-auto-update -d 'With --as register: reject new schemas'
 complete -c protoward -n "__fish_protoward_using_subcommand check" -s h -l help -d 'Print help (see more with \'--help\')'
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -l reason -d 'Why the breaks are intended. Reviewers see it' -r
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -l against -d 'Earlier versions: files, git:REF, pulsar:TOPIC, …' -r -F
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -l profile -d 'What fails: wire, standard, json, api or pulsar' -r -f -a "wire\t'A value is lost, misread or refused, or a call fails'
+standard\t'Also what a conservative rule rejects, such as int32 to int64 with BACKWARD'
+json\t'Also a changed name or form in JSON'
+api\t'Also what may change generated code, or the meaning of a number'
+pulsar\t'Exactly what Pulsar\'s broker rejects'"
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -l strategy -d 'Required compatibility, such as FULL (default)' -r
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -l deny -d 'Fail on a rule, or on all `warnings`' -r
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -l root -d 'Check only this message and the types it uses' -r
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -l exclude -d 'Leave out packages or paths: \'acme.*.v1alpha1\'' -r
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -s I -l proto-path -d 'Search this directory for imports first' -r -f -a "(__fish_complete_directories)"
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -l input-type -d 'Input type: proto, descriptor-set, native, registry or avro' -r -f -a "proto\t'A `.proto` source'
+descriptor-set\t'An encoded `FileDescriptorSet`'
+native\t'Native schema data, a JSON object that contains a descriptor set'
+registry\t'A registry response with one version or several'
+avro\t'An Avro schema, a JSON text'"
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -l max-input-size -d 'The maximum size of an input, including imports' -r
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -l registry -d 'The address of a live registry' -r -f
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -l client-cert -d 'A PEM file with a client certificate for the registry, and its key' -r -F
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -l timeout -d 'How long a request to a registry may take. The default is 30' -r
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -l config -d 'Read settings from this file instead of protoward.toml' -r -F
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -l format -d 'Output format: text (default), markdown, json, …' -r -f -a "text\t'For people'
+short\t'One line for each finding'
+json\t'For programs, documented and stable'
+markdown\t'For reviewers and release notes'
+github\t'Annotations for GitHub Actions'
+gitlab\t'GitLab\'s code quality report'
+sarif\t'For code scanning'
+junit\t'For tools that show test results'
+broker\t'The lines that Pulsar\'s broker logs'"
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -l report -d 'Also write a report to a file: sarif=FILE' -r
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -l output -d 'Write to this file instead of standard output' -r -F
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -l color -d 'When to use colors' -r -f -a "auto\t''
+always\t''
+never\t''"
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -l as -d 'Act as a registry: test, register or consume' -r -f -a "test\t'Answer a compatibility request'
+register\t'A producer connects, or a schema is uploaded. One that is already registered is reused'
+consume\t'A consumer connects, and must be able to read the topic\'s data'"
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -l checker -d 'The broker\'s checker: advanced or root-name' -r -f -a "advanced\t'All rules of PIP-246'
+root-name\t'Only the names of the root messages. Brokers use it unless they are configured otherwise'"
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -l staged -d 'Check staged files instead of the working tree'
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -l fix -d 'Reserve removed numbers and names, and check again'
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -s q -l quiet -d 'Print only problems'
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -s v -l verbose -d 'Also print harmless changes, and what was read'
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -l no-auto-update -d 'With --as register: reject new schemas'
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -l no-config -d 'Ignore protoward.toml'
+complete -c protoward -n "__fish_protoward_using_subcommand accept" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l profile -d 'What fails: wire, standard, json, api or pulsar' -r -f -a "wire\t'A value is lost, misread or refused, or a call fails'
 standard\t'Also what a conservative rule rejects, such as int32 to int64 with BACKWARD'
 json\t'Also a changed name or form in JSON'
@@ -100,7 +151,10 @@ complete -c protoward -n "__fish_protoward_using_subcommand audit" -l client-cer
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l timeout -d 'How long a request to a registry may take. The default is 30' -r
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l config -d 'Read settings from this file instead of protoward.toml' -r -F
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l format -d 'Output format' -r -f -a "text\t''
-json\t''"
+markdown\t''
+json\t''
+html\t''"
+complete -c protoward -n "__fish_protoward_using_subcommand audit" -l report -d 'Also write a report to a file: html=FILE' -r
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l output -d 'Write to this file instead of standard output' -r -F
 complete -c protoward -n "__fish_protoward_using_subcommand audit" -l color -d 'When to use colors' -r -f -a "auto\t''
 always\t''
@@ -137,11 +191,12 @@ never\t''"
 complete -c protoward -n "__fish_protoward_using_subcommand explain" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c protoward -n "__fish_protoward_using_subcommand man" -s h -l help -d 'Print help (see more with \'--help\')'
 complete -c protoward -n "__fish_protoward_using_subcommand completions" -s h -l help -d 'Print help'
-complete -c protoward -n "__fish_protoward_using_subcommand help; and not __fish_seen_subcommand_from check audit inspect init explain man completions help" -f -a "check" -d 'Check schemas against earlier versions'
-complete -c protoward -n "__fish_protoward_using_subcommand help; and not __fish_seen_subcommand_from check audit inspect init explain man completions help" -f -a "audit" -d 'Show how a schema evolved, and who can read whom'
-complete -c protoward -n "__fish_protoward_using_subcommand help; and not __fish_seen_subcommand_from check audit inspect init explain man completions help" -f -a "inspect" -d 'Show a Protobuf schema as protoward reads it'
-complete -c protoward -n "__fish_protoward_using_subcommand help; and not __fish_seen_subcommand_from check audit inspect init explain man completions help" -f -a "init" -d 'Create a protoward.toml with the default settings'
-complete -c protoward -n "__fish_protoward_using_subcommand help; and not __fish_seen_subcommand_from check audit inspect init explain man completions help" -f -a "explain" -d 'Explain a rule, with examples'
-complete -c protoward -n "__fish_protoward_using_subcommand help; and not __fish_seen_subcommand_from check audit inspect init explain man completions help" -f -a "man" -d 'Print a man page'
-complete -c protoward -n "__fish_protoward_using_subcommand help; and not __fish_seen_subcommand_from check audit inspect init explain man completions help" -f -a "completions" -d 'Print a completion script for a shell'
-complete -c protoward -n "__fish_protoward_using_subcommand help; and not __fish_seen_subcommand_from check audit inspect init explain man completions help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'
+complete -c protoward -n "__fish_protoward_using_subcommand help; and not __fish_seen_subcommand_from check accept audit inspect init explain man completions help" -f -a "check" -d 'Check schemas against earlier versions'
+complete -c protoward -n "__fish_protoward_using_subcommand help; and not __fish_seen_subcommand_from check accept audit inspect init explain man completions help" -f -a "accept" -d 'Record that breaks are intended'
+complete -c protoward -n "__fish_protoward_using_subcommand help; and not __fish_seen_subcommand_from check accept audit inspect init explain man completions help" -f -a "audit" -d 'Show how a schema evolved, and who can read whom'
+complete -c protoward -n "__fish_protoward_using_subcommand help; and not __fish_seen_subcommand_from check accept audit inspect init explain man completions help" -f -a "inspect" -d 'Show a Protobuf schema as protoward reads it'
+complete -c protoward -n "__fish_protoward_using_subcommand help; and not __fish_seen_subcommand_from check accept audit inspect init explain man completions help" -f -a "init" -d 'Create a protoward.toml with the default settings'
+complete -c protoward -n "__fish_protoward_using_subcommand help; and not __fish_seen_subcommand_from check accept audit inspect init explain man completions help" -f -a "explain" -d 'Explain a rule, with examples'
+complete -c protoward -n "__fish_protoward_using_subcommand help; and not __fish_seen_subcommand_from check accept audit inspect init explain man completions help" -f -a "man" -d 'Print a man page'
+complete -c protoward -n "__fish_protoward_using_subcommand help; and not __fish_seen_subcommand_from check accept audit inspect init explain man completions help" -f -a "completions" -d 'Print a completion script for a shell'
+complete -c protoward -n "__fish_protoward_using_subcommand help; and not __fish_seen_subcommand_from check accept audit inspect init explain man completions help" -f -a "help" -d 'Print this message or the help of the given subcommand(s)'

@@ -9,6 +9,7 @@ mod descriptor_sets;
 mod determinism;
 mod docs;
 mod explain;
+mod fixes;
 #[cfg(unix)]
 mod git;
 mod histories;
@@ -21,5 +22,6 @@ mod report;
 mod rule_pages;
 #[cfg(unix)]
 mod scenarios;
+mod settings_schema;
 mod support;
 mod text;

@@ -4,9 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::process::Command;
 
 /// Licenses that are compatible with ours. `deny.toml` also allows those of packages that only tests use.
-const LICENSES: [&str; 12] = [
+const LICENSES: [&str; 13] = [
     "(MIT OR Apache-2.0) AND Unicode-3.0",
     "Apache-2.0",
+    "Apache-2.0 / MIT",
     "Apache-2.0 AND ISC",
     "Apache-2.0 OR ISC OR MIT",
     "Apache-2.0 OR MIT",
@@ -37,6 +38,8 @@ fn licenses_are_compatible_and_versions_are_unique() {
     assert!(versions.len() > 20, "only {} packages", versions.len());
     // Macros of prost-reflect use an older version at build time.
     versions.remove("syn");
+    // protox brings an older one for its diagnostics, which we do not print.
+    versions.remove("unicode-width");
     versions.retain(|_, packages| packages.len() > 1);
     assert!(versions.is_empty(), "several versions: {versions:?}");
 }

@@ -4,7 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The modules that may use certain crates or parts of the standard library.
-const LIMITED: [(&str, &[&str]); 15] = [
+const LIMITED: [(&str, &[&str]); 18] = [
     ("ureq", &["source/http"]),
     ("rustls", &["source/http"]),
     ("std::net", &[]),
@@ -15,6 +15,9 @@ const LIMITED: [(&str, &[&str]); 15] = [
     ("tempfile", &["cli"]),
     ("ExitCode", &["cli", "main.rs"]),
     ("toml::from_str", &["settings"]),
+    ("toml_edit", &["settings"]),
+    ("protox", &["protobuf/fix.rs"]),
+    ("askama", &["output/html"]),
     ("annotate_snippets", &["output"]),
     ("std::fs", &["source", "cli"]),
     ("std::env", &["source", "cli"]),

@@ -55,6 +55,9 @@ jobs:
     permissions:
       contents: write # creates the release
     steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
       - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
         with:
           path: dist
@@ -64,7 +67,7 @@ jobs:
           sha256sum -- *.tar.gz > SHA256SUMS
           gh release create "$GITHUB_REF_NAME" --verify-tag \
             --notes "[Changes]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/CHANGELOG.md)" \
-            SHA256SUMS ./*.tar.gz
+            SHA256SUMS ./*.tar.gz ../docs/protoward.schema.json
         env:
           GH_REPO: ${{ github.repository }}
           GH_TOKEN: ${{ github.token }}

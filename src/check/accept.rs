@@ -1,6 +1,7 @@
 //! Accepted breaks: findings that a team has decided to live with. Reports still list them, with the reason.
 
 use crate::model::{Finding, Location, OldNew, Outcome, Rule};
+use crate::source::rules::settings_changed;
 use crate::wording;
 
 /// An entry of `[[allow]]`.
@@ -14,6 +15,8 @@ pub struct AcceptedBreak {
     pub from: Option<String>,
     /// The proposed value. `None` accepts any value.
     pub to: Option<String>,
+    /// If the element now uses another type, what may differ between the two. `None` accepts anything.
+    pub differences: Option<Vec<String>>,
     /// Why the break is accepted.
     pub reason: String,
     /// The position of the entry in the settings.
@@ -21,23 +24,64 @@ pub struct AcceptedBreak {
 }
 
 impl AcceptedBreak {
-    /// Whether it is about a rule and an element.
+    /// The entries that accept a finding, and no other change. It takes several if the existing versions differ.
+    pub fn of(finding: &Finding, reason: &str) -> Vec<Self> {
+        let entry = |values: Option<&OldNew<String>>| Self {
+            rule: Some(finding.rule),
+            element: finding.element.clone(),
+            from: values.map(|it| it.old.clone()),
+            to: values.map(|it| it.new.clone()),
+            differences: Some(finding.inside.clone()).filter(|it| !it.is_empty()),
+            reason: reason.to_owned(),
+            location: None,
+        };
+        let entries = values(finding).into_iter().map(entry);
+        entries.filter(|it| it.is_about(finding.rule, &finding.element)).collect()
+    }
+
+    /// Whether it is about a rule and an element. Settings cannot accept their own edit.
     pub(crate) fn is_about(&self, rule: &Rule, element: &str) -> bool {
-        self.rule.is_none_or(|own| own == rule) && wording::matches(&self.element, element)
+        self.rule.is_none_or(|own| own == rule)
+            && wording::matches(&self.element, element)
+            && *rule != settings_changed::RULE
     }
 
     /// Whether it is meant for one break that none of these outcomes has. A pattern is meant for later breaks, too.
     pub(crate) fn is_unused(&self, outcomes: &[&Outcome]) -> bool {
         let matches = |finding: &Finding| {
             self.is_about(finding.rule, &finding.element)
-                && finding.occurrences.iter().any(|it| self.has_values(it.values.as_ref()))
+                && values(finding).iter().any(|it| self.has_values(*it))
         };
         !self.element.contains('*') && !outcomes.iter().flat_map(|outcome| &outcome.findings).any(matches)
     }
 
     /// Whether it accepts a change between these values. It cannot name those of a rule that has none.
-    pub(crate) fn has_values(&self, values: Option<&OldNew<String>>) -> bool {
+    pub(super) fn has_values(&self, values: Option<&OldNew<String>>) -> bool {
         let matches = |wanted: &Option<String>, value| wanted.is_none() || wanted.as_ref() == value;
         matches(&self.from, values.map(|it| &it.old)) && matches(&self.to, values.map(|it| &it.new))
     }
+
+    /// Whether it accepts these differences between two types.
+    pub(super) fn has_differences(&self, inside: &[String]) -> bool {
+        self.differences.as_ref().is_none_or(|own| inside.iter().all(|it| own.contains(it)))
+    }
+}
+
+/// Why a finding is accepted, given the entries that are about it. They have to accept it in all versions and directions.
+pub(super) fn reason<'a>(entries: &[&'a AcceptedBreak], finding: &Finding) -> Option<&'a str> {
+    let entry =
+        |values| entries.iter().find(|it| it.has_values(values) && it.has_differences(&finding.inside));
+    let found: Vec<_> = values(finding).into_iter().map(entry).collect::<Option<_>>()?;
+    Some(&found.first()?.reason)
+}
+
+/// The different values of a finding's occurrences, newest first, or only `None` if it has none.
+fn values(finding: &Finding) -> Vec<Option<&OldNew<String>>> {
+    let mut all = Vec::new();
+    for values in
+        [finding.newest()].into_iter().chain(&finding.occurrences).filter_map(|it| it.values.as_ref())
+    {
+        all.extend((!all.contains(&Some(values))).then_some(Some(values)));
+    }
+    if all.is_empty() { vec![None] } else { all }
 }

@@ -7,7 +7,9 @@ use super::merge::identity;
 use super::pair::{Found, Pair};
 use super::select::Question;
 use super::timeline::Timeline;
-use crate::model::{Cell, Comparison, Direction, FileChange, Impact, Levels, Matrix, Strategy, Verdict};
+use crate::model::{
+    Cell, Comparison, Difference, Direction, FileChange, Impact, Levels, Matrix, Obstacle, Strategy, Verdict,
+};
 use crate::parallel;
 
 /// How many declarations are compared for the matrix, which takes some seconds. A pair counts as at least [`LEAST_WORK`].
@@ -34,6 +36,7 @@ struct Row {
     comparisons: Vec<Comparison>,
     /// For each later version, the cells for `BACKWARD` and `FORWARD`.
     cells: Vec<[Cell; 2]>,
+    obstacles: Vec<([usize; 2], Vec<Obstacle>)>,
 }
 
 impl Audit {
@@ -42,9 +45,10 @@ impl Audit {
         let all = 0..timeline.schemas.len();
         let size = |at| timeline.pool(at, None).map_or(0, |pool| pool.declarations()).max(LEAST_WORK);
         let has_matrix = all.clone().map(|at| size(at) * at).sum::<usize>() <= MAX_WORK;
-        let rows = parallel::map(all.clone().collect(), 3, |old| Row::new(timeline, old, has_matrix));
+        let mut rows = parallel::map(all.clone().collect(), 3, |old| Row::new(timeline, old, has_matrix));
 
         let gaps = gaps(timeline);
+        let obstacles = rows.iter_mut().flat_map(|row| row.obstacles.drain(..)).collect();
         let cell = |writer: usize, reader: usize| {
             let (old, new) = (writer.min(reader), writer.max(reader));
             let compared = match (new - old).checked_sub(1) {
@@ -59,6 +63,7 @@ impl Audit {
         let matrix = has_matrix.then(|| Matrix {
             versions: all.clone().map(|at| timeline.version(at).clone()).collect(),
             cells: all.clone().map(row).collect(),
+            obstacles,
         });
         let mut audit = Self { rounds: all.map(|_| Vec::new()).collect(), comparisons: Vec::new(), matrix };
         for row in rows {
@@ -88,14 +93,12 @@ impl Row {
             let pairs = if is_selected { run(&question) } else { Vec::new() };
             let is_read = timeline.schemas[old].is_ok() && timeline.schemas[new].is_ok();
             if has_matrix {
-                row.cells.push(match question.strategy.directions() {
-                    _ if !is_read => [UNREAD; 2],
-                    [_, _] if is_selected => cells(timeline, &pairs),
-                    _ => cells(
-                        timeline,
-                        &run(&Question { strategy: Strategy::Full, is_about_edits: false, ..question }),
-                    ),
-                });
+                let both = Question { strategy: Strategy::Full, is_about_edits: false, ..question };
+                match question.strategy.directions() {
+                    _ if !is_read => row.cells.push([UNREAD; 2]),
+                    [_, _] if is_selected => row.add_cells(timeline, [old, new], &pairs),
+                    _ => row.add_cells(timeline, [old, new], &run(&both)),
+                }
             }
             row.comparisons.extend(pairs.iter().flat_map(|pair| pair.comparisons(timeline)));
             // What the version before had, too, was made earlier.
@@ -111,6 +114,29 @@ impl Row {
         }
         row
     }
+
+    /// Adds the worst results of all steps for two versions.
+    fn add_cells(&mut self, timeline: &Timeline<'_>, [old, new]: [usize; 2], pairs: &[Pair]) {
+        self.cells.push(Direction::BOTH.map(|direction| {
+            let cells = pairs.iter().map(|pair| pair.cell(timeline, direction));
+            cells.max_by_key(|cell| (cell.verdict, cell.impact)).unwrap_or(READABLE)
+        }));
+        if timeline.schemas.len() - old > timeline.subject.explained_versions {
+            return;
+        }
+        for direction in Direction::BOTH {
+            let obstacle = |Difference { rule, element, values, impact, .. }: &Difference| Obstacle {
+                rule: rule.id,
+                element: element.clone(),
+                values: values.clone(),
+                impact: *impact,
+            };
+            let mut edits = HashSet::default();
+            let all = pairs.iter().flat_map(|pair| pair.obstacles(timeline, direction));
+            let first = all.filter(|it| edits.insert((it.edit, &it.element))).take(Obstacle::MOST);
+            self.obstacles.push((direction.writer_reader([old, new].into()), first.map(obstacle).collect()));
+        }
+    }
 }
 
 /// For each version, what cannot be compared on the way to the next one, such as a submodule.
@@ -121,12 +147,4 @@ fn gaps(timeline: &Timeline<'_>) -> Vec<Option<Cell>> {
     let cell =
         |it: &FileChange| Cell { verdict: Verdict::Undecided, impact: None, rule: Some(it.difference.rule) };
     (0..timeline.schemas.len()).map(|at| gap(at).map(cell)).collect()
-}
-
-/// The worst results of all steps for two versions.
-fn cells(timeline: &Timeline<'_>, pairs: &[Pair]) -> [Cell; 2] {
-    Direction::BOTH.map(|direction| {
-        let cells = pairs.iter().map(|pair| pair.cell(timeline, direction));
-        cells.max_by_key(|cell| (cell.verdict, cell.impact)).unwrap_or(READABLE)
-    })
 }

@@ -2,20 +2,23 @@
 
 use std::cell::LazyCell;
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use super::accept::{self, AcceptedBreak};
 use super::advice::Advice;
 use super::merge::{Change, Seen};
 use super::pair::{Cause, Found, Pair};
 use super::timeline::Timeline;
 use crate::model::{
-    Description, Evidence, Finding, Level, Levels, Location, Occurrence, OldNew, Profile, Role, Status,
+    Description, Difference, Evidence, Finding, Fix, Level, Levels, Location, Occurrence, OldNew, Profile,
+    Role, Status,
 };
 use crate::parallel;
 use crate::protobuf::rules::comparison_limit_exceeded;
-use crate::protobuf::{self, FreeNumbers, Usage, Users};
+use crate::protobuf::{self, Fixer, FreeNumbers, Usage, Users};
 use crate::pulsar::line;
-use crate::source::{Input, rules::settings_changed};
+use crate::source::Input;
 
 /// Why changes in some directories do not count.
 const ONLY_FOR_TESTS: &str = "only files in test or third-party directories use it";
@@ -25,6 +28,7 @@ pub struct Describer<'a> {
     /// The timeline.
     pub timeline: &'a Timeline<'a>,
     numbers: FreeNumbers<'a>,
+    fixer: Fixer,
 }
 
 impl<'a> Describer<'a> {
@@ -34,7 +38,7 @@ impl<'a> Describer<'a> {
         let remembered = history.memory.iter().flatten().map(|it| Arc::clone(&it.pool));
         let numbers =
             FreeNumbers::new(|| history.versions.iter().flat_map(Input::pools).chain(remembered).collect());
-        Self { timeline, numbers }
+        Self { timeline, numbers, fixer: Fixer::default() }
     }
 
     /// The findings of one proposed version. For files, they are sorted by position within each level.
@@ -68,12 +72,17 @@ impl<'a> Describer<'a> {
 
     fn finding(&mut self, change: &Change<'_>, usage: Option<Usage>, advice: Option<String>) -> Finding {
         let main = change.main();
-        let description = self.description(main);
+        let Difference { rule, element, is_undecided, .. } = &main.found.difference;
+        let entries: Vec<_> =
+            self.timeline.subject.accepted.iter().filter(|it| it.is_about(rule, element)).collect();
+        let description = self.description(shown(change, &entries));
         let help =
             self.help(change, description.help) + &advice.map_or(String::new(), |it| format!("; or {it}"));
         let with_examples = description.consequence.is_none();
         let mut all = [main].into_iter().chain(change.seen.iter().copied());
-        let status = self.status(change, usage.as_ref());
+        let in_tests = usage.as_ref().filter(|it| it.is_only_for_tests).map(|_| ONLY_FOR_TESTS);
+        let inside: BTreeSet<_> =
+            change.all(change.level).flat_map(|it| &it.found.difference.inside).collect();
         // Requests are only affected in the directions of the strategy.
         let is_asked = |it: &Seen<'_>| {
             it.found.difference.direction.is_none_or(|own| it.pair.directions().contains(&own))
@@ -81,42 +90,35 @@ impl<'a> Describer<'a> {
         let with_requests = change.seen.iter().any(is_asked);
         let (used_by, methods) =
             usage.map(|it| (it.used_by, if with_requests { it.methods } else { it.responses })).unzip();
-        Finding {
-            rule: main.found.difference.rule,
+        let open = Finding {
+            rule,
             level: change.level,
-            status,
-            element: main.found.difference.element.clone(),
+            status: if *is_undecided { Status::Undecided } else { Status::Open },
+            element: element.clone(),
+            inside: inside.into_iter().cloned().collect(),
+            fix: None,
             component: main.pair.component,
             location: all.find_map(|seen| locate(self.timeline, seen, true)),
             used_by,
             methods,
             occurrences: change.seen.iter().map(|seen| self.occurrence(*seen, with_examples)).collect(),
             description: Description { help, ..description },
+        };
+        match accept::reason(&entries, &open).or(in_tests).filter(|_| change.level >= Level::Warning) {
+            Some(reason) => Finding { status: Status::Accepted(reason.to_owned()), ..open },
+            None => Finding { fix: self.fix(change).map(Box::new), ..open },
         }
     }
 
-    /// A change is only accepted if it is in all versions and directions. Settings cannot accept their own edit.
-    fn status(&self, change: &Change<'_>, usage: Option<&Usage>) -> Status {
-        let main = &change.main().found.difference;
-        let entries: Vec<_> = self
-            .timeline
-            .subject
-            .accepted
-            .iter()
-            .filter(|it| it.is_about(main.rule, &main.element) && *main.rule != settings_changed::RULE)
-            .collect();
-        let entry = |seen: &Seen<'_>| {
-            // Rules about edits have no values, and add nothing to one about reading.
-            let difference =
-                if seen.found.difference.direction.is_some() { &seen.found.difference } else { main };
-            entries.iter().find(|it| it.has_values(difference.values.as_ref())).map(|it| &*it.reason)
-        };
-        let reason = entry(&change.main()).filter(|_| change.seen.iter().all(|seen| entry(seen).is_some()));
-        match reason.or(usage.filter(|it| it.is_only_for_tests).map(|_| ONLY_FOR_TESTS)) {
-            Some(reason) if change.level >= Level::Warning => Status::Accepted(reason.to_owned()),
-            _ if main.is_undecided => Status::Undecided,
-            _ => Status::Open,
-        }
+    /// The fix of any rule that describes the change. The versions in an audit are not meant to be edited.
+    fn fix(&mut self, change: &Change<'_>) -> Option<Fix> {
+        let (seen, cause) = change.all(Level::Info).find_map(|seen| match &seen.found.cause {
+            Cause::Protobuf(cause) if !cause.fix.is_empty() && !self.timeline.is_audit => Some((seen, cause)),
+            _ => None,
+        })?;
+        let files = self.timeline.history.versions[seen.pair.proposed].files()?;
+        let is_complete = seen.found.difference.rule == change.main().found.difference.rule;
+        Some(Fix { is_complete, ..self.fixer.add(files, cause.at.new?, &cause.fix)? })
     }
 
     fn description(&mut self, Seen { pair, found, .. }: Seen<'_>) -> Description {
@@ -185,6 +187,13 @@ impl<'a> Describer<'a> {
             .map(|at| self.timeline.pool(at, pair.component))
             .both()
     }
+}
+
+/// The difference to describe. If entries accept some of those between two types, it is one of the others.
+fn shown<'a>(change: &Change<'a>, entries: &[&AcceptedBreak]) -> Seen<'a> {
+    let is_new =
+        |seen: &Seen<'_>| !entries.iter().any(|it| it.has_differences(&seen.found.difference.inside));
+    [change.main()].into_iter().chain(change.all(change.level)).find(is_new).unwrap_or_else(|| change.main())
 }
 
 /// The position of a difference in the proposed or in the existing version.

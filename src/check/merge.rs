@@ -14,6 +14,8 @@ pub struct Change<'a> {
     pub level: Level,
     /// The differences, in the order in which they were found.
     pub seen: Vec<Seen<'a>>,
+    /// The differences that only repeat one of them, or have a lower level. Each has its level.
+    pub hidden: Vec<(Level, Seen<'a>)>,
 }
 
 /// A difference in a comparison.
@@ -45,12 +47,13 @@ pub fn merge<'a>(timeline: &Timeline<'_>, pairs: &'a [Pair]) -> Vec<Change<'a>> 
     let (mut changes, mut places) = (Vec::<Change<'_>>::new(), HashMap::default());
     for (level, pair, found) in all.into_iter().take_while(|(level, ..)| *level > Level::Off) {
         let place = *places.entry(identity(pair, found)).or_insert(changes.len());
+        let seen = Seen { pair, found, worst: found };
         match changes.get_mut(place) {
             Some(change) if change.level == level && rank(change.seen[0].found) == rank(found) => {
-                change.add(pair, found);
+                change.add(seen);
             }
-            Some(_) => {}
-            None => changes.push(Change { level, seen: vec![Seen { pair, found, worst: found }] }),
+            Some(change) => change.hidden.push((level, seen)),
+            None => changes.push(Change { level, seen: vec![seen], hidden: Vec::new() }),
         }
     }
     changes
@@ -63,19 +66,25 @@ fn rank(found: &Found) -> Levels {
 
 impl<'a> Change<'a> {
     /// Adds a difference, unless its comparison has already said the same. An edit of an enum is seen through many fields.
-    fn add(&mut self, pair: &'a Pair, found: &'a Found) {
-        let new = &found.difference;
+    fn add(&mut self, next: Seen<'a>) {
+        let new = &next.found.difference;
         let is_same = |seen: &&mut Seen<'_>| {
             let known = &seen.found.difference;
             let has_direction = new.direction.is_none() || new.direction == known.direction;
             has_direction && (new.rule != known.rule || new.values == known.values)
         };
-        let in_pair = self.seen.iter_mut().rev().take_while(|seen| std::ptr::eq(seen.pair, pair));
-        match in_pair.into_iter().find(is_same) {
-            Some(seen) if new.impact > seen.worst.difference.impact => seen.worst = found,
-            Some(_) => {}
-            None => self.seen.push(Seen { pair, found, worst: found }),
+        let in_pair = self.seen.iter_mut().rev().take_while(|seen| std::ptr::eq(seen.pair, next.pair));
+        let Some(seen) = in_pair.into_iter().find(is_same) else { return self.seen.push(next) };
+        if new.impact > seen.worst.difference.impact {
+            seen.worst = next.found;
         }
+        self.hidden.push((self.level, next));
+    }
+
+    /// All differences with at least some level, hidden ones last.
+    pub fn all(&self, least: Level) -> impl Iterator<Item = Seen<'a>> {
+        let hidden = self.hidden.iter().filter(move |(level, _)| *level >= least);
+        self.seen.iter().chain(hidden.map(|(_, seen)| seen)).copied()
     }
 
     /// The difference that names the rule and is described: the one with the newest version. If any is about reading, it has the rule

@@ -114,19 +114,30 @@ impl Pair {
         })
     }
 
-    /// Whether the reader of one direction can read the writer, by the profile alone. If it is a server, its clients must also be
-    /// able to read its responses.
-    pub fn cell(&self, timeline: &Timeline<'_>, direction: Direction) -> Cell {
+    /// The differences that decide whether the reader of one direction can read the writer. If it is a server, its clients must also
+    /// be able to read its responses.
+    fn about_reading(&self, direction: Direction) -> impl Iterator<Item = &Found> {
         let is_about_reading = |it: &Difference| it.direction.is_some() || it.rule.levels.is_about_reading();
-        let found = self
-            .found
+        self.found
             .iter()
-            .filter(|it| it.difference.counts_for(direction) && is_about_reading(&it.difference));
-        let errors = found
-            .clone()
-            .filter(|it| timeline.level_in_profile(&it.difference, it.is_rejected) == Level::Error);
-        let worst = errors
-            .map(|it| &it.difference)
+            .filter(move |it| it.difference.counts_for(direction) && is_about_reading(&it.difference))
+    }
+
+    /// Those of them that are errors by the profile alone.
+    pub fn obstacles(
+        &self,
+        timeline: &Timeline<'_>,
+        direction: Direction,
+    ) -> impl Iterator<Item = &Difference> {
+        let is_error =
+            |it: &&Found| timeline.level_in_profile(&it.difference, it.is_rejected) == Level::Error;
+        self.about_reading(direction).filter(is_error).map(|it| &it.difference)
+    }
+
+    /// Whether the reader of one direction can read the writer.
+    pub fn cell(&self, timeline: &Timeline<'_>, direction: Direction) -> Cell {
+        let worst = self
+            .obstacles(timeline, direction)
             .min_by_key(|it| (it.is_undecided, it.impact == Some(Impact::None)));
         let verdict = match worst {
             Some(Difference { is_undecided: false, .. }) => Verdict::Incompatible,
@@ -134,7 +145,7 @@ impl Pair {
             _ => Verdict::Undecided,
         };
         let least = (verdict == Verdict::Compatible).then_some(Impact::None);
-        let impact = found.map(|it| it.difference.impact).fold(least, Option::max);
+        let impact = self.about_reading(direction).map(|it| it.difference.impact).fold(least, Option::max);
         Cell { verdict, impact, rule: worst.map(|it| it.rule) }
     }
 }

@@ -26,6 +26,8 @@ pub struct Subject {
     pub broker: Option<Broker>,
     /// Whether harmless additions to Protobuf schemas are only counted. That is much faster if there are thousands.
     pub is_brief: bool,
+    /// In an audit, for how many of the latest versions the matrix also lists why they cannot read each other.
+    pub explained_versions: usize,
     /// The errors and warnings that do not count.
     pub accepted: Vec<AcceptedBreak>,
 }

@@ -11,10 +11,10 @@ use clap_complete::Shell;
 use super::examples;
 use super::terminal::Stream;
 use crate::model::{Checker, Operation, Profile, Rule, Strategy};
-use crate::output::{Format, Style, Verbosity};
+use crate::output::{AuditFormat, Format, Style, Verbosity};
 use crate::protobuf::descriptor::features::COVERED;
 use crate::protobuf::syntax::PROTOC;
-use crate::settings::by_name;
+use crate::settings::{Text, by_name};
 use crate::source::{Environment, InputType, Inputs, MaxSize, Registries, Source};
 
 /// The output of `--version`. `-V` prints only the first line.
@@ -46,6 +46,11 @@ pub struct Cli {
 #[derive(Debug, Subcommand)]
 pub enum Command {
     Check(Check),
+    #[command(override_usage = "protoward accept [OPTIONS] [ELEMENT]... --reason <TEXT>")]
+    #[command(after_long_help = examples::help("accept"))]
+    #[command(mut_arg("proposed", |it| it.value_name("ELEMENT").help(ELEMENTS).long_help(ELEMENTS_LONG)))]
+    #[command(mut_arg("no_config", |it| it.hide(true)))]
+    Accept(Accept),
     Audit(Audit),
     Inspect(Inspect),
     /// Create a protoward.toml with the default settings.
@@ -127,12 +132,19 @@ pub struct Check {
     #[arg(long)]
     pub staged: bool,
 
+    /// Reserve removed numbers and names, and check again.
+    ///
+    /// Adds `reserved` statements to the `.proto` files that are checked, and changes nothing else in them. If everything is checked
+    /// as configured, it also removes the entries in protoward.toml whose break no longer occurs.
+    #[arg(long, conflicts_with = "staged")]
+    pub fix: bool,
+
     #[command(flatten)]
     pub comparing: Comparing,
 
-    /// Output format: text (default), json, sarif, ….
+    /// Output format: text (default), markdown, json, ….
     ///
-    /// text: for people. short: one line per finding. json: for programs. github: annotations in GitHub Actions. gitlab: a code
+    /// text: for people. short: one line per finding. json: for programs. markdown: for reviewers. github: annotations in GitHub Actions. gitlab: a code
     /// quality report. sarif: SARIF 2.1.0 for code scanning. junit: a test report. broker: the line that a Pulsar broker logs
     /// for each topic that it rejects.
     #[arg(
@@ -147,7 +159,7 @@ pub struct Check {
     /// Also write a report to a file: sarif=FILE.
     ///
     /// Supports the same formats as --format. Can be repeated.
-    #[arg(long, value_name = "FORMAT=FILE", value_parser = report)]
+    #[arg(long, value_name = "FORMAT=FILE", value_parser = report::<Format>, hide_short_help = true)]
     pub report: Vec<(Format, PathBuf)>,
 
     #[command(flatten)]
@@ -174,6 +186,24 @@ pub struct Check {
 
 const PULSAR: &str = "Apache Pulsar";
 
+/// Record that breaks are intended.
+///
+/// Adds an entry to protoward.toml for each error that `check` reports with the same arguments, and checks again. An entry accepts
+/// exactly this change. Reports still show it, with the reason.
+#[derive(Debug, Args)]
+pub struct Accept {
+    /// Why the breaks are intended. Reviewers see it.
+    #[arg(long, value_name = "TEXT", value_parser = |text: &str| Text::try_from(text.to_owned()))]
+    pub reason: Text,
+
+    #[command(flatten)]
+    pub check: Check,
+}
+
+const ELEMENTS: &str = "Accept only the findings of these: shop.Order.id";
+const ELEMENTS_LONG: &str = "Accept only the findings of these declarations, such as shop.Order.id. `*` matches any text.\n\n\
+    Warnings and undecided findings are only accepted if they are named. Files, directories and subjects say what is checked.";
+
 /// Show how a schema evolved, and who can read whom.
 ///
 /// Checks each version against the earlier ones, and shows the strategies that the history satisfies.
@@ -198,8 +228,16 @@ pub struct Audit {
     pub comparing: Comparing,
 
     /// Output format.
-    #[arg(long, default_value = "text")]
-    pub format: TextOrJson,
+    ///
+    /// html is one page that needs no network. It shows the findings of each pair of versions.
+    #[arg(long, default_value = "text", ignore_case = true)]
+    pub format: AuditFormat,
+
+    /// Also write a report to a file: html=FILE.
+    ///
+    /// Supports the same formats as --format. Can be repeated.
+    #[arg(long, value_name = "FORMAT=FILE", value_parser = report::<AuditFormat>)]
+    pub report: Vec<(AuditFormat, PathBuf)>,
 
     #[command(flatten)]
     pub output: OutputArgs,
@@ -353,13 +391,11 @@ pub struct OutputArgs {
     pub quiet: bool,
 
     /// Also print harmless changes, and what was read.
-    ///
-    /// This includes the entry for protoward.toml that accepts each error.
     #[arg(short, long)]
     pub verbose: bool,
 }
 
-/// The formats of commands other than `check`.
+/// The formats of `inspect`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum TextOrJson {
     Text,
@@ -381,9 +417,9 @@ fn denied(name: &str) -> Result<Denied, String> {
     }
 }
 
-fn report(text: &str) -> Result<(Format, PathBuf), String> {
+fn report<F: ValueEnum>(text: &str) -> Result<(F, PathBuf), String> {
     let parts = text.split_once('=').filter(|(_, path)| !path.is_empty());
-    let (format, path) = parts.ok_or("write FORMAT=FILE, for example sarif=protoward.sarif")?;
+    let (format, path) = parts.ok_or("write FORMAT=FILE, for example json=protoward.json")?;
     Ok((by_name(format)?, path.into()))
 }
 

@@ -8,6 +8,7 @@ const PLAIN: &str = "0, or 2 if the command or an input is invalid.";
 pub fn of(command: &str) -> Option<(&'static str, &'static str)> {
     Some(match command {
         "check" => (include_str!("examples/check.txt"), VERDICT),
+        "accept" => (include_str!("examples/accept.txt"), VERDICT),
         "audit" => (include_str!("examples/audit.txt"), VERDICT),
         "inspect" => (
             include_str!("examples/inspect.txt"),

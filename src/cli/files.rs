@@ -1,4 +1,4 @@
-//! Writes results to files. A file is either replaced completely or stays as it was, and an input is never replaced.
+//! Writes files. A file is either replaced completely or stays as it was, and a report never replaces an input.
 
 use std::fs;
 use std::io::{self, ErrorKind, Write};
@@ -31,24 +31,35 @@ pub fn refuse_overwrite(outputs: &[&Path], inputs: &[PathBuf]) -> anyhow::Result
 /// Writes a result to a file, or else to standard output.
 pub fn write(path: Option<&Path>, text: &str) -> anyhow::Result<()> {
     match path {
-        Some(path) => replace(path, text).with_context(|| format!("cannot write to {}", path.display())),
+        Some(path) => replace(path, text.as_bytes()),
         None => print(text),
     }
 }
 
 /// Writes a file that does not exist yet.
-pub fn create(path: &Path, text: &str) -> io::Result<()> {
-    temporary(path, text)?.persist_noclobber(path)?;
-    Ok(())
+pub fn create(path: &Path, text: &str) -> anyhow::Result<()> {
+    let created = temporary(path, text.as_bytes()).and_then(|file| Ok(file.persist_noclobber(path)?));
+    created.map(drop).with_context(|| format!("cannot write {}", path.display()))
 }
 
-fn replace(path: &Path, text: &str) -> io::Result<()> {
+/// Writes a new version of a file, unless someone else has changed it since it was read.
+pub fn update(path: &Path, read: &[u8], text: &[u8]) -> anyhow::Result<()> {
+    let is_same = fs::read(path).is_ok_and(|now| now == read);
+    ensure!(is_same, "`{}` was changed while it was checked: try again", path.display());
+    replace(path, text)
+}
+
+fn replace(path: &Path, text: &[u8]) -> anyhow::Result<()> {
+    try_to_replace(path, text).with_context(|| format!("cannot write to {}", path.display()))
+}
+
+fn try_to_replace(path: &Path, text: &[u8]) -> io::Result<()> {
     let existing = fs::metadata(path).ok();
     // Devices, pipes and names of open files such as `/dev/stdout` can only be written to.
     if existing.as_ref().is_some_and(|it| {
         !it.is_file() || path.starts_with("/dev/fd") || path.parent() == Some(Path::new("/dev"))
     }) {
-        return fs::File::options().append(true).open(path)?.write_all(text.as_bytes());
+        return fs::File::options().append(true).open(path)?.write_all(text);
     }
     // Through a new directory, `..` could lead to an input without being noticed.
     let is_plain = |it: &&Path| {
@@ -68,10 +79,10 @@ fn replace(path: &Path, text: &str) -> io::Result<()> {
 }
 
 /// A file with this text next to a path. It is deleted unless it is persisted.
-fn temporary(path: &Path, text: &str) -> io::Result<tempfile::NamedTempFile> {
+fn temporary(path: &Path, text: &[u8]) -> io::Result<tempfile::NamedTempFile> {
     let directory = Path::new(".").join(path.parent().unwrap_or(path));
     // Unlike other temporary files, it gets the usual permissions.
     let mut file = tempfile::Builder::new().make_in(directory, |path| fs::File::create_new(path))?;
-    file.as_file_mut().write_all(text.as_bytes())?;
+    file.as_file_mut().write_all(text)?;
     Ok(file)
 }

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use anyhow::{Context, bail};
+use anyhow::bail;
 
 use super::files;
 use crate::settings::{FILE_NAME, NEW_FILE};
@@ -20,6 +20,6 @@ pub fn run(only_prints: bool) -> anyhow::Result<String> {
             file.path.display()
         );
     }
-    files::create(Path::new(FILE_NAME), NEW_FILE).with_context(|| format!("cannot write {FILE_NAME}"))?;
+    files::create(Path::new(FILE_NAME), NEW_FILE)?;
     Ok(format!("wrote {FILE_NAME}, which contains the defaults\n"))
 }

@@ -4,6 +4,8 @@ mod examples;
 mod terminal;
 mod args;
 mod files;
+mod run;
+mod edit;
 mod check;
 mod inspect;
 mod init;
@@ -29,8 +31,9 @@ pub fn main() -> ExitCode {
 
 fn run(command: Command) -> anyhow::Result<Verdict> {
     let text = match command {
-        Command::Check(args) => return check::check(args),
-        Command::Audit(args) => return check::audit(args),
+        Command::Check(args) => return check::check(&args),
+        Command::Accept(args) => return check::accept(args),
+        Command::Audit(args) => return check::audit(&args),
         Command::Inspect(args) => return inspect::run(&args),
         Command::Init { print } => init::run(print)?,
         Command::Explain { rule, color } => {

@@ -24,6 +24,8 @@ pub struct Difference {
     pub impact: Option<Impact>,
     /// What both versions have, as `from` and `to` name it in `protoward.toml`: `int32` and `string`.
     pub values: Option<OldNew<String>>,
+    /// If the element now uses another type, what differs between the two: `shop.Payment.cents: int32 to int64`.
+    pub inside: Box<[String]>,
     /// What the broker would say.
     pub facts: Facts,
 }
@@ -40,6 +42,7 @@ impl Difference {
             is_in_response: false,
             impact: None,
             values: None,
+            inside: Box::default(),
             facts: Facts::default(),
         }
     }
@@ -65,7 +68,17 @@ pub enum Edit {
 
 /// What happens to a value, from harmless to worst.
 #[derive(
-    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, strum::IntoStaticStr, serde::Serialize,
+    Clone,
+    Copy,
+    Debug,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Hash,
+    strum::IntoStaticStr,
+    strum::Display,
+    serde::Serialize,
 )]
 #[strum(serialize_all = "lowercase")]
 #[serde(rename_all = "lowercase")]

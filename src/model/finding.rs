@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use super::broker::{Component, Facts, Fingerprint};
 use super::difference::Impact;
+use super::fix::Fix;
 use super::location::Location;
 use super::old_new::OldNew;
 use super::origin::Version;
@@ -27,6 +28,10 @@ pub struct Finding {
     pub component: Option<Component>,
     /// What happened and what to do, for people.
     pub description: Description,
+    /// If the element now uses another type, all differences between the two, as `differences` names them in `protoward.toml`.
+    pub inside: Vec<String>,
+    /// An edit of the proposed file that helps. Accepted findings and those of an audit have none.
+    pub fix: Option<Box<Fix>>,
     /// The position in the proposed schema. `None` if its file was deleted, or has no positions.
     pub location: Option<Location>,
     /// The messages that use the element, except the one that declares it. Only known if whole files are compared.

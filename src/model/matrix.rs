@@ -4,8 +4,10 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 
 use clap::ValueEnum;
+use foldhash::HashMap;
 
 use super::difference::Impact;
+use super::old_new::OldNew;
 use super::origin::Version;
 use super::rule::Rule;
 use super::strategy::Strategy;
@@ -18,6 +20,26 @@ pub struct Matrix {
     pub versions: Vec<Arc<Version>>,
     /// A row for each writer, with a cell for each reader.
     pub cells: Vec<Vec<Cell>>,
+    /// By the indices of writer and reader, the first [`Obstacle::MOST`] reasons for a cell, if the subject asks for them.
+    pub obstacles: HashMap<[usize; 2], Vec<Obstacle>>,
+}
+
+/// One reason why a version cannot read another one.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Obstacle {
+    /// The id of the rule.
+    pub rule: &'static str,
+    /// The declaration, as in a finding.
+    pub element: String,
+    /// What the earlier and the later version have.
+    pub values: Option<OldNew<String>>,
+    /// What happens to a value in the worst case, if that is known.
+    pub impact: Option<Impact>,
+}
+
+impl Obstacle {
+    /// How many a cell lists.
+    pub const MOST: usize = 40;
 }
 
 /// Whether one version can read what another one wrote.

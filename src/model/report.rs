@@ -3,6 +3,8 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use foldhash::HashMap;
+
 use super::admission::{Admission, Rejection};
 use super::broker::{Broker, Component, Fingerprint, Work};
 use super::error::InputError;
@@ -111,6 +113,16 @@ impl Outcome {
     /// The verdict of its findings, errors and rejections.
     pub fn verdict(&self) -> Verdict {
         self.rejections().map(|it| it.verdict).fold(Verdict::of(&self.findings, &self.errors), Verdict::max)
+    }
+
+    /// For each version in the matrix, the indices of the findings that it introduced.
+    pub fn timeline(&self) -> Vec<Vec<usize>> {
+        let mut changes: HashMap<&Version, Vec<usize>> = HashMap::default();
+        for (at, finding) in self.findings.iter().enumerate() {
+            changes.entry(finding.newest().proposed.as_ref().unwrap_or(&self.proposed)).or_default().push(at);
+        }
+        let versions = self.matrix.iter().flat_map(|it| &it.versions);
+        versions.map(|it| changes.remove(&**it).unwrap_or_default()).collect()
     }
 
     /// What an audit found that the broker refuses.

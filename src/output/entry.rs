@@ -116,6 +116,11 @@ impl<'a> Entry<'a> {
         }
     }
 
+    /// Whether it is a finding of an audit that has a timeline.
+    pub(super) fn is_in_timeline(&self) -> bool {
+        matches!(self.about, About::Finding(outcome, _) if outcome.matrix.is_some())
+    }
+
     /// Why it is accepted, if it is.
     pub(super) fn accepted(&self) -> Option<&'a str> {
         self.finding()?.accepted()
@@ -170,6 +175,15 @@ impl<'a> Entry<'a> {
         }
         details.extend(self.help.map(|help| ("help", help.to_owned())));
         details
+    }
+
+    /// The message, with the details that one line has room for.
+    pub(super) fn sentence(&self) -> String {
+        let Some(finding) = self.finding() else { return self.message.to_owned() };
+        let difference = finding.description.difference.iter().map(|it| format!(": {it}"));
+        let component = finding.component.map(|it| format!(" (in the {it})"));
+        let reason = finding.accepted().map(|it| format!(" ({it})"));
+        [self.message.to_owned()].into_iter().chain(difference).chain(component).chain(reason).collect()
     }
 
     /// The message and a line `key: text` for everything else, for formats that cannot show source lines. They are escaped.
@@ -231,7 +245,9 @@ pub(super) fn errors(report: &Report) -> impl Iterator<Item = Entry<'_>> {
 
 /// The notices of a run, each once.
 pub(super) fn notices(report: &Report) -> impl Iterator<Item = Entry<'_>> {
-    let all = report.outcomes.iter().flat_map(|outcome| &outcome.notices).chain(&report.notices);
+    // Among many topics, those with a single version are not worth a word.
+    let outcomes = report.outcomes.iter().filter(|it| !report.is_overview || !it.comparisons.is_empty());
+    let all = outcomes.flat_map(|outcome| &outcome.notices).chain(&report.notices);
     let mut seen = HashSet::default();
     all.filter(move |notice| seen.insert(*notice)).map(|notice| Entry::of_notice(notice))
 }

@@ -5,8 +5,8 @@ use serde::Serialize;
 use super::document::{self, each, object};
 use super::entry;
 use crate::model::{
-    Admission, Comparison, Component, Finding, InputError, Location, Matrix, Occurrence, Operation, Outcome,
-    Rejection, Report, Status, Strategy, UsedBy, Verdict, Version,
+    Admission, Comparison, Component, Finding, Fix, InputError, Location, Matrix, Occurrence, Operation,
+    Outcome, Rejection, Report, Status, Strategy, UsedBy, Verdict, Version,
 };
 
 pub(super) fn render(report: &Report) -> String {
@@ -54,7 +54,7 @@ fn subject(outcome: &Outcome) -> impl Serialize {
         notices: &outcome.notices,
         errors: each(&outcome.errors, error),
         #[serde(flatten)]
-        matrix: outcome.matrix.as_ref().map(matrix),
+        matrix: outcome.matrix.as_ref().map(|it| matrix(outcome, it)),
         #[serde(flatten)]
         admission: outcome.admission.as_ref().map(admission),
     }
@@ -102,13 +102,17 @@ fn finding(finding: &Finding) -> impl Serialize {
         element: &finding.element,
         message: &finding.description.message,
         help: Some(&finding.description.help).filter(|help| !help.is_empty()),
-        fix: (),
+        fix: finding.fix.as_deref().map(fix),
         allowed: finding.accepted(),
         used_by: finding.used_by.as_ref().map(users),
         methods: finding.methods.as_ref().map(users),
         location: finding.location.as_ref().map(location),
         occurrences: each(&finding.occurrences, |it| occurrence(it, finding.component)),
     }
+}
+
+fn fix(Fix { title, location: at, offset, parts, .. }: &Fix) -> impl Serialize {
+    object! { title: title, edits: [object! { location: location(at), start: offset, end: offset, text: parts.concat() }] }
 }
 
 fn users(users: &UsedBy) -> impl Serialize {
@@ -134,9 +138,10 @@ fn occurrence(occurrence: &Occurrence, component: Option<Component>) -> impl Ser
     }
 }
 
-fn matrix(matrix: &Matrix) -> impl Serialize {
+fn matrix<'a>(outcome: &'a Outcome, matrix: &'a Matrix) -> impl Serialize {
     object! {
         versions: each(&matrix.versions, |it| object! { version: it.number, input: it.origin.argument() }),
+        timeline: outcome.timeline(),
         readable: each(&matrix.cells, |row| each(row, |cell| is_compatible(cell.verdict))),
         impact: each(&matrix.cells, |row| each(row, |cell| cell.impact)),
         strictest: matrix.strictest().iter().map(Strategy::to_string).collect::<Vec<_>>(),

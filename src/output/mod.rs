@@ -13,7 +13,10 @@ mod diagnostic;
 mod short;
 mod text;
 mod overview;
+mod history;
 mod audit;
+mod markdown;
+mod html;
 mod json;
 mod github;
 mod gitlab;
@@ -25,8 +28,10 @@ pub mod inspect;
 
 use crate::model::Report;
 use crate::source::RepoPaths;
+pub use html::MAX_VERSIONS;
 use printer::Printer;
 pub use printer::{Style, Verbosity, escape};
+pub use words::count;
 
 /// A format of reports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
@@ -37,6 +42,8 @@ pub enum Format {
     Short,
     /// For programs, documented and stable.
     Json,
+    /// For reviewers and release notes.
+    Markdown,
     /// Annotations for GitHub Actions.
     Github,
     /// GitLab's code quality report.
@@ -49,12 +56,22 @@ pub enum Format {
     Broker,
 }
 
+/// A format of audits.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+pub enum AuditFormat {
+    Text,
+    Markdown,
+    Json,
+    Html,
+}
+
 /// The result of a check.
 pub fn check(report: &Report, format: Format, style: Style, paths: &RepoPaths) -> String {
     match format {
         Format::Text => style.print(|out| text::print(out, report)),
         Format::Short => style.print(|out| short::print(out, report)),
         Format::Json => json::render(report),
+        Format::Markdown => markdown::render(report, paths),
         Format::Github => style.print(|out| github::print(out, report, paths)),
         Format::Gitlab => gitlab::render(report, paths),
         Format::Sarif => sarif::render(report, paths),
@@ -69,11 +86,15 @@ fn print_broker_lines(out: &mut Printer, report: &Report) {
     }
 }
 
-/// The result of an audit, for people.
-pub fn audit(report: &Report, style: Style) -> String {
-    style.print(
-        |out| if report.is_overview { overview::print(out, report) } else { audit::print(out, report) },
-    )
+/// The result of an audit.
+pub fn audit(report: &Report, format: AuditFormat, style: Style, paths: &RepoPaths) -> String {
+    match format {
+        AuditFormat::Text if report.is_overview => style.print(|out| overview::print(out, report)),
+        AuditFormat::Text => style.print(|out| audit::print(out, report)),
+        AuditFormat::Markdown => markdown::render(report, paths),
+        AuditFormat::Json => json::render(report),
+        AuditFormat::Html => html::render(report),
+    }
 }
 
 /// The text for standard error: what the user must see but the result does not show, and what `--verbose` adds.
@@ -104,9 +125,6 @@ pub fn details(report: &Report, format: Format, is_file: bool, style: Style) -> 
                 }
             }
             _ => {}
-        }
-        if style.is_verbose() {
-            verbose::print_allow_entries(out, report);
         }
     })
 }

@@ -1,8 +1,6 @@
 //! Text for the audit of many topics or subjects: a table with a row for each that has a problem.
 
-use std::collections::BTreeSet;
-
-use super::entry::Kind;
+use super::entry::{self, Kind};
 use super::printer::{BOLD, Color, Printer};
 use super::{summary, text, words};
 use crate::model::{Admission, Outcome, Rejection, Remark, Report, Verdict};
@@ -24,25 +22,21 @@ pub(super) fn print(out: &mut Printer, report: &Report) {
         out.end();
     }
     if !out.style.is_quiet() && !report.outcomes.is_empty() {
-        let compared = report.outcomes.iter().filter(|it| !it.comparisons.is_empty());
-        let notices: BTreeSet<&String> = compared.flat_map(|it| &it.notices).chain(&report.notices).collect();
-        for notice in notices {
-            text::print_aside(out, "note", notice);
-        }
+        entry::notices(report).for_each(|notice| text::print_aside(out, "note", notice.message));
         out.line(table.summary);
     }
 }
 
 /// The outcomes with a problem, those that the broker refuses something of first.
-struct Table<'a> {
-    head: Vec<String>,
-    rows: Vec<(&'a Outcome, Vec<String>)>,
+pub(super) struct Table<'a> {
+    pub(super) head: Vec<String>,
+    pub(super) rows: Vec<(&'a Outcome, Vec<String>)>,
     /// The counts, and the command that shows the details of the first row.
-    summary: String,
+    pub(super) summary: String,
 }
 
 impl<'a> Table<'a> {
-    fn of(report: &'a Report) -> Self {
+    pub(super) fn of(report: &'a Report) -> Self {
         let has_topics = report.outcomes.iter().any(|it| it.admission.is_some() || it.broker.is_some());
         let head: &[&str] = if has_topics {
             &["topic", "strategy", "versions", "consumers refused", "new versions", "cause"]

@@ -1,13 +1,12 @@
 //! SARIF 2.1.0, for code scanning. Findings are results, and accepted ones are suppressed. Input errors and notices are
 //! notifications.
 
-use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use serde_json::{Value, json};
 
-use super::document;
 use super::entry::{self, Entry};
 use super::printer::escape;
 use super::summary::Summary;
+use super::{document, words};
 use crate::model::{Finding, Level, Location, Profile, Report, Rule};
 use crate::rules;
 use crate::source::RepoPaths;
@@ -78,6 +77,13 @@ fn result(entry: &Entry<'_>, finding: &Finding, fingerprint: &str, paths: &RepoP
     if let Some(reason) = finding.accepted().map(escape) {
         result["suppressions"] = json!([{"kind": "external", "status": "accepted", "justification": reason}]);
     }
+    if let Some(fix) = finding.fix.as_ref().filter(|_| entry.range().is_some()) {
+        let place = physical(&entry.path(paths).unwrap_or_default(), Some(&fix.location));
+        let replacement =
+            json!({"deletedRegion": place["region"], "insertedContent": {"text": fix.parts.concat()}});
+        let change = json!({"artifactLocation": place["artifactLocation"], "replacements": [replacement]});
+        result["fixes"] = json!([{"description": {"text": fix.title}, "artifactChanges": [change]}]);
+    }
     result
 }
 
@@ -122,14 +128,12 @@ fn physical(path: &str, range: Option<&Location>) -> Value {
 
 /// A path as a URI, which is relative if the path is.
 fn uri(path: &str) -> String {
-    const ENCODED: &AsciiSet =
-        &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'~').remove(b'/');
     let scheme = match path.as_bytes() {
         [b'/', ..] => "file://",
         [drive, b':', b'/', ..] if drive.is_ascii_alphabetic() => "file:///",
         _ => "",
     };
-    format!("{scheme}{}", utf8_percent_encode(path, ENCODED))
+    format!("{scheme}{}", words::encoded(path))
 }
 
 #[cfg(test)]

@@ -22,21 +22,16 @@ pub(super) fn print_line(out: &mut Printer, entry: &Entry<'_>) {
     if let Some(place) = entry.location.map(words::position).or_else(|| Some(entry.input?.to_string())) {
         out.put(place).put(": ");
     }
+    print_without_place(out, entry);
+}
+
+pub(super) fn print_without_place(out: &mut Printer, entry: &Entry<'_>) {
     let (word, color) = entry.kind.heading();
     let Some(finding) = entry.finding() else {
         // Unlike a rule, an error has no page that says what to do.
         let help = entry.help.map(|help| format!("; {help}")).unwrap_or_default();
         return out.paint(color, word).put(": ").put(entry.message).line(help);
     };
-    out.paint(color, format!("{word}[{}]", finding.rule.id)).put(": ").put(entry.message);
-    if let Some(difference) = &finding.description.difference {
-        out.put(": ").put(difference);
-    }
-    if let Some(component) = finding.component {
-        out.put(format!(" (in the {component})"));
-    }
-    if let Some(reason) = finding.accepted() {
-        out.put(format!(" ({reason})"));
-    }
+    out.paint(color, format!("{word}[{}]", finding.rule.id)).put(": ").put(entry.sentence());
     out.end();
 }

@@ -4,10 +4,12 @@ use std::fmt;
 
 use foldhash::HashSet;
 
-use super::entry::Kind;
+use super::entry::{self, Kind};
 use super::printer::{BOLD, Color, GREEN, MAGENTA, Printer, RED};
 use super::words;
-use crate::model::{Calls, Direction, Finding, Level, Origin, Outcome, Remark, Report, Size, Verdict};
+use crate::model::{
+    Calls, Direction, Finding, Level, Origin, Outcome, Rejection, Remark, Report, Size, Verdict,
+};
 
 /// Prints a line for each outcome, and one for all of them if that says more.
 pub(super) fn print(out: &mut Printer, report: &Report) {
@@ -58,15 +60,9 @@ impl Summary {
         report.outcomes.iter().map(move |outcome| (outcome, Self::of(outcome, needs_attention)))
     }
 
-    fn of(outcome: &Outcome, needs_attention: bool) -> Self {
+    pub(super) fn of(outcome: &Outcome, needs_attention: bool) -> Self {
         let name = outcome.name.as_ref().map(|name| format!("{name}: ")).unwrap_or_default();
-        let number = |kind| outcome.findings.iter().filter(|it| Kind::of(it) == kind).count();
-        let problems = words::counts([
-            (number(Kind::Error), "breaking change"),
-            (number(Kind::Undecided), "undecided finding"),
-            (outcome.rejections().filter(|it| it.verdict != Verdict::Compatible).count(), "refusal"),
-            (outcome.errors.len(), "error"),
-        ]);
+        let problems = problems(outcome.findings.iter(), outcome.rejections(), outcome.errors.len());
         let files = outcome.size.unwrap_or_default();
         let result = match &outcome.root {
             Some(root) if problems.is_empty() => format!("{name}compatible: {root}"),
@@ -77,11 +73,17 @@ impl Summary {
 
         let excluded = words::more([(files.excluded, "excluded file")]);
         let passing = passing(outcome.findings.iter(), outcome.unlisted);
+        let fixes = outcome.findings.iter().filter_map(|it| it.fix.as_ref());
+        let fixable =
+            match fixes.filter(|it| it.is_complete && entry::is_checked_out(&it.location.file)).count() {
+                0 => String::new(),
+                number => format!(", {number} fixable with `--fix`"),
+            };
         let is_true = |it: &Remark| !(needs_attention && matches!(it, Remark::Order(..)));
         let remark = outcome.remark.filter(is_true).map(|it| format!("; {}", remark(it)));
         Self {
             result,
-            rest: format!(" ({}){excluded}{passing}{}", scope(outcome), remark.unwrap_or_default()),
+            rest: format!(" ({}){excluded}{passing}{fixable}{}", scope(outcome), remark.unwrap_or_default()),
         }
     }
 }
@@ -90,6 +92,32 @@ impl fmt::Display for Summary {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}{}", self.result, self.rest)
     }
+}
+
+/// The result of a whole run in a few words: `2 breaking changes, 1 warning`.
+pub(super) fn headline(report: &Report) -> String {
+    let entries = entry::distinct_findings(report);
+    let findings = || entries.iter().filter_map(entry::Entry::finding);
+    let rejections = report.outcomes.iter().flat_map(Outcome::rejections);
+    let problems = problems(findings(), rejections, entry::errors(report).count());
+    let result = if problems.is_empty() { "compatible".to_owned() } else { problems.join(", ") };
+    result + &passing(findings().filter(|it| it.level >= Level::Warning), 0)
+}
+
+/// Counts what fails the check.
+fn problems<'a>(
+    findings: impl Iterator<Item = &'a Finding>,
+    rejections: impl Iterator<Item = &'a Rejection>,
+    errors: usize,
+) -> Vec<String> {
+    let kinds: Vec<Kind> = findings.map(Kind::of).collect();
+    let number = |kind| kinds.iter().filter(|it| **it == kind).count();
+    words::counts([
+        (number(Kind::Error), "breaking change"),
+        (number(Kind::Undecided), "undecided finding"),
+        (rejections.filter(|it| it.verdict != Verdict::Compatible).count(), "refusal"),
+        (errors, "error"),
+    ])
 }
 
 /// Counts the findings that do not fail the check: `, 1 accepted break, 2 warnings`.
@@ -115,7 +143,7 @@ fn size(&Size { files, messages, services, unread, .. }: &Size) -> String {
 }
 
 /// What was compared, and how: `proto compared with main, FULL, standard profile`.
-fn scope(outcome: &Outcome) -> String {
+pub(super) fn scope(outcome: &Outcome) -> String {
     let what = match &outcome.matrix {
         Some(matrix) => words::count(matrix.versions.len(), "version"),
         None => match (&outcome.proposed.origin, existing(outcome)) {
@@ -142,7 +170,7 @@ fn existing(outcome: &Outcome) -> Option<String> {
     })
 }
 
-fn remark(remark: Remark) -> &'static str {
+pub(super) fn remark(remark: Remark) -> &'static str {
     match remark {
         Remark::BrokerRejects => "the broker still rejects it",
         Remark::RegistryRejects => "the registry still rejects it",

@@ -5,11 +5,11 @@ use std::collections::BTreeMap;
 use super::entry::{self, Entry, Kind};
 use super::printer::{CYAN, Printer};
 use super::{diagnostic, impact, short, summary};
-use crate::model::{Level, Profile, Report};
+use crate::model::{Finding, Level, Outcome, Profile, Report};
 use crate::wording;
 
 /// How many findings in a row are shown in full. The others take one line each, so that a large change stays readable.
-const MAX_IN_FULL: usize = 50;
+pub(super) const MAX_IN_FULL: usize = 50;
 /// More warnings of one rule take one line together.
 const MAX_WARNINGS: usize = 5;
 
@@ -18,7 +18,10 @@ pub(super) fn print(out: &mut Printer, report: &Report) {
     print_findings(out, &findings);
     if !out.style.is_quiet() {
         print_notices(out, report);
-        print_hints(out, report);
+        for hint in hints(report) {
+            print_aside(out, "help", hint);
+            out.end();
+        }
         summary::print(out, report);
     }
 }
@@ -32,12 +35,8 @@ pub(super) fn print_findings(out: &mut Printer, findings: &[Entry<'_>]) {
     print_entries(out, failing);
     print_warnings(out, findings);
     if out.style.is_verbose() {
-        print_harmless(out, findings);
+        print_lines(out, findings.iter().filter(|entry| entry.kind == Kind::Info));
     }
-}
-
-pub(super) fn print_harmless(out: &mut Printer, findings: &[Entry<'_>]) {
-    print_lines(out, findings.iter().filter(|entry| entry.kind == Kind::Info));
 }
 
 fn print_warnings(out: &mut Printer, findings: &[Entry<'_>]) {
@@ -81,18 +80,17 @@ pub(super) fn print_aside(out: &mut Printer, word: &str, text: &str) {
     out.paint(CYAN, word).put(": ").put(text).wrap(word.len() + ": ".len());
 }
 
-/// Prints the ways to make the check pass without changing the schema.
-fn print_hints(out: &mut Printer, report: &Report) {
-    let standard = report.outcomes.iter().filter(|outcome| outcome.profile == Profile::Standard);
-    if standard.flat_map(|outcome| &outcome.findings).any(impact::is_policy) {
-        print_aside(out, "help", "`--profile wire` passes changes that affect no value");
-        out.end();
-    }
+/// The ways to make the check pass without changing the schema.
+pub(super) fn hints(report: &Report) -> impl Iterator<Item = &'static str> {
+    let any = |of: fn(&Outcome) -> bool, is_it: fn(&Finding) -> bool| {
+        report.outcomes.iter().filter(|it| of(it)).flat_map(|it| &it.findings).any(is_it)
+    };
+    let is_policy = any(|it| it.profile == Profile::Standard, impact::is_policy);
     // A broker rejects a change whether or not it is accepted here.
-    let without_broker = report.outcomes.iter().filter(|outcome| outcome.broker.is_none());
-    if without_broker.flat_map(|outcome| &outcome.findings).any(|it| Kind::of(it) == Kind::Error) {
-        let hint = "if a change is intended, accept it in protoward.toml: `-v` prints the entry";
-        print_aside(out, "help", hint);
-        out.end();
-    }
+    let can_accept = any(|it| it.broker.is_none(), |it| Kind::of(it) == Kind::Error);
+    let hints = [
+        (is_policy, "`--profile wire` passes changes that affect no value"),
+        (can_accept, "if a change is intended, run `protoward accept --reason TEXT` with the same arguments"),
+    ];
+    hints.into_iter().filter_map(|(applies, hint)| applies.then_some(hint))
 }

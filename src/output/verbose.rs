@@ -1,10 +1,7 @@
 //! What `--verbose` prints to standard error.
 
-use foldhash::HashSet;
-
-use super::document;
 use super::printer::Printer;
-use crate::model::{Comparison, Finding, OldNew, Report};
+use crate::model::{Comparison, Report};
 
 /// Prints what was read, and the result of each comparison. Those of an audit are in its grid instead.
 pub(super) fn print_log(out: &mut Printer, report: &Report) {
@@ -23,36 +20,4 @@ fn print_comparison(out: &mut Printer, comparison: &Comparison) {
         Some(work) => out.line(format!("{verdict}, work {} of {}", work.total, work.limit)),
         None => out.line(verdict),
     }
-}
-
-/// Prints the entries for `protoward.toml` that accept what fails the check.
-pub(super) fn print_allow_entries(out: &mut Printer, report: &Report) {
-    let mut seen = HashSet::default();
-    for finding in report.findings().filter(|finding| finding.fails()) {
-        let keys = allow_entry(finding);
-        if !seen.insert(keys.clone()) {
-            continue;
-        }
-        out.line(format!("to accept the change to `{}`, add this to protoward.toml:", finding.element));
-        out.end();
-        out.line("[[allow]]");
-        for (key, value) in keys {
-            // JSON strings are TOML strings.
-            out.put(key).put(" = ").raw_line(&document::to_string(&value));
-        }
-        out.end();
-    }
-}
-
-/// The keys and values of the narrowest entry that accepts all occurrences of a finding.
-fn allow_entry(finding: &Finding) -> Vec<(&'static str, &str)> {
-    let mut keys = vec![("rule", finding.rule.id), ("element", &finding.element)];
-    let values = &finding.newest().values;
-    if let Some(OldNew { old, new }) = values
-        && finding.occurrences.iter().all(|it| it.values == *values)
-    {
-        keys.extend([("from", old.as_str()), ("to", new.as_str())]);
-    }
-    keys.push(("reason", ""));
-    keys
 }

@@ -2,10 +2,12 @@
 
 use std::fmt::Display;
 
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
+
 use crate::model::Location;
 
 /// `1 version`, `2 versions`.
-pub(super) fn count(number: usize, noun: &str) -> String {
+pub fn count(number: usize, noun: &str) -> String {
     format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
 }
 
@@ -35,6 +37,20 @@ pub(super) fn first_of(names: impl IntoIterator<Item = String>, total: usize, no
         Some((last, first @ [_, ..])) => format!("{} and {last}", first.join(", ")),
         _ => items.concat(),
     }
+}
+
+/// The parts of a sentence, and whether each stands between backticks.
+pub(super) fn spans(text: &str) -> impl Iterator<Item = (&str, bool)> {
+    // After a backtick in a name or value, nobody can tell what is code.
+    let most = if text.matches('`').count().is_multiple_of(2) { usize::MAX } else { 1 };
+    text.splitn(most, '`').zip([false, true].into_iter().cycle())
+}
+
+/// A path as it appears in a URI.
+pub(super) fn encoded(path: &str) -> impl Display {
+    const ENCODED: &AsciiSet =
+        &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'~').remove(b'/');
+    utf8_percent_encode(path, ENCODED)
 }
 
 /// `money.proto:9:3`.

@@ -23,14 +23,23 @@ pub struct Cause {
     pub describe: Describe,
     /// What an example needs.
     pub evidence: Option<Evidence>,
+    /// Statements that correct it, if they are added to the new message or enum.
+    pub fix: Box<[String]>,
+}
+
+impl Cause {
+    fn new(at: Site, describe: Describe) -> Self {
+        Self { at, describe, evidence: None, fix: Box::default() }
+    }
 }
 
 /// The difference of a rule about an edit.
-pub fn of_hit(rule: &'static DiffRule, Hit { element, edit, at, describe }: Hit) -> (Difference, Cause) {
+pub fn of_hit(rule: &'static DiffRule, hit: Hit) -> (Difference, Cause) {
+    let Hit { element, edit, at, describe, values, inside, fix } = hit;
     let difference = Difference::new(&rule.rule, element);
     (
-        Difference { edit: edit.unwrap_or(difference.edit), ..difference },
-        Cause { at, describe, evidence: None },
+        Difference { edit: edit.unwrap_or(difference.edit), values, inside: inside.into(), ..difference },
+        Cause { fix: fix.into(), ..Cause::new(at, describe) },
     )
 }
 
@@ -48,7 +57,11 @@ pub fn of_violation(
         Facts::Change { writer, reader } => {
             let own = changed(violation, change, direction.old_new([writer, reader]));
             match violation.replaced {
-                Some(users) => replaced(own, Change { at: direction.old_new(users).map(Some), ..change }),
+                Some(users) => replaced(
+                    own,
+                    Change { at: direction.old_new(users).map(Some), ..change },
+                    violation.omitted,
+                ),
                 None => own,
             }
         }
@@ -83,11 +96,17 @@ fn changed(violation: &Violation, found: Change<'_>, values: OldNew<&String>) ->
     let describe: Describe = Box::new(move |change, context| {
         (rule.describe)(change, values.as_ref().map(String::as_str), context)
     });
-    (difference, Cause { at: change.at, describe, evidence: None })
+    (difference, Cause::new(change.at, describe))
 }
 
 /// A difference between two types that are not versions of each other. The edit is that of the field or method that uses them.
-fn replaced((difference, inner): (Difference, Cause), users: Change<'_>) -> (Difference, Cause) {
+fn replaced(
+    (difference, inner): (Difference, Cause),
+    users: Change<'_>,
+    omitted: Option<u32>,
+) -> (Difference, Cause) {
+    let own = difference.values.iter().map(|it| format!("{}: {} to {}", difference.element, it.old, it.new));
+    let inside = own.chain(omitted.map(|hash| format!("others: {hash:08x}"))).collect();
     let element = users.at.new.map_or_else(String::new, |user| users.pools.new.full_name(user));
     let types = used_types(&users);
     let (values, is_undecided) = (Some(types.clone()), difference.is_undecided);
@@ -98,10 +117,7 @@ fn replaced((difference, inner): (Difference, Cause), users: Change<'_>) -> (Dif
             describe_replaced(users, &types, &inner, context)
         }
     });
-    (
-        Difference { element, edit: Edit::Type, values, ..difference },
-        Cause { at: users.at, describe, evidence: None },
-    )
+    (Difference { element, edit: Edit::Type, values, inside, ..difference }, Cause::new(users.at, describe))
 }
 
 /// The types of two fields, or those of two methods that differ. Simple names are enough if they differ.
@@ -152,7 +168,7 @@ fn undecided(
     describe: impl Fn(&str) -> Description + Send + Sync + 'static,
 ) -> (Difference, Cause) {
     let difference = Difference::new(&violation.rule.rule, element.clone());
-    (difference, Cause { at, describe: Box::new(move |_, _| describe(&element)), evidence: None })
+    (difference, Cause::new(at, Box::new(move |_, _| describe(&element))))
 }
 
 /// The values in the broker's line (contract, section 3).

@@ -26,6 +26,7 @@ mod users;
 mod difference;
 mod comparison;
 mod additions;
+mod fix;
 
 pub use additions::{changed_for_importers, only_adds};
 pub use change::{Change, Context, FreeNumbers};
@@ -33,6 +34,7 @@ pub use comparison::{Options, adds_methods, compare_files, compare_roots};
 pub use diff::{Earlier, files_with_new_members};
 pub use difference::Cause;
 pub use file_set::{BrokenFile, FileSet, MAX_ERRORS};
+pub use fix::Fixer;
 pub use packages::PackageHistory;
 pub use paths::{is_test_or_third_party, shared_parts};
 pub use source_info::SourceInfo;

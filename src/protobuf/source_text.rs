@@ -7,12 +7,14 @@ use std::borrow::Cow;
 use std::fmt;
 use std::sync::OnceLock;
 
-use super::syntax::{Outline, Span};
+use super::syntax::{Insertion, Outline, Span};
 use crate::model::{Lines, Location, Origin, Result};
 
 /// The text of a source.
 pub struct SourceText {
     pub origin: Origin,
+    /// Whether it is only a part of its file, as in the response of a registry.
+    is_embedded: bool,
     bytes: Bytes,
     /// Boxed, because most texts are never parsed again.
     parsed: OnceLock<Box<(Vec<u8>, Outline, Lines)>>,
@@ -26,12 +28,17 @@ enum Bytes {
 impl SourceText {
     /// A text that stays in memory.
     pub fn new(origin: Origin, bytes: Vec<u8>) -> Self {
-        Self { origin, bytes: Bytes::Kept(bytes.into()), parsed: OnceLock::new() }
+        Self { origin, is_embedded: false, bytes: Bytes::Kept(bytes.into()), parsed: OnceLock::new() }
+    }
+
+    /// A text that is only a part of its file, and so cannot be fixed.
+    pub fn embedded(origin: Origin, bytes: Vec<u8>) -> Self {
+        Self { is_embedded: true, ..Self::new(origin, bytes) }
     }
 
     /// A text that is read each time it is needed.
     pub fn on_demand(origin: Origin, read: impl Fn() -> Result<Vec<u8>> + Send + Sync + 'static) -> Self {
-        Self { origin, bytes: Bytes::OnDemand(Box::new(read)), parsed: OnceLock::new() }
+        Self { bytes: Bytes::OnDemand(Box::new(read)), ..Self::new(origin, Vec::new()) }
     }
 
     pub fn read(&self) -> Result<Cow<'_, [u8]>> {
@@ -56,6 +63,17 @@ impl SourceText {
     pub(super) fn locate(&self, path: &[i32]) -> Option<Location> {
         let (text, outline, _) = self.parsed();
         outline.nearest(text, path).map(|span| self.location(span))
+    }
+
+    /// The place for new statements in the declaration whose name has a path.
+    pub(super) fn insertion(&self, path: &[i32]) -> Option<Insertion> {
+        let (text, outline, _) = self.parsed();
+        Insertion::new(text, outline.nearest(text, path).filter(|_| !self.is_embedded)?)
+    }
+
+    /// The text that positions refer to.
+    pub(super) fn located(&self) -> &[u8] {
+        &self.parsed().0
     }
 
     fn parsed(&self) -> &(Vec<u8>, Outline, Lines) {

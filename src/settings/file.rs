@@ -7,7 +7,7 @@ use std::path::Path;
 use foldhash::HashSet;
 use toml::Spanned;
 
-use super::layer::{Allow, Settings, Text};
+use super::layer::{Allow, SUBJECT_KEYS, Settings, Text};
 use crate::check::AcceptedBreak;
 use crate::model::{ErrorKind, InputError, Location, Operation, Origin};
 use crate::source::Source;
@@ -56,7 +56,7 @@ impl File<'_> {
     fn check(&self, top: &Settings) -> Result<(), InputError> {
         let keys: BTreeMap<Spanned<String>, toml::Value> = toml::from_slice(self.bytes).unwrap_or_default();
         let key = |names: &[&str]| keys.keys().find(|key| names.contains(&key.get_ref().as_str()));
-        if let Some(key) = key(&["name", "proposed", "against", "root"]) {
+        if let Some(key) = key(&SUBJECT_KEYS) {
             return Err(self.error(Some(key.span()), format!("`{key}` belongs in a `[[subject]]`")));
         }
         let registers = |it: &Settings| {
@@ -99,8 +99,9 @@ impl File<'_> {
         }
         let accepted = settings.allow.drain(..).map(|entry| {
             let location = Some(Location::in_text(&self.origin, self.bytes, entry.span()));
-            let Allow { rule, element: Text(element), from, to, reason: Text(reason) } = entry.into_inner();
-            AcceptedBreak { rule: rule.map(|it| it.0), element, from, to, reason, location }
+            let Allow { rule, element: Text(element), from, to, differences, reason: Text(reason) } =
+                entry.into_inner();
+            AcceptedBreak { rule: rule.map(|it| it.0), element, from, to, differences, reason, location }
         });
         settings.accepted = accepted.collect();
     }

@@ -13,61 +13,79 @@ use crate::source::Source;
 use crate::source::rules::settings_changed;
 use crate::wording;
 
-/// One layer of settings. What it does not set is left to the next one.
+/// One layer of settings. What it does not set is left to the next one. The comments on keys are shown in editors.
 #[derive(Clone, Debug, Default, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(default, deny_unknown_fields, rename_all = "kebab-case", expecting = "a table")]
 pub struct Settings {
-    /// What counts as a break.
+    /// What fails the check. By default `standard`, and `pulsar` for topics.
     #[serde(deserialize_with = "named")]
     pub profile: Option<Profile>,
-    /// Who must read whom.
+    /// Which readers must understand which writers. By default `FULL`, or the strategy of a live registry.
     #[serde(deserialize_with = "named")]
     pub strategy: Option<Strategy>,
     /// The levels of single rules.
     #[serde(deserialize_with = "levels")]
+    #[cfg_attr(test, schemars(with = "schema::Levels"))]
     pub rules: Vec<(&'static Rule, Level)>,
-    /// Patterns for packages and paths to leave out.
+    /// Packages and paths to leave out. A pattern with a `/` is a path, and `*` matches any text.
     pub exclude: Option<Vec<String>>,
     /// Where imports are looked for first.
     pub proto_path: Option<Vec<PathBuf>>,
-    /// What the broker is asked to do.
+    /// What Pulsar's broker is asked to do.
     #[serde(rename = "as", deserialize_with = "named")]
     pub operation: Option<Operation>,
-    /// The broker's checker.
+    /// The checker of Pulsar's broker.
     #[serde(deserialize_with = "named")]
     pub checker: Option<Checker>,
-    /// Whether the broker registers new schemas.
+    /// Whether Pulsar's broker registers new schemas.
     pub auto_update: Option<bool>,
-    /// The entries of `[[allow]]`, as they are written.
+    /// Accepted breaks. Reports still show them, but they do not fail the check.
+    #[cfg_attr(test, schemars(with = "Vec<Allow>"))]
     pub allow: Vec<Spanned<Allow>>,
     /// The same, with their lines.
     #[serde(skip)]
     pub accepted: Vec<AcceptedBreak>,
 
-    /// Only at the top of the file.
+    /// Schemas with a history and settings of their own. If there are any, only they are checked.
+    #[cfg_attr(test, schemars(with = "Vec<Settings>"))]
     pub subject: Vec<Spanned<Settings>>,
 
-    /// The name of a subject.
+    /// The name of the subject, as in `protoward check NAME`.
     pub name: Option<Text>,
-    /// What a subject checks. By default, all schemas in the repository.
+    /// What the subject checks. By default, all schemas in the repository.
     #[serde(deserialize_with = "sources")]
+    #[cfg_attr(test, schemars(with = "OneOrMany"))]
     pub proposed: Vec<Source>,
     /// Its earlier versions, oldest first. By default, the commit where the branch left the default branch.
     #[serde(deserialize_with = "sources")]
+    #[cfg_attr(test, schemars(with = "OneOrMany"))]
     pub against: Vec<Source>,
-    /// Its root messages.
+    /// Only these messages are checked, with the types that they use.
     #[serde(deserialize_with = "texts")]
+    #[cfg_attr(test, schemars(with = "OneOrMany"))]
     pub root: Vec<String>,
 }
 
-/// An entry of `[[allow]]`. See [`AcceptedBreak`].
+/// The keys that only a subject has.
+pub const SUBJECT_KEYS: [&str; 4] = ["name", "proposed", "against", "root"];
+
+/// An accepted break.
 #[derive(Clone, Debug, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, expecting = "a table")]
 pub struct Allow {
+    /// The rule. Without it, all rules are accepted.
     pub rule: Option<RuleName>,
+    /// The full name of what changed. `*` matches any text.
     pub element: Text,
+    /// Accepts only a change from this value, such as `int32`.
     pub from: Option<String>,
+    /// Accepts only a change to this value.
     pub to: Option<String>,
+    /// If the element uses another type, accepts only these differences between the two.
+    pub differences: Option<Vec<String>>,
+    /// Why the break is accepted.
     pub reason: Text,
 }
 
@@ -136,13 +154,15 @@ fn levels<'de, D: Deserializer<'de>>(input: D) -> Result<Vec<(&'static Rule, Lev
     checked.collect()
 }
 
+#[derive(Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(untagged, expecting = "expected a string or an array of strings, none of them empty")]
+enum OneOrMany {
+    One(Text),
+    Many(Vec<Text>),
+}
+
 fn texts<'de, D: Deserializer<'de>>(input: D) -> Result<Vec<String>, D::Error> {
-    #[derive(Deserialize)]
-    #[serde(untagged, expecting = "expected a string or an array of strings, none of them empty")]
-    enum OneOrMany {
-        One(Text),
-        Many(Vec<Text>),
-    }
     match OneOrMany::deserialize(input)? {
         OneOrMany::One(Text(text)) => Ok(vec![text]),
         OneOrMany::Many(texts) if texts.is_empty() => Err(de::Error::custom("this array cannot be empty")),
@@ -153,3 +173,8 @@ fn texts<'de, D: Deserializer<'de>>(input: D) -> Result<Vec<String>, D::Error> {
 fn sources<'de, D: Deserializer<'de>>(input: D) -> Result<Vec<Source>, D::Error> {
     texts(input)?.iter().map(|text| text.parse().map_err(de::Error::custom)).collect()
 }
+
+/// Generates `docs/protoward.schema.json`.
+#[cfg(test)]
+#[path = "../../tests/engine/settings_schema.rs"]
+mod schema;

@@ -4,8 +4,10 @@
 
 mod layer;
 mod file;
+mod edit;
 mod subjects;
 
+pub use edit::{with_entries, without_entries};
 pub use file::{FILE_NAME, NEW_FILE, parse};
-pub use layer::{Settings, by_name};
+pub use layer::{Settings, Text, by_name};
 pub use subjects::Selection;

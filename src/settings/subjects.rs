@@ -6,7 +6,7 @@ use foldhash::HashSet;
 
 use super::layer::{Settings, Text};
 use crate::check::{AcceptedBreak, Subject};
-use crate::model::{Broker, Operation, Outcome, Profile, Report, Verdict};
+use crate::model::{Broker, Operation, Outcome, Profile, Report, Status};
 use crate::source::{Inputs, Source};
 use crate::wording;
 
@@ -190,16 +190,16 @@ impl Selection {
         self.options.proposed.is_empty()
     }
 
-    /// A notice for each entry for one element that matches no finding. With other options than the file has, that is normal.
-    pub fn unused_entries(&self, report: &Report) -> Vec<String> {
+    /// The entries for one element that match no finding. With other options than the file has, that is normal.
+    pub fn unused_entries(&self, report: &Report) -> Vec<AcceptedBreak> {
         let Settings { profile, strategy, operation, checker, against, root, proposed, .. } = &self.options;
+        let Settings { rules, exclude, proto_path, .. } = &self.options;
         let asks_otherwise =
             profile.is_some() || strategy.is_some() || operation.is_some() || checker.is_some();
-        if asks_otherwise
-            || !against.is_empty()
-            || !root.is_empty()
-            || proposed.iter().any(|it| it.path().is_none())
-        {
+        let sees_otherwise =
+            !rules.is_empty() || exclude.is_some() || proto_path.is_some() || !root.is_empty();
+        let reads_otherwise = !against.is_empty() || proposed.iter().any(|it| it.path().is_none());
+        if asks_otherwise || sees_otherwise || reads_otherwise || !report.errors.is_empty() {
             return Vec::new();
         }
         let top = self.is_everything().then(|| (&self.file, report.outcomes.iter().collect()));
@@ -208,25 +208,17 @@ impl Selection {
             (subject, report.outcomes.iter().filter(is_its).collect::<Vec<_>>())
         });
         // An entry may be about something that could not be compared.
-        let is_complete =
-            |outcome: &&Outcome| outcome.verdict() != Verdict::Invalid && !outcome.comparisons.is_empty();
+        let is_complete = |it: &&Outcome| {
+            let is_decided = it.findings.iter().all(|finding| finding.status != Status::Undecided);
+            is_decided && it.errors.is_empty() && !it.comparisons.is_empty()
+        };
         let checked =
             own.chain(top).filter(|(_, outcomes)| !outcomes.is_empty() && outcomes.iter().all(is_complete));
         let unused = checked.flat_map(|(settings, outcomes)| {
             settings.accepted.iter().filter(move |it| it.is_unused(&outcomes))
         });
-        unused.map(unused_notice).collect()
+        unused.cloned().collect()
     }
-}
-
-fn unused_notice(entry: &AcceptedBreak) -> String {
-    let position = entry.location.as_ref().map_or(String::new(), |at| format!("{}:{}: ", at.file, at.line));
-    let rule = entry.rule.map_or("break", |rule| rule.id);
-    format!(
-        "{position}the accepted {rule} at `{}` does not occur; correct the entry, or remove it once no version from before the change \
-         is compared: it could hide a later break",
-        entry.element
-    )
 }
 
 fn has_name(subject: &Settings, argument: &Source) -> bool {

@@ -68,6 +68,6 @@ pub use inputs::Inputs;
 pub use load::{Extent, Loaded, load, load_all, load_history};
 pub use locator::Locator;
 pub use max_size::MaxSize;
-pub use paths::{RepoPaths, is_schema};
+pub use paths::{RepoPaths, is_schema, relative_to_here};
 pub use registry::expand;
 pub use settings_file::SettingsFile;

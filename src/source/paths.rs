@@ -3,6 +3,7 @@
 use std::env;
 use std::path::{Component, Path, PathBuf};
 
+use super::environment::Environment;
 use crate::model::Origin;
 
 /// The top of the repository or submodule that contains a directory on disk.
@@ -15,13 +16,20 @@ pub(super) fn repository_top(directory: &Path) -> Option<PathBuf> {
 #[derive(Clone, Debug, Default)]
 pub struct RepoPaths {
     /// `None` outside of a repository.
-    top: Option<PathBuf>,
+    pub top: Option<PathBuf>,
+    /// In CI, the address under which the code host shows the files of the commit. It ends with `/`.
+    pub address: Option<String>,
 }
 
 impl RepoPaths {
     /// Finds the repository around the working directory. Does not run git, which refuses repositories of other users.
-    pub fn here() -> Self {
-        Self { top: repository_top(Path::new("")) }
+    pub fn here(environment: &Environment) -> Self {
+        let get = |name| environment.get(name);
+        let github =
+            || Some([get("GITHUB_SERVER_URL")?, get("GITHUB_REPOSITORY")?, "blob", get("GITHUB_SHA")?]);
+        let gitlab = || Some([get("CI_PROJECT_URL")?, "-", "blob", get("CI_COMMIT_SHA")?]);
+        let address = github().or_else(gitlab).map(|parts| parts.join("/") + "/");
+        Self { top: repository_top(Path::new("")), address }
     }
 
     /// The path from the top of the repository, with `/` as the separator. A path outside of the repository stays the same.
@@ -78,7 +86,7 @@ pub(super) fn absolute_path(path: &Path) -> Option<PathBuf> {
 }
 
 /// An absolute path relative to the working directory.
-pub(super) fn relative_to_here(path: &Path) -> PathBuf {
+pub fn relative_to_here(path: &Path) -> PathBuf {
     let Ok(working) = env::current_dir() else { return path.to_owned() };
     absolute_path(path).map_or_else(|| path.to_owned(), |path| relative_to(&working, &path))
 }
@@ -128,7 +136,7 @@ mod tests {
     fn paths_from_the_top() {
         let here = env::current_dir().expect("a working directory");
         let name = here.file_name().expect("a name").display();
-        let paths = RepoPaths { top: here.parent().map(Path::to_owned) };
+        let paths = RepoPaths { top: here.parent().map(Path::to_owned), address: None };
         let from_top = |paths: &RepoPaths, path: &str| paths.path(&Origin::Path(path.to_owned()));
         for (path, expected) in [
             ("a.proto", &*format!("{name}/a.proto")),

@@ -23,7 +23,7 @@ mod proto;
 mod random;
 #[cfg(test)]
 #[path = "../support/snapshot.rs"]
-mod snapshot;
+pub(crate) mod snapshot;
 #[cfg(test)]
 mod terminal;
 

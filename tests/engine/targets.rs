@@ -119,6 +119,7 @@ fn history(bytes: &[u8], input_type: Option<InputType>) {
     let source = Source::text("fuzz", bytes);
     let mut subject = Subject {
         strategy: Some(Strategy::FullTransitive),
+        explained_versions: 8,
         ..Subject::new(source.clone(), [source.clone()])
     };
     subject.inputs.input_type = input_type;
@@ -129,7 +130,9 @@ fn history(bytes: &[u8], input_type: Option<InputType>) {
     // Only an audit compares the versions in a registry response with each other.
     let report: Report = subjects.iter().map(if inputs.len() > 1 { audit } else { check }).collect();
     if inputs.len() > 1 {
-        output::audit(&report, Style::default());
+        for format in output::AuditFormat::value_variants() {
+            output::audit(&report, *format, Style::default(), &source::RepoPaths::default());
+        }
     }
     for format in Format::value_variants() {
         // SARIF contains the pages of all rules, which takes longer than everything else.

@@ -17,8 +17,8 @@ use serde_json::Value;
 use crate::support::scratch::Scratch;
 
 /// The names of all formats.
-pub(crate) const FORMATS: [&str; 8] =
-    ["text", "short", "json", "github", "gitlab", "sarif", "junit", "broker"];
+pub(crate) const FORMATS: [&str; 9] =
+    ["text", "short", "json", "markdown", "github", "gitlab", "sarif", "junit", "broker"];
 
 /// The results of one run in all formats but `broker`, which would change the profile.
 struct Reports {

@@ -23,6 +23,7 @@ fn formats_match_their_snapshots() {
         let extension = match format {
             "json" | "gitlab" | "sarif" => "json",
             "junit" => "xml",
+            "markdown" => "md",
             _ => "txt",
         };
         let text = text.replace(&format!("\"{}\"", env!("CARGO_PKG_VERSION")), "\"[VERSION]\"");

@@ -77,6 +77,7 @@ fn is_met(keyword: &str, rule: &Value, value: &Value, root: &Value) -> bool {
             let has = |name: &Value| value.get(name.as_str().expect("a name")).is_some();
             !value.is_object() || list(rule).iter().all(has)
         }
+        "allOf" => list(rule).iter().all(|schema| is_valid(&schema)),
         "anyOf" => list(rule).iter().any(|schema| is_valid(&schema)),
         "oneOf" => list(rule).iter().filter(is_valid).count() == 1,
         _ => panic!("the keyword `{keyword}` is not supported yet"),

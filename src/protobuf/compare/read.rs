@@ -1,6 +1,6 @@
 //! Runs a comparison in one direction, and finds out what its violations do to values. In each pair, the writer comes first.
 
-use foldhash::HashMap;
+use std::cmp::Reverse;
 
 use super::progress::{BROKER_LIMIT, HOSTILE_LIMIT, Progress};
 use super::violation::Violation;
@@ -85,7 +85,7 @@ pub fn can_read_files(
         violations.extend(json::changed_names(pools, pairs.into_iter(), enums));
     }
     let mut impacts = Impacts::new(pools, compared);
-    keep_worst_differences(&mut violations, &mut impacts);
+    worst_differences_first(&mut violations, &mut impacts);
     add_impacts(&mut violations, &mut impacts);
     if in_json {
         json::add_impacts(&impacts, &mut violations);
@@ -94,23 +94,12 @@ pub fn can_read_files(
     violations
 }
 
-/// If a field or method now uses a different type, keeps only the worst difference between the old and the new type. Differences
-/// that affect only JSON come last.
-fn keep_worst_differences(violations: &mut Vec<Violation>, impacts: &mut Impacts<'_>) {
-    let mut worst: HashMap<[ElementId; 2], ((bool, Impact), usize)> = HashMap::default();
-    for (at, violation) in violations.iter().enumerate() {
-        let Some(users) = violation.replaced else { continue };
-        let is_binary = violation.rule.rule.levels != Levels::Json;
-        let found = ((is_binary, (violation.rule.impact)(violation.declarations, impacts)), at);
-        let known = worst.entry(users).or_insert(found);
-        if found.0 > known.0 {
-            *known = found;
-        }
-    }
-    let mut indices = 0..;
-    violations.retain(|it| {
-        let at = indices.next();
-        it.replaced.is_none_or(|users| Some(worst[&users].1) == at)
+/// If a field or method now uses a different type, the first difference between the old and the new type is the one that is shown.
+/// Differences that affect only JSON come last.
+fn worst_differences_first(violations: &mut [Violation], impacts: &mut Impacts<'_>) {
+    violations.sort_by_cached_key(|it| {
+        let is_binary = it.rule.rule.levels != Levels::Json;
+        it.replaced.map(|_| Reverse((is_binary, (it.rule.impact)(it.declarations, impacts))))
     });
 }
 

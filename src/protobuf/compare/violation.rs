@@ -21,6 +21,8 @@ pub struct Violation {
     pub messages: Option<[MessageId; 2]>,
     /// If the compared messages or enums are not versions of each other, the fields or methods that use them.
     pub replaced: Option<[ElementId; 2]>,
+    /// If it is the last one that is listed for these fields or methods, a hash of the others.
+    pub omitted: Option<u32>,
     /// What happens to a value in the worst case. `None` if that is not known.
     pub impact: Option<Impact>,
 }
@@ -35,8 +37,17 @@ impl Violation {
             declarations: [None; 2],
             messages: None,
             replaced: None,
+            omitted: None,
             impact: None,
         }
+    }
+
+    /// Adds a difference to those that are not listed. The hash is FNV-1a, because it is stored in `protoward.toml`.
+    pub(super) fn omit(&mut self, name: &str, facts: &Facts) {
+        let Facts::Change { writer, reader } = facts else { return };
+        let bytes = [name, writer, reader].into_iter().flat_map(|text| text.bytes().chain([0]));
+        let step = |hash: u32, byte| (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193);
+        self.omitted = Some(bytes.fold(self.omitted.unwrap_or(0x811c_9dc5), step));
     }
 
     /// Swaps writer and reader.

@@ -68,8 +68,8 @@ struct Walk<'s> {
     /// The pairs in the order in which they are compared.
     steps: Vec<Step>,
     compared: Compared,
-    /// How many differences were found for the fields and methods that now use a different type.
-    differences: HashMap<[ElementId; 2], usize>,
+    /// How many differences were found for the fields and methods that now use a different type, and the place of the last.
+    differences: HashMap<[ElementId; 2], (usize, usize)>,
     /// The full names of all messages and enums of the writer and of the reader, and whether a file declares each.
     names: OnceCell<[HashMap<&'s str, bool>; 2]>,
 }
@@ -347,11 +347,11 @@ impl<'s> Walk<'s> {
         if self.scope != Scope::Topic
             && let Some(replaced) = replaced
         {
-            let differences = self.differences.entry(replaced).or_default();
-            *differences += 1;
-            if *differences > MAX_DIFFERENCES {
-                return;
+            let (count, last) = self.differences.entry(replaced).or_default();
+            if *count == MAX_DIFFERENCES {
+                return self.progress.violations[*last].omit(name, &facts);
             }
+            (*count, *last) = (*count + 1, self.progress.violations.len());
         }
         self.progress.violations.push(Violation {
             field: Some(number),

@@ -93,10 +93,10 @@ impl<'p> Edited<'p> {
     }
 
     /// The members that kept their number, but not their name.
-    pub fn renamed(&self) -> impl Iterator<Item = OldNew<ElementId>> {
+    pub fn renamed(&self) -> impl Iterator<Item = OldNew<Member<'p>>> {
         let renamed =
             self.changed.iter().filter(|it| it.old.number == it.new.number && it.old.name != it.new.name);
-        renamed.map(|members| members.map(|it| it.id))
+        renamed.copied()
     }
 
     /// The new members whose name did not have their number before.

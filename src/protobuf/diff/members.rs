@@ -3,7 +3,9 @@
 use foldhash::HashMap;
 
 use crate::protobuf::schema::element::Aspect;
-use crate::protobuf::schema::{ElementId, EnumValue, Field, File, Kind, Pool, Reserved, Target, simple_name};
+use crate::protobuf::schema::{
+    ElementId, EnumValue, Field, File, Kind, Pool, Reserved, Target, is_word, simple_name,
+};
 
 /// A field or an enum value.
 #[derive(Clone, Copy, Debug)]
@@ -48,8 +50,8 @@ pub struct Type<'p> {
     pub id: ElementId,
     /// The numbers and names that members must not use.
     pub reserved: &'p Reserved,
-    /// Whether it has extension ranges.
-    pub is_extensible: bool,
+    /// The numbers that a message leaves to extensions.
+    pub extension_ranges: Option<&'p Reserved>,
     pub(super) name: &'p str,
     pub(super) file: &'p File,
     fields: &'p [Field],
@@ -61,20 +63,27 @@ pub struct Type<'p> {
 
 impl<'p> Type<'p> {
     pub(super) fn new(pool: &'p Pool, target: Target) -> Option<Self> {
-        let (id, name, reserved, is_extensible, fields, values): (_, _, _, _, &[Field], &[EnumValue]) =
+        let (id, name, reserved, extension_ranges, fields, values): (_, _, _, _, &[Field], &[EnumValue]) =
             match target {
                 Target::Scalar => return None,
                 Target::Message(id) => {
                     let id = pool.with_extensions(id);
                     let it = &pool[id];
-                    (ElementId::Message(id), &it.name, &it.reserved, it.extensible, &it.fields, &[])
+                    (
+                        ElementId::Message(id),
+                        &it.name,
+                        &it.reserved,
+                        Some(&it.extension_ranges),
+                        &it.fields,
+                        &[],
+                    )
                 }
                 Target::Enum(id) => {
-                    (ElementId::Enum(id), &pool[id].name, &pool[id].reserved, false, &[], &pool[id].values)
+                    (ElementId::Enum(id), &pool[id].name, &pool[id].reserved, None, &[], &pool[id].values)
                 }
             };
         let (file, by_number, by_name) = (&pool[pool.file(id)], HashMap::default(), HashMap::default());
-        Some(Self { id, reserved, is_extensible, name, file, fields, values, by_number, by_name })
+        Some(Self { id, reserved, extension_ranges, name, file, fields, values, by_number, by_name })
     }
 
     pub(super) fn indexed(self) -> Self {
@@ -122,21 +131,26 @@ impl<'p> Type<'p> {
         self.numbered(number).is_none() && !self.reserved.has_number(number)
     }
 
-    /// Whether a new member could have a name.
-    pub fn is_free_name(&self, name: &str) -> bool {
-        self.named(name).is_none() && !self.reserved.has_name(name)
+    /// All numbers that cannot be reserved: those of members and extensions, and those that already are.
+    pub fn taken(&self) -> Reserved {
+        let ranges = self.extension_ranges.into_iter().chain([self.reserved]).flat_map(Reserved::numbers);
+        Reserved::new(self.members().map(|it| (it.number, it.number)).chain(ranges.copied()), &[])
     }
 
-    /// The `reserved` statements for some inclusive ranges and some names, in the syntax of the type's file.
-    pub fn reserving(&self, numbers: &[(i32, i32)], names: &[&str]) -> String {
+    /// Whether a new member could have a name. Old files can reserve any text.
+    pub fn is_free_name(&self, name: &str) -> bool {
+        let is_name = name.bytes().all(is_word) && name.starts_with(|it: char| !it.is_ascii_digit());
+        is_name && self.named(name).is_none() && !self.reserved.has_name(name)
+    }
+
+    /// A `reserved` statement for each inclusive range and each name, in the syntax of the type's file.
+    pub fn reserving(&self, numbers: &[(i32, i32)], names: &[&str]) -> Vec<String> {
         let range = |(first, last): &(i32, i32)| {
             if first == last { first.to_string() } else { format!("{first} to {last}") }
         };
         // Editions reserve identifiers.
         let quote = if matches!(&*self.file.dialect, "proto2" | "proto3") { "\"" } else { "" };
-        let numbers: Vec<String> = numbers.iter().map(range).collect();
-        let names: Vec<String> = names.iter().map(|name| format!("{quote}{name}{quote}")).collect();
-        let lines = [numbers, names].into_iter().filter(|line| !line.is_empty());
-        lines.map(|line| format!("reserved {};", line.join(", "))).collect::<Vec<_>>().join(" ")
+        let names = names.iter().map(|name| format!("{quote}{name}{quote}"));
+        numbers.iter().map(range).chain(names).map(|it| format!("reserved {it};")).collect()
     }
 }

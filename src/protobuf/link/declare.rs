@@ -218,6 +218,7 @@ impl Declarations {
             let is_message_set = message.message_set_wire_format;
             self.extension_ranges.insert(id, ExtensionRanges { starts, ends, is_message_set });
         }
+        let inclusive = |(first, end): &(i32, i32)| (*first, end.saturating_sub(1));
         self.messages.push(Box::new(Message {
             name,
             file: FileId(0),
@@ -232,11 +233,8 @@ impl Declarations {
             is_deprecated: message.is_deprecated,
             features: features::unsupported(raw),
             extensions,
-            // The ends of these ranges are not reserved.
-            reserved: Reserved::new(
-                message.reserved_ranges.iter().map(|(first, end)| (*first, end.saturating_sub(1))),
-                &message.reserved_names,
-            ),
+            reserved: Reserved::new(message.reserved_ranges.iter().map(inclusive), &message.reserved_names),
+            extension_ranges: Reserved::new(message.extension_ranges.iter().map(inclusive), &[]),
         }));
         let members = (0..).zip(&message.fields).map(|(at, it)| ([2, at], &*it.name));
         let members = members.chain((0..).zip(&message.extensions).map(|(at, it)| ([6, at], &*it.name)));

@@ -11,7 +11,9 @@ pub static RULE: DiffRule = DiffRule {
 
 fn find(diff: &Diff<'_>) -> Vec<Hit> {
     let renamed = diff.edited.iter().filter(|it| it.new.is_enum()).flat_map(Edited::renamed);
-    renamed.map(|values| Hit::new(diff, values, describe).edit(Edit::Identity)).collect()
+    let hits = renamed
+        .map(|values| Hit::new(diff, values.map(|it| it.id), describe).values(values.map(|it| it.name)));
+    hits.map(|hit| hit.edit(Edit::Identity)).collect()
 }
 
 fn describe(change: &Change<'_>, _: &mut Context<'_, '_>) -> Description {

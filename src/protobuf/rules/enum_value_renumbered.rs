@@ -30,5 +30,5 @@ fn hit(diff: &Diff<'_>, edited: &Edited<'_>, values: OldNew<Member<'_>>) -> Hit 
             .compare(numbers.map(|number| format!("number {number}")))
             .consequence(format!("`{was}` written {} reads as {read} {}", places.old, places.new))
     });
-    hit.edit(Edit::Identity)
+    hit.edit(Edit::Identity).values(numbers)
 }

@@ -9,7 +9,9 @@ pub static RULE: DiffRule =
 
 fn find(diff: &Diff<'_>) -> Vec<Hit> {
     let renamed = diff.edited.iter().filter(|it| !it.new.is_enum()).flat_map(Edited::renamed);
-    renamed.map(|fields| Hit::new(diff, fields, describe).edit(Edit::Identity)).collect()
+    let hits = renamed
+        .map(|fields| Hit::new(diff, fields.map(|it| it.id), describe).values(fields.map(|it| it.name)));
+    hits.map(|hit| hit.edit(Edit::Identity)).collect()
 }
 
 fn describe(change: &Change<'_>, _: &mut Context<'_, '_>) -> Description {

@@ -22,7 +22,7 @@ fn find(diff: &Diff<'_>) -> Vec<Hit> {
 
 fn reuse(diff: &Diff<'_>, edited: &Edited<'_>, member: Member<'_>) -> Option<Hit> {
     let (Edited { old, new, .. }, Member { id, number, name, .. }) = (edited, member);
-    let rename = || format!("use a new name, and add `{}`", new.reserving(&[], &[name]));
+    let rename = || format!("use a new name, and add `{}`", new.reserving(&[], &[name]).concat());
     let (before, help) = match (old.named(name), diff.memory.of_name(&member)) {
         // That is `FIELD_NUMBER_CHANGED`.
         (Some(_), _) if !new.is_enum() => return None,

@@ -26,12 +26,12 @@ fn reuse(diff: &Diff<'_>, edited: &Edited<'_>, member: Member<'_>) -> Option<Hit
         None => old.reserved.has_number(number).then(|| "reserved".to_owned())?,
     };
     let old_name = former.map(|it| &*it.name).filter(|name| new.is_free_name(name));
-    let lines = new.reserving(&[(number, number)], old_name.as_slice());
+    let lines = new.reserving(&[(number, number)], old_name.as_slice()).join(" ");
     let hit = Hit::new(diff, OldNew { old: old.id, new: id }, move |change, context| {
         let example =
             context.numbers.next(change).map_or(String::new(), |free| format!(", for example {free}"));
         let message = format!("{} uses number {number}, which was {was}", change.subject());
         Description::new(message, format!("use a new number{example}, and add `{lines}`"))
     });
-    Some(hit.edit(Edit::Identity))
+    Some(hit.edit(Edit::Identity).values(["unused".to_owned(), number.to_string()].into()))
 }

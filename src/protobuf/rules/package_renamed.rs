@@ -21,9 +21,9 @@ fn find(diff: &Diff<'_>) -> Vec<Hit> {
                 .or_insert(messages.map(ElementId::Message));
         }
     }
-    let hits = renamed
-        .into_iter()
-        .map(|([_, new], at)| Hit { element: new.to_string(), ..Hit::new(diff, at, describe) });
+    let hits = renamed.into_iter().map(|([old, new], at)| {
+        Hit { element: new.to_string(), ..Hit::new(diff, at, describe) }.values([old, new].into())
+    });
     hits.collect()
 }
 

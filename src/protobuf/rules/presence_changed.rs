@@ -1,6 +1,6 @@
 //! A field gained or lost presence. `PRESENCE_CHANGED.md` explains it to users.
 
-use super::rule::{Change, Context, Diff, DiffRule, Hit};
+use super::rule::{Change, Context, Diff, DiffRule, Hit, Member};
 use crate::model::{Description, OldNew, rule};
 use crate::protobuf::schema::Field;
 
@@ -11,7 +11,11 @@ pub static RULE: DiffRule =
 fn find(diff: &Diff<'_>) -> Vec<Hit> {
     let all = diff.edited.iter().chain(&diff.renamed).flat_map(|it| &it.changed);
     let changed = all.filter(|members| members.map(|it| it.field).both().is_some_and(has_other_presence));
-    changed.map(|fields| Hit::new(diff, fields.map(|it| it.id), describe)).collect()
+    let presence =
+        |it: Member<'_>| if it.field.is_some_and(|it| it.has_presence) { "explicit" } else { "implicit" };
+    changed
+        .map(|fields| Hit::new(diff, fields.map(|it| it.id), describe).values(fields.map(presence)))
+        .collect()
 }
 
 /// Lists, messages and required fields have no choice, so there it follows from another edit.

@@ -107,6 +107,12 @@ pub struct Hit {
     pub at: Site,
     /// Puts it into words.
     pub describe: Describe,
+    /// What both versions have, if the element can be edited in more than one such way. An entry then accepts only this one.
+    pub values: Option<OldNew<String>>,
+    /// If the element now uses another type, what differs between the two.
+    pub inside: Vec<String>,
+    /// Statements that correct it, if they are added to the new message or enum.
+    pub fix: Vec<String>,
 }
 
 impl Hit {
@@ -130,11 +136,19 @@ impl Hit {
             edit: None,
             at,
             describe: Box::new(describe),
+            values: None,
+            inside: Vec::new(),
+            fix: Vec::new(),
         }
     }
 
     /// Says what was done.
     pub fn edit(self, edit: Edit) -> Self {
         Self { edit: Some(edit), ..self }
+    }
+
+    /// Says what both versions have.
+    pub fn values(self, values: OldNew<impl ToString>) -> Self {
+        Self { values: Some(values.map(|it| it.to_string())), ..self }
     }
 }

@@ -24,9 +24,15 @@ fn find(diff: &Diff<'_>) -> Vec<Hit> {
     let mut known = HashMap::default();
     let hits = diff.replaced.iter().filter_map(|(users, types)| {
         let lacking = known.entry(*types).or_insert_with(|| lacking(diff.pools, *types)).clone()?;
-        let types = *types;
+        let (types, inside) =
+            (*types, lacking.iter().map(|name| format!("{name}: present to absent")).collect());
+        let names = diff.pools.zip(types).map(|(pool, it)| pool.target_name(it).unwrap_or_default());
         let hit = Hit::new(diff, *users, move |change, _| describe(change, types, &lacking));
-        Some(Hit { element: diff.pools.new.full_name(users.new), ..hit }.edit(Edit::Type))
+        Some(
+            Hit { element: diff.pools.new.full_name(users.new), inside, ..hit }
+                .edit(Edit::Type)
+                .values(names),
+        )
     });
     hits.collect()
 }

@@ -269,6 +269,8 @@ pub struct Message {
     pub extensions: Box<[(Box<str>, i32)]>,
     /// Numbers and names that fields must not use.
     pub reserved: Reserved,
+    /// The numbers that are left to extensions.
+    pub extension_ranges: Reserved,
     /// The option `deprecated`.
     pub is_deprecated: bool,
 }

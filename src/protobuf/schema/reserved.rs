@@ -49,6 +49,18 @@ impl Reserved {
         after.checked_sub(1).is_some_and(|at| number <= self.numbers()[at].1)
     }
 
+    /// The parts of an inclusive range that are not reserved.
+    pub fn gaps(&self, (first, last): (i32, i32)) -> Vec<(i32, i32)> {
+        let ranges = &self.numbers()[self.numbers().partition_point(|(_, end)| *end < first)..];
+        let (mut gaps, mut next) = (Vec::new(), Some(first));
+        for (start, end) in ranges.iter().take_while(|(start, _)| *start <= last) {
+            gaps.extend(next.filter(|next| next < start).map(|next| (next, start - 1)));
+            next = end.checked_add(1);
+        }
+        gaps.extend(next.filter(|next| *next <= last).map(|next| (next, last)));
+        gaps
+    }
+
     /// Whether a name is reserved.
     pub fn has_name(&self, name: &str) -> bool {
         self.names().binary_search_by(|reserved| (**reserved).cmp(name)).is_ok()
@@ -66,6 +78,9 @@ mod tests {
         let numbers: Vec<i32> = (-9..30).filter(|number| reserved.has_number(*number)).collect();
         assert_eq!(numbers, [-5, -4, 2, 9, 10, 11, 12, 13, 14]);
         assert!(reserved.has_number(i32::MAX));
+        assert_eq!(reserved.gaps((2, i32::MAX)), [(3, 8), (15, i32::MAX - 1)]);
+        assert_eq!(reserved.gaps((0, 10)), [(0, 1), (3, 8)]);
+        assert_eq!(reserved.gaps((10, 12)), []);
         assert!(reserved.has_name("card") && reserved.has_name("note") && !reserved.has_name("not"));
     }
 }

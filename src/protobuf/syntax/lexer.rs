@@ -71,6 +71,11 @@ impl<'a> Lexer<'a> {
         lexer
     }
 
+    /// Starts in the middle of a source without errors.
+    pub(super) fn at(text: &'a [u8], at: usize) -> Self {
+        Self { text, at, ..Self::default() }
+    }
+
     /// Skips the rest of the source.
     pub(super) fn close(&mut self) {
         self.at = self.text.len();

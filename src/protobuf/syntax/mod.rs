@@ -10,13 +10,14 @@
 //! | `parser` | the parser's state, and the parts that all statements share |
 //! | `file`, `message`, `field`, `options` | the statements |
 //! | `checks` | duplicate and reserved names and numbers, enums without a zero value |
-//! | `span`, `outline` | positions |
+//! | `span`, `outline`, `insertion` | positions |
 //! | `bundled` | `google/protobuf/*.proto` |
 
 mod bundled;
 mod checks;
 mod field;
 mod file;
+mod insertion;
 mod lexer;
 mod message;
 mod options;
@@ -30,6 +31,7 @@ pub use bundled::bundled_paths;
 pub use file::Parsed;
 #[cfg(any(test, fuzzing))]
 pub use file::spans;
+pub use insertion::Insertion;
 pub use outline::Outline;
 pub use span::{Diagnostic, Span};
 

@@ -177,7 +177,7 @@ fn read_version(
     }
     let texts =
         built_in.iter().cloned().chain(files.into_iter().map(|(name, file)| (name, file.text.clone())));
-    let texts = texts.map(|(name, text)| (name.clone(), SourceText::new(origin(&name), text)));
+    let texts = texts.map(|(name, text)| (name.clone(), SourceText::embedded(origin(&name), text)));
     imports::load(Own::Text(name, None, texts.collect()), resolver, &version.origin).map(Content::Files)
 }
 

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use pulldown_cmark::{Event, Options, Parser, Tag};
 use serde_json::Value;
 
 use super::{Random, repeat};
@@ -16,7 +17,14 @@ fn written(format: Format, report: &Report) -> String {
 }
 
 /// What ends lines, commands, elements or attributes, or controls a terminal.
-const SPECIAL: [&str; 22] = [
+const SPECIAL: [&str; 29] = [
+    "|",
+    "`",
+    "\\",
+    "<b>",
+    "[a](b)",
+    "**",
+    "# ",
     "\n",
     "\r\n",
     "::error::",
@@ -110,6 +118,8 @@ fn every_format_stays_well_formed() {
         assert!(lines[..4].iter().all(|line| line.starts_with("::")), "{github}");
         assert!(lines[4].starts_with("protoward: ") && !lines[4].contains("##["), "{github}");
 
+        check_markdown(&written(Format::Markdown, &report));
+
         let is_control = |c: char| c.is_control() && c != '\n' || ('\u{202a}'..='\u{202e}').contains(&c);
         for format in [Format::Text, Format::Short, Format::Broker] {
             let text = crate::engine::written(format, &report).concat();
@@ -117,6 +127,25 @@ fn every_format_stays_well_formed() {
         }
         assert_eq!(written(Format::Short, &report).lines().count(), 3);
     });
+}
+
+/// An independent parser finds only our own markup, and two rows for the errors and one for the accepted break.
+fn check_markdown(markdown: &str) {
+    let (mut rows, mut headings) = (0, 0);
+    for event in Parser::new_ext(markdown, Options::ENABLE_TABLES) {
+        match event {
+            Event::Start(Tag::TableRow) => rows += 1,
+            Event::Start(Tag::Heading { .. }) => headings += 1,
+            Event::Start(Tag::Link { dest_url, .. }) => assert!(dest_url.contains("#L"), "{markdown}"),
+            Event::Html(html) | Event::InlineHtml(html) => {
+                assert!(["<br>", "<code>", "</code>"].contains(&&*html), "{markdown}");
+            }
+            _ => {}
+        }
+    }
+    assert_eq!((rows, headings), (3, 2), "{markdown}");
+    let mut table = markdown.lines().filter(|line| line.starts_with('|'));
+    assert!(table.all(|line| line.matches('|').count() == 3), "{markdown}");
 }
 
 /// URIs must not contain special characters.

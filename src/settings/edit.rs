@@ -1,0 +1,88 @@
+//! Adds entries to the text of `protoward.toml`, and removes them. All other lines stay as they are.
+
+use std::collections::BTreeMap;
+
+use serde::Deserialize;
+use serde::de::IgnoredAny;
+use toml::Spanned;
+use toml_edit::{Array, DocumentMut, Item, Table, value};
+
+use crate::check::AcceptedBreak;
+use crate::model::position;
+
+/// The text with more entries of `[[allow]]`, which apply to all subjects.
+pub fn with_entries(text: &str, entries: &[AcceptedBreak]) -> Result<String, toml_edit::TomlError> {
+    let newline = if text.contains("\r\n") { "\r\n" } else { "\n" };
+    let (mut document, tables) = (text.parse::<DocumentMut>()?, entries.iter().map(table));
+    if let Some(inline) = document.get_mut("allow").and_then(Item::as_array_mut) {
+        inline.extend(tables.map(Table::into_inline_table));
+        return Ok(document.to_string().replace("\r\n", "\n").replace('\n', newline));
+    }
+    // The document would put them before the comments at its end, which may contain keys that belong at the top.
+    let mut text = text.to_owned();
+    for table in tables {
+        let gap = if text.ends_with('\n') { 1 } else { 2 * usize::from(!text.is_empty()) };
+        text += &format!("{}[[allow]]\n{table}", "\n".repeat(gap)).replace('\n', newline);
+    }
+    Ok(text)
+}
+
+fn table(AcceptedBreak { rule, element, from, to, differences, reason, .. }: &AcceptedBreak) -> Table {
+    let lines = |items: &Vec<String>| {
+        let mut array = Array::from_iter(items);
+        array.iter_mut().for_each(|item| item.decor_mut().set_prefix("\n  "));
+        array.set_trailing_comma(true);
+        array.set_trailing("\n");
+        value(array)
+    };
+    let keys = [
+        ("rule", rule.map(|rule| value(rule.id))),
+        ("element", Some(value(element))),
+        ("from", from.as_ref().map(value)),
+        ("to", to.as_ref().map(value)),
+        ("differences", differences.as_ref().map(lines)),
+        ("reason", Some(value(reason))),
+    ];
+    keys.into_iter().filter_map(|(key, item)| Some((key, item?))).collect()
+}
+
+/// Where the entries of a file or subject and their values are.
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Spans {
+    allow: Vec<Spanned<BTreeMap<String, Spanned<IgnoredAny>>>>,
+    subject: Vec<Spans>,
+}
+
+/// The text without some of the entries that were read from it.
+pub fn without_entries(text: &str, entries: &[AcceptedBreak]) -> Result<String, toml::de::Error> {
+    let is_one = |at: usize| {
+        let at = position(text.as_bytes(), u32::try_from(at).unwrap_or(u32::MAX));
+        let mut known = entries.iter().flat_map(|it| &it.location);
+        known.any(|it| (it.line as usize, it.column as usize) == (at.line, at.column))
+    };
+    let top: Spans = toml::from_str(text)?;
+    let all = top.subject.iter().chain([&top]).flat_map(|it| &it.allow).filter(|it| is_one(it.span().start));
+    // The span of a table is only its header.
+    let ranges: BTreeMap<usize, usize> = all
+        .map(|it| {
+            (it.span().start, it.get_ref().values().map(|it| it.span().end).fold(it.span().end, usize::max))
+        })
+        .collect();
+    let mut text = text.to_owned();
+    for (start, end) in ranges.into_iter().rev() {
+        let (before, after) =
+            (text[..start].trim_end_matches([' ', '\t']), text[end..].trim_start_matches([' ', '\t', ',']));
+        let (rest_of_line, next_line) = after.split_once('\n').unwrap_or((after, ""));
+        let is_alone = before.ends_with('\n') || before.trim_start_matches('\u{feff}').is_empty();
+        text = if is_alone && matches!(rest_of_line.trim_end().chars().next(), None | Some('#')) {
+            // The empty line that separated it goes, too.
+            let without_empty =
+                before.strip_suffix("\r\n").or(before.strip_suffix('\n')).filter(|it| it.ends_with('\n'));
+            [without_empty.unwrap_or(before), next_line].concat()
+        } else {
+            [&text[..start], after].concat()
+        };
+    }
+    Ok(text)
+}

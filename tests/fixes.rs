@@ -1,0 +1,207 @@
+//! `check --fix` after random removals, with `protoc` as the judge.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::process::Command;
+
+use prost_reflect::prost::Message as _;
+use prost_reflect::prost_types::{DescriptorProto, EnumDescriptorProto, FileDescriptorSet};
+use regex_lite::Regex;
+
+use crate::support::random::{Random, repeat};
+use crate::support::scratch::Scratch;
+
+#[test]
+fn random_removals_are_reserved() {
+    let mut fixed = 0;
+    repeat(40, |random| {
+        let [old, new] = Generator::files(random);
+        let folder = Scratch::new();
+        folder.write("old/a.proto", &old);
+        folder.write("new/a.proto", &new);
+        let (was, mut before) = (compile(&folder, "old"), compile(&folder, "new"));
+        let fix = || {
+            let output =
+                folder.check(".", &["new/a.proto", "--against", "old/a.proto", "--fix", "--format", "short"]);
+            assert!(matches!(output.exit, Some(0 | 1)), "{}", output.text);
+            assert!(!output.text.contains("NOT_RESERVED"), "{}\n{old}\n{new}", output.text);
+            fs::read_to_string(folder.0.join("new/a.proto")).expect("a file")
+        };
+        let edited = fix();
+        assert_eq!(fix(), edited, "a second run changes nothing");
+        fixed += usize::from(edited != new);
+
+        let mut after = compile(&folder, "new");
+        assert_eq!(freed(&was, &after), BTreeSet::new(), "{old}\n{edited}");
+        for message in [&mut before, &mut after] {
+            clear_reserved(message);
+        }
+        assert_eq!(before, after, "{new}\n{edited}");
+        assert_only_reserved_differs(&new, &edited);
+    });
+    assert!(fixed > 30, "only {fixed} files were fixed");
+}
+
+/// Each line is as it was, or it consists of new `reserved` statements, or it has some before a closing brace.
+fn assert_only_reserved_differs(before: &str, after: &str) {
+    let statement = Regex::new(r" ?reserved [^;]*; ?").expect("a pattern");
+    let rest = |line: &str| statement.replace_all(line, "").replace(' ', "");
+    let mut lines = before.split_inclusive('\n').peekable();
+    for line in after.split_inclusive('\n') {
+        let is_kept = lines.next_if(|it| {
+            *it == line || (it.contains('}') && line.contains("reserved") && rest(it) == rest(line))
+        });
+        assert!(
+            is_kept.is_some() || line.contains("reserved") && rest(line).trim().is_empty(),
+            "{line:?} in\n{after}"
+        );
+        assert!(!line.ends_with('\n') || line.ends_with("\r\n") == before.contains('\r'), "{line:?}");
+    }
+    assert_eq!(lines.next(), None, "{after}");
+}
+
+/// The top-level message of a version.
+fn compile(folder: &Scratch, version: &str) -> DescriptorProto {
+    let mut protoc = Command::new(protoc_bin_vendored::protoc_bin_path().expect("protoc"));
+    let directory = folder.0.join(version);
+    let output =
+        protoc.current_dir(&directory).args(["-o", "../set.binpb", "a.proto"]).output().expect("protoc runs");
+    let text = fs::read_to_string(directory.join("a.proto")).expect("a file");
+    assert!(output.status.success(), "{}\n{text}", String::from_utf8_lossy(&output.stderr));
+    let set = FileDescriptorSet::decode(&*fs::read(folder.0.join("set.binpb")).expect("a set"))
+        .expect("descriptors");
+    set.file[0].message_type[0].clone()
+}
+
+fn clear_reserved(message: &mut DescriptorProto) {
+    (message.reserved_range, message.reserved_name) = Default::default();
+    for it in &mut message.enum_type {
+        (it.reserved_range, it.reserved_name) = Default::default();
+    }
+    message.nested_type.iter_mut().for_each(clear_reserved);
+}
+
+/// The numbers and names that a type uses or reserves.
+fn taken(members: &[(i32, &str)], ranges: impl Iterator<Item = i32>, names: &[String]) -> BTreeSet<String> {
+    let members = members.iter().flat_map(|(number, name)| [number.to_string(), (*name).to_owned()]);
+    members.chain(ranges.map(|it| it.to_string())).chain(names.iter().cloned()).collect()
+}
+
+/// What a new member could take, although the old version used or reserved it.
+fn freed(old: &DescriptorProto, new: &DescriptorProto) -> BTreeSet<String> {
+    let of_message = |it: &DescriptorProto| {
+        let members: Vec<_> = it.field.iter().map(|it| (it.number(), it.name())).collect();
+        taken(&members, it.reserved_range.iter().flat_map(|it| it.start()..it.end()), &it.reserved_name)
+    };
+    let of_enum = |it: &EnumDescriptorProto| {
+        let members: Vec<_> = it.value.iter().map(|it| (it.number(), it.name())).collect();
+        taken(&members, it.reserved_range.iter().flat_map(|it| it.start()..=it.end()), &it.reserved_name)
+    };
+    let mut all = &of_message(old) - &of_message(new);
+    for (old, new) in old.enum_type.iter().zip(&new.enum_type) {
+        all.extend(&of_enum(old) - &of_enum(new));
+    }
+    for old in &old.nested_type {
+        all.extend(new.nested_type.iter().filter(|it| it.name == old.name).flat_map(|new| freed(old, new)));
+    }
+    all
+}
+
+/// Writes a file and a second version of it, which lacks some statements.
+struct Generator<'a> {
+    random: &'a mut Random,
+    texts: [String; 2],
+    dialect: &'static str,
+    indent: &'static str,
+    /// Makes all names and numbers different.
+    next: i32,
+}
+
+impl Generator<'_> {
+    fn files(random: &mut Random) -> [String; 2] {
+        let dialect = *random.pick(&["syntax = 'proto2';", "syntax = 'proto3';", "edition = '2023';"]);
+        let (indent, newline) = (*random.pick(&["  ", "    ", "\t", ""]), *random.pick(&["\n", "\r\n"]));
+        let mut generator =
+            Generator { random, texts: [dialect; 2].map(String::from), dialect, indent, next: 0 };
+        generator.message("message Top", Some(0), 0);
+        generator.texts.map(|text| text.replace('\n', newline))
+    }
+
+    fn one_in(&mut self, number: usize) -> bool {
+        self.random.below(number) == 0
+    }
+
+    /// Adds a statement to each version that has one: on a new line at some depth, or else on the same line.
+    fn add(&mut self, depth: Option<usize>, statements: [&str; 2]) {
+        let space = depth.map_or(" ".to_owned(), |depth| format!("\n{}", self.indent.repeat(depth)));
+        let comment = *self.random.pick(&["", "", "", " /* } { */", " // }\n", "\n\n// é; {\n"]);
+        for (text, statement) in self.texts.iter_mut().zip(statements).filter(|(_, it)| !it.is_empty()) {
+            text.extend([&space, statement, comment]);
+        }
+    }
+
+    /// Adds a statement that the second version may lack.
+    fn maybe(&mut self, depth: Option<usize>, statement: &str) {
+        let is_removed = self.one_in(2);
+        self.add(depth, [statement, if is_removed { "" } else { statement }]);
+    }
+
+    fn number(&mut self) -> i32 {
+        self.next += 10;
+        self.next
+    }
+
+    fn block(&mut self, head: &str, depth: Option<usize>, body: impl FnOnce(&mut Self, Option<usize>)) {
+        let inner = depth.filter(|_| !self.one_in(4));
+        self.add(depth, [&format!("{head} {{"); 2]);
+        body(self, inner.map(|it| it + 1));
+        self.add(inner, ["}"; 2]);
+    }
+
+    fn message(&mut self, head: &str, depth: Option<usize>, level: usize) {
+        self.block(head, depth, |this, depth| {
+            for _ in 0..this.random.below(if level < 2 { 8 } else { 3 }) + usize::from(level == 0) * 3 {
+                this.statement(depth, level);
+            }
+        });
+    }
+
+    fn statement(&mut self, depth: Option<usize>, level: usize) {
+        let (n, is_proto2) = (self.number(), self.dialect.contains("proto2"));
+        let label = if is_proto2 { *self.random.pick(&["optional ", "required ", "repeated "]) } else { "" };
+        match self.random.below(10) {
+            0 if level < 3 => self.message(&format!("message M{n}"), depth, level + 1),
+            1 if level < 3 && is_proto2 => {
+                self.message(&format!("optional group G{n} = {n} [deprecated = true]"), depth, level + 1);
+            }
+            2 => self.enumeration(depth, n),
+            3 => self.block(&format!("oneof o{n}"), depth, |this, depth| {
+                this.add(depth, [&format!("bool kept{n} = {n};"); 2]);
+                this.maybe(depth, &format!("string s{n} = {};", n + 1));
+            }),
+            4 => self.maybe(depth, &format!("map<string, int32> m{n} = {n};")),
+            5 => self.reserved(depth, n),
+            // A new field takes a number from the middle of a range.
+            6 => self.add(
+                depth,
+                [&format!("reserved {n} to {};", n + 5), &format!("repeated bool b{n} = {};", n + 2)],
+            ),
+            _ => self.maybe(depth, &format!("{label}string f{n} = {n} [json_name = '}}{n}'];")),
+        }
+    }
+
+    fn reserved(&mut self, depth: Option<usize>, n: i32) {
+        let quote = if self.dialect.contains("edition") { "" } else { "\"" };
+        self.maybe(depth, &format!("reserved {n}, {} to {};", n + 2, n + 4));
+        self.maybe(depth, &format!("reserved {quote}r{n}{quote};"));
+    }
+
+    fn enumeration(&mut self, depth: Option<usize>, n: i32) {
+        self.block(&format!("enum E{n}"), depth, |this, depth| {
+            this.add(depth, [&format!("option allow_alias = true; ZERO{n} = 0; NONE{n} = 0;"); 2]);
+            this.maybe(depth, &format!("ONE{n} = 1; FIRST{n} = 1;"));
+            this.maybe(depth, &format!("MINUS{n} = -1;"));
+            this.reserved(depth, 5);
+        });
+    }
+}
