@@ -60,10 +60,11 @@ runs:
         GH_TOKEN: ${{ inputs.token }}
         GH_ENTERPRISE_TOKEN: ${{ inputs.token }}
         NUMBER: ${{ github.event.pull_request.number }}
+        MATRIX: ${{ toJSON(matrix) }}
       run: |
         export GH_HOST=${GITHUB_SERVER_URL#https://} GH_REPO=$GITHUB_REPOSITORY
-        # Each job has its own comment. Anyone can copy the marker, so the author counts, too.
-        marker="<!-- protoward $GITHUB_JOB -->"
+        # Each use of the action has its own comment. Anyone can copy the marker, so the author counts, too.
+        marker="<!-- protoward $(cksum <<< "$GITHUB_WORKFLOW $GITHUB_JOB $GITHUB_ACTION $MATRIX") -->"
         body=$RUNNER_TEMP/protoward-comment.md
         { echo "$marker"; cat "$RUNNER_TEMP/protoward.md"; } > "$body"
         comment() {

@@ -16,7 +16,7 @@ const LIMITED: [(&str, &[&str]); 18] = [
     ("ExitCode", &["cli", "main.rs"]),
     ("toml::from_str", &["settings"]),
     ("toml_edit", &["settings"]),
-    ("protox", &["protobuf/fix.rs"]),
+    ("protox_parse", &["protobuf/fix.rs"]),
     ("askama", &["output/html"]),
     ("annotate_snippets", &["output"]),
     ("std::fs", &["source", "cli"]),

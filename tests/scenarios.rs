@@ -201,7 +201,7 @@ impl Sandbox {
         let args = shlex::split(&run.args).ok_or("`args` has an open quote")?;
         let (output, report) = self.output_and_report(run, &args)?;
         compare(run, &output, &report).map_err(|why| format!("{why}\n{}", text(&output)))?;
-        if args.first().is_some_and(|command| command == "check") {
+        if args.first().is_some_and(|command| command == "check" || command == "accept") {
             compare_verdict(run.exit, &report)?;
         }
         let requests = self.server.iter().flat_map(Server::requests);
@@ -221,10 +221,10 @@ impl Sandbox {
         let parse = |bytes: &[u8]| serde_json::from_slice(bytes).unwrap_or(Value::Null);
         let needs_report = run.reports.is_some() || !run.json.is_empty();
         match args.first().map(String::as_str) {
-            Some("check") => {
+            Some(command @ ("check" | "accept")) => {
                 let file = self.home.join("report.json");
                 fs::write(&file, "")?;
-                let start = ["check", "--report", &format!("json={}", file.display())];
+                let start = [command, "--report", &format!("json={}", file.display())];
                 let output = self.program(run)?.args(start).args(&args[1..]).output()?;
                 Ok((output, parse(&fs::read(file)?)))
             }

@@ -27,6 +27,6 @@ jobs:
         with:
           persist-credentials: false
       - run: .ci/test-wheel
-      - uses: ./
+      - uses: ./ # zizmor: ignore[self-repository] actionlint only checks the action with this syntax
         with:
           args: check examples/orders/safe.proto --against examples/orders/history --root shop.Order --format github

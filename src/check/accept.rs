@@ -1,6 +1,6 @@
 //! Accepted breaks: findings that a team has decided to live with. Reports still list them, with the reason.
 
-use crate::model::{Finding, Location, OldNew, Outcome, Rule};
+use crate::model::{Finding, Level, Location, OldNew, Outcome, Report, Rule};
 use crate::source::rules::settings_changed;
 use crate::wording;
 
@@ -15,8 +15,8 @@ pub struct AcceptedBreak {
     pub from: Option<String>,
     /// The proposed value. `None` accepts any value.
     pub to: Option<String>,
-    /// If the element now uses another type, what may differ between the two. `None` accepts anything.
-    pub differences: Option<Vec<String>>,
+    /// The [details](Finding::details) that the change may have. `None` accepts any.
+    pub details: Option<Vec<String>>,
     /// Why the break is accepted.
     pub reason: String,
     /// The position of the entry in the settings.
@@ -31,7 +31,7 @@ impl AcceptedBreak {
             element: finding.element.clone(),
             from: values.map(|it| it.old.clone()),
             to: values.map(|it| it.new.clone()),
-            differences: Some(finding.inside.clone()).filter(|it| !it.is_empty()),
+            details: Some(finding.details.clone()).filter(|it| !it.is_empty()),
             reason: reason.to_owned(),
             location: None,
         };
@@ -55,22 +55,29 @@ impl AcceptedBreak {
         !self.element.contains('*') && !outcomes.iter().flat_map(|outcome| &outcome.findings).any(matches)
     }
 
+    /// Whether an unused entry is certain to be obsolete. If the element still has a finding, or the profile does not look for the rule,
+    /// the entry may be meant for a check with other options.
+    pub(crate) fn is_obsolete(&self, report: &Report) -> bool {
+        let is_looked_for =
+            |rule: &Rule| report.outcomes.iter().all(|it| rule.levels.of(it.profile) > Level::Off);
+        self.rule.is_some_and(is_looked_for) && !report.findings().any(|it| it.element == self.element)
+    }
+
     /// Whether it accepts a change between these values. It cannot name those of a rule that has none.
     pub(super) fn has_values(&self, values: Option<&OldNew<String>>) -> bool {
         let matches = |wanted: &Option<String>, value| wanted.is_none() || wanted.as_ref() == value;
         matches(&self.from, values.map(|it| &it.old)) && matches(&self.to, values.map(|it| &it.new))
     }
 
-    /// Whether it accepts these differences between two types.
-    pub(super) fn has_differences(&self, inside: &[String]) -> bool {
-        self.differences.as_ref().is_none_or(|own| inside.iter().all(|it| own.contains(it)))
+    /// Whether it accepts a change with these details.
+    pub(super) fn has_details(&self, details: &[String]) -> bool {
+        self.details.as_ref().is_none_or(|own| details.iter().all(|it| own.contains(it)))
     }
 }
 
 /// Why a finding is accepted, given the entries that are about it. They have to accept it in all versions and directions.
 pub(super) fn reason<'a>(entries: &[&'a AcceptedBreak], finding: &Finding) -> Option<&'a str> {
-    let entry =
-        |values| entries.iter().find(|it| it.has_values(values) && it.has_differences(&finding.inside));
+    let entry = |values| entries.iter().find(|it| it.has_values(values) && it.has_details(&finding.details));
     let found: Vec<_> = values(finding).into_iter().map(entry).collect::<Option<_>>()?;
     Some(&found.first()?.reason)
 }

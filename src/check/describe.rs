@@ -75,14 +75,15 @@ impl<'a> Describer<'a> {
         let Difference { rule, element, is_undecided, .. } = &main.found.difference;
         let entries: Vec<_> =
             self.timeline.subject.accepted.iter().filter(|it| it.is_about(rule, element)).collect();
-        let description = self.description(shown(change, &entries));
+        let unaccepted = unaccepted(change, &entries);
+        let description = self.description(unaccepted.unwrap_or(main));
         let help =
             self.help(change, description.help) + &advice.map_or(String::new(), |it| format!("; or {it}"));
-        let with_examples = description.consequence.is_none();
+        let with_examples = description.consequence.is_none() && unaccepted.is_none();
         let mut all = [main].into_iter().chain(change.seen.iter().copied());
         let in_tests = usage.as_ref().filter(|it| it.is_only_for_tests).map(|_| ONLY_FOR_TESTS);
-        let inside: BTreeSet<_> =
-            change.all(change.level).flat_map(|it| &it.found.difference.inside).collect();
+        let details: BTreeSet<_> =
+            change.all(Level::Warning).flat_map(|it| &it.found.difference.details).collect();
         // Requests are only affected in the directions of the strategy.
         let is_asked = |it: &Seen<'_>| {
             it.found.difference.direction.is_none_or(|own| it.pair.directions().contains(&own))
@@ -95,7 +96,7 @@ impl<'a> Describer<'a> {
             level: change.level,
             status: if *is_undecided { Status::Undecided } else { Status::Open },
             element: element.clone(),
-            inside: inside.into_iter().cloned().collect(),
+            details: details.into_iter().cloned().collect(),
             fix: None,
             component: main.pair.component,
             location: all.find_map(|seen| locate(self.timeline, seen, true)),
@@ -104,10 +105,9 @@ impl<'a> Describer<'a> {
             occurrences: change.seen.iter().map(|seen| self.occurrence(*seen, with_examples)).collect(),
             description: Description { help, ..description },
         };
-        match accept::reason(&entries, &open).or(in_tests).filter(|_| change.level >= Level::Warning) {
-            Some(reason) => Finding { status: Status::Accepted(reason.to_owned()), ..open },
-            None => Finding { fix: self.fix(change).map(Box::new), ..open },
-        }
+        let reason = accept::reason(&entries, &open).or(in_tests).filter(|_| change.level >= Level::Warning);
+        let fix = self.fix(change).filter(|it| reason.is_none() || !it.is_complete).map(Box::new);
+        Finding { status: reason.map_or(open.status, |it| Status::Accepted(it.to_owned())), fix, ..open }
     }
 
     /// The fix of any rule that describes the change. The versions in an audit are not meant to be edited.
@@ -189,11 +189,11 @@ impl<'a> Describer<'a> {
     }
 }
 
-/// The difference to describe. If entries accept some of those between two types, it is one of the others.
-fn shown<'a>(change: &Change<'a>, entries: &[&AcceptedBreak]) -> Seen<'a> {
-    let is_new =
-        |seen: &Seen<'_>| !entries.iter().any(|it| it.has_differences(&seen.found.difference.inside));
-    [change.main()].into_iter().chain(change.all(change.level)).find(is_new).unwrap_or_else(|| change.main())
+/// If entries accept the details of the main difference, one whose details they lack. That is what the user needs to see.
+fn unaccepted<'a>(change: &Change<'a>, entries: &[&AcceptedBreak]) -> Option<Seen<'a>> {
+    let is_accepted =
+        |seen: &Seen<'_>| entries.iter().any(|it| it.has_details(&seen.found.difference.details));
+    change.all(Level::Warning).find(|it| !is_accepted(it)).filter(|_| is_accepted(&change.main()))
 }
 
 /// The position of a difference in the proposed or in the existing version.

@@ -15,7 +15,7 @@ use crate::output::{AuditFormat, Format, Style, Verbosity};
 use crate::protobuf::descriptor::features::COVERED;
 use crate::protobuf::syntax::PROTOC;
 use crate::settings::{Text, by_name};
-use crate::source::{Environment, InputType, Inputs, MaxSize, Registries, Source};
+use crate::source::{Environment, InputType, Inputs, MaxSize, Registries, RepoPaths, Source};
 
 /// The output of `--version`. `-V` prints only the first line.
 static LONG_VERSION: LazyLock<String> = LazyLock::new(|| {
@@ -217,7 +217,7 @@ pub struct Audit {
     ///
     /// In git, `git:REF:FILE` is one version. `git:A..B:PATH` is A and every commit after it up to B that changed PATH, and
     /// `git:v*:PATH` is all matching tags in version order (pre-releases only if nothing else matches). Without a path, all
-    /// `.proto` files are compared.
+    /// schemas are compared.
     ///
     /// `pulsar:TOPIC` and `confluent:SUBJECT` are the versions in a live registry. With several of them, or with a pattern such as
     /// 'pulsar:shop/prod/*', the result is a table of those that have a problem.
@@ -440,6 +440,11 @@ impl Reading {
             ..Inputs::default()
         }
     }
+}
+
+/// The repository around the working directory.
+pub fn repository() -> RepoPaths {
+    RepoPaths::here(&Environment::new(env::vars_os()))
 }
 
 impl OutputArgs {

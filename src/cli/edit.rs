@@ -1,39 +1,46 @@
-//! Edits the user's files for `check --fix` and `accept`. Each function returns notices that say what it did, or none.
+//! Edits the user's files for `check --fix` and `accept`. Each function says what it did, and returns whether that was anything.
 
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
 
-use anyhow::{Context, bail};
+use anyhow::Context;
 use foldhash::HashSet;
 
 use super::files;
+use super::terminal::print_details;
 use crate::check::AcceptedBreak;
-use crate::model::{Finding, Fix, Level, Report, Status};
-use crate::output::count;
-use crate::{settings, wording};
+use crate::model::{Fix, Report};
+use crate::output::{count, escape};
+use crate::{protobuf, settings, wording};
+
+/// Says something at once, because a later step may fail.
+pub fn note(text: &str) {
+    print_details(&format!("note: {}\n", escape(text)));
+}
 
 /// Applies all fixes. A file is left alone if a compiler objects to the result.
-pub fn fix_schemas(report: &Report) -> anyhow::Result<Vec<String>> {
+pub fn fix_schemas(report: &Report) -> anyhow::Result<bool> {
     // Subjects may share files, and name them differently.
     let mut by_file: BTreeMap<_, Vec<&Fix>> = BTreeMap::new();
     for fix in report.findings().filter_map(|it| it.fix.as_deref()) {
         let path = fix.location.file.path();
-        by_file
-            .entry(fs::canonicalize(path).with_context(|| format!("cannot find {path}"))?)
-            .or_default()
-            .push(fix);
+        let file = fs::canonicalize(path).with_context(|| format!("cannot find {path}"))?;
+        by_file.entry(file).or_default().push(fix);
     }
-    let fix_file = |fixes: Vec<&Fix>| {
-        let Fix { file, location, .. } = fixes[0];
-        let (path, (edited, added)) = (location.file.path(), apply(file.text(), fixes));
-        if let Some(objection) = file.objection(&edited) {
-            return Ok(format!("`{path}` was not fixed, because it would no longer compile: {objection}"));
+    let mut has_edited = false;
+    for fixes in by_file.into_values() {
+        let Fix { original, location, .. } = fixes[0];
+        let (path, (edited, added)) = (location.file.path(), apply(original, fixes));
+        if let Some(objection) = protobuf::objection(original, &edited) {
+            note(&format!("`{path}` was not fixed, because it would no longer compile: {objection}"));
+            continue;
         }
-        files::update(Path::new(path), file.text(), &edited)?;
-        Ok(format!("added {} to `{path}`", count(added, "`reserved` statement")))
-    };
-    by_file.into_values().map(fix_file).collect()
+        files::update(Path::new(path), original, &edited)?;
+        note(&format!("added {} to `{path}`", count(added, "`reserved` statement")));
+        has_edited = true;
+    }
+    Ok(has_edited)
 }
 
 /// The text with the fixes, and the number of new statements.
@@ -50,57 +57,53 @@ fn apply(text: &[u8], mut fixes: Vec<&Fix>) -> (Vec<u8>, usize) {
 }
 
 /// Removes entries from the settings.
-pub fn remove_entries(path: &Path, entries: &[AcceptedBreak]) -> anyhow::Result<Vec<String>> {
-    let text = fs::read_to_string(path).with_context(|| format!("cannot read {}", path.display()))?;
-    let edited = settings::without_entries(&text, entries)?;
-    if edited == text {
-        return Ok(Vec::new());
-    }
-    settings::parse(edited.as_bytes(), path)?;
-    files::update(path, text.as_bytes(), edited.as_bytes())?;
-    let elements = wording::list(entries.iter().map(|it| &*it.element));
-    Ok(vec![format!(
-        "removed from `{}` what no longer occurs: the accepted breaks at {elements}",
-        path.display()
-    )])
+pub fn remove_entries(path: &Path, entries: &[&AcceptedBreak]) -> anyhow::Result<bool> {
+    edit_settings(path, |text| {
+        let (elements, file) = (wording::list(entries.iter().map(|it| &*it.element)), path.display());
+        let done =
+            format!("removed the accepted breaks at {elements} from `{file}`, because they no longer occur");
+        Ok((settings::without_entries(text, entries)?, done))
+    })
 }
 
-/// The findings that `accept` is about: all errors, or else the errors, undecided findings and warnings of some elements.
-pub fn chosen<'a>(report: &'a Report, elements: &[String]) -> anyhow::Result<Vec<&'a Finding>> {
-    let findings = || report.findings().filter(|it| it.level >= Level::Warning);
-    let has_finding = |element: &&String| findings().any(|it| wording::matches(element, &it.element));
-    if let Some(unknown) = elements.iter().find(|it| !has_finding(it)) {
-        let mut seen = HashSet::default();
-        let known = wording::list(findings().map(|it| &*it.element).filter(|it| seen.insert(*it)));
-        let others = if known.is_empty() { known } else { format!(", only {known}") };
-        bail!("`{unknown}` is no file or subject, and has no error or warning{others}");
-    }
-    let is_chosen = |it: &&Finding| match elements {
-        [] => it.level == Level::Error && it.status == Status::Open,
-        _ => it.accepted().is_none() && elements.iter().any(|element| wording::matches(element, &it.element)),
-    };
-    Ok(findings().filter(is_chosen).collect())
+/// Adds the entries that a subject lacks, or else the top of the settings.
+pub fn add_entries(
+    path: &Path,
+    subject: Option<&str>,
+    mut entries: Vec<AcceptedBreak>,
+) -> anyhow::Result<bool> {
+    edit_settings(path, |text| {
+        let top = settings::parse(text.as_bytes(), path)?;
+        let at = top.subject.iter().position(|it| it.get_ref().name.as_ref().map(|name| &*name.0) == subject);
+        let known = at.iter().flat_map(|at| &top.subject[*at].get_ref().accepted).chain(&top.accepted);
+        let key = |it: &AcceptedBreak| {
+            (it.rule.map(|it| it.id), it.element.clone(), it.from.clone(), it.to.clone(), it.details.clone())
+        };
+        let mut seen: HashSet<_> = known.map(key).collect();
+        entries.retain(|it| seen.insert(key(it)));
+        let edited =
+            if entries.is_empty() { text.to_owned() } else { settings::with_entries(text, at, &entries)? };
+        Ok((edited, format!("added {} to `{}`", count(entries.len(), "accepted break"), path.display())))
+    })
 }
 
-/// Adds the entries that the settings lack. The file may not exist yet.
-pub fn add_entries(path: &Path, mut entries: Vec<AcceptedBreak>) -> anyhow::Result<Vec<String>> {
+/// `edit` returns the new text, and what it did. The file may not exist yet.
+fn edit_settings(
+    path: &Path,
+    edit: impl FnOnce(&str) -> anyhow::Result<(String, String)>,
+) -> anyhow::Result<bool> {
     let text = path.exists().then(|| fs::read_to_string(path)).transpose();
     let text = text.with_context(|| format!("cannot read {}", path.display()))?;
-    let old = text.as_deref().unwrap_or_default();
-    let key = |it: &AcceptedBreak| {
-        (it.rule.map(|it| it.id), it.element.clone(), it.from.clone(), it.to.clone(), it.differences.clone())
-    };
-    let mut seen: HashSet<_> = settings::parse(old.as_bytes(), path)?.accepted.iter().map(key).collect();
-    entries.retain(|it| seen.insert(key(it)));
-    if entries.is_empty() {
-        return Ok(Vec::new());
+    let (edited, done) = edit(text.as_deref().unwrap_or_default())?;
+    if edited == text.as_deref().unwrap_or_default() {
+        return Ok(false);
     }
-    let edited = settings::with_entries(old, &entries)?;
     settings::parse(edited.as_bytes(), path)
-        .context("nothing was accepted, because the settings would be invalid")?;
+        .context("the settings were not edited, because they would be invalid")?;
     match &text {
         Some(text) => files::update(path, text.as_bytes(), edited.as_bytes())?,
         None => files::create(path, &edited)?,
     }
-    Ok(vec![format!("added {} to `{}`", count(entries.len(), "accepted break"), path.display())])
+    note(&done);
+    Ok(true)
 }

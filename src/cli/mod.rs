@@ -7,6 +7,7 @@ mod files;
 mod run;
 mod edit;
 mod check;
+mod accept;
 mod inspect;
 mod init;
 mod man;
@@ -32,7 +33,7 @@ pub fn main() -> ExitCode {
 fn run(command: Command) -> anyhow::Result<Verdict> {
     let text = match command {
         Command::Check(args) => return check::check(&args),
-        Command::Accept(args) => return check::accept(args),
+        Command::Accept(args) => return accept::run(args),
         Command::Audit(args) => return check::audit(&args),
         Command::Inspect(args) => return inspect::run(&args),
         Command::Init { print } => init::run(print)?,

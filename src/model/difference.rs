@@ -24,8 +24,8 @@ pub struct Difference {
     pub impact: Option<Impact>,
     /// What both versions have, as `from` and `to` name it in `protoward.toml`: `int32` and `string`.
     pub values: Option<OldNew<String>>,
-    /// If the element now uses another type, what differs between the two: `shop.Payment.cents: int32 to int64`.
-    pub inside: Box<[String]>,
+    /// What the values do not say, such as a difference inside a replaced type: `shop.Payment.cents: int32 to int64`.
+    pub details: Box<[String]>,
     /// What the broker would say.
     pub facts: Facts,
 }
@@ -42,7 +42,7 @@ impl Difference {
             is_in_response: false,
             impact: None,
             values: None,
-            inside: Box::default(),
+            details: Box::default(),
             facts: Facts::default(),
         }
     }

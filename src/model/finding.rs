@@ -28,9 +28,9 @@ pub struct Finding {
     pub component: Option<Component>,
     /// What happened and what to do, for people.
     pub description: Description,
-    /// If the element now uses another type, all differences between the two, as `differences` names them in `protoward.toml`.
-    pub inside: Vec<String>,
-    /// An edit of the proposed file that helps. Accepted findings and those of an audit have none.
+    /// What tells it from other changes with the same values, as `details` names it in `protoward.toml`.
+    pub details: Vec<String>,
+    /// An edit of the proposed file that helps. There is none in an audit, or for something that is accepted as it is.
     pub fix: Option<Box<Fix>>,
     /// The position in the proposed schema. `None` if its file was deleted, or has no positions.
     pub location: Option<Location>,

@@ -1,6 +1,5 @@
 //! Fixes: edits of a proposed file that cannot hurt. They are data, which only `check --fix` applies.
 
-use std::fmt;
 use std::sync::Arc;
 
 use super::location::Location;
@@ -18,15 +17,6 @@ pub struct Fix {
     pub offset: usize,
     /// The text, in parts. If several fixes have the same part at the same place, it is needed only once.
     pub parts: Vec<String>,
-    /// The file as it was checked.
-    pub file: Arc<dyn Editable>,
-}
-
-/// A file that can tell whether an edit damages it.
-pub trait Editable: fmt::Debug + Send + Sync {
-    /// Its content.
-    fn text(&self) -> &[u8];
-
-    /// What a compiler says about another content, if it accepts only the present one.
-    fn objection(&self, edited: &[u8]) -> Option<String>;
+    /// The content of the file when it was checked.
+    pub original: Arc<[u8]>,
 }

@@ -26,7 +26,7 @@ pub(crate) use error::Result;
 pub use error::{ErrorKind, InputError};
 pub use file_change::FileChange;
 pub use finding::{Description, Evidence, Example, Finding, Occurrence, Status, UsedBy};
-pub use fix::{Editable, Fix};
+pub use fix::Fix;
 pub use location::{Lines, Location, Position, position};
 pub use matrix::{Cell, Matrix, Obstacle};
 pub use old_new::OldNew;

@@ -180,8 +180,8 @@ fn prose(text: &str) -> String {
 
 fn code(text: &str) -> String {
     let text = &wording::shorten(text.to_owned());
-    // Between backticks, nothing can be escaped.
-    if text.is_empty() || text.contains(['`', '|', '<', '\\']) {
+    // Between backticks, nothing can be escaped. A URL can also swallow the first one, so the text must be harmless without them.
+    if text.is_empty() || text.contains(['`', '|', '<', '\\', '[', '@', '$']) {
         format!("<code>{}</code>", literal(text))
     } else {
         format!("`{}`", escape(text))

@@ -88,9 +88,11 @@ pub(super) fn hints(report: &Report) -> impl Iterator<Item = &'static str> {
     let is_policy = any(|it| it.profile == Profile::Standard, impact::is_policy);
     // A broker rejects a change whether or not it is accepted here.
     let can_accept = any(|it| it.broker.is_none(), |it| Kind::of(it) == Kind::Error);
-    let hints = [
-        (is_policy, "`--profile wire` passes changes that affect no value"),
-        (can_accept, "if a change is intended, run `protoward accept --reason TEXT` with the same arguments"),
-    ];
+    let accept = if any(|_| true, |it| it.fails() && it.fix.is_some()) {
+        "if a change is intended, run `protoward accept --fix --reason TEXT` with the same arguments"
+    } else {
+        "if a change is intended, run `protoward accept --reason TEXT` with the same arguments"
+    };
+    let hints = [(is_policy, "`--profile wire` passes changes that affect no value"), (can_accept, accept)];
     hints.into_iter().filter_map(|(applies, hint)| applies.then_some(hint))
 }

@@ -8,7 +8,7 @@ use super::example::Evidence;
 use super::rules::{
     DiffRule, Facts, Hit, MAX_VALUE, comparison_limit_exceeded, not_compared, unsupported_feature,
 };
-use super::schema::{ElementId, Pool, Target, simple_name};
+use super::schema::{ElementId, Message, MessageId, Pool, Target, simple_name};
 use crate::model::{self, Description, Difference, Direction, Edit, OldNew, Role, Side};
 use crate::wording::cut_utf16;
 
@@ -35,10 +35,10 @@ impl Cause {
 
 /// The difference of a rule about an edit.
 pub fn of_hit(rule: &'static DiffRule, hit: Hit) -> (Difference, Cause) {
-    let Hit { element, edit, at, describe, values, inside, fix } = hit;
+    let Hit { element, edit, at, describe, values, details, fix } = hit;
     let difference = Difference::new(&rule.rule, element);
     (
-        Difference { edit: edit.unwrap_or(difference.edit), values, inside: inside.into(), ..difference },
+        Difference { edit: edit.unwrap_or(difference.edit), values, details: details.into(), ..difference },
         Cause { fix: fix.into(), ..Cause::new(at, describe) },
     )
 }
@@ -92,11 +92,49 @@ fn changed(violation: &Violation, found: Change<'_>, values: OldNew<&String>) ->
     let values = (rule.values)(&change).unwrap_or_else(|| values.map(String::clone));
     let difference = Difference::new(&rule.rule, change.element());
     let edit = (rule.edit)(&change).unwrap_or(difference.edit);
-    let difference = Difference { edit, values: Some(values.clone()), ..difference };
+    let details = details(&change, &values).into();
+    let difference = Difference { edit, values: Some(values.clone()), details, ..difference };
     let describe: Describe = Box::new(move |change, context| {
         (rule.describe)(change, values.as_ref().map(String::as_str), context)
     });
     (difference, Cause::new(change.at, describe))
+}
+
+/// What tells a change from others with the same values: the whole types of two fields or methods, or the old fields in a oneof.
+fn details(change: &Change<'_>, values: &OldNew<String>) -> Vec<String> {
+    use ElementId::{Field, Method, Oneof};
+    let Change { pools, at } = *change;
+    let shared = |(pool, id, at): (&Pool, MessageId, u32), other: &Message| {
+        let members = pool[id].oneofs[at as usize].members.iter().map(|it| &pool[id].fields[*it as usize]);
+        members
+            .filter(|it| other.field(it.number).is_some())
+            .map(|it| format!("with field {}", it.number))
+            .collect()
+    };
+    let whole = |(pool, at): (&Pool, Option<ElementId>)| match at? {
+        Method(id, at) => {
+            let method = &pool[id].methods[at as usize];
+            let [request, response] = [method.request, method.response].map(|it| simple_name(&pool[it].name));
+            Some(format!("({request}) returns ({response})"))
+        }
+        field => Some(pool.type_name(pool.file(field), pool.field(field)?)),
+    };
+    match at.both() {
+        Some(OldNew { old: Field(other, ..), new: Oneof(id, at) }) => {
+            shared((pools.new, id, at), &pools.old[other])
+        }
+        Some(OldNew { old: Oneof(id, at), new: Field(other, ..) }) => {
+            shared((pools.old, id, at), &pools.new[other])
+        }
+        _ => {
+            let types = pools.zip(change.map().map_or(at, |map| map.map(Some))).map(whole).both();
+            types
+                .iter()
+                .filter(|it| it.old != it.new && *it != values)
+                .map(|it| format!("{} to {}", it.old, it.new))
+                .collect()
+        }
+    }
 }
 
 /// A difference between two types that are not versions of each other. The edit is that of the field or method that uses them.
@@ -105,10 +143,12 @@ fn replaced(
     users: Change<'_>,
     omitted: Option<u32>,
 ) -> (Difference, Cause) {
-    let own = difference.values.iter().map(|it| format!("{}: {} to {}", difference.element, it.old, it.new));
-    let inside = own.chain(omitted.map(|hash| format!("others: {hash:08x}"))).collect();
     let element = users.at.new.map_or_else(String::new, |user| users.pools.new.full_name(user));
     let types = used_types(&users);
+    let inside = difference.values.iter().map(|it| format!("{} to {}", it.old, it.new));
+    let inside = inside.chain(difference.details).map(|it| format!("{}: {it}", difference.element));
+    let others = omitted.map(|hash| format!("others: {hash:08x}"));
+    let details = details(&users, &types).into_iter().chain(inside).chain(others).collect();
     let (values, is_undecided) = (Some(types.clone()), difference.is_undecided);
     let describe: Describe = Box::new(move |users, context| {
         if is_undecided {
@@ -117,7 +157,7 @@ fn replaced(
             describe_replaced(users, &types, &inner, context)
         }
     });
-    (Difference { element, edit: Edit::Type, values, inside, ..difference }, Cause::new(users.at, describe))
+    (Difference { element, edit: Edit::Type, values, details, ..difference }, Cause::new(users.at, describe))
 }
 
 /// The types of two fields, or those of two methods that differ. Simple names are enough if they differ.

@@ -1,15 +1,15 @@
 //! Turns the statements that a rule suggests into fixes, and checks with two compilers that the result is still valid.
 
-use std::sync::Arc;
-
 use foldhash::HashMap;
-use protox::file::{File, FileResolver, GoogleFileResolver};
+use prost_reflect::DescriptorPool;
+use prost_reflect::prost_types::field_descriptor_proto::Type;
+use prost_reflect::prost_types::{DescriptorProto, EnumDescriptorProto, EnumOptions, FileDescriptorProto};
 
 use super::FileSet;
 use super::descriptor::{EnumDescriptor, MessageDescriptor};
 use super::schema::{ElementId, Reserved};
 use super::syntax::{self, Insertion, Parsed, Span};
-use crate::model::{Editable, Fix};
+use crate::model::Fix;
 
 /// Makes the fixes for one version.
 #[derive(Default)]
@@ -20,7 +20,7 @@ pub struct Fixer {
 
 impl Fixer {
     /// Adds statements to a message or enum. `None` unless it is in a source that the user named: imports may belong to others.
-    pub fn add(&mut self, files: &Arc<FileSet>, owner: ElementId, statements: &[String]) -> Option<Fix> {
+    pub fn add(&mut self, files: &FileSet, owner: ElementId, statements: &[String]) -> Option<Fix> {
         let path = files.pool().descriptor_path(owner);
         let text = files.texts.get(&path.file).filter(|_| files.is_own(files.pool().file(owner)))?;
         let place = self.places.entry(owner).or_insert_with(|| text.insertion(&path.path));
@@ -32,40 +32,20 @@ impl Fixer {
             location: text.location(Span { start: *at, end: *at }),
             offset: *at as usize,
             parts: [(*gap).to_owned()].into_iter().chain(lines).collect(),
-            file: Arc::new(Source { files: Arc::clone(files), name: path.file }),
+            original: text.located(),
         })
     }
 }
 
-/// One of the files of a set.
-#[derive(Clone, Debug)]
-struct Source {
-    files: Arc<FileSet>,
-    name: Arc<str>,
+/// What our parser or protox says about an edited file, if it accepts the original. protox accepts no editions.
+pub fn objection(original: &[u8], edited: &[u8]) -> Option<String> {
+    [ours, protox].into_iter().find_map(|compile| compile(edited).filter(|_| compile(original).is_none()))
 }
 
-impl Editable for Source {
-    fn text(&self) -> &[u8] {
-        self.files.texts[&self.name].located()
-    }
-
-    /// protox knows no editions, and needs all imports. If it rejects both texts, only our parser decides.
-    fn objection(&self, edited: &[u8]) -> Option<String> {
-        let ours = |text: &[u8]| {
-            let Parsed { file, errors, .. } = syntax::parse(&self.name, text);
-            let overlap =
-                || has_overlap(&file.messages, &file.enums).then(|| "reserved ranges overlap".to_owned());
-            errors.first().map(|it| it.message.clone()).or_else(overlap)
-        };
-        let protox = |text: &[u8]| {
-            let mut compiler = protox::Compiler::with_file_resolver(Edited(self.clone(), text.to_vec()));
-            compiler.open_file(&*self.name).err().map(|error| error.to_string())
-        };
-        let objection = |compile: &dyn Fn(&[u8]) -> Option<String>| {
-            compile(edited).filter(|_| compile(self.text()).is_none())
-        };
-        objection(&ours).or_else(|| objection(&protox))
-    }
+fn ours(text: &[u8]) -> Option<String> {
+    let Parsed { file, errors, .. } = syntax::parse("", text);
+    let overlap = || has_overlap(&file.messages, &file.enums).then(|| "reserved ranges overlap".to_owned());
+    errors.first().map(|it| it.message.clone()).or_else(overlap)
 }
 
 /// Whether a number is reserved twice, which only `protoc` rejects. Fixes for different old versions can lead to that.
@@ -78,16 +58,54 @@ fn has_overlap(messages: &[MessageDescriptor<'_>], enums: &[EnumDescriptor<'_>])
         || messages.iter().any(|it| overlap(&it.reserved_ranges, 1) || has_overlap(&it.messages, &it.enums))
 }
 
-/// The files of a set, one of which has another text.
-struct Edited(Source, Vec<u8>);
+/// Links only the names and numbers of the file. Reservations affect nothing else, so no imports are needed.
+fn protox(text: &[u8]) -> Option<String> {
+    // Unlike `protoc`, protox does not let a reserved name start with an underscore.
+    let text = String::from_utf8_lossy(text).replace("reserved \"_", "reserved \"x_");
+    let FileDescriptorProto { name, syntax, mut message_type, mut enum_type, .. } =
+        match protox_parse::parse("fixed.proto", &text) {
+            Ok(file) => file,
+            Err(error) => return Some(error.to_string()),
+        };
+    remove_types_and_options(&mut message_type, &mut enum_type);
+    let file =
+        FileDescriptorProto { name, syntax, message_type, enum_type, ..FileDescriptorProto::default() };
+    DescriptorPool::new().add_file_descriptor_proto(file).err().map(|error| error.to_string())
+}
 
-impl FileResolver for Edited {
-    fn open_file(&self, name: &str) -> Result<File, protox::Error> {
-        let Self(source, edited) = self;
-        let text = if name == &*source.name { Some(edited.into()) } else { source.files.text(name) };
-        match text {
-            Some(text) => File::from_source(name, &String::from_utf8_lossy(&text)),
-            None => GoogleFileResolver::new().open_file(name),
+fn remove_types_and_options(messages: &mut [DescriptorProto], enums: &mut [EnumDescriptorProto]) {
+    for it in enums {
+        it.options = Some(EnumOptions { allow_alias: Some(true), ..EnumOptions::default() });
+        it.value.iter_mut().for_each(|value| value.options = None);
+    }
+    for it in messages {
+        (it.options, it.extension) = Default::default();
+        it.extension_range.iter_mut().for_each(|range| range.options = None);
+        it.oneof_decl.iter_mut().for_each(|oneof| oneof.options = None);
+        for field in &mut it.field {
+            (field.type_name, field.default_value, field.options) = Default::default();
+            field.set_type(Type::Bool);
+        }
+        remove_types_and_options(&mut it.nested_type, &mut it.enum_type);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{ours, protox};
+
+    #[test]
+    fn each_compiler_finds_a_conflict_without_the_imports() {
+        let file = |reserved| {
+            let enumeration = "enum E { option allow_alias = true; A = 0; B = 0 [(x) = 1]; }";
+            let fields = "oneof o { other.T a = 1 [(y) = 2]; } map<string, E> b = 2; optional E c = 3;";
+            format!(
+                "syntax = 'proto3'; import 'a.proto'; {enumeration} message M {{ {fields} reserved {reserved}; }}"
+            )
+        };
+        for compile in [ours, protox] {
+            assert_eq!(compile(file("4; reserved \"_id\"").as_bytes()), None);
+            assert!(compile(file("2").as_bytes()).is_some() && compile(file("4 5").as_bytes()).is_some());
         }
     }
 }

@@ -5,7 +5,7 @@
 
 use std::borrow::Cow;
 use std::fmt;
-use std::sync::OnceLock;
+use std::sync::{Arc, OnceLock};
 
 use super::syntax::{Insertion, Outline, Span};
 use crate::model::{Lines, Location, Origin, Result};
@@ -17,8 +17,10 @@ pub struct SourceText {
     is_embedded: bool,
     bytes: Bytes,
     /// Boxed, because most texts are never parsed again.
-    parsed: OnceLock<Box<(Vec<u8>, Outline, Lines)>>,
+    parsed: OnceLock<Box<Parsed>>,
 }
+
+type Parsed = (Arc<[u8]>, Outline, Lines);
 
 enum Bytes {
     Kept(Box<[u8]>),
@@ -72,15 +74,15 @@ impl SourceText {
     }
 
     /// The text that positions refer to.
-    pub(super) fn located(&self) -> &[u8] {
-        &self.parsed().0
+    pub(super) fn located(&self) -> Arc<[u8]> {
+        Arc::clone(&self.parsed().0)
     }
 
-    fn parsed(&self) -> &(Vec<u8>, Outline, Lines) {
+    fn parsed(&self) -> &Parsed {
         self.parsed.get_or_init(|| {
-            let text = self.read_again().into_owned();
+            let text = self.read_again();
             let (outline, lines) = (Outline::new(&text), Lines::new(&text));
-            Box::new((text, outline, lines))
+            Box::new((text.into(), outline, lines))
         })
     }
 }

@@ -5,29 +5,49 @@ use std::collections::BTreeMap;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 use toml::Spanned;
-use toml_edit::{Array, DocumentMut, Item, Table, value};
+use toml_edit::{Array, DocumentMut, Item, Table, TomlError, Value, value};
 
 use crate::check::AcceptedBreak;
 use crate::model::position;
 
-/// The text with more entries of `[[allow]]`, which apply to all subjects.
-pub fn with_entries(text: &str, entries: &[AcceptedBreak]) -> Result<String, toml_edit::TomlError> {
+/// The text with more entries, in a subject or else at the top, where they apply to all subjects.
+pub fn with_entries(
+    text: &str,
+    subject: Option<usize>,
+    entries: &[AcceptedBreak],
+) -> Result<String, TomlError> {
+    let (mark, text) = text.split_at(if text.starts_with('\u{feff}') { 3 } else { 0 });
     let newline = if text.contains("\r\n") { "\r\n" } else { "\n" };
     let (mut document, tables) = (text.parse::<DocumentMut>()?, entries.iter().map(table));
-    if let Some(inline) = document.get_mut("allow").and_then(Item::as_array_mut) {
-        inline.extend(tables.map(Table::into_inline_table));
-        return Ok(document.to_string().replace("\r\n", "\n").replace('\n', newline));
-    }
-    // The document would put them before the comments at its end, which may contain keys that belong at the top.
-    let mut text = text.to_owned();
-    for table in tables {
-        let gap = if text.ends_with('\n') { 1 } else { 2 * usize::from(!text.is_empty()) };
-        text += &format!("{}[[allow]]\n{table}", "\n".repeat(gap)).replace('\n', newline);
-    }
-    Ok(text)
+    let owner = match subject {
+        Some(at) => &mut document["subject"][at],
+        None => document.as_item_mut(),
+    };
+    let is_inline = owner.is_inline_table();
+    let edited = match &mut owner["allow"] {
+        Item::Value(Value::Array(list)) => {
+            list.extend(tables.map(Table::into_inline_table));
+            document.to_string()
+        }
+        // The document would put them before the comments at its end, which may contain keys that belong at the top.
+        _ if subject.is_none() => {
+            let old = text.lines().map(|line| format!("{line}\n"));
+            let all: String = old.chain(tables.map(|table| format!("\n[[allow]]\n{table}"))).collect();
+            all[usize::from(text.is_empty())..].to_owned()
+        }
+        list => {
+            let known = list.as_array_of_tables().into_iter().flatten().cloned();
+            *list = Item::ArrayOfTables(known.chain(tables).collect());
+            if is_inline {
+                list.make_value();
+            }
+            document.to_string()
+        }
+    };
+    Ok(mark.to_owned() + &edited.replace("\r\n", "\n").replace('\n', newline))
 }
 
-fn table(AcceptedBreak { rule, element, from, to, differences, reason, .. }: &AcceptedBreak) -> Table {
+fn table(AcceptedBreak { rule, element, from, to, details, reason, .. }: &AcceptedBreak) -> Table {
     let lines = |items: &Vec<String>| {
         let mut array = Array::from_iter(items);
         array.iter_mut().for_each(|item| item.decor_mut().set_prefix("\n  "));
@@ -40,7 +60,7 @@ fn table(AcceptedBreak { rule, element, from, to, differences, reason, .. }: &Ac
         ("element", Some(value(element))),
         ("from", from.as_ref().map(value)),
         ("to", to.as_ref().map(value)),
-        ("differences", differences.as_ref().map(lines)),
+        ("details", details.as_ref().map(lines)),
         ("reason", Some(value(reason))),
     ];
     keys.into_iter().filter_map(|(key, item)| Some((key, item?))).collect()
@@ -55,7 +75,7 @@ struct Spans {
 }
 
 /// The text without some of the entries that were read from it.
-pub fn without_entries(text: &str, entries: &[AcceptedBreak]) -> Result<String, toml::de::Error> {
+pub fn without_entries(text: &str, entries: &[&AcceptedBreak]) -> Result<String, toml::de::Error> {
     let is_one = |at: usize| {
         let at = position(text.as_bytes(), u32::try_from(at).unwrap_or(u32::MAX));
         let mut known = entries.iter().flat_map(|it| &it.location);

@@ -99,9 +99,9 @@ impl File<'_> {
         }
         let accepted = settings.allow.drain(..).map(|entry| {
             let location = Some(Location::in_text(&self.origin, self.bytes, entry.span()));
-            let Allow { rule, element: Text(element), from, to, differences, reason: Text(reason) } =
+            let Allow { rule, element: Text(element), from, to, details, reason: Text(reason) } =
                 entry.into_inner();
-            AcceptedBreak { rule: rule.map(|it| it.0), element, from, to, differences, reason, location }
+            AcceptedBreak { rule: rule.map(|it| it.0), element, from, to, details, reason, location }
         });
         settings.accepted = accepted.collect();
     }

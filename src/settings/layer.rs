@@ -83,8 +83,8 @@ pub struct Allow {
     pub from: Option<String>,
     /// Accepts only a change to this value.
     pub to: Option<String>,
-    /// If the element uses another type, accepts only these differences between the two.
-    pub differences: Option<Vec<String>>,
+    /// Accepts only a change with these details, such as the differences inside a replaced type. `protoward accept` writes them.
+    pub details: Option<Vec<String>>,
     /// Why the break is accepted.
     pub reason: Text,
 }

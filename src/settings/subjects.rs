@@ -212,8 +212,10 @@ impl Selection {
             let is_decided = it.findings.iter().all(|finding| finding.status != Status::Undecided);
             is_decided && it.errors.is_empty() && !it.comparisons.is_empty()
         };
-        let checked =
-            own.chain(top).filter(|(_, outcomes)| !outcomes.is_empty() && outcomes.iter().all(is_complete));
+        let checked = own
+            .filter(|(_, outcomes)| !outcomes.is_empty())
+            .chain(top)
+            .filter(|(_, outcomes)| outcomes.iter().all(is_complete));
         let unused = checked.flat_map(|(settings, outcomes)| {
             settings.accepted.iter().filter(move |it| it.is_unused(&outcomes))
         });

@@ -57,19 +57,24 @@ class Action(unittest.TestCase):
         self.comments = self.temp / "comments.json"
         self.comments.write_text("[]")
 
-    def run_action(self, job="schemas", **inputs):
-        """The result of each step, and the summary of the job."""
+    def run_action(self, matrix="null", pull_request="7", **inputs):
+        """The result of each step, or None if it is skipped, and the summary of the job."""
         inputs = {name: it["default"] for name, it in ACTION["inputs"].items()} | inputs
-        values = {f"inputs.{name}": value for name, value in inputs.items()} | {"github.event.pull_request.number": "7"}
+        values = {f"inputs.{name}": value for name, value in inputs.items()}
+        values |= {"github.event.pull_request.number": pull_request, "toJSON(matrix)": matrix, "!cancelled()": True}
+        values["inputs.comment == 'true'"] = inputs["comment"] == "true"
         summary = self.temp / "summary.md"
         summary.write_text("")
         runner = dict(
             PATH=f"{self.tools}:{os.environ['PATH']}", COMMENTS=self.comments, RUNNER_TEMP=self.temp, RUNNER_OS="Linux",
-            RUNNER_ARCH="X64", GITHUB_ACTION_PATH=ROOT, GITHUB_STEP_SUMMARY=summary, GITHUB_JOB=job, GITHUB_SHA="abc123",
+            RUNNER_ARCH="X64", GITHUB_ACTION_PATH=ROOT, GITHUB_STEP_SUMMARY=summary, GITHUB_JOB="schemas", GITHUB_SHA="abc123",
             GITHUB_SERVER_URL="https://github.com", GITHUB_REPOSITORY="shop/schemas",
         )
         results = []
         for step in ACTION["runs"]["steps"]:
+            if "if" in step and not all(values[it] for it in step["if"].strip("${ }").split(" && ")):
+                results.append(None)
+                continue
             env = runner | {name: values[value.strip("${ }")] for name, value in step["env"].items()}
             command = ["bash", "--noprofile", "--norc", "-eo", "pipefail", "-c", step["run"]]
             results.append(subprocess.run(command, cwd=ROOT / "examples/orders", env=env, capture_output=True, text=True))
@@ -79,8 +84,8 @@ class Action(unittest.TestCase):
         return [comment["body"] for comment in json.loads(self.comments.read_text())]
 
     def test_a_failing_check_has_annotations_and_a_summary(self):
-        check, _, summary = self.run_action(args=BREAKS)
-        self.assertEqual(check.returncode, 1, check.stderr)
+        check, comment, summary = self.run_action(args=BREAKS)
+        self.assertEqual((check.returncode, comment), (1, None), check.stderr)
         self.assertIn("::error file=", check.stdout)
         self.assertRegex(summary, r"\(https://github.com/shop/schemas/blob/abc123/.*order.proto#L7\)")
 
@@ -93,23 +98,27 @@ class Action(unittest.TestCase):
 
     def test_one_comment_is_kept_up_to_date(self):
         for args, text in [(BREAKS, "2 breaking changes"), (PASSES, "compatible"), ("check --typo", "no report")]:
-            _, comment, _ = self.run_action(args=args)
+            _, comment, _ = self.run_action(args=args, comment="true")
             self.assertEqual((comment.returncode, comment.stdout, comment.stderr), (0, "", ""))
             (body,) = self.bodies()
             self.assertIn(f"protoward: {text}", body)
 
     def test_the_comments_of_other_jobs_and_people_stay(self):
-        forged = {"url": "#issuecomment-0", "viewerDidAuthor": False, "body": "<!-- protoward schemas -->"}
-        self.comments.write_text(json.dumps([forged]))
-        self.run_action(args=BREAKS, job="topics")
-        self.run_action(args=PASSES)
+        self.run_action(args=BREAKS, comment="true")
+        (forged,) = json.loads(self.comments.read_text())
+        self.comments.write_text(json.dumps([forged | {"viewerDidAuthor": False}]))
+        self.run_action(args=BREAKS, comment="true", matrix='{"directory": "topics"}')
+        self.run_action(args=PASSES, comment="true")
         first, second, third = self.bodies()
         self.assertEqual(first, forged["body"])
         self.assertIn("breaking", second)
         self.assertIn("compatible", third)
 
+    def test_a_push_has_no_comment(self):
+        self.assertIsNone(self.run_action(args=PASSES, comment="true", pull_request="")[1])
+
     def test_a_fork_gets_a_warning(self):
-        check, comment, _ = self.run_action(args=PASSES, token="read-only")
+        check, comment, _ = self.run_action(args=PASSES, comment="true", token="read-only")
         self.assertEqual((check.returncode, comment.returncode, self.bodies()), (0, 0, []))
         self.assertIn("::warning", comment.stdout)
 

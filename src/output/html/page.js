@@ -5,19 +5,24 @@ for (const history of document.querySelectorAll(".history:has(.pairs)")) {
   const cell = (writer, reader) => rows[writer]?.cells[reader + 1];
   const place = (td) => [td.parentNode.sectionRowIndex, td.cellIndex - 1];
   const make = (tag, text) => Object.assign(document.createElement(tag), { textContent: text });
+  const focus = (td) => Object.assign(td, { tabIndex: 0 }).focus();
   let selected = cell(rows.length - 1, 0);
   selected.tabIndex = 0;
 
-  // The changes between two versions, by element. Those that matter to readers are enough.
+  // The changes between two versions, for a reason: those of its rule, or else all of its element.
   function changes(one, other) {
     const first = Number(grid.dataset.first) + 1;
     const steps = [...timeline.children].slice(first + Math.min(one, other), first + Math.max(one, other));
     const found = steps.flatMap((step) => [...step.querySelectorAll(".finding:not(.info)")].map((it) => [step, it]));
-    return (element) => found.filter(([, it]) => it.dataset.element === element);
+    return ({ element, rule }) => {
+      const all = found.filter(([, it]) => it.dataset.element === element);
+      const same = all.filter(([, it]) => it.dataset.rule === rule);
+      return same.length > 0 ? same : all;
+    };
   }
 
   function select(td) {
-    selected.removeAttribute("tabindex");
+    selected.tabIndex = -1;
     selected.removeAttribute("aria-selected");
     selected = td;
     td.tabIndex = 0;
@@ -34,7 +39,7 @@ for (const history of document.querySelectorAll(".history:has(.pairs)")) {
     const ids = td.dataset.why?.split(" ") ?? [];
     for (const id of ids) {
       const item = list.appendChild(obstacles.children[id].cloneNode(true));
-      for (const [step, finding] of about(item.dataset.element)) {
+      for (const [step, finding] of about(item.dataset)) {
         const copy = item.appendChild(finding.cloneNode(true));
         copy.open = ids.length <= 3;
         copy.querySelector("summary > :last-child").prepend(make("b", step.querySelector(".name").textContent), ": ");
@@ -46,7 +51,8 @@ for (const history of document.querySelectorAll(".history:has(.pairs)")) {
     }
   }
 
-  grid.addEventListener("click", ({ target }) => target.matches("td") && (select(target), target.focus()));
+  // The selection follows the focus, and the whole grid is one stop for the tab key.
+  grid.addEventListener("click", ({ target }) => target.matches("td") && focus(target));
   grid.addEventListener("keydown", (event) => {
     const [writer, reader] = place(selected);
     const last = rows.length - 1;
@@ -58,8 +64,7 @@ for (const history of document.querySelectorAll(".history:has(.pairs)")) {
     }[event.key];
     if (!next || event.altKey || event.metaKey) return;
     event.preventDefault();
-    select(cell(...next.map((at) => Math.max(0, Math.min(last, at)))));
-    selected.focus();
+    focus(cell(...next.map((at) => Math.max(0, Math.min(last, at)))));
   });
   grid.addEventListener("focusin", ({ target }) => target.matches("td") && select(target));
 }

@@ -33,5 +33,5 @@ fn reuse(diff: &Diff<'_>, edited: &Edited<'_>, member: Member<'_>) -> Option<Hit
         let message = format!("{} uses number {number}, which was {was}", change.subject());
         Description::new(message, format!("use a new number{example}, and add `{lines}`"))
     });
-    Some(hit.edit(Edit::Identity).values(["unused".to_owned(), number.to_string()].into()))
+    Some(hit.edit(Edit::Identity).values(["absent".to_owned(), number.to_string()].into()))
 }

@@ -109,8 +109,8 @@ pub struct Hit {
     pub describe: Describe,
     /// What both versions have, if the element can be edited in more than one such way. An entry then accepts only this one.
     pub values: Option<OldNew<String>>,
-    /// If the element now uses another type, what differs between the two.
-    pub inside: Vec<String>,
+    /// What these values do not say.
+    pub details: Vec<String>,
     /// Statements that correct it, if they are added to the new message or enum.
     pub fix: Vec<String>,
 }
@@ -137,7 +137,7 @@ impl Hit {
             at,
             describe: Box::new(describe),
             values: None,
-            inside: Vec::new(),
+            details: Vec::new(),
             fix: Vec::new(),
         }
     }

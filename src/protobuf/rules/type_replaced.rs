@@ -24,17 +24,26 @@ fn find(diff: &Diff<'_>) -> Vec<Hit> {
     let mut known = HashMap::default();
     let hits = diff.replaced.iter().filter_map(|(users, types)| {
         let lacking = known.entry(*types).or_insert_with(|| lacking(diff.pools, *types)).clone()?;
-        let (types, inside) =
-            (*types, lacking.iter().map(|name| format!("{name}: present to absent")).collect());
+        let (types, sizes) = (*types, diff.pools.zip(*types).map(size));
+        let others = (lacking.len() == MAX_NAMES).then(|| format!("{} members to {}", sizes.old, sizes.new));
+        let details = lacking.iter().map(|name| format!("without {name}")).chain(others).collect();
         let names = diff.pools.zip(types).map(|(pool, it)| pool.target_name(it).unwrap_or_default());
         let hit = Hit::new(diff, *users, move |change, _| describe(change, types, &lacking));
         Some(
-            Hit { element: diff.pools.new.full_name(users.new), inside, ..hit }
+            Hit { element: diff.pools.new.full_name(users.new), details, ..hit }
                 .edit(Edit::Type)
                 .values(names),
         )
     });
     hits.collect()
+}
+
+fn size((pool, it): (&Pool, Target)) -> usize {
+    match it {
+        Target::Message(id) => pool[id].fields.len(),
+        Target::Enum(id) => pool[id].values.len(),
+        Target::Scalar => 0,
+    }
 }
 
 /// The first members that the new type lacks. `None` if it has everything that the old one had, and looks the same in JSON.

@@ -1,0 +1,84 @@
+//! `protoward accept`: checks, adds entries to the settings, and checks again.
+
+use std::collections::BTreeMap;
+
+use anyhow::{bail, ensure};
+use foldhash::HashSet;
+
+use super::args::{Accept, Check, repository};
+use super::run::{self, Run};
+use super::{check, edit};
+use crate::check::AcceptedBreak;
+use crate::model::{Finding, Level, Report, Status, Verdict};
+use crate::settings::FILE_NAME;
+use crate::source::{Source, is_schema, relative_to_here};
+use crate::wording;
+
+pub fn run(Accept { reason, check: args }: Accept) -> anyhow::Result<Verdict> {
+    ensure!(!args.comparing.no_config, "`accept` writes to the settings, so it cannot ignore them");
+    let (args, elements, run) = first_run(args)?;
+    // The errors say why there are no findings.
+    if run.report.verdict() == Verdict::Invalid && run.report.findings().next().is_none() {
+        return check::finish(&args, run);
+    }
+    ensure_known(&elements, &run.report)?;
+    let run = check::fix(&args, run)?;
+
+    let is_chosen = |it: &&Finding| match elements[..] {
+        [] => it.level == Level::Error && it.status == Status::Open,
+        _ => it.level >= Level::Warning && it.accepted().is_none() && is_named(&elements, it),
+    };
+    let mut by_subject = BTreeMap::<_, Vec<_>>::new();
+    for outcome in &run.report.outcomes {
+        // Entries at the top would also apply to the subjects that were not checked.
+        let subject = outcome.name.as_deref().filter(|_| !args.proposed.is_empty());
+        let entries =
+            outcome.findings.iter().filter(is_chosen).flat_map(|it| AcceptedBreak::of(it, &reason.0));
+        by_subject.entry(subject).or_default().extend(entries);
+    }
+    let top = repository().top.unwrap_or_default();
+    let path = run.settings.clone().unwrap_or_else(|| relative_to_here(&top.join(FILE_NAME)));
+    let mut has_edited = false;
+    for (subject, entries) in by_subject {
+        has_edited |= edit::add_entries(&path, subject, entries)?;
+    }
+    if !has_edited {
+        edit::note(
+            "there is nothing new to accept; warnings and undecided findings count only if you name them",
+        );
+    }
+    check::finish(&args, if has_edited { run::check(&args, true)? } else { run })
+}
+
+/// Separates the elements from what is to be checked, and checks that. Some elements are paths, such as a submodule, so only the
+/// findings of a plain check can tell them apart.
+fn first_run(mut args: Check) -> anyhow::Result<(Check, Vec<String>, Run)> {
+    let arguments = std::mem::take(&mut args.proposed);
+    let plain = run::check(&args, true)?;
+    let is_proposed = |argument: &Source| {
+        let name = argument.to_string();
+        let is_source = argument.path().is_none_or(|path| path.exists() || is_schema(path));
+        let is_subject = plain.report.outcomes.iter().any(|it| it.name.as_ref() == Some(&name));
+        is_subject || (is_source && !plain.report.findings().any(|it| it.element == name))
+    };
+    let (proposed, elements): (Vec<_>, Vec<_>) = arguments.into_iter().partition(is_proposed);
+    let args = Check { proposed, ..args };
+    let run = if args.proposed.is_empty() { plain } else { run::check(&args, true)? };
+    Ok((args, elements.iter().map(Source::to_string).collect(), run))
+}
+
+fn is_named(elements: &[String], finding: &Finding) -> bool {
+    elements.iter().any(|element| wording::matches(element, &finding.element))
+}
+
+fn ensure_known(elements: &[String], report: &Report) -> anyhow::Result<()> {
+    let findings = || report.findings().filter(|it| it.level >= Level::Warning);
+    let Some([unknown]) = elements.chunks(1).find(|element| !findings().any(|it| is_named(element, it)))
+    else {
+        return Ok(());
+    };
+    let mut seen = HashSet::default();
+    let known = wording::list(findings().map(|it| &*it.element).filter(|it| seen.insert(*it)));
+    let others = if known.is_empty() { known } else { format!("; there are some at {known}") };
+    bail!("`{unknown}` is no file or subject, and has no error or warning{others}")
+}
