@@ -1,6 +1,6 @@
 //! Accepted breaks: findings that a team has decided to live with. Reports still list them, with the reason.
 
-use crate::model::{Finding, Level, Location, OldNew, Outcome, Report, Rule};
+use crate::model::{Finding, Level, Location, Occurrence, OldNew, Outcome, Report, Rule};
 use crate::source::rules::settings_changed;
 use crate::wording;
 
@@ -35,7 +35,7 @@ impl AcceptedBreak {
             reason: reason.to_owned(),
             location: None,
         };
-        let entries = values(finding).into_iter().map(entry);
+        let entries = values(&finding.occurrences).into_iter().map(entry);
         entries.filter(|it| it.is_about(finding.rule, &finding.element)).collect()
     }
 
@@ -50,7 +50,7 @@ impl AcceptedBreak {
     pub(crate) fn is_unused(&self, outcomes: &[&Outcome]) -> bool {
         let matches = |finding: &Finding| {
             self.is_about(finding.rule, &finding.element)
-                && values(finding).iter().any(|it| self.has_values(*it))
+                && values(&finding.occurrences).iter().any(|it| self.has_values(*it))
         };
         !self.element.contains('*') && !outcomes.iter().flat_map(|outcome| &outcome.findings).any(matches)
     }
@@ -75,20 +75,22 @@ impl AcceptedBreak {
     }
 }
 
-/// Why a finding is accepted, given the entries that are about it. They have to accept it in all versions and directions.
-pub(super) fn reason<'a>(entries: &[&'a AcceptedBreak], finding: &Finding) -> Option<&'a str> {
-    let entry = |values| entries.iter().find(|it| it.has_values(values) && it.has_details(&finding.details));
-    let found: Vec<_> = values(finding).into_iter().map(entry).collect::<Option<_>>()?;
+/// Why a change is accepted, given the entries that are about it. They have to accept it in all versions and directions.
+pub(super) fn reason<'a>(
+    entries: &[&'a AcceptedBreak],
+    occurrences: &[Occurrence],
+    details: &[String],
+) -> Option<&'a str> {
+    let entry = |values| entries.iter().find(|it| it.has_values(values) && it.has_details(details));
+    let found: Vec<_> = values(occurrences).into_iter().map(entry).collect::<Option<_>>()?;
     Some(&found.first()?.reason)
 }
 
-/// The different values of a finding's occurrences, newest first, or only `None` if it has none.
-fn values(finding: &Finding) -> Vec<Option<&OldNew<String>>> {
-    let mut all = Vec::new();
-    for values in
-        [finding.newest()].into_iter().chain(&finding.occurrences).filter_map(|it| it.values.as_ref())
-    {
-        all.extend((!all.contains(&Some(values))).then_some(Some(values)));
-    }
+/// The values of some occurrences, newest first, or only `None` if they have none.
+fn values(occurrences: &[Occurrence]) -> Vec<Option<&OldNew<String>>> {
+    let mut valued: Vec<_> = occurrences.iter().filter(|it| it.values.is_some()).collect();
+    valued.sort_by_key(|it| it.age);
+    let mut all: Vec<_> = valued.iter().map(|it| it.values.as_ref()).collect();
+    all.dedup();
     if all.is_empty() { vec![None] } else { all }
 }

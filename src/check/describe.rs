@@ -2,7 +2,6 @@
 
 use std::cell::LazyCell;
 use std::cmp::Reverse;
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use super::accept::{self, AcceptedBreak};
@@ -81,9 +80,16 @@ impl<'a> Describer<'a> {
             self.help(change, description.help) + &advice.map_or(String::new(), |it| format!("; or {it}"));
         let with_examples = description.consequence.is_none() && unaccepted.is_none();
         let mut all = [main].into_iter().chain(change.seen.iter().copied());
+        let occurrences: Vec<_> =
+            change.seen.iter().map(|seen| self.occurrence(*seen, with_examples)).collect();
+        let details = change.details();
         let in_tests = usage.as_ref().filter(|it| it.is_only_for_tests).map(|_| ONLY_FOR_TESTS);
-        let details: BTreeSet<_> =
-            change.all(Level::Warning).flat_map(|it| &it.found.difference.details).collect();
+        let status = match accept::reason(&entries, &occurrences, &details).or(in_tests) {
+            Some(reason) if change.level >= Level::Warning => Status::Accepted(reason.to_owned()),
+            _ if *is_undecided => Status::Undecided,
+            _ => Status::Open,
+        };
+        let fix = self.fix(change).filter(|it| status == Status::Open || !it.is_complete).map(Box::new);
         // Requests are only affected in the directions of the strategy.
         let is_asked = |it: &Seen<'_>| {
             it.found.difference.direction.is_none_or(|own| it.pair.directions().contains(&own))
@@ -91,23 +97,20 @@ impl<'a> Describer<'a> {
         let with_requests = change.seen.iter().any(is_asked);
         let (used_by, methods) =
             usage.map(|it| (it.used_by, if with_requests { it.methods } else { it.responses })).unzip();
-        let open = Finding {
+        Finding {
             rule,
             level: change.level,
-            status: if *is_undecided { Status::Undecided } else { Status::Open },
+            status,
             element: element.clone(),
-            details: details.into_iter().cloned().collect(),
-            fix: None,
+            details,
+            fix,
             component: main.pair.component,
             location: all.find_map(|seen| locate(self.timeline, seen, true)),
             used_by,
             methods,
-            occurrences: change.seen.iter().map(|seen| self.occurrence(*seen, with_examples)).collect(),
+            occurrences,
             description: Description { help, ..description },
-        };
-        let reason = accept::reason(&entries, &open).or(in_tests).filter(|_| change.level >= Level::Warning);
-        let fix = self.fix(change).filter(|it| reason.is_none() || !it.is_complete).map(Box::new);
-        Finding { status: reason.map_or(open.status, |it| Status::Accepted(it.to_owned())), fix, ..open }
+        }
     }
 
     /// The fix of any rule that describes the change. The versions in an audit are not meant to be edited.
@@ -118,7 +121,7 @@ impl<'a> Describer<'a> {
         })?;
         let files = self.timeline.history.versions[seen.pair.proposed].files()?;
         let is_complete = seen.found.difference.rule == change.main().found.difference.rule;
-        Some(Fix { is_complete, ..self.fixer.add(files, cause.at.new?, &cause.fix)? })
+        self.fixer.add(files, cause.at.new?, &cause.fix, is_complete)
     }
 
     fn description(&mut self, Seen { pair, found, .. }: Seen<'_>) -> Description {

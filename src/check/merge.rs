@@ -1,6 +1,7 @@
 //! One edit, one finding: merges the differences that all versions, directions and rules have about the same edit.
 
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 
 use foldhash::HashMap;
 
@@ -85,6 +86,12 @@ impl<'a> Change<'a> {
     pub fn all(&self, least: Level) -> impl Iterator<Item = Seen<'a>> {
         let hidden = self.hidden.iter().filter(move |(level, _)| *level >= least);
         self.seen.iter().chain(hidden.map(|(_, seen)| seen)).copied()
+    }
+
+    /// The details of all its errors and warnings, sorted.
+    pub fn details(&self) -> Vec<String> {
+        let all: BTreeSet<_> = self.all(Level::Warning).flat_map(|it| &it.found.difference.details).collect();
+        all.into_iter().cloned().collect()
     }
 
     /// The difference that names the rule and is described: the one with the newest version. If any is about reading, it has the rule

@@ -26,7 +26,11 @@ pub fn run(Accept { reason, check: args }: Accept) -> anyhow::Result<Verdict> {
 
     let is_chosen = |it: &&Finding| match elements[..] {
         [] => it.level == Level::Error && it.status == Status::Open,
-        _ => it.level >= Level::Warning && it.accepted().is_none() && is_named(&elements, it),
+        _ => {
+            it.level >= Level::Warning
+                && it.accepted().is_none()
+                && elements.iter().any(|element| is_about(element, it))
+        }
     };
     let mut by_subject = BTreeMap::<_, Vec<_>>::new();
     for outcome in &run.report.outcomes {
@@ -67,14 +71,13 @@ fn first_run(mut args: Check) -> anyhow::Result<(Check, Vec<String>, Run)> {
     Ok((args, elements.iter().map(Source::to_string).collect(), run))
 }
 
-fn is_named(elements: &[String], finding: &Finding) -> bool {
-    elements.iter().any(|element| wording::matches(element, &finding.element))
+fn is_about(element: &str, finding: &Finding) -> bool {
+    wording::matches(element, &finding.element)
 }
 
 fn ensure_known(elements: &[String], report: &Report) -> anyhow::Result<()> {
     let findings = || report.findings().filter(|it| it.level >= Level::Warning);
-    let Some([unknown]) = elements.chunks(1).find(|element| !findings().any(|it| is_named(element, it)))
-    else {
+    let Some(unknown) = elements.iter().find(|element| !findings().any(|it| is_about(element, it))) else {
         return Ok(());
     };
     let mut seen = HashSet::default();

@@ -31,20 +31,20 @@ pub fn fix_schemas(report: &Report) -> anyhow::Result<bool> {
     let mut has_edited = false;
     for fixes in by_file.into_values() {
         let Fix { original, location, .. } = fixes[0];
-        let (path, (edited, added)) = (location.file.path(), apply(original, fixes));
+        let (path, edited) = (location.file.path(), apply(original, fixes));
         if let Some(objection) = protobuf::objection(original, &edited) {
             note(&format!("`{path}` was not fixed, because it would no longer compile: {objection}"));
             continue;
         }
         files::update(Path::new(path), original, &edited)?;
-        note(&format!("added {} to `{path}`", count(added, "`reserved` statement")));
+        note(&format!("added `reserved` statements to `{path}`"));
         has_edited = true;
     }
     Ok(has_edited)
 }
 
-/// The text with the fixes, and the number of new statements.
-fn apply(text: &[u8], mut fixes: Vec<&Fix>) -> (Vec<u8>, usize) {
+/// The text with the fixes.
+fn apply(text: &[u8], mut fixes: Vec<&Fix>) -> Vec<u8> {
     fixes.sort_by_key(|fix| fix.offset);
     let (mut edited, mut done, mut seen) = (Vec::new(), 0, HashSet::default());
     for Fix { offset, parts, .. } in fixes {
@@ -53,7 +53,7 @@ fn apply(text: &[u8], mut fixes: Vec<&Fix>) -> (Vec<u8>, usize) {
         done = *offset;
     }
     edited.extend(text.get(done..).unwrap_or_default());
-    (edited, seen.iter().filter(|(_, part)| !part.trim().is_empty()).count())
+    edited
 }
 
 /// Removes entries from the settings.

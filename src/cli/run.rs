@@ -52,7 +52,11 @@ pub fn check(args: &Check, edits: bool) -> anyhow::Result<Run> {
         }
         let report = run_all(&subjects, check::check, args.output.quiet);
         let report = [report, Report { errors, ..Report::default() }].into_iter().collect();
-        Ok(Run { unused: selection.unused_entries(&report), report, settings: None })
+        Ok(Run {
+            unused: selection.unused_entries(&report),
+            report,
+            settings: file.map(|it| it.path.clone()),
+        })
     })
 }
 
@@ -80,15 +84,18 @@ pub fn audit(args: &Audit) -> anyhow::Result<Run> {
         ..Subject::default()
     };
     with_settings(&args.comparing, options, common, |selection, _| {
-        let (mut histories, mut errors, mut seen) = (Vec::new(), Vec::new(), HashSet::default());
-        histories.extend((!is_overview).then(|| args.history.clone()));
-        for name in names.iter().filter(|_| is_overview) {
-            let found = source::expand(name, &selection.common.inputs).map_err(|error| errors.push(error));
-            histories
-                .extend(found.into_iter().flatten().filter(|it| seen.insert(it.clone())).map(|it| vec![it]));
+        if !is_overview {
+            let subject = selection.to_audit(&args.history).map_err(Error::msg)?;
+            return Ok(Run { report: check::audit(&subject), ..Run::default() });
         }
-        let subjects: Result<Vec<_>, _> = histories.iter().map(|it| selection.to_audit(it)).collect();
-        let report = run_all(&subjects.map_err(Error::msg)?, check::audit, args.output.quiet);
+        let (mut subjects, mut errors, mut seen) = (Vec::new(), Vec::new(), HashSet::default());
+        for name in &names {
+            let found = source::expand(name, &selection.common.inputs).map_err(|error| errors.push(error));
+            for history in found.into_iter().flatten().filter(|it| seen.insert(it.clone())) {
+                subjects.push(selection.to_audit(&[history]).map_err(Error::msg)?);
+            }
+        }
+        let report = run_all(&subjects, check::audit, args.output.quiet);
         let report = [report, Report { errors, is_overview, ..Report::default() }].into_iter().collect();
         Ok(Run { report, ..Run::default() })
     })
@@ -135,10 +142,7 @@ fn with_settings(
         ..common
     };
     let run = match found.clone().and_then(|_| own.map_or(Ok(Settings::default()), parse)) {
-        Ok(file) => Run {
-            settings: own.map(|it| it.path.clone()),
-            ..command(&Selection { options, file, common }, own)?
-        },
+        Ok(file) => command(&Selection { options, file, common }, own)?,
         Err(error) => Run { report: Report { errors: vec![error], ..Report::default() }, ..Run::default() },
     };
     Ok(Run {

@@ -102,7 +102,7 @@ fn changed(violation: &Violation, found: Change<'_>, values: OldNew<&String>) ->
 
 /// What tells a change from others with the same values: the whole types of two fields or methods, or the old fields in a oneof.
 fn details(change: &Change<'_>, values: &OldNew<String>) -> Vec<String> {
-    use ElementId::{Field, Method, Oneof};
+    use ElementId::{Field, Oneof};
     let Change { pools, at } = *change;
     let shared = |(pool, id, at): (&Pool, MessageId, u32), other: &Message| {
         let members = pool[id].oneofs[at as usize].members.iter().map(|it| &pool[id].fields[*it as usize]);
@@ -110,14 +110,6 @@ fn details(change: &Change<'_>, values: &OldNew<String>) -> Vec<String> {
             .filter(|it| other.field(it.number).is_some())
             .map(|it| format!("with field {}", it.number))
             .collect()
-    };
-    let whole = |(pool, at): (&Pool, Option<ElementId>)| match at? {
-        Method(id, at) => {
-            let method = &pool[id].methods[at as usize];
-            let [request, response] = [method.request, method.response].map(|it| simple_name(&pool[it].name));
-            Some(format!("({request}) returns ({response})"))
-        }
-        field => Some(pool.type_name(pool.file(field), pool.field(field)?)),
     };
     match at.both() {
         Some(OldNew { old: Field(other, ..), new: Oneof(id, at) }) => {
@@ -127,13 +119,25 @@ fn details(change: &Change<'_>, values: &OldNew<String>) -> Vec<String> {
             shared((pools.old, id, at), &pools.new[other])
         }
         _ => {
-            let types = pools.zip(change.map().map_or(at, |map| map.map(Some))).map(whole).both();
+            let types = pools.zip(change.map().map_or(at, |map| map.map(Some))).map(whole_type).both();
             types
                 .iter()
                 .filter(|it| it.old != it.new && *it != values)
                 .map(|it| format!("{} to {}", it.old, it.new))
                 .collect()
         }
+    }
+}
+
+/// The type of a field, or the request and the response of a method.
+fn whole_type((pool, at): (&Pool, Option<ElementId>)) -> Option<String> {
+    match at? {
+        ElementId::Method(id, at) => {
+            let method = &pool[id].methods[at as usize];
+            let [request, response] = [method.request, method.response].map(|it| simple_name(&pool[it].name));
+            Some(format!("({request}) returns ({response})"))
+        }
+        field => Some(pool.type_name(pool.file(field), pool.field(field)?)),
     }
 }
 
@@ -178,9 +182,7 @@ fn used_types(users: &Change<'_>) -> OldNew<String> {
             OldNew { old: *was, new: *is }.map(str::to_owned)
         }
         [(was, is)] => OldNew { old: *was, new: *is }.map(|name| simple_name(name).to_owned()),
-        _ => names.map(|names| {
-            names.iter().map(|name| format!("({})", simple_name(name))).collect::<Vec<_>>().join(" returns ")
-        }),
+        _ => users.pools.zip(users.at).map(|user| whole_type(user).unwrap_or_default()),
     }
 }
 

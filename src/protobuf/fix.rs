@@ -20,7 +20,13 @@ pub struct Fixer {
 
 impl Fixer {
     /// Adds statements to a message or enum. `None` unless it is in a source that the user named: imports may belong to others.
-    pub fn add(&mut self, files: &FileSet, owner: ElementId, statements: &[String]) -> Option<Fix> {
+    pub fn add(
+        &mut self,
+        files: &FileSet,
+        owner: ElementId,
+        statements: &[String],
+        is_complete: bool,
+    ) -> Option<Fix> {
         let path = files.pool().descriptor_path(owner);
         let text = files.texts.get(&path.file).filter(|_| files.is_own(files.pool().file(owner)))?;
         let place = self.places.entry(owner).or_insert_with(|| text.insertion(&path.path));
@@ -28,7 +34,7 @@ impl Fixer {
         let lines = statements.iter().map(|statement| format!("{before}{statement}{after}"));
         Some(Fix {
             title: format!("add `{}`", statements.join(" ")),
-            is_complete: true,
+            is_complete,
             location: text.location(Span { start: *at, end: *at }),
             offset: *at as usize,
             parts: [(*gap).to_owned()].into_iter().chain(lines).collect(),
