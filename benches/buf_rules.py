@@ -1,11 +1,12 @@
 #!/usr/bin/env python3
-"""Checks the tables in docs/buf.md: runs `buf breaking` and `protoward check` on an example for each rule of buf.
+"""Checks the tables in docs/buf.md: runs `buf breaking` and `protoward check --profile api` on an example for each rule of buf.
 
     cargo build --release
     npm install --prefix benches/out @bufbuild/buf
     python3 benches/buf_rules.py
 
-Prints the differences, and exits with code 1 if there are any. Needs Python 3.9 or later.
+Prints what protoward reports for each. Exits with code 1 if that differs from the page or from src/settings/buf_rules.txt.
+Needs Python 3.9 or later.
 """
 
 import fnmatch
@@ -18,6 +19,7 @@ import sys
 import measure
 
 PAGE = measure.HERE.parent / "docs" / "buf.md"
+TABLE = measure.HERE.parent / "src" / "settings" / "buf_rules.txt"
 WORK = measure.OUT / "buf_rules"
 
 ITEM = "message Item { string key = 1; int32 value = 2; }"
@@ -64,25 +66,33 @@ EXAMPLES = {
     "FILE_SAME_PACKAGE": f'syntax = "proto3"; package [shop.v1|shop.v2]; message Order {{}} {SERVICE}',
     "FILE_SAME_SYNTAX": 'syntax = "[proto2|proto3]"; message Order { optional string note = 1; }',
     "EXTENSION_NO_DELETE PACKAGE_EXTENSION_NO_DELETE":
-        'syntax = "proto2"; message Order { extensions 8; } extend Order { optional int32 [id|key] = 8; }',
+        'syntax = "proto2"; message Order { extensions 8, 9; } extend Order { [optional int32 id = 8;|optional int32 key = 9;] }',
     "EXTENSION_MESSAGE_NO_DELETE": 'syntax = "proto2"; message Order { extensions 8; [extensions 9;|] }',
     "MESSAGE_SAME_JSON_FORMAT ENUM_SAME_JSON_FORMAT":
         'edition = "2023"; option features.json_format = [ALLOW|LEGACY_BEST_EFFORT]; message Order {} enum State { NEW = 0; }',
     "FIELD_SAME_JSTYPE": "message Order { int64 id = 1 [jstype = [JS_NORMAL|JS_STRING]]; }",
     "FIELD_SAME_CPP_STRING_TYPE": "message Order { string note = 1 [ctype = [STRING|STRING_PIECE]]; }",
+    "MESSAGE_NO_REMOVE_STANDARD_DESCRIPTOR_ACCESSOR": "message Order { [|option no_standard_descriptor_accessor = true;] }",
 }
+FILE_OPTIONS = {
+    **dict.fromkeys(["csharp_namespace", "go_package", "java_outer_classname", "java_package", "objc_class_prefix"], '"[A|B]"'),
+    **dict.fromkeys(["php_class_prefix", "php_metadata_namespace", "php_namespace", "ruby_package", "swift_prefix"], '"[A|B]"'),
+    **dict.fromkeys(["cc_enable_arenas", "java_multiple_files"], "[true|false]"),
+    **dict.fromkeys(["cc_generic_services", "java_generic_services", "py_generic_services"], "[true|false]"),
+    "optimize_for": "[SPEED|LITE_RUNTIME]",
+}
+EXAMPLES.update({f"FILE_SAME_{name.upper()}": f"option {name} = {value}; {ITEM}" for name, value in FILE_OPTIONS.items()})
 
 
 def read_page():
-    """What protoward should report for each rule of buf, and the options that it needs."""
-    rows = {}
-    for line in PAGE.read_text(encoding="utf-8").splitlines():
-        if line.startswith("| `"):
-            rules, counterparts, remarks = line.strip("|").split("|")
-            options = ["--profile", "json" if "--profile json" in remarks else "wire"]
-            expected = set(re.findall(r"`[A-Z0-9_]+`(?: \(warning\))?", counterparts))
-            rows.update({rule: (expected, options) for rule in re.findall("`([A-Z0-9_*]+)`", rules)})
-    return rows
+    """Patterns for the rules of buf, each with the rules that protoward may report, or with None if it gives a reason instead."""
+    rows = []
+    for line in PAGE.read_text(encoding="utf-8").partition("## Rules")[2].splitlines():
+        patterns, *others = (re.findall("`([A-Z0-9_*]+)`", cell) for cell in line.strip("|").split("|"))
+        if line.startswith("|"):
+            rows += [(pattern, set(sum(others, [])) if others[1:] else None) for pattern in patterns]
+    # Names come before patterns, and otherwise the first row counts.
+    return sorted(rows, key=lambda row: "*" in row[0])
 
 
 def write_versions(example):
@@ -110,32 +120,37 @@ def run_buf(buf, rule):
     return {json.loads(line)["type"] for line in lines(*command)}
 
 
-def run_protoward(options):
-    """The errors and warnings that protoward reports, written as in the page."""
-    command = [measure.PROTOWARD, "check", f"tree:{WORK}/new", "--against", f"tree:{WORK}/old", "--no-config", *options]
+def run_protoward():
+    """The rules that fail the check."""
+    command = [measure.PROTOWARD, "check", f"tree:{WORK}/new", "--against", f"tree:{WORK}/old", "--no-config", "--profile", "api"]
     [subject] = json.loads("".join(lines(*command, "--format", "json")))["subjects"]
-    marks = {"error": "", "warning": " (warning)"}
-    found = [f"`{it['rule']}`{marks[it['level']]}" for it in subject["findings"] if it["level"] in marks]
-    return {*found, *(error["message"] for error in subject["errors"])}
+    return {it["rule"] for it in subject["findings"] if it["level"] == "error"} | {it["message"] for it in subject["errors"]}
 
 
 def compare(buf):
-    """Yields the differences between the page and the programs."""
+    """Yields the differences between the page, the table in the program, and what the programs do."""
     rows = read_page()
-    for line in lines(buf, "config", "ls-breaking-rules", "--version", "v2", "--format", "json"):
-        rule = json.loads(line)["id"]
-        if not any(fnmatch.fnmatchcase(rule, row) for row in rows):
-            yield f"{rule}: not in {PAGE.name}"
     examples = {rule: example for rules, example in EXAMPLES.items() for rule in rules.split()}
-    for rule, (expected, options) in rows.items():
-        if "*" not in rule:  # the others are about generated code
-            write_versions(examples[rule])
-            if run_buf(buf, rule) != {rule}:
-                yield f"{rule}: buf does not report the example"
-            found = run_protoward(options)
-            if found != expected:
-                found, expected = (", ".join(sorted(names)) or "nothing" for names in (found, expected))
-                yield f"{rule}: protoward reports {found} instead of {expected}"
+    table = [[cell.split() for cell in line.split("|")] for line in TABLE.read_text().splitlines() if "|" in line]
+    table = {rule: (categories, counterparts) for [rule], categories, counterparts in table}
+    for listed in map(json.loads, lines(buf, "config", "ls-breaking-rules", "--version", "v2", "--format", "json")):
+        rule = listed["id"]
+        expected = [expected for pattern, expected in rows if fnmatch.fnmatchcase(rule, pattern)]
+        categories, counterparts = table.get(rule, (None, []))
+        if categories != (listed["categories"] or []):
+            yield f"{rule}: other categories than in {TABLE.name}"
+        if not categories:
+            continue
+        if not expected or rule not in examples:
+            yield f"{rule}: not in {PAGE.name}, or without an example"
+            continue
+        write_versions(examples[rule])
+        if run_buf(buf, rule) != {rule}:
+            yield f"{rule}: buf does not report the example"
+        found = run_protoward()
+        print(f"{rule}: {', '.join(sorted(found)) or 'passes'}")
+        if bool(found) != bool(counterparts) or bool(found) != bool(expected[0]) or found and not found & expected[0]:
+            yield f"{rule}: protoward reports {sorted(found)}, but the page has {expected[0]}, and the table {counterparts}"
 
 
 def main():

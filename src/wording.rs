@@ -1,5 +1,9 @@
 //! Helpers for error messages: suggestions, lists, and short forms of long names.
 
+use std::sync::LazyLock;
+
+use regex_lite::Regex;
+
 /// At most this many names are compared to find a suggestion.
 const MAX_NAMES: usize = 10_000;
 
@@ -40,6 +44,12 @@ pub fn list<'a>(names: impl Iterator<Item = &'a str>) -> String {
     }
 }
 
+/// All items with a separator between them, or else `none`.
+pub fn or_none(items: impl IntoIterator<Item = impl ToString>, separator: &str) -> String {
+    let all: Vec<String> = items.into_iter().map(|it| it.to_string()).collect();
+    if all.is_empty() { "none".to_owned() } else { all.join(separator) }
+}
+
 /// Whether a text matches a pattern, in which `*` stands for any text.
 pub fn matches(pattern: &str, text: &str) -> bool {
     let Some((start, rest)) = pattern.split_once('*') else { return pattern == text };
@@ -56,12 +66,22 @@ pub fn matches(pattern: &str, text: &str) -> bool {
     })
 }
 
+/// The pattern for `--exclude` that matches the packages of alpha, beta and test versions.
+pub const UNSTABLE: &str = "@unstable";
+
+/// Whether a package ends in a version such as `v1alpha1`, `v2p1beta` or `v1test`.
+fn is_unstable(package: &str) -> bool {
+    static VERSION: LazyLock<Result<Regex, regex_lite::Error>> =
+        LazyLock::new(|| Regex::new(r"(^|\.)v\d+((p\d+)?(alpha|beta)\d*|test\w*)$"));
+    VERSION.as_ref().is_ok_and(|it| it.is_match(package))
+}
+
 /// Whether a pattern for `--exclude` matches a text or something above it: a directory if it has a `/`, and otherwise a package.
 pub fn exclusion(pattern: &str) -> impl Fn(&str) -> bool {
     let separator = if pattern.contains('/') { '/' } else { '.' };
     let pattern = pattern.trim_start_matches("./").trim_end_matches('/');
     let below = format!("{pattern}{separator}*");
-    move |text| matches(pattern, text) || matches(&below, text)
+    move |text| pattern == UNSTABLE && is_unstable(text) || matches(pattern, text) || matches(&below, text)
 }
 
 /// Cuts a text that is too long for a message.

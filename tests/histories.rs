@@ -67,9 +67,11 @@ fn differences(expect: &Value, subject: &Value) -> Vec<String> {
     out.extend(compare_services(expect, &mut found));
     out.extend(compare_findings(list(&expect["findings"]), &mut found));
     // The broker does not look for these.
-    for name in texts(&expect["renumbered"]).into_iter().filter(|_| subject["profile"] != "pulsar") {
-        let change = ("ENUM_VALUE_RENUMBERED".to_owned(), name);
-        out.extend(found.remove(&change).is_none().then(|| format!("missing {change:?}")));
+    for (key, rule) in [("renumbered", "ENUM_VALUE_RENUMBERED"), ("in_routes", "JSON_FORM_CHANGED")] {
+        for name in texts(&expect[key]).into_iter().filter(|_| subject["profile"] != "pulsar") {
+            let change = (rule.to_owned(), name);
+            out.extend(found.remove(&change).is_none().then(|| format!("missing {change:?}")));
+        }
     }
     out.extend(found.keys().map(|change| format!("unexpected {change:?}")));
 

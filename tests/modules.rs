@@ -4,7 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The modules that may use certain crates or parts of the standard library.
-const LIMITED: [(&str, &[&str]); 18] = [
+const LIMITED: [(&str, &[&str]); 19] = [
     ("ureq", &["source/http"]),
     ("rustls", &["source/http"]),
     ("std::net", &[]),
@@ -16,6 +16,7 @@ const LIMITED: [(&str, &[&str]); 18] = [
     ("ExitCode", &["cli", "main.rs"]),
     ("toml::from_str", &["settings"]),
     ("toml_edit", &["settings"]),
+    ("yaml_serde", &["settings/buf.rs"]),
     ("protox_parse", &["protobuf/fix.rs"]),
     ("askama", &["output/html"]),
     ("annotate_snippets", &["output"]),

@@ -9,6 +9,7 @@ use clap::{Args, ColorChoice, Parser, Subcommand, ValueEnum, ValueHint};
 use clap_complete::Shell;
 
 use super::examples;
+use super::explain::Topic;
 use super::terminal::Stream;
 use crate::model::{Checker, Operation, Profile, Rule, Strategy};
 use crate::output::{AuditFormat, Format, Style, Verbosity};
@@ -53,9 +54,10 @@ pub enum Command {
     Accept(Accept),
     Audit(Audit),
     Inspect(Inspect),
-    /// Create a protoward.toml with the default settings.
+    /// Create a protoward.toml, from buf.yaml if there is one.
     ///
-    /// Comments in the file describe other settings. Existing files are never changed.
+    /// buf.yaml and buf.work.yaml are looked for in this directory, or else up to three levels below it. Without them, the file has
+    /// the default settings, and comments that describe others. Existing files are never changed.
     #[command(after_long_help = examples::help("init"))]
     Init {
         /// Print the file instead of writing it.
@@ -65,11 +67,11 @@ pub enum Command {
     /// Explain a rule, with examples.
     #[command(after_long_help = examples::help("explain"))]
     Explain {
-        /// The name of a rule. Without it, all are listed.
+        /// The name of a rule, or of one of `buf breaking`. Without it, all are listed.
         ///
         /// Findings show the name in brackets, for example `error[TYPE_CHANGED]`. Case-insensitive; `-` and `_` are interchangeable.
-        #[arg(value_parser = Rule::named)]
-        rule: Option<&'static Rule>,
+        #[arg(value_parser = Topic::named)]
+        rule: Option<Topic>,
         /// When to use colors.
         ///
         /// `auto` uses colors in a terminal, unless NO_COLOR is set. Without colors, files and pipes receive Markdown.
@@ -312,7 +314,8 @@ pub struct Comparing {
     /// Leave out packages or paths: 'acme.*.v1alpha1'.
     ///
     /// Packages include their subpackages. A pattern with a `/` is a path in the repository or the checked directory: `drafts/`,
-    /// `./template.proto`. `*` matches any text. Excluded types are still compared where others use them. Can be repeated.
+    /// `./template.proto`. `*` matches any text. `@unstable` is all packages that end in a version such as `v1alpha1` or `v2beta`.
+    /// Excluded types are still compared where others use them. Can be repeated.
     #[arg(long, value_name = "PATTERN", hide_short_help = true)]
     pub exclude: Vec<String>,
 

@@ -1,25 +1,35 @@
-//! `protoward init`: writes a `protoward.toml` that contains the defaults. Never overwrites a file.
+//! `protoward init`: writes a `protoward.toml` with the settings of buf, or else with the defaults. Never overwrites a file.
 
 use std::path::Path;
 
 use anyhow::bail;
 
 use super::files;
-use crate::settings::{FILE_NAME, NEW_FILE};
+use crate::output::escape;
+use crate::settings::{FILE_NAME, NEW_FILE, Translation};
 use crate::source::{Environment, SettingsFile};
+use crate::wording;
 
 /// Returns the text to print.
 pub fn run(only_prints: bool) -> anyhow::Result<String> {
-    if only_prints {
-        return Ok(NEW_FILE.to_owned());
-    }
     // A new file would also hide the settings in a parent directory.
-    if let Some(file) = SettingsFile::find(FILE_NAME, false, &Environment::default())? {
+    if !only_prints && let Some(file) = SettingsFile::find(FILE_NAME, false, &Environment::default())? {
         bail!(
-            "`{}` already applies to this directory; `protoward init --print` shows the defaults",
+            "`{}` already applies to this directory; `protoward init --print` shows a new one",
             file.path.display()
         );
     }
-    files::create(Path::new(FILE_NAME), NEW_FILE)?;
-    Ok(format!("wrote {FILE_NAME}, which contains the defaults\n"))
+    let translation = Translation::find()?;
+    let text = translation.as_ref().map_or_else(|| NEW_FILE.to_owned(), Translation::to_toml);
+    if only_prints {
+        return Ok(text);
+    }
+    files::create(Path::new(FILE_NAME), &text)?;
+    let Some(Translation { files, notes, .. }) = translation else {
+        return Ok(format!("wrote {FILE_NAME}, which contains the defaults\n"));
+    };
+    let title =
+        format!("wrote {FILE_NAME}, translated from {}", wording::list(files.iter().map(String::as_str)));
+    let lines = [title].into_iter().chain(notes.iter().map(|note| format!("note: {note}")));
+    Ok(lines.map(|line| escape(&line).into_owned() + "\n").collect())
 }

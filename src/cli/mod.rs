@@ -2,6 +2,7 @@
 
 mod examples;
 mod terminal;
+mod explain;
 mod args;
 mod files;
 mod run;
@@ -38,8 +39,7 @@ fn run(command: Command) -> anyhow::Result<Verdict> {
         Command::Inspect(args) => return inspect::run(&args),
         Command::Init { print } => init::run(print)?,
         Command::Explain { rule, color } => {
-            let style = Stream::Stdout.style(color, Verbosity::Normal);
-            rule.map_or_else(|| output::explain::list(style), |rule| output::explain::page(rule, style))
+            explain::run(rule, Stream::Stdout.style(color, Verbosity::Normal))
         }
         Command::Man { page } => man::page(page.as_deref())?,
         Command::Completions { shell } => {

@@ -1,9 +1,11 @@
 //! What all rules have in common: a name, a page, and a level in each profile.
 
+use std::cmp::Ordering;
+
 use super::profile::{Level, Profile};
 
 /// A kind of change. What it looks for is in the `rules` folder of `protobuf`, `avro`, `pulsar` or `source`.
-#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug)]
 pub struct Rule {
     /// The name, such as `TYPE_CHANGED`.
     pub id: &'static str,
@@ -13,6 +15,27 @@ pub struct Rule {
     pub page: &'static str,
     /// How much its findings matter.
     pub levels: Levels,
+}
+
+/// A rule is the same wherever it applies, although its levels may differ.
+impl PartialEq for Rule {
+    fn eq(&self, other: &Self) -> bool {
+        self.id == other.id
+    }
+}
+
+impl Eq for Rule {}
+
+impl Ord for Rule {
+    fn cmp(&self, other: &Self) -> Ordering {
+        self.id.cmp(other.id)
+    }
+}
+
+impl PartialOrd for Rule {
+    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+        Some(self.cmp(other))
+    }
 }
 
 /// Makes a [`Rule`] of its id, its [`Levels`] and its summary. Its page is `ID.md`, next to the file that calls this.
@@ -46,6 +69,8 @@ pub enum Levels {
     Break,
     /// An error, except in `pulsar`: the broker does not look for it.
     Loss,
+    /// The same, for a rule about JSON in a type that a method with an HTTP route uses.
+    Route,
     /// An error in `json` and `api`, and otherwise off.
     Json,
     /// A warning, and an error in `api`.
@@ -64,9 +89,9 @@ impl Levels {
     /// The level of a finding that affects values and, in `pulsar`, that the broker rejects.
     pub fn of(self, profile: Profile) -> Level {
         match (self, profile) {
-            (Self::Loss, Profile::Pulsar) | (Self::Warning, _) => Level::Warning,
+            (Self::Loss | Self::Route, Profile::Pulsar) | (Self::Warning, _) => Level::Warning,
             (Self::Info, _) => Level::Info,
-            (Self::Break | Self::Loss | Self::Undecided, _)
+            (Self::Break | Self::Loss | Self::Route | Self::Undecided, _)
             | (_, Profile::Api)
             | (Self::Json, Profile::Json) => Level::Error,
             (Self::Json, _) => Level::Off,
@@ -77,6 +102,6 @@ impl Levels {
 
     /// Whether the rule is about what readers get, and so decides who can read whom.
     pub fn is_about_reading(self) -> bool {
-        matches!(self, Self::Break | Self::Loss | Self::Json | Self::Undecided)
+        matches!(self, Self::Break | Self::Loss | Self::Route | Self::Json | Self::Undecided)
     }
 }

@@ -6,6 +6,7 @@ use super::FileSet;
 use super::comparison::{Options, compare_files};
 use super::diff::Earlier;
 use super::packages::PackageHistory;
+use super::rules::field_behavior_changed::is_required;
 use super::schema::{Enum, FileId, ImportKind, Pool};
 use crate::model::{Direction, Levels, OldNew};
 
@@ -23,7 +24,11 @@ pub fn only_adds(files: OldNew<&FileSet>, earlier: &[Earlier]) -> bool {
         && files.new.broken().is_empty()
         && extensions.old == extensions.new
         && !compared.is_incomplete
-        && compared.differences.iter().all(|(difference, _)| difference.rule.levels == Levels::Info)
+        && compared.differences.iter().all(|(difference, cause)| {
+            // A request in any other file may use a new field.
+            let field = cause.at.new.and_then(|it| files.new.pool().field(it));
+            difference.rule.levels == Levels::Info && !field.is_some_and(is_required)
+        })
 }
 
 /// The names of the own files that may mean something else to those that import them: a new type can hide one with the same name in

@@ -10,6 +10,7 @@ use super::diff::{Diff, Earlier};
 use super::difference::{Cause, of_hit, of_violation};
 use super::matching::{Matches, Start};
 use super::packages::PackageHistory;
+use super::routes::Routes;
 use super::rules::{DIFF_RULES, READ_RULES, name_reused, number_reused};
 use super::schema::element::Aspect;
 use super::schema::{ElementId, EnumId, Pool, Schema, Service};
@@ -99,10 +100,13 @@ impl Compared {
         readings: &[Reading],
         edits: Edits,
         pools: OldNew<&Arc<Pool>>,
+        routes: &Routes<'_>,
         Options { as_broker, directions, .. }: Options<'_>,
     ) -> Self {
         let walked = readings.iter().flat_map(|&Reading { direction, is_in_response, ref violations }| {
-            let found = violations.iter().map(move |violation| of_violation(violation, direction, pools));
+            let found = violations
+                .iter()
+                .map(move |it| routes.raise(it, direction, of_violation(it, direction, pools)));
             found.map(move |(found, cause)| (Difference { is_in_response, ..found }, cause))
         });
         let (mut moved, mut described) = (HashSet::default(), HashSet::default());
@@ -157,7 +161,7 @@ pub fn compare_roots(schemas: OldNew<&Schema>, options: Options<'_>) -> Compared
         let by_specification = || {
             let start = Start { pair: [writer.root(), reader.root()], replaced: None };
             let pools: [&Pool; 2] = [writer.pool(), reader.pool()];
-            can_read_files(pools, &[start], &[], Scope::Specification, options.in_json())
+            can_read_files(pools, &[start], &[], Scope::Specification, options.in_json().then_some(&|_| true))
         };
         let violations = if options.as_broker {
             let reading = can_read(writer, reader);
@@ -179,7 +183,13 @@ pub fn compare_roots(schemas: OldNew<&Schema>, options: Options<'_>) -> Compared
     };
     let mut readings: Vec<Reading> = options.directions.iter().copied().map(&mut read).collect();
     readings.extend(options.opposite().filter(|_| has_violations(&readings)).map(read));
-    let compared = compared.with_results(&readings, options.edits(Diff::of_roots(schemas)), pools, options);
+    let compared = compared.with_results(
+        &readings,
+        options.edits(Diff::of_roots(schemas)),
+        pools,
+        &Routes::default(),
+        options,
+    );
     let is_asked = options.as_broker || pools.new[pools.new[schemas.new.root()].file].is_well_known();
     if is_asked { compared } else { compared.without_well_known(pools) }
 }
@@ -192,6 +202,7 @@ pub fn compare_files(files: OldNew<&FileSet>, packages: &PackageHistory, options
     let enums = shared_enums(pools.new, &matches);
     let (scope, in_json) =
         (if options.as_broker { Scope::Files } else { Scope::Specification }, options.in_json());
+    let routes = Routes::of(pools.old);
     let mut services = changed_services([pools.old, pools.new], &matches);
     services.retain(|it| !is_removed_test(it, pools.old));
 
@@ -207,7 +218,9 @@ pub fn compare_files(files: OldNew<&FileSet>, packages: &PackageHistory, options
             starts.iter().map(|it| if is_forward { it.reversed() } else { *it }).collect();
         let enums: Vec<_> = enums.iter().map(|pair| direction.writer_reader((*pair).into())).collect();
         let sides = direction.writer_reader(pools).map(|pool| &**pool);
-        let mut violations = can_read_files(sides, &starts, &enums, scope, in_json);
+        let matters = |it: &Violation| in_json || routes.use_json_in(it, direction);
+        let mut violations =
+            can_read_files(sides, &starts, &enums, scope, (in_json || routes.exist()).then_some(&matters));
         violations.extend(services.iter().cloned().map(|it| if is_forward { it.reversed() } else { it }));
         Reading { direction, is_in_response, violations }
     };
@@ -230,7 +243,7 @@ pub fn compare_files(files: OldNew<&FileSet>, packages: &PackageHistory, options
         is_incomplete: matches.is_incomplete,
         ..Compared::default()
     };
-    let compared = compared.with_results(&readings, edits, pools, options);
+    let compared = compared.with_results(&readings, edits, pools, &routes, options);
     let is_asked =
         !files.new.own().is_empty() && files.new.own().iter().all(|id| pools.new[*id].is_well_known());
     if is_asked { compared } else { compared.without_well_known(pools) }

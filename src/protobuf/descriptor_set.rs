@@ -3,14 +3,15 @@
 use super::descriptor::decode::{TOO_MANY, decode_set};
 use super::descriptor::wire::{Fields, Value, bytes_fields};
 use super::file_set::FileSet;
-use super::link::{Declarations, link};
+use super::link::{Declarations, OPTION_FILES, link};
 use super::source_info::SourceInfo;
 use crate::model::{ErrorKind, InputError, Origin, Result};
 
 /// The number of buf's extension of `FileDescriptorProto`. Its first field says whether the file is only imported.
 const BUF_IMAGE_FILE: u32 = 8042;
 
-/// Reads and links a descriptor set. All files belong to the input, except those that buf marks as imports.
+/// Reads and links a descriptor set. All files belong to the input, except those that buf marks as imports. It may lack the
+/// files that define common options.
 pub fn read(bytes: Vec<u8>, input: &Origin) -> Result<FileSet> {
     let invalid = |message: String| {
         InputError::new(ErrorKind::InvalidInput, input, message)
@@ -23,7 +24,12 @@ pub fn read(bytes: Vec<u8>, input: &Origin) -> Result<FileSet> {
     if files.is_empty() {
         return Err(invalid("is a descriptor set without files".to_owned()));
     }
-    let declarations: Vec<Declarations> = files.iter().map(Declarations::of).collect();
+    let mut declarations: Vec<Declarations> = files.iter().map(Declarations::of).collect();
+    let absent: Vec<&str> =
+        OPTION_FILES.iter().map(|it| it.0).filter(|path| files.iter().all(|it| it.name != *path)).collect();
+    for import in declarations.iter_mut().flat_map(Declarations::imports_mut) {
+        import.is_missing = absent.contains(&&*import.path);
+    }
     let is_import = |file: &[u8]| {
         let fields = bytes_fields(file, BUF_IMAGE_FILE).flat_map(|image| Fields::new(image).well_formed());
         fields.filter(|(number, _)| *number == 1).last().is_some_and(|(_, value)| value != Value::Varint(0))
@@ -33,7 +39,7 @@ pub fn read(bytes: Vec<u8>, input: &Origin) -> Result<FileSet> {
     drop(files);
     let (pool, errors) = link(declarations, None);
     let mut files = FileSet::new(pool, &own);
-    files.source_info = Some(SourceInfo::new(bytes));
+    (files.source_info, files.is_tree) = (Some(SourceInfo::new(bytes)), true);
     files.add_errors(Vec::new(), errors, input);
     Ok(files)
 }

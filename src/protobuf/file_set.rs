@@ -34,6 +34,8 @@ pub struct FileSet {
     excluded: HashMap<FileId, bool>,
     /// The names of own files that were not read, because the proposed schema has the same ones.
     pub skipped: HashSet<Arc<str>>,
+    /// Whether it is a directory or a descriptor set, in which the names of files say how they are imported.
+    pub is_tree: bool,
     /// What the paths of own files have before their names, from the top of the repository.
     pub prefix: String,
 }

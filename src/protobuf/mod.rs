@@ -1,7 +1,7 @@
 //! Everything that knows Protobuf: how schemas are parsed and linked, and how two versions differ.
 //!
 //! `syntax` parses a source into a `descriptor`, `link` joins descriptors to a `schema`, and a [`FileSet`] is the result. `matching`
-//! pairs the types of two versions.
+//! pairs the types of two versions. `options` reads routes and validation rules.
 //!
 //! `compare` walks over the pairs as a reader would, `diff` lists the edits, and the `rules` say what is wrong with either.
 
@@ -9,6 +9,7 @@ pub mod descriptor;
 pub mod schema;
 pub mod syntax;
 pub mod link;
+mod options;
 mod source_info;
 mod source_text;
 mod file_set;
@@ -24,6 +25,7 @@ pub mod compare;
 mod example;
 mod users;
 mod difference;
+mod routes;
 mod comparison;
 mod additions;
 mod fix;

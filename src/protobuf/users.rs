@@ -90,17 +90,9 @@ impl<'p> Users<'p> {
     /// uses were followed.
     pub fn of(&mut self, site: Site, old: &Pool) -> Option<Usage> {
         let (pool, declaration) = (self.pool, site.new.filter(|_| self.steps_left > 0)?);
-        let (own, direct) = match declaration {
-            ElementId::Enum(id) | ElementId::EnumValue(id, _) => {
-                (None, self.direct.get(&Target::Enum(id)).cloned().unwrap_or_default())
-            }
-            ElementId::Message(id) | ElementId::Field(id, ..) | ElementId::Oneof(id, _) => {
-                let id = pool.without_extensions(id);
-                // Keys and values of maps belong to the message around them.
-                let own = pool[id].parent.filter(|_| pool[id].map_entry).unwrap_or(id);
-                (Some(own), vec![own])
-            }
-            _ => (None, Vec::new()),
+        let (own, direct) = match pool.owner(declaration) {
+            Target::Message(own) => (Some(own), vec![own]),
+            other => (None, self.direct.get(&other).cloned().unwrap_or_default()),
         };
         let reaching = self.reaching(direct);
         let is_in_production =

@@ -28,7 +28,7 @@ pub struct Settings {
     #[serde(deserialize_with = "levels")]
     #[cfg_attr(test, schemars(with = "schema::Levels"))]
     pub rules: Vec<(&'static Rule, Level)>,
-    /// Packages and paths to leave out. A pattern with a `/` is a path, and `*` matches any text.
+    /// Packages and paths to leave out. A pattern with a `/` is a path, and `*` matches any text. `@unstable` is alpha and beta versions.
     pub exclude: Option<Vec<String>>,
     /// Where imports are looked for first.
     pub proto_path: Option<Vec<PathBuf>>,

@@ -9,6 +9,7 @@ use super::git::{Repositories, Snapshot};
 use super::max_size::MaxSize;
 use super::paths::repository_top;
 use crate::model::Result;
+use crate::protobuf::is_test_or_third_party;
 
 /// The settings of a project, not parsed yet.
 #[derive(Clone, Debug)]
@@ -33,6 +34,32 @@ impl SettingsFile {
             path = Path::new("..").join(path);
         }
         Ok(None)
+    }
+
+    /// Reads the first file with one of these names in a directory. If there is none, does the same in its subdirectories, down to
+    /// some depth. Hidden ones and those with other people's code are left out.
+    pub fn below(directory: &Path, names: &[&str], depth: u32) -> Result<Vec<Self>> {
+        for path in names.iter().map(|name| directory.join(name)) {
+            if disk::exists(&path)? {
+                return Ok(vec![Self::read(&path, false, &Environment::default())?]);
+            }
+        }
+        let mut entries = if depth == 0 { Vec::new() } else { disk::list(&Path::new(".").join(directory))? };
+        entries.sort_unstable();
+        let mut found = Vec::new();
+        for name in entries
+            .iter()
+            .filter(|(path, is_dir)| *is_dir && !path.is_symlink())
+            .filter_map(|it| it.0.file_name()?.to_str())
+        {
+            if !name.starts_with('.')
+                && name != "node_modules"
+                && !is_test_or_third_party(&format!("{name}/"), "")
+            {
+                found.extend(Self::below(&directory.join(name), names, depth - 1)?);
+            }
+        }
+        Ok(found)
     }
 
     /// Reads the file at this path.

@@ -2,9 +2,12 @@
 
 use std::borrow::Cow;
 
+use strum::VariantArray as _;
+
+use crate::protobuf::descriptor::options::{Behavior, Behaviors, Options, Written};
 use crate::protobuf::descriptor::{
     EnumDescriptor, EnumValueDescriptor, FieldDescriptor, FileDescriptor, MessageDescriptor,
-    MethodDescriptor, OneofDescriptor, ServiceDescriptor,
+    MethodDescriptor, OneofDescriptor, Raw, ServiceDescriptor,
 };
 
 /// Encodes files as a set, in the given order.
@@ -26,7 +29,7 @@ fn encode_file(file: &FileDescriptor<'_>, w: &mut Writer) {
     file.extensions.iter().for_each(|e| w.message(7, |w| encode_field(e, w)));
     w.options(8, |w| {
         w.flag(27, file.java_string_check_utf8);
-        w.bytes_unless_empty(50, file.features.as_bytes());
+        w.kept(&file.options, 50, &file.features);
     });
     file.public_dependencies.iter().for_each(|at| w.int(10, *at));
     file.weak_dependencies.iter().for_each(|at| w.int(11, *at));
@@ -46,7 +49,7 @@ fn encode_message(message: &MessageDescriptor<'_>, w: &mut Writer) {
         w.flag(1, message.message_set_wire_format.then_some(true));
         w.flag(3, message.is_deprecated.then_some(true));
         w.flag(7, message.map_entry.then_some(true));
-        w.bytes_unless_empty(12, message.features.as_bytes());
+        w.kept(&message.options, 12, &message.features);
     });
     message.oneofs.iter().for_each(|o| w.message(8, |w| encode_oneof(o, w)));
     message.reserved_ranges.iter().for_each(|r| w.message(9, |w| encode_range(*r, w)));
@@ -69,7 +72,10 @@ fn encode_field(field: &FieldDescriptor<'_>, w: &mut Writer) {
     w.options(8, |w| {
         w.flag(2, field.packed);
         w.flag(3, field.is_deprecated.then_some(true));
-        w.bytes_unless_empty(21, field.features.as_bytes());
+        w.kept(&field.options, 21, &field.features);
+        for behavior in Behavior::VARIANTS.iter().filter(|it| field.behaviors.has(**it)) {
+            w.int(Behaviors::OPTION.1, *behavior as i32);
+        }
     });
     w.maybe_text(10, field.json_name.as_deref());
     field.oneof_index.iter().for_each(|at| w.int(9, *at));
@@ -78,7 +84,7 @@ fn encode_field(field: &FieldDescriptor<'_>, w: &mut Writer) {
 
 fn encode_oneof(oneof: &OneofDescriptor<'_>, w: &mut Writer) {
     w.text(1, &oneof.name);
-    w.options(2, |w| w.bytes_unless_empty(1, oneof.features.as_bytes()));
+    w.options(2, |w| w.kept(&oneof.options, 1, &oneof.features));
 }
 
 fn encode_enum(found: &EnumDescriptor<'_>, w: &mut Writer) {
@@ -112,7 +118,10 @@ fn encode_method(method: &MethodDescriptor<'_>, w: &mut Writer) {
     w.text(1, &method.name);
     w.text(2, &method.input);
     w.text(3, &method.output);
-    w.options(4, |w| w.flag(33, method.is_deprecated.then_some(true)));
+    w.options(4, |w| {
+        w.flag(33, method.is_deprecated.then_some(true));
+        w.kept(&method.options, 35, &Raw::default());
+    });
     w.flag(5, method.streams[0].then_some(true));
     w.flag(6, method.streams[1].then_some(true));
 }
@@ -175,6 +184,18 @@ impl Writer {
         let mut inner = Self::default();
         write(&mut inner);
         self.bytes(number, &inner.0);
+    }
+
+    /// Writes the options that were read from a descriptor, and the features unless they are among them.
+    fn kept(&mut self, options: &Options, number: u32, features: &Raw<'_>) {
+        let mut has_features = false;
+        for (name, written) in options.iter() {
+            if let Written::Encoded(bytes) = written {
+                self.0.extend(bytes);
+                has_features |= name == "features";
+            }
+        }
+        self.bytes_unless_empty(number, if has_features { &[] } else { features.as_bytes() });
     }
 
     /// Writes a message unless it is empty.

@@ -55,7 +55,7 @@ fn no_message_shows_more_than_the_impact() {
         for (reader, new) in &all {
             let pair = [MessageId(0); 2];
             let found =
-                can_read_files([writer, reader], &[Start { pair, replaced: None }], &[], Scope::Files, false);
+                can_read_files([writer, reader], &[Start { pair, replaced: None }], &[], Scope::Files, None);
             let impacts = found.iter().filter_map(|it| it.impact);
             let impact = impacts.max().unwrap_or(Impact::None);
             let pools = [writer, reader].map(Arc::clone);

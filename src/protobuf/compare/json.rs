@@ -11,7 +11,7 @@ use crate::protobuf::rules::{
     Facts, ReadRule, json_enum_value_renamed, json_form_changed, json_name_changed,
 };
 use crate::protobuf::schema::element::Aspect;
-use crate::protobuf::schema::{ElementId, EnumId, MessageId, Pool, Target};
+use crate::protobuf::schema::{ElementId, EnumId, Field, MessageId, Pool, Target};
 
 /// Finds fields and enum values whose names in JSON are unknown to readers. Each pair of messages comes with the fields or methods
 /// that use them, if they are not versions of each other. `enums` are compared even if no field uses them.
@@ -65,6 +65,22 @@ pub(super) fn changed_names(
     out
 }
 
+/// Whether [`changed_names`] may find anything in two versions of a message. In most, fields were at most appended.
+pub(super) fn may_differ([writer, reader]: [&Pool; 2], pair: [MessageId; 2]) -> bool {
+    let (written, read) = (&writer[pair[0]], &reader[pair[1]]);
+    let has_same_values = |one: &Field, other: &Field| match (one.target, other.target) {
+        // Many fields may use the same large enum, which is better compared once.
+        (Target::Enum(one), Target::Enum(other)) => {
+            writer[one].values.len() < 50 && writer[one].values == reader[other].values
+        }
+        _ => true,
+    };
+    let is_same = |(one, other): (&Field, &Field)| {
+        one.number == other.number && one.is_named_like(other) && has_same_values(one, other)
+    };
+    written.name.len() != read.name.len() || !written.fields.iter().zip(&read.fields).all(is_same)
+}
+
 /// Finds fields with different numbers that have the same name in JSON, but different forms.
 fn reused_names(pools: [&Pool; 2], pair: [MessageId; 2]) -> impl Iterator<Item = Violation> {
     let [written, read] = [0, 1].map(|side| {
@@ -83,8 +99,8 @@ fn reused_names(pools: [&Pool; 2], pair: [MessageId; 2]) -> impl Iterator<Item =
 }
 
 /// Adds the impact of changes that affect no value in binary, but its form in JSON: `"PAID"` is no number, and a list needs brackets.
-pub(super) fn add_impacts(impacts: &Impacts<'_>, violations: &mut [Violation]) {
-    for violation in violations.iter_mut().filter(|it| it.impact == Some(Impact::None)) {
+pub(super) fn add_impacts<'v>(impacts: &Impacts<'_>, violations: impl Iterator<Item = &'v mut Violation>) {
+    for violation in violations {
         let fields = impacts.fields(violation.declarations);
         let has_other_form =
             fields.is_some_and(|[writer, reader]| json_form_changed::check_fields(writer, reader).is_some());

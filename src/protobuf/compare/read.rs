@@ -52,14 +52,14 @@ pub fn renamed_root(writer: &Schema, reader: &Schema) -> Option<Violation> {
     })
 }
 
-/// Compares messages and enums of two sets of files, in binary and, if `in_json`, also in JSON. Unsupported constructs are reported
-/// only in messages that changed.
+/// Compares messages and enums of two sets of files, in binary, and in JSON where `in_json` says that it matters. Unsupported
+/// constructs are reported only in messages that changed.
 pub fn can_read_files(
     pools: [&Pool; 2],
     starts: &[Start],
     enums: &[[EnumId; 2]],
     scope: Scope,
-    in_json: bool,
+    in_json: Option<&dyn Fn(&Violation) -> bool>,
 ) -> Vec<Violation> {
     let mut progress = Progress::with_limit(HOSTILE_LIMIT);
     let (compared, unsupported) = parallel::join(
@@ -67,7 +67,7 @@ pub fn can_read_files(
         || walk(pools, starts, scope, &mut progress),
         || if scope == Scope::Specification { Vec::new() } else { support::scan_changes(pools, starts) },
     );
-    let in_json = in_json && !progress.is_stopped();
+    let in_json = in_json.filter(|_| !progress.is_stopped());
     let mut violations = progress.violations;
     for pair in enums.iter().filter(|pair| !compared.enums.contains(*pair)) {
         violations.extend(enum_value_not_readable::check(pools, *pair).map(|(facts, declarations)| {
@@ -77,18 +77,22 @@ pub fn can_read_files(
             }
         }));
     }
-    if in_json {
+    if let Some(in_json) = in_json {
         let pairs = compared.messages.iter().map(|pair| (*pair, None));
         let replaced = compared.replaced.iter().map(|(pair, users)| (*pair, Some(*users)));
-        let mut pairs: Vec<_> = pairs.chain(replaced).collect();
+        let mut pairs: Vec<_> =
+            pairs.filter(|(pair, _)| json::may_differ(pools, *pair)).chain(replaced).collect();
         pairs.sort_unstable_by_key(|(pair, _)| *pair);
-        violations.extend(json::changed_names(pools, pairs.into_iter(), enums));
+        violations.extend(json::changed_names(pools, pairs.into_iter(), enums).into_iter().filter(in_json));
     }
     let mut impacts = Impacts::new(pools, compared);
     worst_differences_first(&mut violations, &mut impacts);
     add_impacts(&mut violations, &mut impacts);
-    if in_json {
-        json::add_impacts(&impacts, &mut violations);
+    if let Some(in_json) = in_json {
+        json::add_impacts(
+            &impacts,
+            violations.iter_mut().filter(|it| it.impact == Some(Impact::None) && in_json(it)),
+        );
     }
     violations.extend(unsupported);
     violations

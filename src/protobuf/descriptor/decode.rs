@@ -6,6 +6,7 @@
 use std::borrow::Cow;
 
 use super::features::JAVA;
+use super::options::{Behavior, Behaviors, KEPT, Options, Place, Written};
 use super::types::{
     EnumDescriptor, EnumValueDescriptor, FieldDescriptor, FileDescriptor, Kind, Label, MessageDescriptor,
     MethodDescriptor, OneofDescriptor, Raw, ServiceDescriptor,
@@ -137,6 +138,7 @@ fn file<'a>(mut reader: Reader<'a, '_>) -> Result<FileDescriptor<'a>> {
             (7, Value::Bytes(b)) => reader.add(&mut file.extensions, number, b, field)?,
             (8, Value::Bytes(b)) => {
                 reader.options(b, 50, &mut file.features, &mut [(27, &mut file.java_string_check_utf8)])?;
+                keep(b, Place::File, &mut file.options);
             }
             (10, value) => add_numbers(&mut file.public_dependencies, value)?,
             (11, value) => add_numbers(&mut file.weak_dependencies, value)?,
@@ -162,6 +164,7 @@ fn message<'a>(mut reader: Reader<'a, '_>) -> Result<MessageDescriptor<'a>> {
             6 => reader.add(&mut out.extensions, number, b, field)?,
             7 => {
                 reader.options(b, 12, &mut out.features, &mut [(1, &mut is_set), (7, &mut is_entry)])?;
+                keep(b, Place::Message, &mut out.options);
                 out.is_deprecated |= is_deprecated(b, 3);
             }
             8 => reader.add(&mut out.oneofs, number, b, oneof)?,
@@ -172,6 +175,8 @@ fn message<'a>(mut reader: Reader<'a, '_>) -> Result<MessageDescriptor<'a>> {
     }
     out.message_set_wire_format = is_set == Some(true);
     out.map_entry = is_entry == Some(true);
+    // Compilers repeat the features of a map field on its key and value.
+    out.fields.iter_mut().filter(|_| out.map_entry).for_each(|it| it.options = Options::NONE);
     Ok(out)
 }
 
@@ -201,6 +206,8 @@ fn field<'a>(mut reader: Reader<'a, '_>) -> Result<FieldDescriptor<'a>> {
             (7, Value::Bytes(b)) => out.default = Some(Box::new(text(b))),
             (8, Value::Bytes(b)) => {
                 reader.options(b, 21, &mut out.features, &mut [(2, &mut out.packed)])?;
+                keep(b, Place::Field, &mut out.options);
+                add_behaviors(b, &mut out.behaviors);
                 out.is_deprecated |= is_deprecated(b, 3);
             }
             (9, Value::Varint(v)) => out.oneof_index = Some(int(v)),
@@ -218,7 +225,10 @@ fn oneof<'a>(mut reader: Reader<'a, '_>) -> Result<OneofDescriptor<'a>> {
     while let Some(found) = reader.fields.next()? {
         match found {
             (1, Value::Bytes(b)) => oneof.name = text(b),
-            (2, Value::Bytes(b)) => reader.options(b, 1, &mut oneof.features, &mut [])?,
+            (2, Value::Bytes(b)) => {
+                reader.options(b, 1, &mut oneof.features, &mut [])?;
+                keep(b, Place::Oneof, &mut oneof.options);
+            }
             _ => {}
         }
     }
@@ -280,13 +290,34 @@ fn method<'a>(mut reader: Reader<'a, '_>) -> Result<MethodDescriptor<'a>> {
             (1, Value::Bytes(b)) => method.name = text(b),
             (2, Value::Bytes(b)) => method.input = text(b),
             (3, Value::Bytes(b)) => method.output = text(b),
-            (4, Value::Bytes(b)) => method.is_deprecated |= is_deprecated(b, 33),
+            (4, Value::Bytes(b)) => {
+                method.is_deprecated |= is_deprecated(b, 33);
+                keep(b, Place::Method, &mut method.options);
+            }
             (5, Value::Varint(v)) => method.streams[0] = v != 0,
             (6, Value::Varint(v)) => method.streams[1] = v != 0,
             _ => {}
         }
     }
     Ok(method)
+}
+
+/// Adds those of the encoded options that rules look at.
+fn keep(encoded: &[u8], place: Place, options: &mut Options) {
+    let (mut fields, mut start) = (Fields::new(encoded), 0);
+    while let Ok(Some((number, _))) = fields.next() {
+        if let Some((index, _)) = (0..).zip(&KEPT).find(|(_, it)| (it.0, it.2) == (place, number)) {
+            options.add(index, Written::Encoded(&encoded[start..fields.position()]));
+        }
+        start = fields.position();
+    }
+}
+
+fn add_behaviors(options: &[u8], behaviors: &mut Behaviors) {
+    let records = Fields::new(options).well_formed().filter(|(number, _)| *number == Behaviors::OPTION.1);
+    for number in records.flat_map(|(_, value)| value.numbers().map_while(Result::ok)) {
+        behaviors.add(Behavior::from_repr(number.cast_unsigned() as usize));
+    }
 }
 
 /// Whether encoded options set `deprecated`, which has this number in them.

@@ -8,6 +8,8 @@ use std::borrow::Cow;
 
 use strum::{EnumString, FromRepr, IntoStaticStr, VariantArray};
 
+use super::options::{Behaviors, Options};
+
 /// `google.protobuf.FileDescriptorProto`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct FileDescriptor<'a> {
@@ -39,6 +41,8 @@ pub struct FileDescriptor<'a> {
     pub syntax: Cow<'a, str>,
     /// The number of the `google.protobuf.Edition`.
     pub edition: Option<i32>,
+    /// The options that rules look at.
+    pub options: Options,
 }
 
 /// `google.protobuf.DescriptorProto`.
@@ -72,6 +76,8 @@ pub struct MessageDescriptor<'a> {
     pub is_local: bool,
     /// The option `deprecated`.
     pub is_deprecated: bool,
+    /// The options that rules look at.
+    pub options: Options,
 }
 
 /// `google.protobuf.FieldDescriptorProto`.
@@ -103,6 +109,10 @@ pub struct FieldDescriptor<'a> {
     pub features: Raw<'a>,
     /// The option `deprecated`.
     pub is_deprecated: bool,
+    /// The options that rules look at.
+    pub options: Options,
+    /// The option `google.api.field_behavior`.
+    pub behaviors: Behaviors,
 }
 
 impl<'a> FieldDescriptor<'a> {
@@ -131,6 +141,8 @@ pub struct OneofDescriptor<'a> {
     pub name: Cow<'a, str>,
     /// The feature set of the oneof.
     pub features: Raw<'a>,
+    /// The options that rules look at.
+    pub options: Options,
 }
 
 /// `google.protobuf.EnumDescriptorProto`.
@@ -191,6 +203,8 @@ pub struct MethodDescriptor<'a> {
     pub streams: [bool; 2],
     /// The option `deprecated`.
     pub is_deprecated: bool,
+    /// The options that rules look at.
+    pub options: Options,
 }
 
 /// `google.protobuf.FieldDescriptorProto.Label`.

@@ -15,11 +15,11 @@ const TRUNCATED_NUMBER: &str = "the bytes end inside a number";
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Value<'a> {
     Varint(u64),
-    Fixed64,
+    Fixed64(u64),
     Bytes(&'a [u8]),
     /// The contents of a group without its end tag.
     Group(&'a [u8]),
-    Fixed32,
+    Fixed32(u64),
 }
 
 impl Value<'_> {
@@ -93,10 +93,10 @@ impl<'a> Fields<'a> {
         let (number, wire) = self.tag()?;
         let value = match wire {
             0 => Value::Varint(self.varint()?),
-            1 => self.take(8, TRUNCATED_NUMBER).map(|_| Value::Fixed64)?,
+            1 => Value::Fixed64(self.fixed(8)?),
             2 => Value::Bytes(self.delimited()?),
             3 => Value::Group(self.group(number)?),
-            5 => self.take(4, TRUNCATED_NUMBER).map(|_| Value::Fixed32)?,
+            5 => Value::Fixed32(self.fixed(4)?),
             4 => return Err(self.error("a group ends without a start")),
             _ => return Err(self.error("bad wire type")),
         };
@@ -155,6 +155,10 @@ impl<'a> Fields<'a> {
             }
         }
         Err(self.error("a number has more than ten bytes"))
+    }
+
+    fn fixed(&mut self, length: u64) -> Result<u64, WireError> {
+        Ok(self.take(length, TRUNCATED_NUMBER)?.iter().rfold(0, |value, byte| value << 8 | u64::from(*byte)))
     }
 
     /// Reads some bytes. `what` is the error if there are fewer.
@@ -221,8 +225,8 @@ mod tests {
                 (1, Value::Varint(150)),
                 (2, Value::Bytes(b"hi")),
                 (3, Value::Group(&[0x08, 0x01])),
-                (4, Value::Fixed32),
-                (5, Value::Fixed64),
+                (4, Value::Fixed32(1)),
+                (5, Value::Fixed64(2)),
             ]
         );
     }

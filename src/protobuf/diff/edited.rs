@@ -20,7 +20,7 @@ pub struct Edited<'p> {
     pub added: Vec<Member<'p>>,
     /// The old members without a counterpart.
     pub removed: Vec<Member<'p>>,
-    /// The members that have another name, number, presence or deprecation.
+    /// The members that have another name, number or presence, or whose options are written differently.
     pub changed: Vec<OldNew<Member<'p>>>,
 }
 

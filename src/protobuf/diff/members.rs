@@ -21,10 +21,11 @@ pub struct Member<'p> {
     is_deprecated: bool,
 }
 
-impl Member<'_> {
+impl<'p> Member<'p> {
     /// Whether a diff has nothing to say about two members.
     pub(super) fn is_same(&self, other: &Self) -> bool {
-        let facts = |it: &Self| (it.number, it.name, it.field.map(|it| it.has_presence), it.is_deprecated);
+        let of_field = |it: &'p Field| (it.has_presence, it.behaviors, it.options().as_written());
+        let facts = |it: &Self| (it.number, it.name, it.field.map(of_field), it.is_deprecated);
         facts(self) == facts(other)
     }
 

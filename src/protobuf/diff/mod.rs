@@ -6,6 +6,7 @@ mod members;
 mod prefixes;
 mod edited;
 mod memory;
+mod files;
 mod successors;
 mod types;
 

@@ -4,11 +4,11 @@ use foldhash::{HashMap, HashSet};
 
 use super::edited::Edited;
 use super::memory::{Earlier, Memory};
-use super::successors;
+use super::{files, successors};
 use crate::model::OldNew;
 use crate::protobuf::matching::Matches;
 use crate::protobuf::schema::element::Aspect;
-use crate::protobuf::schema::{ElementId, Field, FileId, MessageId, Pool, Schema, Target, to_u32};
+use crate::protobuf::schema::{ElementId, FileId, Message, MessageId, Pool, Schema, Target, to_u32};
 use crate::protobuf::{FileSet, is_test_or_third_party};
 
 /// What differs between two versions.
@@ -22,6 +22,13 @@ pub struct Diff<'p> {
     pub messages: Vec<OldNew<MessageId>>,
     /// The messages, enums, services and methods that both versions have, unless both only import them from elsewhere.
     pub kept: Vec<OldNew<ElementId>>,
+    /// Those of them that have another name, other options or other extension ranges, or whose oneofs may have changed. Members do
+    /// not count.
+    pub altered: Vec<OldNew<ElementId>>,
+    /// The own files that both versions have, if they have a declaration in common.
+    pub files: Vec<OldNew<FileId>>,
+    /// The top-level messages, enums and services that are in another file now.
+    pub moved: Vec<OldNew<ElementId>>,
     /// The messages and enums whose members were edited.
     pub edited: Vec<Edited<'p>>,
     /// The same for types that only belong together because one is used instead of the other.
@@ -65,7 +72,10 @@ impl<'p> Diff<'p> {
         for (old, new) in matches.services.iter().filter_map(|(old, new)| Some((*old, (*new)?))) {
             diff.kept.push(OldNew { old, new }.map(ElementId::Service));
         }
-        diff.kept.extend(matches.methods.iter().copied().map(OldNew::from));
+        (diff.files, diff.moved) = files::pair(files, &diff.kept);
+        let methods = matches.methods.iter().copied().map(OldNew::from);
+        diff.kept.extend(methods.clone());
+        diff.altered.extend(methods.filter(|at| is_altered(pools, *at)));
 
         diff.added = successors::added(files, &diff.kept);
         diff.removed = successors::removed(files, matches, &diff.added);
@@ -98,18 +108,34 @@ impl<'p> Diff<'p> {
         replaced: Vec<(OldNew<ElementId>, OldNew<Target>)>,
     ) -> Self {
         let edit = |pair: &OldNew<Target>| Edited::new(pools, *pair);
+        let (mut kept, mut altered, mut edited) = (Vec::with_capacity(types.len()), Vec::new(), Vec::new());
+        for pair in types {
+            let at = pair.map(ElementId::of).both();
+            kept.extend(at);
+            altered.extend(at.filter(|at| is_altered(pools, *at)));
+            edited.extend(edit(pair));
+        }
         Self {
             pools,
             has_root: false,
             messages,
-            kept: types.iter().filter_map(|pair| pair.map(ElementId::of).both()).collect(),
-            edited: types.iter().filter_map(edit).collect(),
+            kept,
+            altered,
+            edited,
             renamed: renamed_types(pools, &replaced).iter().filter_map(edit).collect(),
             replaced,
+            files: Vec::new(),
+            moved: Vec::new(),
             added: Vec::new(),
             removed: Vec::new(),
             memory: Memory::default(),
         }
+    }
+
+    /// The messages among [`Self::altered`].
+    pub fn altered_messages(&self) -> impl Iterator<Item = OldNew<MessageId>> {
+        let message = |at| if let ElementId::Message(id) = at { Some(id) } else { None };
+        self.altered.iter().filter_map(move |pair| pair.map(message).both())
     }
 
     /// All new declarations, including members.
@@ -123,6 +149,23 @@ impl<'p> Diff<'p> {
     pub fn with_memory(self, earlier: impl FnOnce() -> Vec<Earlier>) -> Self {
         Self { memory: Memory::new(self.edited.iter().chain(&self.renamed), earlier), ..self }
     }
+}
+
+fn is_altered(pools: OldNew<&Pool>, at: OldNew<ElementId>) -> bool {
+    let options = pools.zip(at).map(|(pool, at)| pool.options(at).as_written());
+    options.old != options.new
+        || match (at.old, at.new) {
+            (ElementId::Enum(old), ElementId::Enum(new)) => pools.old[old].name != pools.new[new].name,
+            (ElementId::Message(old), ElementId::Message(new)) => {
+                let (old, new) = (&pools.old[old], &pools.new[new]);
+                let has_oneofs = |it: &Message| it.oneofs.first().is_some_and(|it| !it.synthetic);
+                old.name != new.name
+                    || old.extension_ranges != new.extension_ranges
+                    || has_oneofs(old)
+                    || has_oneofs(new)
+            }
+            _ => false,
+        }
 }
 
 /// The fields of paired messages whose types are not paired. `types` has at least the pairs of enums.
@@ -147,7 +190,7 @@ fn replaced_by_fields(
         for (at, field) in new.fields.iter().enumerate().filter(|(_, field)| field.target != Target::Scalar) {
             let Some(was) = old.position(field.number) else { continue };
             let types =
-                OldNew { old: used_type(pools.old, &old.fields[was]), new: used_type(pools.new, field) };
+                OldNew { old: pools.old.used_type(&old.fields[was]), new: pools.new.used_type(field) };
             if is_replaced(&types) {
                 let field = |(id, at)| ElementId::Field(id, to_u32(at), Aspect::Type);
                 replaced.push((pair.zip(OldNew { old: was, new: at }).map(field), types));
@@ -155,16 +198,6 @@ fn replaced_by_fields(
         }
     }
     replaced
-}
-
-/// The message or enum that a field uses. For a map, that of its values.
-fn used_type(pool: &Pool, field: &Field) -> Target {
-    match field.target {
-        Target::Message(entry) if field.map => {
-            pool[entry].field(2).map_or(Target::Scalar, |value| value.target)
-        }
-        target => target,
-    }
 }
 
 /// The replaced types that no longer exist, with replacements that did not exist before. Each type is in one pair at most.
@@ -216,25 +249,8 @@ fn imported_types(files: OldNew<&FileSet>, matches: &Matches) -> Vec<OldNew<Targ
 
 /// The messages and enums that some messages reach in both versions, paired by their full names.
 fn reached_types(pools: OldNew<&Pool>, starts: OldNew<Vec<MessageId>>) -> Vec<OldNew<Target>> {
-    let OldNew { old, new } = pools.zip(starts).map(|(pool, starts)| reached(pool, starts));
+    let OldNew { old, new } = pools.zip(starts).map(|(pool, starts)| pool.reached(starts));
     let key = |pool, target| (Pool::target_name(pool, target), matches!(target, Target::Enum(_)));
     let by_name: HashMap<_, Target> = old.into_iter().map(|it| (key(pools.old, it), it)).collect();
     new.into_iter().filter_map(|new| Some(OldNew { old: *by_name.get(&key(pools.new, new))?, new })).collect()
-}
-
-/// The types that some messages reach, including themselves, but without the entries of maps.
-fn reached(pool: &Pool, starts: Vec<MessageId>) -> Vec<Target> {
-    let mut seen = HashSet::from_iter([Target::Scalar]);
-    let mut found: Vec<Target> =
-        starts.into_iter().map(Target::Message).filter(|it| seen.insert(*it)).collect();
-    let mut next = 0;
-    while let Some(current) = found.get(next).copied() {
-        next += 1;
-        if let Target::Message(id) = current {
-            found.extend(
-                pool[id].fields.iter().map(|field| used_type(pool, field)).filter(|it| seen.insert(*it)),
-            );
-        }
-    }
-    found
 }

@@ -302,10 +302,10 @@ fn last_of_each_key(entries: Vec<Content>) -> Vec<Content> {
 fn is_accepted(field: &Field, value: wire::Value<'_>) -> bool {
     let sent = match value {
         wire::Value::Varint(_) => WireType::Varint,
-        wire::Value::Fixed64 => WireType::Fixed64,
+        wire::Value::Fixed64(_) => WireType::Fixed64,
         wire::Value::Bytes(_) => WireType::Length,
         wire::Value::Group(_) => WireType::Group,
-        wire::Value::Fixed32 => WireType::Fixed32,
+        wire::Value::Fixed32(_) => WireType::Fixed32,
     };
     sent == field.kind.wire_type() || sent == WireType::Length && field.is_packable()
 }

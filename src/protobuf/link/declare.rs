@@ -114,6 +114,7 @@ impl Declarations {
                 language: features::unsupported_language(file),
                 features: features::unsupported(raw),
                 error,
+                options: file.options.clone(),
                 ..File::default()
             },
             messages: Vec::with_capacity(count(&file.messages, |_| 1)),
@@ -231,6 +232,7 @@ impl Declarations {
             map_entry: message.map_entry,
             map_field: 0,
             is_deprecated: message.is_deprecated,
+            options: message.options.clone(),
             features: features::unsupported(raw),
             extensions,
             reserved: Reserved::new(message.reserved_ranges.iter().map(inclusive), &message.reserved_names),
@@ -277,6 +279,7 @@ impl Declarations {
             members: Vec::new(),
             synthetic: false,
             features: features::unsupported(oneof.features.as_bytes()),
+            options: oneof.options.clone(),
         });
         let mut oneofs: Box<[Oneof]> = oneofs.collect();
         for (at, field) in (0..).zip(fields) {
@@ -342,6 +345,7 @@ impl Declarations {
             response: MessageId(0),
             streams: method.streams,
             is_deprecated: method.is_deprecated,
+            options: method.options.clone(),
         });
         let (methods, is_deprecated) = (methods.collect(), service.is_deprecated);
         self.services.push(Service { name, file: FileId(0), index: self.index(), methods, is_deprecated });

@@ -55,11 +55,15 @@ impl FileFacts {
         };
         let features = self.features_of(field, oneof, message, features);
         let repeated = field.label == Some(Label::Repeated);
-        let rare = RareFacts {
+        let is_rare = field.json_name.is_some()
+            || !field.features.as_bytes().is_empty()
+            || field.options.place().is_some();
+        let rare = is_rare.then(|| RareFacts {
             json_name: field.json_name.as_ref().map(|name| name.as_ref().as_ref().into()),
             default: None,
             features: features::unsupported(field.features.as_bytes()),
-        };
+            options: field.options.clone(),
+        });
         let mut out = Field {
             name: field.name.as_ref().into(),
             number: field.number,
@@ -78,7 +82,8 @@ impl FileFacts {
             oneof,
             index: at,
             is_deprecated: field.is_deprecated,
-            rare: (rare != RareFacts::default()).then(|| Box::new(rare)),
+            behaviors: field.behaviors,
+            rare: rare.filter(|it| it.options.place().is_some() || *it != RareFacts::default()).map(Box::new),
         };
         let field_type = FieldType::of(field, features, message.map_entry);
         if field_type.name.is_some() {

@@ -64,7 +64,7 @@ pub fn link(files: Vec<Declarations>, root: Option<&str>) -> (Pool, Vec<LinkErro
 }
 
 /// Common imports that define options, and their packages. Repositories often lack them.
-const OPTION_FILES: [(&str, &str); 8] = [
+pub const OPTION_FILES: [(&str, &str); 8] = [
     ("buf/validate/validate.proto", "buf.validate."),
     ("gogoproto/gogo.proto", "gogoproto."),
     ("google/api/annotations.proto", "google.api."),

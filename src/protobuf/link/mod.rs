@@ -10,4 +10,4 @@ mod names;
 mod linker;
 
 pub use declare::Declarations;
-pub use linker::{import_root, link};
+pub use linker::{OPTION_FILES, import_root, link};

@@ -15,6 +15,9 @@ pub static RULE: ReadRule = ReadRule {
 
 /// The reader accepts neither the JSON name that the writer uses, nor a field with that name.
 pub fn check(writer: &Field, reader: &Field) -> Option<Facts> {
+    if writer.is_named_like(reader) {
+        return None;
+    }
     let (written, read) = (writer.json_name(), reader.json_name());
     (written != read && *written != *reader.name).then(|| Facts::change(written, read))
 }

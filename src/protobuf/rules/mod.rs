@@ -5,7 +5,7 @@
 
 mod rule;
 
-use crate::model::rules;
+use crate::model::{Levels, Rule, rules};
 pub use rule::{DiffRule, Facts, Hit, MAX_VALUE, ReadRule};
 
 rules! {
@@ -36,6 +36,9 @@ rules! {
     /// Of several rules with the same level that describe one edit, the first is reported.
     DIFF_RULES: DiffRule =
     enum_value_renumbered,
+    http_route_changed,
+    validation_tightened,
+    field_behavior_changed,
     presence_changed,
     field_renamed,
     enum_value_renamed,
@@ -48,6 +51,14 @@ rules! {
     field_removed,
     enum_value_removed,
     enum_removed,
+    generated_code_changed,
     added,
     deprecated,
 }
+
+/// The rules about JSON, for the types of methods with HTTP routes.
+pub static IN_ROUTES: [Rule; 3] = [
+    Rule { levels: Levels::Route, ..json_name_changed::RULE.rule },
+    Rule { levels: Levels::Route, ..json_enum_value_renamed::RULE.rule },
+    Rule { levels: Levels::Route, ..json_form_changed::RULE.rule },
+];

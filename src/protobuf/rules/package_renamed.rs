@@ -10,15 +10,14 @@ use crate::protobuf::schema::ElementId;
 pub static RULE: DiffRule =
     DiffRule { rule: rule!(PACKAGE_RENAMED, Risk, "messages are in a package with a different name"), find };
 
-/// One hit for each pair of packages, at its first message.
+/// One hit for each pair of packages, at its first message or enum.
 fn find(diff: &Diff<'_>) -> Vec<Hit> {
     let mut renamed = BTreeMap::new();
-    for messages in &diff.messages {
-        let files = diff.pools.zip(*messages).map(|(pool, id)| &pool[pool[id].file]);
+    let enums = diff.altered.iter().copied().filter(|it| matches!(it.new, ElementId::Enum(_)));
+    for at in diff.messages.iter().map(|it| it.map(ElementId::Message)).chain(enums) {
+        let files = diff.pools.zip(at).map(|(pool, at)| &pool[pool.file(at)]);
         if files.old.package != files.new.package && !files.old.is_broken && !files.new.is_broken {
-            renamed
-                .entry([&files.old.package, &files.new.package])
-                .or_insert(messages.map(ElementId::Message));
+            renamed.entry([&files.old.package, &files.new.package]).or_insert(at);
         }
     }
     let hits = renamed.into_iter().map(|([old, new], at)| {

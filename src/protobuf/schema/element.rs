@@ -5,13 +5,18 @@ use std::sync::Arc;
 
 use foldhash::fast::FixedState;
 
-use super::pool::{Enum, EnumId, Field, FileId, Message, MessageId, Pool, ServiceId, Target, simple_name};
+use super::pool::{
+    Enum, EnumId, Field, FileId, Message, MessageId, Method, Pool, ServiceId, Target, simple_name,
+};
+use crate::protobuf::descriptor::options::Options;
 
 /// An element of a schema that a finding points at.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum ElementId {
     /// The syntax or edition of a file.
     File(FileId),
+    /// An option of a file, by its number in `google.protobuf.FileOptions`.
+    FileOption(FileId, i32),
     /// The name of a message.
     Message(MessageId),
     /// A field, by its index in [`super::Message::fields`].
@@ -41,7 +46,7 @@ impl ElementId {
     /// What sentences call it.
     pub fn noun(self) -> &'static str {
         match self {
-            Self::File(_) => "file",
+            Self::File(_) | Self::FileOption(..) => "file",
             Self::Message(_) => "message",
             Self::Field(..) => "field",
             Self::Oneof(..) => "oneof",
@@ -110,7 +115,7 @@ impl Pool {
     /// The full name of a declaration, or the import path of a file. Unlike in Protobuf, that of an enum value includes its enum.
     pub fn full_name(&self, element: ElementId) -> String {
         let owner = match element {
-            ElementId::File(id) => return self[id].name.to_string(),
+            ElementId::File(id) | ElementId::FileOption(id, _) => return self[id].name.to_string(),
             ElementId::Message(id) => return self[id].name.to_string(),
             ElementId::Enum(id) => return self[id].name.to_string(),
             ElementId::Service(id) => return self[id].name.to_string(),
@@ -128,7 +133,7 @@ impl Pool {
     /// The name in a declaration.
     pub fn simple_name(&self, element: ElementId) -> &str {
         match element {
-            ElementId::File(id) => &self[id].name,
+            ElementId::File(id) | ElementId::FileOption(id, _) => &self[id].name,
             ElementId::Message(id) => simple_name(&self[id].name),
             ElementId::Field(id, at, _) => &self[id].fields[at as usize].name,
             ElementId::Oneof(id, at) => &self[id].oneofs[at as usize].name,
@@ -142,13 +147,35 @@ impl Pool {
     /// Whether a declaration has the option `deprecated`.
     pub fn is_deprecated(&self, element: ElementId) -> bool {
         match element {
-            ElementId::File(_) | ElementId::Oneof(..) => false,
+            ElementId::File(_) | ElementId::FileOption(..) | ElementId::Oneof(..) => false,
             ElementId::Message(id) => self[id].is_deprecated,
             ElementId::Field(id, at, _) => self[id].fields[at as usize].is_deprecated,
             ElementId::Enum(id) => self[id].is_deprecated,
             ElementId::EnumValue(id, at) => self[id].values[at as usize].is_deprecated,
             ElementId::Service(id) => self[id].is_deprecated,
             ElementId::Method(id, at) => self[id].methods[at as usize].is_deprecated,
+        }
+    }
+
+    /// The options of a declaration that rules look at.
+    pub fn options(&self, element: ElementId) -> &Options {
+        match element {
+            ElementId::File(id) => &self[id].options,
+            ElementId::Message(id) => &self[id].options,
+            ElementId::Field(id, at, _) => self[id].fields[at as usize].options(),
+            _ => self.method(element).map_or(&Options::NONE, |it| &it.options),
+        }
+    }
+
+    /// The message or enum that an element is, or is a member of. Keys and values belong to the message with the map.
+    pub fn owner(&self, element: ElementId) -> Target {
+        match element {
+            ElementId::Enum(id) | ElementId::EnumValue(id, _) => Target::Enum(id),
+            ElementId::Message(id) | ElementId::Field(id, ..) | ElementId::Oneof(id, _) => {
+                let id = self.without_extensions(id);
+                Target::Message(self[id].parent.filter(|_| self[id].map_entry).unwrap_or(id))
+            }
+            _ => Target::Scalar,
         }
     }
 
@@ -178,6 +205,7 @@ impl Pool {
                 "proto2" | "proto3" => vec![12],
                 _ => vec![14],
             },
+            ElementId::FileOption(_, number) => vec![8, number],
             ElementId::Message(id) => with(self.path(id), &[1]),
             ElementId::Field(id, at, aspect) => {
                 let field = &self[id].fields[at as usize];
@@ -208,7 +236,7 @@ impl Pool {
     /// The file that declares an element.
     pub fn file(&self, element: ElementId) -> FileId {
         match element {
-            ElementId::File(id) => id,
+            ElementId::File(id) | ElementId::FileOption(id, _) => id,
             ElementId::Field(id, at, _) => self.extension(id, at).map_or(self[id].file, |it| it.0),
             ElementId::Message(id) | ElementId::Oneof(id, _) => self[id].file,
             ElementId::Enum(id) | ElementId::EnumValue(id, _) => self[id].file,
@@ -238,6 +266,12 @@ impl Pool {
     pub fn field(&self, element: ElementId) -> Option<&Field> {
         let ElementId::Field(message, at, _) = element else { return None };
         self[message].fields.get(at as usize)
+    }
+
+    /// The method that an id refers to, if it refers to one.
+    pub fn method(&self, element: ElementId) -> Option<&Method> {
+        let ElementId::Method(service, at) = element else { return None };
+        self[service].methods.get(at as usize)
     }
 
     /// The map field that a map entry belongs to. `None` for other messages.

@@ -74,7 +74,14 @@ impl Pool {
 
     fn service_facts<'p>(&'p self, file: FileId) -> impl Iterator<Item = impl PartialEq> {
         let facts = |it: &'p Method| {
-            (&it.name, &self[it.request].name, &self[it.response].name, it.streams, it.is_deprecated)
+            (
+                &it.name,
+                &self[it.request].name,
+                &self[it.response].name,
+                it.streams,
+                it.is_deprecated,
+                &it.options,
+            )
         };
         self.services_of(file).iter().map(move |Service { name, methods, is_deprecated, .. }| {
             (name, methods.iter().map(facts).collect::<Vec<_>>(), is_deprecated)
@@ -84,6 +91,6 @@ impl Pool {
 
 /// Leaves out the error, whose help depends on which other files were read.
 fn file_facts(file: &File) -> impl PartialEq {
-    let File { package, dialect, imports, language, features, has_extensions, is_broken, .. } = file;
-    (package, dialect, imports, language, features, has_extensions, is_broken)
+    let File { package, dialect, imports, language, features, has_extensions, is_broken, options, .. } = file;
+    (package, dialect, imports, language, features, has_extensions, is_broken, options)
 }

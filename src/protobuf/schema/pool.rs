@@ -5,11 +5,13 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use ecow::EcoString;
+use foldhash::HashSet;
 
 use super::error::LinkError;
 use super::reserved::Reserved;
 use crate::protobuf::descriptor::defaults::DefaultValue;
 use crate::protobuf::descriptor::features::Unsupported;
+use crate::protobuf::descriptor::options::{Behaviors, Options};
 use crate::protobuf::descriptor::{Kind, default_json_name};
 
 /// The schema of a topic: a root message and everything that it uses.
@@ -172,6 +174,38 @@ impl Pool {
         (0..to_u32(self.files.len())).map(FileId)
     }
 
+    /// The methods of all services.
+    pub fn methods(&self) -> impl Iterator<Item = &Method> {
+        self.services.iter().flat_map(|it| &it.methods)
+    }
+
+    /// The message or enum that a field uses. For a map, that of its values.
+    pub fn used_type(&self, field: &Field) -> Target {
+        match field.target {
+            Target::Message(entry) if field.map => {
+                self[entry].field(2).map_or(Target::Scalar, |value| value.target)
+            }
+            target => target,
+        }
+    }
+
+    /// The types that some messages reach, including themselves, but without the entries of maps.
+    pub fn reached(&self, starts: impl IntoIterator<Item = MessageId>) -> Vec<Target> {
+        let mut seen = HashSet::from_iter([Target::Scalar]);
+        let mut found: Vec<Target> =
+            starts.into_iter().map(Target::Message).filter(|it| seen.insert(*it)).collect();
+        let mut next = 0;
+        while let Some(current) = found.get(next).copied() {
+            next += 1;
+            if let Target::Message(id) = current {
+                found.extend(
+                    self[id].fields.iter().map(|it| self.used_type(it)).filter(|it| seen.insert(*it)),
+                );
+            }
+        }
+        found
+    }
+
     /// All messages and enums, except the entries of maps.
     pub fn types(&self) -> impl Iterator<Item = Target> {
         let messages = self.message_ids().filter(|id| !self[*id].map_entry).map(Target::Message);
@@ -201,6 +235,8 @@ pub struct File {
     /// Why the reference runtime cannot build the file or one of its imports. It also rejects some editions that
     /// `protoward` can read.
     pub error: Option<Arc<LinkError>>,
+    /// The options that rules look at.
+    pub options: Options,
 }
 
 impl File {
@@ -273,6 +309,8 @@ pub struct Message {
     pub extension_ranges: Reserved,
     /// The option `deprecated`.
     pub is_deprecated: bool,
+    /// The options that rules look at.
+    pub options: Options,
 }
 
 impl Message {
@@ -328,6 +366,8 @@ pub struct Field {
     pub(in crate::protobuf) rare: Option<Box<RareFacts>>,
     /// The option `deprecated`.
     pub is_deprecated: bool,
+    /// The option `google.api.field_behavior`.
+    pub behaviors: Behaviors,
 }
 
 /// What few fields have. Fields take up most of the memory, so this is stored separately.
@@ -338,6 +378,7 @@ pub(in crate::protobuf) struct RareFacts {
     /// The default value, unless it is zero or empty.
     pub default: Option<DefaultValue>,
     pub features: Option<Box<Unsupported>>,
+    pub options: Options,
 }
 
 impl Field {
@@ -352,6 +393,11 @@ impl Field {
         self.rare.as_ref()?.features.as_deref()
     }
 
+    /// The options that rules look at.
+    pub fn options(&self) -> &Options {
+        self.rare.as_ref().map_or(&Options::NONE, |rare| &rare.options)
+    }
+
     /// Whether a message without this field cannot be parsed. Lists may be empty.
     pub fn must_be_set(&self) -> bool {
         self.required && !self.repeated
@@ -363,6 +409,12 @@ impl Field {
             Some(name) => Cow::Borrowed(name),
             None => default_json_name(&self.name).collect::<String>().into(),
         }
+    }
+
+    /// Whether another field has the same name, also in JSON.
+    pub fn is_named_like(&self, other: &Self) -> bool {
+        let [own, others] = [self, other].map(|it| it.rare.as_ref()?.json_name.as_ref());
+        self.name == other.name && own == others
     }
 
     /// Whether several values may be written as one block of bytes.
@@ -393,6 +445,8 @@ pub struct Oneof {
     pub synthetic: bool,
     /// A feature of the oneof that the contract does not cover.
     pub features: Option<Box<Unsupported>>,
+    /// The options that rules look at.
+    pub options: Options,
 }
 
 /// An enum.
@@ -470,6 +524,8 @@ pub struct Method {
     pub streams: [bool; 2],
     /// The option `deprecated`.
     pub is_deprecated: bool,
+    /// The options that rules look at.
+    pub options: Options,
 }
 
 /// Defines the type of an id, and `pool[id]`.

@@ -7,6 +7,7 @@ use super::options::Options;
 use super::parser::{Parser, lossy};
 use super::span::Span;
 use crate::protobuf::descriptor::features::{EDITION_2023, PROTO2, PROTO3};
+use crate::protobuf::descriptor::options::Place;
 use crate::protobuf::descriptor::{FieldDescriptor, Kind, Label, MessageDescriptor, Raw};
 use crate::protobuf::schema::DefaultValue;
 
@@ -239,13 +240,13 @@ impl<'a> Parser<'a> {
         if !self.take(b'[') {
             return Some(());
         }
-        let mut options = Options::default();
+        let mut options = Options::of(Place::Field);
         self.list(|parser| match parser.word() {
             b"default" => parser.default_option(field),
             b"json_name" => parser.json_name_option(field),
             _ => parser.option(b"packed", &mut options),
         })?;
-        field.packed = options.flag;
+        (field.packed, field.options, field.behaviors) = (options.flag, options.kept, options.behaviors);
         (field.features, field.is_deprecated) = (options.features, options.is_deprecated);
         self.symbol(b']', "`,` or `]`")
     }

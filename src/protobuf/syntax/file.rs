@@ -8,6 +8,7 @@ use super::parser::{Parser, index, lossy};
 use super::span::{Diagnostic, Span, Spans};
 use crate::protobuf::descriptor::FileDescriptor;
 use crate::protobuf::descriptor::features::{EDITION_2023, EDITION_2024, EDITION_2026, PROTO2, PROTO3};
+use crate::protobuf::descriptor::options::Place;
 use crate::wording;
 
 const KEYWORDS: [&str; 9] =
@@ -33,7 +34,7 @@ impl<'a> Parser<'a> {
     /// Reads the whole source.
     pub(super) fn file(mut self, name: &'a str) -> (Parsed<'a>, Option<Spans>) {
         let mut file = FileDescriptor { name: name.into(), ..FileDescriptor::default() };
-        let mut options = Options::default();
+        let mut options = Options::of(Place::File);
         self.syntax(&mut file);
         while self.token.kind != TokenKind::End {
             if self.top_level(&mut file, &mut options).is_some() {
@@ -47,7 +48,7 @@ impl<'a> Parser<'a> {
             self.take(b'}');
         }
         file.java_string_check_utf8 = options.flag;
-        file.features = options.features;
+        (file.features, file.options) = (options.features, options.kept);
         self.declare(file.cost_of_long_names());
         // Names and numbers are only checked if everything could be read.
         if self.spans.is_none() && !self.is_incomplete && !self.lexer.is_closed {

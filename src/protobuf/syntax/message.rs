@@ -11,6 +11,7 @@ use super::lexer::TokenKind;
 use super::options::Options;
 use super::parser::{Parser, index, lossy};
 use crate::protobuf::descriptor::features::{EDITION_2023, PROTO3};
+use crate::protobuf::descriptor::options::Place;
 use crate::protobuf::descriptor::{
     EnumDescriptor, EnumValueDescriptor, FieldDescriptor, FileDescriptor, MessageDescriptor,
     MethodDescriptor, OneofDescriptor, ServiceDescriptor,
@@ -43,10 +44,10 @@ impl<'a> Parser<'a> {
             return self.error(self.token.span, "messages are nested more than 31 levels deep", help);
         }
         self.depth += 1;
-        let mut options = Options::default();
+        let mut options = Options::of(Place::Message);
         let done = self.block(|parser| parser.message_statement(message, &mut options));
         self.depth -= 1;
-        message.message_set_wire_format = options.flag == Some(true);
+        (message.message_set_wire_format, message.options) = (options.flag == Some(true), options.kept);
         (message.features, message.is_deprecated) = (options.features, options.is_deprecated);
         message.fields.shrink_to_fit();
         exclude_range_ends(message);
@@ -105,13 +106,13 @@ impl<'a> Parser<'a> {
         let (name, start) = self.begin("a oneof name", 8, at)?;
         // The fields belong to the message.
         self.leave();
-        let mut options = Options::default();
+        let mut options = Options::of(Place::Oneof);
         let done = self.block(|parser| match parser.word() {
             b"option" => parser.option_statement(b"", &mut options),
             _ => parser.message_field(message, Parent::Oneof, Some(index(at))),
         });
         self.mark(&[8, index(at)], start.to(self.last));
-        message.oneofs.push(OneofDescriptor { name, features: options.features });
+        message.oneofs.push(OneofDescriptor { name, features: options.features, options: options.kept });
         done
     }
 
@@ -279,7 +280,7 @@ impl<'a> Parser<'a> {
         }
         self.next();
         let (output, receives_stream) = self.method_type(3)?;
-        let mut options = Options::default();
+        let mut options = Options::of(Place::Method);
         if self.token.is(b'{') {
             self.block(|parser| match parser.word() {
                 b"option" => parser.option_statement(b"", &mut options),
@@ -291,7 +292,7 @@ impl<'a> Parser<'a> {
         }
         self.mark(&[], start.to(self.last));
         let (streams, is_deprecated) = ([sends_stream, receives_stream], options.is_deprecated);
-        Some(MethodDescriptor { name, input, output, streams, is_deprecated })
+        Some(MethodDescriptor { name, input, output, streams, is_deprecated, options: options.kept })
     }
 
     /// Reads `(Name)` or `(stream Name)`. Also returns whether this is a stream.

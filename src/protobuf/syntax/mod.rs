@@ -9,6 +9,7 @@
 //! | `lexer` | tokens, and the values of numbers and strings |
 //! | `parser` | the parser's state, and the parts that all statements share |
 //! | `file`, `message`, `field`, `options` | the statements |
+//! | `value` | the values of options |
 //! | `checks` | duplicate and reserved names and numbers, enums without a zero value |
 //! | `span`, `outline`, `insertion` | positions |
 //! | `bundled` | `google/protobuf/*.proto` |
@@ -24,6 +25,7 @@ mod options;
 mod outline;
 mod parser;
 mod span;
+mod value;
 
 pub use bundled::bundled;
 #[cfg(test)]
@@ -34,6 +36,7 @@ pub use file::spans;
 pub use insertion::Insertion;
 pub use outline::Outline;
 pub use span::{Diagnostic, Span};
+pub use value::option_value;
 
 use parser::Parser;
 

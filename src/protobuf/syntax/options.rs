@@ -1,5 +1,5 @@
-//! Options. The parser keeps only `deprecated` and those that affect how values are read, most of which are features. It
-//! skips all others, even if they do not exist.
+//! Options. The parser reads `deprecated` and those that affect how values are read, most of which are features. It keeps the text
+//! of those that other rules look at, and skips the rest, even if they do not exist.
 
 use std::borrow::Cow;
 
@@ -7,8 +7,11 @@ use prost_reflect::prost::encoding::{bytes, uint64};
 
 use super::lexer::{self, TokenKind};
 use super::parser::Parser;
+use super::span::Span;
 use crate::protobuf::descriptor::Raw;
 use crate::protobuf::descriptor::features::{EDITION_2023, FEATURES, JAVA, JAVA_FEATURES};
+use crate::protobuf::descriptor::options::{self, Behaviors, KEPT, Place, Written};
+use crate::protobuf::schema::is_short_for;
 
 /// The options of one element.
 #[derive(Default)]
@@ -17,6 +20,16 @@ pub(super) struct Options<'a> {
     pub(super) flag: Option<bool>,
     pub(super) features: Raw<'a>,
     pub(super) is_deprecated: bool,
+    pub(super) behaviors: Behaviors,
+    pub(super) kept: options::Options,
+    /// `None` if no option of such an element is kept.
+    place: Option<Place>,
+}
+
+impl Options<'_> {
+    pub(super) fn of(place: Place) -> Self {
+        Self { place: Some(place), ..Self::default() }
+    }
 }
 
 impl<'a> Parser<'a> {
@@ -40,7 +53,6 @@ impl<'a> Parser<'a> {
     /// Reads `name = value`.
     pub(super) fn option(&mut self, flag: &[u8], options: &mut Options<'_>) -> Option<()> {
         match self.word() {
-            b"features" => self.features(&mut options.features),
             b"deprecated" => {
                 self.next();
                 self.symbol(b'=', "`=`")?;
@@ -57,9 +69,42 @@ impl<'a> Parser<'a> {
                 if let Some((_, message)) = MISPLACED.iter().find(|(option, _)| option.as_bytes() == name) {
                     self.report(self.token.span, *message, "remove it");
                 }
-                self.skip_option()
+                self.other_option(options)
             }
         }
+    }
+
+    /// Reads features or a behavior, or skips an option. Keeps its text if a rule needs it.
+    fn other_option(&mut self, options: &mut Options<'_>) -> Option<()> {
+        let (start, is_custom) = (self.token.span, self.token.is(b'('));
+        let (name, after_name) = (self.option_name()?, self.last.end as usize);
+        // The start of a package can be left out inside it.
+        let is_named = |known: &str| match known.strip_prefix('(') {
+            Some(known) => {
+                is_custom
+                    && name.contains('.')
+                    && is_short_for(name.trim_start_matches('.'), &known[..known.len() - 1])
+            }
+            None => !is_custom && name == known,
+        };
+        if is_named("features") {
+            self.features(start, &mut options.features)
+        } else {
+            self.skip_rest_of_option()
+        }?;
+        if is_named(Behaviors::OPTION.0) {
+            options
+                .behaviors
+                .add(str::from_utf8(&self.lexer.text[self.last.range()]).ok().and_then(|it| it.parse().ok()));
+        } else if let Some((at, (place, _, number))) =
+            (0..).zip(&KEPT).find(|(_, it)| Some(it.0) == options.place && is_named(it.1))
+        {
+            options.kept.add(at, Written::Text(&self.lexer.text[after_name..self.last.end as usize]));
+            if *place == Place::File {
+                self.mark(&[8, number.cast_signed()], start.to(self.last));
+            }
+        }
+        Some(())
     }
 
     /// Reads `true` or `false`.
@@ -68,19 +113,21 @@ impl<'a> Parser<'a> {
         if matches!(self.word(), b"true" | b"false") { self.name(EXPECTED) } else { self.expected(EXPECTED) }
     }
 
-    /// Skips an option with a name such as `go_package` or `(google.api.http).get`.
-    fn skip_option(&mut self) -> Option<()> {
-        loop {
-            if self.take(b'(') {
-                self.full_name("the name of an option")?;
-                self.symbol(b')', "`)`")?;
-            } else {
-                self.name("the name of an option")?;
-            }
-            if !self.take(b'.') {
-                return self.skip_value();
-            }
+    /// Reads a part of the name of an option: `go_package`, or `(google.api.http)` without its parentheses.
+    fn option_name(&mut self) -> Option<Cow<'a, str>> {
+        if !self.take(b'(') {
+            return self.name("the name of an option");
         }
+        let (name, _) = self.full_name("the name of an option")?;
+        self.symbol(b')', "`)`").map(|()| name)
+    }
+
+    /// Skips the other parts of the name, and the value.
+    fn skip_rest_of_option(&mut self) -> Option<()> {
+        while self.take(b'.') {
+            self.option_name()?;
+        }
+        self.skip_value()
     }
 
     /// Skips `=` and a number, word, string or aggregate.
@@ -139,13 +186,12 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// Reads `features.field_presence = IMPLICIT`, or any other form of this option.
-    fn features(&mut self, features: &mut Raw<'_>) -> Option<()> {
+    /// Reads the rest of `features.field_presence = IMPLICIT`, or of any other form of this option.
+    fn features(&mut self, name: Span, features: &mut Raw<'_>) -> Option<()> {
         if self.edition < EDITION_2023 {
             let help = "start the file with `edition = \"2023\";`, or remove the option";
-            self.report(self.token.span, "only editions have features", help);
+            self.report(name, "only editions have features", help);
         }
-        self.next();
         let mut encoded = Vec::new();
         self.feature_path(false, &mut encoded)?;
         features.extend(&encoded);
@@ -165,10 +211,8 @@ impl<'a> Parser<'a> {
             let (language, mut inner) = (self.language(b')')?, Vec::new());
             if language == JAVA {
                 self.feature_path(true, &mut inner)?;
-            } else if self.take(b'.') {
-                self.skip_option()?;
             } else {
-                self.skip_value()?;
+                self.skip_rest_of_option()?;
             }
             bytes::encode(language, &inner, out);
             return Some(());

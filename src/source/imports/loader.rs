@@ -39,11 +39,13 @@ pub enum Own {
 /// compared. The error then contains all errors of all files.
 pub fn load(own: Own, resolver: &Resolver<'_>, input: &Origin) -> Result<Arc<FileSet>, Vec<InputError>> {
     let mut loader = Loader { input, resolver, found: Found::default() };
+    let is_tree = matches!(own, Own::Files(..));
     let queue = loader.queue(own)?;
     let names: Vec<Arc<str>> = loader.found.taken.iter().cloned().collect();
     loader.read(queue.into())?;
     resolver.forget_files();
-    let files = loader.found.link(&names, input);
+    let mut files = loader.found.link(&names, input);
+    files.is_tree = is_tree;
     if !files.skipped.is_empty() || files.own().iter().any(|file| !files.pool()[*file].is_broken) {
         return Ok(Arc::new(files));
     }

@@ -4,8 +4,9 @@ use std::path::Path;
 use std::process::Command;
 
 use crate::protobuf::descriptor::decode::decode_set;
+use crate::protobuf::descriptor::options::Options;
 use crate::protobuf::descriptor::{FieldDescriptor, FileDescriptor, MessageDescriptor, Raw};
-use crate::protobuf::syntax::Parsed;
+use crate::protobuf::syntax::{Parsed, bundled};
 
 use super::{Sources, generate, micro};
 use crate::engine::schemas::link_root;
@@ -36,8 +37,12 @@ pub(crate) fn protoc(folder: &Path, name: &str) -> Result<Vec<u8>, String> {
 
 /// The first difference between our descriptors and those of `protoc`.
 fn difference(ours: &[Parsed<'_>], theirs: &[u8], root: &str) -> Option<String> {
-    let theirs = decode_set(theirs).expect("a descriptor set");
+    let mut theirs = decode_set(theirs).expect("a descriptor set");
     let mut files: Vec<FileDescriptor<'_>> = ours.iter().map(|parsed| parsed.file.clone()).collect();
+    // Our copies of these files lack the options for generated code.
+    for file in theirs.iter_mut().chain(&mut files).filter(|it| bundled(&it.name).is_some()) {
+        file.options = Options::default();
+    }
     for wanted in &theirs {
         let Some(file) = files.iter_mut().find(|file| file.name == wanted.name) else {
             return Some(format!("no file {}", wanted.name));

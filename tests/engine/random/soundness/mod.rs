@@ -85,7 +85,7 @@ fn pairs(files: &[FileDescriptor<'static>; 2], mut check: impl FnMut(&Pair<'_>, 
         let reading = can_read(&writer.0, &reader.0);
         let start = Start { pair: [writer.0.root(), reader.0.root()], replaced: None };
         let on_wire =
-            can_read_files([writer.0.pool(), reader.0.pool()], &[start], &[], Scope::Specification, false);
+            can_read_files([writer.0.pool(), reader.0.pool()], &[start], &[], Scope::Specification, None);
         let is_safe = on_wire.iter().all(|it| it.impact == Some(Impact::None));
         let pair = Pair { writer: &writer.1, reader: &reader.1, file, is_safe };
         check(&pair, reading.violations.iter().map(finding).collect());

@@ -1,0 +1,56 @@
+//! Finds out which files are versions of each other, and which declarations left theirs.
+
+use foldhash::HashSet;
+
+use crate::model::OldNew;
+use crate::protobuf::FileSet;
+use crate::protobuf::link::import_root;
+use crate::protobuf::schema::{ElementId, File, FileId};
+
+/// The own files that have a declaration in common, and the top-level declarations that are in another file now.
+pub(super) fn pair(
+    files: OldNew<&FileSet>,
+    kept: &[OldNew<ElementId>],
+) -> (Vec<OldNew<FileId>>, Vec<OldNew<ElementId>>) {
+    let (mut same, mut moved, mut seen) = (Vec::new(), Vec::new(), HashSet::default());
+    for pair in kept {
+        let both = files.zip(*pair);
+        let Some(ids) =
+            both.map(|(it, at)| it.pool().parent(at).is_none().then(|| it.pool().file(at))).both()
+        else {
+            continue;
+        };
+        if same.last() == Some(&ids) {
+            continue;
+        }
+        let is_own = files.zip(ids).map(|(it, id)| it.is_own(id));
+        let OldNew { old, new } = files.zip(ids).map(|(it, id)| &it.pool()[id]);
+        let is_same = if files.old.is_tree && files.new.is_tree {
+            // The names in a descriptor set start at an import directory, which may be anywhere in a tree of sources.
+            let is_end = |one: &File, other: &File| {
+                other.name.strip_suffix(&*one.name).is_some_and(|it| it.ends_with('/'))
+            };
+            old.name == new.name
+                || import_path(old) == import_path(new)
+                || files.old.has_sources() != files.new.has_sources()
+                    && (is_end(old, new) || is_end(new, old))
+        } else {
+            // A single file may have any name.
+            files.old.is_tree || files.new.is_tree || is_own.old == is_own.new
+        };
+        if old.is_broken || new.is_broken || !is_own.old && !is_own.new {
+            continue;
+        }
+        if !is_same {
+            moved.push(*pair);
+        } else if seen.insert(ids) {
+            same.push(ids);
+        }
+    }
+    (same, moved)
+}
+
+/// The name of a file without the directories above those of its package.
+fn import_path(file: &File) -> &str {
+    file.name[import_root(&file.name, &file.package).map_or(0, str::len)..].trim_start_matches('/')
+}

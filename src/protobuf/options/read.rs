@@ -1,0 +1,149 @@
+//! Reads options from sources and descriptors, with the help of the small schemas next to this file.
+
+use std::sync::LazyLock;
+
+use crate::protobuf::descriptor::options::{Options, Value, Written};
+use crate::protobuf::descriptor::wire::Value::{Bytes, Fixed32, Fixed64, Group, Varint};
+use crate::protobuf::descriptor::wire::{Fields, int};
+use crate::protobuf::link::{Declarations, link};
+use crate::protobuf::schema::{Field, Kind, MessageId, Pool, Target};
+use crate::protobuf::syntax;
+
+/// The definitions of all options that are kept.
+static SCHEMA: LazyLock<Pool> = LazyLock::new(|| {
+    let bundled = ["descriptor", "cpp_features", "go_features", "java_features"]
+        .map(|name| format!("google/protobuf/{name}.proto"));
+    let bundled = bundled.iter().filter_map(|path| Some((&**path, syntax::bundled(path)?)));
+    let files = bundled.chain([
+        ("google_api.proto", include_str!("google_api.proto")),
+        ("protovalidate.proto", include_str!("protovalidate.proto")),
+        ("protoc_gen_validate.proto", include_str!("protoc_gen_validate.proto")),
+    ]);
+    let files = files.map(|(name, text)| Declarations::of(&syntax::parse(name, text.as_bytes()).file));
+    link(files.collect(), None).0
+});
+
+impl Options {
+    /// A message with the options by name, except those that have their default value. Of the features, it has those of languages:
+    /// `features.(pb.go).api_level`. An option that cannot be read is a message with the field `malformed`.
+    pub fn read(&self) -> Value {
+        let Some(place) = self.place() else { return Value::Message(Vec::new()) };
+        let name = format!("google.protobuf.{}Options", <&str>::from(place));
+        let message = SCHEMA.message_ids().find(|id| *SCHEMA[*id].name == name);
+        let all = self.iter().flat_map(|(name, written)| {
+            let (read, bytes) = match written {
+                Written::Text(text) => (syntax::option_value(name, text), text),
+                Written::Encoded(bytes) => (decode(Fields::new(bytes), message), bytes),
+            };
+            read.unwrap_or_else(|| vec![(name.to_owned(), malformed(Value::Text(bytes.to_vec())))])
+        });
+        let mut all = normalize(all.collect(), message);
+        let features = all.iter().position(|(name, _)| name == "features").map(|at| all.remove(at).1);
+        all.retain(|(name, value)| {
+            value.is_set() && !named(message, name).is_some_and(|it| is_default(value, it))
+        });
+        for (language, own) in features.iter().flat_map(Value::fields).filter(|it| it.0.starts_with("(pb.")) {
+            all.extend(own.fields().map(|(name, it)| (format!("features.{language}.{name}"), it.clone())));
+        }
+        Value::Message(all)
+    }
+}
+
+impl PartialEq for Options {
+    fn eq(&self, other: &Self) -> bool {
+        self.as_written() == other.as_written() || self.read() == other.read()
+    }
+}
+
+impl Eq for Options {}
+
+fn malformed(value: Value) -> Value {
+    Value::Message(vec![("malformed".to_owned(), value)])
+}
+
+/// The fields of a message, if it is known, with their names in a [`Value`].
+fn fields(message: Option<MessageId>) -> impl Iterator<Item = &'static Field> {
+    message.into_iter().flat_map(|id| &SCHEMA[SCHEMA.with_extensions(id)].fields)
+}
+
+fn named(message: Option<MessageId>, name: &str) -> Option<&'static Field> {
+    fields(message).find(|it| it.name.trim_matches(['[', ']']) == name.trim_matches(['(', ')']))
+}
+
+fn type_of(field: Option<&Field>) -> Option<MessageId> {
+    if let Target::Message(id) = field?.target { Some(id) } else { None }
+}
+
+fn is_default(value: &Value, field: &Field) -> bool {
+    let default = field.default_value().map(ToString::to_string);
+    default.is_some_and(|it| {
+        value.text() == Some(&it)
+            || spell(&it, field).unwrap_or(it) == value.word() && field.kind != Kind::String
+    })
+}
+
+/// Reads encoded fields. Unknown ones are named by their numbers.
+fn decode(mut encoded: Fields<'_>, message: Option<MessageId>) -> Option<Vec<(String, Value)>> {
+    let mut all = Vec::new();
+    while let Some((number, value)) = encoded.next().ok()? {
+        let field = fields(message).find(|it| it.number.unsigned_abs() == number);
+        let value = match (value, field.map(|it| it.kind)) {
+            (Bytes(bytes), Some(Kind::Message)) => {
+                Value::Message(decode(encoded.nested(bytes).ok()?, type_of(field))?)
+            }
+            (Bytes(bytes) | Group(bytes), _) => Value::Text(bytes.to_vec()),
+            (Varint(bits) | Fixed32(bits) | Fixed64(bits), kind) => Value::Word(match kind {
+                Some(Kind::Float) => f32::from_bits(int(bits).cast_unsigned()).to_string(),
+                Some(Kind::Double) => f64::from_bits(bits).to_string(),
+                Some(Kind::Sint32 | Kind::Sint64) => {
+                    (bits >> 1 ^ (bits & 1).wrapping_neg()).cast_signed().to_string()
+                }
+                Some(Kind::Int64 | Kind::Sfixed64) => bits.cast_signed().to_string(),
+                Some(Kind::Int32 | Kind::Sfixed32 | Kind::Enum) => int(bits).to_string(),
+                _ => bits.to_string(),
+            }),
+        };
+        let name =
+            field.map_or(format!("({number})"), |it| it.name.as_str().replace('[', "(").replace(']', ")"));
+        all.push((name, value));
+    }
+    Some(all)
+}
+
+/// Sorts fields by name, merges the parts of a message, and spells all values alike.
+fn normalize(mut all: Vec<(String, Value)>, message: Option<MessageId>) -> Vec<(String, Value)> {
+    all.sort_by(|one, other| one.0.cmp(&other.0));
+    all.dedup_by(|(name, next), (known, value)| match (next, value) {
+        (Value::Message(next), Value::Message(fields))
+            if name == known && named(message, name).is_some_and(|it| !it.repeated) =>
+        {
+            fields.append(next);
+            true
+        }
+        _ => false,
+    });
+    for (name, value) in &mut all {
+        let field = named(message, name);
+        match value {
+            Value::Message(fields) => *fields = normalize(std::mem::take(fields), type_of(field)),
+            _ if type_of(field).is_some() => *value = malformed(value.clone()),
+            Value::Word(word) => *word = field.and_then(|it| spell(word, it)).unwrap_or_else(|| word.clone()),
+            Value::Text(_) => {}
+        }
+    }
+    all
+}
+
+/// The usual spelling of a word for a field. `None` if it has none, or is not a valid value.
+fn spell(word: &str, field: &Field) -> Option<String> {
+    match (field.kind, field.target) {
+        (Kind::Bool, _) if matches!(word, "1" | "t" | "True") => Some(true.to_string()),
+        (Kind::Bool, _) if matches!(word, "0" | "f" | "False") => Some(false.to_string()),
+        (Kind::Float, _) => word.parse::<f32>().ok().map(|it| it.to_string()),
+        (Kind::Double, _) => word.parse::<f64>().ok().map(|it| it.to_string()),
+        (_, Target::Enum(id)) => {
+            Some(SCHEMA[id].values.iter().find(|it| word.parse() == Ok(it.number))?.name.to_string())
+        }
+        _ => None,
+    }
+}

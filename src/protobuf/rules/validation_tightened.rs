@@ -1,0 +1,93 @@
+//! Validation refuses values that it accepted. `VALIDATION_TIGHTENED.md` explains it to users.
+
+use std::cell::LazyCell;
+
+use foldhash::HashSet;
+
+use super::rule::{Change, Context, Diff, DiffRule, Hit};
+use crate::model::{Description, OldNew, rule};
+use crate::protobuf::options::validation::{Tighter, Validation};
+use crate::protobuf::schema::{ElementId, Field, MessageId};
+use crate::wording;
+
+/// The rule.
+pub static RULE: DiffRule =
+    DiffRule { rule: rule!(VALIDATION_TIGHTENED, Risk, "validation refuses values that it accepted"), find };
+
+fn find(diff: &Diff<'_>) -> Vec<Hit> {
+    let mut hits: Vec<Hit> = diff.altered_messages().flat_map(|ids| in_message(diff, ids)).collect();
+    for edited in diff.edited.iter().chain(&diff.renamed) {
+        let (ElementId::Message(old), ElementId::Message(new)) = (edited.old.id, edited.new.id) else {
+            continue;
+        };
+        let messages = LazyCell::new(|| validation(diff, OldNew { old, new }));
+        let changed = edited.changed.iter().map(|it| (Some(it.old), it.new));
+        for (old, new) in changed.chain(edited.added.iter().map(|it| (None, *it))) {
+            let at = OldNew { old: old.map_or(edited.old.id, |it| it.id), new: new.id };
+            let (old, Some(new)) = (old.and_then(|it| it.field), new.field) else { continue };
+            // If the form of the value changed, other rules say so.
+            let form = |it: &Field| (it.repeated, it.map, it.kind.is_message());
+            if old.iter().chain([&new]).any(|it| it.options().place().is_some())
+                && old.is_none_or(|it| form(it) == form(new))
+            {
+                hits.extend(Validation::compare(messages.as_ref(), old, new).map(|it| hit(diff, at, it)));
+            }
+        }
+    }
+    hits
+}
+
+fn validation<'p>(diff: &Diff<'p>, ids: OldNew<MessageId>) -> OldNew<Validation<'p>> {
+    diff.pools.zip(ids).map(|(pool, id)| Validation::of(pool, &pool[id]))
+}
+
+/// The rules of a message itself, and those of its oneofs.
+fn in_message(diff: &Diff<'_>, ids: OldNew<MessageId>) -> Vec<Hit> {
+    let OldNew { old, new } = diff.pools.zip(ids).map(|(pool, id)| &pool[id]);
+    if old.options.as_written() == new.options.as_written() && old.oneofs == new.oneofs {
+        return Vec::new();
+    }
+    let (rules, at) = (validation(diff, ids), ids.map(ElementId::Message));
+    // A oneof may be required if it has all fields of one that was.
+    let heirs = old.oneofs.iter().filter(|it| rules.old.requires(it)).filter_map(|it| {
+        let mut now = it.members.iter().map(|at| new.field(old.fields[*at as usize].number)?.oneof);
+        now.next()?.filter(|first| now.all(|it| it == Some(*first)))
+    });
+    let heirs: HashSet<u32> = heirs.collect();
+    let oneofs = (0..).zip(&new.oneofs).filter(|(at, it)| !heirs.contains(at) && rules.new.requires(it));
+    let oneofs = oneofs.map(|(oneof, it)| {
+        let rules = OldNew { old: [].into(), new: ["required = true".to_owned()].into() };
+        let example = Some(format!("a message without a field of `{}`", it.name));
+        hit(
+            diff,
+            OldNew { new: ElementId::Oneof(ids.new, oneof), ..at },
+            Tighter { rules, is_certain: true, example },
+        )
+    });
+    oneofs.chain(rules.new.tighter_than(&rules.old).map(|it| hit(diff, at, it))).collect()
+}
+
+fn hit(diff: &Diff<'_>, at: OldNew<ElementId>, tighter: Tighter) -> Hit {
+    let values = tighter.rules.as_ref().map(|it| wording::or_none(it, ", "));
+    Hit::new(diff, at, move |change, context| describe(change, &tighter, context)).values(values)
+}
+
+fn describe(change: &Change<'_>, tighter: &Tighter, context: &mut Context<'_, '_>) -> Description {
+    let OldNew { old, new } = tighter.rules.as_ref().map(|all| wording::list(all.iter().map(|it| &**it)));
+    let (what, help) = match (change.each_field(), tighter.is_certain) {
+        (OldNew { old: None, new: Some(_) }, is_certain) => (
+            if is_certain { "refuses all old messages" } else { "may refuse all old messages" },
+            "make the new field `optional`, and do not require it: otherwise, it is validated even if it is not set",
+        ),
+        (_, is_certain) => (
+            if is_certain { "is tighter" } else { "may be tighter" },
+            "keep the old rules until all clients and stored messages follow the new ones, then accept the change",
+        ),
+    };
+    let labels = OldNew { old: if old.is_empty() { "without it".to_owned() } else { old }, new };
+    let OldNew { old, new } = &context.places;
+    let consequence =
+        tighter.example.as_ref().map(|it| format!("{} is valid {old}, but refused {new}", wording::cut(it)));
+    let message = format!("the validation of {} {what}", change.subject());
+    Description { consequence, ..Description::new(message, help).compare(labels) }
+}

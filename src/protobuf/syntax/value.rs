@@ -1,0 +1,68 @@
+//! The values of options, in text format. The parser skips them, so they are read here when a rule needs one.
+
+use super::lexer::{self, TokenKind};
+use super::parser::Parser;
+use crate::protobuf::descriptor::options::Value;
+
+/// How deep values may nest.
+const MAX_DEPTH: u32 = 100;
+
+type Fields = Vec<(String, Value)>;
+
+/// Reads what follows the name of an option, such as `.get = "/v1/orders"`. `None` if it is malformed.
+pub fn option_value(name: &str, text: &[u8]) -> Option<Fields> {
+    let (mut parser, mut fields) = (Parser::new(text, None), Vec::new());
+    parser.value(name, &mut fields)?;
+    Some(fields)
+}
+
+impl Parser<'_> {
+    /// Reads a name and its value.
+    fn named_value(&mut self, fields: &mut Fields) -> Option<()> {
+        if !self.take(b'(') && !self.take(b'[') {
+            let name = self.name("")?;
+            return self.value(&name, fields);
+        }
+        let name = format!("({})", self.full_name("")?.0.trim_start_matches('.'));
+        (self.take(b')') || self.take(b']')).then(|| self.value(&name, fields))?
+    }
+
+    /// Reads a value or a list of values, or the rest of a name with dots.
+    fn value(&mut self, name: &str, fields: &mut Fields) -> Option<()> {
+        self.depth = Some(self.depth + 1).filter(|depth| *depth <= MAX_DEPTH)?;
+        let mut inner = Vec::new();
+        if self.take(b'.') {
+            self.named_value(&mut inner)?;
+            fields.push((name.to_owned(), Value::Message(inner)));
+        } else if self.take(b'=') || self.take(b':') {
+            self.value(name, fields)?;
+        } else if self.take(b'[') {
+            while !self.take(b']') {
+                self.value(name, fields)?;
+                self.take(b',');
+            }
+        } else if self.take(b'{') || self.take(b'<') {
+            while !self.take(b'}') && !self.take(b'>') {
+                self.named_value(&mut inner)?;
+                _ = self.take(b',') || self.take(b';');
+            }
+            fields.push((name.to_owned(), Value::Message(inner)));
+        } else {
+            fields.push((name.to_owned(), self.scalar()?));
+        }
+        self.depth -= 1;
+        Some(())
+    }
+
+    fn scalar(&mut self) -> Option<Value> {
+        let sign = if self.take(b'-') { "-" } else { "" };
+        let word = match (self.token.kind, lexer::integer(self.bytes())) {
+            (TokenKind::Text, _) => return Some(Value::Text(self.string("")?.0.into_owned())),
+            (TokenKind::Integer, Some(number)) => number.to_string(),
+            (TokenKind::Symbol(_) | TokenKind::End, _) => return None,
+            _ => String::from_utf8_lossy(self.bytes()).into_owned(),
+        };
+        self.next();
+        Some(Value::Word(format!("{sign}{word}")))
+    }
+}

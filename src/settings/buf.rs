@@ -1,0 +1,247 @@
+//! Translates `buf.yaml` and `buf.work.yaml` to `protoward.toml`, and says where that is not exact.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Component, Path, PathBuf};
+
+use serde::Deserialize;
+use toml_edit::{Array, ArrayOfTables, DocumentMut, Item, Table, value};
+use yaml_serde::Value;
+
+use super::buf_rules::BufRule;
+use crate::model::{ErrorKind, InputError, Level, Origin, Profile, Result};
+use crate::source::{Environment, RepoPaths, SettingsFile};
+use crate::wording::{self, UNSTABLE};
+
+/// The names of buf's files. In one directory, the first one counts.
+const NAMES: [&str; 2] = ["buf.work.yaml", "buf.yaml"];
+
+/// Either file, in any version. A key that is empty counts as missing.
+#[derive(Default, Deserialize)]
+#[serde(default, expecting = "keys such as `version`")]
+struct File {
+    version: String,
+    directories: Vec<PathBuf>,
+    modules: Vec<Module>,
+    build: Module,
+    breaking: Option<Breaking>,
+    #[serde(flatten)]
+    others: BTreeMap<String, Value>,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default, expecting = "keys such as `path`")]
+struct Module {
+    path: PathBuf,
+    excludes: Vec<PathBuf>,
+    breaking: Option<Breaking>,
+    #[serde(flatten)]
+    others: BTreeMap<String, Value>,
+}
+
+#[derive(Clone, Default, Deserialize)]
+#[serde(default, expecting = "keys such as `use`")]
+struct Breaking {
+    #[serde(rename = "use")]
+    used: Vec<String>,
+    except: Vec<String>,
+    ignore: Vec<PathBuf>,
+    ignore_unstable_packages: bool,
+    #[serde(flatten)]
+    others: BTreeMap<String, Value>,
+}
+
+/// The settings for one module.
+struct Subject {
+    path: PathBuf,
+    /// The profile, the levels, and whether unstable packages are left out.
+    policy: (Profile, BTreeMap<&'static str, Level>, bool),
+    excluded: Vec<PathBuf>,
+}
+
+/// The result of a translation.
+#[derive(Default)]
+pub struct Translation {
+    /// The files that were read.
+    pub files: Vec<String>,
+    /// Where it is not exact. Each is one line.
+    pub notes: BTreeSet<String>,
+    subjects: Vec<Subject>,
+}
+
+impl Translation {
+    /// Translates buf's files in the working directory, or else those below it. `None` if there are none.
+    ///
+    /// # Errors
+    ///
+    /// If one cannot be read, or is not valid.
+    pub fn find() -> Result<Option<Self>> {
+        let mut all = Self::default();
+        for file in SettingsFile::below(Path::new(""), &NAMES, 3)? {
+            all.add(&file.path, &file.bytes, true)?;
+        }
+        Ok((!all.files.is_empty()).then_some(all))
+    }
+
+    /// Adds the modules of a file.
+    pub fn add(&mut self, path: &Path, bytes: &[u8], may_be_workspace: bool) -> Result<()> {
+        let invalid = |why: &str| {
+            InputError::new(ErrorKind::Config, &Origin::from(path), wording::shorten(why.to_owned()))
+        };
+        let file: File = yaml_serde::from_slice(bytes).map_err(|why| invalid(&why.to_string()))?;
+        if !["", "v1beta1", "v1", "v2"].contains(&&*file.version) {
+            return Err(invalid("the known values of `version` are v1beta1, v1 and v2"));
+        }
+        let inside = |relative: &Path| {
+            let parts = relative.components().filter(|it| *it != Component::CurDir);
+            let is_inside = parts.clone().all(|it| matches!(it, Component::Normal(_)));
+            let path = is_inside.then(|| {
+                path.parent().into_iter().flat_map(Path::components).chain(parts).collect::<PathBuf>()
+            });
+            path.ok_or_else(|| {
+                invalid(&format!("`{}` is not inside the directory of this file", relative.display()))
+            })
+        };
+        self.files.push(path.display().to_string());
+        self.note_keys(&file.others);
+        for directory in file.directories.iter().filter(|_| may_be_workspace) {
+            match SettingsFile::below(&inside(directory)?, &NAMES[1..], 0)?.pop() {
+                Some(file) => self.add(&file.path, &file.bytes, false)?,
+                None => self.add_module(inside(directory)?, &Breaking::default(), Vec::new()),
+            }
+        }
+        let is_one_module = file.modules.is_empty() && (file.directories.is_empty() || !may_be_workspace);
+        for module in file.modules.into_iter().chain(is_one_module.then_some(file.build)) {
+            self.note_keys(&module.others);
+            let breaking = module.breaking.or_else(|| file.breaking.clone()).unwrap_or_default();
+            let excluded = breaking.ignore.iter().chain(&module.excludes).map(|it| inside(it));
+            self.add_module(inside(&module.path)?, &breaking, excluded.collect::<Result<_>>()?);
+        }
+        Ok(())
+    }
+
+    fn add_module(&mut self, path: PathBuf, breaking: &Breaking, mut excluded: Vec<PathBuf>) {
+        self.note_keys(&breaking.others);
+        for glob in excluded.extract_if(.., |it| it.to_string_lossy().contains('*')) {
+            self.note(&format!("`{}` is left out: in buf, `*` matches nothing", glob.display()));
+        }
+        excluded.retain(|it| it.starts_with(&path));
+        let used = if breaking.used.is_empty() { &["FILE".to_owned()][..] } else { &breaking.used };
+        for name in used.iter().chain(&breaking.except) {
+            if !BufRule::all()
+                .any(|it| it.is_in(std::slice::from_ref(name)) && it.counterparts().next().is_some())
+            {
+                self.note(&format!("`{name}` has no counterpart, and is not translated"));
+            }
+        }
+        let has = |category: &str| used.iter().any(|it| it == category);
+        let profile = match () {
+            () if has("FILE") || has("PACKAGE") || has("CSR") => Profile::Api,
+            () if has("WIRE_JSON") => Profile::Json,
+            () => Profile::Wire,
+        };
+        match profile {
+            _ if has("FILE") => {}
+            Profile::Api => {
+                self.note("`api` is like buf's FILE: moving a declaration to another file fails, too");
+            }
+            _ => self.note(&format!(
+                "`{profile}` also fails if a method is removed, or a value is lost, as from int32 to int64"
+            )),
+        }
+        let mut levels = self.levels(profile, used, &breaking.except);
+        for id in ["NOT_RESERVED", "NUMBER_REUSED"]
+            .into_iter()
+            .filter(|_| profile != Profile::Api && (has("WIRE") || has("WIRE_JSON")))
+        {
+            levels.entry(id).or_insert(Level::Error);
+        }
+        self.subjects.push(Subject {
+            path,
+            policy: (profile, levels, breaking.ignore_unstable_packages),
+            excluded,
+        });
+    }
+
+    /// The levels for single rules in `use` and `except`.
+    fn levels(
+        &mut self,
+        profile: Profile,
+        used: &[String],
+        except: &[String],
+    ) -> BTreeMap<&'static str, Level> {
+        let (excepted, active): (Vec<_>, Vec<_>) =
+            BufRule::all().filter(|it| it.is_in(used)).partition(|it| it.is_in(except));
+        let named = active.iter().filter(|it| used.iter().any(|name| name == it.id));
+        let mut levels: BTreeMap<_, _> =
+            named.flat_map(BufRule::counterparts).map(|it| (it.id, Level::Error)).collect();
+        for (id, rule) in excepted.iter().flat_map(|it| it.counterparts().map(|rule| (it.id, rule))) {
+            let is_shared = active.iter().flat_map(BufRule::counterparts).any(|it| it == rule);
+            let level = if is_shared { Level::Warning } else { Level::Off };
+            if rule.levels.of(profile) > level && *levels.entry(rule.id).or_insert(level) == Level::Warning {
+                self.note(&format!(
+                    "{} is only a warning because of `except: {id}`, although it covers other rules, too",
+                    rule.id
+                ));
+            }
+        }
+        levels
+    }
+
+    fn note_keys(&mut self, keys: &BTreeMap<String, Value>) {
+        for key in keys.keys().filter(|it| !["name", "deps", "lint"].contains(&it.as_str())) {
+            let help = if key == "ignore_only" { ": accept such changes with `[[allow]]`" } else { "" };
+            self.note(&format!("`{key}` is not translated{help}"));
+        }
+    }
+
+    fn note(&mut self, text: &str) {
+        self.notes.insert(wording::shorten(text.replace(char::is_control, " ")));
+    }
+
+    /// The text of `protoward.toml`. Modules need subjects of their own if their rules differ, or if one is inside another.
+    pub fn to_toml(&self) -> String {
+        let mut paths: Vec<&Path> = self.subjects.iter().map(|it| &*it.path).collect();
+        paths.sort_unstable();
+        let mut document = DocumentMut::new();
+        if self.subjects.windows(2).all(|it| it[0].policy == it[1].policy)
+            && !paths.windows(2).any(|it| it[1].starts_with(it[0]))
+        {
+            fill(&mut document, &self.subjects);
+        } else {
+            let (mut tables, mut counts) = (ArrayOfTables::new(), BTreeMap::new());
+            for subject in &self.subjects {
+                let path =
+                    Some(subject.path.to_string_lossy().replace('\\', "/")).filter(|it| !it.is_empty());
+                let path = path.unwrap_or_else(|| ".".to_owned());
+                let count = *counts.entry(&subject.path).and_modify(|it| *it += 1).or_insert(1);
+                let name = if count == 1 { path.clone() } else { format!("{path}-{count}") };
+                let mut table = Table::from_iter([("name", name), ("proposed", path)]);
+                fill(&mut table, std::slice::from_ref(subject));
+                tables.push(table);
+            }
+            document["subject"] = Item::ArrayOfTables(tables);
+        }
+        let notes = self.notes.iter().map(|note| format!("# Note: {note}\n"));
+        let title = "# Settings for `protoward`, translated from those of buf. `protoward explain` lists the rules.\n";
+        [title.to_owned()].into_iter().chain(notes).chain([format!("\n{document}")]).collect()
+    }
+}
+
+/// Writes the keys for modules with the same policy.
+fn fill(table: &mut Table, subjects: &[Subject]) {
+    let Some(Subject { policy: (profile, levels, skips_unstable), .. }) = subjects.first() else { return };
+    table["profile"] = value(profile.to_string());
+    // A pattern is a path if it has a slash, and then starts at the top of the repository.
+    let paths = RepoPaths::here(&Environment::default());
+    let excluded =
+        subjects.iter().flat_map(|it| &it.excluded).filter_map(|it| paths.path(&Origin::from(&**it)));
+    let excluded = excluded
+        .map(|it| if it.contains('/') { it } else { format!("./{}", if it.is_empty() { "*" } else { &it }) });
+    let excluded: Array = excluded.chain(skips_unstable.then(|| UNSTABLE.to_owned())).collect();
+    if !excluded.is_empty() {
+        table["exclude"] = value(excluded);
+    }
+    if !levels.is_empty() {
+        table["rules"] = Item::Table(levels.iter().map(|(id, level)| (*id, level.to_string())).collect());
+    }
+}

@@ -1,0 +1,59 @@
+//! The rules of `buf breaking`, and our counterparts. The table is `buf_rules.txt`.
+
+use crate::model::Rule;
+use crate::wording;
+
+/// A rule of buf.
+#[derive(Clone, Copy, Debug)]
+pub struct BufRule {
+    /// Its name, such as `RPC_NO_DELETE`.
+    pub id: &'static str,
+    categories: &'static str,
+    counterparts: &'static str,
+}
+
+impl BufRule {
+    /// All of them.
+    pub fn all() -> impl Iterator<Item = Self> {
+        include_str!("buf_rules.txt").lines().filter_map(|line| {
+            let mut columns = line.split('|').map(str::trim);
+            Some(Self { id: columns.next()?, categories: columns.next()?, counterparts: columns.next()? })
+        })
+    }
+
+    /// The one with this name. Case does not matter.
+    pub fn named(name: &str) -> Option<Self> {
+        Self::all().find(|it| wording::is_same_name(it.id, name))
+    }
+
+    /// Whether one of the names is its own, or that of one of its categories.
+    pub fn is_in(&self, names: &[String]) -> bool {
+        self.categories
+            .split(' ')
+            .chain([self.id])
+            .any(|own| !own.is_empty() && names.iter().any(|it| it == own))
+    }
+
+    /// Our rules for the same changes, the closest one first.
+    pub fn counterparts(&self) -> impl Iterator<Item = &'static Rule> + use<> {
+        self.counterparts.split_whitespace().filter_map(|id| Rule::named(id).ok())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::BufRule;
+
+    #[test]
+    fn all_counterparts_exist() {
+        assert!(BufRule::all().count() > 60);
+        for rule in BufRule::all() {
+            assert_eq!(
+                rule.counterparts().count(),
+                rule.counterparts.split_whitespace().count(),
+                "{}",
+                rule.id
+            );
+        }
+    }
+}
