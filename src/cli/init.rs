@@ -5,9 +5,10 @@ use std::path::Path;
 use anyhow::bail;
 
 use super::files;
+use crate::model::Origin;
 use crate::output::escape;
 use crate::settings::{FILE_NAME, NEW_FILE, Translation};
-use crate::source::{Environment, SettingsFile};
+use crate::source::{Environment, RepoPaths, SettingsFile};
 use crate::wording;
 
 /// Returns the text to print.
@@ -25,11 +26,19 @@ pub fn run(only_prints: bool) -> anyhow::Result<String> {
         return Ok(text);
     }
     files::create(Path::new(FILE_NAME), &text)?;
-    let Some(Translation { files, notes, .. }) = translation else {
-        return Ok(format!("wrote {FILE_NAME}, which contains the defaults\n"));
+    let Translation { files, mut notes, .. } = translation.unwrap_or_default();
+    let paths = RepoPaths::here(&Environment::default());
+    if paths.top.is_some()
+        && paths.path(&Origin::from(Path::new(FILE_NAME))).is_some_and(|it| it != FILE_NAME)
+    {
+        notes.insert(
+            "it only applies in this directory and below, not at the top of the repository".to_owned(),
+        );
+    }
+    let title = match wording::list(files.iter().map(String::as_str)) {
+        files if files.is_empty() => format!("wrote {FILE_NAME}, which contains the defaults"),
+        files => format!("wrote {FILE_NAME}, translated from {files}"),
     };
-    let title =
-        format!("wrote {FILE_NAME}, translated from {}", wording::list(files.iter().map(String::as_str)));
     let lines = [title].into_iter().chain(notes.iter().map(|note| format!("note: {note}")));
     Ok(lines.map(|line| escape(&line).into_owned() + "\n").collect())
 }

@@ -69,7 +69,7 @@ pub enum Levels {
     Break,
     /// An error, except in `pulsar`: the broker does not look for it.
     Loss,
-    /// The same, for a rule about JSON in a type that a method with an HTTP route uses.
+    /// The same, for a rule about JSON in a type that a method with an HTTP route uses. It ranks after the rules about binary data.
     Route,
     /// An error in `json` and `api`, and otherwise off.
     Json,

@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Component, Path, PathBuf};
 
 use serde::Deserialize;
+use serde::de::IgnoredAny;
 use toml_edit::{Array, ArrayOfTables, DocumentMut, Item, Table, value};
-use yaml_serde::Value;
 
 use super::buf_rules::BufRule;
 use crate::model::{ErrorKind, InputError, Level, Origin, Profile, Result};
@@ -14,6 +14,9 @@ use crate::wording::{self, UNSTABLE};
 
 /// The names of buf's files. In one directory, the first one counts.
 const NAMES: [&str; 2] = ["buf.work.yaml", "buf.yaml"];
+
+/// The keys that are not translated.
+type OtherKeys = BTreeMap<String, Option<IgnoredAny>>;
 
 /// Either file, in any version. A key that is empty counts as missing.
 #[derive(Default, Deserialize)]
@@ -25,7 +28,7 @@ struct File {
     build: Module,
     breaking: Option<Breaking>,
     #[serde(flatten)]
-    others: BTreeMap<String, Value>,
+    others: OtherKeys,
 }
 
 #[derive(Default, Deserialize)]
@@ -35,7 +38,7 @@ struct Module {
     excludes: Vec<PathBuf>,
     breaking: Option<Breaking>,
     #[serde(flatten)]
-    others: BTreeMap<String, Value>,
+    others: OtherKeys,
 }
 
 #[derive(Clone, Default, Deserialize)]
@@ -47,14 +50,17 @@ struct Breaking {
     ignore: Vec<PathBuf>,
     ignore_unstable_packages: bool,
     #[serde(flatten)]
-    others: BTreeMap<String, Value>,
+    others: OtherKeys,
 }
+
+/// The levels of rules, by their ids.
+type Levels = BTreeMap<&'static str, Level>;
 
 /// The settings for one module.
 struct Subject {
     path: PathBuf,
     /// The profile, the levels, and whether unstable packages are left out.
-    policy: (Profile, BTreeMap<&'static str, Level>, bool),
+    policy: (Profile, Levels, bool),
     excluded: Vec<PathBuf>,
 }
 
@@ -83,10 +89,17 @@ impl Translation {
     }
 
     /// Adds the modules of a file.
-    pub fn add(&mut self, path: &Path, bytes: &[u8], may_be_workspace: bool) -> Result<()> {
+    fn add(&mut self, path: &Path, bytes: &[u8], may_be_workspace: bool) -> Result<()> {
         let invalid = |why: &str| {
             InputError::new(ErrorKind::Config, &Origin::from(path), wording::shorten(why.to_owned()))
         };
+        // Aliases can multiply the size of a document.
+        let aliases = bytes
+            .windows(3)
+            .filter(|it| b" [,{".contains(&it[0]) && it[1] == b'*' && it[2].is_ascii_graphic());
+        if bytes.len() > 64 << 10 || aliases.count() > 12 {
+            return Err(invalid("has more than 64 KiB, or more than 12 aliases"));
+        }
         let file: File = yaml_serde::from_slice(bytes).map_err(|why| invalid(&why.to_string()))?;
         if !["", "v1beta1", "v1", "v2"].contains(&&*file.version) {
             return Err(invalid("the known values of `version` are v1beta1, v1 and v2"));
@@ -125,36 +138,30 @@ impl Translation {
             self.note(&format!("`{}` is left out: in buf, `*` matches nothing", glob.display()));
         }
         excluded.retain(|it| it.starts_with(&path));
-        let used = if breaking.used.is_empty() { &["FILE".to_owned()][..] } else { &breaking.used };
-        for name in used.iter().chain(&breaking.except) {
-            if !BufRule::all()
-                .any(|it| it.is_in(std::slice::from_ref(name)) && it.counterparts().next().is_some())
-            {
-                self.note(&format!("`{name}` has no counterpart, and is not translated"));
-            }
+        let is_known = |name: &String| BufRule::all().any(|it| it.is_in(std::slice::from_ref(name)));
+        for name in breaking.used.iter().chain(&breaking.except).filter(|it| !is_known(it)) {
+            self.note(&format!("`{name}` is not a rule or category of buf, and is not translated"));
         }
+        let used = if breaking.used.iter().any(is_known) { &breaking.used } else { &["FILE".to_owned()][..] };
         let has = |category: &str| used.iter().any(|it| it == category);
         let profile = match () {
             () if has("FILE") || has("PACKAGE") || has("CSR") => Profile::Api,
             () if has("WIRE_JSON") => Profile::Json,
             () => Profile::Wire,
         };
-        match profile {
-            _ if has("FILE") => {}
-            Profile::Api => {
-                self.note("`api` is like buf's FILE: moving a declaration to another file fails, too");
-            }
-            _ => self.note(&format!(
+        let mut levels = BTreeMap::new();
+        if profile != Profile::Api {
+            self.note(&format!(
                 "`{profile}` also fails if a method is removed, or a value is lost, as from int32 to int64"
-            )),
+            ));
+        } else if !has("FILE") {
+            self.note("`api` is like buf's FILE: moving a declaration to another file fails, too");
         }
-        let mut levels = self.levels(profile, used, &breaking.except);
-        for id in ["NOT_RESERVED", "NUMBER_REUSED"]
-            .into_iter()
-            .filter(|_| profile != Profile::Api && (has("WIRE") || has("WIRE_JSON")))
-        {
-            levels.entry(id).or_insert(Level::Error);
+        if profile != Profile::Api && (has("WIRE") || has("WIRE_JSON")) {
+            self.note("NOT_RESERVED asks for the name of a removed field, too; `protoward check --fix` reserves both");
+            levels.extend([("NOT_RESERVED", Level::Error), ("NUMBER_REUSED", Level::Error)]);
         }
+        self.add_levels(&mut levels, profile, [used, &breaking.except]);
         self.subjects.push(Subject {
             path,
             policy: (profile, levels, breaking.ignore_unstable_packages),
@@ -162,32 +169,42 @@ impl Translation {
         });
     }
 
-    /// The levels for single rules in `use` and `except`.
-    fn levels(
-        &mut self,
-        profile: Profile,
-        used: &[String],
-        except: &[String],
-    ) -> BTreeMap<&'static str, Level> {
+    /// Adds the levels for the single rules in `use` and `except`. The former win.
+    fn add_levels(&mut self, levels: &mut Levels, profile: Profile, [used, except]: [&[String]; 2]) {
         let (excepted, active): (Vec<_>, Vec<_>) =
             BufRule::all().filter(|it| it.is_in(used)).partition(|it| it.is_in(except));
-        let named = active.iter().filter(|it| used.iter().any(|name| name == it.id));
-        let mut levels: BTreeMap<_, _> =
-            named.flat_map(BufRule::counterparts).map(|it| (it.id, Level::Error)).collect();
-        for (id, rule) in excepted.iter().flat_map(|it| it.counterparts().map(|rule| (it.id, rule))) {
+        let named: Vec<_> = active
+            .iter()
+            .filter(|it| used.iter().any(|name| name == it.id))
+            .flat_map(BufRule::counterparts)
+            .collect();
+        for BufRule { id, .. } in excepted.iter().filter(|it| it.is_special_case()) {
+            self.note(&format!(
+                "`except: {id}` would turn off much more; `protoward accept` accepts such changes"
+            ));
+        }
+        for rule in excepted.iter().filter(|it| !it.is_special_case()).flat_map(BufRule::counterparts) {
             let is_shared = active.iter().flat_map(BufRule::counterparts).any(|it| it == rule);
             let level = if is_shared { Level::Warning } else { Level::Off };
-            if rule.levels.of(profile) > level && *levels.entry(rule.id).or_insert(level) == Level::Warning {
-                self.note(&format!(
-                    "{} is only a warning because of `except: {id}`, although it covers other rules, too",
-                    rule.id
-                ));
+            if levels.get(rule.id).copied().unwrap_or(rule.levels.of(profile)) > level
+                && !named.contains(&rule)
+            {
+                levels.insert(rule.id, level);
+                if is_shared {
+                    self.note(&format!(
+                        "{} is a warning: it covers rules in `except`, but also others",
+                        rule.id
+                    ));
+                }
             }
         }
-        levels
+        for rule in named.iter().filter(|it| it.levels.of(profile) != Level::Error) {
+            levels.insert(rule.id, Level::Error);
+            self.note(&format!("{} is an error, and may cover more than the rule in `use`", rule.id));
+        }
     }
 
-    fn note_keys(&mut self, keys: &BTreeMap<String, Value>) {
+    fn note_keys(&mut self, keys: &OtherKeys) {
         for key in keys.keys().filter(|it| !["name", "deps", "lint"].contains(&it.as_str())) {
             let help = if key == "ignore_only" { ": accept such changes with `[[allow]]`" } else { "" };
             self.note(&format!("`{key}` is not translated{help}"));
@@ -237,9 +254,9 @@ fn fill(table: &mut Table, subjects: &[Subject]) {
         subjects.iter().flat_map(|it| &it.excluded).filter_map(|it| paths.path(&Origin::from(&**it)));
     let excluded = excluded
         .map(|it| if it.contains('/') { it } else { format!("./{}", if it.is_empty() { "*" } else { &it }) });
-    let excluded: Array = excluded.chain(skips_unstable.then(|| UNSTABLE.to_owned())).collect();
+    let excluded: BTreeSet<_> = excluded.chain(skips_unstable.then(|| UNSTABLE.to_owned())).collect();
     if !excluded.is_empty() {
-        table["exclude"] = value(excluded);
+        table["exclude"] = value(Array::from_iter(excluded));
     }
     if !levels.is_empty() {
         table["rules"] = Item::Table(levels.iter().map(|(id, level)| (*id, level.to_string())).collect());

@@ -34,9 +34,17 @@ impl BufRule {
             .any(|own| !own.is_empty() && names.iter().any(|it| it == own))
     }
 
+    /// Whether it is only a small part of our counterpart, which an exception for it must therefore not turn off.
+    pub fn is_special_case(&self) -> bool {
+        self.counterparts.starts_with("part of ")
+    }
+
     /// Our rules for the same changes, the closest one first.
     pub fn counterparts(&self) -> impl Iterator<Item = &'static Rule> + use<> {
-        self.counterparts.split_whitespace().filter_map(|id| Rule::named(id).ok())
+        self.counterparts
+            .trim_start_matches("part of ")
+            .split_whitespace()
+            .filter_map(|id| Rule::named(id).ok())
     }
 }
 
@@ -50,7 +58,7 @@ mod tests {
         for rule in BufRule::all() {
             assert_eq!(
                 rule.counterparts().count(),
-                rule.counterparts.split_whitespace().count(),
+                rule.counterparts.trim_start_matches("part of ").split_whitespace().count(),
                 "{}",
                 rule.id
             );

@@ -3,7 +3,7 @@
 usage: test.py [PROGRAM [SEED]]
 
 - If protovalidate accepts a value with the old rules and refuses it with the new ones, there is a finding.
-- If a finding shows a value, protovalidate confirms it. Without any, it must find one among many, unless the finding says "may".
+- If a finding shows a value, protovalidate confirms it. Few findings have none.
 - Sources and descriptor sets give the same findings.
 """
 
@@ -97,12 +97,12 @@ def write_imports(path):
 
 
 def findings(folder, old, new):
-    """The message and the example for each number of a message."""
+    """For each message with a finding, by its number: the example, or None."""
     command = [PROGRAM, "check", new, "--against", old, "--no-config", "--format", "sarif"]
     [run] = json.loads(subprocess.run(command, cwd=folder, stdout=subprocess.PIPE, check=False).stdout)["runs"]
     texts = [it["message"]["text"] for it in run["results"] if it["ruleId"] == "VALIDATION_TIGHTENED"]
     shown = lambda text: next(iter(re.findall("impact: (.*) is valid ", text)), None)
-    return {int(re.search(r"`M(\d+)", text)[1]): ("may" not in text.splitlines()[0], shown(text)) for text in texts}
+    return {int(re.search(r"`M(\d+)", text)[1]): shown(text) for text in texts}
 
 
 def meaning(example, kind, label):
@@ -142,7 +142,7 @@ def main(folder):
 
         is_proof = lambda value: answers(value) == [True, False]
         values = VALUES[kind] if labels[at][0] != "repeated" else [[it] * count for it in VALUES[kind] for count in range(1, 5)]
-        is_certain, example = found.get(at, (False, None))
+        example = found.get(at)
         case = f"{old[at]}\n{new[at]}\n"
         if at not in found:
             wrong += [f"{case}  missed: {it!r}" for it in [None, *(values if old[at] else [])] if is_proof(it)][:1]
@@ -151,9 +151,9 @@ def main(folder):
             continue
         elif example and not any(map(is_proof, meaning(example, kind, labels[at][0]))):
             wrong.append(f"{case}  not an example: {example}")
-        elif is_certain and not example and not any(map(is_proof, values)):
+        elif not example and not any(map(is_proof, [None, *values])):
             unconfirmed.append(f"{case}  no value shows it")
-    examples = sum(bool(example) for _, example in found.values())
+    examples = sum(bool(example) for example in found.values())
     print(*wrong, *unconfirmed[: 20 * bool(sys.argv[1:])], sep="\n")
     print(f"{COUNT} pairs, {len(found)} findings, {examples} examples, {len(wrong)} wrong, {len(unconfirmed)} not confirmed")
     # Formats, patterns and parts of strings may limit a length in ways that are not known.

@@ -8,8 +8,11 @@ use super::{files, successors};
 use crate::model::OldNew;
 use crate::protobuf::matching::Matches;
 use crate::protobuf::schema::element::Aspect;
-use crate::protobuf::schema::{ElementId, FileId, Message, MessageId, Pool, Schema, Target, to_u32};
+use crate::protobuf::schema::{ElementId, Field, FileId, Message, MessageId, Pool, Schema, Target, to_u32};
 use crate::protobuf::{FileSet, is_test_or_third_party};
+
+/// How many fields of replaced messages are compared for their rules. Each message can be in many pairs.
+const MAX_SUBSTITUTED: usize = 100_000;
 
 /// What differs between two versions.
 #[derive(Debug)]
@@ -33,6 +36,8 @@ pub struct Diff<'p> {
     pub edited: Vec<Edited<'p>>,
     /// The same for types that only belong together because one is used instead of the other.
     pub renamed: Vec<Edited<'p>>,
+    /// The same for any message that is used instead of another one, if its fields have options or behaviors.
+    pub substitutes: Vec<Edited<'p>>,
     /// The fields and methods whose type is not a version of their old one, with both types.
     pub replaced: Vec<(OldNew<ElementId>, OldNew<Target>)>,
     /// The new messages, enums, services and methods.
@@ -123,6 +128,7 @@ impl<'p> Diff<'p> {
             altered,
             edited,
             renamed: renamed_types(pools, &replaced).iter().filter_map(edit).collect(),
+            substitutes: substitutes(pools, &replaced).iter().filter_map(edit).collect(),
             replaced,
             files: Vec::new(),
             moved: Vec::new(),
@@ -136,6 +142,11 @@ impl<'p> Diff<'p> {
     pub fn altered_messages(&self) -> impl Iterator<Item = OldNew<MessageId>> {
         let message = |at| if let ElementId::Message(id) = at { Some(id) } else { None };
         self.altered.iter().filter_map(move |pair| pair.map(message).both())
+    }
+
+    /// All pairs of types in which the rules for fields may differ.
+    pub fn with_substitutes(&self) -> impl Iterator<Item = &Edited<'p>> {
+        self.edited.iter().chain(&self.renamed).chain(&self.substitutes)
     }
 
     /// All new declarations, including members.
@@ -198,6 +209,27 @@ fn replaced_by_fields(
         }
     }
     replaced
+}
+
+/// The pairs of replaced messages in which the new one has rules for its fields, up to [`MAX_SUBSTITUTED`].
+fn substitutes(
+    pools: OldNew<&Pool>,
+    replaced: &[(OldNew<ElementId>, OldNew<Target>)],
+) -> Vec<OldNew<Target>> {
+    let (mut seen, mut total) = (HashSet::default(), 0);
+    let has_rules = |types: &OldNew<Target>| {
+        let (Target::Message(old), Target::Message(new), true) = (types.old, types.new, seen.insert(*types))
+        else {
+            return false;
+        };
+        let (old, new) = (&pools.old[old], &pools.new[new]);
+        total += old.fields.len() + new.fields.len();
+        total < MAX_SUBSTITUTED
+            && old.name != new.name
+            && !pools.old[old.file].is_broken
+            && new.fields.iter().any(Field::has_rules)
+    };
+    replaced.iter().map(|(_, types)| *types).filter(has_rules).collect()
 }
 
 /// The replaced types that no longer exist, with replacements that did not exist before. Each type is in one pair at most.

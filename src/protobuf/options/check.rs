@@ -147,8 +147,8 @@ impl Check {
             }
             Self::Prefix(start) => Some(text?.starts_with(start)),
             Self::Suffix(end) => Some(text?.ends_with(end)),
-            Self::Contains(part) => Some(memmem::find(text?, part).is_some()),
-            Self::NotContains(part) => Some(memmem::find(text?, part).is_none()),
+            Self::Contains(part) => Some(contains(text?, part)),
+            Self::NotContains(part) => Some(!contains(text?, part)),
             Self::Flag(name) => match (&**name, sample) {
                 ("unique" | "no_sparse" | "uri_ref" | "lt_now" | "header" | "header value", Sample::Zero) => {
                     Some(true)
@@ -167,17 +167,26 @@ impl Check {
             (Self::Prefix(own), Self::Prefix(other)) => own.starts_with(other),
             (Self::Suffix(own), Self::Suffix(other)) => own.ends_with(other),
             (Self::Prefix(long) | Self::Suffix(long) | Self::Contains(long), Self::Contains(short))
-            | (Self::NotContains(short), Self::NotContains(long)) => memmem::find(long, short).is_some(),
-            (Self::Flag(own), Self::Flag(other)) => matches!(
-                (&**own, &**other),
-                ("ipv4" | "ipv6", "ip" | "address")
-                    | ("ip" | "hostname", "address")
-                    | ("uri", "uri_ref")
-                    | ("header name" | "header value", "header")
-            ),
+            | (Self::NotContains(short), Self::NotContains(long)) => contains(long, short),
+            (Self::Flag(own), Self::Flag(other)) => {
+                // The formats for both versions of IP have names without the version.
+                let wider = own.replace("v4", "").replace("v6", "");
+                own == other
+                    || wider == *other
+                    || matches!(
+                        (&*wider, &**other),
+                        ("ip" | "hostname", "address")
+                            | ("uri", "uri_ref")
+                            | ("header name" | "header value", "header")
+                    )
+            }
             _ => false,
         }
     }
+}
+
+fn contains(text: &[u8], part: &[u8]) -> bool {
+    part.len() <= text.len() && memmem::find(text, part).is_some()
 }
 
 /// The values that are worth trying with some old checks and a new one, for the type with this name. Simple ones come first.

@@ -45,6 +45,7 @@ impl Options {
         for (language, own) in features.iter().flat_map(Value::fields).filter(|it| it.0.starts_with("(pb.")) {
             all.extend(own.fields().map(|(name, it)| (format!("features.{language}.{name}"), it.clone())));
         }
+        all.sort_by(|one, other| one.0.cmp(&other.0));
         Value::Message(all)
     }
 }

@@ -150,8 +150,10 @@ impl<'v> Route<'v> {
 /// How the new route treats a request that both accept, whose path has this many segments. `None` if it does the same.
 fn difference(routes: OldNew<&Route<'_>>, length: usize, methods: Methods<'_>) -> Option<String> {
     let is_same = |names: OldNew<&str>, message: fn(&Method) -> MessageId| {
-        let numbers = methods.zip(names).map(|((pool, it), name)| move || numbers(pool, message(it), name));
-        names.old == names.new || numbers.map(|it| it()).both().is_some_and(|it| it.old == it.new)
+        let OldNew { old, new } =
+            methods.zip(names).map(|((pool, it), name)| numbers(pool, message(it), name));
+        // If a field only got another number, requests still fill it.
+        old.is_some() && old == new || names.old == names.new && (new.is_some() || old.is_none())
     };
     let instead = |names: OldNew<&str>, unnamed: &str| {
         let OldNew { old, new } = names.map(|name| match name {
@@ -159,19 +161,20 @@ fn difference(routes: OldNew<&Route<'_>>, length: usize, methods: Methods<'_>) -
             "*" => "the whole message".to_owned(),
             name => format!("`{}`", wording::cut(name)),
         });
-        if old == new { format!("{new} with other values") } else { format!("{new} instead of {old}") }
+        if old == new { format!("{new}, which is gone") } else { format!("{new} instead of {old}") }
     };
     let fields = routes.map(|it| it.variables.iter().map(|(name, _)| *name).collect::<Vec<_>>());
     let (bodies, responses) = (routes.map(|it| it.body), routes.map(|it| it.response_body));
-    if !routes.old.captures(length).eq(routes.new.captures(length))
+    let list = fields.as_ref().map(|it| it.join("`, `"));
+    let has_same_segments = routes.old.captures(length).eq(routes.new.captures(length));
+    if !has_same_segments && list.old == list.new {
+        Some(format!("fills `{}` with other values", wording::cut(&list.new)))
+    } else if !has_same_segments
         || fields.old.iter().zip(&fields.new).any(|(was, is)| !is_same([*was, *is].into(), |it| it.request))
     {
-        Some(format!(
-            "fills {}",
-            instead(fields.map(|it| it.join("`, `")).as_ref().map(|it| &**it), "no field")
-        ))
+        Some(format!("fills {}", instead(list.as_ref().map(|it| &**it), "no field")))
     } else if !is_same(bodies, |it| it.request) {
-        Some(format!("now needs a body with {}", instead(bodies, "nothing")))
+        Some(format!("has a body for {}", instead(bodies, "no field")))
     } else {
         (!is_same(responses, |it| it.response))
             .then(|| format!("returns {}", instead(responses, "the whole message")))

@@ -12,14 +12,15 @@ use crate::protobuf::schema::{Field, Message, Oneof, Pool, Target};
 /// How many rules of a field are compared one by one. More count as one that is not understood.
 const MAX_RULES: usize = 50;
 
+/// How many values of an enum are tried for `defined_only`. With more, the rule is not understood.
+const MAX_DEFINED: usize = 500;
+
 /// Rules that refuse what the old ones accept, or may do so.
 #[derive(Debug, Default)]
 pub struct Tighter {
     /// The rules that are gone, and the tighter ones: `max_len = 10`.
     pub rules: OldNew<BTreeSet<String>>,
-    /// Whether some value is known to be refused. Patterns and expressions are not compared.
-    pub is_certain: bool,
-    /// Such a value, in words.
+    /// A value that only the old rules accept, in words. Without one, the new rules only may be tighter.
     pub example: Option<String>,
 }
 
@@ -45,9 +46,14 @@ impl<'p> Validation<'p> {
         ];
         let mut rules = BTreeSet::new();
         for (name, value) in all.fields().filter(|(name, _)| !is_off[0] && *name != "disabled") {
+            let fields: BTreeSet<_> = value.all("fields").collect();
+            let own =
+                if name == "oneof" { text(name, &Vec::from_iter(fields)) } else { text(name, &[value]) };
             // A required choice is a choice, too.
-            rules.extend((name == "oneof").then(|| text(name, &value.all("fields").collect::<Vec<_>>())));
-            rules.extend((name != "oneof" || value.is_on("required")).then(|| text(name, &[value])));
+            if value.is_on("required") {
+                rules.insert(format!("{own}, required"));
+            }
+            rules.insert(own);
         }
         let choices = all.all("oneof").flat_map(|it| it.all("fields")).filter_map(Value::text);
         Self { pool, is_off, rules, choices: choices.map(str::to_owned).collect() }
@@ -56,10 +62,15 @@ impl<'p> Validation<'p> {
     /// What is tighter for the message as a whole.
     pub fn tighter_than(&self, old: &Self) -> Option<Tighter> {
         let mut rules = OldNew { old: &old.rules - &self.rules, new: &self.rules - &old.rules };
-        rules.new.extend(
-            (0..2).any(|at| old.is_off[at] && !self.is_off[at]).then(|| "disabled = false".to_owned()),
-        );
-        (!rules.new.is_empty()).then(|| Tighter { rules, ..Tighter::default() })
+        if (0..2).any(|at| old.is_off[at] && !self.is_off[at]) {
+            rules.new.insert("disabled = false".to_owned());
+        }
+        (!rules.new.is_empty()).then_some(Tighter { rules, example: None })
+    }
+
+    /// Whether a field is only validated if it is set, because of a rule of its message.
+    pub fn is_choice(&self, field: &Field) -> bool {
+        self.choices.contains(&*field.name) && !field.has_presence
     }
 
     /// Whether one of the fields of a oneof has to be set.
@@ -79,26 +90,21 @@ impl<'p> Validation<'p> {
         for rule in is.all.iter().filter(|it| old.is_some() || it.base.part.is_empty()).filter(has_effect) {
             let others: Vec<&Rule> = was.all.iter().filter(|it| it.base.part == rule.base.part).collect();
             let mut samples = samples(others.iter().map(|it| &it.check), &rule.check, &rule.kind);
-            // A field without presence is not written if it is zero.
-            let is_written = |it: &Sample| {
-                old.is_some_and(|old| *it != Sample::Zero || old.has_presence || !rule.base.part.is_empty())
-            };
-            samples.retain(|it| (*it == Sample::Unset || is_written(it)) && rule.may_refuse(it, &others));
-            let is_exact = !matches!(rule.check, Check::Pattern(_) | Check::Opaque);
+            samples.retain(|it| can_have(old, it, rule.base.part) && rule.may_refuse(it, &others));
             let is_proof = |it: &&Sample| {
                 rule.allows(it) == Some(false) && others.iter().all(|old| old.allows(it) == Some(true))
             };
-            let example =
-                samples.iter().find(is_proof).filter(|_| is_exact).map(|it| rule.write(it, &new.name));
-            tighter.example = tighter.example.or(example);
-            tighter.is_certain |= is_exact && !samples.is_empty();
-            tighter.rules.new.extend((!samples.is_empty()).then(|| rule.text.clone()));
+            if tighter.example.is_none() && !matches!(rule.check, Check::Pattern(_)) {
+                tighter.example = samples.iter().find(is_proof).map(|it| rule.write(it, &new.name));
+            }
+            if !samples.is_empty() {
+                tighter.rules.new.insert(rule.text.clone());
+            }
         }
-        let is_message = matches!(messages.new.pool.used_type(new), Target::Message(_));
-        tighter
-            .rules
-            .new
-            .extend((is_message && was.is_skipped && !is.is_skipped).then(|| "skip = false".to_owned()));
+        if was.is_skipped && !is.is_skipped && matches!(messages.new.pool.used_type(new), Target::Message(_))
+        {
+            tighter.rules.new.insert("skip = false".to_owned());
+        }
         let texts = |it: &Rules| {
             it.all
                 .iter()
@@ -112,6 +118,7 @@ impl<'p> Validation<'p> {
     fn field(&self, field: &Field) -> Rules {
         let (options, target) = (field.options().read(), self.pool.used_type(field));
         let defined = if let Target::Enum(id) = target { &self.pool[id].values[..] } else { &[] };
+        let defined = if defined.len() > MAX_DEFINED { &[] } else { defined };
         let mut rules = Rules { defined: defined.iter().map(|it| it.number).collect(), ..Rules::default() };
         for (at, name) in ["(buf.validate.field)", "(validate.rules)"]
             .into_iter()
@@ -119,7 +126,7 @@ impl<'p> Validation<'p> {
             .filter(|(at, _)| !self.is_off[*at])
         {
             let own = options.get(name);
-            let skips_zero = self.choices.contains(&*field.name) && !field.has_presence;
+            let skips_zero = self.is_choice(field);
             let base =
                 Base { part: "", has_presence: field.has_presence, skips_zero, is_old_family: at == 1 };
             let is_checked = rules.add(own, base);
@@ -137,12 +144,24 @@ impl<'p> Validation<'p> {
     }
 }
 
+/// Whether an old message can have a value in a part of a field. Without presence, zero is not written.
+fn can_have(field: Option<&Field>, sample: &Sample, part: &str) -> bool {
+    let Some(field) = field else { return *sample == Sample::Unset };
+    match sample {
+        Sample::Zero => field.has_presence || !part.is_empty(),
+        Sample::Of(Measure::Number, it) => {
+            numbers(&field.kind.name().to_lowercase()).is_none_or(|all| all.0.contains(it))
+        }
+        _ => true,
+    }
+}
+
 /// `max_len = 10`. Only the expression of a CEL rule matters.
 fn text(name: &str, values: &[&Value]) -> String {
     let shown = |it: &&Value| Some(it.get("expression")).filter(|it| it.is_set()).unwrap_or(it).to_string();
     let (name, all) =
         (name.trim_end_matches("_expression"), values.iter().map(shown).collect::<Vec<_>>().join(", "));
-    if values.len() > 1 || name.ends_with("in") {
+    if values.len() > 1 || ["in", "not_in"].contains(&name) {
         format!("{name} = [{all}]")
     } else {
         format!("{name} = {all}")
@@ -190,7 +209,7 @@ impl Rules {
     fn add(&mut self, rules: &Value, mut base: Base) -> bool {
         let ignore = rules.get("ignore").word();
         let is_ignored = ignore == "IGNORE_ALWAYS" || rules.is_on("skipped");
-        self.is_skipped |= is_ignored || rules.get("message").is_on("skip");
+        self.is_skipped |= base.part != "keys" && (is_ignored || rules.get("message").is_on("skip"));
         let is_type = |name: &str| {
             numbers(name).is_some()
                 || ["string", "bytes", "message", "repeated", "map", "any"].contains(&name)

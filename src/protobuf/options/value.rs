@@ -14,9 +14,11 @@ impl Value {
         fields.iter().map(|(name, value)| (&**name, value))
     }
 
-    /// The items of a repeated field.
+    /// The items of a repeated field. The fields must be sorted, as those of `Options::read` are.
     pub fn all(&self, name: &str) -> impl Iterator<Item = &Self> {
-        self.fields().filter(move |it| it.0 == name).map(|it| it.1)
+        let fields = if let Self::Message(fields) = self { &fields[..] } else { &[] };
+        let first = fields.partition_point(|it| *it.0 < *name);
+        fields[first..].iter().take_while(move |it| it.0 == name).map(|it| &it.1)
     }
 
     /// The value of a field, or else an empty message.

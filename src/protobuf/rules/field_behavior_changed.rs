@@ -35,7 +35,7 @@ fn find(diff: &Diff<'_>) -> Vec<Hit> {
     let old = diff.pools.old;
     let in_requests = LazyCell::new(|| HashSet::from_iter(old.reached(old.methods().map(|it| it.request))));
     let mut hits = Vec::new();
-    for edited in diff.edited.iter().chain(&diff.renamed) {
+    for edited in diff.with_substitutes() {
         hits.extend(edited.changed.iter().filter_map(|members| {
             changed(diff, members.map(|it| it.id), members.map(|it| it.field).both()?.map(|it| it.behaviors))
         }));

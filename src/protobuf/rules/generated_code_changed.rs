@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use foldhash::HashSet;
 
 use super::oneof_conflict;
-use super::rule::{Diff, DiffRule, Hit, read_if_changed};
+use super::rule::{Diff, DiffRule, Hit};
 use crate::model::{Description, Edit, OldNew, rule};
-use crate::protobuf::descriptor::options::KEPT;
+use crate::protobuf::descriptor::options::{KEPT, Options};
 use crate::protobuf::schema::element::Aspect;
 use crate::protobuf::schema::{ElementId, Message, MessageId, is_short_for, simple_name, to_u32};
 use crate::wording;
@@ -40,7 +40,13 @@ fn find(diff: &Diff<'_>) -> Vec<Hit> {
             ));
         }
     }
-    // If a type or its package is gone, that is the edit.
+    hits.extend(replaced_or_moved(diff));
+    hits
+}
+
+/// Other types of fields and methods, and types in other places. If a type or its package is gone, that is the edit.
+fn replaced_or_moved(diff: &Diff<'_>) -> Vec<Hit> {
+    let mut hits = Vec::new();
     let removed: HashSet<ElementId> = diff.removed.iter().map(|(removed, _)| *removed).collect();
     for (users, types) in
         diff.replaced.iter().filter(|it| ElementId::of(it.1.old).is_some_and(|it| !removed.contains(&it)))
@@ -96,9 +102,11 @@ fn changed(
 }
 
 fn options(diff: &Diff<'_>, at: OldNew<ElementId>) -> Vec<Hit> {
-    let Some(options) = read_if_changed(diff.pools.zip(at).map(|(pool, at)| pool.options(at))) else {
+    let options = diff.pools.zip(at).map(|(pool, at)| pool.options(at));
+    if options.old.as_written() == options.new.as_written() {
         return Vec::new();
-    };
+    }
+    let options = options.map(Options::read);
     let names: BTreeSet<&str> = options.old.fields().chain(options.new.fields()).map(|it| it.0).collect();
     let hits = names.into_iter().filter_map(|name| {
         let values = options.as_ref().map(|it| Some(it.get(name)).filter(|it| it.is_set()));

@@ -2,45 +2,62 @@
 
 use foldhash::HashSet;
 
-use super::rule::{Diff, DiffRule, Hit, read_if_changed};
+use super::rule::{Diff, DiffRule, Hit};
 use crate::model::{Description, OldNew, rule};
 use crate::protobuf::options::route::{Binding, bindings};
-use crate::protobuf::schema::ElementId;
+use crate::protobuf::schema::{ElementId, Target};
 use crate::wording;
 
 /// The rule.
-pub static RULE: DiffRule = DiffRule {
-    rule: rule!(HTTP_ROUTE_CHANGED, Loss, "an HTTP request no longer works as it did"),
-    find: |diff| diff.altered.iter().filter_map(|at| find(diff, *at)).collect(),
-};
+pub static RULE: DiffRule =
+    DiffRule { rule: rule!(HTTP_ROUTE_CHANGED, Loss, "an HTTP request no longer works as it did"), find };
 
-fn find(diff: &Diff<'_>, at: OldNew<ElementId>) -> Option<Hit> {
+/// Looks at the methods with other options, and at those whose routes may name a field that is gone.
+fn find(diff: &Diff<'_>) -> Vec<Hit> {
+    let old = diff.pools.old;
+    let lossy = diff
+        .edited
+        .iter()
+        .filter(|it| !it.new.is_enum() && (!it.removed.is_empty() || it.renamed().next().is_some()));
+    let lossy: HashSet<Target> = lossy.map(|it| old.owner(it.old.id)).collect();
+    let is_lossy = |id| {
+        lossy.contains(&Target::Message(id)) || old[id].fields.iter().any(|it| lossy.contains(&it.target))
+    };
+    let may_be_stale = |at: &&OldNew<ElementId>| {
+        !lossy.is_empty()
+            && old.method(at.old).is_some_and(|it| is_lossy(it.request) || is_lossy(it.response))
+    };
+    let mut seen = HashSet::default();
+    let all = diff.altered.iter().chain(diff.kept.iter().filter(may_be_stale));
+    all.filter(|at| seen.insert(**at)).filter_map(|at| of_method(diff, *at)).collect()
+}
+
+fn of_method(diff: &Diff<'_>, at: OldNew<ElementId>) -> Option<Hit> {
     let methods = diff.pools.zip(at).map(|(pool, at)| Some((pool, pool.method(at)?))).both()?;
-    let options = read_if_changed(methods.map(|(_, method)| &method.options))?;
+    let options = methods.map(|(_, method)| method.options.read());
     let (all, name) = (options.as_ref().map(bindings), diff.pools.old.full_name(at.old));
-    let (mut lost, added) = (without(&all.old, &all.new), without(&all.new, &all.old));
+    let texts = all.as_ref().map(|it| it.iter().map(Binding::to_string).collect::<HashSet<_>>());
     let mut consequence = None;
-    lost.retain(|binding| {
-        let Binding::Valid(route) = binding else { return true };
-        route.first_break(&all.new, methods, &name).map(|it| consequence.get_or_insert(it)).is_some()
+    let lost = all.old.iter().filter(|binding| match binding {
+        Binding::Valid(route) => {
+            route.first_break(&all.new, methods, &name).map(|it| consequence.get_or_insert(it)).is_some()
+        }
+        Binding::Malformed(text) => !texts.new.contains(text),
     });
-    let (what, help) = if added.iter().chain(&lost).any(|it| matches!(it, Binding::Malformed(_))) {
+    let lost = Some(lost.collect::<Vec<_>>()).filter(|it| !it.is_empty())?;
+    // A route is still there if only its field is gone.
+    let kept = &texts.old - &lost.iter().map(ToString::to_string).collect();
+    let now: Vec<_> = all.new.iter().filter(|it| !kept.contains(&it.to_string())).collect();
+    let keep =
+        "keep the old route, as one of `additional_bindings` if you like, and the fields that it names";
+    let (what, help) = if now.iter().chain(&lost).any(|it| matches!(it, Binding::Malformed(_))) {
         ("changed, but is malformed", "correct the route; if that is what this change does, accept it")
     } else {
-        let what = if added.is_empty() { "was removed" } else { "changed" };
-        consequence.as_ref().map(|_| {
-            (what, "keep the old route in `additional_bindings`, and give the new one a path of its own")
-        })?
+        (if now.is_empty() { "was removed" } else { "changed" }, keep)
     };
-    let values = OldNew { old: lost, new: added }.map(|it| wording::or_none(it, "; "));
+    let values = OldNew { old: lost, new: now }.map(|it| wording::or_none(it, "; "));
     let description = Description::new(format!("an HTTP route of `{name}` {what}"), help);
     let description =
         Description { consequence, ..description.compare(values.as_ref().map(|it| wording::cut(it))) };
     Some(Hit::new(diff, at, move |_, _| description.clone()).values(values))
-}
-
-/// The bindings that are not among some others.
-fn without<'b>(all: &'b [Binding<'b>], others: &[Binding<'_>]) -> Vec<&'b Binding<'b>> {
-    let others: HashSet<String> = others.iter().map(Binding::to_string).collect();
-    all.iter().filter(|it| !others.contains(&it.to_string())).collect()
 }

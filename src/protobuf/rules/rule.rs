@@ -3,7 +3,6 @@
 use crate::model::{Description, Edit, Impact, Levels, OldNew, Rule, Side};
 use crate::protobuf::change::{Describe, Site};
 use crate::protobuf::impact::Impacts;
-use crate::protobuf::options::{Options, Value};
 use crate::protobuf::schema::element::Aspect;
 use crate::protobuf::schema::{ElementId, Field, Unsupported};
 
@@ -96,11 +95,6 @@ pub struct DiffRule {
     pub rule: Rule,
     /// Finds the places where it applies.
     pub find: fn(&Diff<'_>) -> Vec<Hit>,
-}
-
-/// The options of two declarations, unless they are written alike.
-pub fn read_if_changed(options: OldNew<&Options>) -> Option<OldNew<Value>> {
-    (options.old.as_written() != options.new.as_written()).then(|| options.map(Options::read))
 }
 
 /// A place where a [`DiffRule`] applies.

@@ -7,7 +7,8 @@ use foldhash::HashSet;
 use super::rule::{Change, Context, Diff, DiffRule, Hit};
 use crate::model::{Description, OldNew, rule};
 use crate::protobuf::options::validation::{Tighter, Validation};
-use crate::protobuf::schema::{ElementId, Field, MessageId};
+use crate::protobuf::schema::element::Aspect;
+use crate::protobuf::schema::{ElementId, Field, MessageId, to_u32};
 use crate::wording;
 
 /// The rule.
@@ -16,7 +17,7 @@ pub static RULE: DiffRule =
 
 fn find(diff: &Diff<'_>) -> Vec<Hit> {
     let mut hits: Vec<Hit> = diff.altered_messages().flat_map(|ids| in_message(diff, ids)).collect();
-    for edited in diff.edited.iter().chain(&diff.renamed) {
+    for edited in diff.with_substitutes() {
         let (ElementId::Message(old), ElementId::Message(new)) = (edited.old.id, edited.new.id) else {
             continue;
         };
@@ -41,7 +42,7 @@ fn validation<'p>(diff: &Diff<'p>, ids: OldNew<MessageId>) -> OldNew<Validation<
     diff.pools.zip(ids).map(|(pool, id)| Validation::of(pool, &pool[id]))
 }
 
-/// The rules of a message itself, and those of its oneofs.
+/// The rules of a message itself, those of its oneofs, and those of fields that it no longer exempts.
 fn in_message(diff: &Diff<'_>, ids: OldNew<MessageId>) -> Vec<Hit> {
     let OldNew { old, new } = diff.pools.zip(ids).map(|(pool, id)| &pool[id]);
     if old.options.as_written() == new.options.as_written() && old.oneofs == new.oneofs {
@@ -49,7 +50,8 @@ fn in_message(diff: &Diff<'_>, ids: OldNew<MessageId>) -> Vec<Hit> {
     }
     let (rules, at) = (validation(diff, ids), ids.map(ElementId::Message));
     // A oneof may be required if it has all fields of one that was.
-    let heirs = old.oneofs.iter().filter(|it| rules.old.requires(it)).filter_map(|it| {
+    let required: Vec<_> = old.oneofs.iter().filter(|it| rules.old.requires(it)).collect();
+    let heirs = required.iter().filter_map(|it| {
         let mut now = it.members.iter().map(|at| new.field(old.fields[*at as usize].number)?.oneof);
         now.next()?.filter(|first| now.all(|it| it == Some(*first)))
     });
@@ -57,14 +59,17 @@ fn in_message(diff: &Diff<'_>, ids: OldNew<MessageId>) -> Vec<Hit> {
     let oneofs = (0..).zip(&new.oneofs).filter(|(at, it)| !heirs.contains(at) && rules.new.requires(it));
     let oneofs = oneofs.map(|(oneof, it)| {
         let rules = OldNew { old: [].into(), new: ["required = true".to_owned()].into() };
-        let example = Some(format!("a message without a field of `{}`", it.name));
-        hit(
-            diff,
-            OldNew { new: ElementId::Oneof(ids.new, oneof), ..at },
-            Tighter { rules, is_certain: true, example },
-        )
+        let example = required.is_empty().then(|| format!("a message without a field of `{}`", it.name));
+        hit(diff, OldNew { new: ElementId::Oneof(ids.new, oneof), ..at }, Tighter { rules, example })
     });
-    oneofs.chain(rules.new.tighter_than(&rules.old).map(|it| hit(diff, at, it))).collect()
+    let fields =
+        (0..).zip(&old.fields).filter(|(_, it)| rules.old.is_choice(it)).filter_map(|(was, field)| {
+            let is = new.position(field.number)?;
+            let at =
+                ids.zip([was, to_u32(is)].into()).map(|(id, at)| ElementId::Field(id, at, Aspect::Whole));
+            Some(hit(diff, at, Validation::compare(rules.as_ref(), Some(field), &new.fields[is])?))
+        });
+    oneofs.chain(fields).chain(rules.new.tighter_than(&rules.old).map(|it| hit(diff, at, it))).collect()
 }
 
 fn hit(diff: &Diff<'_>, at: OldNew<ElementId>, tighter: Tighter) -> Hit {
@@ -74,7 +79,7 @@ fn hit(diff: &Diff<'_>, at: OldNew<ElementId>, tighter: Tighter) -> Hit {
 
 fn describe(change: &Change<'_>, tighter: &Tighter, context: &mut Context<'_, '_>) -> Description {
     let OldNew { old, new } = tighter.rules.as_ref().map(|all| wording::list(all.iter().map(|it| &**it)));
-    let (what, help) = match (change.each_field(), tighter.is_certain) {
+    let (what, help) = match (change.each_field(), tighter.example.is_some()) {
         (OldNew { old: None, new: Some(_) }, is_certain) => (
             if is_certain { "refuses all old messages" } else { "may refuse all old messages" },
             "make the new field `optional`, and do not require it: otherwise, it is validated even if it is not set",

@@ -398,6 +398,11 @@ impl Field {
         self.rare.as_ref().map_or(&Options::NONE, |rare| &rare.options)
     }
 
+    /// Whether it has options or behaviors that rules look at.
+    pub fn has_rules(&self) -> bool {
+        self.options().place().is_some() || self.behaviors != Behaviors::default()
+    }
+
     /// Whether a message without this field cannot be parsed. Lists may be empty.
     pub fn must_be_set(&self) -> bool {
         self.required && !self.repeated

@@ -165,7 +165,7 @@ impl<'a> Parser<'a> {
             let message = format!("package names have at most {MAX_PACKAGE} bytes");
             self.report(span, message, "choose a shorter name");
         } else {
-            file.package = name;
+            (self.package, file.package) = (name.clone(), name);
         }
         self.mark(&[2], span);
         Some(())

@@ -11,7 +11,6 @@ use super::span::Span;
 use crate::protobuf::descriptor::Raw;
 use crate::protobuf::descriptor::features::{EDITION_2023, FEATURES, JAVA, JAVA_FEATURES};
 use crate::protobuf::descriptor::options::{self, Behaviors, KEPT, Place, Written};
-use crate::protobuf::schema::is_short_for;
 
 /// The options of one element.
 #[derive(Default)]
@@ -78,14 +77,15 @@ impl<'a> Parser<'a> {
     fn other_option(&mut self, options: &mut Options<'_>) -> Option<()> {
         let (start, is_custom) = (self.token.span, self.token.is(b'('));
         let (name, after_name) = (self.option_name()?, self.last.end as usize);
-        // The start of a package can be left out inside it.
-        let is_named = |known: &str| match known.strip_prefix('(') {
-            Some(known) => {
-                is_custom
-                    && name.contains('.')
-                    && is_short_for(name.trim_start_matches('.'), &known[..known.len() - 1])
+        let package = self.package.clone();
+        let is_named = |known: &str| match known.strip_prefix('(').and_then(|it| it.strip_suffix(')')) {
+            // A name may leave out what it has in common with the package.
+            Some(known) if is_custom => {
+                known.strip_suffix(&*name).map_or(name.strip_prefix('.') == Some(known), |start| {
+                    start.is_empty() || start.ends_with('.') && format!("{package}.").starts_with(start)
+                })
             }
-            None => !is_custom && name == known,
+            _ => !is_custom && name == known,
         };
         if is_named("features") {
             self.features(start, &mut options.features)

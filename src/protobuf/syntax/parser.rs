@@ -26,6 +26,8 @@ pub(super) struct Parser<'a> {
     pub(super) edition: i32,
     /// Whether the file says which syntax or edition it has.
     pub(super) has_syntax: bool,
+    /// The package, once it has been read.
+    pub(super) package: Cow<'a, str>,
     /// The current element, as `google.protobuf.SourceCodeInfo` identifies it.
     pub(super) path: Vec<i32>,
     /// Only recorded for positions.

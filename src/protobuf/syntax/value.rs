@@ -7,6 +7,9 @@ use crate::protobuf::descriptor::options::Value;
 /// How deep values may nest.
 const MAX_DEPTH: u32 = 100;
 
+/// How long a name may be. Each item of a list has a copy.
+const MAX_NAME: usize = 200;
+
 type Fields = Vec<(String, Value)>;
 
 /// Reads what follows the name of an option, such as `.get = "/v1/orders"`. `None` if it is malformed.
@@ -29,7 +32,7 @@ impl Parser<'_> {
 
     /// Reads a value or a list of values, or the rest of a name with dots.
     fn value(&mut self, name: &str, fields: &mut Fields) -> Option<()> {
-        self.depth = Some(self.depth + 1).filter(|depth| *depth <= MAX_DEPTH)?;
+        self.depth = Some(self.depth + 1).filter(|depth| *depth <= MAX_DEPTH && name.len() <= MAX_NAME)?;
         let mut inner = Vec::new();
         if self.take(b'.') {
             self.named_value(&mut inner)?;
