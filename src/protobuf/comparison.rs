@@ -5,7 +5,7 @@ use std::sync::Arc;
 use foldhash::HashSet;
 
 use super::change::Change;
-use super::compare::{Scope, Violation, can_read, can_read_files, changed_services, renamed_root};
+use super::compare::{InJson, Scope, Violation, can_read, can_read_files, changed_services, renamed_root};
 use super::diff::{Diff, Earlier};
 use super::difference::{Cause, of_hit, of_violation};
 use super::matching::{Matches, Start};
@@ -161,7 +161,13 @@ pub fn compare_roots(schemas: OldNew<&Schema>, options: Options<'_>) -> Compared
         let by_specification = || {
             let start = Start { pair: [writer.root(), reader.root()], replaced: None };
             let pools: [&Pool; 2] = [writer.pool(), reader.pool()];
-            can_read_files(pools, &[start], &[], Scope::Specification, options.in_json().then_some(&|_| true))
+            can_read_files(
+                pools,
+                &[start],
+                &[],
+                Scope::Specification,
+                options.in_json().then_some(InJson { matters: &|_| true, with_names: true }),
+            )
         };
         let violations = if options.as_broker {
             let reading = can_read(writer, reader);
@@ -206,7 +212,7 @@ pub fn compare_files(files: OldNew<&FileSet>, packages: &PackageHistory, options
     let mut services = changed_services([pools.old, pools.new], &matches);
     services.retain(|it| !is_removed_test(it, pools.old));
 
-    let read = |(direction, is_in_response): (Direction, bool)| {
+    let read = |(direction, is_in_response): (Direction, bool), with_names: bool| {
         // Old clients fail in both directions if a method is gone: they send requests, and read responses.
         let (starts, enums, services, scope) = if is_in_response {
             (&matches.responses, &[][..], &[][..], Scope::Specification)
@@ -219,8 +225,13 @@ pub fn compare_files(files: OldNew<&FileSet>, packages: &PackageHistory, options
         let enums: Vec<_> = enums.iter().map(|pair| direction.writer_reader((*pair).into())).collect();
         let sides = direction.writer_reader(pools).map(|pool| &**pool);
         let matters = |it: &Violation| in_json || routes.use_json_in(it, direction);
-        let mut violations =
-            can_read_files(sides, &starts, &enums, scope, (in_json || routes.exist()).then_some(&matters));
+        let mut violations = can_read_files(
+            sides,
+            &starts,
+            &enums,
+            scope,
+            (in_json || routes.exist()).then_some(InJson { matters: &matters, with_names }),
+        );
         violations.extend(services.iter().cloned().map(|it| if is_forward { it.reversed() } else { it }));
         Reading { direction, is_in_response, violations }
     };
@@ -231,8 +242,15 @@ pub fn compare_files(files: OldNew<&FileSet>, packages: &PackageHistory, options
     let are_large = matches.starts.len() > 1_000;
     let readings = || {
         let many = if are_large { 2 } else { usize::MAX };
-        let mut readings = parallel::map(first, many, read);
-        readings.extend(parallel::map(if has_violations(&readings) { rest } else { Vec::new() }, many, read));
+        let mut readings = parallel::map(first, many, |it| read(it, true));
+        // Responses have no other names in JSON if no message has, in either direction.
+        let is_json = |it: &Violation| it.rule.rule.levels == Levels::Json;
+        let with_names = readings.iter().any(|it| it.is_in_response || it.violations.iter().any(is_json));
+        readings.extend(parallel::map(
+            if has_violations(&readings) { rest } else { Vec::new() },
+            many,
+            |it| read(it, with_names),
+        ));
         readings
     };
     let (readings, edits) =

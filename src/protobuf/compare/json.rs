@@ -65,8 +65,8 @@ pub(super) fn changed_names(
     out
 }
 
-/// Whether [`changed_names`] may find anything in two versions of a message. In most, fields were at most appended, and leaving
-/// them out makes the check of a large API 5% faster.
+/// Whether [`changed_names`] may find anything in two versions of a message. In most, fields were at most appended, and this is
+/// much faster.
 pub(super) fn may_differ([writer, reader]: [&Pool; 2], pair: [MessageId; 2]) -> bool {
     let (written, read) = (&writer[pair[0]], &reader[pair[1]]);
     let has_same_values = |one: &Field, other: &Field| match (one.target, other.target) {
@@ -79,7 +79,9 @@ pub(super) fn may_differ([writer, reader]: [&Pool; 2], pair: [MessageId; 2]) -> 
     let is_same = |(one, other): (&Field, &Field)| {
         one.number == other.number && one.is_named_like(other) && has_same_values(one, other)
     };
-    written.name != read.name || !written.fields.iter().zip(&read.fields).all(is_same)
+    // Only well-known types have forms of their own.
+    writer[written.file].is_well_known() != reader[read.file].is_well_known()
+        || !written.fields.iter().zip(&read.fields).all(is_same)
 }
 
 /// Finds fields with different numbers that have the same name in JSON, but different forms.

@@ -12,7 +12,7 @@ mod json;
 mod services;
 mod read;
 
-pub use read::{can_read, can_read_files, renamed_root};
+pub use read::{InJson, can_read, can_read_files, renamed_root};
 pub use services::changed_services;
 pub use support::Scan;
 pub use violation::Violation;

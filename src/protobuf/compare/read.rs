@@ -22,6 +22,15 @@ pub struct Reading {
     pub work: Option<Work>,
 }
 
+/// How much to compare in JSON.
+#[derive(Clone, Copy)]
+pub struct InJson<'a> {
+    /// Whether the declarations of a violation are also read as JSON.
+    pub matters: &'a dyn Fn(&Violation) -> bool,
+    /// Whether to look for other names, and not only at the forms of changed types.
+    pub with_names: bool,
+}
+
 /// Compares the root messages of two schemas and everything they reach, as the broker does.
 pub fn can_read(writer: &Schema, reader: &Schema) -> Reading {
     let roots = [writer.root(), reader.root()];
@@ -52,14 +61,14 @@ pub fn renamed_root(writer: &Schema, reader: &Schema) -> Option<Violation> {
     })
 }
 
-/// Compares messages and enums of two sets of files, in binary, and in JSON where `in_json` says that it matters. Unsupported
+/// Compares messages and enums of two sets of files, in binary and perhaps in JSON. Unsupported
 /// constructs are reported only in messages that changed.
 pub fn can_read_files(
     pools: [&Pool; 2],
     starts: &[Start],
     enums: &[[EnumId; 2]],
     scope: Scope,
-    in_json: Option<&dyn Fn(&Violation) -> bool>,
+    in_json: Option<InJson<'_>>,
 ) -> Vec<Violation> {
     let mut progress = Progress::with_limit(HOSTILE_LIMIT);
     let (compared, unsupported) = parallel::join(
@@ -77,21 +86,21 @@ pub fn can_read_files(
             }
         }));
     }
-    if let Some(in_json) = in_json {
+    if let Some(InJson { matters, with_names: true }) = in_json {
         let pairs = compared.messages.iter().map(|pair| (*pair, None));
         let replaced = compared.replaced.iter().map(|(pair, users)| (*pair, Some(*users)));
         let mut pairs: Vec<_> =
             pairs.filter(|(pair, _)| json::may_differ(pools, *pair)).chain(replaced).collect();
         pairs.sort_unstable_by_key(|(pair, _)| *pair);
-        violations.extend(json::changed_names(pools, pairs.into_iter(), enums).into_iter().filter(in_json));
+        violations.extend(json::changed_names(pools, pairs.into_iter(), enums).into_iter().filter(matters));
     }
     let mut impacts = Impacts::new(pools, compared);
     worst_differences_first(&mut violations, &mut impacts);
     add_impacts(&mut violations, &mut impacts);
-    if let Some(in_json) = in_json {
+    if let Some(InJson { matters, .. }) = in_json {
         json::add_impacts(
             &impacts,
-            violations.iter_mut().filter(|it| it.impact == Some(Impact::None) && in_json(it)),
+            violations.iter_mut().filter(|it| it.impact == Some(Impact::None) && matters(it)),
         );
     }
     violations.extend(unsupported);
