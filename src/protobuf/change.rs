@@ -157,6 +157,7 @@ impl<'h> FreeNumbers<'h> {
 
 fn highest_numbers(versions: &[Arc<Pool>]) -> Highest {
     let mut highest = Highest::default();
+    highest.reserve(versions.last().map_or(0, |pool| pool.messages.len() + pool.enums.len()));
     for pool in versions {
         let messages =
             pool.messages.iter().map(|it| (&it.name, it.fields.last().map(|last| last.number), &it.reserved));
