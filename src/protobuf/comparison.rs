@@ -104,9 +104,7 @@ impl Compared {
         Options { as_broker, directions, .. }: Options<'_>,
     ) -> Self {
         let walked = readings.iter().flat_map(|&Reading { direction, is_in_response, ref violations }| {
-            let found = violations
-                .iter()
-                .map(move |it| routes.raise(it, direction, of_violation(it, direction, pools)));
+            let found = violations.iter().map(move |it| of_violation(it, direction, pools, routes));
             found.map(move |(found, cause)| (Difference { is_in_response, ..found }, cause))
         });
         let (mut moved, mut described) = (HashSet::default(), HashSet::default());

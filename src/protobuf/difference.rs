@@ -5,11 +5,12 @@ use std::sync::Arc;
 use super::change::{Change, Context, Describe, Site};
 use super::compare::Violation;
 use super::example::Evidence;
+use super::routes::Routes;
 use super::rules::{
-    DiffRule, Facts, Hit, MAX_VALUE, comparison_limit_exceeded, not_compared, unsupported_feature,
+    DiffRule, Facts, Hit, IN_ROUTES, MAX_VALUE, comparison_limit_exceeded, not_compared, unsupported_feature,
 };
 use super::schema::{ElementId, Message, MessageId, Pool, Target, simple_name};
-use crate::model::{self, Description, Difference, Direction, Edit, OldNew, Role, Side};
+use crate::model::{self, Description, Difference, Direction, Edit, OldNew, Role, Rule, Side};
 use crate::wording::cut_utf16;
 
 /// How much of a path the broker prints, in UTF-16 units.
@@ -48,6 +49,7 @@ pub fn of_violation(
     violation: &Violation,
     direction: Direction,
     pools: OldNew<&Arc<Pool>>,
+    routes: &Routes<'_>,
 ) -> (Difference, Cause) {
     let messages = violation.messages.map(|pair| direction.old_new(pair));
     let around = messages.map_or_else(OldNew::default, |pair| pair.map(|id| Some(ElementId::Message(id))));
@@ -55,7 +57,10 @@ pub fn of_violation(
     let change = Change { pools: pools.map(|pool| &**pool), at };
     let (difference, cause) = match &violation.facts {
         Facts::Change { writer, reader } => {
-            let own = changed(violation, change, direction.old_new([writer, reader]));
+            let in_route = IN_ROUTES
+                .iter()
+                .find(|it| **it == violation.rule.rule && routes.use_json_in(violation, direction));
+            let own = changed(violation, change, direction.old_new([writer, reader]), in_route);
             match violation.replaced {
                 Some(users) => replaced(
                     own,
@@ -85,17 +90,24 @@ pub fn of_violation(
     (Difference { direction: Some(direction), impact, facts, ..difference }, Cause { evidence, ..cause })
 }
 
-/// Two declarations that differ. `values` are in the broker's words.
-fn changed(violation: &Violation, found: Change<'_>, values: OldNew<&String>) -> (Difference, Cause) {
+/// Two declarations that differ. `values` are in the broker's words. `in_route` is the rule with its levels behind an HTTP route.
+fn changed(
+    violation: &Violation,
+    found: Change<'_>,
+    values: OldNew<&String>,
+    in_route: Option<&'static Rule>,
+) -> (Difference, Cause) {
     let rule = violation.rule;
     let change = Change { at: (rule.cause)(&found).map_or(found.at, |cause| cause.map(Some)), ..found };
     let values = (rule.values)(&change).unwrap_or_else(|| values.map(String::clone));
-    let difference = Difference::new(&rule.rule, change.element());
+    let difference = Difference::new(in_route.unwrap_or(&rule.rule), change.element());
     let edit = (rule.edit)(&change).unwrap_or(difference.edit);
     let details = details(&change, &values).into();
     let difference = Difference { edit, values: Some(values.clone()), details, ..difference };
     let describe: Describe = Box::new(move |change, context| {
-        (rule.describe)(change, values.as_ref().map(String::as_str), context)
+        let own = (rule.describe)(change, values.as_ref().map(String::as_str), context);
+        let why = in_route.map_or("", |_| ", and clients of an HTTP route use JSON");
+        Description { message: own.message + why, ..own }
     });
     (difference, Cause::new(change.at, describe))
 }

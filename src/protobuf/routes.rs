@@ -4,13 +4,10 @@ use std::sync::OnceLock;
 
 use foldhash::HashSet;
 
-use super::change::Describe;
 use super::compare::Violation;
-use super::difference::Cause;
 use super::options::route::has_route;
-use super::rules::IN_ROUTES;
 use super::schema::{Pool, Target};
-use crate::model::{Description, Difference, Direction};
+use crate::model::Direction;
 
 /// The routes of an old version. The default has none.
 #[derive(Default)]
@@ -38,24 +35,5 @@ impl<'p> Routes<'p> {
         let messages = || pool.methods().filter(|it| has_route(it)).flat_map(|it| [it.request, it.response]);
         let types = || self.types.get_or_init(|| pool.reached(messages()).into_iter().collect());
         pool.method(old).map_or_else(|| types().contains(&pool.owner(old)), has_route)
-    }
-
-    /// The difference of a violation, with the levels for routes if it is about their JSON.
-    pub fn raise(
-        &self,
-        violation: &Violation,
-        direction: Direction,
-        (found, cause): (Difference, Cause),
-    ) -> (Difference, Cause) {
-        let Some(rule) =
-            IN_ROUTES.iter().find(|it| *it == found.rule && self.use_json_in(violation, direction))
-        else {
-            return (found, cause);
-        };
-        let describe: Describe = Box::new(move |change, context| {
-            let plain = (cause.describe)(change, context);
-            Description { message: plain.message + ", and clients of an HTTP route use JSON", ..plain }
-        });
-        (Difference { rule, ..found }, Cause { describe, ..cause })
     }
 }

@@ -22,15 +22,15 @@ fn find(diff: &Diff<'_>) -> Vec<Hit> {
     let mut hits: Vec<_> =
         diff.altered.iter().copied().chain(members).chain(files).flat_map(|at| options(diff, at)).collect();
     for ids in &diff.files {
-        let dialects = diff.pools.zip(*ids).map(|(pool, id)| &*pool[id].dialect);
+        let dialects = diff.pools.zip(*ids).map(|(pool, id)| Some(&pool[id].dialect));
         hits.extend(changed(diff, ids.map(ElementId::File), "syntax", dialects, "code that uses it"));
     }
     for ids in diff.altered_messages() {
         hits.extend(oneofs(diff, ids));
         let ranges = diff.pools.zip(ids).map(|(pool, id)| &pool[id].extension_ranges);
         if ranges.old.numbers().iter().any(|it| !ranges.new.gaps(*it).is_empty()) {
-            let texts = ranges
-                .map(|it| wording::or_none(it.numbers().iter().map(|(a, b)| format!("{a} to {b}")), ", "));
+            let text = |(first, last): &(i32, i32)| format!("{first} to {last}");
+            let texts = ranges.map(|it| it.numbers().iter().map(text).reduce(|all, next| all + ", " + &next));
             hits.extend(changed(
                 diff,
                 ids.map(ElementId::Message),
@@ -53,17 +53,16 @@ fn replaced_or_moved(diff: &Diff<'_>) -> Vec<Hit> {
     {
         let names = diff.pools.zip(*types).map(|(pool, it)| pool.target_name(it).unwrap_or_default());
         let is_same = is_short_for(names.old, names.new) || is_short_for(names.new, names.old);
-        let hit = changed(diff, *users, "type", names, "code that uses it").filter(|_| !is_same);
+        let hit = changed(diff, *users, "type", names.map(Some), "code that uses it").filter(|_| !is_same);
         hits.extend(
             hit.map(|hit| Hit { element: diff.pools.new.full_name(users.new), ..hit }.edit(Edit::Type)),
         );
     }
     let files = |at: &OldNew<ElementId>| diff.pools.zip(*at).map(|(pool, at)| &pool[pool.file(at)]);
-    let moved = diff.moved.iter().map(|at| (at, "file", files(at).map(|it| &*it.name)));
+    let moved = diff.moved.iter().map(|at| (at, "file", files(at).map(|it| Some(&*it.name))));
     let nested = diff.altered.iter().filter(|_| !diff.has_root).filter_map(|at| {
         let parents = diff.pools.zip(*at).map(|(pool, at)| pool.parent(at));
-        let names =
-            diff.pools.zip(parents).map(|(pool, id)| id.map_or("none", |id| simple_name(&pool[id].name)));
+        let names = diff.pools.zip(parents).map(|(pool, id)| id.map(|id| simple_name(&pool[id].name)));
         let is_kept = || parents.old.is_none_or(|id| !removed.contains(&ElementId::Message(id)));
         (names.old != names.new && is_kept()).then_some((at, "outer message", names))
     });
@@ -82,12 +81,12 @@ fn changed(
     diff: &Diff<'_>,
     at: OldNew<ElementId>,
     property: &str,
-    values: OldNew<impl ToString + PartialEq>,
+    values: OldNew<Option<impl ToString + PartialEq>>,
     whose: &str,
 ) -> Option<Hit> {
-    let values = (values.old != values.new).then(|| values.map(|it| it.to_string()))?;
+    let values = (values.old != values.new).then(|| values.map(|it| it.map(|it| it.to_string())))?;
     let labels =
-        values.as_ref().map(|it| if it == "none" { it.clone() } else { format!("`{}`", wording::cut(it)) });
+        values.as_ref().map(|it| wording::or_none(it.iter().map(|it| format!("`{}`", wording::cut(it))), ""));
     let (property, whose) = (property.to_owned(), whose.to_owned());
     let hit = Hit::new(diff, at, move |change, _| {
         let (subject, OldNew { old, new }) = (change.subject(), &labels);
@@ -98,7 +97,7 @@ fn changed(
         )
         .compare(labels.as_ref())
     });
-    Some(hit.values(values))
+    Some(hit.values(values.map(|it| wording::or_none(it, ""))))
 }
 
 fn options(diff: &Diff<'_>, at: OldNew<ElementId>) -> Vec<Hit> {
@@ -116,8 +115,7 @@ fn options(diff: &Diff<'_>, at: OldNew<ElementId>) -> Vec<Hit> {
             (ElementId::File(id), Some(_)) => ElementId::FileOption(id, number.cast_signed()),
             (other, _) => other,
         });
-        let values = values
-            .map(|it| wording::or_none(it.map(|it| it.text().map_or(it.to_string(), str::to_owned)), ""));
+        let values = values.map(|it| it.map(|it| it.text().map_or(it.to_string(), str::to_owned)));
         let hit = changed(diff, at, &format!("option `{name}`"), values, &whose)?;
         Some(Hit { details: vec![name.to_owned()], ..hit }.edit(Edit::Other(option)))
     });
@@ -157,7 +155,7 @@ fn oneofs(diff: &Diff<'_>, ids: OldNew<MessageId>) -> Vec<Hit> {
         let names = OldNew { old: oneof_of(old, was), new: oneof_of(new, is) };
         let oneof = names.new.or(names.old).filter(|it| names.old != names.new && seen.insert(*it))?;
         let at = ids.zip([was, is].into()).map(|(id, at)| ElementId::Field(id, to_u32(at), Aspect::Whole));
-        let hit = changed(diff, at, "oneof", names.map(|it| it.unwrap_or("none")), "code that uses it")?;
+        let hit = changed(diff, at, "oneof", names, "code that uses it")?;
         Some(
             Hit { element: format!("{}.{oneof}", new.name), ..hit }
                 .edit(Edit::Other(oneof_conflict::RULE.rule.id)),
