@@ -2,6 +2,7 @@
 
 use std::sync::LazyLock;
 
+use itertools::Itertools;
 use regex_lite::Regex;
 
 /// At most this many names are compared to find a suggestion.
@@ -32,15 +33,18 @@ pub fn is_same_name(one: &str, other: &str) -> bool {
 }
 
 /// Lists names like this: `a`, `b` and 7 more.
-pub fn list<'a>(names: impl Iterator<Item = &'a str>) -> String {
-    const SHOWN: usize = 8;
-    let names: Vec<&str> = names.collect();
-    let shown: Vec<String> = names.iter().take(SHOWN).map(|n| format!("`{}`", cut(n))).collect();
-    match (names.len().saturating_sub(SHOWN), shown.split_last()) {
-        (_, None) => String::new(),
-        (0, Some((last, []))) => last.clone(),
-        (0, Some((last, rest))) => format!("{} and {last}", rest.join(", ")),
-        (more, Some(_)) => format!("{} and {more} more", shown.join(", ")),
+pub fn list(names: impl IntoIterator<Item = impl AsRef<str>>) -> String {
+    let mut names = names.into_iter().fuse();
+    let mut shown = names.by_ref().take(8).map(|it| format!("`{}`", cut(it.as_ref()))).collect_vec();
+    shown.extend(Some(names.count()).filter(|more| *more > 0).map(|more| format!("{more} more")));
+    and(&shown)
+}
+
+/// `a`, `a and b`, `a, b and c`.
+pub fn and(items: &[String]) -> String {
+    match items.split_last() {
+        Some((last, first @ [_, ..])) => format!("{} and {last}", first.join(", ")),
+        _ => items.concat(),
     }
 }
 
@@ -55,15 +59,9 @@ pub fn matches(pattern: &str, text: &str) -> bool {
     let Some((start, rest)) = pattern.split_once('*') else { return pattern == text };
     let Some(text) = text.strip_prefix(start) else { return false };
     let (middle, end) = rest.rsplit_once('*').unwrap_or(("", rest));
-    let Some(mut text) = text.strip_suffix(end) else { return false };
+    let Some(text) = text.strip_suffix(end) else { return false };
     // The first place of each part leaves the most text for the next ones.
-    middle.split('*').all(|part| match text.split_once(part) {
-        Some((_, after)) => {
-            text = after;
-            true
-        }
-        None => false,
-    })
+    middle.split('*').try_fold(text, |text, part| Some(text.split_once(part)?.1)).is_some()
 }
 
 /// The pattern for `--exclude` that matches the packages of alpha, beta and test versions.
@@ -87,10 +85,7 @@ pub fn exclusion(pattern: &str) -> impl Fn(&str) -> bool {
 /// Cuts a text that is too long for a message.
 pub fn cut(text: &str) -> String {
     const LONG: usize = 120;
-    match text.char_indices().nth(LONG) {
-        Some((at, _)) => format!("{}…", &text[..at]),
-        None => text.to_owned(),
-    }
+    text.char_indices().nth(LONG).map_or_else(|| text.to_owned(), |(at, _)| format!("{}…", &text[..at]))
 }
 
 /// Cuts a text to `max` UTF-16 units, as the broker does: the first `max - 3` and `...`. If the cut leaves half of a surrogate pair,

@@ -51,10 +51,8 @@ impl<'a> Defaults<'a> {
             return false;
         }
         self.depth += 1;
-        let is_valid = match self.rule {
-            Rule::CanBeWritten => self.can_be_written(json, target),
-            Rule::Strict | Rule::Portable => self.is_strict(json, target),
-        };
+        let check = if self.rule == Rule::CanBeWritten { Self::can_be_written } else { Self::is_strict };
+        let is_valid = check(self, json, target);
         self.depth -= 1;
         is_valid
     }
@@ -67,9 +65,7 @@ impl<'a> Defaults<'a> {
                 symbols.contains(symbol)
             }
             (Kind::Enum { .. }, _) => false,
-            (Kind::Array(items), Value::Array(values)) => {
-                values.iter().all(|value| self.check(value, *items))
-            }
+            (Kind::Array(part), Value::Array(values)) => values.iter().all(|it| self.check(it, *part)),
             (Kind::Map(_), Value::Array(values)) => values.is_empty(),
             (Kind::Array(part) | Kind::Map(part), Value::Object(members)) => {
                 members.iter().all(|(_, value)| self.check(value, *part))
@@ -96,12 +92,8 @@ impl<'a> Defaults<'a> {
                 members.first().is_some_and(|first| self.check(json, *first))
             }
             (Kind::Fixed(_) | Kind::Enum { .. }, Value::String(_)) => true,
-            (Kind::Array(items), Value::Array(values)) => {
-                values.iter().all(|value| self.check(value, *items))
-            }
-            (Kind::Map(part), Value::Object(members)) => {
-                members.iter().all(|(_, value)| self.check(value, *part))
-            }
+            (Kind::Array(part), Value::Array(values)) => values.iter().all(|it| self.check(it, *part)),
+            (Kind::Map(part), Value::Object(members)) => members.iter().all(|it| self.check(&it.1, *part)),
             (Kind::Record(_), Value::Object(_)) => {
                 self.is_refused |= self.rebuilding.contains(&target);
                 !self.is_refused && self.check_fields(json, target)
@@ -134,9 +126,7 @@ impl Kind {
         match self {
             Self::Primitive(Primitive::Null) => *value == Value::Null,
             Self::Primitive(Primitive::Boolean) => matches!(value, Value::Bool(_)),
-            Self::Primitive(Primitive::Bytes | Primitive::String) | Self::Fixed(_) => {
-                matches!(value, Value::String(_))
-            }
+            Self::Primitive(Primitive::Bytes | Primitive::String) | Self::Fixed(_) => value.text().is_some(),
             Self::Primitive(_) => matches!(value, Value::Integer(_) | Value::Float(_)),
             _ => true,
         }

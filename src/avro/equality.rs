@@ -18,34 +18,24 @@ impl Schema {
 
 /// Whether two types are equal, apart from the types that they are made of.
 fn is_equal(a: &Type, b: &Type) -> bool {
-    let is_same_kind = match (&a.kind, &b.kind) {
-        (Kind::Record(a), Kind::Record(b)) => a.iter().zip(b).all(|(a, b)| {
-            (&a.name, &a.default, a.order, &a.properties) == (&b.name, &b.default, b.order, &b.properties)
-        }),
-        // Nothing is known about the types yet.
-        (Kind::Reference(_), _) => false,
-        (a, b) => a.is_same_but_parts(b),
-    };
-    is_same_kind && a.full_name() == b.full_name() && a.properties == b.properties
+    let mut fields = a.kind.fields().iter().zip(b.kind.fields());
+    let has_same_fields =
+        fields.all(|(a, b)| (&a.default, a.order, &a.properties) == (&b.default, b.order, &b.properties));
+    // Nothing is known about the type of a reference yet.
+    let is_known = !matches!(a.kind, Kind::Reference(_));
+    is_known
+        && is_alike(a, b)
+        && has_same_fields
+        && a.full_name() == b.full_name()
+        && a.properties == b.properties
 }
 
 /// Whether two types are alike, apart from the types that they are made of.
 pub(super) fn is_alike(a: &Type, b: &Type) -> bool {
-    let is_same_kind = match (&a.kind, &b.kind) {
-        (Kind::Record(a), Kind::Record(b)) => a.iter().zip(b).all(|(a, b)| a.name == b.name),
-        (a, b) => a.is_same_but_parts(b),
-    };
-    is_same_kind && a.short_name() == b.short_name()
-}
-
-impl Kind {
-    fn is_same_but_parts(&self, other: &Self) -> bool {
-        match (self, other) {
-            (Self::Fixed(a), Self::Fixed(b)) => a == b,
-            (Self::Enum { symbols: a, .. }, Self::Enum { symbols: b, .. }) => a == b,
-            (a, b) => a.is_same(b),
-        }
-    }
+    let has_same_fields = a.kind.fields().iter().zip(b.kind.fields()).all(|(a, b)| a.name == b.name);
+    let [one, other] =
+        [a, b].map(|it| (it.kind.label(), it.kind.fixed_size(), it.kind.symbols(), it.short_name()));
+    has_same_fields && one == other
 }
 
 /// Limits the memory for records that contain each other in many combinations. Beyond it, types count as different.

@@ -6,8 +6,6 @@
 use serde::Deserialize as _;
 use serde_json::value::RawValue;
 
-use super::error::{Result, error};
-
 /// A value and its position in the text.
 #[derive(Clone, Debug)]
 pub(super) struct Json {
@@ -43,6 +41,11 @@ impl Eq for Json {}
 impl Value {
     pub(super) fn float(number: f64) -> Self {
         Self::Float(if number.is_nan() { f64::NAN } else { number }.to_bits())
+    }
+
+    /// The string, if it is one.
+    pub(super) fn text(&self) -> Option<&str> {
+        if let Self::String(text) = self { Some(text) } else { None }
     }
 
     /// A member of an object.
@@ -170,6 +173,23 @@ impl Parser<'_> {
     fn at(&self) -> usize {
         self.end - self.rest.len()
     }
+}
+
+/// An error in a text.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ParseError {
+    /// What is wrong.
+    pub message: String,
+    /// A byte offset in the text.
+    pub at: usize,
+    /// Whether a type is not defined, so that another file could help.
+    pub lacks_type: bool,
+}
+
+pub(super) type Result<T> = std::result::Result<T, ParseError>;
+
+pub(super) fn error<T>(at: usize, message: impl Into<String>) -> Result<T> {
+    Err(ParseError { message: message.into(), at, lacks_type: false })
 }
 
 #[cfg(test)]

@@ -3,7 +3,6 @@
 //! The rules were measured on Avro for Java, which Pulsar uses. In this module, "contract" means the description of these
 //! rules, not the contract for Protobuf.
 
-mod error;
 mod json;
 mod schema;
 mod equality;
@@ -12,7 +11,7 @@ mod parse;
 mod resolve;
 pub mod rules;
 
-pub use error::ParseError;
+pub use json::ParseError;
 pub use parse::Names;
 pub use resolve::{Problem, compare};
 pub use schema::Schema;

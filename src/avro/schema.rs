@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
+use itertools::Itertools;
 use strum::{EnumString, IntoStaticStr, VariantArray};
 
-use super::error::ParseError;
-use super::json::{Json, Members};
+use super::json::{Json, Members, ParseError};
 
 /// A parsed schema. Remembers the position of each declaration in its text.
 #[derive(Clone, Debug)]
@@ -39,6 +39,7 @@ pub(super) struct Name {
     pub(super) aliases: Box<[Box<str>]>,
 }
 
+/// What a type is. A `Reference` is to a type that is defined later, and exists only while parsing.
 #[derive(Clone, Debug, IntoStaticStr)]
 #[strum(serialize_all = "lowercase")]
 pub(super) enum Kind {
@@ -47,12 +48,8 @@ pub(super) enum Kind {
     Map(TypeId),
     Union(Box<[TypeId]>),
     Fixed(u32),
-    Enum {
-        symbols: Box<[Box<str>]>,
-        default: Option<Box<str>>,
-    },
+    Enum { symbols: Box<[Box<str>]>, default: Option<Box<str>> },
     Record(Box<[Field]>),
-    /// A reference to a type that is defined later. Exists only while parsing.
     Reference(Box<str>),
 }
 
@@ -120,9 +117,7 @@ impl Schema {
             (Kind::Array(items), _) => format!("array<{}>", self.describe(*items)),
             (Kind::Map(values), _) => format!("map<{}>", self.describe(*values)),
             (Kind::Union(members), _) if members.is_empty() => "empty union".to_owned(),
-            (Kind::Union(members), _) => {
-                members.iter().map(|member| self.describe(*member)).collect::<Vec<_>>().join(" | ")
-            }
+            (Kind::Union(members), _) => members.iter().map(|member| self.describe(*member)).join(" | "),
             (kind, _) => kind.label().to_owned(),
         }
     }
@@ -149,6 +144,11 @@ impl Kind {
         if let Self::Enum { symbols, .. } = self { symbols } else { &[] }
     }
 
+    /// Those of a union, and otherwise none.
+    pub(super) fn members(&self) -> &[TypeId] {
+        if let Self::Union(members) = self { members } else { &[] }
+    }
+
     /// The fields of a record. Other types have none.
     pub(super) fn fields(&self) -> &[Field] {
         if let Self::Record(fields) = self { fields } else { &[] }
@@ -159,18 +159,9 @@ impl Kind {
     }
 
     /// The types that this one is made of, in text order.
-    pub(super) fn parts(&self) -> Box<dyn Iterator<Item = TypeId> + '_> {
-        match self {
-            Self::Array(part) | Self::Map(part) => Box::new(std::iter::once(*part)),
-            Self::Union(members) => Box::new(members.iter().copied()),
-            Self::Record(fields) => Box::new(fields.iter().map(|field| field.target)),
-            _ => Box::new(std::iter::empty()),
-        }
-    }
-
-    /// Whether both are records, or both are `int`, and so on.
-    pub(super) fn is_same(&self, other: &Self) -> bool {
-        self.label() == other.label()
+    pub(super) fn parts(&self) -> impl Iterator<Item = TypeId> {
+        let only = if let Self::Array(part) | Self::Map(part) = self { Some(*part) } else { None };
+        self.members().iter().copied().chain(self.fields().iter().map(|field| field.target)).chain(only)
     }
 
     pub(super) fn label(&self) -> &'static str {
@@ -186,14 +177,9 @@ impl Primitive {
     /// Whether a reader with the other type accepts these values, too.
     pub(super) fn promotes_to(self, other: Self) -> bool {
         use Primitive::{Bytes, Double, Float, Int, Long, String};
-        matches!(
-            (self, other),
-            (Int, Long | Float | Double)
-                | (Long, Float | Double)
-                | (Float, Double)
-                | (String, Bytes)
-                | (Bytes, String)
-        )
+        let is_wider =
+            matches!((self, other), (Int, Long) | (Int | Long, Float) | (Int | Long | Float, Double));
+        is_wider || matches!((self, other), (String, Bytes) | (Bytes, String))
     }
 }
 

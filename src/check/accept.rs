@@ -1,11 +1,13 @@
 //! Accepted breaks: findings that a team has decided to live with. Reports still list them, with the reason.
 
-use crate::model::{Finding, Level, Location, Occurrence, OldNew, Outcome, Report, Rule};
+use itertools::Itertools;
+
+use crate::model::{Finding, Level, Location, Occurrence, OldNew, Outcome, Rule};
 use crate::source::rules::settings_changed;
 use crate::wording;
 
 /// An entry of `[[allow]]`.
-#[derive(Clone, Debug, Default, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct AcceptedBreak {
     /// The rule. `None` accepts all rules.
     pub rule: Option<&'static Rule>,
@@ -48,19 +50,18 @@ impl AcceptedBreak {
 
     /// Whether it is meant for one break that none of these outcomes has. A pattern is meant for later breaks, too.
     pub(crate) fn is_unused(&self, outcomes: &[&Outcome]) -> bool {
-        let matches = |finding: &Finding| {
-            self.is_about(finding.rule, &finding.element)
-                && values(&finding.occurrences).iter().any(|it| self.has_values(*it))
-        };
-        !self.element.contains('*') && !outcomes.iter().flat_map(|outcome| &outcome.findings).any(matches)
+        let mut own =
+            outcomes.iter().flat_map(|it| &it.findings).filter(|it| self.is_about(it.rule, &it.element));
+        !self.element.contains('*')
+            && !own.any(|it| values(&it.occurrences).iter().any(|it| self.has_values(*it)))
     }
 
     /// Whether an unused entry is certain to be obsolete. If the element still has a finding, or the profile does not look for the rule,
     /// the entry may be meant for a check with other options.
-    pub(crate) fn is_obsolete(&self, report: &Report) -> bool {
-        let is_looked_for =
-            |rule: &Rule| report.outcomes.iter().all(|it| rule.levels.of(it.profile) > Level::Off);
-        self.rule.is_some_and(is_looked_for) && !report.findings().any(|it| it.element == self.element)
+    pub(crate) fn is_obsolete(&self, outcomes: &[&Outcome]) -> bool {
+        let is_looked_for = |rule: &Rule| outcomes.iter().all(|it| rule.levels.of(it.profile) > Level::Off);
+        let mut findings = outcomes.iter().flat_map(|it| &it.findings);
+        self.rule.is_some_and(is_looked_for) && !findings.any(|it| it.element == self.element)
     }
 
     /// Whether it accepts a change between these values. It cannot name those of a rule that has none.
@@ -78,19 +79,17 @@ impl AcceptedBreak {
 /// Why a change is accepted, given the entries that are about it. They have to accept it in all versions and directions.
 pub(super) fn reason<'a>(
     entries: &[&'a AcceptedBreak],
-    occurrences: &[Occurrence],
+    seen: &[Occurrence],
     details: &[String],
 ) -> Option<&'a str> {
     let entry = |values| entries.iter().find(|it| it.has_values(values) && it.has_details(details));
-    let found: Vec<_> = values(occurrences).into_iter().map(entry).collect::<Option<_>>()?;
+    let found: Vec<_> = values(seen).into_iter().map(entry).collect::<Option<_>>()?;
     Some(&found.first()?.reason)
 }
 
 /// The values of some occurrences, newest first, or only `None` if they have none.
 fn values(occurrences: &[Occurrence]) -> Vec<Option<&OldNew<String>>> {
-    let mut valued: Vec<_> = occurrences.iter().filter(|it| it.values.is_some()).collect();
-    valued.sort_by_key(|it| it.age);
-    let mut all: Vec<_> = valued.iter().map(|it| it.values.as_ref()).collect();
-    all.dedup();
+    let newest_first = occurrences.iter().sorted_by_key(|it| it.age);
+    let all = newest_first.filter_map(|it| it.values.as_ref()).dedup().map(Some).collect_vec();
     if all.is_empty() { vec![None] } else { all }
 }

@@ -43,10 +43,8 @@ pub fn admission(timeline: &Timeline<'_>, matrix: Option<&Matrix>) -> Option<Adm
         })
     };
     let consumers = parallel::map(versions.clone().collect(), 16, |at| ask(at, Operation::Consume));
-    Some(Admission {
-        refused_consumers: consumers.into_iter().flatten().collect(),
-        blocked: ask(timeline.last(), Operation::Register),
-    })
+    let refused_consumers = consumers.into_iter().flatten().collect();
+    Some(Admission { refused_consumers, blocked: ask(timeline.last(), Operation::Register) })
 }
 
 /// A notice if a source counts as a registered version, but a client that sends other bytes for it would be refused.
@@ -56,10 +54,9 @@ pub fn with_other_bytes(timeline: &Timeline<'_>, question: &Question) -> Option<
         return None;
     }
     let question = Question { is_about_edits: false, has_other_bytes: true, ..question.clone() };
-    let (_, line) = first_rejection(timeline, &question, None)?;
-    Some(format!(
-        "the broker refuses a client that sends other bytes for this schema, as one in another language may: {line}"
-    ))
+    let notice =
+        "the broker refuses a client that sends other bytes for this schema, as one in another language may";
+    first_rejection(timeline, &question, None).map(|(_, line)| format!("{notice}: {line}"))
 }
 
 /// The difference that the broker stops at, and its line. Pairs that the matrix shows as readable are not compared again.
@@ -84,13 +81,11 @@ fn first_rejection(
 
 /// A refusal counts like the break that causes it. For a consumer with an old version, the old and the new value are swapped.
 fn verdict(timeline: &Timeline<'_>, difference: &Difference) -> Verdict {
-    let values = difference.values.clone();
+    let Difference { rule, element, values, .. } = difference;
     let swapped = values.clone().map(|OldNew { old, new }| OldNew { old: new, new: old });
-    let mut entries =
-        timeline.subject.accepted.iter().filter(|it| it.is_about(difference.rule, &difference.element));
-    if timeline.level(difference, true) < Level::Error
-        || entries.any(|it| it.has_values(values.as_ref()) || it.has_values(swapped.as_ref()))
-    {
+    let mut entries = timeline.subject.accepted.iter().filter(|it| it.is_about(rule, element));
+    let is_accepted = entries.any(|it| it.has_values(values.as_ref()) || it.has_values(swapped.as_ref()));
+    if is_accepted || timeline.level(difference, true) < Level::Error {
         return Verdict::Compatible;
     }
     if difference.is_undecided { Verdict::Undecided } else { Verdict::Incompatible }

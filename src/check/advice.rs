@@ -1,6 +1,8 @@
 //! If a change breaks in one direction only, says whom to upgrade first, and how the check passes then.
 
-use foldhash::HashMap;
+use std::collections::HashMap;
+
+use itertools::Itertools;
 
 use super::merge::{Change, identity};
 use super::pair::{Found, Pair};
@@ -16,27 +18,18 @@ pub struct Advice<'a> {
 impl<'a> Advice<'a> {
     /// Indexes the differences of one proposed version.
     pub fn new(timeline: &'a Timeline<'a>, pairs: &'a [Pair]) -> Self {
-        let mut by_edit: HashMap<_, Vec<_>> = HashMap::default();
-        for (pair, found) in
-            pairs.iter().flat_map(|pair| pair.found.iter().chain(&pair.opposite).map(move |it| (pair, it)))
-        {
-            if found.difference.direction.is_some()
-                || timeline.level(&found.difference, found.is_rejected) == Level::Error
-            {
-                by_edit.entry(identity(pair, found)).or_default().push(found);
-            }
-        }
-        Self { timeline, by_edit }
+        let all =
+            pairs.iter().flat_map(|pair| pair.found.iter().chain(&pair.opposite).map(move |it| (pair, it)));
+        let all =
+            all.filter(|(_, it)| it.difference.direction.is_some() || it.level(timeline) == Level::Error);
+        Self { timeline, by_edit: all.map(|(pair, it)| (identity(pair, it), it)).into_group_map() }
     }
 
     /// The end of the help for an error. `is_in_request` says whether a server reads the edited declaration.
     pub fn of(&self, change: &Change<'_>, is_in_request: bool) -> Option<String> {
         let (timeline, main) = (self.timeline, change.main());
         let is_consumer = timeline.subject.broker.and_then(|it| it.operation) == Some(Operation::Consume);
-        let all = self
-            .by_edit
-            .get(&identity(main.pair, main.found))
-            .filter(|_| change.level == Level::Error && !is_consumer)?;
+        let all = self.by_edit.get(&identity(main.pair, main.found)).filter(|_| !is_consumer)?;
         let harmful = || all.iter().map(|it| &it.difference).filter(|it| it.impact != Some(Impact::None));
         let broken = harmful().next()?.direction?;
         if harmful().any(|it| it.direction != Some(broken) || it.impact.is_none()) {
@@ -55,9 +48,7 @@ impl<'a> Advice<'a> {
             (Direction::Forward, false) => "all writers first, if no old data is stored",
         };
         let transitive = if timeline.strategy.is_transitive() { "_TRANSITIVE" } else { "" };
-        let fails = |it: &&Found| {
-            it.difference.counts_for(safe) && timeline.level(&it.difference, it.is_rejected) == Level::Error
-        };
+        let fails = |it: &&Found| it.difference.counts_for(safe) && it.level(timeline) == Level::Error;
         let how = match (all.iter().any(fails), timeline.profile) {
             (false, _) if timeline.history.strategy.is_some() => {
                 format!("set the strategy in the registry to {safe}{transitive}")

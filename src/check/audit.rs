@@ -83,8 +83,7 @@ impl Row {
         let run = |question: &Question| compare(timeline, question, question.select(timeline).steps);
         let key = |pair: &Pair, found: &Found| {
             let (component, edit, element) = identity(pair, found);
-            let level = timeline.level(&found.difference, found.is_rejected);
-            (component, edit, element.to_owned(), found.difference.values.clone(), level)
+            (component, edit, element.to_owned(), found.difference.values.clone(), found.level(timeline))
         };
         let (mut row, mut known) = (Self::default(), HashSet::default());
         for new in old + 1..timeline.schemas.len() {
@@ -141,8 +140,7 @@ impl Row {
 
 /// For each version, what cannot be compared on the way to the next one, such as a submodule.
 fn gaps(timeline: &Timeline<'_>) -> Vec<Option<Cell>> {
-    let undecided =
-        || timeline.history.changes.iter().filter(|it| it.difference.rule.levels == Levels::Undecided);
+    let undecided = || timeline.history.changes.iter().filter(|it| it.difference.levels == Levels::Undecided);
     let gap = |at| undecided().find(|it| it.existing.as_ref() == Some(timeline.version(at)));
     let cell =
         |it: &FileChange| Cell { verdict: Verdict::Undecided, impact: None, rule: Some(it.difference.rule) };

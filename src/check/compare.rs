@@ -16,19 +16,16 @@ pub fn compare(timeline: &Timeline<'_>, question: &Question, steps: Vec<Step>) -
             (Action::Refuse(refusal), _) => {
                 let existing = existing.map(|at| &**timeline.version(at));
                 let difference = refusal.difference(existing, timeline.version(question.proposed));
-                Pair {
-                    found: vec![Found { difference, cause: Cause::Refusal(refusal), is_rejected: true }],
-                    ..pair
-                }
+                let found = Found { difference, cause: Cause::Refusal(refusal), is_rejected: true };
+                Pair { found: vec![found], ..pair }
             }
             (Action::Compare(strategy), Some(old)) => {
                 let pair = Pair { strategy: Some(strategy), ..pair };
                 let places = OldNew { old, new: question.proposed };
-                match places.map(|at| timeline.stored(at, component)).both() {
-                    Some(schemas) if schemas.new.schema_type().is_avro() => {
-                        compare_avro(timeline, question, pair, schemas)
-                    }
-                    _ => compare_protobuf(timeline, question, &pair, places),
+                let schemas = places.map(|at| timeline.stored(at, component)).both();
+                match schemas.filter(|it| it.new.schema_type().is_avro()) {
+                    Some(schemas) => compare_avro(timeline, question, pair, schemas),
+                    None => compare_protobuf(timeline, question, &pair, places),
                 }
             }
             (Action::Skip(strategy) | Action::Compare(strategy), _) => {
@@ -65,41 +62,33 @@ fn compare_protobuf(
     };
     let counts_additions =
         timeline.subject.is_brief && timeline.highest_level(&added::RULE.rule) == Level::Info;
-    let is_wanted = |rule: &Rule| {
-        is_wanted(timeline, question, pair, rule) && !(counts_additions && *rule == added::RULE.rule)
-    };
+    let is_counted = |rule: &Rule| counts_additions && *rule == added::RULE.rule;
+    let is_wanted = &|rule: &Rule| is_wanted(timeline, question, pair, rule) && !is_counted(rule);
     let as_broker = timeline.profile == Profile::Pulsar && question.broker.checker == Checker::Advanced;
-    let options = protobuf::Options {
-        directions: pair.directions(),
-        as_broker,
-        is_wanted: &is_wanted,
-        earlier: &earlier,
-    };
+    let options =
+        protobuf::Options { directions: pair.directions(), as_broker, is_wanted, earlier: &earlier };
 
     let files = places.map(|at| timeline.files(at)).both();
     let root = |at| pulsar::protobuf(timeline.stored(at, pair.component)?, timeline.profile).ok();
     let compared = match (files, places.map(root).both()) {
-        (Some(files), _) if files.old.is_identical(files.new) => None,
+        (Some(files), _) if files.old.pool() == files.new.pool() => None,
         (Some(files), _) => Some(protobuf::compare_files(files, &timeline.packages, options)),
         (None, roots) => roots.map(|roots| protobuf::compare_roots(roots.as_ref(), options)),
     };
     let is_identical = compared.is_none();
     let compared = compared.unwrap_or_default();
-    let gap = match files {
-        _ if compared.is_incomplete => Some(Gap::TooManyNames),
-        Some(OldNew { old, new })
-            if old.broken().iter().chain(new.broken()).any(|it| old.text(&it.name) != new.text(&it.name)) =>
-        {
-            Some(Gap::BrokenFile)
-        }
-        // In git, both sides have the same path, so the user cannot have named the wrong file.
-        _ => (compared.has_nothing_in_common && !timeline.version(places.old).origin.is_in_git())
-            .then_some(Gap::NothingInCommon),
+    let has_changed = |name| files.is_some_and(|it| it.old.text(name) != it.new.text(name));
+    let mut broken = files.iter().flat_map(|it| it.old.broken().iter().chain(it.new.broken()));
+    // In git, both sides have the same path, so the user cannot have named the wrong file.
+    let is_unrelated = compared.has_nothing_in_common && !timeline.version(places.old).origin.is_in_git();
+    let gap = match compared.is_incomplete {
+        true => Some(Gap::TooManyNames),
+        false if broken.any(|it| has_changed(&it.name)) => Some(Gap::BrokenFile),
+        false => is_unrelated.then_some(Gap::NothingInCommon),
     };
     let is_rejected = |it: &Difference| {
-        let is_brokers = matches!(it.rule.levels, Levels::Break | Levels::Undecided)
-            && *it.rule != not_compared::RULE.rule;
-        as_broker && is_brokers && !it.is_in_response
+        let is_brokers = matches!(it.levels, Levels::Break | Levels::Undecided);
+        as_broker && is_brokers && *it.rule != not_compared::RULE.rule && !it.is_in_response
     };
     let found = compared.differences.into_iter().map(|(difference, cause)| Found {
         is_rejected: is_rejected(&difference),
@@ -128,7 +117,7 @@ fn compare_avro(
         for problem in compared.problems {
             let difference = problem.difference();
             let is_plausible = !is_legacy && (pair.is_latest() || !problem.kind.is_guess());
-            if difference.rule.levels.is_about_reading()
+            if difference.levels.is_about_reading()
                 || (is_plausible && is_wanted(timeline, question, &pair, difference.rule))
             {
                 let is_rejected = problem.kind.is_rejected() && !is_legacy;

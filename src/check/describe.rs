@@ -15,6 +15,7 @@ use crate::model::{
 };
 use crate::parallel;
 use crate::protobuf::rules::comparison_limit_exceeded;
+use crate::protobuf::schema::Pool;
 use crate::protobuf::{self, Fixer, FreeNumbers, Usage, Users};
 use crate::pulsar::line;
 use crate::source::Input;
@@ -53,7 +54,7 @@ impl<'a> Describer<'a> {
             let Seen { pair, found, .. } = change.main();
             // Who uses an addition does not matter, and those files may not have been read.
             let usage = match (&found.cause, files, self.pools(pair)) {
-                _ if found.difference.rule.levels == Levels::Info => None,
+                _ if found.difference.levels == Levels::Info => None,
                 (Cause::Protobuf(cause), Some(files), Some(pools)) => {
                     users.get_or_insert_with(|| Users::new(files)).of(cause.at, &pools.old)
                 }
@@ -128,11 +129,9 @@ impl<'a> Describer<'a> {
         match &found.cause {
             Cause::Protobuf(cause) => self.pools(pair).map_or_else(Description::default, |pools| {
                 let change = protobuf::Change { pools: pools.as_ref().map(|pool| &**pool), at: cause.at };
-                let later = self.timeline.later_version(pair.proposed);
-                let places = Occurrence::places_of(
-                    pair.existing.map(|at| &**self.timeline.version(at)),
-                    later.as_deref(),
-                );
+                let existing = pair.existing.map(|at| &**self.timeline.version(at));
+                let places =
+                    Occurrence::places_of(existing, self.timeline.later_version(pair.proposed).as_deref());
                 (cause.describe)(&change, &mut protobuf::Context { places, numbers: &mut self.numbers })
             }),
             Cause::Avro(problem) => problem.describe(),
@@ -151,12 +150,8 @@ impl<'a> Describer<'a> {
         let is_recent = change.seen.iter().any(|it| it.pair.existing.is_none() || it.pair.is_latest());
         match (is_in_existing, is_recent || matches!(change.main().found.cause, Cause::File(_))) {
             (false, true) => of_rule,
-            (true, true) => {
-                "an existing version cannot be corrected: accept this, or use a new topic".to_owned()
-            }
-            (true, false) => {
-                "only older versions are affected: use a strategy without `_TRANSITIVE`".to_owned()
-            }
+            (true, true) => "an existing version cannot be corrected: accept this, or use a new topic".into(),
+            (true, false) => "only older versions are affected: use a strategy without `_TRANSITIVE`".into(),
             (false, false) => {
                 let latest = self.timeline.version(change.main().pair.proposed - 1).name();
                 format!("{of_rule}; but if {latest} already has this change, accept it instead of undoing it")
@@ -166,10 +161,7 @@ impl<'a> Describer<'a> {
 
     fn occurrence(&self, seen: Seen<'_>, with_example: bool) -> Occurrence {
         let (Seen { pair, found, worst }, timeline) = (seen, self.timeline);
-        let evidence = match &worst.cause {
-            Cause::Protobuf(cause) if with_example => cause.evidence.clone(),
-            _ => None,
-        };
+        let evidence = if let Cause::Protobuf(cause) = &worst.cause { cause.evidence.clone() } else { None };
         Occurrence {
             existing: pair.existing.map(|at| Arc::clone(timeline.version(at))),
             age: pair.existing.map_or(0, |at| pair.proposed - at - 1),
@@ -178,17 +170,15 @@ impl<'a> Describer<'a> {
             location: locate(timeline, seen, false),
             values: found.difference.values.clone(),
             impact: worst.difference.impact,
-            evidence: evidence.map(|evidence| Box::new(evidence) as Box<dyn Evidence>),
+            evidence: evidence.filter(|_| with_example).map(|it| Box::new(it) as Box<dyn Evidence>),
             fingerprint: pair.fingerprint(timeline),
             facts: found.difference.facts.clone(),
             broker_line: broker_line(timeline, pair, found),
         }
     }
 
-    fn pools(&self, pair: &Pair) -> Option<OldNew<Arc<protobuf::schema::Pool>>> {
-        OldNew { old: pair.existing?, new: pair.proposed }
-            .map(|at| self.timeline.pool(at, pair.component))
-            .both()
+    fn pools(&self, pair: &Pair) -> Option<OldNew<Arc<Pool>>> {
+        pair.places()?.map(|at| self.timeline.pool(at, pair.component)).both()
     }
 }
 
@@ -200,11 +190,8 @@ fn unaccepted<'a>(change: &Change<'a>, entries: &[&AcceptedBreak]) -> Option<See
 }
 
 /// The position of a difference in the proposed or in the existing version.
-fn locate(
-    timeline: &Timeline<'_>,
-    Seen { pair, found, .. }: Seen<'_>,
-    in_proposed: bool,
-) -> Option<Location> {
+fn locate(timeline: &Timeline<'_>, seen: Seen<'_>, in_proposed: bool) -> Option<Location> {
+    let Seen { pair, found, .. } = seen;
     let at = if in_proposed { pair.proposed } else { pair.existing? };
     let stored = || timeline.stored(at, pair.component);
     match &found.cause {

@@ -1,5 +1,7 @@
 //! What was not compared although it should have been. That is an error if the user can correct it, and otherwise a finding.
 
+use itertools::Itertools;
+
 use super::missing_types;
 use super::pair::{Gap, Pair};
 use super::select::Question;
@@ -39,10 +41,8 @@ impl<'a> Gaps<'a> {
         gaps.notices.extend(legacy(latest.or(proposed)).or_else(|| other_components(latest?, proposed?)));
         gaps.notices.extend(invalid_default(timeline));
         let files = || (0..=timeline.last()).map(|at| timeline.files(at));
-        if history.unread == 0
-            && files().flatten().any(|it| it.excluded() > 0)
-            && files().all(|it| it.is_some_and(|it| it.own().is_empty()))
-        {
+        let is_empty = history.unread == 0 && files().all(|it| it.is_some_and(|it| it.own().is_empty()));
+        if is_empty && files().flatten().any(|it| it.excluded() > 0) {
             let help = "correct the pattern for `--exclude`";
             gaps.fail(ErrorKind::NothingToCompare, "all files are excluded", help);
         }
@@ -57,11 +57,9 @@ impl<'a> Gaps<'a> {
             let help = "for a first version, leave out `--against` or `against` to compare with git";
             self.fail(ErrorKind::NothingToCompare, "there is no version to compare with", help);
         }
-        if let [only, _] = &history.versions[..]
-            && question.strategy.is_transitive()
-            && history.compared_with.is_some()
+        if question.strategy.is_transitive() && history.compared_with.is_some() && history.versions.len() == 2
         {
-            let name = only.version.name();
+            let name = self.timeline.version(0).name();
             self.notices.push(format!("`_TRANSITIVE` has no effect: `--against` names only {name}"));
         }
     }
@@ -91,12 +89,11 @@ impl<'a> Gaps<'a> {
             }
         }
         // A source that is equally broken in an existing version has not changed.
-        let is_known = |file: &BrokenFile| {
-            new.has_sources()
-                && existing.iter().any(|(_, old)| old.is_broken(&file.name) && is_unchanged(file, old))
+        let is_known = |it: &BrokenFile| {
+            existing.iter().any(|(_, old)| old.is_broken(&it.name) && is_unchanged(it, old))
         };
-        let broken =
-            timeline.files(proposed).into_iter().flat_map(FileSet::broken).filter(|file| !is_known(file));
+        let broken = timeline.files(proposed).into_iter().flat_map(FileSet::broken);
+        let broken = broken.filter(|file| !(new.has_sources() && is_known(file)));
         self.errors.extend(broken.flat_map(|file| file.errors.iter().cloned()));
         for (gap, old) in pairs.iter().filter_map(|pair| pair.gap.zip(pair.existing)) {
             self.add_gap(gap, &timeline.version(old).name());
@@ -110,15 +107,14 @@ impl<'a> Gaps<'a> {
         let changes = timeline.history.changes.iter().filter_map(|change| {
             let place = |version| (0..=timeline.last()).find(|at| timeline.version(*at) == version);
             let existing = change.existing.as_ref().and_then(place).filter(|at| *at < timeline.last());
+            // A version that was left out is never the latest one.
+            let is_recent = change.existing.as_ref().is_none_or(|it| it == timeline.version(proposed));
             let counts = match existing {
                 Some(at) if timeline.is_audit => at + 1 == proposed,
                 Some(at) => question.compared().contains(&at),
-                // A version that was left out is never the latest one.
                 None => {
                     proposed == timeline.last()
-                        && (change.existing.as_ref().is_none_or(|it| it == timeline.version(proposed))
-                            || timeline.is_audit
-                            || question.strategy.is_transitive())
+                        && (is_recent || timeline.is_audit || question.strategy.is_transitive())
                 }
             };
             counts.then(|| Pair::of_file(existing, proposed, change.clone()))
@@ -157,9 +153,7 @@ fn legacy(schema: Option<&StoredSchema>) -> Option<String> {
 
 /// The broker does not notice new types of key and value if the bytes stay the same.
 fn other_components(latest: &StoredSchema, proposed: &StoredSchema) -> Option<String> {
-    let types = |it: &StoredSchema| {
-        Some(it.components()?.each_ref().map(|part| part.schema_type().name()).join(" / "))
-    };
+    let types = |it: &StoredSchema| Some(it.components()?.iter().map(StoredSchema::schema_type).join(" / "));
     let (was, is) = (types(latest)?, types(proposed)?);
     (was != is).then(|| format!("the types of key and value changed from {was} to {is}, so readers may fail"))
 }
@@ -169,12 +163,9 @@ fn other_components(latest: &StoredSchema, proposed: &StoredSchema) -> Option<St
 fn invalid_default(timeline: &Timeline<'_>) -> Option<String> {
     (0..=timeline.last()).rev().find_map(|at| {
         let schema = timeline.stored(at, None).filter(|it| timeline.last() == 0 || it.data().is_some())?;
-        let why = (schema.schema_type().is_avro() && schema.avro().is_ok())
-            .then(|| schema.parse_avro(true).err())??
-            .why;
-        Some(format!(
-            "because of {}, a registry may refuse to register schemas: {why}",
-            schema.version.name()
-        ))
+        let error =
+            (schema.schema_type().is_avro() && schema.avro().is_ok()).then(|| schema.parse_avro(true).err());
+        let (name, why) = (schema.version.name(), error??.why);
+        Some(format!("because of {name}, a registry may refuse to register schemas: {why}"))
     })
 }

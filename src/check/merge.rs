@@ -1,9 +1,9 @@
 //! One edit, one finding: merges the differences that all versions, directions and rules have about the same edit.
 
 use std::cmp::Reverse;
-use std::collections::BTreeSet;
 
 use foldhash::HashMap;
+use itertools::Itertools;
 
 use super::pair::{Found, Pair};
 use super::timeline::Timeline;
@@ -40,19 +40,15 @@ pub fn identity<'a>(pair: &Pair, found: &'a Found) -> (Option<Component>, Edit, 
 /// in which they were found.
 pub fn merge<'a>(timeline: &Timeline<'_>, pairs: &'a [Pair]) -> Vec<Change<'a>> {
     let all = pairs.iter().flat_map(|pair| pair.found.iter().map(move |found| (pair, found)));
-    let mut all: Vec<_> = all
-        .map(|(pair, found)| (timeline.level(&found.difference, found.is_rejected), pair, found))
-        .collect();
-    all.sort_by_key(|(level, _, found)| (Reverse(*level), rank(found)));
+    let all = all.map(|(pair, found)| (found.level(timeline), pair, found));
+    let all = all.sorted_by_key(|(level, _, found)| (Reverse(*level), rank(found)));
 
     let (mut changes, mut places) = (Vec::<Change<'_>>::new(), HashMap::default());
-    for (level, pair, found) in all.into_iter().take_while(|(level, ..)| *level > Level::Off) {
+    for (level, pair, found) in all.take_while(|(level, ..)| *level > Level::Off) {
         let place = *places.entry(identity(pair, found)).or_insert(changes.len());
         let seen = Seen { pair, found, worst: found };
         match changes.get_mut(place) {
-            Some(change) if change.level == level && rank(change.seen[0].found) == rank(found) => {
-                change.add(seen);
-            }
+            Some(it) if it.level == level && rank(it.seen[0].found) == rank(found) => it.add(seen),
             Some(change) => change.hidden.push((level, seen)),
             None => changes.push(Change { level, seen: vec![seen], hidden: Vec::new() }),
         }
@@ -62,7 +58,7 @@ pub fn merge<'a>(timeline: &Timeline<'_>, pairs: &'a [Pair]) -> Vec<Change<'a>> 
 
 /// The broker's rules keep their order.
 fn rank(found: &Found) -> Levels {
-    Some(found.difference.rule.levels).filter(|it| *it != Levels::Undecided).unwrap_or(Levels::Break)
+    Some(found.difference.levels).filter(|it| *it != Levels::Undecided).unwrap_or(Levels::Break)
 }
 
 impl<'a> Change<'a> {
@@ -90,22 +86,21 @@ impl<'a> Change<'a> {
 
     /// The details of all its errors and warnings, sorted.
     pub fn details(&self) -> Vec<String> {
-        let all: BTreeSet<_> = self.all(Level::Warning).flat_map(|it| &it.found.difference.details).collect();
-        all.into_iter().cloned().collect()
+        self.all(Level::Warning)
+            .flat_map(|it| &it.found.difference.details)
+            .sorted()
+            .dedup()
+            .cloned()
+            .collect()
     }
 
     /// The difference that names the rule and is described: the one with the newest version. If any is about reading, it has the rule
     /// that the broker would report.
     pub fn main(&self) -> Seen<'a> {
-        let first = self
-            .seen
-            .iter()
-            .map(|it| it.found)
-            .find(|it| it.difference.direction.is_some() || it.is_rejected);
-        let alike = self
-            .seen
-            .iter()
-            .filter(|it| first.is_none_or(|first| it.found.difference.rule == first.difference.rule));
+        let is_about_reading =
+            |it: &&Seen<'_>| it.found.difference.direction.is_some() || it.found.is_rejected;
+        let rule = self.seen.iter().find(is_about_reading).map(|it| it.found.difference.rule);
+        let alike = self.seen.iter().filter(|it| rule.is_none_or(|rule| it.found.difference.rule == rule));
         *alike.min_by_key(|it| Reverse(it.pair.existing)).unwrap_or(&self.seen[0])
     }
 }

@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use super::timeline::Timeline;
 use crate::model::{
-    Cell, Comparison, Component, Difference, Direction, FileChange, Fingerprint, Impact, Level, Strategy,
-    Verdict, Work,
+    Cell, Comparison, Component, Difference, Direction, FileChange, Fingerprint, Impact, Level, OldNew,
+    Strategy, Verdict, Work,
 };
 use crate::pulsar::Refusal;
 use crate::pulsar::rules::registry_rejects;
@@ -71,20 +71,35 @@ pub enum Cause {
     File(Box<FileChange>),
 }
 
+impl Found {
+    /// Its level, with the settings.
+    pub fn level(&self, timeline: &Timeline<'_>) -> Level {
+        timeline.level(&self.difference, self.is_rejected)
+    }
+
+    /// Whether the profile alone makes it an error.
+    pub fn is_break(&self, timeline: &Timeline<'_>) -> bool {
+        timeline.level_in_profile(&self.difference, self.is_rejected) == Level::Error
+    }
+}
+
 impl Pair {
     /// A change that no comparison finds.
     pub fn of_file(existing: Option<usize>, proposed: usize, change: FileChange) -> Self {
-        let found = Found {
-            difference: change.difference.clone(),
-            is_rejected: *change.difference.rule == registry_rejects::RULE,
-            cause: Cause::File(change.into()),
-        };
+        let (difference, is_rejected) =
+            (change.difference.clone(), *change.difference.rule == registry_rejects::RULE);
+        let found = Found { difference, is_rejected, cause: Cause::File(change.into()) };
         Self { existing, proposed, found: vec![found], ..Self::default() }
     }
 
     /// The directions of the comparison. A refusal has none.
     pub fn directions(&self) -> &'static [Direction] {
         self.strategy.map_or(&[], Strategy::directions)
+    }
+
+    /// The places of both versions, if there are two.
+    pub fn places(&self) -> Option<OldNew<usize>> {
+        Some(OldNew { old: self.existing?, new: self.proposed })
     }
 
     /// Whether the existing version is the one right before the proposed one.
@@ -117,28 +132,20 @@ impl Pair {
     /// The differences that decide whether the reader of one direction can read the writer. If it is a server, its clients must also
     /// be able to read its responses.
     fn about_reading(&self, direction: Direction) -> impl Iterator<Item = &Found> {
-        let is_about_reading = |it: &Difference| it.direction.is_some() || it.rule.levels.is_about_reading();
-        self.found
-            .iter()
-            .filter(move |it| it.difference.counts_for(direction) && is_about_reading(&it.difference))
+        let is_about_reading = |it: &Difference| it.direction.is_some() || it.levels.is_about_reading();
+        let found = self.found.iter();
+        found.filter(move |it| it.difference.counts_for(direction) && is_about_reading(&it.difference))
     }
 
     /// Those of them that are errors by the profile alone.
-    pub fn obstacles(
-        &self,
-        timeline: &Timeline<'_>,
-        direction: Direction,
-    ) -> impl Iterator<Item = &Difference> {
-        let is_error =
-            |it: &&Found| timeline.level_in_profile(&it.difference, it.is_rejected) == Level::Error;
-        self.about_reading(direction).filter(is_error).map(|it| &it.difference)
+    pub fn obstacles(&self, timeline: &Timeline<'_>, reader: Direction) -> impl Iterator<Item = &Difference> {
+        self.about_reading(reader).filter(|it| it.is_break(timeline)).map(|it| &it.difference)
     }
 
     /// Whether the reader of one direction can read the writer.
     pub fn cell(&self, timeline: &Timeline<'_>, direction: Direction) -> Cell {
-        let worst = self
-            .obstacles(timeline, direction)
-            .min_by_key(|it| (it.is_undecided, it.impact == Some(Impact::None)));
+        let obstacles = self.obstacles(timeline, direction);
+        let worst = obstacles.min_by_key(|it| (it.is_undecided, it.impact == Some(Impact::None)));
         let verdict = match worst {
             Some(Difference { is_undecided: false, .. }) => Verdict::Incompatible,
             None if self.gap.is_none() => Verdict::Compatible,

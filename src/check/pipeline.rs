@@ -1,10 +1,9 @@
 //! Runs the steps from a subject to its report, for the last version of a history or for all of them.
 
 use std::cmp::Reverse;
-use std::hash::Hash;
 use std::sync::Arc;
 
-use foldhash::HashSet;
+use itertools::Itertools;
 
 use super::admission::{admission, with_other_bytes};
 use super::audit::Audit;
@@ -52,11 +51,11 @@ fn report(subject: &Subject, loaded: Loaded, is_audit: bool) -> Report {
     if histories.is_empty() && errors.is_empty() {
         notices.push("nothing to check: there is no schema, or no Avro schema was edited".to_owned());
     }
-    let named = subject.roots.iter().map(|root| Some(&**root));
-    let roots = named.chain(subject.roots.is_empty().then_some(None));
+    let roots = subject.roots.iter().map(|root| Some(&**root)).pad_using(1, |_| None);
     let timelines = histories
         .iter()
-        .flat_map(|it| roots.clone().map(move |root| Timeline::new(subject, it, root, is_audit)));
+        .cartesian_product(roots)
+        .map(|(it, root)| Timeline::new(subject, it, root, is_audit));
     let outcomes = timelines.map(|it| if is_audit { check_all(&it) } else { check_last(&it) }).collect();
     parallel::drop_later(histories);
     Report { outcomes, errors, notices, log, files, is_overview: false }
@@ -71,8 +70,7 @@ fn check_last(timeline: &Timeline<'_>) -> Outcome {
     let mut gaps = Gaps::new(timeline, question.compared().start);
     gaps.add_check(&question);
     let reused = plan.reused.map(|at| timeline.version(at));
-    gaps.notices
-        .extend(reused.map(|version| format!("already registered as {}, which is reused", version.name())));
+    gaps.notices.extend(reused.map(|it| format!("already registered as {}, which is reused", it.name())));
     gaps.notices.extend(reused.and_then(|_| with_other_bytes(timeline, &question)));
     pairs.extend(refusal(timeline, &pairs));
     let findings = findings(&mut Describer::new(timeline), &question, &mut pairs, &mut gaps);
@@ -84,21 +82,14 @@ fn check_last(timeline: &Timeline<'_>) -> Outcome {
     let comparisons = pairs.iter().flat_map(|pair| pair.comparisons(timeline)).collect();
     let reused_version = reused.and_then(|version| version.number);
     let unlisted = pairs.iter().map(|pair| pair.unlisted).sum();
-    Outcome {
-        unlisted,
-        broker_line,
-        reused_version,
-        remark,
-        ..outcome(timeline, comparisons, findings, gaps)
-    }
+    let outcome = outcome(timeline, comparisons, findings, gaps);
+    Outcome { unlisted, broker_line, reused_version, remark, ..outcome }
 }
 
 /// The refusal of a live registry, unless an error explains it.
 fn refusal(timeline: &Timeline<'_>, pairs: &[Pair]) -> Option<Pair> {
     let refusal = timeline.history.refusal.clone()?;
-    let is_error = |it: &Found| {
-        !it.difference.is_undecided && timeline.level(&it.difference, it.is_rejected) == Level::Error
-    };
+    let is_error = |it: &Found| !it.difference.is_undecided && it.level(timeline) == Level::Error;
     let is_explained = pairs.iter().flat_map(|pair| &pair.found).any(is_error);
     (!is_explained).then(|| Pair::of_file(None, timeline.last(), refusal))
 }
@@ -122,13 +113,8 @@ fn check_all(timeline: &Timeline<'_>) -> Outcome {
     }
     all.sort_by_key(|finding| Reverse(finding.level));
     let admission = admission(timeline, matrix.as_ref());
-    let remark = accepts_all(timeline);
-    Outcome {
-        matrix: matrix.filter(|_| has_schema),
-        admission,
-        remark,
-        ..outcome(timeline, comparisons, all, gaps)
-    }
+    let (matrix, remark) = (matrix.filter(|_| has_schema), accepts_all(timeline));
+    Outcome { matrix, admission, remark, ..outcome(timeline, comparisons, all, gaps) }
 }
 
 /// Merges, judges and describes the differences of one proposed version.
@@ -173,8 +159,8 @@ fn outcome(
         comparisons,
         findings,
         unlisted: 0,
-        errors: unique(gaps.errors),
-        notices: unique(gaps.notices),
+        errors: gaps.errors.into_iter().unique().collect(),
+        notices: gaps.notices.into_iter().unique().collect(),
         broker_line: None,
         reused_version: None,
         remark: None,
@@ -193,10 +179,4 @@ fn size(files: &FileSet, unread: usize) -> Size {
         services: pool.services.iter().filter(|it| counts(it.file)).count(),
         excluded: files.excluded(),
     }
-}
-
-fn unique<T: Clone + Eq + Hash>(mut items: Vec<T>) -> Vec<T> {
-    let mut seen = HashSet::default();
-    items.retain(|item| seen.insert(item.clone()));
-    items
 }

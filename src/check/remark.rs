@@ -2,7 +2,7 @@
 
 use super::pair::Pair;
 use super::timeline::Timeline;
-use crate::model::{Calls, Finding, Level, OldNew, Operation, Remark, Strategy};
+use crate::model::{Calls, Finding, Level, Operation, Remark, Strategy};
 use crate::protobuf;
 
 /// The remark if the user has set no strategy, and that of the registry compares nothing.
@@ -19,14 +19,12 @@ pub fn remark(
 ) -> Option<Remark> {
     let operation = timeline.subject.broker.and_then(|broker| broker.operation).unwrap_or(Operation::Test);
     let directions = timeline.strategy.directions();
-    let files =
-        |pair: &Pair| OldNew { old: pair.existing?, new: pair.proposed }.map(|at| timeline.files(at)).both();
+    let files = |pair: &Pair| pair.places()?.map(|at| timeline.files(at)).both();
     let has_services =
         |files: &protobuf::FileSet| files.pool().services.iter().any(|it| files.is_own(it.file));
     // A break is still one if the settings lower it.
-    let mut found = pairs.iter().flat_map(|pair| &pair.found);
-    let needs_attention = findings.iter().any(|finding| finding.level >= Level::Warning)
-        || found.any(|it| timeline.level_in_profile(&it.difference, it.is_rejected) == Level::Error);
+    let has_breaks = pairs.iter().flat_map(|pair| &pair.found).any(|it| it.is_break(timeline));
+    let needs_attention = has_breaks || findings.iter().any(|finding| finding.level >= Level::Warning);
     let mut compared = pairs.iter().filter(|pair| pair.strategy.is_some()).peekable();
     let calls = || match timeline.files(timeline.last()).is_some_and(has_services) {
         false => Calls::None,

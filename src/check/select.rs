@@ -56,11 +56,12 @@ impl Question {
                     &registered[registered.partition_point(|(at, _)| *at < self.compared().start)..];
                 let is_first = self.existing.is_empty() && timeline.history.errors.is_empty();
                 let Self { strategy, broker, has_other_bytes, .. } = *self;
+                let (profile, registered) = (timeline.profile, &registered);
                 Request {
                     strategy,
                     broker,
-                    profile: timeline.profile,
-                    registered: &registered,
+                    profile,
+                    registered,
                     compared,
                     is_first,
                     proposed,
@@ -78,7 +79,7 @@ impl Question {
         match self.strategy {
             Strategy::Undefined => plan.refuse(Refusal::UnknownStrategy),
             Strategy::AlwaysIncompatible if !self.existing.is_empty() => {
-                plan.refuse(Refusal::AlwaysIncompatible);
+                plan.refuse(Refusal::AlwaysIncompatible)
             }
             _ => {}
         }

@@ -3,10 +3,11 @@
 use std::sync::Arc;
 
 use foldhash::HashSet;
+use itertools::Itertools;
 
 use super::subject::Subject;
 use crate::model::{Component, ErrorKind, InputError, Profile, Strategy, Version};
-use crate::protobuf::schema::{Message, Pool, Target, simple_name};
+use crate::protobuf::schema::{Message, MessageId, Pool, simple_name};
 use crate::protobuf::{FileSet, PackageHistory};
 use crate::pulsar::{self, StoredSchema};
 use crate::source::{History, Input, Locator};
@@ -68,23 +69,14 @@ impl<'a> Timeline<'a> {
             };
             inputs.iter().map(schema).collect()
         } else {
-            let files = |input: &'a Input| {
-                input.files().map(|files| Schema::Files(files)).ok_or_else(|| input.errors().to_vec())
-            };
+            let files =
+                |it: &'a Input| it.files().map(|it| Schema::Files(it)).ok_or_else(|| it.errors().to_vec());
             inputs.iter().map(files).collect()
         };
         let files = inputs.iter().filter(|_| !is_topic).filter_map(|input| Some(&**input.files()?));
         let strategy = subject.strategy.or(history.strategy).unwrap_or_default();
-        Self {
-            subject,
-            history,
-            profile,
-            strategy,
-            root,
-            schemas,
-            packages: PackageHistory::new(files),
-            is_audit,
-        }
+        let packages = PackageHistory::new(files);
+        Self { subject, history, profile, strategy, root, schemas, packages, is_audit }
     }
 
     /// The place of the proposed version.
@@ -110,21 +102,13 @@ impl<'a> Timeline<'a> {
     /// A version or a component of it, if it could be read and has a root.
     pub fn stored(&self, at: usize, component: Option<Component>) -> Option<&StoredSchema> {
         let Ok(Schema::Root(schema)) = &self.schemas[at] else { return None };
-        match component {
-            None => Some(schema),
-            Some(Component::Key) => Some(&schema.components()?[0]),
-            Some(Component::Value) => Some(&schema.components()?[1]),
-        }
+        component.map_or(Some(schema), |it| Some(&schema.components()?[usize::from(it == Component::Value)]))
     }
 
     /// The Protobuf declarations of a version or a component of it.
     pub fn pool(&self, at: usize, component: Option<Component>) -> Option<Arc<Pool>> {
-        match self.files(at) {
-            Some(files) => Some(Arc::clone(files.pool())),
-            None => {
-                Some(Arc::clone(pulsar::protobuf(self.stored(at, component)?, self.profile).ok()?.pool()))
-            }
-        }
+        let stored = || pulsar::protobuf(self.stored(at, component)?, self.profile).ok();
+        self.files(at).map(|it| Arc::clone(it.pool())).or_else(|| Some(Arc::clone(stored()?.pool())))
     }
 
     /// The full name of the root. For a key and a value, both names, or the type of one without a root: `STRING / shop.Order`.
@@ -148,7 +132,7 @@ fn implied_root(inputs: &[Input]) -> Option<String> {
         // Any message shows that the types differ.
         return files.roots().into_iter().next();
     }
-    let only = |input: &Input| <[String; 1]>::try_from(input.roots()).ok().map(|[root]| root);
+    let only = |input: &Input| input.roots().into_iter().exactly_one().ok();
     only(proposed)
         .or_else(|| only(existing.iter().rfind(|input| input.stored().is_some()).filter(|it| !is_avro(it))?))
 }
@@ -162,8 +146,8 @@ fn find_root(
     input.topic(wanted).or_else(|errors| {
         let is_unknown = errors.iter().all(|error| error.kind == ErrorKind::UnknownRoot);
         let (Some(wanted), Some(proposed), true) = (wanted, proposed, is_unknown) else { return Err(errors) };
-        let mut moved = input.roots().into_iter().filter(|it| simple_name(it) == simple_name(wanted));
-        let moved = moved.next().filter(|_| moved.next().is_none());
+        let moved =
+            input.roots().into_iter().filter(|it| simple_name(it) == simple_name(wanted)).exactly_one().ok();
         input.topic(old_name(wanted, input, proposed).or(moved).as_deref()).map_err(|_| errors)
     })
 }
@@ -192,11 +176,8 @@ fn old_name(wanted: &str, input: &Input, proposed: &Input) -> Option<String> {
 
 /// The names of the messages that another message uses.
 fn used_messages(pool: &Pool) -> HashSet<&str> {
-    let uses =
-        pool.message_ids().flat_map(|user| pool[user].fields.iter().map(move |field| (user, field.target)));
-    let used = uses.filter_map(|(user, target)| match target {
-        Target::Message(id) if id != user => Some(&*pool[id].name),
-        _ => None,
-    });
-    used.collect()
+    let uses = |user: MessageId| {
+        pool[user].fields.iter().filter_map(move |it| it.target.message().filter(|it| *it != user))
+    };
+    pool.message_ids().flat_map(uses).map(|id| &*pool[id].name).collect()
 }

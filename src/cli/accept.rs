@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use anyhow::{bail, ensure};
-use foldhash::HashSet;
+use itertools::Itertools;
 
 use super::args::{Accept, Check, repository};
 use super::run::{self, Run};
@@ -24,13 +24,10 @@ pub fn run(Accept { reason, check: args }: Accept) -> anyhow::Result<Verdict> {
     ensure_known(&elements, &run.report)?;
     let run = check::fix(&args, run)?;
 
+    let is_named = |it: &Finding| elements.iter().any(|element| wording::matches(element, &it.element));
     let is_chosen = |it: &&Finding| match elements[..] {
         [] => it.level == Level::Error && it.status == Status::Open,
-        _ => {
-            it.level >= Level::Warning
-                && it.accepted().is_none()
-                && elements.iter().any(|element| is_about(element, it))
-        }
+        _ => it.level >= Level::Warning && it.accepted().is_none() && is_named(it),
     };
     let mut by_subject = BTreeMap::<_, Vec<_>>::new();
     for outcome in &run.report.outcomes {
@@ -47,9 +44,7 @@ pub fn run(Accept { reason, check: args }: Accept) -> anyhow::Result<Verdict> {
         has_edited |= edit::add_entries(&path, subject, entries)?;
     }
     if !has_edited {
-        edit::note(
-            "there is nothing new to accept; warnings and undecided findings count only if you name them",
-        );
+        edit::note("there is nothing new to accept; warnings and undecided findings count only if named");
     }
     check::finish(&args, if has_edited { run::check(&args, true)? } else { run })
 }
@@ -71,17 +66,16 @@ fn first_run(mut args: Check) -> anyhow::Result<(Check, Vec<String>, Run)> {
     Ok((args, elements.iter().map(Source::to_string).collect(), run))
 }
 
-fn is_about(element: &str, finding: &Finding) -> bool {
-    wording::matches(element, &finding.element)
-}
-
 fn ensure_known(elements: &[String], report: &Report) -> anyhow::Result<()> {
-    let findings = || report.findings().filter(|it| it.level >= Level::Warning);
-    let Some(unknown) = elements.iter().find(|element| !findings().any(|it| is_about(element, it))) else {
-        return Ok(());
-    };
-    let mut seen = HashSet::default();
-    let known = wording::list(findings().map(|it| &*it.element).filter(|it| seen.insert(*it)));
+    let known = report
+        .findings()
+        .filter(|it| it.level >= Level::Warning)
+        .map(|it| &it.element)
+        .unique()
+        .collect_vec();
+    let is_unknown = |element: &&String| !known.iter().any(|it| wording::matches(element, it));
+    let Some(unknown) = elements.iter().find(is_unknown) else { return Ok(()) };
+    let known = wording::list(known);
     let others = if known.is_empty() { known } else { format!("; there are some at {known}") };
     bail!("`{unknown}` is no file or subject, and has no error or warning{others}")
 }

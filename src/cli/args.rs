@@ -20,11 +20,10 @@ use crate::source::{Environment, InputType, Inputs, MaxSize, Registries, RepoPat
 
 /// The output of `--version`. `-V` prints only the first line.
 static LONG_VERSION: LazyLock<String> = LazyLock::new(|| {
+    let (version, languages) = (env!("CARGO_PKG_VERSION"), COVERED.join(", "));
+    let contract = "the directional contract of Apache Pulsar's PIP-246";
     format!(
-        "{}\ncontract:  the directional contract of Apache Pulsar's PIP-246\nlanguages: {}\n\
-         sources:   interpreted like protoc {PROTOC}",
-        env!("CARGO_PKG_VERSION"),
-        COVERED.join(", "),
+        "{version}\ncontract:  {contract}\nlanguages: {languages}\nsources:   interpreted like protoc {PROTOC}"
     )
 });
 
@@ -32,13 +31,7 @@ static LONG_VERSION: LazyLock<String> = LazyLock::new(|| {
 ///
 /// Checks whether programs that use different versions of a schema can still read each other's data.
 #[derive(Debug, Parser)]
-#[command(
-    name = "protoward",
-    version,
-    long_version = LONG_VERSION.as_str(),
-    max_term_width = 80,
-    arg_required_else_help = true
-)]
+#[command(version, long_version = LONG_VERSION.as_str(), max_term_width = 80, arg_required_else_help = true)]
 pub struct Cli {
     #[command(subcommand)]
     pub command: Command,
@@ -343,13 +336,8 @@ pub struct Reading {
     /// Input type: proto, descriptor-set, native, registry or avro.
     ///
     /// Applies to all inputs. By default, the type is detected from the content, then the file name.
-    #[arg(
-        long,
-        value_name = "TYPE",
-        ignore_case = true,
-        hide_possible_values = true,
-        hide_short_help = true
-    )]
+    #[arg(long, value_name = "TYPE", ignore_case = true)]
+    #[arg(hide_possible_values = true, hide_short_help = true)]
     pub input_type: Option<InputType>,
 
     /// The maximum size of an input, including imports.
@@ -413,11 +401,8 @@ pub enum Denied {
 }
 
 fn denied(name: &str) -> Result<Denied, String> {
-    if name.eq_ignore_ascii_case("warnings") {
-        Ok(Denied::Warnings)
-    } else {
-        Rule::named(name).map(Denied::Rule)
-    }
+    let is_all = name.eq_ignore_ascii_case("warnings");
+    if is_all { Ok(Denied::Warnings) } else { Rule::named(name).map(Denied::Rule) }
 }
 
 fn report<F: ValueEnum>(text: &str) -> Result<(F, PathBuf), String> {
@@ -429,19 +414,12 @@ fn report<F: ValueEnum>(text: &str) -> Result<(F, PathBuf), String> {
 impl Reading {
     /// How to read inputs, as far as no settings can change that.
     pub fn inputs(&self) -> Inputs {
-        let environment = Environment::new(env::vars_os());
-        Inputs {
-            input_type: self.input_type,
-            max_size: self.max_input_size,
-            environment,
-            registries: Registries {
-                address: self.registry.clone(),
-                client_cert: self.client_cert.clone(),
-                timeout: self.timeout.map(Duration::from_secs),
-                ..Registries::default()
-            },
-            ..Inputs::default()
-        }
+        let (address, client_cert) = (self.registry.clone(), self.client_cert.clone());
+        let timeout = self.timeout.map(Duration::from_secs);
+        let registries = Registries { address, client_cert, timeout, ..Registries::default() };
+        let (input_type, max_size, environment) =
+            (self.input_type, self.max_input_size, Environment::new(env::vars_os()));
+        Inputs { input_type, max_size, environment, registries, ..Inputs::default() }
     }
 }
 

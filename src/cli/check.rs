@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use anyhow::{bail, ensure};
+use anyhow::bail;
 
 use super::args::{Audit, Check, OutputArgs, repository};
 use super::run::{self, Run};
@@ -25,19 +25,20 @@ pub fn fix(args: &Check, mut run: Run) -> anyhow::Result<Run> {
     // Other repositories may share a file that is named with `--config`.
     let is_as_configured = args.proposed.is_empty() && args.comparing.config.is_none();
     let Some(path) = run.settings.as_ref().filter(|_| args.fix && is_as_configured) else { return Ok(run) };
-    let obsolete: Vec<_> = run.unused.iter().filter(|it| it.is_obsolete(&run.report)).collect();
+    let obsolete: Vec<_> =
+        run.unused.iter().filter_map(|(it, is_obsolete)| is_obsolete.then_some(it)).collect();
     if edit::remove_entries(path, &obsolete)? { run::check(args, true) } else { Ok(run) }
 }
 
 /// Writes the reports of the last run.
-pub fn finish(args: &Check, Run { report, unused, .. }: Run) -> anyhow::Result<Verdict> {
-    let notices = unused.iter().map(unused_notice).collect();
-    let report: Report = [report, Report { notices, ..Report::default() }].into_iter().collect();
+pub fn finish(args: &Check, Run { mut report, unused, .. }: Run) -> anyhow::Result<Verdict> {
+    report.notices.extend(unused.iter().map(|(entry, _)| unused_notice(entry)));
     let has_topics = report.outcomes.iter().all(|it| it.profile == Profile::Pulsar && it.size.is_none());
-    ensure!(
-        has_topics || args.report.iter().all(|(format, _)| *format != Format::Broker),
-        "the broker only answers questions about topics: add `--root MESSAGE`, with the profile `pulsar`"
-    );
+    if !has_topics && args.report.iter().any(|(format, _)| *format == Format::Broker) {
+        bail!(
+            "the broker only answers questions about topics: add `--root MESSAGE`, with the profile `pulsar`"
+        );
+    }
     let paths = repository();
     let render = |report: &Report, format, style| output::check(report, format, style, &paths);
     write(report, render, (args.format, args.format), &args.report, &args.output)
@@ -68,9 +69,8 @@ fn write<F: Copy>(
     args: &OutputArgs,
 ) -> anyhow::Result<Verdict> {
     // Like all mistakes on the command line, these leave earlier reports alone.
-    if let Some(error) =
-        report.errors.iter().find(|error| error.kind == ErrorKind::Usage && report.outcomes.is_empty())
-    {
+    let mistake = report.errors.iter().find(|error| error.kind == ErrorKind::Usage);
+    if let Some(error) = mistake.filter(|_| report.outcomes.is_empty()) {
         bail!("{}{}", error.message, error.help.as_ref().map_or(String::new(), |help| format!(": {help}")));
     }
     let file = args.file.as_deref();

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
 
-use anyhow::Context;
+use anyhow::{Context, Result};
 use foldhash::HashSet;
 
 use super::files;
@@ -67,18 +67,12 @@ pub fn remove_entries(path: &Path, entries: &[&AcceptedBreak]) -> anyhow::Result
 }
 
 /// Adds the entries that a subject lacks, or else the top of the settings.
-pub fn add_entries(
-    path: &Path,
-    subject: Option<&str>,
-    mut entries: Vec<AcceptedBreak>,
-) -> anyhow::Result<bool> {
+pub fn add_entries(path: &Path, subject: Option<&str>, mut entries: Vec<AcceptedBreak>) -> Result<bool> {
     edit_settings(path, |text| {
         let top = settings::parse(text.as_bytes(), path)?;
         let at = top.subject.iter().position(|it| it.get_ref().name.as_ref().map(|name| &*name.0) == subject);
         let known = at.iter().flat_map(|at| &top.subject[*at].get_ref().accepted).chain(&top.accepted);
-        let key = |it: &AcceptedBreak| {
-            (it.rule.map(|it| it.id), it.element.clone(), it.from.clone(), it.to.clone(), it.details.clone())
-        };
+        let key = |it: &AcceptedBreak| AcceptedBreak { reason: String::new(), location: None, ..it.clone() };
         let mut seen: HashSet<_> = known.map(key).collect();
         entries.retain(|it| seen.insert(key(it)));
         let edited =
@@ -88,10 +82,7 @@ pub fn add_entries(
 }
 
 /// `edit` returns the new text, and what it did. The file may not exist yet.
-fn edit_settings(
-    path: &Path,
-    edit: impl FnOnce(&str) -> anyhow::Result<(String, String)>,
-) -> anyhow::Result<bool> {
+fn edit_settings(path: &Path, edit: impl FnOnce(&str) -> Result<(String, String)>) -> Result<bool> {
     let text = path.exists().then(|| fs::read_to_string(path)).transpose();
     let text = text.with_context(|| format!("cannot read {}", path.display()))?;
     let (edited, done) = edit(text.as_deref().unwrap_or_default())?;

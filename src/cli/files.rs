@@ -5,6 +5,7 @@ use std::io::{self, ErrorKind, Write};
 use std::path::{Component, Path, PathBuf, absolute};
 
 use anyhow::{Context, ensure};
+use itertools::Itertools;
 
 use super::terminal::print;
 use crate::source::is_schema;
@@ -15,9 +16,8 @@ pub fn refuse_overwrite(outputs: &[&Path], inputs: &[PathBuf]) -> anyhow::Result
     let real =
         |path: &Path| Some(absolute(path).ok()?.parent()?.canonicalize().ok()?.join(path.file_name()?));
     for (at, output) in outputs.iter().enumerate() {
-        let is_repeated = outputs[..at]
-            .iter()
-            .any(|it| it == output || real(it).is_some_and(|it| real(output) == Some(it)));
+        let is_same = |it: &&Path| it == output || real(it).is_some_and(|it| real(output) == Some(it));
+        let is_repeated = outputs[..at].iter().any(is_same);
         ensure!(!is_repeated, "two reports would be written to `{}`", output.display());
         // Most outputs do not exist yet.
         let Ok(file) = output.canonicalize() else { continue };
@@ -30,10 +30,7 @@ pub fn refuse_overwrite(outputs: &[&Path], inputs: &[PathBuf]) -> anyhow::Result
 
 /// Writes a result to a file, or else to standard output.
 pub fn write(path: Option<&Path>, text: &str) -> anyhow::Result<()> {
-    match path {
-        Some(path) => replace(path, text.as_bytes()),
-        None => print(text),
-    }
+    path.map_or_else(|| print(text), |path| replace(path, text.as_bytes()))
 }
 
 /// Writes a file that does not exist yet.
@@ -56,15 +53,13 @@ fn replace(path: &Path, text: &[u8]) -> anyhow::Result<()> {
 fn try_to_replace(path: &Path, text: &[u8]) -> io::Result<()> {
     let existing = fs::metadata(path).ok();
     // Devices, pipes and names of open files such as `/dev/stdout` can only be written to.
-    if existing.as_ref().is_some_and(|it| {
-        !it.is_file() || path.starts_with("/dev/fd") || path.parent() == Some(Path::new("/dev"))
-    }) {
+    let is_open_file = path.starts_with("/dev/fd") || path.parent() == Some(Path::new("/dev"));
+    if existing.as_ref().is_some_and(|it| !it.is_file() || is_open_file) {
         return fs::File::options().append(true).open(path)?.write_all(text);
     }
     // Through a new directory, `..` could lead to an input without being noticed.
-    let is_plain = |it: &&Path| {
-        !it.components().skip_while(|it| *it == Component::ParentDir).any(|it| it == Component::ParentDir)
-    };
+    let up = Component::ParentDir;
+    let is_plain = |it: &&Path| !it.components().skip_while(|it| *it == up).contains(&up);
     path.parent().filter(is_plain).map_or(Ok(()), fs::create_dir_all)?;
     // A symbolic link stays one.
     let path = path.canonicalize().unwrap_or_else(|_| path.to_owned());

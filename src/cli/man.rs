@@ -13,17 +13,12 @@ use crate::wording;
 pub fn page(name: Option<&str>) -> anyhow::Result<String> {
     let mut cli = Cli::command();
     cli.build();
+    let known = wording::list(cli.get_subcommands().map(Command::get_name));
+    let unknown = |name| format!("unknown command `{}`; the commands are {known}", wording::cut(name));
     let command = match name {
-        None | Some("protoward") => &cli,
-        Some(name) => cli.find_subcommand(name).with_context(|| {
-            let known = wording::list(cli.get_subcommands().map(Command::get_name));
-            format!("unknown command `{}`; the commands are {known}", wording::cut(name))
-        })?,
+        None | Some("protoward") => cli.clone(),
+        Some(name) => cli.find_subcommand(name).with_context(|| unknown(name))?.clone(),
     };
-    render(command.clone())
-}
-
-fn render(command: Command) -> anyhow::Result<String> {
     let (is_main, examples) = (command.has_subcommands(), examples::of(command.get_name()));
     let source = format!("protoward {}", env!("CARGO_PKG_VERSION"));
     // The page also has the options that the short help leaves out.

@@ -15,12 +15,12 @@ mod man;
 
 use std::process::ExitCode;
 
+use args::{Cli, Command};
 use clap::{CommandFactory, Parser};
+use terminal::{Stream, print};
 
 use crate::model::Verdict;
 use crate::output::{self, Verbosity};
-use args::{Cli, Command};
-use terminal::{Stream, print};
 
 /// Runs the `protoward` command with the arguments, the environment and the streams of the process.
 pub fn main() -> ExitCode {

@@ -3,8 +3,8 @@
 use std::path::{Path, PathBuf};
 
 use anyhow::{Error, ensure};
-use foldhash::HashSet;
 use indicatif::ProgressBar;
+use itertools::Itertools;
 
 use super::args::{Audit, Check, Comparing, Denied};
 use crate::check::{self, AcceptedBreak, Subject};
@@ -15,13 +15,18 @@ use crate::settings::{self, FILE_NAME, Selection, Settings};
 use crate::source::{self, Branch, Inputs, Locator, SettingsFile, Source};
 
 /// The result of a run.
-#[derive(Default)]
 pub struct Run {
     pub report: Report,
     /// The settings file, if there is a valid one.
     pub settings: Option<PathBuf>,
-    /// The entries in it that match no finding.
-    pub unused: Vec<AcceptedBreak>,
+    /// The entries in it that match no finding, and whether each is certain to be obsolete.
+    pub unused: Vec<(AcceptedBreak, bool)>,
+}
+
+impl From<Report> for Run {
+    fn from(report: Report) -> Self {
+        Self { report, settings: None, unused: Vec::new() }
+    }
 }
 
 /// `edits` says whether files may be edited afterwards, which is followed by another run.
@@ -45,13 +50,10 @@ pub fn check(args: &Check, edits: bool) -> anyhow::Result<Run> {
     with_settings(&args.comparing, options, common, |selection, file| {
         let mut subjects = selection.to_check().map_err(Error::msg)?;
         subjects.iter().filter(|_| edits).try_for_each(|it| ensure_editable(&it.inputs, args.fix))?;
-        let mut errors = Vec::new();
-        match changes_of_branch(&args.comparing, selection, file, &subjects) {
-            Ok(changes) => subjects[0].inputs.changes = changes,
-            Err(error) => errors.push(error),
-        }
-        let report = run_all(&subjects, check::check, args.output.quiet);
-        let report = [report, Report { errors, ..Report::default() }].into_iter().collect();
+        let changes = changes_of_branch(&args.comparing, selection, file, &subjects);
+        subjects[0].inputs.changes = changes.clone().unwrap_or_default();
+        let mut report = run_all(&subjects, check::check, args.output.quiet);
+        report.errors.extend(changes.err());
         Ok(Run {
             unused: selection.unused_entries(&report),
             report,
@@ -86,18 +88,15 @@ pub fn audit(args: &Audit) -> anyhow::Result<Run> {
     with_settings(&args.comparing, options, common, |selection, _| {
         if !is_overview {
             let subject = selection.to_audit(&args.history).map_err(Error::msg)?;
-            return Ok(Run { report: check::audit(&subject), ..Run::default() });
+            return Ok(check::audit(&subject).into());
         }
-        let (mut subjects, mut errors, mut seen) = (Vec::new(), Vec::new(), HashSet::default());
-        for name in &names {
-            let found = source::expand(name, &selection.common.inputs).map_err(|error| errors.push(error));
-            for history in found.into_iter().flatten().filter(|it| seen.insert(it.clone())) {
-                subjects.push(selection.to_audit(&[history]).map_err(Error::msg)?);
-            }
-        }
-        let report = run_all(&subjects, check::audit, args.output.quiet);
-        let report = [report, Report { errors, is_overview, ..Report::default() }].into_iter().collect();
-        Ok(Run { report, ..Run::default() })
+        let found = names.iter().map(|name| source::expand(name, &selection.common.inputs));
+        let (histories, errors): (Vec<_>, Vec<_>) = found.partition_result();
+        let subjects = histories.into_iter().flatten().unique().map(|it| selection.to_audit(&[it]));
+        let subjects: Vec<_> = subjects.collect::<Result<_, _>>().map_err(Error::msg)?;
+        let mut report = Report { is_overview, ..run_all(&subjects, check::audit, args.output.quiet) };
+        report.errors.extend(errors);
+        Ok(report.into())
     })
 }
 
@@ -133,22 +132,17 @@ fn with_settings(
     };
     let own = found.as_ref().ok().and_then(Option::as_ref);
     let base: PathBuf = own.and_then(|it| it.path.parent()).into_iter().collect();
-    let notices = own.and_then(|it| it.notice.clone()).into_iter().collect();
     files.extend(own.map(|it| it.path.clone()));
     let parse = |it: &SettingsFile| settings::parse(&it.bytes, &it.path);
-    let common = Subject {
-        inputs: Inputs { base, ..common.inputs },
-        denies_warnings: args.deny.contains(&Denied::Warnings),
-        ..common
-    };
-    let run = match found.clone().and_then(|_| own.map_or(Ok(Settings::default()), parse)) {
+    let (inputs, denies_warnings) = (Inputs { base, ..common.inputs }, args.deny.contains(&Denied::Warnings));
+    let common = Subject { inputs, denies_warnings, ..common };
+    let mut run = match found.clone().and_then(|_| own.map_or(Ok(Settings::default()), parse)) {
         Ok(file) => command(&Selection { options, file, common }, own)?,
-        Err(error) => Run { report: Report { errors: vec![error], ..Report::default() }, ..Run::default() },
+        Err(error) => Report { errors: vec![error], ..Report::default() }.into(),
     };
-    Ok(Run {
-        report: [run.report, Report { notices, files, ..Report::default() }].into_iter().collect(),
-        ..run
-    })
+    run.report.notices.extend(own.and_then(|it| it.notice.clone()));
+    run.report.files.extend(files);
+    Ok(run)
 }
 
 /// Checks or audits subjects in parallel. A terminal shows the progress if there are several.
@@ -179,9 +173,8 @@ fn changes_of_branch(
     let has_settings =
         file.is_some() || !args.no_config && against.iter().all(|it| it.bare_revision().is_some());
     let inputs = Inputs { proposed, against, ..selection.common.inputs.clone() };
-    let Some(branch) = has_settings.then(|| Branch::find(&inputs)).transpose()?.flatten() else {
-        return Ok(Vec::new());
-    };
+    let branch = if has_settings { Branch::find(&inputs)? } else { None };
+    let Some(branch) = branch else { return Ok(Vec::new()) };
     let mut changes = branch.settings(file, args.config.is_none().then_some(FILE_NAME))?;
     let subjects: Vec<&Inputs> = subjects.iter().map(|subject| &subject.inputs).collect();
     if selection.is_everything() && subjects.iter().all(|it| !it.proposed.is_empty()) {

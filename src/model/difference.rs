@@ -1,5 +1,8 @@
 //! What a comparison of two versions finds. Differences have no level and no prose: they become findings later.
 
+use serde::Serialize;
+use strum::{Display, IntoStaticStr};
+
 use super::broker::Facts;
 use super::old_new::OldNew;
 use super::rule::{Levels, Rule};
@@ -10,6 +13,8 @@ use super::strategy::Direction;
 pub struct Difference {
     /// The rule.
     pub rule: &'static Rule,
+    /// The levels of the rule here. They are higher for JSON behind an HTTP route.
+    pub levels: Levels,
     /// The full name of the edited declaration, as in the proposed schema if it is still there.
     pub element: String,
     /// What was done to the element.
@@ -35,6 +40,7 @@ impl Difference {
     pub fn new(rule: &'static Rule, element: String) -> Self {
         Self {
             rule,
+            levels: rule.levels,
             element,
             edit: Edit::Other(rule.id),
             is_undecided: rule.levels == Levels::Undecided,
@@ -67,19 +73,7 @@ pub enum Edit {
 }
 
 /// What happens to a value, from harmless to worst.
-#[derive(
-    Clone,
-    Copy,
-    Debug,
-    PartialEq,
-    Eq,
-    PartialOrd,
-    Ord,
-    Hash,
-    strum::IntoStaticStr,
-    strum::Display,
-    serde::Serialize,
-)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, IntoStaticStr, Display, Serialize)]
 #[strum(serialize_all = "lowercase")]
 #[serde(rename_all = "lowercase")]
 pub enum Impact {

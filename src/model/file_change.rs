@@ -25,12 +25,8 @@ pub struct FileChange {
 impl FileChange {
     /// A change without a position, which always counts.
     pub(crate) fn new(rule: &'static Rule, element: impl Into<String>, description: Description) -> Self {
-        Self {
-            difference: Difference::new(rule, element.into()),
-            description,
-            location: None,
-            existing: None,
-        }
+        let difference = Difference::new(rule, element.into());
+        Self { difference, description, location: None, existing: None }
     }
 
     /// Points at a whole file or directory.

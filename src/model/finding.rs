@@ -50,10 +50,7 @@ impl Finding {
 
     /// Why it is accepted, if it is.
     pub fn accepted(&self) -> Option<&str> {
-        match &self.status {
-            Status::Accepted(reason) => Some(reason),
-            Status::Open | Status::Undecided => None,
-        }
+        if let Status::Accepted(reason) = &self.status { Some(reason) } else { None }
     }
 
     /// Whether it is known that no value is affected.
@@ -160,12 +157,11 @@ impl Occurrence {
     }
 
     pub(crate) fn places_of(existing: Option<&Version>, proposed: Option<&Version>) -> OldNew<String> {
-        let old = existing.and_then(Version::place);
-        let new = proposed.map_or(Some("here".to_owned()), Version::place);
-        OldNew {
-            old: old.unwrap_or_else(|| "in the old version".to_owned()),
-            new: new.unwrap_or_else(|| "in the new version".to_owned()),
-        }
+        let places =
+            [existing.and_then(Version::place), proposed.map_or(Some("here".to_owned()), Version::place)];
+        let or_else =
+            |(place, age): (Option<String>, _)| place.unwrap_or_else(|| format!("in the {age} version"));
+        OldNew::from(places).zip(["old", "new"].into()).map(or_else)
     }
 }
 

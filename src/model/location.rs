@@ -102,13 +102,10 @@ impl Lines {
 impl Position {
     /// The position after a text that starts here.
     fn after(self, text: &[u8]) -> Self {
-        match memrchr(b'\n', text) {
-            Some(last) => Self {
-                line: self.line + memchr_iter(b'\n', text).count(),
-                column: 1 + characters(&text[last + 1..]),
-            },
-            None => Self { column: self.column + characters(text), ..self },
-        }
+        let Some(last) = memrchr(b'\n', text) else {
+            return Self { column: self.column + characters(text), ..self };
+        };
+        Self { line: self.line + memchr_iter(b'\n', text).count(), column: 1 + characters(&text[last + 1..]) }
     }
 }
 

@@ -12,13 +12,8 @@ pub enum Origin {
     Path(String),
     /// A path in the index of git, from the top of the repository.
     Staged(String),
-    /// A path in a commit.
-    Commit {
-        /// A branch, a tag or the start of a commit's id.
-        revision: String,
-        /// From the top of the repository.
-        path: String,
-    },
+    /// A path from the top of the repository in a commit, which is named by a branch, a tag or the start of its id.
+    Commit { revision: String, path: String },
     /// A topic or subject in a live registry, as users write it: `pulsar:shop/prod/orders`.
     Registry(String),
 }
@@ -50,12 +45,12 @@ impl Origin {
     /// Names one of several texts in a file: `schemas.json#order.proto`, `schemas.json (item 2)`.
     pub(crate) fn part(&self, suffix: &str) -> Self {
         let mut part = self.clone();
-        match &mut part {
-            Self::Stdin => return Self::Path(format!("{self}{suffix}")),
-            Self::Path(path) | Self::Staged(path) | Self::Commit { path, .. } | Self::Registry(path) => {
-                path.push_str(suffix);
-            }
-        }
+        let (Self::Path(path) | Self::Staged(path) | Self::Commit { path, .. } | Self::Registry(path)) =
+            &mut part
+        else {
+            return Self::Path(format!("{self}{suffix}"));
+        };
+        path.push_str(suffix);
         part
     }
 }
@@ -122,9 +117,11 @@ impl Version {
     /// Where something was, for a sentence: `on main`, `in v3.proto`. `None` if the name is too long for that.
     pub fn place(&self) -> Option<String> {
         let name = self.name();
-        match self.origin {
-            Origin::Commit { .. } => Some(format!("on {name}")),
-            _ => (!name.contains('/')).then(|| format!("in {name}")),
+        let is_commit = matches!(self.origin, Origin::Commit { .. });
+        if is_commit {
+            Some(format!("on {name}"))
+        } else {
+            (!name.contains('/')).then(|| format!("in {name}"))
         }
     }
 }

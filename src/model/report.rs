@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use foldhash::HashMap;
+use itertools::Itertools;
 
 use super::admission::{Admission, Rejection};
 use super::broker::{Broker, Component, Fingerprint, Work};
@@ -117,10 +117,9 @@ impl Outcome {
 
     /// For each version in the matrix, the indices of the findings that it introduced.
     pub fn timeline(&self) -> Vec<Vec<usize>> {
-        let mut changes: HashMap<&Version, Vec<usize>> = HashMap::default();
-        for (at, finding) in self.findings.iter().enumerate() {
-            changes.entry(finding.newest().proposed.as_ref().unwrap_or(&self.proposed)).or_default().push(at);
-        }
+        let versions =
+            self.findings.iter().map(|it| &**it.newest().proposed.as_ref().unwrap_or(&self.proposed));
+        let mut changes = versions.zip(0..).into_group_map();
         let versions = self.matrix.iter().flat_map(|it| &it.versions);
         versions.map(|it| changes.remove(&**it).unwrap_or_default()).collect()
     }

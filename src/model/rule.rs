@@ -1,11 +1,9 @@
 //! What all rules have in common: a name, a page, and a level in each profile.
 
-use std::cmp::Ordering;
-
 use super::profile::{Level, Profile};
 
 /// A kind of change. What it looks for is in the `rules` folder of `protobuf`, `avro`, `pulsar` or `source`.
-#[derive(Debug)]
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Rule {
     /// The name, such as `TYPE_CHANGED`.
     pub id: &'static str,
@@ -15,27 +13,6 @@ pub struct Rule {
     pub page: &'static str,
     /// How much its findings matter.
     pub levels: Levels,
-}
-
-/// A rule is the same wherever it applies, although its levels may differ.
-impl PartialEq for Rule {
-    fn eq(&self, other: &Self) -> bool {
-        self.id == other.id
-    }
-}
-
-impl Eq for Rule {}
-
-impl Ord for Rule {
-    fn cmp(&self, other: &Self) -> Ordering {
-        self.id.cmp(other.id)
-    }
-}
-
-impl PartialOrd for Rule {
-    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
-        Some(self.cmp(other))
-    }
 }
 
 /// Makes a [`Rule`] of its id, its [`Levels`] and its summary. Its page is `ID.md`, next to the file that calls this.
@@ -60,10 +37,11 @@ macro_rules! rules {
     };
 }
 
-pub(crate) use {rule, rules};
+pub(crate) use rule;
+pub(crate) use rules;
 
 /// The levels of a rule in all profiles. Of several rules with the same level that describe one edit, the first kind is reported.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Levels {
     /// An error. In `wire`, it is only an info if no value is affected.
     Break,
@@ -71,7 +49,7 @@ pub enum Levels {
     Loss,
     /// The same, for a rule about JSON in a type that a method with an HTTP route uses. It ranks after the rules about binary data.
     Route,
-    /// An error in `json` and `api`, and otherwise off.
+    /// An error in `json` and `api`, and otherwise off, unless [`Self::Route`] applies.
     Json,
     /// A warning, and an error in `api`.
     Risk,
@@ -91,9 +69,8 @@ impl Levels {
         match (self, profile) {
             (Self::Loss | Self::Route, Profile::Pulsar) | (Self::Warning, _) => Level::Warning,
             (Self::Info, _) => Level::Info,
-            (Self::Break | Self::Loss | Self::Route | Self::Undecided, _)
-            | (_, Profile::Api)
-            | (Self::Json, Profile::Json) => Level::Error,
+            (Self::Break | Self::Loss | Self::Route | Self::Undecided, _) => Level::Error,
+            (_, Profile::Api) | (Self::Json, Profile::Json) => Level::Error,
             (Self::Json, _) => Level::Off,
             (Self::Risk, _) => Level::Warning,
             (Self::Api, _) => Level::Info,

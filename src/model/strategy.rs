@@ -67,10 +67,7 @@ impl Direction {
 
     /// The writer and the reader.
     pub fn writer_reader<T>(self, OldNew { old, new }: OldNew<T>) -> [T; 2] {
-        match self {
-            Self::Backward => [old, new],
-            Self::Forward => [new, old],
-        }
+        if self == Self::Backward { [old, new] } else { [new, old] }
     }
 
     /// The opposite of [`Self::writer_reader`].

@@ -11,9 +11,8 @@ pub(super) fn print(out: &mut Printer, report: &Report) {
     if out.style.is_quiet() {
         text::print_findings(out, &findings);
         let admission = report.outcomes.iter().flat_map(history::admission);
-        return admission
-            .filter(|it| it.verdict != Verdict::Compatible)
-            .for_each(|it| print_statement(out, &it));
+        let failing = admission.filter(|it| it.verdict != Verdict::Compatible);
+        return failing.for_each(|it| print_statement(out, &it));
     }
     let histories: Vec<_> = report.outcomes.iter().map(History::of).collect();
     histories.iter().flatten().for_each(|history| print_timeline(out, history));
@@ -65,8 +64,7 @@ fn print_grid(out: &mut Printer, history: &History<'_>) {
     if let Some(root) = &outcome.root {
         out.paint(BOLD, root).put(": ");
     }
-    out.line("rows are writers, columns are readers");
-    out.end();
+    out.put("rows are writers, columns are readers").end_paragraph();
 
     let digits = steps.iter().map(|step| step.number.to_string().len()).max().unwrap_or(0);
     let numbers: Vec<String> = steps.iter().map(|step| format!("{:digits$}", step.number)).collect();

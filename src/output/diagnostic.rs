@@ -1,6 +1,6 @@
 //! One finding or error in full, as rustc would show it: what happened, the lines of both versions, and what to do.
 
-use annotate_snippets::{AnnotationKind, Element, Level, Origin, Padding, Renderer, Snippet};
+use annotate_snippets::{AnnotationKind, Element, Level, Origin, Padding, Renderer, Snippet, Title};
 
 use super::entry::{Entry, Kind};
 use super::printer::{self, BLUE, BOLD, CYAN, Color, Printer, Style, escape};
@@ -17,10 +17,7 @@ enum Place<'a> {
 impl Place<'_> {
     /// The number of its line, if that is shown.
     fn shown_line(&self) -> Option<u32> {
-        match self {
-            Self::Range(at, _) => at.text.as_ref().map(|_| at.line),
-            Self::Input(_) => None,
-        }
+        if let Self::Range(at, _) = self { at.text.as_ref().map(|_| at.line) } else { None }
     }
 }
 
@@ -33,16 +30,11 @@ pub(super) fn print(out: &mut Printer, entry: &Entry<'_>) {
     let margin = last_line.map_or(1, |line| line.to_string().len());
 
     // The renderer indents the further lines of a text as far as the first one.
-    let wrap = |text: &str, indent: usize| {
-        let width = out.style.width.map(|width| width.saturating_sub(indent));
-        textwrap::fill(&escape(text), printer::wrapping(width))
-    };
+    let room = |indent| printer::wrapping(out.style.width.map(|width| width.saturating_sub(indent)));
+    let wrap = |text: &str, indent: usize| textwrap::fill(&escape(text), room(indent));
     let title = wrap(entry.message, word.len() + rule.map_or(0, |id| id.len() + "[]".len()) + ": ".len());
     let title_lines = title.lines().count();
-    let mut title = Level::ERROR.with_name(word).primary_title(title);
-    if let Some(id) = rule {
-        title = title.id(id);
-    }
+    let title = rule.into_iter().fold(Level::ERROR.with_name(word).primary_title(title), Title::id);
 
     // It also draws a gap around source lines, but not around a mere name.
     let mut elements = Vec::new();

@@ -36,10 +36,9 @@ pub(super) fn to_string(document: &impl Serialize) -> String {
     let json = serde_json::to_string_pretty(document).expect("all keys are strings");
     let mut out = String::with_capacity(json.len() + 1);
     for c in json.chars() {
-        if is_control(c) && c != '\n' {
-            out.extend(format!("\\u{:04x}", u32::from(c)).chars());
-        } else {
-            out.push(c);
+        match c {
+            _ if is_control(c) && c != '\n' => out.extend(format!("\\u{:04x}", u32::from(c)).chars()),
+            _ => out.push(c),
         }
     }
     out + "\n"

@@ -2,7 +2,8 @@
 
 use std::cmp::Reverse;
 
-use foldhash::{HashMap, HashSet};
+use foldhash::HashMap;
+use itertools::Itertools;
 use sha2::{Digest as _, Sha256};
 
 use super::printer::{CYAN, Color, MAGENTA, RED, YELLOW, escape};
@@ -95,14 +96,9 @@ impl<'a> Entry<'a> {
     }
 
     pub(super) fn of_error(error: &'a InputError) -> Self {
-        Self {
-            kind: Kind::Invalid,
-            message: &error.message,
-            help: error.help.as_deref(),
-            input: Some(&error.input),
-            location: error.location.as_ref(),
-            about: About::Error(error),
-        }
+        let InputError { message, help, input, location, .. } = error;
+        let (help, input, location) = (help.as_deref(), Some(input), location.as_ref());
+        Self { kind: Kind::Invalid, message, help, input, location, about: About::Error(error) }
     }
 
     pub(super) fn of_notice(message: &'a str) -> Self {
@@ -110,10 +106,7 @@ impl<'a> Entry<'a> {
     }
 
     pub(super) fn finding(&self) -> Option<&'a Finding> {
-        match self.about {
-            About::Finding(_, finding) => Some(finding),
-            About::Error(_) | About::Run => None,
-        }
+        if let About::Finding(_, finding) = self.about { Some(finding) } else { None }
     }
 
     /// Whether it is a finding of an audit that has a timeline.
@@ -208,10 +201,8 @@ pub(super) fn is_checked_out(file: &Origin) -> bool {
 
 /// The existing versions of a finding except the newest: `v2.proto, v1.proto and 7 other versions`.
 fn older_versions(finding: &Finding) -> Option<String> {
-    let mut occurrences: Vec<_> = finding.occurrences.iter().collect();
-    occurrences.sort_by_key(|it| it.age);
-    let mut seen: HashSet<_> = finding.newest().existing.iter().collect();
-    let older: Vec<_> = occurrences.iter().flat_map(|it| &it.existing).filter(|it| seen.insert(it)).collect();
+    let versions = finding.occurrences.iter().sorted_by_key(|it| it.age).flat_map(|it| &it.existing).unique();
+    let older = versions.filter(|it| Some(*it) != finding.newest().existing.as_ref()).collect_vec();
     let names = older.iter().take(3).map(|version| version.name());
     (!older.is_empty()).then(|| words::first_of(names, older.len(), "version"))
 }
@@ -239,8 +230,7 @@ pub(super) fn findings(outcome: &Outcome) -> impl Iterator<Item = Entry<'_>> {
 /// The input errors of a run, each once.
 pub(super) fn errors(report: &Report) -> impl Iterator<Item = Entry<'_>> {
     let all = report.errors.iter().chain(report.outcomes.iter().flat_map(|outcome| &outcome.errors));
-    let mut seen = HashSet::default();
-    all.filter(move |error| seen.insert(*error)).map(Entry::of_error)
+    all.unique().map(Entry::of_error)
 }
 
 /// The notices of a run, each once.
@@ -248,8 +238,7 @@ pub(super) fn notices(report: &Report) -> impl Iterator<Item = Entry<'_>> {
     // Among many topics, those with a single version are not worth a word.
     let outcomes = report.outcomes.iter().filter(|it| !report.is_overview || !it.comparisons.is_empty());
     let all = outcomes.flat_map(|outcome| &outcome.notices).chain(&report.notices);
-    let mut seen = HashSet::default();
-    all.filter(move |notice| seen.insert(*notice)).map(|notice| Entry::of_notice(notice))
+    all.unique().map(|notice| Entry::of_notice(notice))
 }
 
 /// The findings for people, most serious first. One that several outcomes share is taken from the outcome in which it affects
@@ -270,8 +259,7 @@ pub(super) fn distinct_findings(report: &Report) -> Vec<Entry<'_>> {
         }
     }
     entries.retain(|(key, at, _)| owners[key].1 == Reverse(*at));
-    entries.sort_by_key(|(.., entry)| entry.kind);
-    entries.into_iter().map(|(.., entry)| entry).collect()
+    entries.into_iter().map(|(.., entry)| entry).sorted_by_key(|entry| entry.kind).collect()
 }
 
 /// All entries except harmless changes, for tools that track them from run to run. Their fingerprints do not depend on line numbers or wording.
@@ -279,8 +267,8 @@ pub(super) fn with_fingerprints(report: &Report) -> Vec<(Entry<'_>, String)> {
     let mut seen: HashMap<String, usize> = HashMap::default();
     let mut fingerprint = |entry: &Entry<'_>| {
         let scope = match entry.about {
-            About::Finding(outcome, finding) => {
-                [outcome.name.clone(), outcome.root.clone(), finding.component.map(|it| it.to_string())]
+            About::Finding(it, finding) => {
+                [it.name.clone(), it.root.clone(), finding.component.map(|it| it.to_string())]
             }
             About::Error(_) | About::Run => Default::default(),
         };

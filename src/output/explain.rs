@@ -1,6 +1,7 @@
 //! The list of rules, and their pages.
 
 use clap::ValueEnum;
+use itertools::Itertools;
 
 use super::printer::{BOLD, CODE, Color, DIM, Printer, Style};
 use crate::model::{Level, Levels, Profile, Rule};
@@ -19,10 +20,9 @@ pub fn list(style: Style) -> String {
             (Level::Error, true, "undecided: fail the check, because something cannot be compared"),
             (Level::Warning, false, "warnings: fail the check with --deny, and most with --profile api"),
             (Level::Info, false, "harmless changes: counted, and listed with --verbose"),
-            (Level::Off, false, "JSON: fail the check with --profile json or api, and are otherwise off"),
+            (Level::Off, false, "JSON: fail the check behind an HTTP route, or with --profile json or api"),
         ] {
-            out.paint(BOLD, title).end();
-            out.end();
+            out.paint(BOLD, title).end_paragraph();
             for rule in rules::all().filter(|rule| group(rule) == (level, is_undecided)) {
                 print_prose(out, &format!("  {:width$}  ", rule.id), rule.summary);
             }
@@ -48,6 +48,8 @@ fn level(levels: Levels, profile: Profile) -> String {
     let exception = match (levels, profile) {
         (Levels::Break, Profile::Wire) => ", but info if no value or call is affected",
         (Levels::Break, Profile::Pulsar) => ", but a warning for a topic if the broker accepts the change",
+        (Levels::Json, Profile::Wire | Profile::Standard) => ", but an error behind an HTTP route",
+        (Levels::Json, Profile::Pulsar) => ", but a warning behind an HTTP route",
         _ => "",
     };
     format!("{}{exception}", levels.of(profile))
@@ -77,9 +79,9 @@ fn print_markdown(out: &mut Printer, markdown: &str) {
         } else {
             let (marker, text) = list_item(line).unwrap_or(("", line));
             let more = std::iter::from_fn(|| lines.next_if(|line| continues_paragraph(line)));
-            let text: Vec<_> = std::iter::once(text).chain(more).map(str::trim).collect();
+            let text = std::iter::once(text).chain(more).map(str::trim).join(" ");
             let start = if marker.is_empty() { String::new() } else { format!("{marker:>3} ") };
-            print_prose(out, &start, &text.join(" "));
+            print_prose(out, &start, &text);
         }
     }
 }

@@ -1,5 +1,7 @@
 //! Annotations for GitHub Actions: a workflow command for each entry, then a line for each outcome.
 
+use itertools::Itertools;
+
 use super::entry::{self, Entry, Kind};
 use super::printer::{Printer, escape};
 use super::summary::Summary;
@@ -18,9 +20,7 @@ pub(super) fn print(out: &mut Printer, report: &Report, paths: &RepoPaths) {
     }
 
     // The last line of a failed step should not say "compatible".
-    let mut outcomes: Vec<_> = Summary::all(report).collect();
-    outcomes.sort_by_cached_key(|(outcome, _)| outcome.verdict());
-    for (_, summary) in outcomes {
+    for (_, summary) in Summary::all(report).sorted_by_cached_key(|(outcome, _)| outcome.verdict()) {
         // The runner would read a command in the middle of a line, too.
         out.put("protoward: ").line(summary.to_string().replace("##[", "# #["));
     }

@@ -1,9 +1,9 @@
 //! What all formats say about an audit: the timeline, the signs of the grid, and what follows from it.
 
-use std::collections::BTreeSet;
 use std::fmt;
 
 use foldhash::HashSet;
+use itertools::Itertools;
 
 use super::entry::{Entry, Kind};
 use super::{overview, summary, words};
@@ -67,14 +67,8 @@ impl<'a> History<'a> {
 
     /// Which strategies the history satisfies, and why not the others. Those that fail because of the same pair share a sentence.
     pub(super) fn strategies(&self) -> Vec<Statement> {
-        let mut failures: Vec<([usize; 2], Vec<Strategy>)> = Vec::new();
-        for strategy in Matrix::strategies() {
-            let Some(pair) = self.matrix.worst(strategy) else { continue };
-            match failures.iter_mut().find(|(known, _)| *known == pair) {
-                Some((_, strategies)) => strategies.push(strategy),
-                None => failures.push((pair, vec![strategy])),
-            }
-        }
+        let failing = Matrix::strategies().filter_map(|it| Some((self.matrix.worst(it)?, it)));
+        let failures = failing.into_group_map().into_iter().sorted_by_key(|(_, all)| all[0] as u8);
         let failure = |([writer, reader], strategies): ([usize; 2], Vec<Strategy>)| {
             let cell = &self.matrix.cells[writer][reader];
             let (writer, reader) = (&self.steps[writer].name, &self.steps[reader].name);
@@ -91,13 +85,13 @@ impl<'a> History<'a> {
         let strictest = Some(self.matrix.strictest()).filter(|it| !it.is_empty());
         let satisfied =
             |it| Statement::new(Verdict::Compatible, "satisfies", format!(" {}", words::commas(it)));
-        strictest.map(satisfied).into_iter().chain(failures.into_iter().map(failure)).collect()
+        strictest.map(satisfied).into_iter().chain(failures.map(failure)).collect()
     }
 
     /// The signs that the grid has from some version on.
     pub(super) fn legend(&self, first: usize) -> Vec<Sign> {
         let cells = self.matrix.cells[first..].iter().flat_map(|row| &row[first..]);
-        cells.map(Sign::of).collect::<BTreeSet<_>>().into_iter().collect()
+        cells.map(Sign::of).unique().sorted().collect()
     }
 }
 
@@ -112,23 +106,17 @@ fn result(outcome: &Outcome, matrix: &Matrix, at: usize, findings: &[&Finding]) 
     let worst: Vec<_> = findings.iter().filter(|finding| Kind::of(finding) == kind).collect();
     let versions: HashSet<_> =
         worst.iter().flat_map(|it| &it.occurrences).flat_map(|it| &it.existing).collect();
-    let affected = || {
-        let newest = matrix.versions.iter().rfind(|version| versions.contains(version));
-        words::first_of(
-            [newest.map_or("earlier versions".to_owned(), |it| it.name())],
-            versions.len(),
-            "version",
-        )
-    };
+    let newest = || matrix.versions.iter().rfind(|it| versions.contains(it)).map(|it| it.name());
+    let affected =
+        || words::first_of([newest().unwrap_or("earlier versions".into())], versions.len(), "version");
+    let is_compared = || is_read(matrix, at - 1) && !outcome.strategy.directions().is_empty();
     match (verdict, worst.len()) {
         _ if !is_read(matrix, at) => (Verdict::Invalid, "could not be read".to_owned()),
         (Verdict::Incompatible, 1) => (verdict, format!("1 change breaks {}", affected())),
         (Verdict::Incompatible, n) => (verdict, format!("{n} changes break {}", affected())),
         (Verdict::Undecided, _) => (verdict, format!("cannot be compared with {}", affected())),
         _ if at == 0 => (verdict, "first version".to_owned()),
-        _ if is_read(matrix, at - 1) && !outcome.strategy.directions().is_empty() => {
-            (verdict, "no new breaks".to_owned())
-        }
+        _ if is_compared() => (verdict, "no new breaks".to_owned()),
         _ => (Verdict::Undecided, format!("not compared with {}", matrix.versions[at - 1].name())),
     }
 }
@@ -148,18 +136,14 @@ pub(super) fn admission(outcome: &Outcome) -> Vec<Statement> {
         by_broker(Verdict::Incompatible, "refused", format!("consumers with version {versions}: {cause}"))
     });
     let blocked = blocked.iter().map(|it| {
-        let (novelty, cause) = (overview::novelty(it), overview::cause(it));
-        by_broker(
-            Verdict::Incompatible,
-            "blocked",
-            format!("new versions that resemble the latest{novelty}: {cause}"),
-        )
+        let whom = format!("new versions that resemble the latest{}", overview::novelty(it));
+        by_broker(Verdict::Incompatible, "blocked", format!("{whom}: {}", overview::cause(it)))
     });
     refused.chain(blocked).collect()
 }
 
 /// What a cell of the grid shows.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, strum::Display)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, strum::Display)]
 #[strum(serialize_all = "lowercase")]
 pub(super) enum Sign {
     Reads,

@@ -3,6 +3,8 @@
 //! A breaking change is a failure, an undecided finding or an input error is an error, and an accepted finding is skipped. A suite
 //! without any of them has one case that passes. Warnings and notices are its output.
 
+use itertools::Itertools;
+
 use super::entry::{self, Entry, Kind};
 use super::printer::{Printer, escape};
 use super::summary::Summary;
@@ -110,5 +112,5 @@ fn xml(text: &str) -> String {
 }
 
 fn xml_lines(lines: &[String]) -> String {
-    lines.iter().map(|line| xml(line)).collect::<Vec<_>>().join("\n")
+    lines.iter().map(|line| xml(line)).join("\n")
 }

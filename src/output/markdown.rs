@@ -1,5 +1,7 @@
 //! Markdown for reviewers and release notes, as GitHub and GitLab render it. It always fits into a comment.
 
+use itertools::Itertools;
+
 use super::entry::{self, Entry, Kind};
 use super::history::{self, History, Sign, Statement, Step};
 use super::overview::Table;
@@ -45,19 +47,14 @@ pub(super) fn render(report: &Report, paths: &RepoPaths) -> String {
     let notices = entry::notices(report).map(|it| it.message);
     let quote = |text: &str| format!("> {}  ", prose(text));
     let hints = text::hints(report).filter(|_| report.outcomes.iter().all(|it| it.matrix.is_none()));
-    page.add("", notices.map(quote).chain(hints.map(quote)), "");
+    page.add("", notices.map(quote).chain(hints.map(|it| quote(&it))), "");
 
     let count = words::count(of(|it| it == Kind::Info).count(), "harmless change");
     let harmless = of(|it| it == Kind::Info).map(|it| format!("- {}", prose(&it.sentence())));
     page.add(&format!("<details><summary>{count}</summary>\n\n"), harmless, "\n</details>\n");
-    match page.left_out {
-        0 => page.text,
-        number => format!(
-            "{}\n{} did not fit; `--format json` has all.\n",
-            page.text,
-            words::count(number, "more item")
-        ),
-    }
+    let note =
+        format!("\n{} did not fit; `--format json` has all.\n", words::count(page.left_out, "more item"));
+    page.text + if page.left_out == 0 { "" } else { &note }
 }
 
 /// The text so far, and how many items had no room.
@@ -113,13 +110,9 @@ fn add_history(page: &mut Page, history: &History<'_>) {
         row([format!("**{}** {}", step.number, prose(&step.name))].into_iter().chain(signs))
     });
     let legend = history.legend(first).into_iter().map(|it| format!("{} {}", sign_icon(it), it.legend().1));
-    let legend: Vec<_> =
-        legend.chain((first > 0).then(|| words::count(first, "older version") + " not shown")).collect();
-    page.add(
-        &format!("#### Who can read whom\n\n{}", table_head(&head)),
-        rows,
-        &format!("\n{}\n", legend.join(" · ")),
-    );
+    let legend =
+        legend.chain((first > 0).then(|| words::count(first, "older version") + " not shown")).join(" · ");
+    page.add(&format!("#### Who can read whom\n\n{}", table_head(&head)), rows, &format!("\n{legend}\n"));
     page.add("#### Strategies\n\n", history.strategies().iter().map(statement), "");
 }
 
@@ -169,7 +162,7 @@ fn table_head(cells: &[impl ToString]) -> String {
 }
 
 fn row(cells: impl IntoIterator<Item = String>) -> String {
-    format!("| {} |", cells.into_iter().collect::<Vec<_>>().join(" | "))
+    format!("| {} |", cells.into_iter().join(" | "))
 }
 
 /// A sentence that may quote the input. Only its backticks have a meaning.
@@ -181,11 +174,8 @@ fn prose(text: &str) -> String {
 fn code(text: &str) -> String {
     let text = &wording::shorten(text.to_owned());
     // Between backticks, nothing can be escaped. A URL can also swallow the first one, so the text must be harmless without them.
-    if text.is_empty() || text.contains(['`', '|', '<', '\\', '[', '@', '$']) {
-        format!("<code>{}</code>", literal(text))
-    } else {
-        format!("`{}`", escape(text))
-    }
+    let is_safe = !text.is_empty() && !text.contains(['`', '|', '<', '\\', '[', '@', '$']);
+    if is_safe { format!("`{}`", escape(text)) } else { format!("<code>{}</code>", literal(text)) }
 }
 
 fn literal(text: &str) -> String {

@@ -22,16 +22,16 @@ mod github;
 mod gitlab;
 mod sarif;
 mod junit;
-mod verbose;
 pub mod explain;
 pub mod inspect;
 
-use crate::model::Report;
-use crate::source::RepoPaths;
 pub use html::MAX_VERSIONS;
 use printer::Printer;
 pub use printer::{Style, Verbosity, escape};
 pub use words::count;
+
+use crate::model::Report;
+use crate::source::RepoPaths;
 
 /// A format of reports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
@@ -103,7 +103,7 @@ pub fn audit(report: &Report, format: AuditFormat, style: Style, paths: &RepoPat
 pub fn details(report: &Report, format: Format, is_file: bool, style: Style) -> String {
     style.print(|out| {
         if style.is_verbose() {
-            verbose::print_log(out, report);
+            text::print_log(out, report);
         }
         let result_shows_errors = matches!(format, Format::Short | Format::Github) && !is_file;
         if !result_shows_errors {

@@ -1,5 +1,7 @@
 //! Text for the audit of many topics or subjects: a table with a row for each that has a problem.
 
+use itertools::Itertools;
+
 use super::entry::{self, Kind};
 use super::printer::{BOLD, Color, Printer};
 use super::{summary, text, words};
@@ -38,18 +40,17 @@ pub(super) struct Table<'a> {
 impl<'a> Table<'a> {
     pub(super) fn of(report: &'a Report) -> Self {
         let has_topics = report.outcomes.iter().any(|it| it.admission.is_some() || it.broker.is_some());
-        let head: &[&str] = if has_topics {
-            &["topic", "strategy", "versions", "consumers refused", "new versions", "cause"]
-        } else {
-            &["subject", "strategy", "versions", "cause"]
-        };
-        let mut outcomes: Vec<&Outcome> = report.outcomes.iter().collect();
-        outcomes.sort_by_key(|it| State::of(it));
+        let of_topics = ["topic", "strategy", "versions", "consumers refused", "new versions", "cause"];
+        let head = if has_topics { &of_topics[..] } else { &["subject", "strategy", "versions", "cause"] };
+        let mut outcomes = report.outcomes.iter().sorted_by_key(|it| State::of(it)).collect_vec();
         let counts = outcomes.chunk_by(|one, other| State::of(one) == State::of(other));
         let others =
             counts.filter_map(|all| Some(format!(", {} {}", all.len(), State::of(all[0]).phrase()?)));
         let affected = outcomes.iter().filter(|it| State::of(it) == State::Affected).count();
-        let (all, verb) = (words::count(outcomes.len(), head[0]), if affected == 1 { "is" } else { "are" });
+        let (all, verb) = (
+            words::count(outcomes.len(), head[0]),
+            if affected == 1 || outcomes.len() == 1 { "is" } else { "are" },
+        );
         let counts = format!("{affected} of {all} {verb} affected{}", others.collect::<String>());
         outcomes.retain(|it| State::of(it) <= State::Unchecked);
         let first = outcomes.first().map(|it| it.proposed.origin.argument());
@@ -111,18 +112,11 @@ fn row(outcome: &Outcome, has_topics: bool) -> Vec<String> {
         [first, .., last] => (outcome.strategy.to_string(), format!("{first}-{last}")),
     };
     let mut cells = vec![outcome.name.clone().unwrap_or_default(), strategy, versions];
-    cells.extend(match &outcome.admission {
-        _ if !has_topics => Vec::new(),
-        None => vec!["-".to_owned(); 2],
-        Some(Admission { refused_consumers, blocked }) => vec![
-            if refused_consumers.is_empty() {
-                "none".to_owned()
-            } else {
-                consumers(refused_consumers.iter())
-            },
-            blocked.as_ref().map_or_else(|| "possible".to_owned(), |it| format!("blocked{}", novelty(it))),
-        ],
+    let admission = outcome.admission.as_ref().map(|Admission { refused_consumers: refused, blocked }| {
+        let blocked = blocked.as_ref().map_or("possible".to_owned(), |it| format!("blocked{}", novelty(it)));
+        [if refused.is_empty() { "none".to_owned() } else { consumers(refused.iter()) }, blocked]
     });
+    cells.extend(admission.unwrap_or(["-", "-"].map(str::to_owned)).into_iter().filter(|_| has_topics));
     let finding = outcome.findings.iter().filter(|it| it.fails()).min_by_key(|it| Kind::of(it));
     let cause =
         outcome.rejections().next().map(cause).or_else(|| Some(outcome.errors.first()?.message.clone()));

@@ -91,6 +91,11 @@ impl Printer {
         self.text.push('\n');
     }
 
+    /// Ends the line, and prints an empty one.
+    pub(super) fn end_paragraph(&mut self) {
+        self.text += "\n\n";
+    }
+
     /// Ends the line, and breaks it between words to fit the width. The new lines start after `indent` columns.
     pub(super) fn wrap(&mut self, indent: usize) {
         self.break_line(indent, WordSeparator::AsciiSpace);

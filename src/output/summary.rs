@@ -3,6 +3,7 @@
 use std::fmt;
 
 use foldhash::HashSet;
+use itertools::Itertools;
 
 use super::entry::{self, Kind};
 use super::printer::{BOLD, Color, GREEN, MAGENTA, Printer, RED};
@@ -74,17 +75,11 @@ impl Summary {
         let excluded = words::more([(files.excluded, "excluded file")]);
         let passing = passing(outcome.findings.iter(), outcome.unlisted);
         let fixes = outcome.findings.iter().filter_map(|it| it.fix.as_ref());
-        let fixable =
-            match fixes.filter(|it| it.is_complete && entry::is_checked_out(&it.location.file)).count() {
-                0 => String::new(),
-                number => format!(", {number} fixable with `--fix`"),
-            };
+        let fixable = fixes.filter(|it| it.is_complete && entry::is_checked_out(&it.location.file)).count();
+        let fixable = if fixable == 0 { String::new() } else { format!(", {fixable} fixable with `--fix`") };
         let is_true = |it: &Remark| !(needs_attention && matches!(it, Remark::Order(..)));
-        let remark = outcome.remark.filter(is_true).map(|it| format!("; {}", remark(it)));
-        Self {
-            result,
-            rest: format!(" ({}){excluded}{passing}{fixable}{}", scope(outcome), remark.unwrap_or_default()),
-        }
+        let remark = outcome.remark.filter(is_true).map_or(String::new(), |it| format!("; {}", remark(it)));
+        Self { result, rest: format!(" ({}){excluded}{passing}{fixable}{remark}", scope(outcome)) }
     }
 }
 
@@ -110,8 +105,8 @@ fn problems<'a>(
     rejections: impl Iterator<Item = &'a Rejection>,
     errors: usize,
 ) -> Vec<String> {
-    let kinds: Vec<Kind> = findings.map(Kind::of).collect();
-    let number = |kind| kinds.iter().filter(|it| **it == kind).count();
+    let kinds = findings.map(Kind::of).counts();
+    let number = |kind| kinds.get(&kind).copied().unwrap_or(0);
     words::counts([
         (number(Kind::Error), "breaking change"),
         (number(Kind::Undecided), "undecided finding"),
@@ -162,11 +157,8 @@ fn existing(outcome: &Outcome) -> Option<String> {
         let versions: HashSet<_> = outcome.comparisons.iter().map(|it| &it.existing).collect();
         let any = versions.iter().next()?;
         let name = if versions.len() == 1 { any.name() } else { words::count(versions.len(), "version") };
-        Some(if let Origin::Registry(registry) = &any.origin {
-            format!("{name} of {registry}")
-        } else {
-            name
-        })
+        let Origin::Registry(registry) = &any.origin else { return Some(name) };
+        Some(format!("{name} of {registry}"))
     })
 }
 

@@ -2,10 +2,12 @@
 
 use std::collections::BTreeMap;
 
+use itertools::Itertools;
+
 use super::entry::{self, Entry, Kind};
 use super::printer::{CYAN, Printer};
 use super::{diagnostic, impact, short, summary};
-use crate::model::{Finding, Level, Outcome, Profile, Report};
+use crate::model::{Comparison, Finding, Level, Outcome, Profile, Report};
 use crate::wording;
 
 /// How many findings in a row are shown in full. The others take one line each, so that a large change stays readable.
@@ -19,7 +21,7 @@ pub(super) fn print(out: &mut Printer, report: &Report) {
     if !out.style.is_quiet() {
         print_notices(out, report);
         for hint in hints(report) {
-            print_aside(out, "help", hint);
+            print_aside(out, "help", &hint);
             out.end();
         }
         summary::print(out, report);
@@ -40,11 +42,8 @@ pub(super) fn print_findings(out: &mut Printer, findings: &[Entry<'_>]) {
 }
 
 fn print_warnings(out: &mut Printer, findings: &[Entry<'_>]) {
-    let mut by_rule: BTreeMap<String, Vec<&Entry<'_>>> = BTreeMap::new();
-    for entry in findings.iter().filter(|entry| entry.kind == Kind::Warning) {
-        by_rule.entry(entry.id()).or_default().push(entry);
-    }
-    for (rule, warnings) in by_rule {
+    let by_rule = findings.iter().filter(|entry| entry.kind == Kind::Warning).into_group_map_by(|it| it.id());
+    for (rule, warnings) in BTreeMap::from_iter(by_rule) {
         if warnings.len() <= MAX_WARNINGS || out.style.is_verbose() {
             print_entries(out, warnings.into_iter());
             continue;
@@ -81,18 +80,35 @@ pub(super) fn print_aside(out: &mut Printer, word: &str, text: &str) {
 }
 
 /// The ways to make the check pass without changing the schema.
-pub(super) fn hints(report: &Report) -> impl Iterator<Item = &'static str> {
+pub(super) fn hints(report: &Report) -> impl Iterator<Item = String> {
     let any = |of: fn(&Outcome) -> bool, is_it: fn(&Finding) -> bool| {
         report.outcomes.iter().filter(|it| of(it)).flat_map(|it| &it.findings).any(is_it)
     };
     let is_policy = any(|it| it.profile == Profile::Standard, impact::is_policy);
     // A broker rejects a change whether or not it is accepted here.
     let can_accept = any(|it| it.broker.is_none(), |it| Kind::of(it) == Kind::Error);
-    let accept = if any(|_| true, |it| it.fails() && it.fix.is_some()) {
-        "if a change is intended, run `protoward accept --fix --reason TEXT` with the same arguments"
-    } else {
-        "if a change is intended, run `protoward accept --reason TEXT` with the same arguments"
-    };
-    let hints = [(is_policy, "`--profile wire` passes changes that affect no value"), (can_accept, accept)];
-    hints.into_iter().filter_map(|(applies, hint)| applies.then_some(hint))
+    let fix = if any(|_| true, |it| it.fails() && it.fix.is_some()) { " --fix" } else { "" };
+    let accept =
+        format!("if a change is intended, run `protoward accept{fix} --reason TEXT` with the same arguments");
+    let policy = "`--profile wire` passes changes that affect no value".to_owned();
+    is_policy.then_some(policy).into_iter().chain(can_accept.then_some(accept))
+}
+
+/// Prints what was read, and the result of each comparison. Those of an audit are in its grid instead.
+pub(super) fn print_log(out: &mut Printer, report: &Report) {
+    report.log.iter().for_each(|line| out.line(line));
+    let checks = report.outcomes.iter().filter(|outcome| outcome.matrix.is_none());
+    checks.flat_map(|outcome| &outcome.comparisons).for_each(|it| print_comparison(out, it));
+}
+
+fn print_comparison(out: &mut Printer, comparison: &Comparison) {
+    let component = comparison.component.map(|it| format!(" ({it})")).unwrap_or_default();
+    let (existing, direction) = (comparison.existing.name(), comparison.direction);
+    out.put(format!("compared with {existing}{component}, {direction}: "));
+    let verdict = comparison.verdict.name();
+    match comparison.work {
+        _ if comparison.identical => out.line("identical, nothing to compare"),
+        Some(work) => out.line(format!("{verdict}, work {} of {}", work.total, work.limit)),
+        None => out.line(verdict),
+    }
 }

@@ -2,6 +2,7 @@
 
 use std::fmt::Display;
 
+use itertools::Itertools;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 
 use crate::model::Location;
@@ -24,7 +25,7 @@ pub(super) fn more<'a>(numbers: impl IntoIterator<Item = (usize, &'a str)>) -> S
 
 /// `a, b, c`.
 pub(super) fn commas(items: impl IntoIterator<Item = impl Display>) -> String {
-    items.into_iter().map(|item| item.to_string()).collect::<Vec<_>>().join(", ")
+    items.into_iter().join(", ")
 }
 
 /// The first names of `total` things: `a and b`, `a, b and 5 other versions`.
@@ -33,10 +34,7 @@ pub(super) fn first_of(names: impl IntoIterator<Item = String>, total: usize, no
     if total > items.len() {
         items.push(count(total - items.len(), &format!("other {noun}")));
     }
-    match items.split_last() {
-        Some((last, first @ [_, ..])) => format!("{} and {last}", first.join(", ")),
-        _ => items.concat(),
-    }
+    crate::wording::and(&items)
 }
 
 /// The parts of a sentence, and whether each stands between backticks.

@@ -1,6 +1,7 @@
 //! Decides whether changed files only add things, so that files which import them need not be read.
 
 use foldhash::{HashMap, HashSet};
+use itertools::Itertools;
 
 use super::FileSet;
 use super::comparison::{Options, compare_files};
@@ -27,7 +28,7 @@ pub fn only_adds(files: OldNew<&FileSet>, earlier: &[Earlier]) -> bool {
         && compared.differences.iter().all(|(difference, cause)| {
             // A request in any other file may use a new field.
             let field = cause.at.new.and_then(|it| files.new.pool().field(it));
-            difference.rule.levels == Levels::Info && !field.is_some_and(is_required)
+            difference.levels == Levels::Info && !field.is_some_and(is_required)
         })
 }
 
@@ -57,20 +58,11 @@ pub fn changed_for_importers(files: OldNew<&FileSet>) -> HashSet<&str> {
 
 /// What other files depend on.
 fn surface(pool: &Pool, id: FileId) -> impl PartialEq {
-    fn has_aliases(it: &Enum) -> bool {
-        it.values.iter().map(|value| value.number).collect::<HashSet<_>>().len() < it.values.len()
-    }
-    let messages: Vec<_> = pool
-        .messages_of(id)
-        .map(|it| &pool[it])
-        .filter(|it| it.parent.is_none() || it.extensible)
-        .map(|it| (&it.name, it.extensible))
-        .collect();
-    let enums: Vec<_> = pool
-        .enums_of(id)
-        .iter()
-        .map(|it| (&it.name, (it.closed || has_aliases(it)).then_some(&it.values)))
-        .collect();
+    let messages = pool.messages_of(id).map(|it| &pool[it]).filter(|it| it.parent.is_none() || it.extensible);
+    let messages = messages.map(|it| (&it.name, it.extensible)).collect_vec();
+    let is_exact = |it: &Enum| it.closed || !it.values.iter().map(|value| value.number).all_unique();
+    let enums =
+        pool.enums_of(id).iter().map(|it| (&it.name, is_exact(it).then_some(&it.values))).collect_vec();
     let services: Vec<_> = pool.services_of(id).iter().map(|it| &it.name).collect();
     (&pool[id].package, &pool[id].imports, messages, enums, services)
 }

@@ -1,15 +1,42 @@
 //! A change from the old to the new version of some declarations, and the phrases that several rules describe it with.
 
 use std::cell::LazyCell;
+use std::ops::Index;
 use std::sync::Arc;
 
 use foldhash::HashMap;
 
-use super::schema::{ElementId, Field, Pool, simple_name};
+use super::schema::{ElementId, Field, File, MessageId, Pool, Reserved, Target, simple_name};
 use crate::model::{Description, OldNew};
 
 /// The declarations that differ. For one that a version lacks, the message, enum, service or file that would contain it.
 pub type Site = OldNew<Option<ElementId>>;
+
+impl From<OldNew<ElementId>> for Site {
+    fn from(both: OldNew<ElementId>) -> Self {
+        both.map(Some)
+    }
+}
+
+impl<'p> OldNew<&'p Pool> {
+    /// What two ids stand for.
+    pub fn get<I>(self, ids: OldNew<I>) -> OldNew<&'p <Pool as Index<I>>::Output>
+    where
+        Pool: Index<I>,
+    {
+        self.zip(ids).map(|(pool, id)| &pool[id])
+    }
+
+    /// The files that declare two elements.
+    pub fn files(self, at: OldNew<ElementId>) -> OldNew<&'p File> {
+        self.zip(at).map(|(pool, at)| &pool[pool.file(at)])
+    }
+
+    /// The full names of two messages or enums.
+    pub fn names(self, types: OldNew<Target>) -> OldNew<&'p str> {
+        self.zip(types).map(|(pool, it)| pool.target_name(it).unwrap_or_default())
+    }
+}
 
 /// Describes a change. It is only called for the findings that are reported.
 pub type Describe = Box<dyn Fn(&Change<'_>, &mut Context<'_, '_>) -> Description + Send + Sync>;
@@ -29,16 +56,13 @@ impl<'a> Change<'a> {
     pub fn element(&self) -> String {
         use ElementId::{Enum, EnumValue, Field, Message, Method, Oneof, Service};
         let OldNew { old, new } = self.pools;
+        let member = |owner: &str, was| format!("{owner}.{}", old.simple_name(was));
         match (self.at.old, self.at.new) {
             (Some(was @ (Service(_) | Method(..))), _) | (Some(was), None) => old.full_name(was),
-            (Some(was @ Field(..)), Some(Message(owner)))
-            | (Some(was @ Oneof(..)), Some(Field(owner, ..))) => match new.field_of_entry(owner) {
-                Some(map) => new.full_name(map),
-                None => format!("{}.{}", new[owner].name, old.simple_name(was)),
-            },
-            (Some(was @ EnumValue(..)), Some(Enum(owner))) => {
-                format!("{}.{}", new[owner].name, old.simple_name(was))
+            (Some(was @ Field(..)), Some(Message(id))) | (Some(was @ Oneof(..)), Some(Field(id, ..))) => {
+                new.field_of_entry(id).map_or_else(|| member(&new[id].name, was), |map| new.full_name(map))
             }
+            (Some(was @ EnumValue(..)), Some(Enum(id))) => member(&new[id].name, was),
             (_, is) => is.map_or_else(String::new, |is| new.full_name(is)),
         }
     }
@@ -60,6 +84,11 @@ impl<'a> Change<'a> {
         element.find(".[").map_or_else(|| simple_name(&element), |at| &element[at + 1..]).to_owned()
     }
 
+    /// The label for the version that lacks the element: ``without `note` ``.
+    pub fn without(&self) -> String {
+        format!("without `{}`", self.name())
+    }
+
     /// The declarations that are fields.
     pub fn each_field(&self) -> OldNew<Option<&'a Field>> {
         self.pools.zip(self.at).map(|(pool, at)| pool.field(at?))
@@ -72,38 +101,35 @@ impl<'a> Change<'a> {
 
     /// The map fields, if the declarations are their keys or values.
     pub fn map(&self) -> Option<OldNew<ElementId>> {
-        let map = |(pool, at): (&Pool, Option<ElementId>)| match at? {
-            ElementId::Field(entry, ..) => pool.field_of_entry(entry),
-            _ => None,
-        };
-        self.pools.zip(self.at).map(map).both()
+        self.pools.zip(self.field_owners()?).map(|(pool, entry)| pool.field_of_entry(entry)).both()
+    }
+
+    /// The messages that contain the declarations, if these are fields.
+    pub fn field_owners(&self) -> Option<OldNew<MessageId>> {
+        self.at.map(|at| if let ElementId::Field(owner, ..) = at? { Some(owner) } else { None }).both()
     }
 
     /// Suggests a new field instead of a changed one. `suffix` is appended to its name.
     pub fn add_field_instead(&self, suffix: &str, context: &mut Context<'_, '_>) -> String {
         let change = Self { at: self.map().map_or(self.at, |map| map.map(Some)), ..*self };
-        let (Some(OldNew { old, new }), Some(ElementId::Field(owner, ..))) = (change.fields(), change.at.new)
-        else {
+        let (Some(OldNew { old, new }), Some(owners)) = (change.fields(), change.field_owners()) else {
             return format!("keep `{}`, and add a new field", self.name());
         };
         let (pool, name, number) = (self.pools.new, &new.name, context.numbers.next(&change));
         if old.name != *name {
-            let example = number.map_or(String::new(), |number| format!(", for example {number}"));
-            return format!(
-                "give `{name}` a new number{example}, and keep `{}` or reserve its number",
-                old.name
-            );
+            let (was, example) =
+                (&old.name, number.map_or(String::new(), |it| format!(", for example {it}")));
+            return format!("give `{name}` a new number{example}, and keep `{was}` or reserve its number");
         }
-        let file = pool[owner].file;
+        let file = pool[owners.new].file;
         let label = match new {
             Field { map: true, .. } => "",
             Field { repeated: true, .. } => "repeated ",
             Field { oneof: None, .. } if pool[file].dialect == "proto2" => "optional ",
             _ => "",
         };
-        let example = |number| {
-            format!(", for example `{label}{} {name}{suffix} = {number};`", pool.type_name(file, new))
-        };
+        let kind = pool.type_name(file, new);
+        let example = |number| format!(", for example `{label}{kind} {name}{suffix} = {number};`");
         format!("keep `{name}`, and add a new field{}", number.map_or(String::new(), example))
     }
 }
@@ -133,19 +159,13 @@ impl<'h> FreeNumbers<'h> {
     /// A number for the changed field or enum value. `None` if there is none left, or an extension range may contain it.
     pub fn next(&mut self, change: &Change<'_>) -> Option<i32> {
         let owners = change.pools.zip(change.at).map(|(pool, at)| match at? {
-            ElementId::Field(id, ..) | ElementId::Message(id) => {
-                (!pool[id].extensible).then_some(&pool[id].name)
-            }
+            ElementId::Field(id, ..) | ElementId::Message(id) if !pool[id].extensible => Some(&pool[id].name),
             ElementId::EnumValue(id, _) | ElementId::Enum(id) => Some(&pool[id].name),
             _ => None,
         });
         let owner = owners.new?;
-        let highest = [
-            owners.old.and_then(|name| self.used.get(name)),
-            self.used.get(owner),
-            self.suggested.get(owner),
-        ];
-        let number = match highest.into_iter().flatten().max()?.checked_add(1)? {
+        let used = [owners.old, owners.new].into_iter().filter_map(|name| self.used.get(name?));
+        let number = match used.chain(self.suggested.get(owner)).max()?.checked_add(1)? {
             // `protoc` keeps these for itself.
             19_000..=19_999 => 20_000,
             number => number,
@@ -158,17 +178,15 @@ impl<'h> FreeNumbers<'h> {
 fn highest_numbers(versions: &[Arc<Pool>]) -> Highest {
     let mut highest = Highest::default();
     highest.reserve(versions.last().map_or(0, |pool| pool.messages.len() + pool.enums.len()));
-    for pool in versions {
-        let messages =
-            pool.messages.iter().map(|it| (&it.name, it.fields.last().map(|last| last.number), &it.reserved));
-        let enums = pool
-            .enums
-            .iter()
-            .map(|it| (&it.name, it.values.iter().map(|value| value.number).max(), &it.reserved));
-        for (name, last, reserved) in messages.chain(enums) {
-            let known = highest.entry(Arc::clone(name)).or_default();
-            *known = last.max(reserved.highest()).unwrap_or_default().max(*known);
-        }
+    let mut add = |name: &Arc<str>, last: Option<i32>, reserved: &Reserved| {
+        let known = highest.entry(Arc::clone(name)).or_default();
+        *known = last.max(reserved.highest()).unwrap_or_default().max(*known);
+    };
+    for it in versions.iter().flat_map(|pool| &pool.messages) {
+        add(&it.name, it.fields.last().map(|last| last.number), &it.reserved);
+    }
+    for it in versions.iter().flat_map(|pool| &pool.enums) {
+        add(&it.name, it.values.iter().map(|value| value.number).max(), &it.reserved);
     }
     highest
 }

@@ -4,17 +4,17 @@ use std::sync::Arc;
 
 use foldhash::HashSet;
 
+use super::FileSet;
 use super::change::Change;
 use super::compare::{InJson, Scope, Violation, can_read, can_read_files, changed_services, renamed_root};
 use super::diff::{Diff, Earlier};
-use super::difference::{Cause, of_hit, of_violation};
+use super::difference::{Found, of_hit, of_violation};
 use super::matching::{Matches, Start};
 use super::packages::PackageHistory;
 use super::routes::Routes;
 use super::rules::{DIFF_RULES, READ_RULES, name_reused, number_reused};
 use super::schema::element::Aspect;
 use super::schema::{ElementId, EnumId, Pool, Schema, Service};
-use super::{FileSet, is_test_or_third_party};
 use crate::model::{Difference, Direction, Edit, Impact, Levels, OldNew, Rule, Work};
 use crate::parallel;
 
@@ -35,7 +35,7 @@ pub struct Options<'a> {
 #[derive(Default)]
 pub struct Compared {
     /// Those about reading come first, in the order of the directions. For root messages, the first is the broker's.
-    pub differences: Vec<(Difference, Cause)>,
+    pub differences: Vec<Found>,
     /// The new declarations that no difference is about.
     pub additions: Vec<ElementId>,
     /// The broker's work in each direction in which it finishes.
@@ -63,22 +63,19 @@ impl Options<'_> {
         let diff = if needs_memory { diff.with_memory(self.earlier) } else { diff };
         let wanted = DIFF_RULES.iter().filter(|it| (self.is_wanted)(&it.rule));
         let hits = wanted.flat_map(|rule| (rule.find)(&diff).into_iter().map(|hit| of_hit(rule, hit)));
-        let added = diff
-            .edited
-            .iter()
-            .filter(|it| !it.changed.is_empty())
-            .flat_map(|it| it.added.iter().filter(|new| it.old.named(new.name).is_some()));
+        let edited = diff.edited.iter().filter(|it| !it.changed.is_empty());
+        let heirs = edited.flat_map(|it| it.added.iter().filter(|new| it.old.named(new.name).is_some()));
         Edits {
             differences: hits.collect(),
             additions: diff.additions().collect(),
-            heirs: added.map(|it| it.id).collect(),
+            heirs: heirs.map(|it| it.id).collect(),
         }
     }
 }
 
 /// What a diff shows.
 struct Edits {
-    differences: Vec<(Difference, Cause)>,
+    differences: Vec<Found>,
     additions: Vec<ElementId>,
     /// The new fields that have the name of a renamed one. They only seem to have a new number.
     heirs: HashSet<ElementId>,
@@ -104,16 +101,17 @@ impl Compared {
         Options { as_broker, directions, .. }: Options<'_>,
     ) -> Self {
         let walked = readings.iter().flat_map(|&Reading { direction, is_in_response, ref violations }| {
-            let found = violations.iter().map(move |it| of_violation(it, direction, pools, routes));
+            let in_route = move |it: &Violation| it.is_json() && routes.use_json_in(it, direction);
+            let found = violations.iter().map(move |it| of_violation(it, direction, pools, in_route(it)));
             found.map(move |(found, cause)| (Difference { is_in_response, ..found }, cause))
         });
         let (mut moved, mut described) = (HashSet::default(), HashSet::default());
         for (mut found, cause) in walked.chain(edits.differences) {
             let fields = Change { pools: pools.map(|pool| &**pool), at: cause.at }.fields();
             match (cause.at.new, fields) {
-                (Some(ElementId::Field(id, at, Aspect::Number)), _) => {
+                (Some(field @ ElementId::Field(.., Aspect::Number)), _) => {
                     moved.insert(found.element.clone());
-                    if !as_broker && edits.heirs.contains(&ElementId::Field(id, at, Aspect::Whole)) {
+                    if !as_broker && edits.heirs.contains(&field.whole()) {
                         found.impact = Some(Impact::None);
                     }
                 }
@@ -125,10 +123,7 @@ impl Compared {
                 _ => {}
             }
             if found.edit == Edit::Identity && directions.iter().any(|it| found.counts_for(*it)) {
-                described.extend(cause.at.new.map(|it| match it {
-                    ElementId::Field(id, at, _) => ElementId::Field(id, at, Aspect::Whole),
-                    other => other,
-                }));
+                described.extend(cause.at.new.map(ElementId::whole));
             }
             self.differences.push((found, cause));
         }
@@ -156,44 +151,29 @@ pub fn compare_roots(schemas: OldNew<&Schema>, options: Options<'_>) -> Compared
     let (mut compared, pools) = (Compared::default(), schemas.map(Schema::pool));
     let mut read = |direction: Direction| {
         let [writer, reader] = direction.writer_reader(schemas);
-        let by_specification = || {
-            let start = Start { pair: [writer.root(), reader.root()], replaced: None };
-            let pools: [&Pool; 2] = [writer.pool(), reader.pool()];
-            can_read_files(
-                pools,
-                &[start],
-                &[],
-                Scope::Specification,
-                options.in_json().then_some(InJson { matters: &|_| true, with_names: true }),
-            )
-        };
+        let start = Start { pair: [writer.root(), reader.root()], replaced: None };
+        let in_json = options.in_json().then_some(InJson { matters: &|_| true, with_names: true });
+        let by_specification =
+            || can_read_files([writer.pool(), reader.pool()], &[start], &[], Scope::Specification, in_json);
         let violations = if options.as_broker {
             let reading = can_read(writer, reader);
             compared.work.extend(reading.work.map(|work| (direction, work)));
             // The broker knows nothing about JSON.
-            let json = options.in_json().then(by_specification).into_iter().flatten();
-            reading
-                .violations
-                .into_iter()
-                .chain(json.filter(|it| it.rule.rule.levels == Levels::Json))
-                .collect()
+            let json =
+                options.in_json().then(by_specification).into_iter().flatten().filter(Violation::is_json);
+            reading.violations.into_iter().chain(json).collect()
         } else {
             // The fields are compared anyway, so the name itself affects no value.
-            let renamed = renamed_root(writer, reader);
-            let renamed = renamed.map(|it| Violation { impact: Some(Impact::None), ..it });
+            let renamed =
+                renamed_root(writer, reader).map(|it| Violation { impact: Some(Impact::None), ..it });
             renamed.into_iter().chain(by_specification()).collect()
         };
         Reading { direction, is_in_response: false, violations }
     };
     let mut readings: Vec<Reading> = options.directions.iter().copied().map(&mut read).collect();
     readings.extend(options.opposite().filter(|_| has_violations(&readings)).map(read));
-    let compared = compared.with_results(
-        &readings,
-        options.edits(Diff::of_roots(schemas)),
-        pools,
-        &Routes::default(),
-        options,
-    );
+    let edits = options.edits(Diff::of_roots(schemas));
+    let compared = compared.with_results(&readings, edits, pools, &Routes::default(), options);
     let is_asked = options.as_broker || pools.new[pools.new[schemas.new.root()].file].is_well_known();
     if is_asked { compared } else { compared.without_well_known(pools) }
 }
@@ -223,13 +203,8 @@ pub fn compare_files(files: OldNew<&FileSet>, packages: &PackageHistory, options
         let enums: Vec<_> = enums.iter().map(|pair| direction.writer_reader((*pair).into())).collect();
         let sides = direction.writer_reader(pools).map(|pool| &**pool);
         let matters = |it: &Violation| in_json || routes.use_json_in(it, direction);
-        let mut violations = can_read_files(
-            sides,
-            &starts,
-            &enums,
-            scope,
-            (in_json || routes.exist()).then_some(InJson { matters: &matters, with_names }),
-        );
+        let in_json = (in_json || routes.exist()).then_some(InJson { matters: &matters, with_names });
+        let mut violations = can_read_files(sides, &starts, &enums, scope, in_json);
         violations.extend(services.iter().cloned().map(|it| if is_forward { it.reversed() } else { it }));
         Reading { direction, is_in_response, violations }
     };
@@ -242,23 +217,18 @@ pub fn compare_files(files: OldNew<&FileSet>, packages: &PackageHistory, options
         let many = if are_large { 2 } else { usize::MAX };
         let mut readings = parallel::map(first, many, |it| read(it, true));
         // Responses have no other names in JSON if no message has, in either direction.
-        let is_json = |it: &Violation| it.rule.rule.levels == Levels::Json;
-        let with_names = readings.iter().any(|it| it.is_in_response || it.violations.iter().any(is_json));
-        readings.extend(parallel::map(
-            if has_violations(&readings) { rest } else { Vec::new() },
-            many,
-            |it| read(it, with_names),
-        ));
+        let with_names =
+            readings.iter().any(|it| it.is_in_response || it.violations.iter().any(Violation::is_json));
+        if has_violations(&readings) {
+            readings.extend(parallel::map(rest, many, |it| read(it, with_names)));
+        }
         readings
     };
     let (readings, edits) =
         parallel::join(are_large, readings, || options.edits(Diff::of_files(files, &matches)));
 
-    let compared = Compared {
-        has_nothing_in_common: matches.have_nothing_in_common(),
-        is_incomplete: matches.is_incomplete,
-        ..Compared::default()
-    };
+    let (has_nothing_in_common, is_incomplete) = (matches.have_nothing_in_common(), matches.is_incomplete);
+    let compared = Compared { has_nothing_in_common, is_incomplete, ..Compared::default() };
     let compared = compared.with_results(&readings, edits, pools, &routes, options);
     let is_asked =
         !files.new.own().is_empty() && files.new.own().iter().all(|id| pools.new[*id].is_well_known());
@@ -271,16 +241,14 @@ fn has_violations(readings: &[Reading]) -> bool {
 
 /// The enums in files without messages. These are made for others to import, so they count even if no field here uses them.
 fn shared_enums(proposed: &Pool, matches: &Matches) -> Vec<[EnumId; 2]> {
-    let mut has_messages = vec![false; proposed.files.len()];
-    proposed.messages.iter().for_each(|message| has_messages[message.file.0 as usize] = true);
-    matches.enums.iter().filter(|pair| !has_messages[proposed[pair[1]].file.0 as usize]).copied().collect()
+    let is_shared = |pair: &[EnumId; 2]| proposed.messages_of(proposed[pair[1]].file).next().is_none();
+    matches.enums.iter().copied().filter(is_shared).collect()
 }
 
 /// Whether a violation is about a service that was deleted together with its test or third-party file.
 fn is_removed_test(violation: &Violation, existing: &Pool) -> bool {
     let [Some(old), None] = violation.declarations else { return false };
-    let file = &existing[existing.file(old)];
-    is_test_or_third_party(&file.name, &file.package)
+    existing[existing.file(old)].is_test()
 }
 
 /// Whether the new files have a method that the old ones lack.
@@ -289,6 +257,6 @@ pub fn adds_methods(OldNew { old, new }: OldNew<&FileSet>) -> bool {
         service.methods.iter().map(|method| (&*service.name, &*method.name))
     }
     let known: HashSet<_> = old.pool().services.iter().flat_map(methods).collect();
-    let is_compared = |it: &&Service| new.is_own(it.file) && !old.is_skipped(&new.pool()[it.file].name);
-    new.pool().services.iter().filter(is_compared).flat_map(methods).any(|method| !known.contains(&method))
+    let own = new.pool().services.iter().filter(|it| new.is_own(it.file));
+    own.flat_map(methods).any(|method| !known.contains(&method))
 }

@@ -1,5 +1,7 @@
 //! Detects and reads descriptor sets, which `protoc -o` and `buf build -o` write.
 
+use itertools::Itertools;
+
 use super::descriptor::decode::{TOO_MANY, decode_set};
 use super::descriptor::wire::{Fields, Value, bytes_fields};
 use super::file_set::FileSet;
@@ -13,10 +15,8 @@ const BUF_IMAGE_FILE: u32 = 8042;
 /// Reads and links a descriptor set. All files belong to the input, except those that buf marks as imports. It may lack the
 /// files that define common options.
 pub fn read(bytes: Vec<u8>, input: &Origin) -> Result<FileSet> {
-    let invalid = |message: String| {
-        InputError::new(ErrorKind::InvalidInput, input, message)
-            .help("create one with `protoc --include_imports -o FILE` or `buf build -o FILE`")
-    };
+    let help = "create one with `protoc --include_imports -o FILE` or `buf build -o FILE`";
+    let invalid = |message: String| InputError::new(ErrorKind::InvalidInput, input, message).help(help);
     let files = decode_set(&bytes).map_err(|error| match error.what {
         TOO_MANY => InputError::new(ErrorKind::TooLarge, input, format!("declares {error}")),
         _ => invalid(format!("not a valid descriptor set: {error}")),
@@ -52,11 +52,8 @@ pub fn is_descriptor_set(bytes: &[u8]) -> bool {
 /// Whether the bytes are a message with the field 1: a file of a set, or the name of a file.
 fn has_first_field(message: &[u8]) -> bool {
     let mut fields = Fields::new(message);
-    let mut is_found = false;
-    while let Ok(Some(field)) = fields.next() {
-        is_found |= matches!(field, (1, Value::Bytes(_)));
-    }
-    is_found && fields.is_at_end()
+    let all = std::iter::from_fn(|| fields.next().transpose());
+    all.process_results(|all| all.filter(|it| matches!(it, (1, Value::Bytes(_)))).count() > 0) == Ok(true)
 }
 
 /// Whether the bytes start like a descriptor set: with a file whose first field is a name that ends in `.proto`.

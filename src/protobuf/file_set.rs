@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use foldhash::{HashMap, HashSet};
+use itertools::Itertools;
 
 use super::schema::element::DescriptorPath;
 use super::schema::{ElementId, File, FileId, LinkError, MessageId, Pool};
@@ -32,8 +33,6 @@ pub struct FileSet {
     broken: Vec<BrokenFile>,
     /// The files that were excluded, and whether each was an own file.
     excluded: HashMap<FileId, bool>,
-    /// The names of own files that were not read, because the proposed schema has the same ones.
-    pub skipped: HashSet<Arc<str>>,
     /// Whether it is a directory or a descriptor set, in which the names of files say how they are imported.
     pub is_tree: bool,
     /// What the paths of own files have before their names, from the top of the repository.
@@ -55,16 +54,14 @@ impl FileSet {
         let pool = pool.into();
         let wanted: HashSet<&str> = own.iter().map(|name| &**name).collect();
         let is_own: Vec<bool> = pool.files.iter().map(|file| wanted.contains(&*file.name)).collect();
-        let ids = pool.file_ids();
-        let mut own: Vec<FileId> = ids.filter(|id| is_own[id.0 as usize]).collect();
-        own.sort_by_key(|id| &pool[*id].name);
+        let own =
+            pool.file_ids().filter(|id| is_own[id.0 as usize]).sorted_by_key(|id| &pool[*id].name).collect();
         Self { pool, own, is_own, ..Self::default() }
     }
 
     /// Adds the errors of files that could not be parsed or linked. Their positions must be known by now.
     pub fn add_errors(&mut self, parsed: Vec<BrokenFile>, linked: Vec<LinkError>, input: &Origin) {
-        let mut broken: BTreeMap<Arc<str>, Vec<InputError>> =
-            parsed.into_iter().map(|file| (file.name, file.errors)).collect();
+        let mut broken: BTreeMap<_, _> = parsed.into_iter().map(|file| (file.name, file.errors)).collect();
         for error in linked {
             // After many broken files, one error of each is enough. But none may be left out: the others are compared.
             let has_many = broken.len() > MAX_ERRORS;
@@ -73,11 +70,10 @@ impl FileSet {
                 errors.push(self.link_error(error, input));
             }
         }
-        let file = |(name, mut errors): (Arc<str>, Vec<InputError>)| {
+        for (name, mut errors) in broken {
             errors.sort_by_key(|error| error.location.as_ref().map(|at| (at.line, at.column)));
-            BrokenFile { name, errors }
-        };
-        self.broken = broken.into_iter().map(file).collect();
+            self.broken.push(BrokenFile { name, errors });
+        }
     }
 
     fn link_error(&self, LinkError { file, path, message, help }: LinkError, input: &Origin) -> InputError {
@@ -110,21 +106,6 @@ impl FileSet {
     /// Whether an own or imported file was excluded.
     pub fn is_excluded(&self, file: FileId) -> bool {
         self.excluded.contains_key(&file)
-    }
-
-    /// Whether a file was not read, because the proposed schema has the same one.
-    pub fn is_skipped(&self, name: &str) -> bool {
-        self.skipped.contains(name)
-    }
-
-    /// Whether the proposed schema has the same files and declarations.
-    pub fn is_identical(&self, proposed: &Self) -> bool {
-        if self.skipped.is_empty() {
-            return self.pool == proposed.pool;
-        }
-        // Built-in files are only there if they are imported.
-        let count = |it: &Self| it.pool.file_ids().filter_map(|id| it.path(id)).count() + it.skipped.len();
-        count(self) == count(proposed) && self.pool.is_part_of(&proposed.pool)
     }
 
     /// The files that cannot be compared.
@@ -176,13 +157,10 @@ impl FileSet {
     pub fn top(&self) -> Vec<FileId> {
         let imports = self.own.iter().flat_map(|id| &self.pool[*id].imports);
         let imported: HashSet<&str> = imports.map(|import| &*import.path).collect();
-        let mut top: Vec<FileId> =
-            self.own.iter().copied().filter(|id| !imported.contains(&*self.pool[*id].name)).collect();
-        if top.is_empty() {
-            // All files import each other in a cycle.
-            top.extend(self.own.last());
-        }
-        top
+        let top =
+            self.own.iter().copied().filter(|id| !imported.contains(&*self.pool[*id].name)).collect_vec();
+        // There are none if all files import each other in a cycle.
+        if top.is_empty() { self.own.last().copied().into_iter().collect() } else { top }
     }
 
     /// The position of a declaration, if it is known.
@@ -227,20 +205,19 @@ impl FileSet {
     pub fn root(&self, name: Option<&str>, input: &Origin) -> Result<MessageId> {
         let pool = &*self.pool;
         let Some(name) = name else { return self.only_root(input) };
-        let named: Vec<MessageId> =
-            pool.message_ids().filter(|id| *pool[*id].name == *name && !pool[*id].map_entry).collect();
-        let own: Vec<MessageId> = named.iter().copied().filter(|id| self.is_own(pool[*id].file)).collect();
-        match own[..] {
-            [first, second, ..] => {
-                let [one, other] = [first, second].map(|id| wording::cut(&pool[pool[id].file].name));
-                let message = format!("two files declare `{}`: `{one}` and `{other}`", wording::cut(name));
-                return Err(InputError::new(ErrorKind::NoRoot, input, message).help("pass only one of them"));
-            }
-            [only] => return Ok(only),
-            [] => {}
+        let named =
+            pool.message_ids().filter(|id| *pool[*id].name == *name && !pool[*id].map_entry).collect_vec();
+        let own = named.iter().copied().filter(|id| self.is_own(pool[*id].file));
+        if let Some([one, other]) = own.clone().map(|id| wording::cut(&pool[pool[id].file].name)).next_array()
+        {
+            let message = format!("two files declare `{}`: `{one}` and `{other}`", wording::cut(name));
+            return Err(InputError::new(ErrorKind::NoRoot, input, message).help("pass only one of them"));
         }
         let aliased = || self.top().iter().find_map(|file| pool.find_root_in(*file, name));
-        named.first().copied().or_else(aliased).ok_or_else(|| self.unknown_root(name, input))
+        own.chain(named.first().copied())
+            .next()
+            .or_else(aliased)
+            .ok_or_else(|| self.unknown_root(name, input))
     }
 
     fn only_root(&self, input: &Origin) -> Result<MessageId> {

@@ -68,15 +68,12 @@ fn has_overlap(messages: &[MessageDescriptor<'_>], enums: &[EnumDescriptor<'_>])
 fn protox(text: &[u8]) -> Option<String> {
     // Unlike `protoc`, protox does not let a reserved name start with an underscore.
     let text = String::from_utf8_lossy(text).replace("reserved \"_", "reserved \"x_");
-    let FileDescriptorProto { name, syntax, mut message_type, mut enum_type, .. } =
-        match protox_parse::parse("fixed.proto", &text) {
-            Ok(file) => file,
-            Err(error) => return Some(error.to_string()),
-        };
-    remove_types_and_options(&mut message_type, &mut enum_type);
-    let file =
-        FileDescriptorProto { name, syntax, message_type, enum_type, ..FileDescriptorProto::default() };
-    DescriptorPool::new().add_file_descriptor_proto(file).err().map(|error| error.to_string())
+    let link = |FileDescriptorProto { name, syntax, mut message_type, mut enum_type, .. }| {
+        remove_types_and_options(&mut message_type, &mut enum_type);
+        let file = FileDescriptorProto { name, syntax, message_type, enum_type, ..Default::default() };
+        DescriptorPool::new().add_file_descriptor_proto(file).err().map(|error| error.to_string())
+    };
+    protox_parse::parse("fixed.proto", &text).map_or_else(|error| Some(error.to_string()), link)
 }
 
 fn remove_types_and_options(messages: &mut [DescriptorProto], enums: &mut [EnumDescriptorProto]) {

@@ -1,10 +1,12 @@
 //! What a reader gets if a field is not declared as the writer declared it.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::cell::LazyCell;
+use std::collections::BTreeSet;
 use std::mem;
 use std::ops::RangeInclusive;
 
-use foldhash::{HashMap, HashMapExt, HashSet};
+use foldhash::{HashMap, HashSet};
+use itertools::Itertools;
 
 use super::descriptor::WireType;
 use super::schema::{
@@ -44,14 +46,8 @@ pub struct Impacts<'a> {
 impl<'a> Impacts<'a> {
     /// Starts with a new pair of schemas.
     pub fn new(pools: [&'a Pool; 2], compared: Compared) -> Self {
-        Self {
-            pools,
-            compared,
-            messages: HashMap::new(),
-            enums: HashMap::new(),
-            numbers: [HashMap::new(), HashMap::new()],
-            work_left: 10_000_000,
-        }
+        let (messages, enums, numbers) = Default::default();
+        Self { pools, compared, messages, enums, numbers, work_left: 10_000_000 }
     }
 
     /// Whether the results are still reliable.
@@ -67,13 +63,9 @@ impl<'a> Impacts<'a> {
     /// Like [`Self::of_field`], for the fields that two declarations refer to.
     pub fn of_declarations(&mut self, declarations: [Option<ElementId>; 2]) -> Impact {
         let Some(fields) = self.fields(declarations) else { return Impact::Lost };
-        let impact = self.of_field(fields);
-        match declarations[1] {
-            Some(ElementId::Field(owner, ..)) if self.pools[1][owner].map_entry => {
-                in_map_entry(impact, fields)
-            }
-            _ => impact,
-        }
+        let is_entry =
+            matches!(declarations[1], Some(ElementId::Field(id, ..)) if self.pools[1][id].map_entry);
+        if is_entry { in_map_entry(self.of_field(fields), fields) } else { self.of_field(fields) }
     }
 
     /// The reader looks for the value at the new number, where it may find the value of another field. If another field now has the
@@ -85,13 +77,9 @@ impl<'a> Impacts<'a> {
         ];
         let impacts = pairs.into_iter().flatten().map(|[writer, reader]| {
             // Messages of different types often parse, with their fields mixed up.
-            if writer.kind.is_message() && writer.kind == reader.kind {
-                return Impact::Misread;
-            }
-            match self.of_field_itself([writer, reader]) {
-                Impact::None => Impact::Misread,
-                impact => impact,
-            }
+            let are_messages = writer.kind.is_message() && writer.kind == reader.kind;
+            let impact = (!are_messages).then(|| self.of_field_itself([writer, reader]));
+            impact.filter(|it| *it != Impact::None).unwrap_or(Impact::Misread)
         });
         impacts.max().unwrap_or(Impact::Lost)
     }
@@ -109,13 +97,8 @@ impl<'a> Impacts<'a> {
 
     /// The worst outcome for any value of the writer's field that is read as the reader's field.
     pub fn of_field(&mut self, [writer, reader]: [&Field; 2]) -> Impact {
-        let own = self.of_field_itself([writer, reader]);
-        match (writer.target, reader.target) {
-            (Target::Message(written), Target::Message(read)) if writer.kind == reader.kind => {
-                own.max(self.of_message([written, read]))
-            }
-            _ => own,
-        }
+        let inside = used_messages(writer, reader).map(|pair| self.of_message(pair));
+        self.of_field_itself([writer, reader]).max(inside.unwrap_or(Impact::None))
     }
 
     /// The worst outcome for any message of the writer's type that is read as the reader's type.
@@ -148,16 +131,14 @@ impl<'a> Impacts<'a> {
             if oneofs.any(|oneof| set_with_another(writer, reader, oneof).is_some()) {
                 worst = worst.max(Impact::Lost);
             }
-            let mut by_name = None;
+            let by_name: LazyCell<HashMap<_, _>, _> =
+                LazyCell::new(|| writer.fields.iter().map(|it| (&*it.name, it)).collect());
             for field in &reader.fields {
                 let written = writer.field(field.number);
-                if written.is_none_or(|it| it.name != field.name) {
-                    let by_name: &HashMap<&str, &Field> = by_name
-                        .get_or_insert_with(|| writer.fields.iter().map(|it| (&*it.name, it)).collect());
-                    if let Some(moved) = by_name.get(&*field.name) {
-                        let fields = [moved, field];
-                        worst = worst.max(self.of_moved_field([writer, reader], fields));
-                    }
+                if written.is_none_or(|it| it.name != field.name)
+                    && let Some(moved) = by_name.get(&*field.name)
+                {
+                    worst = worst.max(self.of_moved_field([writer, reader], [moved, field]));
                 }
                 if field.must_be_set() && !written.is_some_and(|it| it.required) {
                     worst = Impact::Refused;
@@ -165,12 +146,7 @@ impl<'a> Impacts<'a> {
                 let Some(written) = written else { continue };
                 let own = self.of_field_itself([written, field]);
                 worst = worst.max(if reader.map_entry { in_map_entry(own, [written, field]) } else { own });
-                if let (Target::Message(old), Target::Message(new)) = (written.target, field.target)
-                    && written.kind == field.kind
-                    && seen.insert([old, new])
-                {
-                    queue.push([old, new]);
-                }
+                queue.extend(used_messages(written, field).filter(|pair| seen.insert(*pair)));
             }
         }
         self.messages.insert(pair, worst);
@@ -221,10 +197,11 @@ impl<'a> Impacts<'a> {
         } else {
             missing
         };
-        if impact < Impact::Misread && !writer.required && has_other_default(writer, reader) {
-            return Impact::Misread;
+        if !writer.required && has_other_default(writer, reader) {
+            impact.max(Impact::Misread)
+        } else {
+            impact
         }
-        impact
     }
 
     /// The bytes of a packed list are read as something else of variable length.
@@ -233,10 +210,8 @@ impl<'a> Impacts<'a> {
         let is_ascii = range.is_some_and(|range| *range.start() >= 0 && *range.end() < 128);
         match (writer.kind.wire_type(), reader.kind.wire_type()) {
             (WireType::Fixed64, WireType::Fixed32) => Impact::Misread,
-            (_, WireType::Length) if reader.kind == Kind::Bytes => Impact::Misread,
-            (_, WireType::Length) if reader.kind == Kind::String && (!reader.utf8_validated || is_ascii) => {
-                Impact::Misread
-            }
+            _ if reader.kind == Kind::Bytes => Impact::Misread,
+            _ if reader.kind == Kind::String && (!reader.utf8_validated || is_ascii) => Impact::Misread,
             _ => Impact::Refused,
         }
     }
@@ -267,6 +242,7 @@ impl<'a> Impacts<'a> {
 
     fn of_scalars(&mut self, writer: &Field, reader: &Field) -> Impact {
         use Kind::{Bool, Bytes, Int64, Message, Sint32, Sint64, String, Uint32, Uint64};
+        let notation = |it| (matches!(it, Sint32 | Sint64), matches!(it, Kind::Float | Kind::Double));
         let is_checked = reader.kind == String && reader.utf8_validated;
         match (writer.kind, reader.kind) {
             (String, String | Bytes) if !is_checked || writer.utf8_validated => Impact::None,
@@ -274,12 +250,7 @@ impl<'a> Impacts<'a> {
             // Java replaces bytes that are not valid UTF-8.
             (Bytes | Message, Bytes | String) if !is_checked => Impact::Misread,
             (String | Bytes | Message, _) => Impact::Refused,
-            (written, read)
-                if matches!(written, Sint32 | Sint64) != matches!(read, Sint32 | Sint64)
-                    || is_float(written) != is_float(read) =>
-            {
-                Impact::Misread
-            }
+            (written, read) if notation(written) != notation(read) => Impact::Misread,
             (written, _) => {
                 let Some(written_range) = self.range(0, writer) else { return Impact::None };
                 match reader.target {
@@ -334,11 +305,11 @@ pub fn unreadable_values(writer: &Enum, reader: &Enum) -> Vec<[Option<u32>; 2]> 
         found.push([None, None]);
     } else if reader.closed {
         let readable: HashSet<i32> = reader.values.iter().map(|value| value.number).collect();
-        let mut missing = BTreeMap::new();
-        for (at, value) in (0..).zip(&writer.values).filter(|(_, value)| !readable.contains(&value.number)) {
-            missing.entry(value.number).or_insert([Some(at), None]);
-        }
-        found.extend(missing.into_values());
+        let missing = (0..).zip(&writer.values).filter(|(_, value)| !readable.contains(&value.number));
+        let missing = missing
+            .sorted_by_key(|(_, value)| value.number)
+            .dedup_by(|one, other| one.1.number == other.1.number);
+        found.extend(missing.map(|(at, _)| [Some(at), None]));
     }
     found
 }
@@ -361,8 +332,7 @@ fn renumbered_values(writer: &Enum, reader: &Enum) -> Vec<[Option<u32>; 2]> {
 /// The index of the writer's first field that can be set together with another member of the reader's oneof. Synthetic oneofs do
 /// not count.
 pub fn set_with_another(writer: &Message, reader: &Message, oneof: &Oneof) -> Option<u32> {
-    let numbers = oneof.members.iter().map(|at| reader.fields[*at as usize].number);
-    let mut written = numbers.filter_map(|number| writer.position(number));
+    let mut written = reader.numbers_in(oneof).filter_map(|number| writer.position(number));
     let (first, second) = (written.next()?, written.next()?);
     let group = |at: usize| writer.fields[at].oneof.filter(|o| !writer.oneofs[*o as usize].synthetic);
     let offender = match group(first) {
@@ -378,10 +348,15 @@ pub fn uncertain_types<'p>(pools: [&'p Pool; 2], fields: [&Field; 2]) -> Option<
         Target::Message(id) => pools[side].is_incomplete(id).then_some(&*pools[side][id].name),
         Target::Enum(id) => Some(&*pools[side][id].name),
         Target::Scalar => {
-            (fields[side].kind.wire_type() == WireType::Varint).then(|| fields[side].kind.name())
+            Some(fields[side].kind).filter(|it| it.wire_type() == WireType::Varint).map(Kind::name)
         }
     };
     (fields[0].kind.is_message() != fields[1].kind.is_message()).then_some([name(0)?, name(1)?])
+}
+
+/// The types of two fields, if they are messages with the same encoding.
+fn used_messages(writer: &Field, reader: &Field) -> Option<[MessageId; 2]> {
+    (writer.kind == reader.kind).then_some([writer.target.message()?, reader.target.message()?])
 }
 
 /// A map entry without its key or value has the default. An entry with an unknown enum value is left out.
@@ -389,10 +364,6 @@ fn in_map_entry(impact: Impact, [writer, reader]: [&Field; 2]) -> Impact {
     let is_unknown_value =
         matches!(reader.target, Target::Enum(_)) && writer.kind.wire_type() == WireType::Varint;
     if impact == Impact::Lost && !is_unknown_value { Impact::Misread } else { impact }
-}
-
-fn is_float(kind: Kind) -> bool {
-    matches!(kind, Kind::Float | Kind::Double)
 }
 
 /// Whether a field without a value means something else to the reader.

@@ -5,10 +5,11 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use foldhash::{HashMap, HashMapExt, HashSet, HashSetExt};
+use foldhash::{HashMap, HashSet, HashSetExt};
+use itertools::Itertools;
 
 use super::packages::PackageHistory;
-use super::{FileSet, is_test_or_third_party, shared_parts};
+use super::{FileSet, shared_parts};
 use crate::model::OldNew;
 use crate::protobuf::schema::{
     ElementId, EnumId, File, FileId, MessageId, Method, Pool, ServiceId, is_short_for, simple_name,
@@ -36,6 +37,9 @@ impl Start {
     }
 }
 
+/// An existing service, with its counterpart if it has one.
+pub type Services = (ServiceId, Option<ServiceId>);
+
 /// The messages and methods of an existing and a proposed schema that correspond to each other.
 #[derive(Debug)]
 pub struct Matches {
@@ -51,8 +55,8 @@ pub struct Matches {
     pub renamed: Option<Start>,
     /// Pairs of an existing and a proposed enum.
     pub enums: Vec<[EnumId; 2]>,
-    /// Existing services, each with its counterpart if it has one.
-    pub services: Vec<(ServiceId, Option<ServiceId>)>,
+    /// All existing services.
+    pub services: Vec<Services>,
     /// Whether some declarations were not matched, because too many have similar names.
     pub is_incomplete: bool,
 }
@@ -75,25 +79,24 @@ impl Matches {
     /// Matches messages by full name and file, then by full name, then by the longest common end of the full name: a renamed
     /// package or a moved message must not hide a change. Messages that both sides only import are left out.
     pub fn new(existing: &FileSet, proposed: &FileSet, history: &PackageHistory) -> Self {
-        let sides = [existing, proposed].map(|files| Side::new(files, existing));
         let (old_pool, new_pool) = (&**existing.pool(), &**proposed.pool());
-        let (old, new) = (sides[0].messages(), sides[1].messages());
-        let mut budget = Budget::default();
-        let mut pairs = match_names(&old, &new, history, &mut budget);
+        let [old, new] = [existing, proposed].map(messages);
+        let search = &mut Search { history, used: 0, is_exceeded: false };
+        let mut pairs = match_names(&old, &new, search);
         remove_unrelated([old_pool, new_pool], &mut pairs);
-        let services = match_services(&sides, history, &mut budget);
-        let (old_enums, new_enums) = (sides[0].enums(), sides[1].enums());
-        let enums = match_names(&old_enums, &new_enums, history, &mut budget);
+        let services = match_services([existing, proposed], search);
+        let [old_enums, new_enums] = [existing, proposed].map(enums);
+        let enums = match_names(&old_enums, &new_enums, search);
         let messages = removed(&old, &new, &pairs, proposed).map(|it| ElementId::Message(MessageId(it.id)));
         let gone = removed(&old_enums, &new_enums, &enums, proposed).map(|it| ElementId::Enum(EnumId(it.id)));
-        let removed = messages.chain(gone).filter(|_| !budget.is_exceeded).collect();
+        let removed = messages.chain(gone).filter(|_| !search.is_exceeded).collect();
         let enums = enums.into_iter().map(|(old, new)| [EnumId(old), EnumId(new)]).collect();
         let start =
             |(old, new): &(u32, u32)| Start { pair: [MessageId(*old), MessageId(*new)], replaced: None };
         let mut starts: Vec<Start> = pairs.iter().map(start).collect();
         let (methods, responses) = add_methods([old_pool, new_pool], &services, &mut starts);
         starts.extend(extended_imports(existing, proposed));
-        let is_incomplete = budget.is_exceeded;
+        let is_incomplete = search.is_exceeded;
         let mut found =
             Self { starts, methods, responses, removed, renamed: None, enums, services, is_incomplete };
         if found.have_nothing_in_common() {
@@ -117,17 +120,15 @@ fn extended_imports(existing: &FileSet, proposed: &FileSet) -> Vec<Start> {
         let ids = pool.message_ids().take_while(|_| !names.is_empty());
         ids.filter(is_wanted).map(|id| (&pool[id].name, id)).collect::<BTreeMap<_, _>>()
     });
-    old.into_iter()
-        .filter_map(|(name, id)| Some(Start { pair: [id, *new.get(name)?], replaced: None }))
-        .collect()
+    let start = |(name, id)| Some(Start { pair: [id, *new.get(name)?], replaced: None });
+    old.into_iter().filter_map(start).collect()
 }
 
 fn renamed_message(sides: [&FileSet; 2]) -> Option<Start> {
     let only = |files: &FileSet| {
         let pool = files.pool();
-        let mut own =
-            pool.message_ids().filter(|id| files.own() == [pool[*id].file] && pool[*id].parent.is_none());
-        own.next().filter(|id| own.next().is_none() && !pool.is_incomplete(*id))
+        let file = files.own().iter().exactly_one().ok()?;
+        pool.top_level(*file).exactly_one().ok().filter(|id| !pool.is_incomplete(*id))
     };
     let pair = [only(sides[0])?, only(sides[1])?];
     let [old, new] = [0, 1].map(|side| &sides[side].pool()[pair[side]]);
@@ -140,14 +141,14 @@ fn renamed_message(sides: [&FileSet; 2]) -> Option<Start> {
     (packages[0] == packages[1] && keeps_fields && is_mostly_old).then_some(Start { pair, replaced: None })
 }
 
-/// Limits the search for moved and renamed declarations, which takes quadratic time.
-#[derive(Default)]
-struct Budget {
+/// The search for moved and renamed declarations. It takes quadratic time, and so has a limit.
+struct Search<'h> {
+    history: &'h PackageHistory,
     used: usize,
     is_exceeded: bool,
 }
 
-impl Budget {
+impl Search<'_> {
     /// All pairs of an old and a new declaration, or none if that would exceed the limit.
     fn pairs<'p>(&mut self, old: &[&'p Named<'p>], new: &[&'p Named<'p>]) -> impl Iterator<Item = Pair<'p>> {
         let count = old.len().saturating_mul(new.len());
@@ -157,6 +158,11 @@ impl Budget {
         old.iter().filter(move |_| fits).flat_map(move |old| new.iter().map(move |new| (*old, *new)))
     }
 }
+
+/// Pairs of an old and a new id.
+type Ids = Vec<(u32, u32)>;
+/// Some old and some new declarations.
+type Both<'p> = [Vec<&'p Named<'p>>; 2];
 
 /// An old and a new declaration.
 type Pair<'p> = (&'p Named<'p>, &'p Named<'p>);
@@ -169,45 +175,27 @@ struct Named<'p> {
     file: &'p File,
     /// Whether its file belongs to the input, and is not only imported.
     is_own: bool,
-    /// Whether the existing version has the same file, which was not read.
-    is_skipped: bool,
 }
 
-/// The existing or the proposed files.
-struct Side<'p> {
-    files: &'p FileSet,
-    is_skipped: Vec<bool>,
+fn messages(files: &FileSet) -> Vec<Named<'_>> {
+    let messages = (0..).zip(&files.pool().messages).filter(|(_, message)| !message.map_entry);
+    named(files, messages.map(|(id, message)| (id, &*message.name, message.file)))
 }
 
-impl<'p> Side<'p> {
-    fn new(files: &'p FileSet, existing: &FileSet) -> Self {
-        let is_skipped = files.pool().files.iter().map(|file| existing.is_skipped(&file.name)).collect();
-        Self { files, is_skipped }
-    }
+fn enums(files: &FileSet) -> Vec<Named<'_>> {
+    named(files, (0..).zip(&files.pool().enums).map(|(id, it)| (id, &*it.name, it.file)))
+}
 
-    fn messages(&self) -> Vec<Named<'p>> {
-        let messages = (0..).zip(&self.files.pool().messages).filter(|(_, message)| !message.map_entry);
-        self.named(messages.map(|(id, message)| (id, &*message.name, message.file)))
-    }
+fn services(files: &FileSet) -> Vec<Named<'_>> {
+    named(files, (0..).zip(&files.pool().services).map(|(id, it)| (id, &*it.name, it.file)))
+}
 
-    fn enums(&self) -> Vec<Named<'p>> {
-        self.named((0..).zip(&self.files.pool().enums).map(|(id, found)| (id, &*found.name, found.file)))
-    }
-
-    fn services(&self) -> Vec<Named<'p>> {
-        self.named((0..).zip(&self.files.pool().services).map(|(id, it)| (id, &*it.name, it.file)))
-    }
-
-    /// Leaves out the declarations of files with errors, which are incomplete.
-    fn named(&self, declared: impl Iterator<Item = (u32, &'p str, FileId)>) -> Vec<Named<'p>> {
-        let pool = self.files.pool();
-        let mut out = Vec::with_capacity(declared.size_hint().1.unwrap_or_default());
-        out.extend(declared.filter(|(_, _, file)| !pool[*file].is_broken).map(|(id, name, file)| {
-            let (is_own, is_skipped) = (self.files.is_own(file), self.is_skipped[file.0 as usize]);
-            Named { id, name, file: &pool[file], is_own, is_skipped }
-        }));
-        out
-    }
+/// Leaves out the declarations of files with errors, which are incomplete.
+fn named<'p>(files: &'p FileSet, all: impl Iterator<Item = (u32, &'p str, FileId)>) -> Vec<Named<'p>> {
+    let (pool, mut out) = (files.pool(), Vec::with_capacity(all.size_hint().1.unwrap_or_default()));
+    let all = all.map(|(id, name, file)| Named { id, name, file: &pool[file], is_own: files.is_own(file) });
+    out.extend(all.filter(|it| !it.file.is_broken));
+    out
 }
 
 impl<'p> Named<'p> {
@@ -220,7 +208,7 @@ impl<'p> Named<'p> {
     }
 
     fn is_test(&self) -> bool {
-        is_test_or_third_party(self.path(), self.package())
+        self.file.is_test()
     }
 
     /// The name without the package.
@@ -244,41 +232,31 @@ impl<'p> Named<'p> {
 }
 
 /// Returns pairs of an old and a new id. Declarations that both sides only import are left out.
-fn match_names<'p>(
-    old: &[Named<'p>],
-    new: &[Named<'p>],
-    history: &PackageHistory,
-    budget: &mut Budget,
-) -> Vec<(u32, u32)> {
+fn match_names<'p>(old: &[Named<'p>], new: &[Named<'p>], search: &mut Search<'_>) -> Ids {
     let mut pairs = Vec::with_capacity(new.len());
-    let packages = LazyCell::new(|| {
-        let skipped = files(new).filter(|file| file[0].is_skipped);
-        [own_packages(files(old).chain(skipped)), own_packages(files(new))]
-    });
-    let (old, new) = match_unmoved(old, new, &mut pairs);
+    let packages = LazyCell::new(|| [old, new].map(own_packages));
     // Sorted, so that the budget is always spent on the same names.
-    let mut by_end: BTreeMap<&str, [Vec<&Named<'_>>; 2]> = BTreeMap::new();
-    let mut by_name: BTreeMap<&str, [Vec<&Named<'_>>; 2]> = BTreeMap::new();
-    for (side, declared) in [old, new].into_iter().enumerate() {
+    let (mut by_name, mut by_end): (BTreeMap<&str, Both<'_>>, BTreeMap<&str, Both<'_>>) = Default::default();
+    for (side, declared) in match_unmoved(old, new, &mut pairs).into_iter().enumerate() {
         for it in declared {
             by_name.entry(it.name).or_default()[side].push(it);
         }
     }
     for (name, copies) in by_name {
-        for (side, rest) in match_copies(copies, &mut pairs, budget).into_iter().enumerate() {
-            by_end.entry(simple_name(name)).or_default()[side]
-                .extend(rest.into_iter().filter(|it| it.is_own));
+        let similar = by_end.entry(simple_name(name)).or_default();
+        for (similar, rest) in similar.iter_mut().zip(match_copies(copies, &mut pairs, search)) {
+            similar.extend(rest.into_iter().filter(|it| it.is_own));
         }
     }
-    for [old, new] in by_end.into_values().filter(|[old, new]| !old.is_empty() && !new.is_empty()) {
-        match_similar(&old, &new, &packages, history, &mut pairs, budget);
+    for both in by_end.into_values().filter(|[old, new]| !old.is_empty() && !new.is_empty()) {
+        pairs.extend(match_similar(&both, &packages, search));
     }
     pairs.sort_unstable_by_key(|(_, new)| *new);
     pairs
 }
 
-fn own_packages<'n>(files: impl Iterator<Item = &'n [Named<'n>]>) -> HashSet<&'n str> {
-    files.filter(|file| file[0].is_own).map(|file| file[0].package()).collect()
+fn own_packages<'p>(declared: &'p [Named<'p>]) -> HashSet<&'p str> {
+    files(declared).filter(|file| file[0].is_own).map(|file| file[0].package()).collect()
 }
 
 /// The declarations of each file.
@@ -288,14 +266,10 @@ fn files<'p>(declared: &'p [Named<'p>]) -> impl Iterator<Item = &'p [Named<'p>]>
 
 /// Matches declarations that kept their place in their file, as most do. This is faster than looking up their names. Returns
 /// the others.
-fn match_unmoved<'p>(
-    old: &'p [Named<'p>],
-    new: &'p [Named<'p>],
-    pairs: &mut Vec<(u32, u32)>,
-) -> (Vec<&'p Named<'p>>, Vec<&'p Named<'p>>) {
+fn match_unmoved<'p>(old: &'p [Named<'p>], new: &'p [Named<'p>], pairs: &mut Ids) -> Both<'p> {
     let mut old_files: HashMap<&str, &[Named<'p>]> = files(old).map(|file| (file[0].path(), file)).collect();
     let (mut old_left, mut new_left) = (Vec::new(), Vec::new());
-    for file in files(new).filter(|file| !file[0].is_skipped) {
+    for file in files(new) {
         let was = old_files.remove(file[0].path()).unwrap_or_default();
         let same = was.iter().zip(file).take_while(|(was, is)| was.name == is.name).count();
         let matched = was.iter().zip(file).take(same).filter(|(was, is)| is.is_relevant(was));
@@ -305,16 +279,12 @@ fn match_unmoved<'p>(
     }
     old_left.extend(old_files.into_values().flatten());
     old_left.sort_unstable_by_key(|it| it.id);
-    (old_left, new_left)
+    [old_left, new_left]
 }
 
 /// Matches declarations with the same full name: those in the same file, then those with the most similar paths. If a file was moved
 /// and also copied, both new files are compared with it. Returns the declarations without a match.
-fn match_copies<'p>(
-    [mut old, mut new]: [Vec<&'p Named<'p>>; 2],
-    pairs: &mut Vec<(u32, u32)>,
-    budget: &mut Budget,
-) -> [Vec<&'p Named<'p>>; 2] {
+fn match_copies<'p>([mut old, mut new]: Both<'p>, pairs: &mut Ids, search: &mut Search<'_>) -> Both<'p> {
     let mut by_file: HashMap<&str, &Named<'_>> = old.iter().map(|it| (it.path(), *it)).collect();
     new.retain(|new| {
         let found = by_file.get(new.path()).copied().filter(|old| new.is_relevant(old));
@@ -322,7 +292,7 @@ fn match_copies<'p>(
         found.and_then(|old| by_file.remove(old.path())).is_none()
     });
     old.retain(|it| by_file.contains_key(it.path()));
-    let mut candidates = moved_together(&old, &new).unwrap_or_else(|| budget.pairs(&old, &new).collect());
+    let mut candidates = moved_together(&old, &new).unwrap_or_else(|| search.pairs(&old, &new).collect());
     candidates.retain(|(old, new)| new.is_relevant(old));
     candidates.sort_by_cached_key(|(old, new)| {
         (old.is_test() != new.is_test(), Reverse(shared_parts(Path::new(old.path()), Path::new(new.path()))))
@@ -352,34 +322,24 @@ fn moved_together<'p>(old: &[&'p Named<'p>], new: &[&'p Named<'p>]) -> Option<Ve
 
 /// Matches names that have the same last part, the most similar ones first. If several are equally similar, none of them is
 /// matched. Names in different packages are only matched if the package was renamed: the old one is gone, and the new one is new.
-fn match_similar<'p>(
-    old: &[&'p Named<'p>],
-    new: &[&'p Named<'p>],
-    [old_packages, new_packages]: &[HashSet<&str>; 2],
-    history: &PackageHistory,
-    pairs: &mut Vec<(u32, u32)>,
-    budget: &mut Budget,
-) {
-    let may_match = |(old, new): &Pair<'_>| {
-        old.package() == new.package()
-            || !new_packages.contains(old.package())
-                && !old_packages.contains(new.package())
-                && !history.has_both(old.package(), new.package())
-    };
-    let both = budget.pairs(old, new).filter(may_match);
+fn match_similar([old, new]: &Both<'_>, packages: &[HashSet<&str>; 2], search: &mut Search<'_>) -> Ids {
+    let ([old_packages, new_packages], history) = (packages, search.history);
+    let is_renamed =
+        |was, is| !new_packages.contains(was) && !old_packages.contains(is) && !history.has_both(was, is);
+    let both = search
+        .pairs(old, new)
+        .filter(|(old, new)| old.package() == new.package() || is_renamed(old.package(), new.package()));
     let mut candidates: Vec<_> = both.map(|(old, new)| (old.similarity(new), old.id, new.id)).collect();
     candidates.sort_unstable_by(|one, other| other.cmp(one));
-    let (mut seen_old, mut seen_new) = (HashSet::new(), HashSet::new());
+    let (mut pairs, mut seen_old, mut seen_new) = (Vec::new(), HashSet::new(), HashSet::new());
     for group in candidates.chunk_by(|one, other| one.0 == other.0) {
-        let free = group.iter().map(|(_, old, new)| (*old, *new));
-        let free: Vec<_> =
-            free.filter(|(old, new)| !seen_old.contains(old) && !seen_new.contains(new)).collect();
+        let mut free = group.iter().map(|(_, old, new)| (*old, *new)).collect_vec();
+        free.retain(|(old, new)| !seen_old.contains(old) && !seen_new.contains(new));
         let old_again: HashSet<u32> = free.iter().map(|it| it.0).filter(|id| !seen_old.insert(*id)).collect();
         let new_again: HashSet<u32> = free.iter().map(|it| it.1).filter(|id| !seen_new.insert(*id)).collect();
-        pairs.extend(
-            free.into_iter().filter(|(old, new)| !old_again.contains(old) && !new_again.contains(new)),
-        );
+        pairs.extend(free.iter().filter(|(old, new)| !old_again.contains(old) && !new_again.contains(new)));
     }
+    pairs
 }
 
 /// Removes pairs of messages that only share their simple name. Messages with different full names are versions of each other if
@@ -389,14 +349,9 @@ fn remove_unrelated([existing, proposed]: [&Pool; 2], pairs: &mut Vec<(u32, u32)
         let [old, new] = [existing[MessageId(pair.0)].file, proposed[MessageId(pair.1)].file];
         [&*existing[old].package, &*proposed[new].package]
     };
-    let mut renamed: HashMap<[&str; 2], usize> = HashMap::new();
-    for packages in pairs.iter().map(packages).filter(|[old, new]| old != new) {
-        *renamed.entry(packages).or_default() += 1;
-    }
-    let mut sizes: HashMap<&str, usize> = HashMap::new();
-    for message in existing.messages.iter().filter(|message| !renamed.is_empty() && !message.map_entry) {
-        *sizes.entry(&existing[message.file].package).or_default() += 1;
-    }
+    let renamed = pairs.iter().map(packages).filter(|[old, new]| old != new).counts();
+    let messages = existing.messages.iter().filter(|message| !renamed.is_empty() && !message.map_entry);
+    let sizes = messages.counts_by(|message| &*existing[message.file].package);
     pairs.retain(|pair| {
         let (was, is) = (&existing[MessageId(pair.0)], &proposed[MessageId(pair.1)]);
         if was.name == is.name || existing[was.file].name == proposed[is.file].name {
@@ -424,7 +379,7 @@ fn removed<'n, 'p>(
     }
     let moved = LazyCell::new(|| {
         let known: HashSet<(&str, &str)> = old.iter().map(|it| (it.path(), it.name)).collect();
-        let moved = new.iter().filter(|it| !it.is_skipped && !known.contains(&(it.path(), it.name)));
+        let moved = new.iter().filter(|it| !known.contains(&(it.path(), it.name)));
         moved.map(|it| it.name).collect::<HashSet<_>>()
     });
     old.iter().filter(move |it| {
@@ -432,24 +387,19 @@ fn removed<'n, 'p>(
     })
 }
 
-fn match_services<'p>(
-    sides: &[Side<'p>; 2],
-    history: &PackageHistory,
-    budget: &mut Budget,
-) -> Vec<(ServiceId, Option<ServiceId>)> {
-    let (old, mut new, proposed) = (sides[0].services(), sides[1].services(), sides[1].files);
+fn match_services<'p>(sides: [&'p FileSet; 2], search: &mut Search<'_>) -> Vec<Services> {
+    let ([old, mut new], proposed) = (sides.map(services), sides[1]);
     // A new copy among the tests does not replace a service, unless its whole file was moved there.
     let files: HashSet<&str> = proposed.pool().files.iter().map(|file| &*file.name).collect();
-    let existing = || old.iter().chain(new.iter().filter(|it| it.is_skipped));
     let in_use: HashSet<&str> =
-        existing().filter(|it| !it.is_test() && files.contains(it.path())).map(|it| it.name).collect();
-    let known: HashSet<_> = existing().map(|it| (it.path(), it.name)).collect();
+        old.iter().filter(|it| !it.is_test() && files.contains(it.path())).map(|it| it.name).collect();
+    let known: HashSet<_> = old.iter().map(|it| (it.path(), it.name)).collect();
     new.retain(|it| !it.is_test() || !in_use.contains(it.name) || known.contains(&(it.path(), it.name)));
-    let pairs = match_names(&old, &new, history, budget);
-    let [old_pool, new_pool] = sides.each_ref().map(|side| &**side.files.pool());
+    let pairs = match_names(&old, &new, search);
+    let [old_pool, new_pool] = sides.map(|files| &**files.pool());
     let matched: HashSet<u32> = pairs.iter().map(|(_, new)| *new).collect();
     // A new service in the same file with the same methods is a renamed one.
-    let added = new.iter().filter(|it| !it.is_skipped && !matched.contains(&it.id));
+    let added = new.iter().filter(|it| !matched.contains(&it.id));
     let mut added: HashMap<_, _> =
         added.map(|it| ((it.path(), signatures(new_pool, it)), ServiceId(it.id))).collect();
     let with_successor =
@@ -470,7 +420,7 @@ fn signatures<'p>(pool: &'p Pool, service: &Named<'_>) -> Vec<[&'p str; 3]> {
 /// their responses.
 fn add_methods(
     [existing, proposed]: [&Pool; 2],
-    services: &[(ServiceId, Option<ServiceId>)],
+    services: &[Services],
     starts: &mut Vec<Start>,
 ) -> (Vec<[ElementId; 2]>, Vec<Start>) {
     let (count, mut found) = (starts.len(), Vec::new());
@@ -502,7 +452,6 @@ fn add_methods(
 /// Whether two messages have the same name. If no file declares one of them, its package may be missing.
 fn is_same_type(pools: [&Pool; 2], [old, new]: [MessageId; 2]) -> bool {
     let [was, is] = [&*pools[0][old].name, &*pools[1][new].name];
-    was == is
-        || pools[0].is_incomplete(old) && is_short_for(was, is)
-        || pools[1].is_incomplete(new) && is_short_for(is, was)
+    let may_mean = |side: usize, id, short, long| pools[side].is_incomplete(id) && is_short_for(short, long);
+    was == is || may_mean(0, old, was, is) || may_mean(1, new, is, was)
 }

@@ -2,12 +2,21 @@
 
 use std::path::Path;
 
+use super::schema::File;
+
 /// Whether a file is in a directory for tests or third-party code. A directory that belongs to the package is neither: the files
 /// of `shop.test.v1` are in `shop/test/v1`.
 pub fn is_test_or_third_party(path: &str, package: &str) -> bool {
     const DIRECTORIES: [&str; 5] = ["test", "tests", "testdata", "vendor", "third_party"];
     let mut directories = path.rsplit('/').skip(1);
     directories.any(|name| DIRECTORIES.contains(&name) && !package.split('.').any(|part| part == name))
+}
+
+impl File {
+    /// Whether its name is that of a test or of third-party code.
+    pub fn is_test(&self) -> bool {
+        is_test_or_third_party(&self.name, &self.package)
+    }
 }
 
 /// How many parts two paths share, and how many of those are at their ends. A moved file usually keeps most of them.

@@ -28,7 +28,7 @@ impl<'p> Routes<'p> {
         self.pool.is_some()
     }
 
-    /// Whether HTTP clients see the declarations of a violation.
+    /// Whether HTTP clients see the declarations of a violation, whichever rule it has.
     pub fn use_json_in(&self, violation: &Violation, direction: Direction) -> bool {
         let declarations = violation.replaced.map_or(violation.declarations, |users| users.map(Some));
         let (Some(pool), Some(old)) = (self.pool, direction.old_new(declarations).old) else { return false };

@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 
 use foldhash::HashMap;
 
+use super::FileSet;
 use super::change::Site;
-use super::schema::{ElementId, File, MessageId, Pool, ServiceId, Target};
-use super::{FileSet, is_test_or_third_party};
+use super::schema::{ElementId, MessageId, Pool, Target};
 use crate::model::UsedBy;
 
 /// How many names [`UsedBy`] contains.
@@ -24,7 +24,7 @@ pub struct Users<'p> {
     /// For each message or enum, the messages with a field of that type.
     direct: HashMap<Target, Vec<MessageId>>,
     /// For each message, the methods whose request it is, and those whose response it is.
-    methods: HashMap<MessageId, [Vec<(ServiceId, u32)>; 2]>,
+    methods: HashMap<MessageId, [Vec<ElementId>; 2]>,
     /// For each message, whether it or a method that uses it is in a file that counts.
     in_production: Vec<bool>,
     /// Whether some own file is neither a test nor third-party code. Otherwise, those are what the user asks about.
@@ -53,16 +53,14 @@ impl<'p> Users<'p> {
     /// Indexes the fields of all messages.
     pub fn new(files: &'p FileSet) -> Self {
         let pool = &**files.pool();
-        let counts: Vec<bool> = pool.files.iter().map(|file| !is_test(file)).collect();
+        let counts: Vec<bool> = pool.files.iter().map(|file| !file.is_test()).collect();
         let mut in_production: Vec<bool> =
             pool.messages.iter().map(|it| counts[it.file.0 as usize]).collect();
         let mut methods: HashMap<MessageId, [Vec<_>; 2]> = HashMap::default();
-        for (id, service) in (0..).map(ServiceId).zip(&pool.services) {
-            for (at, method) in (0..).zip(&service.methods) {
-                for (side, message) in [method.request, method.response].into_iter().enumerate() {
-                    in_production[message.0 as usize] |= counts[service.file.0 as usize];
-                    methods.entry(message).or_default()[side].push((id, at));
-                }
+        for (id, method) in pool.method_ids().zip(pool.methods()) {
+            for (side, message) in [method.request, method.response].into_iter().enumerate() {
+                in_production[message.0 as usize] |= counts[pool.file(id).0 as usize];
+                methods.entry(message).or_default()[side].push(id);
             }
         }
         let mut direct: HashMap<Target, Vec<MessageId>> = HashMap::default();
@@ -73,17 +71,8 @@ impl<'p> Users<'p> {
             }
         }
         let has_production = files.own().iter().any(|file| counts[file.0 as usize]);
-        let seen = vec![0; pool.messages.len()];
-        Self {
-            pool,
-            direct,
-            methods,
-            in_production,
-            has_production,
-            seen,
-            searches: 0,
-            steps_left: MAX_STEPS,
-        }
+        let (seen, steps_left) = (vec![0; pool.messages.len()], MAX_STEPS);
+        Self { pool, direct, methods, in_production, has_production, seen, searches: 0, steps_left }
     }
 
     /// The users of a changed declaration. `old` is the version that it changed from. `None` if its file is gone, or if too many
@@ -99,16 +88,12 @@ impl<'p> Users<'p> {
             reaching.len() >= MAX_USERS || reaching.iter().any(|id| self.in_production[id.0 as usize]);
         // The file may have been moved among the tests only now.
         let is_in_test =
-            is_test(&pool[pool.file(declaration)]) && site.old.is_none_or(|was| is_test(&old[old.file(was)]));
-        let [requests, responses] = [0, 1].map(|side| {
-            reaching
-                .iter()
-                .filter_map(|id| self.methods.get(id))
-                .flat_map(|it| &it[side])
-                .collect::<BTreeSet<_>>()
-        });
+            pool[pool.file(declaration)].is_test() && site.old.is_none_or(|it| old[old.file(it)].is_test());
+        let methods = reaching.iter().filter_map(|id| self.methods.get(id));
+        let [requests, responses] =
+            [0, 1].map(|side| methods.clone().flat_map(|it| &it[side]).collect::<BTreeSet<_>>());
         self.steps_left = self.steps_left.saturating_sub(requests.len() + responses.len());
-        let name = |(id, at): &&(ServiceId, u32)| pool.full_name(ElementId::Method(*id, *at));
+        let name = |id: &&ElementId| pool.full_name(**id);
         let others = reaching.into_iter().filter(|id| Some(*id) != own && !pool[*id].map_entry);
         Some(Usage {
             used_by: used_by(others, |id| pool[id].name.to_string()),
@@ -138,8 +123,4 @@ impl<'p> Users<'p> {
 
 fn used_by<T>(users: impl Iterator<Item = T> + Clone, name: impl Fn(T) -> String) -> UsedBy {
     UsedBy { first: users.clone().take(FIRST_USERS).map(name).collect(), count: users.count() }
-}
-
-fn is_test(file: &File) -> bool {
-    is_test_or_third_party(&file.name, &file.package)
 }

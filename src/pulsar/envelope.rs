@@ -52,8 +52,7 @@ pub(super) fn read(bytes: &[u8]) -> Result<Envelope, String> {
         if let (Ok(()), Err(why)) = (&checked, result) {
             let offset = value.get().as_ptr().addr().saturating_sub(text.as_ptr().addr());
             let Position { line, column } = position(&text, u32::try_from(offset).unwrap_or(u32::MAX));
-            let key = wording::cut(key);
-            checked = Err(format!("`{key}` (line {line}, column {column}): {why}"));
+            checked = Err(format!("`{}` (line {line}, column {column}): {why}", wording::cut(key)));
         }
     })
     .map_err(|error| format!("not a valid JSON object: {error}"))?;
@@ -63,17 +62,13 @@ pub(super) fn read(bytes: &[u8]) -> Result<Envelope, String> {
     if root_message.is_empty() {
         return Err(format!("`{ROOT_MESSAGE}` is empty"));
     }
-    Ok(Envelope {
-        set: set.ok_or_else(|| missing(SET))?,
-        root_message,
-        root_file: root_file.ok_or_else(|| missing(ROOT_FILE))?,
-    })
+    let (set, root_file) = (set.ok_or_else(|| missing(SET))?, root_file.ok_or_else(|| missing(ROOT_FILE))?);
+    Ok(Envelope { set, root_message, root_file })
 }
 
 /// How deep the arrays and objects of a valid JSON value nest.
 fn depth(raw: &str) -> usize {
-    let (mut open, mut deepest) = (0_usize, 0);
-    let mut is_in_string = false;
+    let (mut open, mut deepest, mut is_in_string) = (0_usize, 0, false);
     let mut bytes = raw.bytes();
     while let Some(byte) = bytes.next() {
         match byte {
@@ -113,10 +108,7 @@ fn from_utf32(bytes: &[u8], decode: fn([u8; 4]) -> u32) -> String {
 }
 
 /// Calls `visit` with each member of a JSON object, duplicate keys included. Text after the object is ignored.
-pub fn each_member<'a>(
-    text: &'a [u8],
-    visit: impl FnMut(&str, &'a RawValue),
-) -> Result<(), serde_json::Error> {
+pub fn each_member<'a>(text: &'a [u8], visit: impl FnMut(&str, &'a RawValue)) -> serde_json::Result<()> {
     serde_json::Deserializer::from_slice(text).deserialize_map(Members(visit))
 }
 
@@ -161,8 +153,7 @@ pub fn text_of(raw: &str) -> Result<Option<String>, String> {
 fn bytes_of(raw: &str) -> Result<Option<Vec<u8>>, String> {
     match raw.as_bytes().first() {
         Some(b'"') => {
-            let bytes = base_64::decode(unquote(raw).as_bytes()).map_err(|why| format!("base64: {why}"))?;
-            Ok(Some(bytes))
+            base_64::decode(unquote(raw).as_bytes()).map(Some).map_err(|it| format!("base64: {it}"))
         }
         Some(b'[') => {
             let numbers: Vec<i16> =

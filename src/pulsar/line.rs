@@ -1,5 +1,7 @@
 //! The lines that the broker logs when it rejects a schema (contract, section 3).
 
+use itertools::Itertools;
+
 use super::SchemaType;
 use super::refusal::Refusal;
 use crate::model::{Difference, Facts, Fingerprint, Strategy};
@@ -49,14 +51,9 @@ pub fn of_refusal(refusal: &Refusal, difference: &Difference, version: Option<u6
     }
 }
 
-fn with_rule(
-    difference: &Difference,
-    version: Option<u64>,
-    rest: impl IntoIterator<Item = String>,
-) -> String {
+fn with_rule(found: &Difference, version: Option<u64>, rest: impl IntoIterator<Item = String>) -> String {
     let version = version.map(|version| format!("existingSchemaVersion={version}"));
-    let parts: Vec<String> = version.into_iter().chain(rest).collect();
-    cut_utf16(&format!("{}: {}", difference.rule.id, parts.join(", ")), MAX_LINE)
+    cut_utf16(&format!("{}: {}", found.rule.id, version.into_iter().chain(rest).join(", ")), MAX_LINE)
 }
 
 fn pairs(values: impl IntoIterator<Item = (&'static str, Option<String>)>) -> impl Iterator<Item = String> {

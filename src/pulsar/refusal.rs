@@ -34,27 +34,26 @@ impl Refusal {
     /// The refusal as a difference. `existing` is the version that it is about, if any.
     pub fn difference(&self, existing: Option<&Version>, proposed: &Version) -> Difference {
         let input = existing.unwrap_or(proposed).origin.to_string();
-        let schema = Some(if existing.is_some() { Role::Existing } else { Role::Proposed });
-        let invalid = Facts { schema, ..Facts::default() };
-        match self {
+        let role = if existing.is_some() { Role::Existing } else { Role::Proposed };
+        let (rule, element) = match self {
             Self::AlwaysIncompatible => {
-                Difference::new(&always_incompatible::RULE, Strategy::AlwaysIncompatible.to_string())
+                (&always_incompatible::RULE, Strategy::AlwaysIncompatible.to_string())
             }
-            Self::UnknownStrategy => {
-                Difference::new(&unknown_strategy::RULE, Strategy::Undefined.to_string())
-            }
+            Self::UnknownStrategy => (&unknown_strategy::RULE, Strategy::Undefined.to_string()),
             Self::Invalid(_, Unreadable { unsupported: true, .. }) => {
-                let facts = Facts { detail: Some(UNSUPPORTED.to_owned()), ..invalid };
-                Difference { facts, ..Difference::new(&unsupported_feature::RULE.rule, input) }
+                (&unsupported_feature::RULE.rule, input)
             }
-            Self::Invalid(..) | Self::Union => {
-                Difference { facts: invalid, ..Difference::new(&schema_reconstruction_failed::RULE, input) }
-            }
-            Self::Other(reason) => {
-                let difference = Difference::new(&registry_rejects::RULE, proposed.origin.to_string());
-                let edit = if matches!(reason, Reason::OtherRoot(_)) { Edit::Root } else { difference.edit };
-                Difference { edit, ..difference }
-            }
+            Self::Invalid(..) | Self::Union => (&schema_reconstruction_failed::RULE, input),
+            Self::Other(_) => (&registry_rejects::RULE, proposed.origin.to_string()),
+        };
+        let detail = (*rule == unsupported_feature::RULE.rule).then(|| UNSUPPORTED.to_owned());
+        let schema = matches!(self, Self::Invalid(..) | Self::Union).then_some(role);
+        let edit =
+            if matches!(self, Self::Other(Reason::OtherRoot(_))) { Edit::Root } else { Edit::Other(rule.id) };
+        Difference {
+            edit,
+            facts: Facts { schema, detail, ..Facts::default() },
+            ..Difference::new(rule, element)
         }
     }
 
@@ -63,10 +62,8 @@ impl Refusal {
         match self {
             Self::AlwaysIncompatible => always_incompatible::describe(),
             Self::UnknownStrategy => unknown_strategy::describe(),
-            Self::Invalid(_, Unreadable { unsupported: true, why }) => {
-                unsupported_feature::describe_schema(version, why)
-            }
-            Self::Invalid(_, Unreadable { why, .. }) => schema_reconstruction_failed::describe(version, why),
+            Self::Invalid(_, it) if it.unsupported => unsupported_feature::describe_schema(version, &it.why),
+            Self::Invalid(_, it) => schema_reconstruction_failed::describe(version, &it.why),
             Self::Union => {
                 schema_reconstruction_failed::describe(version, "an AVRO schema cannot be a union")
             }

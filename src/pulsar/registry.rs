@@ -3,6 +3,8 @@
 
 use std::sync::Arc;
 
+use itertools::Itertools;
+
 use super::refusal::Refusal;
 use super::rules::registry_rejects::Reason;
 use super::{SchemaType, StoredSchema, Unreadable};
@@ -81,16 +83,15 @@ pub fn compared(strategy: Strategy, operation: Option<Operation>) -> usize {
 ///
 /// If the schema is not valid or, in `pulsar`, if the broker's runtime cannot build it.
 pub fn protobuf(schema: &StoredSchema, profile: Profile) -> Result<Schema, Unreadable> {
-    match schema.files() {
-        Some((files, root)) if profile != Profile::Pulsar && !files.pool().is_incomplete(root) => {
-            Ok(Schema::new(Arc::clone(files.pool()), root))
-        }
-        _ => schema.reconstruct(),
-    }
+    let files = schema
+        .files()
+        .filter(|(files, root)| profile != Profile::Pulsar && !files.pool().is_incomplete(*root));
+    files
+        .map_or_else(|| schema.reconstruct(), |(files, root)| Ok(Schema::new(Arc::clone(files.pool()), root)))
 }
 
 /// The key and the value of a `KEY_VALUE` schema, or any other schema itself.
-pub fn parts(schema: &StoredSchema) -> Vec<(Option<Component>, &StoredSchema)> {
+pub fn parts(schema: &StoredSchema) -> Vec<Part<'_>> {
     match schema.components() {
         Some([key, value]) => vec![(Some(Component::Key), key), (Some(Component::Value), value)],
         None => vec![(None, schema)],
@@ -127,16 +128,15 @@ impl Request<'_> {
         if self.strategy == Strategy::Undefined {
             return plan.refuse(Refusal::UnknownStrategy);
         }
-        if (operation == Operation::Register && self.is_decided(plan))
+        let is_decided = operation == Operation::Register && self.is_decided(plan);
+        if is_decided
             || self.strategy == Strategy::AlwaysCompatible
+            || self.is_first && operation != Operation::Consume
         {
             return;
         }
         if self.is_first {
-            if operation == Operation::Consume {
-                plan.refuse(Reason::NoSchema);
-            }
-            return;
+            return plan.refuse(Reason::NoSchema);
         }
         if compared(self.strategy, Some(operation)) > 1 {
             return self.compare(self.strategy, plan);
@@ -219,16 +219,11 @@ impl Request<'_> {
     fn find_equal_avro(&self) -> Result<Option<usize>, Step> {
         let parse = |existing, schema: &StoredSchema| {
             let refusal = |why| Refusal::Invalid(self.typed(schema).schema_type().clone(), why);
-            schema.parse_avro(true).map_err(|why| Step {
-                existing,
-                component: None,
-                action: Action::Refuse(refusal(why)),
-            })
+            let step = |why| Step { existing, component: None, action: Action::Refuse(refusal(why)) };
+            schema.parse_avro(true).map_err(step)
         };
-        let new = parse(None, self.proposed)?;
-        for (at, known) in
-            self.registered.iter().filter(|(_, known)| known.has_type_of(self.typed(self.proposed)))
-        {
+        let (new, typed) = (parse(None, self.proposed)?, self.typed(self.proposed));
+        for (at, known) in self.registered.iter().filter(|(_, known)| known.has_type_of(typed)) {
             if parse(Some(*at), known)?.equals(&new) {
                 return Ok(Some(*at));
             }
@@ -248,48 +243,29 @@ impl Request<'_> {
                 return;
             }
         }
-        match self.proposed.components() {
-            Some(proposed) => self.compare_key_values(&existing, proposed, strategy, plan),
-            None => self.compare_part(&existing, (None, self.proposed), strategy, plan),
-        }
-    }
-
-    /// Compares `KEY_VALUE` schemas: the newest first, and all keys before all values.
-    fn compare_key_values(
-        &self,
-        existing: &[Existing<'_>],
-        proposed: &[StoredSchema; 2],
-        strategy: Strategy,
-        plan: &mut Plan,
-    ) {
+        let Some(proposed) = self.proposed.components() else {
+            return self.compare_part(&existing, (None, self.proposed), strategy, plan);
+        };
+        // Of `KEY_VALUE` schemas, the newest comes first, and all keys come before all values.
         let types = |parts: &[StoredSchema; 2]| parts.each_ref().map(|part| part.schema_type().clone());
-        let own_types = Some(types(proposed));
         let fits =
             |parts: &[StoredSchema; 2]| parts.iter().zip(proposed).all(|(old, new)| old.has_type_of(new));
         let (existing, others): (Vec<Existing<'_>>, Vec<_>) =
             existing.iter().rev().partition(|(_, it)| it.components().is_some_and(fits));
         if let Some((at, other)) = others.first() {
-            let types = OldNew { old: other.components().map(types), new: own_types };
+            let types = OldNew { old: other.components(), new: Some(proposed) }.map(|it| it.map(types));
             plan.add(Some(*at), None, Action::Refuse(Reason::OtherComponents(types).into()));
-            if existing.is_empty() {
-                return;
-            }
         }
-        for (side, part) in parts(self.proposed).into_iter().enumerate() {
-            let existing: Vec<_> =
-                existing.iter().filter_map(|(at, it)| Some((*at, &it.components()?[side]))).collect();
-            self.compare_part(&existing, part, strategy, plan);
+        for (side, part) in
+            parts(self.proposed).into_iter().enumerate().filter(|_| others.is_empty() || !existing.is_empty())
+        {
+            let existing = existing.iter().filter_map(|(at, it)| Some((*at, &it.components()?[side])));
+            self.compare_part(&existing.collect_vec(), part, strategy, plan);
         }
     }
 
     /// Compares schemas of one type. Types without a checker fail only if the strategy rejects everything.
-    fn compare_part(
-        &self,
-        existing: &[Existing<'_>],
-        proposed: Part<'_>,
-        strategy: Strategy,
-        plan: &mut Plan,
-    ) {
+    fn compare_part(&self, old: &[Existing<'_>], proposed: Part<'_>, strategy: Strategy, plan: &mut Plan) {
         let schema_type = proposed.1.schema_type();
         let is_native = *schema_type == SchemaType::PROTOBUF_NATIVE;
         match strategy {
@@ -298,30 +274,22 @@ impl Request<'_> {
             Strategy::AlwaysIncompatible => {
                 plan.add(None, proposed.0, Action::Refuse(Reason::AlwaysIncompatible.into()));
             }
-            _ if is_native => self.compare_native(existing, proposed, strategy, plan),
-            _ if schema_type.is_avro() => compare_avro(existing, proposed, strategy, plan),
+            _ if is_native => self.compare_native(old, proposed, strategy, plan),
+            _ if schema_type.is_avro() => compare_avro(old, proposed, strategy, plan),
             _ => {}
         }
     }
 
-    fn compare_native(
-        &self,
-        existing: &[Existing<'_>],
-        (component, proposed): Part<'_>,
-        strategy: Strategy,
-        plan: &mut Plan,
-    ) {
+    fn compare_native(&self, existing: &[Existing<'_>], part: Part<'_>, strategy: Strategy, plan: &mut Plan) {
+        let ((component, proposed), mut new) = (part, None);
         let build = |existing, schema: &StoredSchema, plan: &mut Plan| {
             let refusal = |why| Action::Refuse(Refusal::Invalid(SchemaType::PROTOBUF_NATIVE, why));
             protobuf(schema, self.profile).map_err(|why| plan.add(existing, component, refusal(why))).ok()
         };
-        let mut new = None;
+        // The root-name checker looks at every version, changed or not.
+        let skips_identical = self.broker.checker == Checker::Advanced && !self.has_other_bytes;
         for &(at, schema) in existing {
-            // The root-name checker looks at every version, changed or not.
-            if self.broker.checker == Checker::Advanced
-                && !self.has_other_bytes
-                && schema.is_identical(proposed)
-            {
+            if skips_identical && schema.is_identical(proposed) {
                 plan.add(Some(at), component, Action::Skip(strategy));
                 continue;
             }

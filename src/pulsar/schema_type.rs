@@ -31,10 +31,8 @@ impl SchemaType {
 
     /// The type of the broker with this name. The error lists them.
     pub fn known(name: &str) -> Result<Self, String> {
-        if SCHEMA_TYPES.split(", ").any(|known| known == name) {
-            return Ok(Self::named(name));
-        }
-        Err(format!("unknown schema type `{}`; the types are {SCHEMA_TYPES}", wording::cut(name)))
+        let error = || format!("unknown schema type `{}`; the types are {SCHEMA_TYPES}", wording::cut(name));
+        SCHEMA_TYPES.split(", ").find(|known| *known == name).map(Self::named).ok_or_else(error)
     }
 
     /// The name in the registry.

@@ -72,13 +72,17 @@ impl StoredSchema {
         Self::new(version, schema_type, Data::Bytes(data))
     }
 
+    /// Native schema data, valid or not.
+    pub fn native(version: Arc<Version>, data: Vec<u8>) -> Self {
+        Self::of_type(version, SchemaType::PROTOBUF_NATIVE, data)
+    }
+
     /// A file with an Avro schema. It can be the schema of an AVRO, JSON or PROTOBUF topic. Fails if it is not valid.
     pub fn avro_file(version: Arc<Version>, files: Vec<AvroFile>) -> Result<Self, InputError> {
         let schema = Self::avro_text(version, files);
-        match avro::Schema::parse_all(&schema.avro_texts(), false) {
-            Ok(parsed) => _ = schema.stored.avro.set(Ok(Arc::new(parsed))),
-            Err(error) => return Err(schema.input_error(&error)),
-        }
+        let parsed =
+            avro::Schema::parse_all(&schema.avro_texts(), false).map_err(|it| schema.input_error(&it))?;
+        schema.stored.avro.get_or_init(|| Ok(Arc::new(parsed)));
         Ok(schema)
     }
 
@@ -106,10 +110,8 @@ impl StoredSchema {
     /// A pair of schemas. The stored data is the length and the bytes of each (contract, section 8).
     pub fn key_value(version: Arc<Version>, key: Self, value: Self) -> Self {
         let length = |data: &[u8]| u32::try_from(data.len()).unwrap_or(u32::MAX).to_be_bytes();
-        let bytes = key
-            .data()
-            .zip(value.data())
-            .map(|(key, value)| [&length(key), key, &length(value), value].concat());
+        let both = key.data().zip(value.data());
+        let bytes = both.map(|(key, value)| [&length(key), key, &length(value), value].concat());
         Self::new(version, SchemaType::KEY_VALUE, Data::KeyValue(bytes, Box::new([key, value])))
     }
 
@@ -119,14 +121,8 @@ impl StoredSchema {
     }
 
     fn new(version: Arc<Version>, schema_type: SchemaType, data: Data) -> Self {
-        let stored = Stored {
-            schema_type,
-            data,
-            schema: OnceLock::new(),
-            avro: OnceLock::new(),
-            source_info: OnceLock::new(),
-        };
-        Self { version, stored: Arc::new(stored) }
+        let (schema, avro, source_info) = Default::default();
+        Self { version, stored: Arc::new(Stored { schema_type, data, schema, avro, source_info }) }
     }
 
     /// The type of the schema.
@@ -140,10 +136,7 @@ impl StoredSchema {
 
     /// Key and value of a `KEY_VALUE` schema, with its version.
     pub fn components(&self) -> Option<&[Self; 2]> {
-        match &self.stored.data {
-            Data::KeyValue(_, components) => Some(components),
-            _ => None,
-        }
+        if let Data::KeyValue(_, components) = &self.stored.data { Some(components) } else { None }
     }
 
     /// The value of a `KEY_VALUE` schema, or any other schema itself.
@@ -153,20 +146,13 @@ impl StoredSchema {
 
     /// What a topic with this `latest` version would store for a file: on a `KEY_VALUE` topic, it is the value, and the key stays.
     pub fn on_topic(self, latest: &Self) -> Self {
-        match latest.components() {
-            Some([key, _]) if self.data().is_none() => {
-                Self::key_value(Arc::clone(&self.version), key.clone(), self)
-            }
-            _ => self,
-        }
+        let Some([key, _]) = latest.components().filter(|_| self.data().is_none()) else { return self };
+        Self::key_value(Arc::clone(&self.version), key.clone(), self)
     }
 
     /// The files and the root message, unless the schema is stored in a registry.
     pub fn files(&self) -> Option<(&Arc<FileSet>, MessageId)> {
-        match &self.stored.data {
-            Data::Files(files, root) => Some((files, *root)),
-            _ => None,
-        }
+        if let Data::Files(files, root) = &self.stored.data { Some((files, *root)) } else { None }
     }
 
     /// The stored bytes. `None` if the schema is not stored in a registry: only its client knows the bytes.
@@ -198,7 +184,7 @@ impl StoredSchema {
                 stored.reconstruct().is_ok_and(|it| it.is_same(&Schema::new(Arc::clone(files.pool()), *root)))
             }
             (Data::AvroFiles(_), _) => {
-                self.avro().is_ok_and(|own| stored.avro().is_ok_and(|it| it.equals(&own)))
+                matches!((stored.avro(), self.avro()), (Ok(it), Ok(own)) if it.equals(&own))
             }
             _ => false,
         }
@@ -232,14 +218,10 @@ impl StoredSchema {
     /// Parses an Avro schema. Registration requires strict defaults, and what Pulsar stores cannot have hyphens.
     pub fn parse_avro(&self, strict_defaults: bool) -> Result<avro::Schema, Unreadable> {
         let texts = self.avro_texts();
-        let Some(bytes) = texts.first() else {
-            return Err(unreadable("not an Avro schema".to_owned(), None));
-        };
+        let bytes = texts.first().ok_or_else(|| unreadable("not an Avro schema".to_owned(), None))?;
+        let hyphen = |it: &avro::Schema| it.hyphen.clone().filter(|_| self.data().is_some());
         let parsed =
-            avro::Schema::parse_all(&texts, strict_defaults).and_then(|schema| match &schema.hyphen {
-                Some(error) if self.data().is_some() => Err(error.clone()),
-                _ => Ok(schema),
-            });
+            avro::Schema::parse_all(&texts, strict_defaults).and_then(|it| hyphen(&it).map_or(Ok(it), Err));
         parsed.map_err(|error| {
             let in_data = || Location::in_text(&self.version.origin, bytes, error.at..error.at);
             let Location { line, column, .. } = self.avro_location(error.at).unwrap_or_else(in_data);
@@ -290,17 +272,13 @@ impl StoredSchema {
             Data::Bytes(bytes) if self.is_native() => reconstruct_native(bytes),
             Data::Files(files, root) => {
                 let pool = files.pool();
-                match &pool[pool[*root].file].error {
-                    Some(error) => {
-                        let unsupported = pool.files.iter().any(|file| file.language.is_some());
-                        Err(Unreadable { unsupported, why: wording::shorten(error.to_string()) })
-                    }
-                    None => Ok(Schema::new(Arc::clone(pool), *root)),
-                }
+                let Some(error) = &pool[pool[*root].file].error else {
+                    return Ok(Schema::new(Arc::clone(pool), *root));
+                };
+                let unsupported = pool.files.iter().any(|file| file.language.is_some());
+                Err(Unreadable { unsupported, why: wording::shorten(error.to_string()) })
             }
-            _ => {
-                Err(unreadable(format!("a schema of type {} has no root message", self.schema_type()), None))
-            }
+            _ => Err(unreadable(format!("a {} schema has no root message", self.schema_type()), None)),
         });
         built.clone()
     }
@@ -337,12 +315,9 @@ fn reconstruct_native(bytes: &[u8]) -> Result<Schema, Unreadable> {
 fn find_root(pool: &Pool, file: &str, message: &str) -> Result<MessageId, String> {
     let id =
         pool.file_named(file).ok_or_else(|| format!("the set has no root file `{}`", wording::cut(file)))?;
-    match &pool[id].error {
-        Some(error) => Err(error.to_string()),
-        None => pool
-            .find_root_in(id, message)
-            .ok_or_else(|| format!("`{file}` has no message `{}`", wording::cut(message))),
-    }
+    pool[id].error.as_ref().map_or(Ok(()), |error| Err(error.to_string()))?;
+    pool.find_root_in(id, message)
+        .ok_or_else(|| format!("`{file}` has no message `{}`", wording::cut(message)))
 }
 
 /// `unsupported` is a feature that the data uses, and that the contract does not cover.

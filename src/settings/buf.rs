@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Component, Path, PathBuf};
 
+use itertools::Itertools;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 use toml_edit::{Array, ArrayOfTables, DocumentMut, Item, Table, value};
@@ -90,13 +91,10 @@ impl Translation {
 
     /// Adds the modules of a file.
     fn add(&mut self, path: &Path, bytes: &[u8], may_be_workspace: bool) -> Result<()> {
-        let invalid = |why: &str| {
-            InputError::new(ErrorKind::Config, &Origin::from(path), wording::shorten(why.to_owned()))
-        };
+        let invalid = |why: &str| InputError::new(ErrorKind::Config, &Origin::from(path), why);
         // Aliases can multiply the size of a document.
-        let aliases = bytes
-            .windows(3)
-            .filter(|it| b" [,{".contains(&it[0]) && it[1] == b'*' && it[2].is_ascii_graphic());
+        let is_alias = |it: &&[u8]| b" [,{".contains(&it[0]) && it[1] == b'*' && it[2].is_ascii_graphic();
+        let aliases = bytes.windows(3).filter(is_alias);
         if bytes.len() > 64 << 10 || aliases.count() > 12 {
             return Err(invalid("has more than 64 KiB, or more than 12 aliases"));
         }
@@ -107,12 +105,10 @@ impl Translation {
         let inside = |relative: &Path| {
             let parts = relative.components().filter(|it| *it != Component::CurDir);
             let is_inside = parts.clone().all(|it| matches!(it, Component::Normal(_)));
-            let path = is_inside.then(|| {
-                path.parent().into_iter().flat_map(Path::components).chain(parts).collect::<PathBuf>()
-            });
-            path.ok_or_else(|| {
-                invalid(&format!("`{}` is not inside the directory of this file", relative.display()))
-            })
+            let outside =
+                || invalid(&format!("`{}` is not inside the directory of this file", relative.display()));
+            let above = path.parent().into_iter().flat_map(Path::components);
+            is_inside.then(|| above.chain(parts).collect::<PathBuf>()).ok_or_else(outside)
         };
         self.files.push(path.display().to_string());
         self.note_keys(&file.others);
@@ -151,9 +147,8 @@ impl Translation {
         };
         let mut levels = BTreeMap::new();
         if profile != Profile::Api {
-            self.note(&format!(
-                "`{profile}` also fails if a method is removed, or a value is lost, as from int32 to int64"
-            ));
+            let more = "a method is removed, or a value is lost, as from int32 to int64";
+            self.note(&format!("`{profile}` also fails if {more}"));
         } else if !has("FILE") {
             self.note("`api` is like buf's FILE: moving a declaration to another file fails, too");
         }
@@ -162,39 +157,28 @@ impl Translation {
             levels.extend([("NOT_RESERVED", Level::Error), ("NUMBER_REUSED", Level::Error)]);
         }
         self.add_levels(&mut levels, profile, [used, &breaking.except]);
-        self.subjects.push(Subject {
-            path,
-            policy: (profile, levels, breaking.ignore_unstable_packages),
-            excluded,
-        });
+        let policy = (profile, levels, breaking.ignore_unstable_packages);
+        self.subjects.push(Subject { path, policy, excluded });
     }
 
     /// Adds the levels for the single rules in `use` and `except`. The former win.
     fn add_levels(&mut self, levels: &mut Levels, profile: Profile, [used, except]: [&[String]; 2]) {
         let (excepted, active): (Vec<_>, Vec<_>) =
             BufRule::all().filter(|it| it.is_in(used)).partition(|it| it.is_in(except));
-        let named: Vec<_> = active
-            .iter()
-            .filter(|it| used.iter().any(|name| name == it.id))
-            .flat_map(BufRule::counterparts)
-            .collect();
+        let named = active.iter().filter(|it| used.iter().any(|name| name == it.id));
+        let named = named.flat_map(BufRule::counterparts).collect_vec();
         for BufRule { id, .. } in excepted.iter().filter(|it| it.is_special_case()) {
-            self.note(&format!(
-                "`except: {id}` would turn off much more; `protoward accept` accepts such changes"
-            ));
+            let help = "`protoward accept` accepts such changes";
+            self.note(&format!("`except: {id}` would turn off much more; {help}"));
         }
         for rule in excepted.iter().filter(|it| !it.is_special_case()).flat_map(BufRule::counterparts) {
             let is_shared = active.iter().flat_map(BufRule::counterparts).any(|it| it == rule);
             let level = if is_shared { Level::Warning } else { Level::Off };
-            if levels.get(rule.id).copied().unwrap_or(rule.levels.of(profile)) > level
-                && !named.contains(&rule)
-            {
-                levels.insert(rule.id, level);
+            let (id, before) = (rule.id, levels.get(rule.id).copied().unwrap_or(rule.levels.of(profile)));
+            if before > level && !named.contains(&rule) {
+                levels.insert(id, level);
                 if is_shared {
-                    self.note(&format!(
-                        "{} is a warning: it covers rules in `except`, but also others",
-                        rule.id
-                    ));
+                    self.note(&format!("{id} is a warning: it covers rules in `except`, but also others"));
                 }
             }
         }
@@ -217,19 +201,16 @@ impl Translation {
 
     /// The text of `protoward.toml`. Modules need subjects of their own if their rules differ, or if one is inside another.
     pub fn to_toml(&self) -> String {
-        let mut paths: Vec<&Path> = self.subjects.iter().map(|it| &*it.path).collect();
-        paths.sort_unstable();
+        let paths = self.subjects.iter().map(|it| &it.path).sorted_unstable();
+        let are_nested = paths.tuple_windows().any(|(outer, inner)| inner.starts_with(outer));
         let mut document = DocumentMut::new();
-        if self.subjects.windows(2).all(|it| it[0].policy == it[1].policy)
-            && !paths.windows(2).any(|it| it[1].starts_with(it[0]))
-        {
+        if self.subjects.iter().map(|it| &it.policy).all_equal() && !are_nested {
             fill(&mut document, &self.subjects);
         } else {
             let (mut tables, mut counts) = (ArrayOfTables::new(), BTreeMap::new());
             for subject in &self.subjects {
-                let path =
-                    Some(subject.path.to_string_lossy().replace('\\', "/")).filter(|it| !it.is_empty());
-                let path = path.unwrap_or_else(|| ".".to_owned());
+                let path = subject.path.to_string_lossy().replace('\\', "/");
+                let path = if path.is_empty() { ".".to_owned() } else { path };
                 let count = *counts.entry(&subject.path).and_modify(|it| *it += 1).or_insert(1);
                 let name = if count == 1 { path.clone() } else { format!("{path}-{count}") };
                 let mut table = Table::from_iter([("name", name), ("proposed", path)]);

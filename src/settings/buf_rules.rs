@@ -28,10 +28,8 @@ impl BufRule {
 
     /// Whether one of the names is its own, or that of one of its categories.
     pub fn is_in(&self, names: &[String]) -> bool {
-        self.categories
-            .split(' ')
-            .chain([self.id])
-            .any(|own| !own.is_empty() && names.iter().any(|it| it == own))
+        let mut own = self.categories.split_whitespace().chain([self.id]);
+        own.any(|own| names.iter().any(|it| it == own))
     }
 
     /// Whether it is only a small part of our counterpart, which an exception for it must therefore not turn off.
@@ -41,10 +39,8 @@ impl BufRule {
 
     /// Our rules for the same changes, the closest one first.
     pub fn counterparts(&self) -> impl Iterator<Item = &'static Rule> + use<> {
-        self.counterparts
-            .trim_start_matches("part of ")
-            .split_whitespace()
-            .filter_map(|id| Rule::named(id).ok())
+        let ids = self.counterparts.trim_start_matches("part of ").split_whitespace();
+        ids.filter_map(|id| Rule::named(id).ok())
     }
 }
 

@@ -66,11 +66,13 @@ fn table(AcceptedBreak { rule, element, from, to, details, reason, .. }: &Accept
     keys.into_iter().filter_map(|(key, item)| Some((key, item?))).collect()
 }
 
+type Entry = BTreeMap<String, Spanned<IgnoredAny>>;
+
 /// Where the entries of a file or subject and their values are.
 #[derive(Default, Deserialize)]
 #[serde(default)]
 struct Spans {
-    allow: Vec<Spanned<BTreeMap<String, Spanned<IgnoredAny>>>>,
+    allow: Vec<Spanned<Entry>>,
     subject: Vec<Spans>,
 }
 
@@ -84,11 +86,9 @@ pub fn without_entries(text: &str, entries: &[&AcceptedBreak]) -> Result<String,
     let top: Spans = toml::from_str(text)?;
     let all = top.subject.iter().chain([&top]).flat_map(|it| &it.allow).filter(|it| is_one(it.span().start));
     // The span of a table is only its header.
-    let ranges: BTreeMap<usize, usize> = all
-        .map(|it| {
-            (it.span().start, it.get_ref().values().map(|it| it.span().end).fold(it.span().end, usize::max))
-        })
-        .collect();
+    let end =
+        |it: &Spanned<Entry>| it.get_ref().values().map(|it| it.span().end).fold(it.span().end, usize::max);
+    let ranges: BTreeMap<usize, usize> = all.map(|it| (it.span().start, end(it))).collect();
     let mut text = text.to_owned();
     for (start, end) in ranges.into_iter().rev() {
         let (before, after) =

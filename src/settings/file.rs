@@ -28,11 +28,7 @@ const MAX_BYTES: usize = 1 << 20;
 /// The first mistake, with its position.
 pub fn parse(bytes: &[u8], path: &Path) -> Result<Settings, InputError> {
     let bytes = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(bytes);
-    let file = File {
-        origin: Origin::Path(path.display().to_string()),
-        bytes,
-        base: path.parent().unwrap_or(Path::new("")),
-    };
+    let file = File { origin: path.into(), bytes, base: path.parent().unwrap_or(Path::new("")) };
     if bytes.len() > MAX_BYTES {
         return Err(file.error(None, format!("larger than the maximum of {} MiB", MAX_BYTES >> 20)));
     }
@@ -63,25 +59,19 @@ impl File<'_> {
             let default = it.against.iter().any(Source::is_topic).then_some(Operation::Register);
             it.operation.or(top.operation).or(default) == Some(Operation::Register)
         };
-        if top.auto_update == Some(false)
-            && !registers(top)
-            && !top.subject.iter().any(|it| registers(it.get_ref()))
-        {
+        let mut layers = top.subject.iter().map(Spanned::get_ref).chain([top]);
+        if top.auto_update == Some(false) && !layers.any(registers) {
             return Err(self.error(key(&["auto-update"]).map(Spanned::span), NEEDS_REGISTER));
         }
         let mut names = HashSet::default();
         for (subject, span) in top.subject.iter().map(|it| (it.get_ref(), it.span())) {
+            let is_in_git = subject.against.iter().all(|it| it.bare_revision().is_some());
             let mistake = match &subject.name {
                 None => "this subject needs a `name`".to_owned(),
                 Some(Text(name)) if !names.insert(name) => format!("there is already a subject `{name}`"),
                 _ if !subject.subject.is_empty() => "a subject cannot contain subjects".to_owned(),
                 _ if subject.auto_update == Some(false) && !registers(subject) => NEEDS_REGISTER.to_owned(),
-                _ if subject.proposed.is_empty()
-                    && subject.against.iter().any(|it| it.bare_revision().is_none()) =>
-                {
-                    "this subject needs `proposed`: only `git:REF` has all schemas of the repository"
-                        .to_owned()
-                }
+                _ if subject.proposed.is_empty() && !is_in_git => NEEDS_PROPOSED.to_owned(),
                 _ => continue,
             };
             return Err(self.error(Some(span), mistake));
@@ -112,4 +102,6 @@ impl File<'_> {
     }
 }
 
+const NEEDS_PROPOSED: &str =
+    "this subject needs `proposed`: only `git:REF` has all schemas of the repository";
 const NEEDS_REGISTER: &str = "`auto-update` has no effect without `as = \"register\"`";

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use clap::ValueEnum;
+use itertools::Itertools;
 use serde::{Deserialize, Deserializer, de};
 use toml::Spanned;
 
@@ -120,11 +121,8 @@ impl<'de> Deserialize<'de> for RuleName {
 pub fn by_name<T: ValueEnum>(name: &str) -> Result<T, String> {
     let values = || T::value_variants().iter().filter_map(|value| Some((value, value.to_possible_value()?)));
     let found = values().find(|(_, known)| wording::is_same_name(known.get_name(), name));
-    found.map(|(value, _)| value.clone()).ok_or_else(|| {
-        let names: Vec<_> =
-            values().filter(|(_, it)| !it.is_hide_set()).map(|(_, it)| it.get_name().to_owned()).collect();
-        format!("expected one of {}", names.join(", "))
-    })
+    let names = || values().filter(|(_, it)| !it.is_hide_set()).map(|(_, it)| it.get_name().to_owned());
+    found.map(|(value, _)| value.clone()).ok_or_else(|| format!("expected one of {}", names().join(", ")))
 }
 
 /// A value of an enum, by its name.
@@ -144,14 +142,12 @@ fn levels<'de, D: Deserializer<'de>>(input: D) -> Result<Vec<(&'static Rule, Lev
     let levels = BTreeMap::<RuleName, Named<Level>>::deserialize(input)?.into_iter();
     // Settings cannot hide their own edit.
     let levels = levels.filter(|(RuleName(rule), _)| **rule != settings_changed::RULE);
-    let checked = levels.map(|(RuleName(rule), Named(level))| match rule.levels {
-        Levels::Undecided if level != Level::Error => Err(de::Error::custom(format!(
-            "{} cannot be lowered, because it means that something was not compared; accept its findings with `[[allow]]`",
-            rule.id
-        ))),
-        _ => Ok((rule, level)),
-    });
-    checked.collect()
+    let levels = levels.map(|(RuleName(rule), Named(level))| (rule, level)).collect_vec();
+    let why = "because it means that something was not compared; accept its findings with `[[allow]]`";
+    match levels.iter().find(|(rule, level)| rule.levels == Levels::Undecided && *level != Level::Error) {
+        Some((rule, _)) => Err(de::Error::custom(format!("{} cannot be lowered, {why}", rule.id))),
+        None => Ok(levels),
+    }
 }
 
 #[derive(Deserialize)]

@@ -2,13 +2,16 @@
 
 use std::path::Path;
 
-use foldhash::HashSet;
+use itertools::Itertools;
 
 use super::layer::{Settings, Text};
 use crate::check::{AcceptedBreak, Subject};
 use crate::model::{Broker, Operation, Outcome, Profile, Report, Status};
 use crate::source::{Inputs, Source};
 use crate::wording;
+
+const NEEDS_PULSAR: &str =
+    "`--as`, `--checker`, their settings and `--format broker` require the profile `pulsar`";
 
 /// The options and the settings file of a run.
 #[derive(Debug)]
@@ -31,8 +34,8 @@ impl Selection {
     pub fn to_check(&self) -> Result<Vec<Subject>, String> {
         let (revisions, names): (Vec<&Source>, Vec<_>) =
             self.options.proposed.iter().partition(|it| it.bare_revision().is_some());
-        let are_names = !self.file.subject.is_empty()
-            && names.iter().all(|name| self.configured().any(|it| has_name(it, name)));
+        let is_name = |name: &&Source| self.configured().any(|it| has_name(it, name));
+        let are_names = !self.file.subject.is_empty() && names.iter().all(is_name);
         let (revision, arguments) = match revisions[..] {
             [only] if are_names => (Some(only), names),
             _ => (None, self.options.proposed.iter().collect()),
@@ -44,11 +47,10 @@ impl Selection {
             schemas.extend((found.is_empty() && !schemas.contains(argument)).then(|| argument.clone()));
             chosen.extend(found);
         }
-        let mut seen = HashSet::default();
-        chosen.retain(|subject| seen.insert(&subject.name));
         let others = Settings { proposed: schemas, ..Settings::default() };
         chosen.extend((chosen.is_empty() || !others.proposed.is_empty()).then_some(&others));
-        chosen.into_iter().map(|settings| self.subject(settings, revision, &self.options.against)).collect()
+        let chosen = chosen.into_iter().unique_by(|subject| &subject.name);
+        chosen.map(|settings| self.subject(settings, revision, &self.options.against)).collect()
     }
 
     /// A history, with the settings of the first subject that has it.
@@ -57,10 +59,10 @@ impl Selection {
     ///
     /// If the settings contradict each other.
     pub fn to_audit(&self, history: &[Source]) -> Result<Subject, String> {
-        let own = self.configured().find(|Settings { against, .. }| {
-            against.len() == history.len()
-                && against.iter().zip(history).all(|(one, other)| is_same(one, other))
-        });
+        let has_history = |it: &[Source]| {
+            it.len() == history.len() && it.iter().zip(history).all(|(one, other)| is_same(one, other))
+        };
+        let own = self.configured().find(|it| has_history(&it.against));
         let subject = self.subject(own.unwrap_or(&Settings::default()), None, history)?;
         if let Some(strategy) = subject.strategy.filter(|it| it.directions().is_empty()) {
             return Err(format!("{strategy} compares nothing: choose another strategy"));
@@ -86,28 +88,18 @@ impl Selection {
             proposed => proposed.iter().any(|it| is_same(it, argument)),
         };
         let found: Vec<_> = self.configured().filter(has_path).collect();
-        match argument {
-            // With `--against`, the path may have been deleted.
-            Source::Path(path)
-                if found.is_empty()
-                    && !self.file.subject.is_empty()
-                    && !has_against
-                    && matches!(path.try_exists(), Ok(false)) =>
-            {
-                let names = wording::list(self.configured().filter_map(|it| Some(&*it.name.as_ref()?.0)));
-                Err(format!("`{argument}` is neither a subject nor a file: the subjects are {names}"))
-            }
-            _ => Ok(found),
+        // With `--against`, the path may have been deleted.
+        let is_missing =
+            !has_against && matches!(argument, Source::Path(it) if matches!(it.try_exists(), Ok(false)));
+        if found.is_empty() && !self.file.subject.is_empty() && is_missing {
+            let names = wording::list(self.configured().filter_map(|it| Some(&it.name.as_ref()?.0)));
+            return Err(format!("`{argument}` is neither a subject nor a file: the subjects are {names}"));
         }
+        Ok(found)
     }
 
     /// `against` is what the command line has. A live registry replaces the strategy at the top of the file, and a topic the profile.
-    fn subject(
-        &self,
-        own: &Settings,
-        revision: Option<&Source>,
-        against: &[Source],
-    ) -> Result<Subject, String> {
+    fn subject(&self, own: &Settings, at: Option<&Source>, against: &[Source]) -> Result<Subject, String> {
         let against = if against.is_empty() { &own.against } else { against };
         let registries = against.iter().filter_map(Source::locator).count();
         if registries > 1 {
@@ -117,10 +109,9 @@ impl Selection {
         let layers = [options, own, file];
         let name = own.name.clone().map(|Text(name)| name);
         let of_subject = name.as_ref().map_or(String::new(), |name| format!(" (subject `{name}`)"));
-        let (profile, broker) = self
-            .profile_and_broker(own, against.iter().any(Source::is_topic))
-            .map_err(|error| format!("{error}{of_subject}"))?;
-        let proposed = match (revision, revision.and_then(Source::bare_revision)) {
+        let chosen = self.profile_and_broker(own, against.iter().any(Source::is_topic));
+        let (profile, broker) = chosen.map_err(|error| format!("{error}{of_subject}"))?;
+        let proposed = match (at, at.and_then(Source::bare_revision)) {
             (Some(whole), _) if own.proposed.is_empty() => vec![whole.clone()],
             (_, Some(revision)) => own.proposed.iter().map(|source| source.at_revision(revision)).collect(),
             _ => own.proposed.clone(),
@@ -133,12 +124,11 @@ impl Selection {
             proto_paths: layers.iter().find_map(|it| it.proto_path.clone()).unwrap_or_default(),
             ..common.inputs.clone()
         };
-        let mut seen = HashSet::default();
         let roots = if options.root.is_empty() { &own.root } else { &options.root };
         Ok(Subject {
             name,
             inputs,
-            roots: roots.iter().filter(|root| seen.insert(*root)).cloned().collect(),
+            roots: roots.iter().unique().cloned().collect(),
             strategy: options.strategy.or(own.strategy).or(file.strategy.filter(|_| registries == 0)),
             profile,
             levels: layers.iter().rev().flat_map(|it| it.rules.iter().copied()).collect(),
@@ -154,7 +144,7 @@ impl Selection {
         &self,
         own: &Settings,
         is_topic: bool,
-    ) -> Result<(Option<Profile>, Option<Broker>), &'static str> {
+    ) -> Result<(Option<Profile>, Option<Broker>), &str> {
         let Self { options, file, common } = self;
         let layers = [options, own, file];
         let asks = |layer: &Settings| layer.operation.is_some() || layer.checker.is_some();
@@ -163,22 +153,14 @@ impl Selection {
         let named = [options.profile.or(own.profile.filter(|_| asks[0])), of_subject, file.profile];
         let profile = match named.into_iter().zip(asks).find(|(profile, asks)| profile.is_some() || *asks) {
             Some((None | Some(Profile::Pulsar), true)) => Some(Profile::Pulsar),
-            Some((_, true)) => {
-                return Err(
-                    "`--as`, `--checker`, their settings and `--format broker` require the profile `pulsar`",
-                );
-            }
+            Some((_, true)) => return Err(NEEDS_PULSAR),
             decisive => decisive.and_then(|(profile, _)| profile),
         };
-        let broker =
-            (profile == Some(Profile::Pulsar) && (is_topic || asks.contains(&true))).then(|| Broker {
-                operation: layers
-                    .iter()
-                    .find_map(|it| it.operation)
-                    .or(is_topic.then_some(Operation::Register)),
-                checker: layers.iter().find_map(|it| it.checker).unwrap_or_default(),
-                no_auto_update: layers.iter().find_map(|it| it.auto_update) == Some(false),
-            });
+        let operation = layers.iter().find_map(|it| it.operation).or(is_topic.then_some(Operation::Register));
+        let checker = layers.iter().find_map(|it| it.checker).unwrap_or_default();
+        let no_auto_update = layers.iter().find_map(|it| it.auto_update) == Some(false);
+        let is_asked = profile == Some(Profile::Pulsar) && (is_topic || asks.contains(&true));
+        let broker = is_asked.then_some(Broker { operation, checker, no_auto_update });
         if options.auto_update.is_some() && broker.and_then(|it| it.operation) != Some(Operation::Register) {
             return Err("--no-auto-update requires `--as register`");
         }
@@ -190,8 +172,9 @@ impl Selection {
         self.options.proposed.is_empty()
     }
 
-    /// The entries for one element that match no finding. With other options than the file has, that is normal.
-    pub fn unused_entries(&self, report: &Report) -> Vec<AcceptedBreak> {
+    /// The entries for one element that match no finding, and whether each is certain to be obsolete. With other options than the file
+    /// has, it is normal that some are unused.
+    pub fn unused_entries(&self, report: &Report) -> Vec<(AcceptedBreak, bool)> {
         let Settings { profile, strategy, operation, checker, against, root, proposed, .. } = &self.options;
         let Settings { rules, exclude, proto_path, .. } = &self.options;
         let asks_otherwise =
@@ -212,14 +195,12 @@ impl Selection {
             let is_decided = it.findings.iter().all(|finding| finding.status != Status::Undecided);
             is_decided && it.errors.is_empty() && !it.comparisons.is_empty()
         };
-        let checked = own
-            .filter(|(_, outcomes)| !outcomes.is_empty())
-            .chain(top)
-            .filter(|(_, outcomes)| outcomes.iter().all(is_complete));
-        let unused = checked.flat_map(|(settings, outcomes)| {
-            settings.accepted.iter().filter(move |it| it.is_unused(&outcomes))
-        });
-        unused.cloned().collect()
+        let (checked, mut unused) = (own.filter(|(_, outcomes)| !outcomes.is_empty()).chain(top), Vec::new());
+        for (settings, outcomes) in checked.filter(|(_, outcomes)| outcomes.iter().all(is_complete)) {
+            let entries = settings.accepted.iter().filter(|it| it.is_unused(&outcomes));
+            unused.extend(entries.map(|it| (it.clone(), it.is_obsolete(&outcomes))));
+        }
+        unused
     }
 }
 

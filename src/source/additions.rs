@@ -16,7 +16,7 @@ use super::imports::{MANY_FILES, Resolver};
 use super::input::{History, Input};
 use super::memory;
 use super::paths::{is_proto, with_slashes};
-use super::reader::{Needed, Reader};
+use super::reader::Reader;
 use super::resolve::in_git;
 use crate::model::{OldNew, Result};
 use crate::{parallel, protobuf};
@@ -31,7 +31,8 @@ pub(super) fn read(
     against: &[Source],
 ) -> Result<Option<(History, Input)>> {
     let (new, snapshots) = in_git(context, source, against)?;
-    let ([old], Some(revision)) = (&snapshots[..], against[0].bare_revision()) else { return Ok(None) };
+    let ([old], [against]) = (&snapshots[..], against) else { return Ok(None) };
+    let Some(revision) = against.bare_revision() else { return Ok(None) };
     let all = new.all_files()?;
     let all: Vec<&str> = all.below(&new.path).filter(|path| is_proto(path)).collect();
     if all.len() < MANY_FILES || old.diff(new.snapshot.as_ref())?.iter().any(Changed::leads_elsewhere) {
@@ -51,9 +52,8 @@ pub(super) fn read(
             needed.iter().filter(|it| old.exists(Path::new(it)).unwrap_or(true)).map(|it| name(it)).collect();
         let new_names: Vec<String> =
             all.iter().filter(|it| needed.contains(**it)).map(|it| name(it)).collect();
-        let mut history =
-            Reader::new(context, Some(old)).needing(Needed::Only(&old_names)).schema(&new.path, true);
-        let reader = Reader::new(context, new.snapshot.as_ref()).needing(Needed::Only(&new_names));
+        let mut history = Reader::new(context, Some(old)).only(&old_names).schema(&new.path, true);
+        let reader = Reader::new(context, new.snapshot.as_ref()).only(&new_names);
         let has_links =
             new_names.iter().any(|name| reader.tree.is_link(&directory.join(name)).unwrap_or(true));
         let proposed = reader.schema(directory, true).into_only(&source.origin());
@@ -67,17 +67,14 @@ pub(super) fn read(
         let names =
             protobuf::changed_for_importers(files).into_iter().filter_map(|name| name.rsplit('/').next());
         let names: Vec<&str> = names.filter(|name| searched.insert((*name).to_owned())).collect();
-        let Some(importers) =
-            (searched.len() <= MAX_NAMES).then(|| mentioning(context, &new, &names)).transpose()?.flatten()
-        else {
+        if searched.len() > MAX_NAMES {
             break;
-        };
+        }
+        let Some(importers) = mentioning(context, &new, &names)? else { break };
         if importers.iter().all(|path| needed.contains(path)) {
             history.notices.extend(new.self_comparison(revision, old)?);
-            return Ok(Some((
-                History { memory: Some(memory), unread: all.len() - new_names.len(), ..history },
-                proposed,
-            )));
+            (history.memory, history.unread) = (Some(memory), all.len() - new_names.len());
+            return Ok(Some((history, proposed)));
         }
         needed.extend(importers);
     }

@@ -6,6 +6,8 @@ use std::path::{Component, Path, PathBuf};
 use std::str::FromStr;
 use std::sync::Arc;
 
+use itertools::Itertools;
+
 use super::locator::Locator;
 use crate::model::Origin;
 
@@ -49,13 +51,8 @@ pub enum Revision {
     MergeBase(String, String),
     /// The commit where a range starts, and those in it that changed the schema: `git:v1..main`.
     Range(String, String),
-    /// The releases whose tags match a pattern: `git:v*`, `git:v1.4..v*`.
-    Tags {
-        /// The release to start at.
-        first: Option<String>,
-        /// A pattern for `git tag --list`.
-        pattern: String,
-    },
+    /// The releases whose tags match a pattern for `git tag --list`, perhaps from a first one on: `git:v*`, `git:v1.4..v*`.
+    Tags { first: Option<String>, pattern: String },
 }
 
 /// The path in `git:REF:PATH`.
@@ -75,26 +72,17 @@ impl Source {
 
     /// The file or directory, if it is read from disk.
     pub fn path(&self) -> Option<&Path> {
-        match self {
-            Self::Path(path) | Self::Tree(path) => Some(path),
-            _ => None,
-        }
+        if let Self::Path(path) | Self::Tree(path) = self { Some(path) } else { None }
     }
 
     /// The revision of `git:REF` without a path.
     pub fn bare_revision(&self) -> Option<&Revision> {
-        match self {
-            Self::Git { revision, path: None, .. } => Some(revision),
-            _ => None,
-        }
+        if let Self::Git { revision, path: None, .. } = self { Some(revision) } else { None }
     }
 
     /// The name of the branch, tag or commit, if it is read from one.
     pub fn commit(&self) -> Option<&str> {
-        match self {
-            Self::Git { revision: Revision::Commit(name), .. } => Some(name),
-            _ => None,
-        }
+        if let Self::Git { revision: Revision::Commit(name), .. } = self { Some(name) } else { None }
     }
 
     /// The topic or subject, if it is read from a live registry.
@@ -134,9 +122,7 @@ impl Source {
             Self::Stdin => Origin::Stdin,
             Self::Text { name, .. } => Origin::Path(name.clone()),
             Self::Path(path) | Self::Tree(path) => Origin::from(&**path),
-            Self::Git { revision, path, .. } => {
-                revision.origin(path.as_ref().map(GitPath::to_string).unwrap_or_default())
-            }
+            Self::Git { revision, path, .. } => revision.origin(path.iter().join("")),
             Self::Registry(locator) => locator.origin(),
         }
     }
@@ -156,10 +142,8 @@ impl Revision {
     }
 
     pub(super) fn origin(&self, path: String) -> Origin {
-        match self {
-            Self::Index => Origin::Staged(path),
-            _ => Origin::Commit { revision: self.to_string(), path },
-        }
+        let revision = self.to_string();
+        if *self == Self::Index { Origin::Staged(path) } else { Origin::Commit { revision, path } }
     }
 
     fn parse(text: &str) -> Self {
@@ -182,11 +166,7 @@ impl Revision {
 impl GitPath {
     fn parse(text: &str) -> Self {
         let path = Path::new(text);
-        if is_anchored(path) {
-            Self::OnDisk(path.to_owned())
-        } else {
-            Self::FromTop(path.components().collect())
-        }
+        if is_anchored(path) { Self::OnDisk(path.into()) } else { Self::FromTop(path.components().collect()) }
     }
 }
 

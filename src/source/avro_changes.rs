@@ -4,7 +4,8 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use foldhash::{HashMap, HashSet};
+use foldhash::HashSet;
+use itertools::Itertools;
 
 use super::avro_index::AvroIndex;
 use super::avro_sets;
@@ -38,23 +39,19 @@ impl AvroChanges {
             differing.iter().map(PathBuf::as_path).partition(|file| is.files.contains_key(*file));
         changed.retain(is_inside);
         // A type that is checked in its own file is not reported again for each schema that uses it.
-        let checked: HashSet<&String> = changed
-            .iter()
-            .filter(|file| was.files.contains_key(**file))
-            .flat_map(|file| is.defined_by(file))
-            .filter(|name| was.defining(name).eq(is.defining(name)))
-            .collect();
+        let edited =
+            changed.iter().filter(|file| was.files.contains_key(**file)).flat_map(|file| is.defined_by(file));
+        let checked: HashSet<&String> =
+            edited.filter(|name| was.defining(name).eq(is.defining(name))).collect();
         let others = differing.iter().flat_map(|file| [was.defined_by(file), is.defined_by(file)]).flatten();
         let others = others.filter(|name| !checked.contains(name) && was.defining(name).next().is_some());
         changed.extend(users(&is, others.collect()).into_iter().filter(is_inside));
         let new = changed.iter().filter(|file| !was.files.contains_key(**file));
         let moved: HashSet<&Path> = new.filter_map(|file| predecessor(file, &was, &is)).collect();
         self.changed.extend(changed.into_iter().map(Path::to_owned));
-        for file in deleted
-            .into_iter()
-            .filter(is_inside)
-            .filter(|it| was.files.contains_key(*it) && !moved.contains(it))
-        {
+        let is_gone =
+            |file: &&Path| is_inside(file) && was.files.contains_key(*file) && !moved.contains(file);
+        for file in deleted.into_iter().filter(is_gone) {
             let name = was.defined_by(file).first().cloned().unwrap_or_else(|| with_slashes(file));
             self.deleted.push(avro_sets::removed(&name, &old.origin(file)));
         }
@@ -64,10 +61,8 @@ impl AvroChanges {
 
 /// The files that use some types, directly or indirectly.
 fn users<'i>(index: &'i AvroIndex, mut types: Vec<&'i String>) -> BTreeSet<&'i Path> {
-    let mut users: HashMap<&String, Vec<&Path>> = HashMap::default();
-    for (file, names) in &index.files {
-        names.missing.iter().for_each(|name| users.entry(name).or_default().push(file));
-    }
+    let uses = index.files.iter().flat_map(|(file, it)| it.missing.iter().map(move |name| (name, &**file)));
+    let mut users = uses.into_group_map();
     let mut found = BTreeSet::new();
     while let Some(name) = types.pop() {
         let new = users.remove(name).into_iter().flatten().filter(|file| found.insert(*file));
@@ -85,14 +80,13 @@ pub(super) fn old_path(context: &Context<'_>, old: &Snapshot, new: &Tracked) -> 
 fn predecessor<'i>(path: &Path, was: &'i AvroIndex, is: &AvroIndex) -> Option<&'i Path> {
     let types = is.defined_by(path);
     // If a file was split, none of its parts replaces it.
-    let is_replaced = |file: &&PathBuf| {
-        !is.files.contains_key(*file) && (types.len() > 1 || was.defined_by(file).len() == 1)
-    };
-    let replaced = was.defining(types.first()?).filter(is_replaced);
+    let is_whole = |file: &Path| types.len() > 1 || was.defined_by(file).len() == 1;
+    let replaced =
+        was.defining(types.first()?).filter(|file| !is.files.contains_key(*file) && is_whole(file));
     replaced.max_by_key(|file| shared_parts(file, path)).map(PathBuf::as_path)
 }
 
 fn indexes(context: &Context<'_>, old: &Snapshot, new: &Tracked) -> Result<[Rc<AvroIndex>; 2]> {
-    let index = |snapshot| context.avro_in_repository(&old.repository, snapshot);
+    let index = |snapshot| context.avro_in_git(&old.repository, snapshot);
     Ok([index(Some(old))?, index(new.snapshot.as_ref())?])
 }

@@ -5,6 +5,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use foldhash::HashMap;
+use itertools::Itertools;
 
 use super::input::{History, Input};
 use super::rules::file_skipped;
@@ -25,6 +26,17 @@ struct Member {
     input: Input,
 }
 
+impl Member {
+    fn file(&self) -> (&Path, Option<&str>) {
+        (Path::new(&self.path), self.name.as_deref())
+    }
+
+    /// Its name, or else its path.
+    fn element(&self) -> &str {
+        self.name.as_ref().unwrap_or(&self.path)
+    }
+}
+
 /// The histories of all schemas. In a check, those of Avro schemas that are new, deleted or unchanged are left out.
 pub(super) fn split(mut history: History, is_audit: bool) -> Vec<History> {
     if history.versions.iter().all(|it| it.avro.is_empty()) {
@@ -35,70 +47,49 @@ pub(super) fn split(mut history: History, is_audit: bool) -> Vec<History> {
     let (is_one_file, members) = (history.versions[last].stored().is_some(), members(&history));
     // A directory with one schema is a version of it, whatever its name is.
     if history.versions.iter().all(|it| it.avro.is_empty() || it.avro.len() == 1 && is_only_avro(it)) {
-        history
-            .versions
-            .iter_mut()
-            .for_each(|it| *it = it.avro.pop().map_or_else(|| it.clone(), |(_, only)| only));
+        for version in &mut history.versions {
+            *version = version.avro.pop().map_or_else(|| version.clone(), |(_, only)| only);
+        }
         return vec![history];
     }
-    let (mut all, compared_with) = (Vec::new(), history.compared_with.clone());
-    let latest = members[last].clone();
+    let (mut all, latest) = (Vec::new(), members[last].clone());
     for mut chain in chains(members).into_iter().filter(|chain| !is_one_file || chain[0].at == last) {
         if !is_audit && chain.len() == 1 && chain[0].at == last {
-            let files = latest.iter().map(|it| (Path::new(&it.path), it.name.as_deref(), it));
             let lower =
-                version_name::lower_versions((Path::new(&chain[0].path), chain[0].name.as_deref()), files);
+                version_name::lower_versions(chain[0].file(), latest.iter().map(|it| (it.file(), it)));
             chain.extend(lower.into_iter().rev().cloned());
         }
         let (newest, oldest) = (&chain[0], &chain[chain.len() - 1]);
         let before = |at: usize| Some(Arc::clone(&history.versions[at.checked_sub(1)?].version));
-        let name = |it: &Member| it.name.clone().unwrap_or_else(|| it.path.clone());
-        let mut changes = Vec::new();
         if newest.at < last && (is_audit || newest.at + 1 == last) {
-            changes.push(FileChange {
-                existing: before(newest.at + 1),
-                ..removed(&name(newest), &newest.input.version.origin)
-            });
+            let change = removed(newest.element(), &newest.input.version.origin);
+            history.changes.push(FileChange { existing: before(newest.at + 1), ..change });
         }
         if oldest.at > 0 && !is_one_file && (is_audit || oldest.at == last && chain.len() == 1) {
-            changes.push(FileChange {
-                existing: before(oldest.at),
-                ..new(&name(oldest), &oldest.input.version.origin)
-            });
+            let change = new(oldest.element(), &oldest.input.version.origin);
+            history.changes.push(FileChange { existing: before(oldest.at), ..change });
         }
         let mut versions: Vec<Input> = chain.iter().rev().map(|it| it.input.clone()).collect();
         let is_changed = versions.windows(2).any(|it| !is_same(&it[0], &it[1]));
         let is_wrong = versions.len() == 1 && (is_one_file || newest.input.content.is_err());
         if is_audit && versions.len() > 1 || newest.at == last && (is_changed || is_wrong || is_one_file) {
             // An old version cannot be corrected any more.
-            let proposed = versions.pop();
-            let broken: Vec<_> =
-                versions.extract_if(.., |it| !is_audit && it.fails_with(ErrorKind::InvalidSchema)).collect();
-            let changes: Vec<_> =
-                broken.iter().map(|it| file_skipped::had_errors(&newest.path, &it.errors()[0])).collect();
-            versions.extend(proposed);
-            let may_be_first = !changes.is_empty();
-            all.push(History {
-                versions,
-                changes,
-                may_be_first,
-                compared_with: compared_with.clone(),
-                ..History::default()
-            });
+            let is_broken = |it: &mut Input| !is_audit && it.fails_with(ErrorKind::InvalidSchema);
+            let broken = versions.extract_if(..versions.len() - 1, is_broken);
+            let changes =
+                broken.map(|it| file_skipped::had_errors(&newest.path, &it.errors()[0])).collect_vec();
+            let (may_be_first, compared_with) = (!changes.is_empty(), history.compared_with.clone());
+            all.push(History { versions, changes, may_be_first, compared_with, ..History::default() });
         }
-        history.changes.extend(changes);
     }
     for input in &mut history.versions {
-        if is_only_avro(input) || input.stored().is_some_and(|it| it.schema_type().is_avro()) {
+        if is_only_avro(input) || input.is_avro() {
             input.clear();
         }
     }
     let has_more = |it: &Input| it.files().is_none_or(|files| !is_one_file && !files.own().is_empty());
-    if all.is_empty()
-        || !history.changes.is_empty()
-        || !history.errors.is_empty()
-        || history.versions.iter().any(has_more)
-    {
+    let has_remarks = !history.changes.is_empty() || !history.errors.is_empty();
+    if all.is_empty() || has_remarks || history.versions.iter().any(has_more) {
         all.insert(0, history);
     }
     all
@@ -111,8 +102,8 @@ pub(super) fn new(name: &str, file: &Origin) -> FileChange {
 
 /// An Avro schema that only the old version of a directory has.
 pub(super) fn removed(name: &str, file: &Origin) -> FileChange {
-    FileChange::new(&message_removed::RULE.rule, name, message_removed::describe_removed("schema", name))
-        .in_file(file)
+    let description = message_removed::describe_removed("schema", name);
+    FileChange::new(&message_removed::RULE.rule, name, description).in_file(file)
 }
 
 fn is_same(old: &Input, new: &Input) -> bool {
@@ -125,10 +116,7 @@ fn is_same(old: &Input, new: &Input) -> bool {
 /// The Avro schemas of each version, which is a directory or such a schema itself.
 fn members(history: &History) -> Vec<Vec<Member>> {
     let of_version = |(at, version): (usize, &Input)| {
-        let itself = version
-            .stored()
-            .filter(|it| it.schema_type().is_avro())
-            .map(|_| (String::new(), version.clone()));
+        let itself = version.is_avro().then(|| (String::new(), version.clone()));
         let member = |(path, input): (String, Input)| Member { at, path, name: input.roots().pop(), input };
         version.avro.iter().cloned().chain(itself).map(member).collect()
     };

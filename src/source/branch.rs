@@ -1,6 +1,7 @@
 //! Finds the changes of a branch that no subject can see: to the settings, and to schemas that belong to no subject. Without them, a
 //! branch could turn its own check off, and a new directory could break anything.
 
+use std::iter::repeat;
 use std::path::{Path, PathBuf};
 
 use super::argument::{GitPath, Revision, Source};
@@ -8,9 +9,9 @@ use super::context::Context;
 use super::git::{Base, Snapshot, Tracked};
 use super::inputs::Inputs;
 use super::paths::{is_proto, is_schema, repository_top};
-use super::proposed;
 use super::rules::{file_skipped, settings_changed};
 use super::settings_file::SettingsFile;
+use super::{Input, proposed};
 use crate::model::{ErrorKind, FileChange, Result};
 use crate::protobuf::syntax;
 use crate::wording;
@@ -29,9 +30,8 @@ impl<'a> Branch<'a> {
     pub fn find(inputs: &'a Inputs) -> Result<Option<Self>> {
         let directory = Path::new(".").join(&inputs.base);
         // Settings that several repositories share are on none of their branches.
-        let top = repository_top(&directory)
-            .filter(|top| repository_top(Path::new(".")).is_none_or(|it| it == *top));
-        if top.is_none() {
+        let (top, here) = (repository_top(&directory), repository_top(Path::new(".")));
+        if top.is_none() || here.is_some() && here != top {
             return Ok(None);
         }
         match Self::open(inputs, directory) {
@@ -46,9 +46,7 @@ impl<'a> Branch<'a> {
         new.snapshot = inputs.staged.then(|| Snapshot::of_index(&new.repository)).transpose()?;
         // What has changed since a release is not the work of this branch.
         let revision = match inputs.against.last().and_then(Source::bare_revision) {
-            Some(named) if !named.is_list() && !new.repository.is_tag(&named.to_string())? => {
-                Some(named.clone())
-            }
+            Some(it) if !it.is_list() && !new.repository.is_tag(&it.to_string())? => Some(it.clone()),
             _ => Base::find(&new.repository, None, false)?.commit.map(Revision::Commit),
         };
         let old =
@@ -68,12 +66,8 @@ impl<'a> Branch<'a> {
             let is = file.filter(|_| Some(&path) == own.as_ref()).map(|file| &*file.bytes);
             let was = old.exists(&path)?.then(|| old.read(&path, context.inputs.max_size)).transpose()?;
             if was.is_some() || is.is_some() && repository.is_tracked(&path)? {
-                changes.extend(settings_changed::compare(
-                    &repository.origin_on_disk(&path),
-                    &old.name,
-                    was.as_deref(),
-                    is,
-                ));
+                let file = repository.origin_on_disk(&path);
+                changes.extend(settings_changed::compare(&file, &old.name, was.as_deref(), is));
             }
         }
         Ok(changes)
@@ -95,20 +89,15 @@ impl<'a> Branch<'a> {
         let mut files =
             new.differing(old, context.inputs.max_size, |file| is_schema(file) && is_open(file))?;
         files.retain(|file| !self.is_excluded(file, subjects));
-        for (inputs, source) in
-            subjects.iter().flat_map(|it| it.proposed.iter().map(move |source| (it, source)))
-        {
-            if files.is_empty() {
-                break;
-            }
-            for input in proposed::read(&Context::new(inputs), source).versions {
-                input.paths().filter_map(|path| inside(&path)).for_each(|path| _ = files.remove(&path));
+        for (inputs, source) in subjects.iter().flat_map(|it| repeat(it).zip(&it.proposed)) {
+            if !files.is_empty() {
+                let versions = proposed::read(&Context::new(inputs), source).versions;
+                files =
+                    &files - &versions.iter().flat_map(Input::paths).filter_map(|it| inside(&it)).collect();
             }
         }
-        Ok(files
-            .iter()
-            .map(|file| file_skipped::has_no_subject(&new.repository.origin_on_disk(file)))
-            .collect())
+        let origins = files.iter().map(|file| new.repository.origin_on_disk(file));
+        Ok(origins.map(|it| file_skipped::has_no_subject(&it)).collect())
     }
 
     /// Only the text of a file tells its package.

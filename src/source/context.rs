@@ -24,17 +24,12 @@ pub(super) struct Context<'a> {
 
 impl<'a> Context<'a> {
     pub(super) fn new(inputs: &'a Inputs) -> Self {
-        Self {
-            inputs,
-            repositories: Repositories::new(&inputs.environment),
-            reads_avro: true,
-            strategy: None,
-            avro_indexes: Cache::default(),
-        }
+        let repositories = Repositories::new(&inputs.environment);
+        Self { inputs, repositories, reads_avro: true, strategy: None, avro_indexes: Cache::default() }
     }
 
     /// The Avro schemas that git knows in a snapshot, or else in the work tree.
-    pub(super) fn avro_in_repository(
+    pub(super) fn avro_in_git(
         &self,
         repository: &Repository,
         snapshot: Option<&Snapshot>,

@@ -58,9 +58,8 @@ impl InputType {
         let first = start.next();
         // A source with a syntax error can start with a brace, too, and a template with two.
         let is_json = |second| second == b'"' || first == Some(&b'[') && matches!(second, b'{' | b'[');
-        if matches!(first, Some(b'{' | b'['))
-            && (named != Some(Self::Proto) || start.next().copied().is_some_and(is_json))
-        {
+        let may_be_json = named != Some(Self::Proto) || start.clone().next().copied().is_some_and(is_json);
+        if matches!(first, Some(b'{' | b'[')) && may_be_json {
             return if first == Some(&b'[') { Ok(Self::Registry) } else { detect_object(bytes, input) };
         }
         if is_truncated_set(bytes) {

@@ -5,13 +5,12 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use foldhash::{HashMap, HashSet};
+use itertools::Itertools;
 
 use super::detect::InputType;
-use super::disk;
 use super::file_tree::{Child, FileTree};
 use super::input::{History, Input};
-use super::version_name;
+use super::{disk, version_name};
 use crate::model::{ErrorKind, InputError, Origin, Result};
 use crate::wording;
 
@@ -33,14 +32,10 @@ pub(super) fn versions(
     proposed: &[String],
     read: Read<'_>,
 ) -> Result<History> {
-    let origin = tree.origin(directory);
-    let children = tree.list(directory)?;
-    let mut out = History::default();
+    let (origin, children, mut out) = (tree.origin(directory), tree.list(directory)?, History::default());
     let mut numbered: BTreeMap<Vec<u64>, Vec<&Child>> = BTreeMap::new();
-    let (mut unnumbered, mut words) = (Vec::new(), HashMap::<&str, usize>::default());
-    for word in children.iter().filter_map(|child| version_name::numbered_word(stem(child))) {
-        *words.entry(word).or_default() += 1;
-    }
+    let words = children.iter().filter_map(|child| version_name::numbered_word(stem(child))).counts();
+    let mut unnumbered = Vec::new();
     for child in &children {
         let is_word = version_name::numbered_word(stem(child)).is_some_and(|word| words[word] < 2);
         let version = version_name::of(stem(child)).filter(|_| !is_word);
@@ -73,20 +68,16 @@ pub(super) fn versions(
     } else if version_name::are_unclear_dates(all.iter().map(|it| stem(it))) {
         return Err(no_history(&origin, format!("the order of {} is not clear", names(&all))));
     }
+    let invalid = |message| InputError::new(ErrorKind::InvalidInput, &origin, message);
     for (version, found) in numbered {
         let [only] = found[..] else {
-            let message = format!("several files for the same version: {}", names(&found));
-            let error = InputError::new(ErrorKind::InvalidInput, &origin, message);
+            let error = invalid(format!("several files for the same version: {}", names(&found)));
             out.append(Input::unreadable(origin.clone(), error).into());
             continue;
         };
         let minor = minor_versions(tree, only)?;
         if minor.is_empty() {
-            out.append(read(
-                <[u64; 1]>::try_from(version).ok().map(|[number]| number),
-                &only.path,
-                only.is_dir,
-            ));
+            out.append(read(version.into_iter().exactly_one().ok(), &only.path, only.is_dir));
         }
         for (_, child) in minor {
             out.append(read(None, &child.path, true));
@@ -96,8 +87,7 @@ pub(super) fn versions(
         return Ok(read(None, directory, true));
     }
     // Registry responses contain version numbers, which can contradict the names of their files.
-    let error = |message| InputError::new(ErrorKind::InvalidInput, &origin, message);
-    out.errors.extend(out_of_order(&out.versions).map(error));
+    out.errors.extend(out_of_order(&out.versions).map(invalid));
     Ok(out)
 }
 
@@ -111,25 +101,22 @@ fn minor_versions(tree: &FileTree, version: &Child) -> Result<Vec<(u64, Child)>>
         if version.is_dir && !tree.is_link(&version.path)? { tree.list(&version.path)? } else { Vec::new() };
     let children = children.into_iter().filter(|it| !is_hidden_or_document(&it.name));
     let numbered = children.map(|it| Some((it.name.parse().ok().filter(|_| it.is_dir)?, it)));
-    let mut minor: Vec<_> = numbered.collect::<Option<_>>().unwrap_or_default();
-    minor.sort_by_key(|(number, _)| *number);
-    Ok(minor)
+    Ok(numbered.collect::<Option<Vec<_>>>().into_iter().flatten().sorted().collect())
 }
 
 /// Whether two files of a directory declare the same name, as versions of one schema would.
 fn has_copies(input: &Input) -> bool {
-    let (mut seen, avro) = (HashSet::default(), input.avro.iter().flat_map(|(_, schema)| schema.roots()));
+    let avro = input.avro.iter().flat_map(|(_, schema)| schema.roots());
     let messages = input.files().into_iter().flat_map(|files| {
         files.pool().messages.iter().filter(|it| files.is_own(it.file)).map(|it| it.name.to_string())
     });
-    !messages.chain(avro).all(|name| seen.insert(name))
+    !messages.chain(avro).all_unique()
 }
 
 fn no_history(directory: &Origin, message: impl Into<String>) -> InputError {
-    InputError::new(ErrorKind::InvalidInput, directory, message).help(format!(
-        "name versions like `1.proto`, `order-2024-03-01.proto` or `v4/`; if all of it is one version, use `tree:{}`",
-        directory.argument()
-    ))
+    let (examples, tree) = ("`1.proto`, `order-2024-03-01.proto` or `v4/`", directory.argument());
+    let help = format!("name versions like {examples}; if all of it is one version, use `tree:{tree}`");
+    InputError::new(ErrorKind::InvalidInput, directory, message).help(help)
 }
 
 fn names(children: &[&Child]) -> String {
@@ -146,10 +133,9 @@ fn is_package(input: &Input) -> bool {
 /// A sentence about the first neighbors whose version numbers do not ascend.
 pub(super) fn out_of_order(inputs: &[Input]) -> Option<String> {
     let readable = inputs.iter().filter(|input| input.content.is_ok());
-    let versions: Vec<_> = readable.filter_map(|it| Some((it.version.number?, &it.version.origin))).collect();
-    let pair = versions.windows(2).find(|pair| pair[0].0 >= pair[1].0)?;
-    let [before, after] =
-        [pair[0], pair[1]].map(|(number, origin)| format!("version {number} in `{origin}`"));
+    let versions = readable.filter_map(|it| Some((it.version.number?, &it.version.origin)));
+    let pair = versions.array_windows().find(|[one, other]| one.0 >= other.0)?;
+    let [before, after] = pair.map(|(number, origin)| format!("version {number} in `{origin}`"));
     Some(format!("{after} comes after {before}: list each version of one topic once, the oldest first"))
 }
 
@@ -163,18 +149,16 @@ fn is_hidden_or_document(name: &str) -> bool {
 /// The schema files of any type in a directory that is one schema, as sorted paths from there. Skips hidden files, and links to
 /// directories, which could form a cycle.
 pub(super) fn schema_files(tree: &FileTree, directory: &Path) -> Result<Vec<String>> {
-    let too_large = |message: String| InputError::new(ErrorKind::TooLarge, &tree.origin(directory), message);
-    let mut found = Vec::new();
+    let origin = tree.origin(directory);
+    let (mut found, mut count) = (Vec::new(), 0);
     let mut open = vec![(directory.to_owned(), String::new(), 0)];
-    let mut count = 0;
     while let Some((directory, prefix, depth)) = open.pop() {
-        if depth > MAX_DEPTH {
-            return Err(too_large(format!("contains directories nested more than {MAX_DEPTH} deep")));
-        }
         let children = tree.list(&directory)?;
         count += children.len();
-        if count > MAX_NAMES {
-            return Err(too_large(format!("contains more than {MAX_NAMES} files and directories")));
+        if depth > MAX_DEPTH || count > MAX_NAMES {
+            let message =
+                format!("contains more than {MAX_NAMES} names, or more than {MAX_DEPTH} nested directories");
+            return Err(InputError::new(ErrorKind::TooLarge, &origin, message));
         }
         for Child { name, path, is_dir } in children {
             let import = format!("{prefix}{name}");

@@ -5,6 +5,8 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use itertools::Itertools;
+
 use super::argument::{GitPath, Revision, Source};
 use super::context::Context;
 use super::detect::InputType;
@@ -12,19 +14,16 @@ use super::file_tree::FileTree;
 use super::git::{Snapshot, Tracked};
 use super::input::{History, Input};
 use super::paths::is_avro;
-use super::reader::{Needed, Reader};
+use super::reader::Reader;
 use super::rules::file_skipped;
 use super::{avro_changes, avro_sets, directory, disk, proposed, registry, version_name};
 use crate::model::{ErrorKind, FileChange, InputError, Result};
-use crate::protobuf::FileSet;
 use crate::wording;
 
 /// The schema that existing versions are compared with. An audit has none.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Proposed<'a> {
     pub(super) source: Option<&'a Source>,
-    /// Its files, if all of them are compared. A single existing version may then lack those that no change affects.
-    pub(super) files: Option<&'a FileSet>,
     /// The schema itself, if a registry is asked about it.
     pub(super) input: Option<&'a Input>,
 }
@@ -45,9 +44,7 @@ pub(super) fn read(context: &Context<'_>, against: &[Source], proposed: Proposed
 fn read_source(context: &Context<'_>, source: &Source, proposed: Proposed<'_>) -> Result<History> {
     let on_disk = Reader::new(context, None);
     match source {
-        Source::Path(path) if disk::is_dir(path)? => {
-            on_disk.history(path, &names_in(context, proposed.source))
-        }
+        Source::Path(it) if disk::is_dir(it)? => on_disk.history(it, &names_in(context, proposed.source)),
         Source::Path(path) if disk::exists(path)? => Ok(on_disk.schema(path, false)),
         Source::Path(path) => {
             // Users often forget `git:` before a revision.
@@ -69,23 +66,18 @@ fn read_source(context: &Context<'_>, source: &Source, proposed: Proposed<'_>) -
             let snapshots = new.history(revision, &mut out.notices)?;
             out.repository = Some(new.repository.directory().to_owned());
             let commits = Commits { context, revision, new: &new, is_tree: *is_tree, follows, out };
-            if follows {
-                commits.follow(&snapshots, proposed.files)
-            } else {
-                commits.read_path(&snapshots, proposed.source)
-            }
+            if follows { commits.follow(&snapshots) } else { commits.read_path(&snapshots, proposed.source) }
         }
     }
 }
 
 /// The names in a proposed directory. If it cannot be listed, reading it reports why.
 fn names_in(context: &Context<'_>, proposed: Option<&Source>) -> Vec<String> {
-    let children = proposed.and_then(|source| match source.path() {
-        Some(path) => FileTree::DISK.list(path).ok(),
-        None => Tracked::find(source, &context.repositories)
-            .and_then(|it| FileTree(it.snapshot).list(&it.path))
-            .ok(),
-    });
+    let in_git = |source| {
+        Tracked::find(source, &context.repositories).and_then(|it| FileTree(it.snapshot).list(&it.path))
+    };
+    let children =
+        proposed.and_then(|it| it.path().map_or_else(|| in_git(it), |path| FileTree::DISK.list(path)).ok());
     children.into_iter().flatten().map(|child| child.name).collect()
 }
 
@@ -110,18 +102,16 @@ impl Commits<'_> {
         {
             return Reader::new(self.context, Some(only)).history(path, &names_in(self.context, proposed));
         }
-        self.read_each(snapshots, &vec![path.clone(); snapshots.len()], None)
+        self.read_each(snapshots, &vec![path.clone(); snapshots.len()])
     }
 
     /// Reads `git:REF`.
-    fn follow(mut self, snapshots: &[Snapshot], files: Option<&FileSet>) -> Result<History> {
+    fn follow(mut self, snapshots: &[Snapshot]) -> Result<History> {
         let new = self.new;
         let mut paths = new.old_paths(snapshots)?;
         for (old, path) in snapshots.iter().zip(&mut paths) {
-            if is_avro(&new.path)
-                && !old.exists(&new.path)?
-                && let Some(found) = avro_changes::old_path(self.context, old, new)?
-            {
+            let is_missing = is_avro(&new.path) && !old.exists(&new.path)?;
+            if is_missing && let Some(found) = avro_changes::old_path(self.context, old, new)? {
                 *path = found;
             }
         }
@@ -129,28 +119,22 @@ impl Commits<'_> {
             self.out.notices.extend(new.self_comparison(self.revision, latest)?);
             self.out.notices.extend(new.moved_into(latest)?);
         }
-        if is_avro(&new.path)
-            && !snapshots
-                .iter()
-                .zip(&paths)
-                .try_fold(false, |is, (old, path)| old.exists(path).map(|it| is || it))?
-        {
+        let exists = snapshots.iter().zip(&paths).map(|(old, path)| old.exists(path));
+        if is_avro(&new.path) && !exists.process_results(|mut all| all.any(|it| it))? {
             return self.read_lower_versions();
         }
-        let files = files.filter(|_| matches!(&paths[..], [only] if *only == new.path));
-        self.read_each(snapshots, &paths, files)
+        self.read_each(snapshots, &paths)
     }
 
     /// Reads what comes before an Avro schema that no commit has.
     fn read_lower_versions(mut self) -> Result<History> {
         let (new, reader) = (self.new, Reader::new(self.context, self.new.snapshot.as_ref()));
-        let index = self.context.avro_in_repository(&new.repository, new.snapshot.as_ref())?;
+        let index = self.context.avro_in_git(&new.repository, new.snapshot.as_ref())?;
         let name = |file: &Path| index.defined_by(file).first().map(String::as_str);
-        let files = index.files.keys().map(|file| (&**file, name(file), file));
+        let files = index.files.keys().map(|file| ((&**file, name(file)), file));
         let paths = version_name::lower_versions((&new.path, name(&new.path)), files);
-        let in_tree = |path: &Path| {
-            new.repository.shown(path).filter(|_| new.snapshot.is_none()).unwrap_or_else(|| path.to_owned())
-        };
+        let on_disk = |path: &Path| new.repository.shown(path).filter(|_| new.snapshot.is_none());
+        let in_tree = |path: &Path| on_disk(path).unwrap_or_else(|| path.to_owned());
         for (at, path) in paths.iter().enumerate() {
             self.add(reader.schema(&in_tree(path), false), at + 1 == paths.len());
         }
@@ -163,12 +147,7 @@ impl Commits<'_> {
     }
 
     /// Reads each snapshot at its path. Those that lack it are skipped.
-    fn read_each(
-        mut self,
-        snapshots: &[Snapshot],
-        paths: &[PathBuf],
-        files: Option<&FileSet>,
-    ) -> Result<History> {
+    fn read_each(mut self, snapshots: &[Snapshot], paths: &[PathBuf]) -> Result<History> {
         self.out.may_be_first = snapshots.is_empty();
         let (new, shown) = (self.new, self.new.path.display());
         let mut lacking = Vec::new();
@@ -185,9 +164,7 @@ impl Commits<'_> {
                     lacking.retain(|_| !self.follows && matches!(self.revision, Revision::Tags { .. }));
                     let moved = || format!("`{shown}` was moved: comparing with `{}`", origin.argument());
                     self.out.notices.extend((*path != new.path).then(moved));
-                    let needed =
-                        files.map_or(Needed::All, |files| Needed::Affected(files, new.snapshot.as_ref()));
-                    let reader = Reader::new(self.context, Some(snapshot)).needing(needed);
+                    let reader = Reader::new(self.context, Some(snapshot));
 
                     if let Some(before) = at.checked_sub(1) {
                         self.add_submodules([&snapshots[before], snapshot], path)?;
@@ -198,7 +175,7 @@ impl Commits<'_> {
         }
         let Some(last) = lacking.last() else { return Ok(self.out) };
         if !self.out.versions.is_empty() {
-            let names = wording::list(lacking.iter().map(|snapshot| &*snapshot.name));
+            let names = wording::list(lacking.iter().map(|snapshot| &snapshot.name));
             self.out.notices.push(format!("not compared with {names}, where `{shown}` does not exist"));
         } else if self.follows {
             self.out.may_be_first = true;
@@ -219,10 +196,9 @@ impl Commits<'_> {
             let mut next = self.new.clone();
             (next.path, next.snapshot) = (path.to_owned(), Some(new.clone()));
             let files = last.files().cloned().unwrap_or_default();
-            let changes = next.changed_elsewhere(old, &files, self.context)?.into_iter();
-            self.out
-                .changes
-                .extend(changes.map(|it| FileChange { existing: Some(Arc::clone(&last.version)), ..it }));
+            for change in next.changed_elsewhere(old, &files, self.context)? {
+                self.out.changes.push(FileChange { existing: Some(Arc::clone(&last.version)), ..change });
+            }
         }
         Ok(())
     }

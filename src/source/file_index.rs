@@ -3,6 +3,7 @@
 use std::cell::RefCell;
 
 use foldhash::{HashMap, HashSet};
+use itertools::Itertools;
 
 /// The sources of a repository. All paths start at its top.
 #[derive(Debug)]
@@ -52,16 +53,14 @@ impl FileIndex {
             "" => Some(path.to_owned()),
             _ => Some(path.strip_prefix(directory)?.strip_prefix('/')?.to_owned()),
         };
-        let mut found: Vec<(String, &str)> =
-            self.files.iter().filter_map(|path| Some((inside(path)?, &**path))).collect();
+        let mut found = self.files.iter().filter_map(|path| Some((inside(path)?, &**path))).collect_vec();
         let links: Vec<_> = self.links.iter().filter_map(|(link, to)| Some((inside(link)?, to))).collect();
         if found.is_empty() && links.is_empty() {
             return None;
         }
-        let mut known = HashSet::default();
         let links = links.into_iter().filter_map(|(link, to)| Some((link, to.as_deref()?)));
         let is_listed = |file: &str| inside(file).is_some() && self.get(file).is_some();
-        found.extend(links.filter(|(_, to)| !is_listed(to) && known.insert(*to)));
+        found.extend(links.filter(|(_, to)| !is_listed(to)).unique_by(|(_, to)| *to));
         found.sort_unstable();
         Some(found)
     }
@@ -75,13 +74,9 @@ impl FileIndex {
             known.insert(import.to_owned(), self.nearest(import));
         }
         let nearest = &known[import];
-        let other = |directory: &str| {
-            nearest.get(directory)?.iter().map(|at| &*self.files[*at]).find(|path| *path != from)
-        };
-        let mut shorter = std::iter::successors(Some(import), |rest| Some(rest.split_once('/')?.1)).skip(1);
-        directories(from)
-            .find_map(other)
-            .or_else(|| shorter.find_map(|path| self.get(path).filter(|path| *path != from)))
+        let best = directories(from).filter_map(|it| nearest.get(it)).flatten().map(|at| &*self.files[*at]);
+        let shorter = std::iter::successors(Some(import), |rest| Some(rest.split_once('/')?.1)).skip(1);
+        best.chain(shorter.filter_map(|path| self.get(path))).find(|path| *path != from)
     }
 
     /// Many directories may have a file with the same name, so these are compared once, not for each file that imports them.
@@ -90,16 +85,12 @@ impl FileIndex {
         let alike =
             (first..self.files.len()).map_while(|at| Some((at, self.files[at].strip_suffix(import)?)));
         let is_it = |rest: &str| rest.is_empty() || rest.ends_with('/');
-        let mut found: Vec<usize> = alike.filter(|(_, rest)| is_it(rest)).map(|(at, _)| at).collect();
-        found.sort_by_key(|at| (directories(&self.files[*at]).count(), &self.files[*at]));
+        let found = alike.filter(|(_, rest)| is_it(rest)).map(|(at, _)| at);
         let mut nearest = Nearest::default();
-        for at in found {
+        for at in found.sorted_by_key(|at| (directories(&self.files[*at]).count(), &self.files[*at])) {
             for directory in directories(&self.files[at]) {
-                match nearest.get_mut(directory) {
-                    Some(best) if best.len() < 2 => best.push(at),
-                    Some(_) => {}
-                    None => drop(nearest.insert(directory.to_owned(), vec![at])),
-                }
+                let best = nearest.entry(directory.to_owned()).or_default();
+                best.extend((best.len() < 2).then_some(at));
             }
         }
         nearest
@@ -108,10 +99,7 @@ impl FileIndex {
 
 /// The directories around a file, from the innermost to the top.
 pub(super) fn directories(path: &str) -> impl Iterator<Item = &str> {
-    fn parent(path: &str) -> &str {
-        path.rsplit_once('/').map_or("", |(parent, _)| parent)
-    }
-    std::iter::successors(Some(parent(path)), |path| (!path.is_empty()).then(|| parent(path)))
+    path.rmatch_indices('/').map(|(at, _)| &path[..at]).chain([""])
 }
 
 #[cfg(test)]

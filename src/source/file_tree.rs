@@ -2,6 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
+use itertools::Itertools;
+
 use super::disk;
 use super::git::Snapshot;
 use super::max_size::MaxSize;
@@ -48,9 +50,7 @@ impl FileTree {
             let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
             Child { name, path, is_dir }
         };
-        let mut children: Vec<Child> = paths.into_iter().map(child).collect();
-        children.sort_unstable();
-        Ok(children)
+        Ok(paths.into_iter().map(child).sorted_unstable().collect())
     }
 
     pub(super) fn read(&self, path: &Path, max_size: MaxSize) -> Result<Vec<u8>> {

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use crate::model::{ErrorKind, FileChange, InputError, Origin, Strategy, Version};
 use crate::protobuf::schema::Pool;
 use crate::protobuf::{Earlier, FileSet};
-use crate::pulsar::StoredSchema;
+use crate::pulsar::{self, StoredSchema};
 
 /// One version of a schema. Cheap to clone.
 #[derive(Clone, Debug)]
@@ -55,18 +55,17 @@ impl Input {
 
     /// The linked files, if it consists of sources or descriptors.
     pub fn files(&self) -> Option<&Arc<FileSet>> {
-        match &self.content {
-            Ok(Content::Files(files)) => Some(files),
-            _ => None,
-        }
+        if let Ok(Content::Files(files)) = &self.content { Some(files) } else { None }
     }
 
     /// The schema, if it is registry data or an Avro schema.
     pub fn stored(&self) -> Option<&StoredSchema> {
-        match &self.content {
-            Ok(Content::Stored(schema)) => Some(schema),
-            _ => None,
-        }
+        if let Ok(Content::Stored(schema)) = &self.content { Some(schema) } else { None }
+    }
+
+    /// Whether it is an Avro schema.
+    pub(super) fn is_avro(&self) -> bool {
+        self.stored().is_some_and(|it| it.schema_type().is_avro())
     }
 
     /// Why it cannot be read. Empty if it can, even if [`FileSet::errors`] is not.
@@ -85,11 +84,9 @@ impl Input {
 
     /// The Protobuf declarations. A pair of a key and a value may have two sets, and an Avro schema has none.
     pub fn pools(&self) -> Vec<Arc<Pool>> {
-        let Some(schema) = self.stored() else {
-            return self.files().map(|files| Arc::clone(files.pool())).into_iter().collect();
-        };
-        let parts = schema.components().into_iter().flatten().chain([schema]);
-        parts.filter_map(|part| Some(Arc::clone(part.reconstruct().ok()?.pool()))).collect()
+        let parts = self.stored().into_iter().flat_map(pulsar::parts);
+        let stored = parts.filter_map(|(_, part)| Some(Arc::clone(part.reconstruct().ok()?.pool())));
+        stored.chain(self.files().map(|files| Arc::clone(files.pool()))).collect()
     }
 
     /// The files, or those in the registry data of a message or a value.

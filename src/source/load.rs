@@ -1,6 +1,7 @@
 //! Loads all versions that a command compares. Errors are part of the result, because one unreadable version must not hide the
 //! breaks in the others.
 
+use std::fs::Metadata;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -20,10 +21,9 @@ use crate::parallel;
 pub enum Extent {
     /// Only root messages, with everything that they reach.
     Roots,
-    /// All declarations. A single existing version may lack the files that no change affects, and a deleted schema counts as one
-    /// without files.
+    /// All declarations. A deleted schema counts as one without files.
     Files,
-    /// The same, but the proposed version may lack files, too, if its changes only add things.
+    /// The same, but if the changes only add things, both versions may lack the other files.
     Changes,
 }
 
@@ -44,9 +44,8 @@ pub struct Loaded {
 /// Loads the schemas of a check. Without a strategy, a live registry is asked for its own.
 pub fn load(inputs: &Inputs, extent: Extent, strategy: Option<Strategy>) -> Loaded {
     let mut out = Loaded::new(inputs);
-    if let Err(error) = out.add_all(Context { strategy, ..Context::new(inputs) }, extent) {
-        out.errors.push(error);
-    }
+    let added = out.add_all(Context { strategy, ..Context::new(inputs) }, extent);
+    out.errors.extend(added.err());
     out
 }
 
@@ -83,21 +82,17 @@ impl Loaded {
     fn add_all(&mut self, mut context: Context<'_>, extent: Extent) -> Result<()> {
         let (inputs, plan) = (context.inputs, Plan::new(&context, extent == Extent::Roots)?);
         context.reads_avro = !plan.follows || inputs.input_type.is_some();
-        let (mut existing, mut proposed) = read_both(&context, &plan, extent);
+        let (mut existing, mut proposed) = read_all(&context, &plan, extent);
         self.log.extend(existing.iter_mut().flat_map(|versions| std::mem::take(&mut versions.log)));
-        self.record(
-            inputs,
-            existing.iter_mut().flat_map(|it| &mut it.versions).chain(&mut proposed).collect(),
-        );
+        let versions = existing.iter_mut().flat_map(|it| &mut it.versions);
+        self.record(inputs, versions.chain(&mut proposed).collect());
         let mut changes = other_changes(&context, &plan, &proposed)?;
         // There is one history for all proposed schemas, or one for each.
         for ((source, input), existing) in plan.proposed.iter().zip(proposed).zip(existing.iter().cycle()) {
             // A hook must not block the commits of a repository without schemas.
-            let has_no_schemas = existing.versions.is_empty()
-                && input.fails_with(ErrorKind::NoSchema)
-                && input.avro.is_empty();
-            if has_no_schemas && (!changes.is_empty() || inputs.proposed.is_empty() && inputs.is_for_commit())
-            {
+            let is_empty = input.fails_with(ErrorKind::NoSchema) && input.avro.is_empty();
+            let is_in_hook = inputs.proposed.is_empty() && inputs.is_for_commit();
+            if is_empty && existing.versions.is_empty() && (is_in_hook || !changes.is_empty()) {
                 continue;
             }
             self.log.push(format!("proposed: {}", input.version.origin));
@@ -135,51 +130,43 @@ impl Loaded {
     }
 }
 
-/// Reads the existing versions and the proposed schemas, in the order that is fastest.
-fn read_both(context: &Context<'_>, plan: &Plan, extent: Extent) -> (Vec<History>, Vec<Input>) {
-    // `git:REF` means the path of the proposed schema, so each schema has its own history.
-    let follows = plan.against.iter().any(|it| it.bare_revision().is_some());
-    let count = plan.proposed.len().min(if follows { usize::MAX } else { 1 });
-    let read_existing = |context: &Context<'_>| -> Vec<History> {
-        let sides = plan.proposed[..count]
-            .iter()
-            .map(|source| Proposed { source: Some(source), ..Proposed::default() });
-        sides.map(|proposed| existing::read(context, &plan.against, proposed)).collect()
-    };
-    let read = |source| proposed::read(context, source).into_only(&source.origin());
-    let read_proposed = || plan.proposed.iter().map(read).collect::<Vec<Input>>();
-    let are_files = plan.proposed.iter().all(|source| source.path().is_some_and(Path::is_file));
-    if plan.follows && plan.against.len() == 1 && extent != Extent::Roots && !are_files {
-        let read_one = |source| {
-            // If git fails, its answer stays the same, and is reported where it is needed.
-            let only_changes =
-                (extent == Extent::Changes).then(|| additions::read(context, source, &plan.against));
-            only_changes.and_then(Result::ok).flatten().unwrap_or_else(|| {
-                // The proposed files show which old ones are needed.
-                let input = read(source);
-                let files = input.files().map(|files| &**files);
-                let proposed = Proposed { source: Some(source), files, ..Proposed::default() };
-                (existing::read(context, &plan.against, proposed), input)
-            })
-        };
-        plan.proposed.iter().map(read_one).unzip()
-    } else if context.inputs.live().is_some() {
-        let read_one = |source| {
-            let input = read(source);
-            let proposed = Proposed { source: Some(source), files: None, input: Some(&input) };
-            (existing::read(context, &plan.against, proposed), input)
-        };
-        plan.proposed.iter().map(read_one).unzip()
-    } else if plan.proposed.iter().filter_map(Source::path).any(is_large) {
-        let Context { inputs, reads_avro, .. } = *context;
-        parallel::join(true, || read_existing(&Context { reads_avro, ..Context::new(inputs) }), read_proposed)
-    } else {
-        (read_existing(context), read_proposed())
-    }
+/// Reads the proposed schemas, and one history for all of them or one for each.
+fn read_all(context: &Context<'_>, plan: &Plan, extent: Extent) -> (Vec<History>, Vec<Input>) {
+    // `git:REF` means the path of the proposed schema, and a registry is asked about each one.
+    let is_shared = plan.against.iter().all(|it| it.bare_revision().is_none() && it.locator().is_none());
+    let mut sources = plan.proposed.iter();
+    let with_history = sources.by_ref().take(if is_shared { 1 } else { usize::MAX });
+    let (existing, mut proposed): (_, Vec<_>) =
+        with_history.map(|it| read_both(context, plan, it, extent)).unzip();
+    proposed.extend(sources.map(|source| proposed::read_one(context, source)));
+    (existing, proposed)
 }
 
-fn is_large(path: &Path) -> bool {
-    path.metadata().is_ok_and(|found| found.is_dir() || found.len() > 100_000)
+/// Reads a proposed schema and its existing versions, in the way that is fastest.
+fn read_both(context: &Context<'_>, plan: &Plan, source: &Source, extent: Extent) -> (History, Input) {
+    let read_existing = |context: &Context<'_>, input| {
+        existing::read(context, &plan.against, Proposed { source: Some(source), input })
+    };
+    let (read, found) =
+        (|| proposed::read_one(context, source), source.path().and_then(|it| it.metadata().ok()));
+    // If git fails, its answer stays the same, and is reported where it is needed.
+    if extent == Extent::Changes
+        && plan.follows
+        && !found.as_ref().is_some_and(Metadata::is_file)
+        && let Ok(Some(both)) = additions::read(context, source, &plan.against)
+    {
+        return both;
+    }
+    if context.inputs.live().is_none() && found.is_some_and(|it| it.is_dir() || it.len() > 100_000) {
+        let Context { inputs, reads_avro, .. } = *context;
+        return parallel::join(
+            true,
+            || read_existing(&Context { reads_avro, ..Context::new(inputs) }, None),
+            read,
+        );
+    }
+    let input = read();
+    (read_existing(context, Some(&input)), input)
 }
 
 /// The Avro schemas that were deleted, and the submodules and links that changed since the latest commit.
@@ -191,10 +178,11 @@ fn other_changes(context: &Context<'_>, plan: &Plan, proposed: &[Input]) -> Resu
     for (source, files) in sources.map(|(source, input)| (source, input.files())).chain(only_avro) {
         // Errors were reported when the source was read.
         let found = plan.follows.then(|| in_git(context, source, &plan.against).ok()).flatten();
-        let Some((new, Some(old))) = found.map(|(new, mut snapshots)| (new, snapshots.pop())) else {
-            continue;
-        };
-        changes.extend(new.changed_elsewhere(&old, &files.cloned().unwrap_or_default(), context)?);
+        if let Some((new, snapshots)) = found
+            && let Some(old) = snapshots.last()
+        {
+            changes.extend(new.changed_elsewhere(old, &files.cloned().unwrap_or_default(), context)?);
+        }
     }
     Ok(changes)
 }

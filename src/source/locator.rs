@@ -3,6 +3,8 @@
 use std::fmt;
 use std::str::FromStr;
 
+use itertools::Itertools;
+
 /// A history in a live registry. With a `*`, it is a pattern for several.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Locator {
@@ -47,23 +49,23 @@ pub(super) fn is_name(text: &str) -> bool {
     !matches!(text, "" | "." | "..")
 }
 
+const EXPECTED: &str = "expected a topic: `orders`, `shop/prod/orders` or `persistent://shop/prod/orders`";
+
 impl FromStr for Topic {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
         let (domain, path) = text.split_once("://").unwrap_or(("persistent", text));
-        let parts: Vec<&str> = path.split('/').collect();
-        let [tenant, namespace, name] = match parts[..] {
-            [name] if path == text => ["public", "default", name],
-            [tenant, namespace, name] => [tenant, namespace, name],
-            _ => [""; 3],
-        };
+        let is_short = !text.contains('/');
+        let [tenant, namespace, name] = path
+            .split('/')
+            .collect_array()
+            .or(is_short.then_some(["public", "default", text]))
+            .unwrap_or_default();
         let partitioned = name.rsplit_once("-partition-").filter(|(_, index)| index.parse::<u32>().is_ok());
         let parts = [tenant, namespace, partitioned.map_or(name, |(topic, _)| topic)];
         if !parts.into_iter().all(is_name) || !["persistent", "non-persistent"].contains(&domain) {
-            return Err(
-                "expected a topic: `orders`, `shop/prod/orders` or `persistent://shop/prod/orders`".into()
-            );
+            return Err(EXPECTED.into());
         }
         let [tenant, namespace, name] = parts.map(str::to_owned);
         Ok(Self { tenant, namespace, name, is_persistent: domain == "persistent" })

@@ -30,12 +30,10 @@ pub(super) fn recall(context: &Context<'_>, existing: &History, proposed: &Input
         let parsed = syntax::parse(name, &text);
         // Nobody can have used a version with errors. One with huge names would need far more memory than its text.
         let is_usable = parsed.errors.is_empty() && parsed.declared <= text.len() / 4;
-        let mut file = is_usable.then(|| Declarations::of_source(&parsed.file, name))?;
+        let mut file = is_usable.then(|| Declarations::named(&parsed.file, Arc::clone(name), true))?;
         file.imports_mut().iter_mut().for_each(|import| import.resolve(None));
-        Some(Earlier {
-            pool: Arc::new(link(vec![file], None).0),
-            when: format!("until commit {commit}").into(),
-        })
+        let (pool, _) = link(vec![file], None);
+        Some(Earlier { pool: pool.into(), when: format!("until commit {commit}").into() })
     });
     Ok(earlier.into_iter().flatten().collect())
 }

@@ -35,9 +35,7 @@ impl RepoPaths {
     /// The path from the top of the repository, with `/` as the separator. A path outside of the repository stays the same.
     /// `None` for standard input.
     pub fn path(&self, origin: &Origin) -> Option<String> {
-        let Origin::Path(path) = origin else {
-            return origin.is_in_git().then(|| origin.path().to_owned());
-        };
+        let Origin::Path(path) = origin else { return origin.is_in_git().then(|| origin.path().into()) };
         let absolute = absolute_path(Path::new(path));
         let inside = absolute.as_ref().zip(self.top.as_ref()).and_then(|(it, top)| it.strip_prefix(top).ok());
         Some(with_slashes(inside.unwrap_or(Path::new(path))).trim_start_matches("./").to_owned())

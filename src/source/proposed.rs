@@ -15,6 +15,11 @@ pub(super) fn read(context: &Context<'_>, source: &Source) -> History {
     try_read(context, source).unwrap_or_else(|error| Input::unreadable(source.origin(), error).into())
 }
 
+/// The same, for a source that must have one version.
+pub(super) fn read_one(context: &Context<'_>, source: &Source) -> Input {
+    read(context, source).into_only(&source.origin())
+}
+
 fn try_read(context: &Context<'_>, source: &Source) -> Result<History> {
     let on_disk = Reader::new(context, None);
     Ok(match source {

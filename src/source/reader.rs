@@ -3,19 +3,19 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use foldhash::{HashMap, HashSet};
+use foldhash::HashMap;
 
 use super::context::Context;
 use super::detect::InputType;
 use super::file_tree::FileTree;
 use super::git::Snapshot;
-use super::imports::{self, MANY_FILES, Own, Place, Resolver};
+use super::imports::{self, Own, Resolver};
 use super::input::{Content, History, Input};
 use super::paths::{is_avro, is_proto};
 use super::{directory, registry};
 use crate::model::{ErrorKind, InputError, Origin, Result, Version};
-use crate::protobuf::{FileSet, SourceText, descriptor_set};
-use crate::pulsar::{AvroFile, SchemaType, StoredSchema};
+use crate::protobuf::{SourceText, descriptor_set};
+use crate::pulsar::{AvroFile, StoredSchema};
 use crate::wording;
 
 /// The versions in a file or directory, or all errors of its only version.
@@ -28,30 +28,19 @@ pub(super) struct Reader<'a> {
     pub(super) tree: FileTree,
     /// The version number in the name of the file.
     number: Option<u64>,
-    /// Which sources of a directory are needed.
-    needed: Needed<'a>,
-}
-
-/// The sources of a directory that are read, besides their imports.
-#[derive(Clone, Copy, Default)]
-pub(super) enum Needed<'a> {
-    #[default]
-    All,
-    /// Those that a change affects. These are the proposed files, and their snapshot unless they are in the work tree.
-    Affected(&'a FileSet, Option<&'a Snapshot>),
-    /// Those with these names.
-    Only(&'a [String]),
+    /// The sources of a directory that are read, with their imports. By default, all are.
+    only: Option<&'a [String]>,
 }
 
 impl<'a> Reader<'a> {
     /// Reads from a snapshot, or else from disk.
     pub(super) fn new(context: &'a Context<'a>, snapshot: Option<&Snapshot>) -> Self {
-        Self { context, tree: FileTree(snapshot.cloned()), number: None, needed: Needed::All }
+        Self { context, tree: FileTree(snapshot.cloned()), number: None, only: None }
     }
 
     /// Reads only some sources of a directory.
-    pub(super) fn needing(self, needed: Needed<'a>) -> Self {
-        Self { needed, ..self }
+    pub(super) fn only(self, names: &'a [String]) -> Self {
+        Self { only: Some(names), ..self }
     }
 
     /// Reads a directory with one version per numbered name, or else as one version. `proposed` are the names in the proposed
@@ -89,11 +78,7 @@ impl<'a> Reader<'a> {
         let input_type = self.context.inputs.input_type;
         let content = match input_type.map_or_else(|| InputType::detect(&bytes, origin), Ok)? {
             InputType::Registry => return Ok(registry::read(&bytes, version, resolver)?),
-            InputType::Native => Content::Stored(StoredSchema::of_type(
-                Arc::clone(version),
-                SchemaType::PROTOBUF_NATIVE,
-                bytes,
-            )),
+            InputType::Native => Content::Stored(StoredSchema::native(Arc::clone(version), bytes)),
             InputType::DescriptorSet => Content::Files(Arc::new(descriptor_set::read(bytes, origin)?)),
             InputType::Avro => {
                 let imports = path.map(|path| imports::avro_imports(self.context, &self.tree, path, &bytes));
@@ -120,14 +105,11 @@ impl<'a> Reader<'a> {
         let place = resolver.place(directory)?;
         let with_places =
             |names: Vec<String>| names.into_iter().map(|it| (it.clone(), place.join(&it))).collect();
-        let all = match self.needed {
-            Needed::Only([]) => {
-                return Ok(Input::new(Arc::clone(version), Ok(Content::Files(Arc::default()))).into());
-            }
-            Needed::Only(names) => with_places(names.to_vec()),
-            _ => resolver
-                .known_sources(&place)?
-                .map_or_else(|| directory::schema_files(&self.tree, directory).map(with_places), Ok)?,
+        let walk = || directory::schema_files(&self.tree, directory).map(with_places);
+        let all = match self.only {
+            Some([]) => return Ok(Input::empty(version.origin.clone()).into()),
+            Some(names) => with_places(names.to_vec()),
+            None => resolver.known_sources(&place)?.map_or_else(walk, Ok)?,
         };
         let (files, mut others): (Vec<_>, Vec<_>) = all.into_iter().partition(|(name, _)| is_proto(name));
         others.retain(|(name, _)| self.context.reads_avro || !is_avro(name));
@@ -136,37 +118,15 @@ impl<'a> Reader<'a> {
         match &others[..] {
             [(only, _)] if files.is_empty() && !is_avro(only) => return Ok(read(only)),
             [_, ..] if files.is_empty() && avro.clone().next().is_none() => {
-                let message = format!(
-                    "name one of its schemas: {}",
-                    wording::list(others.iter().map(|(name, _)| &**name))
-                );
+                let names = wording::list(others.iter().map(|(name, _)| name));
+                let message = format!("name one of its schemas: {names}");
                 return Err(InputError::new(ErrorKind::InvalidInput, &version.origin, message).into());
             }
             _ => {}
         }
         let avro = avro.map(|(name, _)| (name.clone(), read(name).into_only(&version.origin))).collect();
         resolver.add_files(&files)?;
-        let skipped = self.files_to_skip(&files, &place, &resolver)?;
-        let content =
-            imports::load(Own::Files(files, skipped), &resolver, &version.origin).map(Content::Files);
+        let content = imports::load(Own::Files(files), &resolver, &version.origin).map(Content::Files);
         Ok(Input { version: Arc::clone(version), content, avro }.into())
-    }
-
-    /// The names of the files in a directory that are the same in the proposed version, with all their imports.
-    fn files_to_skip(
-        &self,
-        files: &[(String, Place)],
-        directory: &Place,
-        resolver: &Resolver<'_>,
-    ) -> Result<HashSet<Arc<str>>> {
-        let old = self.tree.snapshot().filter(|_| files.len() >= MANY_FILES);
-        let (Needed::Affected(proposed, new), Some(old)) = (self.needed, old) else {
-            return Ok(HashSet::default());
-        };
-        let changed = old.changed_in(new)?;
-        // A file with another place is behind a symbolic link.
-        let is_unchanged =
-            |name: &str, place: &Place| *place == directory.join(name) && !changed.contains(&*place.path);
-        imports::files_to_skip(proposed, files, resolver, is_unchanged)
     }
 }

@@ -2,14 +2,17 @@
 
 use std::path::{Path, PathBuf};
 
-use foldhash::HashSet;
+use itertools::Itertools;
 
 use super::argument::{GitPath, Revision, Source};
 use super::avro_changes::AvroChanges;
 use super::context::Context;
-use super::git::{Base, Repositories, Snapshot, Tracked};
+use super::git::{Base, Changed, Repositories, Snapshot, Tracked};
 use super::paths::{is_avro, is_proto, repository_top};
 use crate::model::{ErrorKind, FileChange, InputError, Result};
+
+/// A source in git, and the commits that it is compared with.
+type InGit = (Tracked, Vec<Snapshot>);
 
 /// The sources of a check.
 #[derive(Default)]
@@ -51,8 +54,7 @@ impl Plan {
                 plan.add_schemas(context, source, has_root)?;
             }
         }
-        let mut seen = HashSet::default();
-        plan.proposed.retain(|source| seen.insert(source.clone()));
+        plan.proposed = plan.proposed.into_iter().unique().collect();
         Ok(plan)
     }
 
@@ -126,7 +128,7 @@ impl Plan {
     }
 
     /// Finds a source in git with its commits, if it is a directory that has Avro schemas, or had them.
-    fn with_avro(&self, context: &Context<'_>, source: &Source) -> Result<Option<(Tracked, Vec<Snapshot>)>> {
+    fn with_avro(&self, context: &Context<'_>, source: &Source) -> Result<Option<InGit>> {
         let may_be_directory =
             source.path().map_or(matches!(source, Source::Git { .. }), |path| !path.is_file());
         if !may_be_directory || context.inputs.input_type.is_some() {
@@ -135,12 +137,10 @@ impl Plan {
         match in_git(context, source, &self.against) {
             Ok((directory, snapshots)) => {
                 let mut has_avro = directory.all_files()?.below(&directory.path).any(is_avro);
+                let is_inside =
+                    |it: &Changed| is_avro(&it.path) && Path::new(&it.path).starts_with(&directory.path);
                 for old in &snapshots {
-                    has_avro = has_avro
-                        || old
-                            .diff(directory.snapshot.as_ref())?
-                            .iter()
-                            .any(|it| is_avro(&it.path) && Path::new(&it.path).starts_with(&directory.path));
+                    has_avro = has_avro || old.diff(directory.snapshot.as_ref())?.iter().any(is_inside);
                 }
                 Ok((has_avro && !is_avro(&directory.path)).then_some((directory, snapshots)))
             }
@@ -152,11 +152,7 @@ impl Plan {
 }
 
 /// Finds a source in git, with the commits of the revisions that follow it. For a directory on disk, git starts to list them.
-pub(super) fn in_git(
-    context: &Context<'_>,
-    source: &Source,
-    against: &[Source],
-) -> Result<(Tracked, Vec<Snapshot>)> {
+pub(super) fn in_git(context: &Context<'_>, source: &Source, against: &[Source]) -> Result<InGit> {
     let (found, mut snapshots) = (Tracked::find(source, &context.repositories)?, Vec::new());
     for revision in against.iter().filter_map(Source::bare_revision) {
         snapshots.extend(found.history(revision, &mut Vec::new())?);

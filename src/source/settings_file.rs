@@ -3,8 +3,11 @@
 use std::env;
 use std::path::{Path, PathBuf};
 
+use itertools::Itertools;
+
 use super::disk;
 use super::environment::Environment;
+use super::file_tree::FileTree;
 use super::git::{Repositories, Snapshot};
 use super::max_size::MaxSize;
 use super::paths::repository_top;
@@ -44,22 +47,13 @@ impl SettingsFile {
                 return Ok(vec![Self::read(&path, false, &Environment::default())?]);
             }
         }
-        let mut entries = if depth == 0 { Vec::new() } else { disk::list(&Path::new(".").join(directory))? };
-        entries.sort_unstable();
-        let mut found = Vec::new();
-        for name in entries
-            .iter()
-            .filter(|(path, is_dir)| *is_dir && !path.is_symlink())
-            .filter_map(|it| it.0.file_name()?.to_str())
-        {
-            if !name.starts_with('.')
-                && name != "node_modules"
-                && !is_test_or_third_party(&format!("{name}/"), "")
-            {
-                found.extend(Self::below(&directory.join(name), names, depth - 1)?);
-            }
-        }
-        Ok(found)
+        let entries =
+            if depth == 0 { Vec::new() } else { FileTree::DISK.list(&Path::new(".").join(directory))? };
+        let is_foreign = |name: &str| {
+            name.starts_with('.') || name == "node_modules" || is_test_or_third_party(&format!("{name}/"), "")
+        };
+        let own = entries.iter().filter(|it| it.is_dir && !it.path.is_symlink() && !is_foreign(&it.name));
+        own.map(|it| Self::below(&directory.join(&it.name), names, depth - 1)).flatten_ok().collect()
     }
 
     /// Reads the file at this path.
@@ -72,8 +66,8 @@ impl SettingsFile {
             return Ok(Self { path: path.to_owned(), bytes: on_disk?, notice });
         };
         // Git may convert line endings.
-        let is_same = on_disk
-            .is_ok_and(|it| String::from_utf8_lossy(&it).lines().eq(String::from_utf8_lossy(&bytes).lines()));
+        let staged = String::from_utf8_lossy(&bytes);
+        let is_same = on_disk.is_ok_and(|it| String::from_utf8_lossy(&it).lines().eq(staged.lines()));
         let notice =
             (!is_same).then(|| format!("the changes to `{name}` do not count yet: run `git add {name}`"));
         Ok(Self { path: path.to_owned(), bytes, notice })

@@ -19,12 +19,9 @@ pub(super) fn of(stem: &str) -> Option<Vec<u64>> {
     };
     let is_trailing = |at: &usize| stem[*at..].chars().all(|c| is_digit(c) || SEPARATORS.contains(&c));
     let numbers = run(&stem[starts().find(is_marked).or_else(|| starts().find(is_trailing))?..]);
-    let parts = numbers.into_iter().flat_map(|digits| {
-        if is_compact_date(digits) {
-            vec![&digits[..4], &digits[4..6], &digits[6..8], &digits[8..]]
-        } else {
-            vec![digits]
-        }
+    let parts = numbers.into_iter().flat_map(|it| match is_compact_date(it) {
+        true => vec![&it[..4], &it[4..6], &it[6..8], &it[8..]],
+        false => vec![it],
     });
     parts.filter(|digits| !digits.is_empty()).map(|digits| digits.parse().ok()).collect()
 }
@@ -69,15 +66,18 @@ fn of_folders(file: &Path) -> (Vec<&str>, Vec<u64>) {
     (layout, version)
 }
 
-/// The same Avro schema in lower version folders, oldest first: `v7/order.avsc` for `v8/order.avsc`, or `7/0/…` for `7/1/…`. Each
-/// file has a path and a full name. Folders often have their version in the namespace, too, so in the same place, the simple name
+/// The path of an Avro schema, and its full name.
+type File<'f> = (&'f Path, Option<&'f str>);
+
+/// The same Avro schema in lower version folders, oldest first: `v7/order.avsc` for `v8/order.avsc`, or `7/0/…` for `7/1/…`.
+/// Folders often have their version in the namespace, too, so in the same place, the simple name
 /// or the name of the file is enough.
 pub(super) fn lower_versions<'f, T>(
-    (path, name): (&Path, Option<&str>),
-    files: impl Iterator<Item = (&'f Path, Option<&'f str>, T)>,
+    (path, name): File<'_>,
+    files: impl Iterator<Item = (File<'f>, T)>,
 ) -> Vec<T> {
     let ((layout, own), mut best) = (of_folders(path), BTreeMap::new());
-    for (file, other, found) in files.take_while(|_| !own.is_empty()) {
+    for ((file, other), found) in files.take_while(|_| !own.is_empty()) {
         let ((other_layout, version), names) = (of_folders(file), name.zip(other));
         let is_beside = other_layout == layout;
         let likeness = [

@@ -187,7 +187,7 @@ impl Writer {
     }
 
     /// Writes the options that were read from a descriptor, and the features unless they are among them.
-    fn kept(&mut self, options: &Options, number: u32, features: &Raw<'_>) {
+    fn kept(&mut self, options: &Options, number: u32, features: &Raw) {
         let mut has_features = false;
         for (name, written) in options.iter() {
             if let Written::Encoded(bytes) = written {

@@ -6,15 +6,15 @@ mod object;
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
+use itertools::Itertools;
+use names::{is_name, is_namespace, java_float};
+use object::Object;
 use strum::VariantArray as _;
 
 use super::defaults::{Defaults, Rule};
-use super::error::{ParseError, Result, error};
-use super::json::{self, Json, Members, Value};
+use super::json::{self, Json, Members, ParseError, Result, Value, error};
 use super::schema::{Field, Kind, Name, Order, Primitive, Schema, Type, TypeId, split_name};
 use crate::wording;
-use names::{is_name, is_namespace, java_float};
-use object::Object;
 
 /// Keys with a meaning. All others are properties.
 const TYPE_KEYS: [&str; 10] =
@@ -33,24 +33,21 @@ impl Schema {
     pub fn parse_all(texts: &[&[u8]], strict_defaults: bool) -> Result<Self> {
         let mut parser = Parser::of(texts)?;
         parser.link()?;
-        let schema = parser.schema;
-        schema.check_unions()?;
+        parser.schema.check_unions()?;
         if strict_defaults {
-            schema.check_defaults()?;
+            parser.schema.check_defaults()?;
         }
-        Ok(schema)
+        Ok(parser.schema)
     }
 
     /// The members of a union need different labels.
     fn check_unions(&self) -> Result<()> {
         for found in &self.types {
-            let Kind::Union(members) = &found.kind else { continue };
-            let mut labels = HashSet::new();
-            for member in members.iter().map(|member| &self.types[*member]) {
-                let label = member.full_name().unwrap_or(member.kind.label());
-                if !labels.insert(label) {
-                    return error(found.at, format!("the union contains `{}` twice", wording::cut(label)));
-                }
+            let members = found.kind.members().iter().map(|member| &self.types[*member]);
+            if let Some(label) =
+                members.map(|it| it.full_name().unwrap_or(it.kind.label())).duplicates().next()
+            {
+                return error(found.at, format!("the union contains `{}` twice", wording::cut(label)));
             }
         }
         Ok(())
@@ -59,9 +56,7 @@ impl Schema {
     fn check_defaults(&self) -> Result<()> {
         let mut defaults = Defaults::new(self, Rule::Strict);
         for field in self.types.iter().flat_map(|found| found.kind.fields()) {
-            if let Some(default) = &field.default
-                && !defaults.check(default, field.target)
-            {
+            if let Some(default) = field.default.as_ref().filter(|it| !defaults.check(it, field.target)) {
                 let (name, target) = (wording::cut(&field.name), wording::cut(&self.describe(field.target)));
                 return error(default.at, format!("the default value of `{name}` is not a valid {target}"));
             }
@@ -175,11 +170,9 @@ impl Parser {
     /// The name and aliases of a type, and the position of the name.
     fn name(&mut self, object: &mut Object, outer: &str) -> Result<(Name, usize)> {
         let (name, at) = object.string("name")?;
-        let namespace = match object.take("namespace").map(|json| json.value) {
-            Some(Value::String(own)) => own,
-            _ => outer.into(),
-        };
-        let full = self.full_name(&name, &namespace, at)?;
+        let namespace = object.take("namespace");
+        let full =
+            self.full_name(&name, namespace.as_ref().and_then(|it| it.value.text()).unwrap_or(outer), at)?;
         self.check_name(is_namespace(&full), &full, "name", at)?;
         if full.parse::<Primitive>().is_ok() {
             return error(at, format!("`{full}` is the name of a primitive type"));
@@ -219,8 +212,7 @@ impl Parser {
     }
 
     fn record(&mut self, object: &mut Object, name: &str) -> Result<Kind> {
-        let mut names = HashSet::new();
-        let mut fields = Vec::new();
+        let (mut names, mut fields) = (HashSet::new(), Vec::new());
         for json in object.array("fields")? {
             let field = self.field(json, split_name(name).0)?;
             self.count_name(name.len(), field.at)?;
@@ -239,14 +231,13 @@ impl Parser {
         self.check_name(is_name(&name), &name, "name", at)?;
         let target = self.parse(object.require("type")?, namespace)?;
         let mut default = object.take("default");
-        if let (Kind::Primitive(Primitive::Float | Primitive::Double), Some(default)) =
-            (&self.schema.types[target].kind, &mut default)
-            && let Value::String(text) = &default.value
+        let is_float =
+            matches!(self.schema.types[target].kind, Kind::Primitive(Primitive::Float | Primitive::Double));
+        if let Some(Json { at, value }) = default.as_mut().filter(|_| is_float)
+            && let Some(text) = value.text()
         {
-            let Some(number) = java_float(text) else {
-                return error(default.at, format!("`{}` is not a number", wording::cut(text)));
-            };
-            default.value = Value::float(number);
+            let invalid = || error(*at, format!("`{}` is not a number", wording::cut(text)));
+            *value = Value::float(java_float(text).map_or_else(invalid, Ok)?);
         }
         let order = if object.has("order") { order(&mut object)? } else { Order::Ascending };
         let aliases = object.aliases()?;
@@ -260,10 +251,8 @@ impl Parser {
         }
         // A name that starts with a dot is never found.
         let full = if name.contains('.') { name.into() } else { self.full_name(name, namespace, at)? };
-        match self.complete.get(&*full).or_else(|| self.complete.get(name)) {
-            Some(found) => Ok(*found),
-            None => Ok(self.add(at, Members::default(), None, Kind::Reference(full))),
-        }
+        let known = self.complete.get(&*full).or_else(|| self.complete.get(name)).copied();
+        Ok(known.unwrap_or_else(|| self.add(at, Members::default(), None, Kind::Reference(full))))
     }
 
     fn add(&mut self, at: usize, properties: Members, name: Option<Name>, kind: Kind) -> TypeId {
@@ -283,9 +272,7 @@ impl Parser {
             match &mut found.kind {
                 Kind::Array(part) | Kind::Map(part) => *part = targets[*part],
                 Kind::Union(members) => members.iter_mut().for_each(|member| *member = targets[*member]),
-                Kind::Record(fields) => {
-                    fields.iter_mut().for_each(|field| field.target = targets[field.target]);
-                }
+                Kind::Record(fields) => fields.iter_mut().for_each(|it| it.target = targets[it.target]),
                 _ => {}
             }
         }
@@ -294,9 +281,8 @@ impl Parser {
 
     fn not_defined(&self, name: &str, at: usize) -> ParseError {
         if let kind @ ("record" | "enum" | "fixed" | "array" | "map") = split_name(name).1 {
-            let message = format!(
-                "`{kind}` is not a type by itself: nest the definition, as in `\"type\": {{\"type\": \"{kind}\", …}}`"
-            );
+            let nested = format!(r#""type": {{"type": "{kind}", …}}"#);
+            let message = format!("`{kind}` is not a type by itself: nest the definition, as in `{nested}`");
             return ParseError { message, at, lacks_type: false };
         }
         // A long namespace would make all names look similar.
@@ -310,8 +296,7 @@ impl Parser {
 }
 
 fn enumeration(parser: &mut Parser, object: &mut Object) -> Result<Kind> {
-    let mut symbols: Vec<Box<str>> = Vec::new();
-    let mut known = HashSet::new();
+    let (mut symbols, mut known) = (Vec::new(), HashSet::new());
     for json in object.array("symbols")? {
         let Value::String(symbol) = json.value else { return error(json.at, "a symbol is a string") };
         parser.check_name(is_name(&symbol), &symbol, "symbol", json.at)?;
@@ -320,23 +305,19 @@ fn enumeration(parser: &mut Parser, object: &mut Object) -> Result<Kind> {
         }
         symbols.push(symbol);
     }
-    let default = match object.take("default") {
-        Some(Json { value: Value::String(default), .. }) if known.contains(&default) => Some(default),
-        Some(Json { value: Value::String(default), at }) => {
-            return error(at, format!("the default `{}` is not a symbol", wording::cut(&default)));
-        }
-        _ => None,
-    };
-    Ok(Kind::Enum { symbols: symbols.into(), default })
+    let default = object.take("default");
+    let symbol = default.as_ref().and_then(|it| it.value.text());
+    match default.as_ref().zip(symbol).filter(|(_, symbol)| !known.contains(*symbol)) {
+        Some((json, it)) => error(json.at, format!("the default `{}` is not a symbol", wording::cut(it))),
+        None => Ok(Kind::Enum { symbols: symbols.into(), default: symbol.map(Box::from) }),
+    }
 }
 
 fn fixed(object: &mut Object) -> Result<Kind> {
     let size = object.require("size")?;
     let number = if let Value::Integer(text) = &size.value { text.parse().ok() } else { None };
-    match number.filter(|size| *size <= MAX_SIZE) {
-        Some(size) => Ok(Kind::Fixed(size)),
-        None => error(size.at, format!("`size` is not an integer from 0 to {MAX_SIZE}")),
-    }
+    let invalid = || error(size.at, format!("`size` is not an integer from 0 to {MAX_SIZE}"));
+    number.filter(|size| *size <= MAX_SIZE).map(Kind::Fixed).map_or_else(invalid, Ok)
 }
 
 fn order(object: &mut Object) -> Result<Order> {

@@ -1,7 +1,6 @@
 //! Takes a schema's JSON objects apart.
 
-use crate::avro::error::{Result, error};
-use crate::avro::json::{Json, Members, Value, find};
+use crate::avro::json::{Json, Members, Result, Value, error, find};
 
 /// A JSON object whose members are taken out one by one.
 pub(super) struct Object {

@@ -3,9 +3,11 @@
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
+use itertools::Itertools;
+
 use super::read::MAX_DEPTH;
 use crate::avro::defaults::{Defaults, Rule};
-use crate::avro::schema::{Kind, Schema, TypeId};
+use crate::avro::schema::{Kind, Schema, Type, TypeId};
 
 /// Why the writer cannot be rebuilt.
 pub(super) enum Refusal {
@@ -31,7 +33,11 @@ pub(super) fn apply(writer: &Schema, reader: &Schema) -> Result<Option<Schema>, 
     for id in 0..renamed.types.len() {
         aliases.rename(&mut renamed, id)?;
     }
-    check_unions(&renamed)?;
+    let has_twins =
+        |it: &Type| !it.kind.members().iter().filter_map(|id| renamed.types[*id].full_name()).all_unique();
+    if let Some(id) = renamed.types.iter().position(has_twins) {
+        return Err(Refusal::Invalid(id, None, "aliases give two members of the union the same name"));
+    }
     let defaults = Defaults::new(&renamed, Rule::Strict);
     Rebuild { schema: &renamed, defaults, seen: HashSet::new() }.visit(renamed.root, 0)?;
     Ok(Some(renamed))
@@ -57,16 +63,13 @@ struct Aliases<'a> {
 impl<'a> Aliases<'a> {
     /// Visits the types in text order, because the last claim wins. A reference claims the type's aliases again.
     fn collect(&mut self, reader: &'a Schema, id: TypeId, depth: usize) -> Result<(), Refusal> {
-        if depth == MAX_DEPTH {
-            return Err(Refusal::TooDeep);
-        }
         let found = &reader.types[id];
         if let Some(name) = &found.name {
             self.claims += name.aliases.len();
-            if self.claims > MAX_CLAIMS {
-                return Err(Refusal::TooDeep);
-            }
             self.types.extend(name.aliases.iter().map(|alias| (&**alias, &name.full)));
+        }
+        if depth == MAX_DEPTH || self.claims > MAX_CLAIMS {
+            return Err(Refusal::TooDeep);
         }
         let fields = found.kind.fields();
         if !fields.is_empty() && !self.seen.insert(id) {
@@ -100,18 +103,15 @@ impl<'a> Aliases<'a> {
         let map = self.fields.get(&*name.full).map(|map| &self.maps[*map]);
         let is_rebuilt = new_name.is_some() || matches!(found.kind, Kind::Record(_));
         let has_dollar = |name: &str| name.contains('$');
-        if is_rebuilt
-            && (found.short_name().is_some_and(has_dollar)
-                || found.kind.symbols().iter().any(|it| has_dollar(it)))
-        {
+        let symbols = found.kind.symbols().iter().map(|it| &**it);
+        if is_rebuilt && symbols.chain(found.short_name()).any(has_dollar) {
             return refuse(None, DOLLAR);
         }
         let Kind::Record(fields) = &mut found.kind else { return Ok(()) };
         let mut names = HashSet::new();
         for (at, field) in fields.iter_mut().enumerate() {
-            if let Some(new_name) = map.and_then(|map| map.get(&*field.name)) {
-                field.name = Arc::clone(new_name);
-            }
+            field.name =
+                Arc::clone(map.and_then(|map| map.get(&*field.name).copied()).unwrap_or(&field.name));
             if has_dollar(&field.name) {
                 return refuse(Some(at), DOLLAR);
             }
@@ -121,19 +121,6 @@ impl<'a> Aliases<'a> {
         }
         Ok(())
     }
-}
-
-fn check_unions(schema: &Schema) -> Result<(), Refusal> {
-    for (id, found) in schema.types.iter().enumerate() {
-        let Kind::Union(members) = &found.kind else { continue };
-        let mut names = HashSet::new();
-        let mut members = members.iter().filter_map(|member| schema.types[*member].full_name());
-        if !members.all(|name| names.insert(name)) {
-            let reason = "aliases give two members of the union the same name";
-            return Err(Refusal::Invalid(id, None, reason));
-        }
-    }
-    Ok(())
 }
 
 /// Checks the default values of the renamed writer, in the order in which Avro rebuilds it.
@@ -156,11 +143,13 @@ impl Rebuild<'_> {
         self.defaults.rebuilding.extend(is_record.then_some(id));
         for (at, part) in kind.parts().enumerate() {
             self.visit(part, depth + 1)?;
-            if let Some(default) = kind.fields().get(at).and_then(|field| field.default.as_ref())
-                && (!self.defaults.check(default, part) || self.defaults.is_refused)
-            {
-                let reason = "aliases need a valid default value in the writer";
-                return Err(Refusal::Invalid(id, Some(at), reason));
+            let default = kind.fields().get(at).and_then(|field| field.default.as_ref());
+            if default.is_some_and(|it| !self.defaults.check(it, part) || self.defaults.is_refused) {
+                return Err(Refusal::Invalid(
+                    id,
+                    Some(at),
+                    "aliases need a valid default value in the writer",
+                ));
             }
         }
         self.defaults.rebuilding.remove(&id);

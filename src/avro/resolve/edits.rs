@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, HashSet};
 
-use super::problem::{Kind, MAX_PROBLEMS, Member, Problem, problem};
+use super::problem::{Kind, MAX_PROBLEMS, Member, Problem};
 use crate::avro::defaults::{Defaults, Rule};
 use crate::avro::schema::{self, Field, Schema, Type};
 use crate::model::{Direction, OldNew};
@@ -17,11 +17,8 @@ pub(super) fn problems(
     direction: Direction,
 ) -> Vec<Problem> {
     let renamed = found.iter().filter(|it| it.kind == Kind::RenamedField);
-    let renamed: OldNew<HashSet<_>> = OldNew {
-        old: renamed.clone().map(|it| it.places.old).collect(),
-        new: renamed.map(|it| it.places.new).collect(),
-    };
-    let (renamed, unusable) = (direction.writer_reader(renamed), schemas.map(unusable_defaults));
+    let places = |side: usize| renamed.clone().map(|it| direction.writer_reader(it.places)[side]).collect();
+    let (renamed, unusable): ([HashSet<_>; 2], _) = ([0, 1].map(places), schemas.map(unusable_defaults));
     let mut out = Vec::new();
     // How many fields and symbols only the writer has, and only the reader. Harmless ones must not crowd out the others.
     let mut counts = [0; 2];
@@ -39,25 +36,20 @@ pub(super) fn problems(
                 false => Kind::Removed(member),
             };
             counts[side] += usize::from(!is_needed);
-            out.push(problem(kind, format!("{owner}.{name}"), values, places, direction));
+            out.push(kind.at(format!("{owner}.{name}"), values, places, direction));
         }
     }
     let OldNew { old, new } = direction.old_new(unusable);
-    let simple = |(record, field): &Key<'_>| {
-        (record.map(|it| schema::split_name(it).1.to_owned()), (*field).to_owned())
-    };
+    let simple =
+        |(record, field): &Key<'_>| format!("{}.{field}", schema::split_name(record.unwrap_or_default()).1);
     let known: HashSet<_> = old.keys().map(simple).collect();
-    let new = new.into_iter().filter(|(key, _)| !known.contains(&simple(key)));
-    out.extend(new.take(MAX_PROBLEMS).map(|((record, name), at)| Problem {
-        places: OldNew { old: None, new: Some(at) },
-        ..problem(
-            Kind::UnneededDefault,
-            format!("{}.{name}", record.unwrap_or_default()),
-            [""; 2],
-            [0; 2],
-            direction,
-        )
-    }));
+    for ((record, name), at) in
+        new.into_iter().filter(|(key, _)| !known.contains(&simple(key))).take(MAX_PROBLEMS)
+    {
+        let element = format!("{}.{name}", record.unwrap_or_default());
+        let problem = Kind::UnneededDefault.at(element, [""; 2], [0; 2], direction);
+        out.push(Problem { places: OldNew { old: None, new: Some(at) }, ..problem });
+    }
     out
 }
 

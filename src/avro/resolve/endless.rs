@@ -1,27 +1,22 @@
 //! Finds records that always contain themselves, with no union, array or map in between. They have no finite value.
 
+use std::cell::LazyCell;
+
+use itertools::Itertools;
+
 use crate::avro::schema::{Kind, Schema};
 
 /// For each type of a schema, whether it is such a record, or contains one.
 pub(super) fn types(schema: &Schema) -> Vec<bool> {
     let is_record = |id: &usize| matches!(schema.types[*id].kind, Kind::Record(_));
-    let records = schema.types.iter().map(|found| match found.kind {
-        Kind::Record(_) => found.kind.parts().filter(is_record).collect(),
-        _ => Vec::new(),
-    });
-    let mut endless = nodes(&records.collect::<Vec<_>>());
-    let mut open: Vec<usize> = (0..endless.len()).filter(|id| endless[*id]).collect();
-    if open.is_empty() {
-        return endless;
-    }
-    let parts: Vec<Vec<usize>> = schema.types.iter().map(|found| found.kind.parts().collect()).collect();
-    let users = reverse(&parts);
+    let records =
+        schema.types.iter().map(|it| it.kind.fields().iter().map(|it| it.target).filter(is_record).collect());
+    let mut endless = nodes(&records.collect_vec());
+    let mut open = endless.iter().positions(|it| *it).collect_vec();
+    let users =
+        LazyCell::new(|| reverse(&schema.types.iter().map(|it| it.kind.parts().collect()).collect_vec()));
     while let Some(id) = open.pop() {
-        for user in &users[id] {
-            if !std::mem::replace(&mut endless[*user], true) {
-                open.push(*user);
-            }
-        }
+        open.extend(users[id].iter().filter(|user| !std::mem::replace(&mut endless[**user], true)));
     }
     endless
 }
@@ -34,9 +29,7 @@ pub(super) fn nodes(targets: &[Vec<usize>]) -> Vec<bool> {
     while let Some(node) = finite.pop() {
         for user in &users[node] {
             open[*user] -= 1;
-            if open[*user] == 0 {
-                finite.push(*user);
-            }
+            finite.extend((open[*user] == 0).then_some(*user));
         }
     }
     open.iter().map(|open| *open > 0).collect()

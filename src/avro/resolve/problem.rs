@@ -20,19 +20,6 @@ pub struct Problem {
 /// How many problems of one kind are reported. This limits the memory for a large enum that many small ones replace.
 pub(super) const MAX_PROBLEMS: usize = 10_000;
 
-/// A problem with the writer's and the reader's value and place.
-pub(super) fn problem(
-    kind: Kind,
-    element: String,
-    values: [&str; 2],
-    places: [usize; 2],
-    direction: Direction,
-) -> Problem {
-    let (values, places) =
-        (direction.old_new(values.map(str::to_owned)), direction.old_new(places.map(Some)));
-    Problem { kind, element, values, places, direction }
-}
-
 /// The kinds of [`Problem`]. Avro's own check, which registries use, finds only the first six.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Kind {
@@ -85,6 +72,11 @@ pub enum Member {
 }
 
 impl Kind {
+    /// A problem with the writer's and the reader's value and place.
+    pub(super) fn at(self, element: String, values: [&str; 2], at: [usize; 2], reads: Direction) -> Problem {
+        let (values, places) = (reads.old_new(values).map(str::to_owned), reads.old_new(at).map(Some));
+        Problem { kind: self, element, values, places, direction: reads }
+    }
     /// Whether it is the same whichever version reads.
     pub fn is_edit(self) -> bool {
         matches!(self, Self::UnneededDefault | Self::Added(_) | Self::Removed(_))

@@ -1,10 +1,10 @@
 //! Compares two schemas in one direction, and names each declaration that the reader does not get as it was written.
 
-use std::collections::HashSet;
+use itertools::Itertools;
 
 use super::aliases::{self, Refusal};
-use super::problem::{self, Problem};
-use super::read::{Fault, FaultKind, Walk};
+use super::problem::{Kind as Why, Problem};
+use super::read::{Fault, Walk};
 use super::silent;
 use crate::avro::schema::{Kind, Schema, TypeId};
 use crate::model::{Direction, OldNew};
@@ -39,19 +39,16 @@ fn resolve(schemas: OldNew<&Schema>, direction: Direction, is_json: bool) -> Com
         Ok(renamed) => renamed,
         Err(Refusal::TooDeep) => return Compared { problems: Vec::new(), is_too_complex: true },
         Err(Refusal::Invalid(id, field, reason)) => {
-            let problems = vec![refused(writer, id, field, reason, direction)];
-            return Compared { problems, is_too_complex: false };
+            let problem = refused(writer, (id, field), Why::Unresolvable(reason), direction);
+            return Compared { problems: vec![problem], is_too_complex: false };
         }
     };
     let renamed = renamed.as_ref().unwrap_or(writer);
     let walk = Walk::new(renamed, reader);
-    let mut seen = HashSet::new();
     // People know the names before renaming.
-    let faults =
-        walk.faults.iter().filter(|fault| seen.insert(element([writer, reader], &walk, fault, direction).0));
-    let mut problems: Vec<_> =
-        faults.map(|fault| problem([writer, reader], &walk, fault, direction)).collect();
-    problems.sort_by_key(|problem| problem.places.new);
+    let faults = walk.faults.iter().unique_by(|fault| element([writer, reader], &walk, fault, direction).0);
+    let problems = faults.map(|fault| problem([writer, reader], &walk, fault, direction));
+    let mut problems = problems.sorted_by_key(|problem| problem.places.new).collect_vec();
     problems.extend(if is_json {
         let reader = reader.for_json();
         silent::problems([writer, &reader], &Walk::new(writer, &reader), direction)
@@ -64,9 +61,8 @@ fn resolve(schemas: OldNew<&Schema>, direction: Direction, is_json: bool) -> Com
 /// Aliases could not be applied to the writer.
 fn refused(
     writer: &Schema,
-    id: TypeId,
-    field: Option<usize>,
-    reason: &'static str,
+    (id, field): (TypeId, Option<usize>),
+    kind: Why,
     direction: Direction,
 ) -> Problem {
     let found = &writer.types[id];
@@ -76,7 +72,7 @@ fn refused(
         None => (name.clone(), name, found.at),
     };
     let (values, places) = ([target.clone(), target].into(), direction.old_new([Some(at), None]));
-    Problem { kind: problem::Kind::Unresolvable(reason), element, values, places, direction }
+    Problem { kind, element, values, places, direction }
 }
 
 /// The name of the declaration that people have to edit, which is the same in both directions, and where it is.
@@ -87,7 +83,7 @@ fn element(
     direction: Direction,
 ) -> (String, [Option<usize>; 2]) {
     let (place, new) = (fault.place, direction.old_new([0, 1]).new);
-    let types = if let FaultKind::Size(types) = fault.kind { types } else { walk.pairs[place.pair].types };
+    let types = fault.resized.unwrap_or(walk.pairs[place.pair].types);
     let found = [0, 1].map(|side| &schemas[side].types[types[side]]);
     if types != walk.pairs[place.pair].types || place.fields == [None; 2] {
         let is_union = found.iter().any(|found| matches!(found.kind, Kind::Union(_)));
@@ -105,24 +101,17 @@ fn problem(schemas: [&Schema; 2], walk: &Walk<'_>, fault: &Fault, direction: Dir
     let types = walk.pairs[fault.place.pair].types;
     let texts = [0, 1].map(|side| {
         let schema = schemas[side];
-        match (fault.kind, fault.place.fields, fault.place.fields[side]) {
-            (FaultKind::Size(types), ..) => {
-                format!("fixed({})", schema.types[types[side]].kind.fixed_size().unwrap_or_default())
-            }
+        let size = fault.resized.and_then(|types| schema.types[types[side]].kind.fixed_size());
+        match (size, fault.place.fields, fault.place.fields[side]) {
+            (Some(size), ..) => format!("fixed({size})"),
             (_, [None, None], _) => schema.describe(types[side]),
             (.., Some(field)) => schema.describe(schema.types[types[side]].kind.fields()[field].target),
             (.., None) => "absent".to_owned(),
         }
     });
     let is_root = fault.place.fields == [None; 2] && element == *direction.old_new(texts.each_ref()).new;
-    let kind = match fault.kind {
-        FaultKind::MissingDefault => problem::Kind::MissingDefault,
-        FaultKind::BadDefault => problem::Kind::InvalidDefault,
-        FaultKind::UnionMember => problem::Kind::UnionMember,
-        FaultKind::Endless => problem::Kind::Unresolvable("a record always contains itself"),
-        FaultKind::Type if is_root => problem::Kind::Root,
-        FaultKind::Type | FaultKind::Size(_) => problem::Kind::Type,
-    };
+    let kind =
+        if fault.kind == Why::Type && is_root && fault.resized.is_none() { Why::Root } else { fault.kind };
     let values = direction.old_new(texts.map(shorten));
     Problem { kind, element: shorten(element), values, places: direction.old_new(places), direction }
 }

@@ -6,6 +6,7 @@
 use std::collections::{HashMap, HashSet};
 
 use super::endless;
+use super::problem::Kind as Why;
 use crate::avro::defaults::{Defaults, Rule};
 use crate::avro::equality::{Relation, is_alike};
 use crate::avro::schema::{Kind, Schema, TypeId};
@@ -65,20 +66,17 @@ pub(super) struct Place {
 
 pub(super) struct Fault {
     pub(super) place: Place,
-    pub(super) kind: FaultKind,
+    pub(super) kind: Why,
+    /// The `fixed` types, if their sizes differ.
+    pub(super) resized: Option<[TypeId; 2]>,
 }
 
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum FaultKind {
-    Type,
-    UnionMember,
-    /// A `fixed` type has a new size.
-    Size([TypeId; 2]),
-    MissingDefault,
-    /// A default value that cannot be written. Avro then refuses everything, even if nothing uses the field.
-    BadDefault,
-    /// A record that always contains itself.
-    Endless,
+const ENDLESS: Why = Why::Unresolvable("a record always contains itself");
+
+impl Place {
+    fn fault(self, kind: Why) -> Fault {
+        Fault { place: self, kind, resized: None }
+    }
 }
 
 impl<'a> Walk<'a> {
@@ -151,7 +149,7 @@ impl<'a> Walk<'a> {
                 }
             }
             (Kind::Fixed(size), Kind::Fixed(other)) if size != other && w.full_name() == r.full_name() => {
-                self.faults.push(Fault { place, kind: FaultKind::Size(types) });
+                self.faults.push(Fault { resized: Some(types), ..place.fault(Why::Type) });
                 return false;
             }
             (Kind::Fixed(_), Kind::Fixed(_)) | (Kind::Enum { .. }, Kind::Enum { .. })
@@ -164,34 +162,24 @@ impl<'a> Walk<'a> {
                 return true;
             }
             (Kind::Primitive(a), Kind::Primitive(b)) if a == b || a.promotes_to(*b) => {
-                self.leaves.extend(
-                    (a != b || !w.properties.is_empty() || !r.properties.is_empty())
-                        .then_some((place, types)),
-                );
+                let may_differ = a != b || !w.properties.is_empty() || !r.properties.is_empty();
+                self.leaves.extend(may_differ.then_some((place, types)));
                 return true;
             }
             _ => {}
         }
-        let kind = if place.union.is_some() { FaultKind::UnionMember } else { FaultKind::Type };
-        self.faults.push(Fault { place, kind });
+        self.faults.push(place.fault(if place.union.is_some() { Why::UnionMember } else { Why::Type }));
         false
     }
 
     /// Chooses the member of the reader's union that reads a type.
     fn choose(&mut self, writer: TypeId, members: &[TypeId]) -> Option<TypeId> {
-        let schemas = self.schemas;
+        let (schemas, mut similar) = (self.schemas, None);
         let w = &schemas[0].types[writer];
-        let mut similar = None;
-        for member in members {
+        for member in members.iter().filter(|it| schemas[1].types[**it].kind.label() == w.kind.label()) {
             let r = &schemas[1].types[*member];
-            if !w.kind.is_same(&r.kind) {
-                continue;
-            }
-            if self.steps > MAX_STEPS {
-                self.is_exceeded = true;
-                return Some(*member);
-            }
-            if w.full_name() == r.full_name() {
+            self.is_exceeded |= self.steps > MAX_STEPS;
+            if self.steps > MAX_STEPS || w.full_name() == r.full_name() {
                 return Some(*member);
             }
             if matches!(w.kind, Kind::Record(_)) {
@@ -228,24 +216,23 @@ impl<'a> Walk<'a> {
                 let fits = self.visit([field.target, read[other].target], place);
                 self.pairs[pair].is_unfit |= !fits;
             } else if self.endless[0][field.target] {
-                self.faults.push(Fault { place, kind: FaultKind::Endless });
+                self.faults.push(place.fault(ENDLESS));
             }
         }
         for (at, field) in read.iter().enumerate().filter(|(_, field)| new.contains_key(&*field.name)) {
             let place = Place { pair, fields: [None, Some(at)], is_direct: true, union: None };
-            let kind = match &field.default {
-                None => FaultKind::MissingDefault,
-                Some(default) if !self.defaults.check(default, field.target) => {
-                    // Avro stops at the first field without a default.
-                    let is_reached = !self.pairs[pair].lacks_default;
-                    if is_reached { FaultKind::BadDefault } else { FaultKind::MissingDefault }
-                }
-                Some(_) if self.endless[1][field.target] => FaultKind::Endless,
-                Some(_) => continue,
+            let is_invalid =
+                field.default.as_ref().map(|default| !self.defaults.check(default, field.target));
+            let kind = match is_invalid {
+                // Avro stops at the first field without a default.
+                Some(true) if !self.pairs[pair].lacks_default => Why::InvalidDefault,
+                Some(true) | None => Why::MissingDefault,
+                Some(false) if self.endless[1][field.target] => ENDLESS,
+                Some(false) => continue,
             };
-            self.faults.push(Fault { place, kind });
-            self.pairs[pair].lacks_default |= kind == FaultKind::MissingDefault;
-            self.pairs[pair].is_unfit |= kind == FaultKind::MissingDefault;
+            self.faults.push(place.fault(kind));
+            self.pairs[pair].lacks_default |= kind == Why::MissingDefault;
+            self.pairs[pair].is_unfit |= kind == Why::MissingDefault;
         }
         pair
     }
@@ -269,8 +256,9 @@ impl<'a> Walk<'a> {
         let endless = endless::nodes(&direct);
         let uses =
             self.uses.iter().filter(|(place, pair)| place.is_direct && place.pair > 0 && endless[*pair]);
-        self.faults.extend(uses.map(|(place, _)| Fault { place: *place, kind: FaultKind::Endless }));
-        self.faults.retain(|fault| is_reached[fault.place.pair] || fault.kind == FaultKind::BadDefault);
+        self.faults.extend(uses.map(|(place, _)| place.fault(ENDLESS)));
+        // Avro refuses a default that cannot be written even if nothing uses its field.
+        self.faults.retain(|fault| is_reached[fault.place.pair] || fault.kind == Why::InvalidDefault);
         self.uses.retain(|(place, _)| is_reached[place.pair]);
         self.leaves.retain(|(place, _)| is_reached[place.pair]);
     }

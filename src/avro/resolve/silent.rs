@@ -2,10 +2,12 @@
 //!
 //! In each pair, the writer comes first and the reader second.
 
-use std::collections::{HashMap, HashSet, VecDeque};
+use std::collections::{HashMap, HashSet};
+
+use itertools::Itertools;
 
 use super::edits;
-use super::problem::{self, MAX_PROBLEMS, Problem, problem};
+use super::problem::{self, MAX_PROBLEMS, Problem};
 use super::read::{Place, Walk};
 use crate::avro::json::Value;
 use crate::avro::schema::{Field, Kind, Primitive, Schema, Type, TypeId, split_name};
@@ -22,24 +24,18 @@ pub(super) fn problems(schemas: [&Schema; 2], walk: &Walk<'_>, direction: Direct
     let (confused, records): (Vec<usize>, _) =
         walk.reached.iter().filter(|pair| **pair > 0).copied().partition(is_confused);
     let records = || records.iter().map(|pair| types(walk.pairs[*pair].types));
-    let mut seen = HashSet::new();
-    let leaves: Vec<_> =
-        walk.leaves.iter().filter(|(_, ids)| seen.insert(*ids)).map(|(at, ids)| (*at, types(*ids))).collect();
-    let symbols = |has_default| {
-        leaves.iter().flat_map(move |(_, enums)| missing_symbols(*enums, has_default, direction))
-    };
-
+    let leaves =
+        walk.leaves.iter().unique_by(|(_, ids)| *ids).map(|(at, ids)| (*at, types(*ids))).collect_vec();
+    let symbols =
+        |has_default| leaves.iter().flat_map(move |it| missing_symbols(it.1, has_default, direction));
     let mut found: Vec<Problem> = symbols(false).take(MAX_PROBLEMS).collect();
-    found.extend(
-        leaves.iter().filter_map(|(place, leaf)| changed_value(*leaf, schemas, walk, *place, direction)),
-    );
+    found.extend(leaves.iter().filter_map(|leaf| changed_value(*leaf, schemas, walk, direction)));
     found.extend(confused.iter().map(|pair| confused_member(types(walk.pairs[*pair].types), direction)));
     // For old readers, the default of an enum is there to take new symbols.
     found.extend(symbols(true).take(if direction == Direction::Backward { MAX_PROBLEMS } else { 0 }));
-    let named = records().chain(leaves.iter().map(|(_, types)| *types));
-    found.extend(named.filter(|_| !schemas[1].is_json).filter_map(|pair| renamed_type(pair, direction)));
+    let pairs = records().chain(leaves.iter().map(|(_, types)| *types)).collect_vec();
+    found.extend(pairs.iter().filter(|_| !schemas[1].is_json).filter_map(|it| renamed_type(*it, direction)));
     found.extend(records().flat_map(|pair| renamed_fields(schemas, pair, direction)).take(MAX_PROBLEMS));
-    let pairs: Vec<_> = records().chain(leaves.iter().map(|(_, types)| *types)).collect();
     found.extend(edits::problems(schemas, &pairs, &found, direction));
     found.sort_by_key(|problem| problem.places.new);
     found
@@ -54,27 +50,19 @@ fn full_name(found: &Type) -> &str {
 fn confused_members([old, new]: [&Schema; 2], walk: &Walk<'_>) -> HashSet<usize> {
     let mut members = HashSet::new();
     for (id, found) in old.types.iter().enumerate() {
-        if let Kind::Union(types) = &found.kind {
-            members.extend(types.iter().map(|member| (Some(id), old.types[*member].full_name())));
-        }
+        members.extend(found.kind.members().iter().map(|it| (Some(id), old.types[*it].full_name())));
     }
     let is_member = |(place, pair): &&(Place, usize)| {
         members.contains(&(place.union, new.types[walk.pairs[*pair].types[1]].full_name()))
     };
     let is_unrelated = |pair: &usize| {
         let [was, is] = walk.pairs[*pair].types;
-        if old.types[was]
-            .name
-            .iter()
-            .flat_map(|name| &name.aliases)
-            .any(|alias| Some(&**alias) == new.types[is].full_name())
-        {
-            return false;
-        }
+        let mut aliases = old.types[was].name.iter().flat_map(|name| &name.aliases);
+        let is_aliased = aliases.any(|alias| Some(&**alias) == new.types[is].full_name());
         let [was, is] = [old.types[was].kind.fields(), new.types[is].kind.fields()];
         let names: HashSet<&str> = was.iter().map(|field| &*field.name).collect();
         let shared = is.iter().filter(|field| names.contains(&*field.name)).count();
-        !(was.is_empty() && is.is_empty()) && 2 * shared <= was.len().min(is.len())
+        !is_aliased && was.len() + is.len() > 0 && 2 * shared <= was.len().min(is.len())
     };
     let mut confused: HashSet<usize> =
         walk.uses.iter().filter_map(|(place, pair)| place.union.map(|_| *pair)).collect();
@@ -85,7 +73,7 @@ fn confused_members([old, new]: [&Schema; 2], walk: &Walk<'_>) -> HashSet<usize>
 
 fn confused_member(records: [&Type; 2], direction: Direction) -> Problem {
     let names = records.map(full_name);
-    problem(problem::Kind::ConfusedMember, names[0].to_owned(), names, records.map(|it| it.at), direction)
+    problem::Kind::ConfusedMember.at(names[0].to_owned(), names, records.map(|it| it.at), direction)
 }
 
 /// Readers match types by their simple names.
@@ -97,7 +85,7 @@ fn renamed_type(types: [&Type; 2], direction: Direction) -> Option<Problem> {
         (true, false) => (problem::Kind::RenamedNamespace, split_name(new).0, [written.0, read.0]),
         (false, _) => (problem::Kind::RenamedRecord, new, names),
     };
-    Some(problem(kind, element.to_owned(), values, types.map(|it| it.at), direction))
+    Some(kind.at(element.to_owned(), values, types.map(|it| it.at), direction))
 }
 
 fn renamed_fields(schemas: [&Schema; 2], records: [&Type; 2], direction: Direction) -> Vec<Problem> {
@@ -111,84 +99,59 @@ fn renamed_fields(schemas: [&Schema; 2], records: [&Type; 2], direction: Directi
             Some((field, *field.aliases.iter().find_map(|alias| others.get(&**alias))?))
         })
     };
-    let is_renamed = |(was, is): &(&Field, &Field)| {
-        !by_name[1].contains_key(&*was.name) && !by_name[0].contains_key(&*is.name)
-    };
+    let is_unshared = |side: usize, field: &Field| !by_name[1 - side].contains_key(&*field.name);
+    let is_renamed = |(was, is): &(&Field, &Field)| is_unshared(0, was) && is_unshared(1, is);
     // The fields that only one side has, each with the last shared field before it and its kind of type.
     let unshared = |side: usize| {
-        let (others, mut after) = (&by_name[1 - side], None);
+        let mut after = None;
         fields[side].iter().filter_map(move |field| {
-            if others.contains_key(&*field.name) {
-                after = Some(&*field.name);
-                return None;
-            }
-            Some(((after, family(schemas[side], field.target)), field))
+            after = if is_unshared(side, field) { after } else { Some(&*field.name) };
+            is_unshared(side, field).then(|| ((after, family(schemas[side], field.target)), field))
         })
     };
-    let mut added: HashMap<_, VecDeque<&Field>> = HashMap::new();
-    unshared(1).for_each(|(place, field)| added.entry(place).or_default().push_back(field));
-    let in_place = unshared(0).filter_map(|(place, was)| Some((was, added.get_mut(&place)?.pop_front()?)));
+    let mut added = unshared(1).collect_vec().into_iter().rev().into_group_map();
+    let in_place = unshared(0).filter_map(|(place, was)| Some((was, added.get_mut(&place)?.pop()?)));
     let pairs = aliased(0).chain(aliased(1).map(|(is, was)| (was, is))).filter(is_renamed).chain(in_place);
     let record = full_name(direction.old_new(records).new);
     let problems = pairs.map(|(written, read)| {
         let names = [&*written.name, &*read.name];
         let element = format!("{record}.{}", direction.old_new(names).new);
-        problem(problem::Kind::RenamedField, element, names, [written.at, read.at], direction)
+        problem::Kind::RenamedField.at(element, names, [written.at, read.at], direction)
     });
     problems.take(MAX_PROBLEMS).collect()
 }
 
 /// Describes a type, so that the text stays the same if a field is widened or becomes optional.
 fn family(schema: &Schema, id: TypeId) -> String {
-    let is_null = |id: &TypeId| matches!(schema.types[*id].kind, Kind::Primitive(Primitive::Null));
-    match &schema.types[id].kind {
-        Kind::Primitive(Primitive::Int | Primitive::Long | Primitive::Float | Primitive::Double) => {
-            "a number".to_owned()
-        }
-        Kind::Union(members) => match &**members {
-            [null, other] | [other, null] if is_null(null) => family(schema, *other),
-            _ => schema.describe(id),
-        },
+    let label = |id: &TypeId| schema.types[*id].kind.label();
+    match (label(&id), schema.types[id].kind.members()) {
+        ("int" | "long" | "float" | "double", _) => "a number".to_owned(),
+        (_, [null, other] | [other, null]) if label(null) == "null" => family(schema, *other),
         _ => schema.describe(id),
     }
 }
 
 /// The writer's symbols that the reader lacks, if the reader's enum has a default or not, as `has_default` says.
 fn missing_symbols(enums: [&Type; 2], has_default: bool, direction: Direction) -> Vec<Problem> {
-    let (Kind::Enum { symbols: written, .. }, Kind::Enum { symbols: read, default }) =
-        (&enums[0].kind, &enums[1].kind)
-    else {
-        return Vec::new();
-    };
-    if default.is_some() != has_default {
-        return Vec::new();
-    }
+    let default = if let Kind::Enum { default, .. } = &enums[1].kind { default.as_deref() } else { None };
     let kind = if has_default { problem::Kind::ReplacedSymbol } else { problem::Kind::UnknownSymbol };
-    let read: HashSet<&str> = read.iter().map(|symbol| &**symbol).collect();
-    let missing = written.iter().filter(|symbol| !read.contains(&***symbol)).map(|symbol| {
-        let element = format!("{}.{symbol}", full_name(direction.old_new(enums).new));
-        problem(
-            kind,
-            element,
-            ["present", default.as_deref().unwrap_or("absent")],
-            enums.map(|it| it.at),
-            direction,
-        )
-    });
-    missing.collect()
+    let read: HashSet<_> = enums[1].kind.symbols().iter().collect();
+    let missing =
+        enums[0].kind.symbols().iter().filter(|it| default.is_some() == has_default && !read.contains(it));
+    let (name, values) = (full_name(direction.old_new(enums).new), ["present", default.unwrap_or("absent")]);
+    missing
+        .map(|symbol| kind.at(format!("{name}.{symbol}"), values, enums.map(|it| it.at), direction))
+        .collect()
 }
 
 fn changed_value(
-    types: [&Type; 2],
+    (place, types): (Place, [&Type; 2]),
     schemas: [&Schema; 2],
     walk: &Walk<'_>,
-    place: Place,
     direction: Direction,
 ) -> Option<Problem> {
     let (kind, [written, read]) = match types.map(scale) {
-        [Some((written, scale)), Some((read, other))] if scale != other => {
-            (problem::Kind::Scale, [written, read])
-        }
+        [Some((was, scale)), Some((is, other))] if scale != other => (problem::Kind::Scale, [was, is]),
         _ => (problem::Kind::Inexact, inexact_promotion(types, schemas[1].is_json)?.map(str::to_owned)),
     };
     let side = direction.old_new([0, 1]).new;
@@ -199,13 +162,12 @@ fn changed_value(
         (None, Some(field)) => format!("{}.{}", schema.describe(record), field.name),
         (None, None) => schema.describe(schema.root),
     };
-    Some(problem(kind, element, [&written, &read], types.map(|it| it.at), direction))
+    Some(kind.at(element, [&written, &read], types.map(|it| it.at), direction))
 }
 
 /// The names of two types if Avro reads one as the other, although some values change.
 fn inexact_promotion([old, new]: [&Type; 2], is_json: bool) -> Option<[&'static str; 2]> {
-    let (Kind::Primitive(old), Kind::Primitive(new)) = (&old.kind, &new.kind) else { return None };
-    let names = [old.name(), new.name()];
+    let names = [old.kind.label(), new.kind.label()];
     // JSON contains bytes as base64.
     let is_decoded = is_json && names == ["string", "bytes"];
     (is_decoded || matches!(names, ["int" | "long", "float"] | ["long", "double"] | ["bytes", "string"]))
@@ -221,11 +183,10 @@ fn scale(found: &Type) -> Option<(String, &str)> {
     if matches!(found.kind, Kind::Primitive(Primitive::String)) {
         return Some(("string".to_owned(), "text"));
     }
-    let Value::String(name) = &found.property("logicalType")?.value else { return None };
+    let name = found.property("logicalType")?.value.text()?;
     if matches!(name.rsplit('-').next(), Some("date" | "millis" | "micros" | "nanos")) {
-        return Some((name.to_string(), name.trim_start_matches("local-")));
+        return Some((name.to_owned(), name.trim_start_matches("local-")));
     }
-    let is_decimal = &**name == "decimal";
     let scale = number("scale");
-    is_decimal.then(|| (format!("decimal({}, {scale})", number("precision")), scale))
+    (name == "decimal").then(|| (format!("decimal({}, {scale})", number("precision")), scale))
 }

@@ -4,29 +4,20 @@ use crate::avro::resolve::{Kind, Problem};
 use crate::model::{Description, OldNew, Rule, rule};
 
 /// The rule.
-pub static RULE: Rule = rule!(
-    AVRO_TYPE_NOT_READABLE,
-    Break,
-    "an Avro type changed, and readers cannot convert the writer's values"
-);
+pub static RULE: Rule = rule!(AVRO_TYPE_NOT_READABLE, Break, "readers cannot convert a changed Avro type");
 
 pub(super) fn describe(Problem { kind, element, values, .. }: &Problem) -> Description {
     let OldNew { old, new } = values;
-    let description = match kind {
-        Kind::Unresolvable(reason) => {
-            return Description::new(
-                format!("`{element}` cannot be read ({reason})"),
-                "correct its definition or its aliases",
-            );
-        }
-        Kind::Root => Description::new(
-            format!("the schema changed from {old} to {new}"),
-            "keep the type, or use a new topic",
+    if let Kind::Unresolvable(reason) = kind {
+        let help = "correct its definition or its aliases";
+        return Description::new(format!("`{element}` cannot be read ({reason})"), help);
+    }
+    let (what, help) = match kind {
+        Kind::Root => ("the schema".to_owned(), "keep the type, or use a new topic".to_owned()),
+        _ => (
+            format!("`{element}`"),
+            format!("keep the type, and add a new field of type {new}, with a default"),
         ),
-        _ => {
-            let help = format!("keep the type, and add a new field of type {new}, with a default");
-            Description::new(format!("`{element}` changed from {old} to {new}"), help)
-        }
     };
-    description.compare(values.as_ref())
+    Description::new(format!("{what} changed from {old} to {new}"), help).compare(values.as_ref())
 }

@@ -6,9 +6,8 @@ use crate::model::{Description, Direction, OldNew, Rule, rule};
 /// The rule.
 pub static RULE: Rule = rule!(AVRO_VALUE_NOT_READABLE, Loss, "an Avro value is not read as it was written");
 
-pub(super) fn describe(
-    Problem { kind, element, values: OldNew { old, new }, direction, .. }: &Problem,
-) -> Description {
+pub(super) fn describe(Problem { kind, element, values, direction, .. }: &Problem) -> Description {
+    let OldNew { old, new } = values;
     match (kind, direction) {
         (Kind::UnknownSymbol, Direction::Backward) => Description::new(
             format!("symbol `{element}` was removed, so new readers fail on old data"),

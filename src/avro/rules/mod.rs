@@ -20,6 +20,7 @@ type Describe = fn(&Problem) -> Description;
 impl Problem {
     /// Its rule, and the rule's words for it.
     fn rule(&self) -> (&'static Rule, Describe) {
+        use Kind::{ConfusedMember, Inexact, RenamedField, RenamedRecord, ReplacedSymbol, Scale};
         match self.kind {
             Kind::Type | Kind::Root | Kind::Unresolvable(_) => {
                 (&avro_type_not_readable::RULE, avro_type_not_readable::describe)
@@ -28,12 +29,10 @@ impl Problem {
             Kind::MissingDefault | Kind::InvalidDefault => {
                 (&avro_default_missing::RULE, avro_default_missing::describe)
             }
-            Kind::UnknownSymbol
-            | Kind::Scale
-            | Kind::ConfusedMember
-            | Kind::RenamedRecord
-            | Kind::UnusableDefault => (&avro_value_not_readable::RULE, avro_value_not_readable::describe),
-            Kind::ReplacedSymbol | Kind::RenamedField | Kind::Inexact | Kind::UnneededDefault => {
+            Kind::UnknownSymbol | Scale | ConfusedMember | RenamedRecord | Kind::UnusableDefault => {
+                (&avro_value_not_readable::RULE, avro_value_not_readable::describe)
+            }
+            ReplacedSymbol | RenamedField | Inexact | Kind::UnneededDefault => {
                 (&avro_values_affected::RULE, avro_values_affected::describe)
             }
             Kind::RenamedNamespace => (&package_renamed::RULE.rule, |it| {
@@ -71,14 +70,8 @@ impl Problem {
         };
         let [writer, reader] = self.direction.writer_reader(self.values.clone()).map(Some);
         let facts = Facts { path: Some(self.element.clone()), writer, reader, ..Facts::default() };
-        Difference {
-            edit,
-            direction: Some(self.direction),
-            impact,
-            values: Some(self.values.clone()),
-            facts,
-            ..difference
-        }
+        let (direction, values) = (Some(self.direction), Some(self.values.clone()));
+        Difference { edit, direction, impact, values, facts, ..difference }
     }
 
     /// Puts it into words.

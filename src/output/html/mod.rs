@@ -2,6 +2,7 @@
 
 use askama::Template;
 use foldhash::HashMap;
+use itertools::Itertools;
 
 use super::entry::{self, Entry};
 use super::history::{self, History, Sign};
@@ -47,15 +48,9 @@ pub(super) fn render(report: &Report) -> String {
 
 impl<'a> Grid<'a> {
     fn new(history: History<'a>) -> Self {
-        let mut cells: Vec<_> = history.matrix.obstacles.iter().collect();
-        cells.sort_unstable_by_key(|(cell, _)| **cell);
-        let (mut obstacles, mut ids) = (Vec::new(), HashMap::default());
-        for obstacle in cells.into_iter().flat_map(|(_, obstacles)| obstacles) {
-            ids.entry(obstacle).or_insert_with(|| {
-                obstacles.push(obstacle);
-                obstacles.len() - 1
-            });
-        }
+        let cells = history.matrix.obstacles.iter().sorted_unstable_by_key(|(cell, _)| **cell);
+        let obstacles = cells.flat_map(|(_, obstacles)| obstacles).unique().collect_vec();
+        let ids = obstacles.iter().copied().zip(0..).collect();
         Self { first: history.steps.len().saturating_sub(MAX_VERSIONS), history, obstacles, ids }
     }
 

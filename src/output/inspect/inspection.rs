@@ -2,14 +2,14 @@
 
 use std::sync::Arc;
 
-use foldhash::HashSet;
+use itertools::Itertools;
 
 use crate::model::{ErrorKind, Fingerprint, InputError, Location, Origin, Verdict};
 use crate::protobuf::FileSet;
-use crate::protobuf::compare::Scan;
+use crate::protobuf::compare::{Scan, Violation};
 use crate::protobuf::rules::Facts;
 use crate::protobuf::schema::{ElementId, EnumId, File, FileId, MessageId, Pool, Target};
-use crate::pulsar::{SchemaType, StoredSchema, Unreadable};
+use crate::pulsar::{self, SchemaType, StoredSchema, Unreadable};
 use crate::source::Input;
 
 /// Everything to show about an input.
@@ -30,14 +30,10 @@ pub struct Inspection {
 impl Inspection {
     /// Inspects the root messages of an input. Without `roots`, these are its only candidate or else its whole files.
     pub fn new(input: &Input, roots: &[String]) -> Self {
-        let mut inspection = Self {
-            input: input.version.origin.clone(),
-            candidates: input.roots(),
-            schemas: Vec::new(),
-            unsupported: Vec::new(),
-            errors: Vec::new(),
-            verdict: Verdict::Compatible,
-        };
+        let (origin, candidates, (schemas, unsupported, errors)) =
+            (input.version.origin.clone(), input.roots(), Default::default());
+        let mut inspection =
+            Self { input: origin, candidates, schemas, unsupported, errors, verdict: Verdict::Compatible };
         match input.files() {
             Some(_) if !roots.is_empty() => roots.iter().for_each(|it| inspection.add_root(input, Some(it))),
             Some(files) if inspection.candidates.len() != 1 => {
@@ -51,10 +47,7 @@ impl Inspection {
 
     fn add_root(&mut self, input: &Input, root: Option<&str>) {
         match input.topic(root) {
-            Ok(stored) => match stored.components() {
-                Some(components) => components.iter().for_each(|component| self.add_stored(component)),
-                None => self.add_stored(&stored),
-            },
+            Ok(stored) => pulsar::parts(&stored).into_iter().for_each(|(_, part)| self.add_stored(part)),
             Err(errors) => self.add_errors(errors),
         }
     }
@@ -85,11 +78,9 @@ impl Inspection {
 
     /// The files of all schemas, each once. Imported files come first.
     pub(super) fn files(&self) -> Vec<&File> {
-        let mut seen = HashSet::default();
         // All files of a directory share a pool.
-        let pools = self.schemas.chunk_by(|one, other| Arc::ptr_eq(&one.pool, &other.pool));
-        let files = pools.flat_map(|schemas| &schemas[0].pool.files);
-        files.filter(|file| seen.insert(&*file.name)).collect()
+        let pools = self.schemas.iter().map(|it| &it.pool).dedup_by(|one, other| Arc::ptr_eq(one, other));
+        pools.flat_map(|pool| &pool.files).unique_by(|file| &*file.name).collect()
     }
 }
 
@@ -126,7 +117,7 @@ impl Schema {
 
     fn of_file(files: &FileSet, file: FileId) -> Self {
         let pool = files.pool();
-        let messages: Vec<_> = pool.message_ids().filter(|id| pool[*id].file == file).collect();
+        let messages = pool.messages_of(file).collect_vec();
         let enums = (0..).map(EnumId).take(pool.enums.len());
         let enums: Vec<_> = enums.filter(|id| pool[*id].file == file).collect();
         Self::new(pool, file, &messages, &enums, |id| files.locate(id))
@@ -143,17 +134,13 @@ impl Schema {
         let scan = Scan::of(pool, messages);
         let fields = scan.messages.iter().flat_map(|id| &pool[*id].fields);
         let used = fields.filter_map(|it| if let Target::Enum(id) = it.target { Some(id) } else { None });
-        let mut seen = HashSet::default();
-        let enums = used.chain(enums.iter().copied()).filter(|id| seen.insert(*id)).collect();
-        let unsupported = scan.violations.iter().filter_map(|violation| match &violation.facts {
-            Facts::Unsupported { detail, .. } => Some(Unsupported {
-                path: violation.path.clone(),
-                field: violation.field,
-                detail: detail.to_string(),
-                location: violation.declarations[0].and_then(&locate),
-            }),
-            _ => None,
-        });
+        let enums = used.chain(enums.iter().copied()).unique().collect();
+        let unsupported =
+            scan.violations.iter().filter_map(|Violation { path, field, facts, declarations, .. }| {
+                let Facts::Unsupported { detail, .. } = facts else { return None };
+                let (path, location) = (path.clone(), declarations[0].and_then(&locate));
+                Some(Unsupported { path, field: *field, detail: detail.to_string(), location })
+            });
         let unsupported = unsupported.collect();
         Self { pool: Arc::clone(pool), file, root: None, fingerprint: None, scan, enums, unsupported }
     }

@@ -5,7 +5,7 @@ use serde::Serialize;
 use super::inspection::{Inspection, Schema, Unsupported};
 use crate::output::document::{self, each, object};
 use crate::output::json::{error, location, tool};
-use crate::protobuf::schema::{Enum, Field, File, Import, ImportKind, Kind, Message};
+use crate::protobuf::schema::{Enum, Field, File, Kind, Message};
 
 /// All inspections in one document. Within a `format_version`, keys are added, but never renamed or removed.
 pub fn json(inspections: &[Inspection]) -> String {
@@ -24,17 +24,11 @@ fn input(inspection: &Inspection) -> impl Serialize {
 }
 
 fn file(file: &File) -> impl Serialize {
-    let kind = |import: &Import| match import.kind {
-        ImportKind::Plain => "plain",
-        ImportKind::Public => "public",
-        ImportKind::Weak => "weak",
-        ImportKind::Option => "option",
-    };
     object! {
         name: &*file.name,
         dialect: &*file.dialect,
         package: &*file.package,
-        imports: each(&file.imports, move |it| object! { path: &*it.path, kind: kind(it) }),
+        imports: each(&file.imports, |it| object! { path: &*it.path, kind: it.kind }),
     }
 }
 
@@ -51,13 +45,8 @@ fn schema(schema: &Schema) -> impl Serialize {
     }
 }
 
-fn unsupported(it: &Unsupported) -> impl Serialize {
-    object! {
-        path: &it.path,
-        field: it.field,
-        detail: &it.detail,
-        location: it.location.as_ref().map(location),
-    }
+fn unsupported(Unsupported { path, field, detail, location: at }: &Unsupported) -> impl Serialize {
+    object! { path: path, field: field, detail: detail, location: at.as_ref().map(location) }
 }
 
 fn message(message: &Message, schema: &Schema) -> impl Serialize {

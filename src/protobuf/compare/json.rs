@@ -5,13 +5,13 @@ use std::cell::OnceCell;
 use foldhash::{HashMap, HashSet, HashSetExt};
 
 use super::violation::Violation;
-use crate::model::{Impact, Levels};
+use crate::model::Impact;
 use crate::protobuf::impact::Impacts;
 use crate::protobuf::rules::{
     Facts, ReadRule, json_enum_value_renamed, json_form_changed, json_name_changed,
 };
 use crate::protobuf::schema::element::Aspect;
-use crate::protobuf::schema::{ElementId, EnumId, Field, MessageId, Pool, Target};
+use crate::protobuf::schema::{ElementId, EnumId, Field, MessageId, Pool, Target, to_u32};
 
 /// Finds fields and enum values whose names in JSON are unknown to readers. Each pair of messages comes with the fields or methods
 /// that use them, if they are not versions of each other. `enums` are compared even if no field uses them.
@@ -24,9 +24,8 @@ pub(super) fn changed_names(
     let (mut out, mut seen) = (Vec::new(), HashSet::new());
     for (pair, replaced) in pairs {
         if let Some(facts) = json_form_changed::check(&writer[pair[0]], &reader[pair[1]]) {
-            let violation =
-                violation(&json_form_changed::RULE, facts, pair.map(ElementId::Message), Some(pair));
-            out.push(Violation { replaced, ..violation });
+            let violation = violation(&json_form_changed::RULE, facts, pair.map(ElementId::Message));
+            out.push(Violation { replaced, messages: Some(pair), ..violation });
             continue;
         }
         if replaced.is_none() {
@@ -34,34 +33,35 @@ pub(super) fn changed_names(
         }
         let names = OnceCell::new();
         for (at, field) in (0..).zip(&reader[pair[1]].fields) {
-            let Some(written) = writer[pair[0]].position(field.number) else { continue };
-            let written_at = u32::try_from(written).unwrap_or(u32::MAX);
-            let written = &writer[pair[0]].fields[written];
+            let Some(written_at) = writer[pair[0]].position(field.number) else { continue };
+            let written = &writer[pair[0]].fields[written_at];
             // If fields swapped their numbers, the names in JSON are still the same.
             let is_known = || {
                 let fields = reader[pair[1]].fields.iter();
                 let names: &HashMap<_, _> = names.get_or_init(|| fields.map(|it| (&it.name, it)).collect());
                 names.get(&written.name).is_some_and(|it| json_name_changed::check(written, it).is_none())
             };
-            if let Some(facts) = json_name_changed::check(written, field)
-                && !is_known()
-            {
-                let fields = [written_at, at];
-                let declarations =
-                    [0, 1].map(|side| ElementId::Field(pair[side], fields[side], Aspect::Whole));
-                let violation = violation(&json_name_changed::RULE, facts, declarations, Some(pair));
-                out.push(Violation { field: Some(field.number), replaced, ..violation });
+            if let Some(facts) = json_name_changed::check(written, field).filter(|_| !is_known()) {
+                let fields = [(pair[0], to_u32(written_at)), (pair[1], at)]
+                    .map(|(id, at)| ElementId::Field(id, at, Aspect::Whole));
+                let violation = violation(&json_name_changed::RULE, facts, fields);
+                out.push(Violation {
+                    field: Some(field.number),
+                    replaced,
+                    messages: Some(pair),
+                    ..violation
+                });
             }
             if let (Target::Enum(old), Target::Enum(new)) = (written.target, field.target)
                 && seen.insert([old, new])
             {
-                out.extend(renamed_values(pools, [old, new], Some(pair)));
+                out.extend(
+                    renamed_values(pools, [old, new]).map(|it| Violation { messages: Some(pair), ..it }),
+                );
             }
         }
     }
-    out.extend(
-        enums.iter().filter(|pair| seen.insert(**pair)).flat_map(|pair| renamed_values(pools, *pair, None)),
-    );
+    out.extend(enums.iter().filter(|it| seen.insert(**it)).flat_map(|it| renamed_values(pools, *it)));
     out
 }
 
@@ -88,16 +88,18 @@ pub(super) fn may_differ([writer, reader]: [&Pool; 2], pair: [MessageId; 2]) -> 
 fn reused_names(pools: [&Pool; 2], pair: [MessageId; 2]) -> impl Iterator<Item = Violation> {
     let [written, read] = [0, 1].map(|side| {
         let other = &pools[1 - side][pair[1 - side]];
-        let fields = (0..)
-            .zip(&pools[side][pair[side]].fields)
-            .filter(move |(_, field)| other.field(field.number).is_none());
+        let fields = (0..).zip(&pools[side][pair[side]].fields);
+        let fields = fields.filter(move |(_, field)| other.field(field.number).is_none());
         fields.map(move |(at, field)| (ElementId::Field(pair[side], at, Aspect::Whole), field))
     });
     let written: HashMap<_, _> = written.map(|(id, field)| (field.json_name(), (id, field))).collect();
     read.filter_map(move |(id, field)| {
         let (written_id, written) = written.get(&field.json_name())?;
         let facts = json_form_changed::check_fields(written, field)?;
-        Some(violation(&json_form_changed::RULE, facts, [*written_id, id], Some(pair)))
+        Some(Violation {
+            messages: Some(pair),
+            ..violation(&json_form_changed::RULE, facts, [*written_id, id])
+        })
     })
 }
 
@@ -107,34 +109,20 @@ pub(super) fn add_impacts<'v>(impacts: &Impacts<'_>, violations: impl Iterator<I
         let fields = impacts.fields(violation.declarations);
         let has_other_form =
             fields.is_some_and(|[writer, reader]| json_form_changed::check_fields(writer, reader).is_some());
-        if has_other_form || violation.rule.rule.levels == Levels::Json {
+        if has_other_form || violation.is_json() {
             violation.impact = Some(Impact::Refused);
         }
     }
 }
 
-fn renamed_values(
-    pools: [&Pool; 2],
-    enums: [EnumId; 2],
-    messages: Option<[MessageId; 2]>,
-) -> impl Iterator<Item = Violation> {
+fn renamed_values(pools: [&Pool; 2], enums: [EnumId; 2]) -> impl Iterator<Item = Violation> {
     let renamed = json_enum_value_renamed::check(&pools[0][enums[0]], &pools[1][enums[1]]);
     renamed.into_iter().map(move |(facts, values)| {
         let declarations = [0, 1].map(|side| ElementId::EnumValue(enums[side], values[side]));
-        violation(&json_enum_value_renamed::RULE, facts, declarations, messages)
+        violation(&json_enum_value_renamed::RULE, facts, declarations)
     })
 }
 
-fn violation(
-    rule: &'static ReadRule,
-    facts: Facts,
-    declarations: [ElementId; 2],
-    messages: Option<[MessageId; 2]>,
-) -> Violation {
-    Violation {
-        declarations: declarations.map(Some),
-        messages,
-        impact: Some(Impact::Refused),
-        ..Violation::new(rule, String::new(), facts)
-    }
+fn violation(rule: &'static ReadRule, facts: Facts, at: [ElementId; 2]) -> Violation {
+    Violation { impact: Some(Impact::Refused), ..Violation::new(rule, String::new(), facts).at(at.map(Some)) }
 }

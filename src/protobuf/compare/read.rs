@@ -2,6 +2,8 @@
 
 use std::cmp::Reverse;
 
+use itertools::Itertools;
+
 use super::progress::{BROKER_LIMIT, HOSTILE_LIMIT, Progress};
 use super::violation::Violation;
 use super::walk::{Scope, walk};
@@ -55,10 +57,7 @@ pub fn can_read(writer: &Schema, reader: &Schema) -> Reading {
 pub fn renamed_root(writer: &Schema, reader: &Schema) -> Option<Violation> {
     let facts = root_message_changed::check(writer, reader)?;
     let declarations = [writer, reader].map(|schema| Some(ElementId::Message(schema.root())));
-    Some(Violation {
-        declarations,
-        ..Violation::new(&root_message_changed::RULE, writer.root_name().to_owned(), facts)
-    })
+    Some(Violation::new(&root_message_changed::RULE, writer.root_name().to_owned(), facts).at(declarations))
 }
 
 /// Compares messages and enums of two sets of files, in binary and perhaps in JSON. Unsupported
@@ -79,41 +78,29 @@ pub fn can_read_files(
     let in_json = in_json.filter(|_| !progress.is_stopped());
     let mut violations = progress.violations;
     for pair in enums.iter().filter(|pair| !compared.enums.contains(*pair)) {
-        violations.extend(enum_value_not_readable::check(pools, *pair).map(|(facts, declarations)| {
-            Violation {
-                declarations,
-                ..Violation::new(&enum_value_not_readable::RULE, pools[1][pair[1]].name.to_string(), facts)
-            }
-        }));
+        let violation =
+            |facts| Violation::new(&enum_value_not_readable::RULE, pools[1][pair[1]].name.to_string(), facts);
+        violations
+            .extend(enum_value_not_readable::check(pools, *pair).map(|(facts, at)| violation(facts).at(at)));
     }
     if let Some(InJson { matters, with_names: true }) = in_json {
         let pairs = compared.messages.iter().map(|pair| (*pair, None));
         let replaced = compared.replaced.iter().map(|(pair, users)| (*pair, Some(*users)));
-        let mut pairs: Vec<_> =
-            pairs.filter(|(pair, _)| json::may_differ(pools, *pair)).chain(replaced).collect();
-        pairs.sort_unstable_by_key(|(pair, _)| *pair);
-        violations.extend(json::changed_names(pools, pairs.into_iter(), enums).into_iter().filter(matters));
+        let pairs =
+            pairs.filter(|(pair, _)| json::may_differ(pools, *pair)).chain(replaced).sorted_unstable();
+        violations.extend(json::changed_names(pools, pairs, enums).into_iter().filter(matters));
     }
     let mut impacts = Impacts::new(pools, compared);
-    worst_differences_first(&mut violations, &mut impacts);
+    // Of the differences between two types, the first one is shown. Those that affect only JSON come last.
+    let mut rank = |it: &Violation| Reverse((!it.is_json(), (it.rule.impact)(it.declarations, &mut impacts)));
+    violations.sort_by_cached_key(|it| it.replaced.map(|_| rank(it)));
     add_impacts(&mut violations, &mut impacts);
     if let Some(InJson { matters, .. }) = in_json {
-        json::add_impacts(
-            &impacts,
-            violations.iter_mut().filter(|it| it.impact == Some(Impact::None) && matters(it)),
-        );
+        let harmless = violations.iter_mut().filter(|it| it.impact == Some(Impact::None));
+        json::add_impacts(&impacts, harmless.filter(|it| matters(it)));
     }
     violations.extend(unsupported);
     violations
-}
-
-/// If a field or method now uses a different type, the first difference between the old and the new type is the one that is shown.
-/// Differences that affect only JSON come last.
-fn worst_differences_first(violations: &mut [Violation], impacts: &mut Impacts<'_>) {
-    violations.sort_by_cached_key(|it| {
-        let is_binary = it.rule.rule.levels != Levels::Json;
-        it.replaced.map(|_| Reverse((is_binary, (it.rule.impact)(it.declarations, impacts))))
-    });
 }
 
 /// Finds out what each violation does to values.
@@ -125,16 +112,15 @@ fn add_impacts(violations: &mut [Violation], impacts: &mut Impacts<'_>) {
             Some(fields @ [ElementId::Field(..), _]) => {
                 impacts.fields(fields.map(Some)).map_or(Impact::Lost, |fields| impacts.of_field(fields))
             }
-            Some([ElementId::Method(old, old_at), ElementId::Method(new, new_at)]) => {
-                let methods =
-                    (&pools[0][old].methods[old_at as usize], &pools[1][new].methods[new_at as usize]);
+            Some(users) => {
+                let methods = pools[0].method(users[0]).zip(pools[1].method(users[1])).into_iter();
                 let pairs =
-                    [[methods.0.request, methods.1.request], [methods.0.response, methods.1.response]];
-                let users = [ElementId::Method(old, old_at), ElementId::Method(new, new_at)];
-                let walked = pairs.map(|it| impacts.compared.replaced.contains(&(it, users)).then_some(it));
-                walked.into_iter().flatten().map(|it| impacts.of_message(it)).fold(Impact::None, Impact::max)
+                    methods.flat_map(|(old, new)| [[old.request, new.request], [old.response, new.response]]);
+                let walked =
+                    pairs.filter(|it| impacts.compared.replaced.contains(&(*it, users))).collect_vec();
+                walked.into_iter().map(|it| impacts.of_message(it)).fold(Impact::None, Impact::max)
             }
-            _ => (violation.rule.impact)(violation.declarations, impacts),
+            None => (violation.rule.impact)(violation.declarations, impacts),
         };
         violation.impact = impacts.is_complete().then_some(impact);
     }

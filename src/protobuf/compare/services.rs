@@ -16,17 +16,12 @@ pub fn changed_services([existing, proposed]: [&Pool; 2], matches: &Matches) -> 
         if let Some(new) = new {
             compare_methods([existing, proposed], [old, new], &mut out);
         }
-        match new {
-            Some(new) if existing[old].name == proposed[new].name => {}
-            _ => {
-                let successor = new.map_or("absent", |new| &*proposed[new].name);
-                let file = || proposed.file_named(&existing[existing[old].file].name).map(ElementId::File);
-                let now = new.map(ElementId::Service).or_else(file);
-                let facts = Facts::change(&*existing[old].name, successor);
-                let name = existing[old].name.to_string();
-                let declarations = [Some(ElementId::Service(old)), now];
-                out.push(violation(&service_removed::RULE, name, facts, declarations));
-            }
+        let (name, successor) = (&*existing[old].name, new.map(|new| &*proposed[new].name));
+        if successor != Some(name) {
+            let file = || proposed.file_named(&existing[existing[old].file].name).map(ElementId::File);
+            let declarations = [Some(ElementId::Service(old)), new.map(ElementId::Service).or_else(file)];
+            let facts = Facts::change(name, successor.unwrap_or("absent"));
+            out.push(refused(&service_removed::RULE, name.to_owned(), facts).at(declarations));
         }
     }
     out
@@ -41,22 +36,19 @@ fn compare_methods(pools: [&Pool; 2], [old, new]: [ServiceId; 2], out: &mut Vec<
         match methods.get(&*method.name) {
             None => {
                 let facts = Facts::change("present", "absent");
-                out.push(violation(&method_removed::RULE, name, facts, [was, Some(ElementId::Service(new))]));
+                out.push(
+                    refused(&method_removed::RULE, name, facts).at([was, Some(ElementId::Service(new))]),
+                );
             }
             Some((at, now)) => {
                 let facts = method_streaming_changed::check(method, now);
                 let now = Some(ElementId::Method(new, *at));
-                out.extend(facts.map(|it| violation(&method_streaming_changed::RULE, name, it, [was, now])));
+                out.extend(facts.map(|it| refused(&method_streaming_changed::RULE, name, it).at([was, now])));
             }
         }
     }
 }
 
-fn violation(
-    rule: &'static ReadRule,
-    name: String,
-    facts: Facts,
-    declarations: [Option<ElementId>; 2],
-) -> Violation {
-    Violation { declarations, impact: Some(Impact::Refused), ..Violation::new(rule, name, facts) }
+fn refused(rule: &'static ReadRule, name: String, facts: Facts) -> Violation {
+    Violation { impact: Some(Impact::Refused), ..Violation::new(rule, name, facts) }
 }

@@ -66,12 +66,10 @@ pub(super) fn scan_changes(pools: [&Pool; 2], starts: &[Start]) -> Vec<Violation
     progress.violations
 }
 
+type Equal = HashMap<[EnumId; 2], bool>;
+
 /// Whether a message changed, or an enum that it uses. Many fields may use one large enum, so `equal_enums` keeps those results.
-fn is_changed(
-    [writer, reader]: [&Pool; 2],
-    [old, new]: [MessageId; 2],
-    equal_enums: &mut HashMap<[EnumId; 2], bool>,
-) -> bool {
+fn is_changed([writer, reader]: [&Pool; 2], [old, new]: [MessageId; 2], equal_enums: &mut Equal) -> bool {
     let mut has_same_type = |was: &Field, is: &Field| match (was.target, is.target) {
         (Target::Enum(was), Target::Enum(is)) => *equal_enums.entry([was, is]).or_insert_with(|| {
             let (was, is) = (&writer[was], &reader[is]);
@@ -120,17 +118,8 @@ struct Scanner<'s> {
 
 impl<'s> Scanner<'s> {
     fn new(pool: &'s Pool, side: Side, progress: &'s mut Progress) -> Self {
-        Self {
-            pool,
-            side,
-            progress,
-            path: [""; 2],
-            files: HashSet::default(),
-            scopes: HashSet::default(),
-            enums: HashSet::default(),
-            queued: HashSet::default(),
-            messages: Vec::new(),
-        }
+        let (path, files, scopes, enums, queued, messages) = Default::default();
+        Self { pool, side, progress, path, files, scopes, enums, queued, messages }
     }
 
     fn queue(&mut self, id: MessageId) {
@@ -144,9 +133,7 @@ impl<'s> Scanner<'s> {
         self.path = [&message.name, ""];
         self.charge(1);
         self.file(message.file, ElementId::Message(id));
-        if message.extensible {
-            self.add(&Unsupported::Extensible, ElementId::Message(id));
-        }
+        self.add(message.extensible.then_some(&Unsupported::Extensible), ElementId::Message(id));
         self.scopes(Some(id));
         self.charge(message.fields.len());
         for (at, field) in (0..).zip(&message.fields) {
@@ -163,17 +150,13 @@ impl<'s> Scanner<'s> {
             self.charge(1);
             let oneof = &message.oneofs[at as usize];
             self.path[1] = &oneof.name;
-            if let Some(unsupported) = &oneof.features {
-                self.add(unsupported, ElementId::Oneof(id, at));
-            }
+            self.add(oneof.features.as_deref(), ElementId::Oneof(id, at));
         }
     }
 
     fn field(&mut self, field: &Field, element: impl Fn(Aspect) -> ElementId) {
         self.charge(1);
-        if let Some(unsupported) = field.features() {
-            self.add(unsupported, element(Aspect::Whole));
-        }
+        self.add(field.features(), element(Aspect::Whole));
         match field.target {
             Target::Scalar => {}
             Target::Message(target) => self.queue(target),
@@ -197,13 +180,9 @@ impl<'s> Scanner<'s> {
         self.charge(1 + enumeration.values.len());
         self.file(enumeration.file, field);
         self.scopes(enumeration.parent);
-        if let Some(unsupported) = &enumeration.features {
-            self.add(unsupported, ElementId::Enum(id));
-        }
+        self.add(enumeration.features.as_deref(), ElementId::Enum(id));
         for (at, value) in (0..).zip(&enumeration.values) {
-            if let Some(unsupported) = &value.features {
-                self.add(unsupported, ElementId::EnumValue(id, at));
-            }
+            self.add(value.features.as_deref(), ElementId::EnumValue(id, at));
         }
     }
 
@@ -213,13 +192,8 @@ impl<'s> Scanner<'s> {
             return;
         }
         self.charge(1);
-        let file = &self.pool[id];
-        if let Some(unsupported) = &file.language {
-            self.add(unsupported, ElementId::File(id));
-        }
-        if let Some(unsupported) = &file.features {
-            self.add(unsupported, from);
-        }
+        self.add(self.pool[id].language.as_ref(), ElementId::File(id));
+        self.add(self.pool[id].features.as_deref(), from);
     }
 
     /// Scans a message's features, then those of the messages around it, up to the first one that is already done.
@@ -230,11 +204,9 @@ impl<'s> Scanner<'s> {
         {
             self.charge(1);
             let message = &self.pool[id];
-            if let Some(unsupported) = &message.features {
-                let path = std::mem::replace(&mut self.path, [&message.name, ""]);
-                self.add(unsupported, ElementId::Message(id));
-                self.path = path;
-            }
+            let path = std::mem::replace(&mut self.path, [&message.name, ""]);
+            self.add(message.features.as_deref(), ElementId::Message(id));
+            self.path = path;
             scope = message.parent;
         }
     }
@@ -243,18 +215,15 @@ impl<'s> Scanner<'s> {
         self.progress.charge(amount, || join(self.path));
     }
 
-    fn add(&mut self, detail: &Unsupported, element: ElementId) {
-        let violation = self.violation(detail, element);
-        self.progress.violations.push(violation);
+    fn add(&mut self, detail: Option<&Unsupported>, element: ElementId) {
+        let violation = detail.map(|detail| self.violation(detail, element));
+        self.progress.violations.extend(violation);
     }
 
     fn violation(&self, detail: &Unsupported, element: ElementId) -> Violation {
-        let declarations = match self.side {
-            Side::Writer => [Some(element), None],
-            Side::Reader => [None, Some(element)],
-        };
+        let declarations = [Side::Writer, Side::Reader].map(|side| (side == self.side).then_some(element));
         let facts = Facts::Unsupported { side: self.side, detail: detail.clone() };
-        Violation { declarations, ..Violation::new(&unsupported_feature::RULE, join(self.path), facts) }
+        Violation::new(&unsupported_feature::RULE, join(self.path), facts).at(declarations)
     }
 }
 

@@ -1,6 +1,6 @@
 //! What a walk finds.
 
-use crate::model::Impact;
+use crate::model::{Impact, Levels};
 use crate::protobuf::rules::{Facts, ReadRule};
 use crate::protobuf::schema::{ElementId, MessageId};
 
@@ -29,17 +29,18 @@ pub struct Violation {
 
 impl Violation {
     pub(super) fn new(rule: &'static ReadRule, path: String, facts: Facts) -> Self {
-        Self {
-            rule,
-            path,
-            field: None,
-            facts,
-            declarations: [None; 2],
-            messages: None,
-            replaced: None,
-            omitted: None,
-            impact: None,
-        }
+        let (field, messages, replaced, omitted, impact) = Default::default();
+        Self { rule, path, field, facts, declarations: [None; 2], messages, replaced, omitted, impact }
+    }
+
+    /// Points at the declarations that differ.
+    pub(super) fn at(self, declarations: [Option<ElementId>; 2]) -> Self {
+        Self { declarations, ..self }
+    }
+
+    /// Whether its rule is about JSON.
+    pub fn is_json(&self) -> bool {
+        self.rule.rule.levels == Levels::Json
     }
 
     /// Adds a difference to those that are not listed. The hash is FNV-1a, because it is stored in `protoward.toml`.

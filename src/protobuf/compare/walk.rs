@@ -29,22 +29,10 @@ pub enum Scope {
 }
 
 /// Compares all pairs of messages that the starts reach. A topic has one start, two sets of files have many.
-pub(super) fn walk(
-    [writer, reader]: [&Pool; 2],
-    starts: &[Start],
-    scope: Scope,
-    progress: &mut Progress,
-) -> Compared {
-    let mut walk = Walk {
-        writer,
-        reader,
-        scope,
-        progress,
-        steps: Vec::with_capacity(starts.len()),
-        compared: Compared::default(),
-        differences: HashMap::default(),
-        names: OnceCell::new(),
-    };
+pub(super) fn walk(pools: [&Pool; 2], starts: &[Start], scope: Scope, progress: &mut Progress) -> Compared {
+    let ([writer, reader], (steps, compared, differences, names)) = (pools, Default::default());
+    let mut walk = Walk { writer, reader, scope, progress, steps, compared, differences, names };
+    walk.steps.reserve(starts.len());
     for Start { pair, replaced } in starts {
         if walk.is_new(*pair, *replaced) {
             let (pair, from) = (walk.with_extensions(*pair), to_u32(walk.steps.len()));
@@ -73,6 +61,9 @@ struct Walk<'s> {
     /// The full names of all messages and enums of the writer and of the reader, and whether a file declares each.
     names: OnceCell<[HashMap<&'s str, bool>; 2]>,
 }
+
+/// The index of the writer's field, if there is one, and that of the reader's.
+type Indices = (Option<u32>, u32);
 
 /// A pair of messages, and how it was first reached.
 #[derive(Clone, Copy)]
@@ -174,9 +165,8 @@ impl<'s> Walk<'s> {
             return;
         }
         let mut has_other_type = false;
-        for (mut rule, mut facts) in
-            READ_RULES.iter().filter_map(|it| Some((*it, (it.check?)(written, read)?)))
-        {
+        let applying = READ_RULES.iter().filter_map(|it| Some((*it, (it.check?)(written, read)?)));
+        for (mut rule, mut facts) in applying {
             // Except for a default, whatever else differs follows from another type.
             if has_other_type && rule.aspect != Aspect::Default {
                 break;
@@ -191,10 +181,10 @@ impl<'s> Walk<'s> {
         }
         match (written.target, read.target) {
             (Target::Enum(writer), Target::Enum(reader)) => self.compare_enums(at, indices, [writer, reader]),
-            (Target::Message(writer), Target::Message(reader))
-                if !has_other_type || self.is_same([writer, reader]) =>
+            (Target::Message(one), Target::Message(other))
+                if !has_other_type || self.is_same([one, other]) =>
             {
-                self.queue_messages(at, indices, [writer, reader]);
+                self.queue_messages(at, indices, [one, other]);
             }
             _ => {}
         }
@@ -224,11 +214,9 @@ impl<'s> Walk<'s> {
     fn queue_messages(&mut self, at: usize, indices: [u32; 2], pair: [MessageId; 2]) {
         let from = self.steps[at];
         let (writer, reader) = (&self.writer[pair[0]], &self.reader[pair[1]]);
-        let replaced = if writer.map_entry && reader.map_entry {
-            from.replaced
-        } else {
-            self.replaced_type(from, indices, [&writer.name, &reader.name])
-        };
+        let are_entries = writer.map_entry && reader.map_entry;
+        let names = [&*writer.name, &reader.name];
+        let replaced = if are_entries { from.replaced } else { self.replaced_type(from, indices, names) };
         if !self.is_new(pair, replaced) {
             return;
         }
@@ -270,12 +258,8 @@ impl<'s> Walk<'s> {
 
     /// Adds extension fields to messages if they count.
     fn with_extensions(&self, [writer, reader]: [MessageId; 2]) -> [MessageId; 2] {
-        match self.scope {
-            Scope::Specification => {
-                [self.writer.with_extensions(writer), self.reader.with_extensions(reader)]
-            }
-            Scope::Topic | Scope::Files => [writer, reader],
-        }
+        let extended = || [self.writer.with_extensions(writer), self.reader.with_extensions(reader)];
+        if self.scope == Scope::Specification { extended() } else { [writer, reader] }
     }
 
     /// Whether a pair still has to be compared.
@@ -301,16 +285,11 @@ impl<'s> Walk<'s> {
     /// Whether a reader's message or enum is a version of a writer's: it has the same full name, or it was moved and kept its
     /// simple name.
     fn is_version(&self, writer: &str, reader: &str) -> bool {
-        if writer == reader {
-            return true;
-        }
-        if simple_name(writer) != simple_name(reader) {
-            return false;
+        if writer == reader || simple_name(writer) != simple_name(reader) {
+            return writer == reader;
         }
         let names = |pool: &'s Pool| {
-            let messages = pool.messages.iter().map(|message| &*message.name);
-            let all = messages.chain(pool.enums.iter().map(|enumeration| &*enumeration.name));
-            all.map(|name| (name, true)).chain(pool.unknown_types().map(|name| (name, false))).collect()
+            pool.type_names().map(|it| (it, true)).chain(pool.unknown_types().map(|it| (it, false))).collect()
         };
         let [written, read] = self.names.get_or_init(|| [names(self.writer), names(self.reader)]);
         if written.get(writer) == Some(&false) || read.get(reader) == Some(&false) {
@@ -321,13 +300,7 @@ impl<'s> Walk<'s> {
     }
 
     /// Adds a violation at a field of the reader's message, and at a field of the writer's if there is one.
-    fn add_field(
-        &mut self,
-        rule: &'static ReadRule,
-        facts: Facts,
-        (written, index): (Option<u32>, u32),
-        at: usize,
-    ) {
+    fn add_field(&mut self, rule: &'static ReadRule, facts: Facts, (written, index): Indices, at: usize) {
         let Step { pair: [writer, reader], replaced, .. } = self.steps[at];
         let field = &self.reader[reader].fields[index as usize];
         let written = written.map(|written| ElementId::Field(writer, written, rule.aspect));
@@ -344,22 +317,17 @@ impl<'s> Walk<'s> {
         (name, number): (&str, i32),
         declarations: [Option<ElementId>; 2],
     ) {
-        if self.scope != Scope::Topic
-            && let Some(replaced) = replaced
-        {
+        if let Some(replaced) = replaced.filter(|_| self.scope != Scope::Topic) {
             let (count, last) = self.differences.entry(replaced).or_default();
             if *count == MAX_DIFFERENCES {
                 return self.progress.violations[*last].omit(name, &facts);
             }
             (*count, *last) = (*count + 1, self.progress.violations.len());
         }
-        self.progress.violations.push(Violation {
-            field: Some(number),
-            declarations,
-            messages: Some(self.steps[at].pair),
-            replaced,
-            ..Violation::new(rule, path(&self.steps, self.reader, at, Some(name)), facts)
-        });
+        let violation =
+            Violation::new(rule, path(&self.steps, self.reader, at, Some(name)), facts).at(declarations);
+        let messages = Some(self.steps[at].pair);
+        self.progress.violations.push(Violation { field: Some(number), messages, replaced, ..violation });
     }
 
     /// Charges work at a step, or at a field of its reader's message.

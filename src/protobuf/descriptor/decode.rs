@@ -5,7 +5,9 @@
 
 use std::borrow::Cow;
 
-use super::features::JAVA;
+use itertools::Itertools;
+
+use super::features::{EDITIONS, JAVA};
 use super::options::{Behavior, Behaviors, KEPT, Options, Place, Written};
 use super::types::{
     EnumDescriptor, EnumValueDescriptor, FieldDescriptor, FileDescriptor, Kind, Label, MessageDescriptor,
@@ -95,12 +97,12 @@ impl<'a> Reader<'a, '_> {
     }
 
     /// Reads an options message. Its feature set is in the field `wanted`.
-    fn options(&self, b: &'a [u8], wanted: u32, features: &mut Raw<'a>, flags: &mut Flags<'_>) -> Result<()> {
+    fn options(&self, b: &'a [u8], wanted: u32, features: &mut Raw, flags: &mut Flags<'_>) -> Result<()> {
         let mut options = self.fields.nested(b)?;
         while let Some((number, value)) = options.next()? {
             if let (true, Value::Bytes(b)) = (number == wanted, value) {
                 check_features(options.nested(b)?, false)?;
-                features.push(b);
+                features.extend(b);
             } else if let Value::Varint(v) = value
                 && let Some((_, flag)) = flags.iter_mut().find(|flag| flag.0 == number)
             {
@@ -121,10 +123,6 @@ fn check_features(mut fields: Fields<'_>, is_java: bool) -> Result<()> {
     Ok(())
 }
 
-/// The numbers of `google.protobuf.Edition` that the reference runtime knows.
-const KNOWN_EDITIONS: [i32; 14] =
-    [0, 1, 2, 900, 998, 999, 1000, 1001, 1002, 9999, 99_997, 99_998, 99_999, i32::MAX];
-
 fn file<'a>(mut reader: Reader<'a, '_>) -> Result<FileDescriptor<'a>> {
     let mut file = FileDescriptor::default();
     while let Some((number, value)) = reader.fields.next()? {
@@ -143,7 +141,7 @@ fn file<'a>(mut reader: Reader<'a, '_>) -> Result<FileDescriptor<'a>> {
             (10, value) => add_numbers(&mut file.public_dependencies, value)?,
             (11, value) => add_numbers(&mut file.weak_dependencies, value)?,
             (12, Value::Bytes(b)) => file.syntax = text(b),
-            (14, Value::Varint(v)) if KNOWN_EDITIONS.contains(&int(v)) => file.edition = Some(int(v)),
+            (14, Value::Varint(v)) if EDITIONS.iter().any(|it| it.0 == int(v)) => file.edition = Some(int(v)),
             (15, Value::Bytes(b)) => reader.push(&mut file.option_dependencies, number, text(b))?,
             _ => {}
         }
@@ -330,8 +328,5 @@ fn text(bytes: &[u8]) -> Cow<'_, str> {
 }
 
 fn add_numbers(list: &mut Vec<i32>, value: Value<'_>) -> Result<()> {
-    for number in value.numbers() {
-        list.push(number?);
-    }
-    Ok(())
+    value.numbers().process_results(|numbers| list.extend(numbers))
 }

@@ -76,13 +76,12 @@ impl DefaultValue {
 
     /// Reads the default value of a scalar type. Returns `None` if the text is not a value of that type.
     pub fn parse(kind: Kind, text: &str) -> Option<Self> {
+        let long = |signed, bits| integer(text, signed, bits).map(u64::cast_signed);
         Some(match kind {
             Kind::Int32 | Kind::Sint32 | Kind::Sfixed32 => Self::Int32(int(integer(text, true, 31)?)),
             Kind::Uint32 | Kind::Fixed32 => Self::Int32(int(integer(text, false, 32)?)),
-            Kind::Int64 | Kind::Sint64 | Kind::Sfixed64 => {
-                Self::Int64(integer(text, true, 63)?.cast_signed())
-            }
-            Kind::Uint64 | Kind::Fixed64 => Self::Int64(integer(text, false, 64)?.cast_signed()),
+            Kind::Int64 | Kind::Sint64 | Kind::Sfixed64 => Self::Int64(long(true, 63)?),
+            Kind::Uint64 | Kind::Fixed64 => Self::Int64(long(false, 64)?),
             Kind::Float => Self::Float(float(text)?.1),
             Kind::Double => Self::Double(float(text)?.0),
             Kind::Bool => Self::Bool(text.eq_ignore_ascii_case("true")),
@@ -95,11 +94,8 @@ impl DefaultValue {
 
 /// Reads an integer of at most `bits` bits: decimal, hexadecimal after `0x`, or octal after `0`. Returns its two's complement.
 fn integer(text: &str, signed: bool, bits: u32) -> Option<u64> {
-    let (negative, rest) = match text.strip_prefix('-') {
-        Some(rest) if signed => (true, rest),
-        Some(_) => return None,
-        None => (false, text),
-    };
+    let (negative, rest) =
+        text.strip_prefix('-').filter(|_| signed).map_or((false, text), |rest| (true, rest));
     let (radix, digits) = match rest.strip_prefix("0x") {
         Some(digits) => (16, digits),
         None if rest.starts_with('0') => (8, rest),
@@ -109,7 +105,7 @@ fn integer(text: &str, signed: bool, bits: u32) -> Option<u64> {
     let value = if negative { -value } else { value };
     let length = i128::BITS - if value < 0 { !value } else { value }.leading_zeros();
     // Java accepts a second minus sign, but not in unsigned integers of 32 bits.
-    let refused = length > bits || !signed && bits == 32 && value < 0;
+    let refused = length > bits || !signed && text.starts_with('-') || !signed && bits == 32 && value < 0;
     #[expect(clippy::cast_possible_truncation, reason = "at most 64 bits are left, and they do not change")]
     (!refused).then_some(value.cast_unsigned() as u64)
 }
@@ -117,13 +113,12 @@ fn integer(text: &str, signed: bool, bits: u32) -> Option<u64> {
 /// Reads a float in both precisions. Accepts `inf`, `-inf` and `nan`, as in descriptors, and whatever Java's `valueOf`
 /// accepts.
 fn float(text: &str) -> Option<(f64, f32)> {
-    match text {
-        "inf" => return Some((f64::INFINITY, f32::INFINITY)),
-        "-inf" => return Some((f64::NEG_INFINITY, f32::NEG_INFINITY)),
-        "nan" => return Some((f64::NAN, f32::NAN)),
-        _ => {}
-    }
-    let text = text.trim_matches(|c| c <= ' ');
+    let text = match text {
+        "inf" => "Infinity",
+        "-inf" => "-Infinity",
+        "nan" => "NaN",
+        _ => text.trim_matches(|c| c <= ' '),
+    };
     let unsigned = text.strip_prefix(['-', '+']).unwrap_or(text);
     let digits = unsigned.strip_suffix(['f', 'F', 'd', 'D']).unwrap_or(unsigned);
     let is_start = |c: char| c.is_ascii_digit() || c == '.';
@@ -144,13 +139,9 @@ fn float(text: &str) -> Option<(f64, f32)> {
 fn hexadecimal(text: &str) -> Option<(f64, f32)> {
     let (mantissa, exponent) = text.split_once(['p', 'P'])?;
     let (whole, fraction) = mantissa.split_once('.').unwrap_or((mantissa, ""));
-    if whole.is_empty() && fraction.is_empty() {
-        return None;
-    }
-    let mut value = 0.0;
-    for digit in whole.chars().chain(fraction.chars()) {
-        value = value * 16.0 + f64::from(digit.to_digit(16)?);
-    }
+    let mut digits = whole.chars().chain(fraction.chars()).map(|it| it.to_digit(16).map(f64::from));
+    let first = digits.next()??;
+    let mut value = digits.try_fold(first, |value, digit| Some(value * 16.0 + digit?))?;
     let exponent = exponent.parse::<i32>().ok()?.clamp(-9_999, 9_999);
     let mut power = exponent - 4 * i32::try_from(fraction.len()).ok()?;
     while power != 0 && value != 0.0 && value.is_finite() {

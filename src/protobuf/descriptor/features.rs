@@ -1,8 +1,6 @@
 //! Syntaxes, editions and features: how they affect the way values are read, and which of them the contract does not
 //! cover (contract, sections 4 and 6; Protobuf specification, "Feature Settings for Editions").
 
-use std::fmt;
-
 use super::types::FileDescriptor;
 use super::wire::{Fields, Value, int};
 
@@ -21,62 +19,43 @@ pub const EDITION_2026: i32 = 1002;
 pub const COVERED: [&str; 4] = ["proto2", "proto3", "edition 2023", "edition 2024"];
 
 /// A construct that the contract does not cover. It leaves a comparison undecided.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Unsupported {
-    /// The syntax and edition of a file.
-    Language {
-        /// As written; may be empty.
-        syntax: Box<str>,
-        /// The number of the `google.protobuf.Edition`, or 0.
-        edition: i32,
-    },
+    /// The syntax of a file as written, which may be empty, and the number of its `google.protobuf.Edition`, or 0.
+    #[error("syntax={syntax}, edition={}", edition_name(*edition))]
+    Language { syntax: Box<str>, edition: i32 },
     /// A message with extension ranges or the MessageSet wire format.
+    #[error("extension range or MessageSet")]
     Extensible,
-    /// A feature that the reference runtime does not know, by its number in `google.protobuf.FeatureSet`.
-    Feature(u32),
-    /// A feature that is set to its `UNKNOWN` value, and the name of that value.
-    UnknownValue(&'static str, &'static str),
-    /// A feature that the reference runtime does not know, by its number in `pb.JavaFeatures`.
-    JavaFeature(u32),
+    /// A feature or a value that the reference runtime does not know, in the broker's words.
+    #[error("{0}")]
+    Feature(String),
     /// An enum that is open, although the Java runtime treats it as closed in this field.
+    #[error("Java legacy closed-enum behavior differs from enum openness")]
     LegacyClosedEnum,
 }
 
-impl fmt::Display for Unsupported {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Language { syntax, edition } => {
-                write!(f, "syntax={syntax}, edition={}", edition_name(*edition))
-            }
-            Self::Extensible => f.write_str("extension range or MessageSet"),
-            Self::Feature(number) => write!(f, "unknown FeatureSet field {number}"),
-            Self::UnknownValue(feature, value) => write!(f, "{feature}={value}"),
-            Self::JavaFeature(number) => write!(f, "unknown Java feature field {number}"),
-            Self::LegacyClosedEnum => {
-                f.write_str("Java legacy closed-enum behavior differs from enum openness")
-            }
-        }
-    }
-}
+/// The values of `google.protobuf.Edition` that the reference runtime knows.
+pub const EDITIONS: [(i32, &str); 14] = [
+    (0, "EDITION_UNKNOWN"),
+    (1, "EDITION_1_TEST_ONLY"),
+    (2, "EDITION_2_TEST_ONLY"),
+    (900, "EDITION_LEGACY"),
+    (PROTO2, "EDITION_PROTO2"),
+    (PROTO3, "EDITION_PROTO3"),
+    (EDITION_2023, "EDITION_2023"),
+    (EDITION_2024, "EDITION_2024"),
+    (EDITION_2026, "EDITION_2026"),
+    (9999, "EDITION_UNSTABLE"),
+    (99_997, "EDITION_99997_TEST_ONLY"),
+    (99_998, "EDITION_99998_TEST_ONLY"),
+    (99_999, "EDITION_99999_TEST_ONLY"),
+    (i32::MAX, "EDITION_MAX"),
+];
 
 /// The name of a `google.protobuf.Edition`.
 fn edition_name(number: i32) -> &'static str {
-    match number {
-        1 => "EDITION_1_TEST_ONLY",
-        2 => "EDITION_2_TEST_ONLY",
-        900 => "EDITION_LEGACY",
-        998 => "EDITION_PROTO2",
-        999 => "EDITION_PROTO3",
-        1000 => "EDITION_2023",
-        1001 => "EDITION_2024",
-        1002 => "EDITION_2026",
-        9999 => "EDITION_UNSTABLE",
-        99_997 => "EDITION_99997_TEST_ONLY",
-        99_998 => "EDITION_99998_TEST_ONLY",
-        99_999 => "EDITION_99999_TEST_ONLY",
-        i32::MAX => "EDITION_MAX",
-        _ => "EDITION_UNKNOWN",
-    }
+    EDITIONS.iter().find(|(known, _)| *known == number).map_or("EDITION_UNKNOWN", |(_, name)| name)
 }
 
 /// The edition whose defaults apply to a file: [`PROTO2`], [`PROTO3`] or [`EDITION_2023`]. For every feature that
@@ -110,9 +89,7 @@ pub fn unsupported_language(file: &FileDescriptor<'_>) -> Option<Unsupported> {
 /// The usual name of the file's syntax or edition, such as `proto3` or `edition 2023`.
 pub fn dialect(file: &FileDescriptor<'_>) -> String {
     match (&*file.syntax, file.edition) {
-        ("editions", Some(edition)) => {
-            format!("edition {}", edition_name(edition).trim_start_matches("EDITION_"))
-        }
+        ("editions", Some(edition)) => edition_name(edition).replace("EDITION_", "edition "),
         ("", None) => "proto2".to_owned(),
         (syntax, _) => unsupported_language(file).map_or(syntax.to_owned(), |it| it.to_string()),
     }
@@ -172,10 +149,7 @@ fn settings(features: &[u8], is_java: bool) -> Vec<(bool, u32, Option<usize>)> {
 
 /// The first feature in an encoded feature set that the contract does not cover.
 pub fn unsupported(features: &[u8]) -> Option<Box<Unsupported>> {
-    if features.is_empty() {
-        return None;
-    }
-    let settings = settings(features, false);
+    let settings = Some(settings(features, false)).filter(|it| !it.is_empty())?;
     let unknown = |java: bool| {
         let unknown = settings.iter().filter(|(is_java, _, value)| *is_java == java && value.is_none());
         unknown.map(|(_, number, _)| *number).min()
@@ -185,18 +159,16 @@ pub fn unsupported(features: &[u8]) -> Option<Box<Unsupported>> {
         values.next_back() == Some(0)
     };
     let found = if let Some(number) = unknown(false) {
-        Unsupported::Feature(number)
+        format!("unknown FeatureSet field {number}")
     } else if let Some(number) = (1..=5).find(|number| has_unknown_value(false, *number)) {
         let (name, values) = FEATURES[number as usize - 1];
-        Unsupported::UnknownValue(name, values[0])
+        format!("{name}={}", values[0])
     } else if let Some(number) = unknown(true) {
-        Unsupported::JavaFeature(number)
-    } else if has_unknown_value(true, 2) {
-        Unsupported::UnknownValue("java.utf8_validation", "UTF8_VALIDATION_UNKNOWN")
+        format!("unknown Java feature field {number}")
     } else {
-        return None;
+        has_unknown_value(true, 2).then(|| "java.utf8_validation=UTF8_VALIDATION_UNKNOWN".to_owned())?
     };
-    Some(Box::new(found))
+    Some(Box::new(Unsupported::Feature(found)))
 }
 
 /// The features that apply to an element.
@@ -239,9 +211,6 @@ impl Features {
     /// The features that apply inside an element with an encoded feature set.
     #[must_use]
     pub fn merge(mut self, features: &[u8]) -> Self {
-        if features.is_empty() {
-            return self;
-        }
         for (is_java, number, value) in settings(features, false) {
             let Some(value) = value else { continue };
             match (is_java, number) {

@@ -4,6 +4,7 @@
 
 use std::fmt;
 
+use itertools::Itertools;
 use strum::{EnumString, FromRepr, IntoStaticStr, VariantArray};
 
 /// A kind of declaration, named like its options in `descriptor.proto`.
@@ -159,8 +160,7 @@ impl Behaviors {
 /// `REQUIRED, IMMUTABLE`.
 impl fmt::Display for Behaviors {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let names: Vec<&str> =
-            Behavior::VARIANTS.iter().filter(|it| self.has(**it)).map(Into::into).collect();
-        if names.is_empty() { f.write_str("OPTIONAL") } else { f.write_str(&names.join(", ")) }
+        let names = Behavior::VARIANTS.iter().filter(|it| self.has(**it)).map(<&str>::from).join(", ");
+        f.write_str(if names.is_empty() { "OPTIONAL" } else { &names })
     }
 }

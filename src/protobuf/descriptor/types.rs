@@ -36,7 +36,7 @@ pub struct FileDescriptor<'a> {
     /// The option `java_string_check_utf8`.
     pub java_string_check_utf8: Option<bool>,
     /// The feature set of the file.
-    pub features: Raw<'a>,
+    pub features: Raw,
     /// As written: empty, `proto2`, `proto3`, `editions` or an unknown word.
     pub syntax: Cow<'a, str>,
     /// The number of the `google.protobuf.Edition`.
@@ -71,7 +71,7 @@ pub struct MessageDescriptor<'a> {
     /// The option `map_entry`, which compilers set on the message of a map field.
     pub map_entry: bool,
     /// The feature set of the message.
-    pub features: Raw<'a>,
+    pub features: Raw,
     /// Whether a source declares it as `local`. Descriptor sets are read without this, as in the reference runtime.
     pub is_local: bool,
     /// The option `deprecated`.
@@ -106,7 +106,7 @@ pub struct FieldDescriptor<'a> {
     /// The option `packed`.
     pub packed: Option<bool>,
     /// The feature set of the field.
-    pub features: Raw<'a>,
+    pub features: Raw,
     /// The option `deprecated`.
     pub is_deprecated: bool,
     /// The options that rules look at.
@@ -140,7 +140,7 @@ pub struct OneofDescriptor<'a> {
     /// The simple name.
     pub name: Cow<'a, str>,
     /// The feature set of the oneof.
-    pub features: Raw<'a>,
+    pub features: Raw,
     /// The options that rules look at.
     pub options: Options,
 }
@@ -159,7 +159,7 @@ pub struct EnumDescriptor<'a> {
     /// The option `allow_alias`.
     pub allow_alias: bool,
     /// The feature set of the enum.
-    pub features: Raw<'a>,
+    pub features: Raw,
     /// Whether a source declares it as `local`.
     pub is_local: bool,
     /// The option `deprecated`.
@@ -174,7 +174,7 @@ pub struct EnumValueDescriptor<'a> {
     /// The number, or 0 if it is not set.
     pub number: i32,
     /// The feature set of the value.
-    pub features: Raw<'a>,
+    pub features: Raw,
     /// The option `deprecated`.
     pub is_deprecated: bool,
 }
@@ -287,21 +287,14 @@ pub enum WireType {
 
 /// An encoded `google.protobuf.FeatureSet`. In the wire format, joining the bytes of two messages merges them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Raw<'a>(Option<Box<Cow<'a, [u8]>>>);
+#[expect(clippy::box_collection, reason = "most declarations have none")]
+pub struct Raw(Option<Box<Vec<u8>>>);
 
-impl<'a> Raw<'a> {
-    /// Appends a feature set that is borrowed from the input.
-    pub fn push(&mut self, piece: &'a [u8]) {
-        match &mut self.0 {
-            None if !piece.is_empty() => self.0 = Some(Box::new(Cow::Borrowed(piece))),
-            _ => self.extend(piece),
-        }
-    }
-
-    /// Appends a copy of a feature set.
+impl Raw {
+    /// Appends a feature set.
     pub fn extend(&mut self, piece: &[u8]) {
         if !piece.is_empty() {
-            self.0.get_or_insert_default().to_mut().extend_from_slice(piece);
+            self.0.get_or_insert_default().extend_from_slice(piece);
         }
     }
 

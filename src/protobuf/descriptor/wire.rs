@@ -4,8 +4,6 @@
 //! ignores known fields with an unexpected wire type, and rejects messages and groups that are nested more than 100
 //! levels deep.
 
-use std::fmt;
-
 /// How deep messages and groups may nest. This is the default limit of protobuf-java.
 const MAX_DEPTH: u32 = 100;
 
@@ -47,18 +45,13 @@ pub fn bytes_fields(message: &[u8], wanted: u32) -> impl Iterator<Item = &[u8]> 
 }
 
 /// Why bytes are not an encoded message.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{what} at byte {at}")]
 pub struct WireError {
     /// What is wrong with the bytes.
     pub what: &'static str,
     /// The position of the error in the innermost message that contains it.
     pub at: usize,
-}
-
-impl fmt::Display for WireError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} at byte {}", self.what, self.at)
-    }
 }
 
 /// Iterates over the fields of one message.

@@ -61,11 +61,9 @@ impl<'p> Edited<'p> {
     fn passes_name_on(&self, was: &Member<'_>, pools: OldNew<&Pool>) -> bool {
         let has_type =
             |is: &Member<'_>| is.field.is_some() && is.simple_type(pools.new) == was.simple_type(pools.old);
+        let is_renamed = |is: Member<'_>| has_type(&is) && self.old.named(is.name).is_none();
         self.new.named(was.name).is_some_and(|heir| self.old.numbered(heir.number).is_none())
-            && self
-                .new
-                .numbered(was.number)
-                .is_some_and(|is| has_type(&is) && self.old.named(is.name).is_none())
+            && self.new.numbered(was.number).is_some_and(is_renamed)
     }
 
     /// Pairs the removed and the added members that have a key in common.
@@ -94,9 +92,7 @@ impl<'p> Edited<'p> {
 
     /// The members that kept their number, but not their name.
     pub fn renamed(&self) -> impl Iterator<Item = OldNew<Member<'p>>> {
-        let renamed =
-            self.changed.iter().filter(|it| it.old.number == it.new.number && it.old.name != it.new.name);
-        renamed.copied()
+        self.changed.iter().copied().filter(|it| it.old.number == it.new.number && it.old.name != it.new.name)
     }
 
     /// The new members whose name did not have their number before.

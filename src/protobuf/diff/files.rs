@@ -13,27 +13,23 @@ pub(super) fn pair(
     kept: &[OldNew<ElementId>],
 ) -> (Vec<OldNew<FileId>>, Vec<OldNew<ElementId>>) {
     let (mut same, mut moved, mut seen) = (Vec::new(), Vec::new(), HashSet::default());
-    for pair in kept {
-        let both = files.zip(*pair);
-        let Some(ids) =
-            both.map(|(it, at)| it.pool().parent(at).is_none().then(|| it.pool().file(at))).both()
-        else {
-            continue;
-        };
+    let pools = files.map(|it| &**it.pool());
+    for pair in
+        kept.iter().filter(|it| pools.old.parent(it.old).is_none() && pools.new.parent(it.new).is_none())
+    {
+        let ids = pools.zip(*pair).map(|(pool, at)| pool.file(at));
         if same.last() == Some(&ids) {
             continue;
         }
         let is_own = files.zip(ids).map(|(it, id)| it.is_own(id));
-        let OldNew { old, new } = files.zip(ids).map(|(it, id)| &it.pool()[id]);
+        let OldNew { old, new } = pools.get(ids);
         let is_same = if files.old.is_tree && files.new.is_tree {
             // The names in a descriptor set start at an import directory, which may be anywhere in a tree of sources.
-            let is_end = |one: &File, other: &File| {
-                other.name.strip_suffix(&*one.name).is_some_and(|it| it.ends_with('/'))
-            };
+            let is_end = |one: &File, other: &File| other.name.ends_with(&format!("/{}", one.name));
+            let is_mixed = files.old.has_sources() != files.new.has_sources();
             old.name == new.name
                 || import_path(old) == import_path(new)
-                || files.old.has_sources() != files.new.has_sources()
-                    && (is_end(old, new) || is_end(new, old))
+                || is_mixed && (is_end(old, new) || is_end(new, old))
         } else {
             // A single file may have any name.
             files.old.is_tree || files.new.is_tree || is_own.old == is_own.new

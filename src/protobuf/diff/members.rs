@@ -1,10 +1,11 @@
 //! The fields of messages and the values of enums, which are added, removed and renamed alike.
 
 use foldhash::HashMap;
+use itertools::Itertools;
 
 use crate::protobuf::schema::element::Aspect;
 use crate::protobuf::schema::{
-    ElementId, EnumValue, Field, File, Kind, Pool, Reserved, Target, is_word, simple_name,
+    ElementId, EnumValue, Field, File, Kind, Pool, Reserved, Target, is_name, simple_name,
 };
 
 /// A field or an enum value.
@@ -64,26 +65,18 @@ pub struct Type<'p> {
 
 impl<'p> Type<'p> {
     pub(super) fn new(pool: &'p Pool, target: Target) -> Option<Self> {
-        let (id, name, reserved, extension_ranges, fields, values): (_, _, _, _, &[Field], &[EnumValue]) =
-            match target {
-                Target::Scalar => return None,
-                Target::Message(id) => {
-                    let id = pool.with_extensions(id);
-                    let it = &pool[id];
-                    (
-                        ElementId::Message(id),
-                        &it.name,
-                        &it.reserved,
-                        Some(&it.extension_ranges),
-                        &it.fields,
-                        &[],
-                    )
-                }
-                Target::Enum(id) => {
-                    (ElementId::Enum(id), &pool[id].name, &pool[id].reserved, None, &[], &pool[id].values)
-                }
-            };
-        let (file, by_number, by_name) = (&pool[pool.file(id)], HashMap::default(), HashMap::default());
+        let message = target.message().map(|id| &pool[pool.with_extensions(id)]);
+        let (id, reserved, values) = match target {
+            Target::Scalar => return None,
+            Target::Message(id) => {
+                (ElementId::Message(pool.with_extensions(id)), &message?.reserved, &[][..])
+            }
+            Target::Enum(id) => (ElementId::Enum(id), &pool[id].reserved, &*pool[id].values),
+        };
+        let (fields, extension_ranges) =
+            message.map_or((&[][..], None), |it| (&it.fields, Some(&it.extension_ranges)));
+        let (name, file, (by_number, by_name)) =
+            (pool.target_name(target)?, &pool[pool.file(id)], Default::default());
         Some(Self { id, reserved, extension_ranges, name, file, fields, values, by_number, by_name })
     }
 
@@ -140,15 +133,12 @@ impl<'p> Type<'p> {
 
     /// Whether a new member could have a name. Old files can reserve any text.
     pub fn is_free_name(&self, name: &str) -> bool {
-        let is_name = name.bytes().all(is_word) && name.starts_with(|it: char| !it.is_ascii_digit());
-        is_name && self.named(name).is_none() && !self.reserved.has_name(name)
+        is_name(name) && self.named(name).is_none() && !self.reserved.has_name(name)
     }
 
     /// A `reserved` statement for each inclusive range and each name, in the syntax of the type's file.
     pub fn reserving(&self, numbers: &[(i32, i32)], names: &[&str]) -> Vec<String> {
-        let range = |(first, last): &(i32, i32)| {
-            if first == last { first.to_string() } else { format!("{first} to {last}") }
-        };
+        let range = |&(first, last): &(i32, i32)| [first, last].into_iter().dedup().join(" to ");
         // Editions reserve identifiers.
         let quote = if matches!(&*self.file.dialect, "proto2" | "proto3") { "\"" } else { "" };
         let names = names.iter().map(|name| format!("{quote}{name}{quote}"));

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use foldhash::HashMap;
+use itertools::Itertools;
 
 use super::edited::Edited;
 use super::members::{Member, Type};
@@ -47,10 +48,7 @@ impl Memory {
     ) -> Self {
         let mut edited = edited.filter(|it| it.newcomers().next().is_some()).peekable();
         let earlier = edited.peek().map(|_| earlier()).unwrap_or_default();
-        let mut wanted: HashMap<_, Vec<&Edited<'_>>> = HashMap::default();
-        for it in edited.take_while(|_| !earlier.is_empty()) {
-            wanted.entry(it.old.name).or_default().push(it);
-        }
+        let wanted = edited.take_while(|_| !earlier.is_empty()).into_group_map_by(|it| it.old.name);
         let mut memory = Self::default();
         for Earlier { pool, when } in earlier {
             let types =
@@ -75,9 +73,9 @@ impl Memory {
                         let numbered =
                             named.filter(|it| it.number == new.number).or(found.numbered(new.number));
                         for (known, old) in [(&mut memory.numbers, numbered), (&mut memory.names, named)] {
-                            known.extend(
-                                old.filter(|_| !known.contains_key(&new.id)).map(|it| (new.id, former(it))),
-                            );
+                            if let Some(old) = old {
+                                known.entry(new.id).or_insert_with(|| former(old));
+                            }
                         }
                     }
                 }

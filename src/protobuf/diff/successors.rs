@@ -1,37 +1,33 @@
 //! Finds the messages, enums and services that only one version has, and what took the place of removed messages.
 
 use foldhash::{HashMap, HashSet};
+use itertools::Itertools;
 
 use crate::model::OldNew;
 use crate::protobuf::FileSet;
 use crate::protobuf::matching::Matches;
-use crate::protobuf::schema::{ElementId, FileId, Kind, Message, Pool, ServiceId};
+use crate::protobuf::schema::{ElementId, FileId, Kind, Pool, ServiceId, to_u32};
+
+/// A removed message or enum, with the message that seems to replace it, or else the file that lacks it.
+pub type Removed = (ElementId, Option<ElementId>);
 
 /// The declarations of the new version's own files that are in no pair, except those inside other ones. A file that had errors
 /// has none, because what it declared is not known.
 pub(super) fn added(files: OldNew<&FileSet>, kept: &[OldNew<ElementId>]) -> Vec<ElementId> {
     let pool = &**files.new.pool();
     let mut is_compared = vec![false; pool.files.len()];
-    for (id, file) in files.new.own().iter().map(|id| (id, &pool[*id])) {
-        is_compared[id.0 as usize] =
-            !file.is_broken && !files.old.is_broken(&file.name) && !files.old.is_skipped(&file.name);
+    for id in files.new.own() {
+        is_compared[id.0 as usize] = !pool[*id].is_broken && !files.old.is_broken(&pool[*id].name);
     }
-    let services = (0..).zip(&pool.services).flat_map(|(id, service)| {
-        let methods = (0..).zip(&service.methods).map(move |(at, _)| ElementId::Method(ServiceId(id), at));
-        methods.chain([ElementId::Service(ServiceId(id))])
-    });
+    let services = (0..to_u32(pool.services.len())).map(|id| ElementId::Service(ServiceId(id)));
     let kept: HashSet<ElementId> = kept.iter().map(|pair| pair.new).collect();
-    let all = pool.types().filter_map(ElementId::of).chain(services);
+    let all = pool.types().filter_map(ElementId::of).chain(pool.method_ids()).chain(services);
     outermost(pool, all.filter(|it| is_compared[pool.file(*it).0 as usize] && !kept.contains(it)).collect())
 }
 
 /// The removed messages and enums, except those inside other ones. Each comes with an added message in its file that has the same
 /// fields, or else with the file, if that still exists.
-pub(super) fn removed(
-    files: OldNew<&FileSet>,
-    matches: &Matches,
-    added: &[ElementId],
-) -> Vec<(ElementId, Option<ElementId>)> {
+pub(super) fn removed(files: OldNew<&FileSet>, matches: &Matches, added: &[ElementId]) -> Vec<Removed> {
     if matches.removed.is_empty() {
         return Vec::new();
     }
@@ -66,7 +62,6 @@ fn outermost(pool: &Pool, mut elements: Vec<ElementId>) -> Vec<ElementId> {
 /// The number, name and type of each field, and whether it is repeated. `None` unless it is a message with fields.
 fn shape(pool: &Pool, element: ElementId) -> Option<Vec<(i32, &str, Kind, bool)>> {
     let ElementId::Message(id) = element else { return None };
-    let Message { fields, .. } = &pool[id];
-    (!fields.is_empty())
-        .then(|| fields.iter().map(|it| (it.number, &*it.name, it.kind, it.repeated)).collect())
+    let fields = pool[id].fields.iter().map(|it| (it.number, &*it.name, it.kind, it.repeated));
+    Some(fields.collect_vec()).filter(|it| !it.is_empty())
 }

@@ -1,18 +1,25 @@
 //! Pairs the types of two versions: those of whole files, or those that two root messages reach.
 
 use foldhash::{HashMap, HashSet};
+use itertools::Itertools;
 
 use super::edited::Edited;
 use super::memory::{Earlier, Memory};
 use super::{files, successors};
 use crate::model::OldNew;
-use crate::protobuf::matching::Matches;
+use crate::protobuf::matching::{Matches, Start};
 use crate::protobuf::schema::element::Aspect;
-use crate::protobuf::schema::{ElementId, Field, FileId, Message, MessageId, Pool, Schema, Target, to_u32};
+use crate::protobuf::schema::{ElementId, Field, FileId, MessageId, Pool, Schema, Target, to_u32};
 use crate::protobuf::{FileSet, is_test_or_third_party};
 
 /// How many fields of replaced messages are compared for their rules. Each message can be in many pairs.
 const MAX_SUBSTITUTED: usize = 100_000;
+
+/// Two versions of a message or enum.
+type Types = OldNew<Target>;
+/// A field or method, and its types.
+type Replaced = (OldNew<ElementId>, Types);
+type Pools<'p> = OldNew<&'p Pool>;
 
 /// What differs between two versions.
 #[derive(Debug)]
@@ -39,11 +46,11 @@ pub struct Diff<'p> {
     /// The same for any message that is used instead of another one, if its fields have options or behaviors.
     pub substitutes: Vec<Edited<'p>>,
     /// The fields and methods whose type is not a version of their old one, with both types.
-    pub replaced: Vec<(OldNew<ElementId>, OldNew<Target>)>,
+    pub replaced: Vec<Replaced>,
     /// The new messages, enums, services and methods.
     pub added: Vec<ElementId>,
-    /// The messages and enums that are gone, each with the message that seems to replace it, or else the file that lacks it.
-    pub removed: Vec<(ElementId, Option<ElementId>)>,
+    /// The messages and enums that are gone.
+    pub removed: Vec<successors::Removed>,
     /// What had the numbers and names of new members earlier.
     pub memory: Memory,
 }
@@ -56,16 +63,14 @@ impl<'p> Diff<'p> {
         let enums: Vec<_> = matches.enums.iter().map(|pair| OldNew::from(pair.map(Target::Enum))).collect();
 
         let mut replaced = replaced_by_fields(pools, &messages, &enums);
-        let methods = matches
-            .starts
-            .iter()
-            .filter_map(|it| Some((it.replaced?.into(), it.pair.map(Target::Message).into())));
-        replaced.extend(methods);
+        let of_method = |it: &Start| Some((it.replaced?.into(), it.pair.map(Target::Message).into()));
+        replaced.extend(matches.starts.iter().filter_map(of_method));
 
         let is_own = |pair: &&OldNew<MessageId>| {
-            let OldNew { old, new } = files.zip(**pair).map(|(files, id)| {
-                files.is_own(files.pool()[id].file) || files.pool().with_extensions(id) != id
-            });
+            let counts = |(it, id): (&FileSet, MessageId)| {
+                it.is_own(it.pool()[id].file) || it.pool().with_extensions(id) != id
+            };
+            let OldNew { old, new } = files.zip(**pair).map(counts);
             (old || new) && pools.old.is_incomplete(pair.old) == pools.new.is_incomplete(pair.new)
         };
         let own = messages.iter().filter(is_own).map(|pair| pair.map(Target::Message));
@@ -95,9 +100,10 @@ impl<'p> Diff<'p> {
         let mut types = reached_types(pools, roots.map(|root| vec![root]));
         types.retain(|pair| pair.new != Target::Message(roots.new));
         types.insert(0, roots.map(Target::Message));
-        let message = |target| if let Target::Message(id) = target { Some(id) } else { None };
-        let messages: Vec<_> = types.iter().filter_map(|pair| pair.map(message).both()).collect();
-        types.retain(|pair| pair.map(message).both().is_none_or(|it| !pools.new.is_incomplete(it.new)));
+        let messages: Vec<_> = types.iter().filter_map(|pair| pair.map(Target::message).both()).collect();
+        types.retain(|pair| {
+            pair.map(Target::message).both().is_none_or(|it| !pools.new.is_incomplete(it.new))
+        });
 
         let replaced = replaced_by_fields(pools, &messages, &types);
         let OldNew { old, new } = roots.map(ElementId::Message);
@@ -107,10 +113,10 @@ impl<'p> Diff<'p> {
     }
 
     fn of_types(
-        pools: OldNew<&'p Pool>,
+        pools: Pools<'p>,
         messages: Vec<OldNew<MessageId>>,
-        types: &[OldNew<Target>],
-        replaced: Vec<(OldNew<ElementId>, OldNew<Target>)>,
+        types: &[Types],
+        replaced: Vec<Replaced>,
     ) -> Self {
         let edit = |pair: &OldNew<Target>| Edited::new(pools, *pair);
         let (mut kept, mut altered, mut edited) = (Vec::with_capacity(types.len()), Vec::new(), Vec::new());
@@ -168,23 +174,17 @@ fn is_altered(pools: OldNew<&Pool>, at: OldNew<ElementId>) -> bool {
         || match (at.old, at.new) {
             (ElementId::Enum(old), ElementId::Enum(new)) => pools.old[old].name != pools.new[new].name,
             (ElementId::Message(old), ElementId::Message(new)) => {
-                let (old, new) = (&pools.old[old], &pools.new[new]);
-                let has_oneofs = |it: &Message| it.oneofs.first().is_some_and(|it| !it.synthetic);
-                old.name != new.name
-                    || old.extension_ranges != new.extension_ranges
-                    || has_oneofs(old)
-                    || has_oneofs(new)
+                let OldNew { old, new } = pools.get(OldNew { old, new });
+                let has_oneofs =
+                    [old, new].iter().any(|it| it.oneofs.first().is_some_and(|it| !it.synthetic));
+                old.name != new.name || old.extension_ranges != new.extension_ranges || has_oneofs
             }
             _ => false,
         }
 }
 
 /// The fields of paired messages whose types are not paired. `types` has at least the pairs of enums.
-fn replaced_by_fields(
-    pools: OldNew<&Pool>,
-    messages: &[OldNew<MessageId>],
-    types: &[OldNew<Target>],
-) -> Vec<(OldNew<ElementId>, OldNew<Target>)> {
+fn replaced_by_fields(pools: Pools<'_>, messages: &[OldNew<MessageId>], types: &[Types]) -> Vec<Replaced> {
     let mut predecessors = vec![None; pools.new.messages.len()];
     for pair in messages {
         predecessors[pair.new.0 as usize] = Some(pair.old);
@@ -197,11 +197,10 @@ fn replaced_by_fields(
     };
     let mut replaced = Vec::new();
     for pair in messages {
-        let OldNew { old, new } = pools.zip(*pair).map(|(pool, id)| &pool[id]);
+        let OldNew { old, new } = pools.get(*pair);
         for (at, field) in new.fields.iter().enumerate().filter(|(_, field)| field.target != Target::Scalar) {
             let Some(was) = old.position(field.number) else { continue };
-            let types =
-                OldNew { old: pools.old.used_type(&old.fields[was]), new: pools.new.used_type(field) };
+            let types = pools.zip([&old.fields[was], field].into()).map(|(pool, it)| pool.used_type(it));
             if is_replaced(&types) {
                 let field = |(id, at)| ElementId::Field(id, to_u32(at), Aspect::Type);
                 replaced.push((pair.zip(OldNew { old: was, new: at }).map(field), types));
@@ -212,40 +211,27 @@ fn replaced_by_fields(
 }
 
 /// The pairs of replaced messages in which the new one has rules for its fields, up to [`MAX_SUBSTITUTED`].
-fn substitutes(
-    pools: OldNew<&Pool>,
-    replaced: &[(OldNew<ElementId>, OldNew<Target>)],
-) -> Vec<OldNew<Target>> {
-    let (mut seen, mut total) = (HashSet::default(), 0);
-    let has_rules = |types: &OldNew<Target>| {
-        let (Target::Message(old), Target::Message(new), true) = (types.old, types.new, seen.insert(*types))
-        else {
+fn substitutes(pools: Pools<'_>, replaced: &[Replaced]) -> Vec<Types> {
+    let mut total = 0;
+    let has_rules = |types: &Types| {
+        let Some(OldNew { old, new }) = types.map(Target::message).both().map(|it| pools.get(it)) else {
             return false;
         };
-        let (old, new) = (&pools.old[old], &pools.new[new]);
         total += old.fields.len() + new.fields.len();
-        total < MAX_SUBSTITUTED
-            && old.name != new.name
-            && !pools.old[old.file].is_broken
-            && new.fields.iter().any(Field::has_rules)
+        let is_other = old.name != new.name && !pools.old[old.file].is_broken;
+        total < MAX_SUBSTITUTED && is_other && new.fields.iter().any(Field::has_rules)
     };
-    replaced.iter().map(|(_, types)| *types).filter(has_rules).collect()
+    replaced.iter().map(|(_, types)| *types).unique().filter(has_rules).collect()
 }
 
 /// The replaced types that no longer exist, with replacements that did not exist before. Each type is in one pair at most.
-fn renamed_types(
-    pools: OldNew<&Pool>,
-    replaced: &[(OldNew<ElementId>, OldNew<Target>)],
-) -> Vec<OldNew<Target>> {
+fn renamed_types(pools: Pools<'_>, replaced: &[Replaced]) -> Vec<Types> {
     if replaced.is_empty() {
         return Vec::new();
     }
-    let mut taken: OldNew<HashSet<&str>> = pools.map(|pool| {
-        pool.messages.iter().map(|it| &*it.name).chain(pool.enums.iter().map(|it| &*it.name)).collect()
-    });
-    let is_renamed = |types: &OldNew<Target>| {
-        let names = pools.zip(*types).map(|(pool, it)| pool.target_name(it)).both();
-        names.is_some_and(|names| taken.new.insert(names.old) && taken.old.insert(names.new))
+    let mut taken: OldNew<HashSet<&str>> = pools.map(|pool| pool.type_names().collect());
+    let is_renamed = |types: &Types| {
+        taken.new.insert(pools.names(*types).old) && taken.old.insert(pools.names(*types).new)
     };
     replaced.iter().map(|(_, types)| *types).filter(is_renamed).collect()
 }
@@ -254,10 +240,8 @@ fn renamed_types(
 fn imported_types(files: OldNew<&FileSet>, matches: &Matches) -> Vec<OldNew<Target>> {
     let is_imported = |files: &FileSet, id: FileId| {
         let file = &files.pool()[id];
-        !files.is_own(id)
-            && !file.is_broken
-            && !file.is_well_known()
-            && files.path(id).is_some_and(|path| !is_test_or_third_party(path, &file.package))
+        let is_project = || files.path(id).is_some_and(|path| !is_test_or_third_party(path, &file.package));
+        !files.is_own(id) && !file.is_broken && !file.is_well_known() && is_project()
     };
     let pools = files.map(|files| &**files.pool());
     if !pools.old.file_ids().any(|id| is_imported(files.old, id)) {
@@ -265,17 +249,14 @@ fn imported_types(files: OldNew<&FileSet>, matches: &Matches) -> Vec<OldNew<Targ
     }
     let starts = [0, 1].map(|side| matches.starts.iter().map(|start| start.pair[side]).collect());
     let mut types = reached_types(pools, starts.into());
-    types.retain(|types| {
-        let Some(OldNew { old, new }) =
-            pools.zip(*types).map(|(pool, it)| Some(pool.file(ElementId::of(it)?))).both()
-        else {
-            return false;
-        };
-        // Other files may have unrelated copies.
+    let file = |(pool, it): (&Pool, Target)| Some(pool.file(ElementId::of(it)?));
+    // Other files may have unrelated copies.
+    let is_same = |OldNew { old, new }: OldNew<FileId>| {
         pools.old[old].name == pools.new[new].name
             && is_imported(files.old, old)
             && is_imported(files.new, new)
-    });
+    };
+    types.retain(|types| pools.zip(*types).map(file).both().is_some_and(is_same));
     types
 }
 

@@ -4,6 +4,7 @@ use std::borrow::Cow;
 use std::collections::BTreeSet;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
+use itertools::Itertools;
 use prost_reflect::prost::encoding;
 use prost_reflect::{DynamicMessage, MessageDescriptor, ReflectMessage as _, Value};
 use serde_json::Value as Json;
@@ -47,12 +48,8 @@ impl<'a> Codec<'a> {
     pub(super) fn messages(&self, evidence: &Evidence) -> Vec<DynamicMessage> {
         let fields =
             evidence.fields.iter().filter_map(|number| self.fields.iter().find(|it| it.number == *number));
-        let values = fields.map(|field| {
-            (field.number.cast_unsigned(), self.values(field, &self.descriptor, &evidence.values, 0))
-        });
-        let values: Vec<(u32, Vec<Value>)> = values.collect();
-        let mut all = Vec::new();
-        let mut together = Vec::new();
+        let values = fields.map(|it| (number(it), self.values(it, &self.descriptor, &evidence.values, 0)));
+        let (values, mut all, mut together) = (values.collect_vec(), Vec::new(), Vec::new());
         for (at, (number, values)) in values.iter().enumerate() {
             all.extend(values.iter().map(|value| message(&self.descriptor, &[(*number, Some(value))])));
             // Different values show which one the reader gets.
@@ -62,31 +59,22 @@ impl<'a> Codec<'a> {
         all.into_iter().filter(|message| self.is_complete(message)).collect()
     }
 
-    /// Values of a field, or lists of them.
-    fn values(
-        &self,
-        field: &Field,
-        message: &MessageDescriptor,
-        preferred: &[i32],
-        depth: usize,
-    ) -> Vec<Value> {
-        let Some(descriptor) = message.get_field(field.number.cast_unsigned()) else { return Vec::new() };
-        let kind = descriptor.kind();
-        let single = match field.target {
-            Target::Message(id) => {
-                kind.as_message().map_or(Vec::new(), |inner| self.nested(id, inner, depth + 1))
-            }
-            Target::Enum(id) => {
-                let found = &self.pool[id];
-                let declared = found.values.iter().map(|value| value.number).take(8);
-                let unknown = [99, 500, -1].into_iter().filter(|_| !found.closed);
-                let first = declared.clone().take(1);
-                let is_declared = |number: &i32| found.values.iter().any(|value| value.number == *number);
-                let preferred = preferred.iter().copied().filter(is_declared);
-                let numbers = preferred.chain(declared.skip(1)).chain(unknown).chain(first);
+    /// Values of a field, or lists of them. For an enum, those in `first` come first.
+    fn values(&self, field: &Field, owner: &MessageDescriptor, first: &[i32], depth: usize) -> Vec<Value> {
+        let Some(kind) = owner.get_field(number(field)).map(|it| it.kind()) else { return Vec::new() };
+        let single = match (field.target, kind.as_message()) {
+            (Target::Message(id), Some(inner)) if depth < MAX_DEPTH => self.nested(id, inner, depth + 1),
+            (Target::Enum(id), _) => {
+                let declared = self.pool[id].values.iter().map(|value| value.number);
+                let unknown = [99, 500, -1].into_iter().filter(|_| !self.pool[id].closed);
+                let first = first.iter().copied().filter(|it| declared.clone().contains(it));
+                let numbers = first
+                    .chain(declared.clone().take(8).skip(1))
+                    .chain(unknown)
+                    .chain(declared.clone().next());
                 numbers.map(Value::EnumNumber).collect()
             }
-            Target::Scalar => scalars(field),
+            _ => scalars(field),
         };
         if !field.repeated {
             return single;
@@ -99,14 +87,8 @@ impl<'a> Codec<'a> {
 
     /// Messages with one value each, or entries of a map with a key and a value.
     fn nested(&self, id: MessageId, descriptor: &MessageDescriptor, depth: usize) -> Vec<Value> {
-        if depth > MAX_DEPTH {
-            return Vec::new();
-        }
-        let fields = nested_fields(self.pool, id);
-        let values = fields
-            .iter()
-            .map(|field| (field.number.cast_unsigned(), self.values(field, descriptor, &[], depth)));
-        let values = values.collect::<Vec<_>>();
+        let values_of = |field| (number(field), self.values(field, descriptor, &[], depth));
+        let values = nested_fields(self.pool, id).into_iter().map(values_of).collect_vec();
         let message = |parts: &[(u32, Option<&Value>)]| Value::Message(message(descriptor, parts));
         if let ([(key, keys), (value, values)], true) = (&values[..], self.pool[id].map_entry) {
             let with_first_key = values.iter().map(|it| [keys.first(), Some(it)]);
@@ -114,9 +96,8 @@ impl<'a> Codec<'a> {
             let entries = with_first_key.chain(with_first_value);
             return entries.map(|[k, v]| message(&[(*key, k), (*value, v)])).collect();
         }
-        let nth = |at: usize| {
-            values.iter().filter_map(move |(number, values)| Some((*number, Some(values.get(at)?))))
-        };
+        let nth =
+            |at: usize| values.iter().filter_map(move |(number, all)| Some((*number, Some(all.get(at)?))));
         let all: Vec<_> = nth(0).collect();
         (0..4).flat_map(nth).map(|part| message(&[part])).chain([message(&all)]).collect()
     }
@@ -130,18 +111,15 @@ impl<'a> Codec<'a> {
 
     /// Whether all required fields are set.
     fn is_complete(&self, message: &DynamicMessage) -> bool {
-        let mut required = self.fields.iter().filter(|field| field.must_be_set());
-        required.all(|field| {
-            get(message, field)
-                .is_some_and(|value| self.value_content(field, &value, Keys::Numbers).is_some())
-        })
+        let is_set = |field: &&Field| {
+            get(message, field).and_then(|it| self.value_content(field, &it, Keys::Numbers)).is_some()
+        };
+        self.fields.iter().filter(|field| field.must_be_set()).all(is_set)
     }
 
     /// Leaves out records of another wire type. Runtimes treat them as unknown fields, but prost refuses the message.
     fn known_records(&self, fields: &[&Field], bytes: &[u8]) -> Option<Vec<u8>> {
-        let mut records = Fields::new(bytes);
-        let mut out = Vec::with_capacity(bytes.len());
-        let mut start = 0;
+        let (mut records, mut out, mut start) = (Fields::new(bytes), Vec::new(), 0);
         while let Some((number, value)) = records.next().ok()? {
             let record = &bytes[start..records.position()];
             start = records.position();
@@ -168,17 +146,11 @@ impl<'a> Codec<'a> {
             // An entry of a map always has a key and a value.
             // Handwritten entries may contain themselves.
             let is_entry = matches!(field.target, Target::Message(inner) if self.pool[inner].map_entry);
-            let value = if self.pool[id].map_entry && self.is_map && !is_entry {
-                message.get_field_by_number(field.number.cast_unsigned())?
-            } else {
-                get(message, field)?
-            };
-            let values = match &*value {
-                Value::List(items) => {
-                    items.iter().filter_map(|item| self.value_content(field, item, keys)).collect()
-                }
-                value => Vec::from_iter(self.value_content(field, value, keys)),
-            };
+            let is_always_set = self.pool[id].map_entry && self.is_map && !is_entry;
+            let value =
+                if is_always_set { message.get_field_by_number(number(field)) } else { get(message, field) }?;
+            let items = value.as_list().unwrap_or(std::slice::from_ref(&value));
+            let values = items.iter().filter_map(|item| self.value_content(field, item, keys)).collect_vec();
             let values = if field.map { last_of_each_key(values) } else { values };
             (!values.is_empty()).then_some((key, values))
         });
@@ -213,11 +185,9 @@ impl<'a> Codec<'a> {
 
     /// A message in JSON, with numbers of 64 bits as numbers.
     pub(super) fn json(&self, message: &DynamicMessage, id: MessageId) -> Json {
-        let present = self
-            .fields_of(id, &message.descriptor())
-            .into_iter()
-            .filter_map(|field| Some((field.name.to_string(), self.value(field, &*get(message, field)?)?)));
-        Json::Object(present.collect())
+        let member =
+            |field: &Field| Some((field.name.to_string(), self.value(field, &*get(message, field)?)?));
+        Json::Object(self.fields_of(id, &message.descriptor()).into_iter().filter_map(member).collect())
     }
 
     /// A value in JSON; `None` if a closed enum does not contain it.
@@ -231,58 +201,48 @@ impl<'a> Codec<'a> {
                 return (!items.is_empty()).then_some(Json::Array(items));
             }
             (Value::Message(message), Target::Message(id)) => self.json(message, id),
-            (Value::EnumNumber(number), Target::Enum(id)) => {
-                match self.pool[id].values.iter().find(|value| value.number == *number) {
-                    Some(value) => Json::from(&*value.name),
-                    None if self.pool[id].closed => return None,
-                    None => Json::from(*number),
-                }
-            }
-            (Value::Bytes(bytes), _) if field.kind == Kind::String => {
-                Json::from(String::from_utf8_lossy(bytes))
-            }
+            (Value::Bytes(it), _) if field.kind == Kind::String => Json::from(String::from_utf8_lossy(it)),
             (Value::Bytes(bytes), _) => Json::from(BASE64_STANDARD.encode(bytes)),
+            (Value::String(text), _) => Json::from(&**text),
             (Value::Bool(value), _) => Json::from(*value),
-            (Value::I32(value), _) => Json::from(*value),
-            (Value::I64(value), _) => Json::from(*value),
-            (Value::U32(value), _) => Json::from(*value),
-            (Value::U64(value), _) => Json::from(*value),
             // With as few digits as possible.
             (Value::F32(value), _) => Json::from(value.to_string().parse::<f64>().unwrap_or_default()),
             (Value::F64(value), _) => Json::from(*value),
-            (Value::String(value), _) => Json::from(&**value),
-            _ => return None,
+            _ => match [Keys::Names, Keys::Numbers]
+                .into_iter()
+                .find_map(|it| self.value_content(field, value, it))?
+            {
+                Content::Name(name) => Json::from(name),
+                Content::Number(number) => Json::Number(serde_json::Number::from_i128(number)?),
+                _ => return None,
+            },
         })
     }
 
     /// An entry of a map. A missing key or value is the default.
     fn entry(&self, id: MessageId, entry: &DynamicMessage) -> Option<(String, Json)> {
         let [key, value] = &self.pool[id].fields[..] else { return None };
-        let part =
-            |field: &Field| self.value(field, &*entry.get_field_by_number(field.number.cast_unsigned())?);
-        let key = match part(key)? {
-            Json::String(key) => key,
-            key => key.to_string(),
-        };
-        Some((key, part(value)?))
+        let [key, value] = [key, value].map(|it| self.value(it, &*entry.get_field_by_number(number(it))?));
+        key.map(|it| it.as_str().map_or_else(|| it.to_string(), str::to_owned)).zip(value)
     }
 }
 
 /// A message with values by field number.
 fn message(descriptor: &MessageDescriptor, values: &[(u32, Option<&Value>)]) -> DynamicMessage {
     let mut message = DynamicMessage::new(descriptor.clone());
-    for (number, value) in values {
-        if let Some(value) = value {
-            message.set_field_by_number(*number, (*value).clone());
-        }
+    for (number, value) in values.iter().filter_map(|(number, value)| Some((*number, (*value)?))) {
+        message.set_field_by_number(number, value.clone());
     }
     message
 }
 
 /// The value of a field, if it is set.
 fn get<'m>(message: &'m DynamicMessage, field: &Field) -> Option<Cow<'m, Value>> {
-    let number = field.number.cast_unsigned();
-    message.has_field_by_number(number).then(|| message.get_field_by_number(number))?
+    message.has_field_by_number(number(field)).then(|| message.get_field_by_number(number(field)))?
+}
+
+fn number(field: &Field) -> u32 {
+    field.number.cast_unsigned()
 }
 
 /// Entries of a map. Of several with the same key, the last one counts.
@@ -291,12 +251,7 @@ fn last_of_each_key(entries: Vec<Content>) -> Vec<Content> {
         Content::Message(fields) => format!("{:?}", fields.first()),
         _ => String::new(),
     };
-    let mut out: Vec<Content> = Vec::new();
-    for entry in entries {
-        out.retain(|known| key(known) != key(&entry));
-        out.push(entry);
-    }
-    out
+    entries.into_iter().rev().unique_by(key).collect_vec().into_iter().rev().collect()
 }
 
 fn is_accepted(field: &Field, value: wire::Value<'_>) -> bool {

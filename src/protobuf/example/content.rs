@@ -7,12 +7,10 @@ pub(super) fn observed(written: &Content, read: &Content) -> Impact {
     match (written, read) {
         _ if written == read => Impact::None,
         (Content::Message(written), Content::Message(read)) => {
-            let find =
-                |fields: &[(String, Vec<Content>)], key: &String| fields.iter().position(|(it, _)| it == key);
+            let find = |fields: &[(String, _)], key: &String| fields.iter().position(|(it, _)| it == key);
             let added = read.iter().any(|(key, _)| find(written, key).is_none());
-            let fields = written.iter().map(|(key, values)| match find(read, key) {
-                None => Impact::Lost,
-                Some(at) => observed_list(values, &read[at].1),
+            let fields = written.iter().map(|(key, values)| {
+                find(read, key).map_or(Impact::Lost, |at| observed_list(values, &read[at].1))
             });
             fields.chain(added.then_some(Impact::Misread)).max().unwrap_or(Impact::None)
         }

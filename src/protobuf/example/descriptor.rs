@@ -22,8 +22,7 @@ const MAX_FIELDS: usize = 16;
 
 /// Describes some fields of a message, and the types of their values.
 pub(super) fn describe(pool: &Pool, id: MessageId, fields: &[&Field]) -> Option<MessageDescriptor> {
-    let file =
-        FileDescriptorProto { name: Some("example.proto".to_owned()), ..FileDescriptorProto::default() };
+    let file = FileDescriptorProto { name: Some("example.proto".to_owned()), ..Default::default() };
     let mut builder = Builder { pool, file, described: HashSet::new() };
     builder.message(id, fields, 0);
     let mut descriptors = DescriptorPool::new();
@@ -44,14 +43,15 @@ struct Builder<'a> {
 }
 
 impl Builder<'_> {
-    fn message(&mut self, id: MessageId, fields: &[&Field], depth: usize) {
+    /// Returns its name.
+    fn message(&mut self, id: MessageId, fields: &[&Field], depth: usize) -> String {
         // A nested message of the same type has all fields.
-        let name = if depth == 0 { ROOT.to_owned() } else { message_name(id) };
+        let name = if depth == 0 { ROOT.to_owned() } else { format!("M{}", id.0) };
         if !self.described.insert(name.clone()) {
-            return;
+            return name;
         }
         let oneofs: BTreeSet<u32> = fields.iter().filter_map(|field| field.oneof).collect();
-        let mut message = DescriptorProto { name: Some(name), ..DescriptorProto::default() };
+        let mut message = DescriptorProto { name: Some(name.clone()), ..DescriptorProto::default() };
         for field in fields.iter().filter(|field| depth < MAX_DEPTH || !field.kind.is_message()) {
             let oneof_index = (0..).zip(&oneofs).find(|(_, it)| Some(**it) == field.oneof).map(|(at, _)| at);
             message.field.push(FieldDescriptorProto { oneof_index, ..self.field(field, depth) });
@@ -60,22 +60,17 @@ impl Builder<'_> {
             message.oneof_decl.push(OneofDescriptorProto { name: Some(format!("o{at}")), options: None });
         }
         self.file.message_type.push(message);
+        name
     }
 
     fn field(&mut self, field: &Field, depth: usize) -> FieldDescriptorProto {
         let type_name = match field.target {
             Target::Scalar => None,
-            Target::Message(id) => {
-                self.message(id, &nested_fields(self.pool, id), depth + 1);
-                Some(message_name(id))
-            }
+            Target::Message(id) => Some(self.message(id, &nested_fields(self.pool, id), depth + 1)),
             Target::Enum(id) => Some(self.enumeration(id)),
         };
-        let kind = match field.kind {
-            // prost-reflect checks all strings.
-            Kind::String if !field.utf8_validated => Kind::Bytes,
-            kind => kind,
-        };
+        // prost-reflect checks all strings.
+        let kind = if field.kind == Kind::String && !field.utf8_validated { Kind::Bytes } else { field.kind };
         let label = if field.repeated { Label::Repeated } else { Label::Optional };
         let options = FieldOptions { packed: Some(field.packed), ..FieldOptions::default() };
         FieldDescriptorProto {
@@ -101,8 +96,4 @@ impl Builder<'_> {
         }
         name
     }
-}
-
-fn message_name(id: MessageId) -> String {
-    format!("M{}", id.0)
 }

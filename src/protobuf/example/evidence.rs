@@ -34,31 +34,23 @@ impl Evidence {
             number = pools[1][new].fields[at as usize].number;
             [writer, reader] = fields.map(Some);
         }
-        let mut out = Self {
-            pools: pools.map(Arc::clone),
-            messages,
-            fields: [number; 2],
-            values: Vec::new(),
-            by_name: false,
-        };
+        let (mut fields, mut values, mut by_name) = ([number; 2], Vec::new(), false);
         match (writer, reader) {
             (Some(ElementId::Field(id, at, _)), Some(ElementId::Oneof(reader, oneof))) => {
                 let (written, read) = (&pools[0][id], &pools[1][reader]);
                 let offender = written.fields[at as usize].number;
-                let members =
-                    read.oneofs[oneof as usize].members.iter().map(|at| read.fields[*at as usize].number);
-                let mut others = members.filter(|it| *it != offender && written.position(*it).is_some());
-                out.fields = [others.next()?, offender];
+                let mut members = read.numbers_in(&read.oneofs[oneof as usize]);
+                fields = [members.find(|it| *it != offender && written.position(*it).is_some())?, offender];
             }
             (Some(ElementId::Field(id, at, _)), _) => {
                 let written = pools[0][id].fields[at as usize].number;
-                (out.fields, out.by_name) = ([written, number], written != number);
+                (fields, by_name) = ([written, number], written != number);
             }
             (Some(ElementId::EnumValue(id, at)), read) => {
-                out.values.push(pools[0][id].values[at as usize].number);
+                values.push(pools[0][id].values[at as usize].number);
                 if let Some(ElementId::EnumValue(id, at)) = read {
-                    out.values.push(pools[1][id].values[at as usize].number);
-                    out.by_name = true;
+                    values.push(pools[1][id].values[at as usize].number);
+                    by_name = true;
                 }
             }
             _ => {}
@@ -67,9 +59,8 @@ impl Evidence {
         if let [Some(ElementId::Field(writer, at, _)), Some(ElementId::Field(reader, ..))] =
             [0, 1].map(|side| pools[side].field_of_entry(messages[side]))
         {
-            out.messages = [writer, reader];
-            out.fields = [pools[0][writer].fields[at as usize].number; 2];
+            (messages, fields) = ([writer, reader], [pools[0][writer].fields[at as usize].number; 2]);
         }
-        Some(out)
+        Some(Self { pools: pools.map(Arc::clone), messages, fields, values, by_name })
     }
 }

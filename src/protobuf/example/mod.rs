@@ -8,38 +8,27 @@ mod content;
 mod descriptor;
 mod codec;
 
-use prost_reflect::DynamicMessage;
-use prost_reflect::prost::Message as _;
-
-use crate::model::{self, Example, Impact};
 use codec::Codec;
 use content::{Keys, observed};
 pub use evidence::Evidence;
+use prost_reflect::prost::Message as _;
+
+use crate::model::{self, Example, Impact};
 
 impl Evidence {
     /// The first of a few simple messages that shows the impact.
     pub(crate) fn showing(&self, impact: Impact) -> Option<Example> {
-        if impact == Impact::None {
-            return None;
-        }
-        let writer = Codec::new(self, 0)?;
-        let reader = Codec::new(self, 1)?;
+        let (writer, reader) =
+            (Codec::new(self, 0).filter(|_| impact != Impact::None)?, Codec::new(self, 1)?);
         let keys = if self.by_name { Keys::Names } else { Keys::Numbers };
-        let mut tried = writer.messages(self).into_iter().map(|message| {
-            let read = reader.read(&message.encode_to_vec());
-            let content =
-                |codec: &Codec<'_>, message: &DynamicMessage| codec.content(message, codec.root, keys);
-            let observed = match &read {
-                None => Impact::Refused,
-                Some(read) => observed(&content(&writer, &message), &content(&reader, read)),
-            };
-            (observed, message, read)
-        });
-        let (_, message, read) = tried.find(|(observed, ..)| *observed == impact)?;
-        let json = |codec: &Codec<'_>, message: &DynamicMessage| codec.json(message, codec.root);
-        Some(Example {
-            written: json(&writer, &message),
-            read: read.as_ref().map(|read| json(&reader, read)),
+        writer.messages(self).into_iter().find_map(|message| {
+            let (written, read) =
+                (writer.content(&message, writer.root, keys), reader.read(&message.encode_to_vec()));
+            let seen = read
+                .as_ref()
+                .map_or(Impact::Refused, |it| observed(&written, &reader.content(it, reader.root, keys)));
+            let read = read.map(|it| reader.json(&it, reader.root));
+            (seen == impact).then(|| Example { written: writer.json(&message, writer.root), read })
         })
     }
 }

@@ -4,11 +4,10 @@
 //! Accepts what the reference runtime accepts, which is more than `protoc` does (contract, section 7).
 
 use std::borrow::Cow;
+use std::collections::HashSet;
 use std::sync::Arc;
 
-use foldhash::HashMap;
-
-use ecow::EcoString;
+use itertools::Itertools;
 
 use super::fields::{FieldType, FileFacts};
 use crate::protobuf::descriptor::features::{self, Features, PROTO2};
@@ -18,7 +17,7 @@ use crate::protobuf::descriptor::{
 use crate::protobuf::schema::element::index;
 use crate::protobuf::schema::{
     Enum, EnumId, EnumValue, Field, File, FileId, Import, ImportKind, LinkError, Message, MessageId, Method,
-    Oneof, Reserved, Service, Target, Unsupported, is_word, to_u32,
+    Oneof, Reserved, Service, Target, is_name, to_u32,
 };
 
 /// What one file declares. The ids of its messages count from the start of the file.
@@ -34,8 +33,6 @@ pub struct Declarations {
     pub(super) resolved_extensions: Vec<(MessageId, Field, Vec<i32>)>,
     /// The entry of each map field whose type is resolved, with the index of the field in its message.
     pub(super) map_fields: Vec<(MessageId, u32)>,
-    /// The messages that can be extended.
-    pub(super) extension_ranges: HashMap<MessageId, ExtensionRanges>,
     /// The types of fields that have to be resolved, with the index of the field in its message.
     pub(super) field_types: Vec<(MessageId, u32, FieldType)>,
     /// The names of the request and response of each method.
@@ -57,16 +54,6 @@ struct Scope {
     features: Features,
 }
 
-/// Which extension fields a message can have.
-#[derive(Debug)]
-pub(super) struct ExtensionRanges {
-    /// The starts and ends, sorted separately, which is how the reference runtime searches them.
-    pub(super) starts: Vec<i32>,
-    pub(super) ends: Vec<i32>,
-    /// Extension fields are encoded unlike other fields.
-    pub(super) is_message_set: bool,
-}
-
 /// An extension field.
 #[derive(Debug)]
 pub(super) struct Extension {
@@ -81,30 +68,22 @@ pub(super) struct Extension {
 impl Declarations {
     /// Collects what a file declares. Errors are kept and reported by [`link`](super::link).
     pub fn of(file: &FileDescriptor<'_>) -> Self {
-        Self::new(file, file.name.as_ref().into(), false)
+        Self::named(file, file.name.as_ref().into(), false)
     }
 
-    /// Like [`Self::of`], for a file with another name than its descriptor says.
-    pub fn named(file: &FileDescriptor<'_>, name: &Arc<str>) -> Self {
-        Self::new(file, Arc::clone(name), false)
-    }
-
-    /// Like [`Self::named`], for a file from the parser.
-    pub fn of_source(file: &FileDescriptor<'_>, name: &Arc<str>) -> Self {
-        Self::new(file, Arc::clone(name), true)
-    }
-
-    fn new(file: &FileDescriptor<'_>, name: Arc<str>, is_source: bool) -> Self {
+    /// The same for a file with this name. The parser has already checked the members of a source.
+    pub fn named(file: &FileDescriptor<'_>, name: Arc<str>, is_source: bool) -> Self {
         let edition = features::edition_of(file);
         let mut features = Features::defaults(edition);
         features.java_utf8_validation = edition == PROTO2 && file.java_string_check_utf8 == Some(true);
         let raw = file.features.as_bytes();
-        let error = features::refused_edition(file).map(|edition| {
-            let message = format!("the reference runtime cannot build its edition, {edition}");
-            Arc::new(LinkError { file: file.name.as_ref().into(), path: Vec::new(), message, help: None })
-        });
+        let refused = features::refused_edition(file)
+            .map(|it| format!("the reference runtime cannot build its edition, {it}"));
+        let error = refused.map(|message| Arc::new(LinkError::new(&file.name, Vec::new(), message)));
         let imports = imports(file);
         let facts = FileFacts { edition, has_imports: !imports.is_empty() };
+        let named_types =
+            |it: &MessageDescriptor<'_>| it.fields.iter().filter(|it| it.type_name.is_some()).count();
         let mut declarations = Self {
             file: File {
                 name,
@@ -120,9 +99,7 @@ impl Declarations {
             messages: Vec::with_capacity(count(&file.messages, |_| 1)),
             enums: Vec::with_capacity(file.enums.len() + count(&file.messages, |it| it.enums.len())),
             services: Vec::with_capacity(file.services.len()),
-            field_types: Vec::with_capacity(count(&file.messages, |it| {
-                it.fields.iter().filter(|field| field.type_name.is_some()).count()
-            })),
+            field_types: Vec::with_capacity(count(&file.messages, named_types)),
             facts,
             is_source,
             ..Self::default()
@@ -133,7 +110,7 @@ impl Declarations {
     }
 
     /// The import path.
-    pub fn name(&self) -> &str {
+    pub(super) fn name(&self) -> &str {
         &self.file.name
     }
 
@@ -165,24 +142,19 @@ impl Declarations {
     /// Describes the first construct that the contract does not cover, and where it is.
     pub fn first_unsupported(&self) -> Option<String> {
         let file = &self.file;
-        if let Some(language) = &file.language {
-            return Some(format!("{}: syntax or edition: {language}", file.name));
-        }
-        if let Some(found) = &file.features {
-            return Some(format!("{}: file options: {found}", file.name));
-        }
-        let in_messages = self.messages.iter().find_map(|message| {
-            let fields = message.fields.iter().map(|field| (&field.name, field.features()));
-            let oneofs = message.oneofs.iter().map(|oneof| (&oneof.name, oneof.features.as_deref()));
-            first_unsupported_in(&message.name, message.features.as_deref(), fields.chain(oneofs))
+        let in_file =
+            [("syntax or edition", file.language.as_ref()), ("file options", file.features.as_deref())];
+        let in_messages = self.messages.iter().map(|it| {
+            let oneofs = it.oneofs.iter().filter_map(|it| it.features.as_deref());
+            let mut members = it.fields.iter().filter_map(Field::features).chain(oneofs);
+            (&*it.name, it.features.as_deref().or_else(|| members.next()))
         });
-        let found = in_messages.or_else(|| {
-            self.enums.iter().find_map(|found| {
-                let values = found.values.iter().map(|value| (&value.name, value.features.as_deref()));
-                first_unsupported_in(&found.name, found.features.as_deref(), values)
-            })
+        let in_enums = self.enums.iter().map(|it| {
+            let mut values = it.values.iter().filter_map(|it| it.features.as_deref());
+            (&*it.name, it.features.as_deref().or_else(|| values.next()))
         });
-        found.map(|found| format!("{}: {found}", file.name))
+        let mut all = in_file.into_iter().chain(in_messages).chain(in_enums);
+        all.find_map(|(place, found)| Some(format!("{}: {place}: {}", file.name, found?)))
     }
 
     fn add_file(&mut self, file: &FileDescriptor<'_>, features: Features) {
@@ -212,13 +184,6 @@ impl Declarations {
         let mut extensions: Box<[_]> =
             message.extensions.iter().map(|it| (it.name.as_ref().into(), it.number)).collect();
         extensions.sort();
-        if !message.extension_ranges.is_empty() {
-            let (mut starts, mut ends): (Vec<_>, Vec<_>) = message.extension_ranges.iter().copied().unzip();
-            starts.sort_unstable();
-            ends.sort_unstable();
-            let is_message_set = message.message_set_wire_format;
-            self.extension_ranges.insert(id, ExtensionRanges { starts, ends, is_message_set });
-        }
         let inclusive = |(first, end): &(i32, i32)| (*first, end.saturating_sub(1));
         self.messages.push(Box::new(Message {
             name,
@@ -259,18 +224,14 @@ impl Declarations {
             }
         }
         fields.sort_by_key(|(field, _)| field.number);
-        if let Some([(first, _), (second, _)]) =
-            fields.windows(2).find(|pair| pair[0].0.number == pair[1].0.number)
-        {
-            let text =
-                format!("`{}` and `{}` both have field number {}", first.name, second.name, first.number);
-            self.error(&[2, index(second.index), 3], text);
+        let mut neighbors = fields.iter().map(|(field, _)| field).tuple_windows();
+        if let Some((one, other)) = neighbors.find(|(one, other)| one.number == other.number) {
+            let text = format!("`{}` and `{}` both have field number {}", one.name, other.name, one.number);
+            self.error(&[2, index(other.index), 3], text);
         }
-        let fields = (0..).zip(fields).map(|(place, (field, field_type))| {
-            self.field_types.extend(field_type.map(|field_type| (id, place, field_type)));
-            field
-        });
-        fields.collect()
+        let (fields, types): (_, Vec<_>) = fields.into_iter().unzip();
+        self.field_types.extend((0..).zip(types).filter_map(|(place, it)| Some((id, place, it?))));
+        fields
     }
 
     fn oneofs(&mut self, message: &MessageDescriptor<'_>, fields: &[Field]) -> Box<[Oneof]> {
@@ -358,13 +319,16 @@ impl Declarations {
         };
         let field = FieldDescriptor { extendee: None, ..extension.clone() };
         match self.facts.field(&field, 0, &MessageDescriptor::default(), scope.features) {
-            Ok((field, field_type)) => self.extensions.push(Extension {
-                path: self.path.clone(),
-                scope: Arc::clone(&scope.name),
-                extendee: extendee.as_ref().as_ref().into(),
-                field,
-                field_type,
-            }),
+            Ok((field, field_type)) => {
+                let (path, scope) = (self.path.clone(), Arc::clone(&scope.name));
+                self.extensions.push(Extension {
+                    path,
+                    scope,
+                    extendee: (***extendee).into(),
+                    field,
+                    field_type,
+                });
+            }
             Err((part, why)) => self.error(&[part], format!("extension `{name}` {why}")),
         }
     }
@@ -385,15 +349,11 @@ impl Declarations {
 
     /// Reports an error at a part of the current element.
     fn error(&mut self, part: &[i32], message: String) {
-        let (file, path) = (self.file.name.clone(), [&self.path, part].concat());
-        self.errors.push(LinkError { file, path, message, help: None });
+        self.errors.push(LinkError::new(&self.file.name, [&self.path, part].concat(), message));
     }
 
     fn check_name(&mut self, part: &[i32], name: &str) {
-        let mut bytes = name.bytes();
-        let is_valid =
-            bytes.next().is_some_and(|byte| byte.is_ascii_alphabetic() || byte == b'_') && bytes.all(is_word);
-        if !is_valid {
+        if !is_name(name) {
             self.error(part, format!("{name:?} is not a valid name: use letters, digits and underscores"));
         }
     }
@@ -409,17 +369,11 @@ impl Declarations {
         if self.is_source {
             return;
         }
-        let mut names = Vec::with_capacity(members.size_hint().0 + types.size_hint().0);
-        names.extend(types.map(|name| (name, [0; 2])));
-        for (path, name) in members {
-            self.check_name(&[path[0], path[1], 1], name);
-            names.push((name, path));
-        }
-        names.sort_unstable_by_key(|&(name, path)| (name.len(), name, path));
-        for pair in names.windows(2) {
-            let (name, path) = pair[1];
-            if name == pair[0].0 && path != [0; 2] {
-                self.error(&[path[0], path[1], 1], format!("`{name}` is already declared in `{scope}`"));
+        let mut names: HashSet<&str> = types.collect();
+        for ([list, at], name) in members {
+            self.check_name(&[list, at, 1], name);
+            if !names.insert(name) {
+                self.error(&[list, at, 1], format!("`{name}` is already declared in `{scope}`"));
             }
         }
     }
@@ -457,16 +411,6 @@ fn imports(file: &FileDescriptor<'_>) -> Vec<Import> {
     }
     imports.extend(file.option_dependencies.iter().map(|it| import(it, ImportKind::Option)));
     imports
-}
-
-/// Describes the first feature that the contract does not cover, on a type or else on one of its members.
-fn first_unsupported_in<'a>(
-    name: &str,
-    features: Option<&Unsupported>,
-    mut members: impl Iterator<Item = (&'a EcoString, Option<&'a Unsupported>)>,
-) -> Option<String> {
-    let own = features.map(|found| format!("{name}: {found}"));
-    own.or_else(|| members.find_map(|(member, found)| Some(format!("{name}.{member}: {}", found?))))
 }
 
 pub(super) fn full_name(scope: &str, name: &str) -> Arc<str> {

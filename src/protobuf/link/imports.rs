@@ -1,9 +1,11 @@
 //! Orders files by their imports, and finds out whose names each file can use.
 
 use foldhash::{HashMap, HashMapExt};
+use itertools::Itertools;
 
 use super::declare::Declarations;
-use crate::protobuf::schema::{Import, ImportKind, LinkError};
+use crate::protobuf::schema::element::index;
+use crate::protobuf::schema::{Import, ImportKind, LinkError, to_u32};
 
 /// How often `import public` is followed for all files together. Long chains would take quadratic time and memory.
 const MAX_PUBLIC_IMPORTS: usize = 5_000_000;
@@ -43,7 +45,8 @@ pub(super) fn sort(mut files: Vec<Declarations>, root: Option<&str>) -> Vec<Decl
             if *is_missing {
                 continue;
             }
-            let (message, help) = match by_name.get(&**import).map(|import| (*import, is_sorted[*import])) {
+            let error = |message| LinkError::new(files[file].name(), vec![3, index(to_u32(at))], message);
+            let error = match by_name.get(&**import).map(|import| (*import, is_sorted[*import])) {
                 Some((_, Some(true))) => continue,
                 Some((import, None)) => {
                     is_sorted[import] = Some(false);
@@ -51,37 +54,19 @@ pub(super) fn sort(mut files: Vec<Declarations>, root: Option<&str>) -> Vec<Decl
                     continue;
                 }
                 _ if *kind == ImportKind::Option => continue,
-                Some((import, _)) if import == file => ("imports itself".to_owned(), None),
-                Some(_) => (format!("imports `{import}`, which imports it in turn"), None),
-                None => {
-                    let help = "add the file to the descriptor set: `protoc --include_imports` does";
-                    (format!("import `{import}` is missing"), Some(help.to_owned()))
-                }
+                Some((import, _)) if import == file => error("imports itself".to_owned()),
+                Some(_) => error(format!("imports `{import}`, which imports it in turn")),
+                None => error(format!("import `{import}` is missing"))
+                    .help("add the file to the descriptor set: `protoc --include_imports` does"),
             };
-            let path = vec![3, i32::try_from(at).unwrap_or(i32::MAX)];
-            errors.entry(file).or_insert(LinkError { file: files[file].name().into(), path, message, help });
+            errors.entry(file).or_insert(error);
         }
     }
     for (file, error) in errors {
         files[file].errors.push(error);
     }
-    reorder(&mut files, &order);
-    files
-}
-
-/// Keeps the items with these indices, in this order, without a second copy of the list.
-fn reorder<T>(items: &mut Vec<T>, order: &[usize]) {
-    let mut places = vec![None; items.len()];
-    for (place, item) in order.iter().enumerate() {
-        places[*item] = Some(place);
-    }
-    for at in 0..items.len() {
-        while let Some(place) = places[at].filter(|place| *place != at) {
-            items.swap(at, place);
-            places.swap(at, place);
-        }
-    }
-    items.truncate(order.len());
+    let mut files = files.into_iter().map(Some).collect_vec();
+    order.into_iter().filter_map(|at| files[at].take()).collect()
 }
 
 /// Returns two lists for each of the sorted files: its imports, and the files whose names it can use, in ascending
@@ -120,9 +105,8 @@ pub(super) fn visible_files(files: &mut [Declarations]) -> (Vec<Vec<u32>>, Vec<V
     }
     for at in too_many {
         let Declarations { file, errors, .. } = &mut files[at as usize];
-        let message = "the chains of `import public` are too long".to_owned();
-        let help = Some("import the files directly".to_owned());
-        errors.push(LinkError { file: file.name.clone(), path: vec![3, 0], message, help });
+        let error = LinkError::new(&file.name, vec![3, 0], "the chains of `import public` are too long");
+        errors.push(error.help("import the files directly"));
     }
     (imports, visible)
 }

@@ -3,13 +3,13 @@
 //! A file with errors stays in the pool but is marked as broken. If an import is missing, the types that it may declare are
 //! known only by their names.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use foldhash::{HashMap, HashMapExt, HashSet};
 use strum::VariantArray as _;
 
-use super::declare::{Declarations, Extension, ExtensionRanges, full_name};
+use super::declare::{Declarations, Extension, full_name};
 use super::fields::FieldType;
 use super::imports::{sort, visible_files};
 use super::names::{Names, Symbol};
@@ -17,10 +17,14 @@ use crate::parallel;
 use crate::protobuf::schema::element::{enum_path, index, message_path};
 use crate::protobuf::schema::{
     Enum, EnumId, ExtendedMessage, Field, File, FileId, Import, ImportKind, Kind, LinkError, Message,
-    MessageId, Pool, Target, to_u32,
+    MessageId, Pool, Reserved, Target, to_u32,
 };
+use crate::protobuf::syntax;
 
 type Result<T> = std::result::Result<T, LinkError>;
+
+/// A pool, and the errors of its files.
+type Linked = (Pool, Vec<LinkError>);
 
 /// The types that no file declares, by their names as they are written.
 type Unknown = BTreeMap<Box<str>, MessageId>;
@@ -43,7 +47,7 @@ pub fn import_root<'p>(path: &'p str, package: &str) -> Option<&'p str> {
 }
 
 /// Links a root file and everything that it imports, or all files if there is no root.
-pub fn link(files: Vec<Declarations>, root: Option<&str>) -> (Pool, Vec<LinkError>) {
+pub fn link(files: Vec<Declarations>, root: Option<&str>) -> Linked {
     /// With fewer files, starting threads is not worth it.
     const MANY: usize = 64;
     let mut files = sort(files, root);
@@ -57,7 +61,7 @@ pub fn link(files: Vec<Declarations>, root: Option<&str>) -> (Pool, Vec<LinkErro
         messages += to_u32(file.messages.len());
         enums += to_u32(file.enums.len());
     }
-    let resolver = Resolver::new(&names, &packages, &visible, &mut files);
+    let resolver = Resolver::new(&names, &visible, &mut files);
     parallel::for_each(&mut files, MANY, |(at, file)| resolver.resolve(to_u32(at), file));
     let Resolver { enums, unknown, .. } = resolver;
     parallel::join(files.len() >= MANY, || drop(names), || join(files, enums, unknown, &imports)).1
@@ -100,52 +104,37 @@ fn lack_imports(files: &[Declarations], visible: &[Vec<u32>]) -> Vec<bool> {
 /// Finds the types that no file declares, in files with missing imports. Their ids follow those of all other messages.
 fn unknown_types(files: &[Declarations], lacks_imports: &[bool], names: &Names<'_>) -> Unknown {
     let first = to_u32(files.iter().map(|file| file.messages.len()).sum());
-    let mut unknown = BTreeMap::new();
-    for (at, file) in (0..).zip(files) {
-        if lacks_imports[at as usize] {
-            let is_typo = |name: &str| name.starts_with(char::is_lowercase) && nearest_scalar(name).is_some();
-            let is_unknown =
-                |(name, scope): &(&str, &str)| names.resolve(at, name, scope).is_none() && !is_typo(name);
-            let found = file.used_types().filter(is_unknown);
-            unknown.extend(found.map(|(name, _)| (name.trim_start_matches('.').into(), MessageId(0))));
-        }
+    let is_typo = |name: &str| name.starts_with(char::is_lowercase) && nearest_scalar(name).is_some();
+    let mut unknown = BTreeSet::new();
+    for (at, file) in (0..).zip(files).filter(|(at, _)| lacks_imports[*at as usize]) {
+        let found = file.used_types().filter(|(name, scope)| names.resolve(at, name, scope).is_none());
+        unknown.extend(found.filter(|it| !is_typo(it.0)).map(|it| it.0.trim_start_matches('.')));
     }
-    for (id, found) in (first..).zip(unknown.values_mut()) {
-        *found = MessageId(id);
-    }
-    unknown
+    unknown.into_iter().map(Box::from).zip((first..).map(MessageId)).collect()
 }
 
 /// Declares the names of a file. `messages` and `enums` say how many of them the files before it declare.
 fn declare_names(names: &mut Names<'_>, at: u32, file: &mut Declarations, messages: u32, enums: u32) {
-    let mut duplicates: Vec<(Arc<str>, Vec<i32>)> = Vec::new();
+    let mut errors = Vec::new();
+    let mut declare = |name: &Arc<str>, symbol, path: &dyn Fn() -> Vec<i32>| {
+        if !names.declare(at, name, symbol) && errors.len() < MAX_ERRORS {
+            let message = format!("`{name}` is declared twice, or is also the name of a package");
+            errors.push(LinkError::new(&file.file.name, [path(), vec![1]].concat(), message));
+        }
+    };
     for (id, message) in (0..).zip(&file.messages) {
         let symbol = Symbol::Type(Target::Message(MessageId(messages + id)));
-        if !names.declare(at, &message.name, symbol) {
-            duplicates.push((Arc::clone(&message.name), message_path(&file.messages, MessageId(id))));
-        }
+        declare(&message.name, symbol, &|| message_path(&file.messages, MessageId(id)));
     }
-    for (id, enumeration) in (0..).zip(&file.enums) {
-        if !names.declare(at, &enumeration.name, Symbol::Type(Target::Enum(EnumId(enums + id)))) {
-            duplicates.push((Arc::clone(&enumeration.name), enum_path(&file.messages, enumeration)));
-        }
+    for (id, it) in (enums..).zip(&file.enums) {
+        declare(&it.name, Symbol::Type(Target::Enum(EnumId(id))), &|| enum_path(&file.messages, it));
     }
     for service in &file.services {
-        if !names.declare(at, &service.name, Symbol::Service) {
-            duplicates.push((Arc::clone(&service.name), vec![6, index(service.index)]));
-        }
+        declare(&service.name, Symbol::Service, &|| vec![6, index(service.index)]);
     }
-    for extension in file.extensions.iter().filter(|extension| extension.path.len() == 2) {
-        let name = full_name(&extension.scope, &extension.field.name);
-        if !names.declare(at, &name, Symbol::Extension) {
-            duplicates.push((name, extension.path.clone()));
-        }
+    for it in file.extensions.iter().filter(|it| it.path.len() == 2) {
+        declare(&full_name(&it.scope, &it.field.name), Symbol::Extension, &|| it.path.clone());
     }
-    let errors = duplicates.into_iter().take(MAX_ERRORS).map(|(name, mut path)| {
-        path.push(1);
-        let message = format!("`{name}` is declared twice, or is also the name of a package");
-        LinkError { file: file.file.name.clone(), path, message, help: None }
-    });
     file.errors.extend(errors);
 }
 
@@ -157,34 +146,28 @@ struct Resolver<'a> {
     first_unknown: MessageId,
     /// Whether each file may use them.
     lacks_imports: Vec<bool>,
-    /// The import paths of the files.
-    files: Vec<Arc<str>>,
-    packages: &'a [Arc<str>],
+    /// The import path and the package of each file.
+    files: Vec<[Arc<str>; 2]>,
     /// All enums, which are needed for default values.
     enums: Vec<Enum>,
     /// Whether each message is the entry of a map.
     is_map_entry: Vec<bool>,
-    extension_ranges: HashMap<MessageId, ExtensionRanges>,
+    /// The messages that can be extended: their ranges, and whether each is a MessageSet.
+    extension_ranges: HashMap<MessageId, (Reserved, bool)>,
     /// The file of each message and enum that only its own file can use.
     local: HashMap<Target, u32>,
 }
 
 impl<'a> Resolver<'a> {
     /// Collects what the files need to know about each other.
-    fn new(
-        names: &'a Names<'a>,
-        packages: &'a [Arc<str>],
-        visible: &[Vec<u32>],
-        files: &mut [Declarations],
-    ) -> Self {
+    fn new(names: &'a Names<'a>, visible: &[Vec<u32>], files: &mut [Declarations]) -> Self {
         let lacks_imports = lack_imports(files, visible);
         let mut resolver = Self {
             names,
             unknown: unknown_types(files, &lacks_imports, names),
             lacks_imports,
             first_unknown: MessageId(0),
-            packages,
-            files: files.iter().map(|file| file.file.name.clone()).collect(),
+            files: files.iter().map(|it| [it.file.name.clone(), it.file.package.clone()]).collect(),
             enums: Vec::with_capacity(files.iter().map(|file| file.enums.len()).sum()),
             is_map_entry: Vec::with_capacity(files.iter().map(|file| file.messages.len()).sum()),
             extension_ranges: HashMap::new(),
@@ -192,19 +175,21 @@ impl<'a> Resolver<'a> {
         };
         for (at, file) in (0..).zip(files) {
             let (first, first_enum) = (to_u32(resolver.is_map_entry.len()), to_u32(resolver.enums.len()));
+            let in_pool = |id: MessageId| MessageId(id.0 + first);
             resolver.is_map_entry.extend(file.messages.iter().map(|message| message.map_entry));
-            resolver.enums.extend(std::mem::take(&mut file.enums).into_iter().map(|enumeration| Enum {
-                file: FileId(at),
-                parent: enumeration.parent.map(|id| MessageId(id.0 + first)),
-                ..enumeration
-            }));
+            for it in std::mem::take(&mut file.enums) {
+                resolver.enums.push(Enum { file: FileId(at), parent: it.parent.map(in_pool), ..it });
+            }
             resolver.local.extend(file.local.iter().map(|target| match target {
-                Target::Message(id) => (Target::Message(MessageId(id.0 + first)), at),
+                Target::Message(id) => (Target::Message(in_pool(*id)), at),
                 Target::Enum(id) => (Target::Enum(EnumId(id.0 + first_enum)), at),
                 Target::Scalar => (Target::Scalar, at),
             }));
-            let ranges = std::mem::take(&mut file.extension_ranges).into_iter();
-            resolver.extension_ranges.extend(ranges.map(|(id, it)| (MessageId(id.0 + first), it)));
+            for (id, it) in (first..).zip(&file.messages).filter(|(_, it)| it.extensible) {
+                resolver
+                    .extension_ranges
+                    .insert(MessageId(id), (it.extension_ranges.clone(), it.message_set));
+            }
         }
         resolver.first_unknown = MessageId(to_u32(resolver.is_map_entry.len()));
         resolver.is_map_entry.extend(resolver.unknown.values().map(|_| false));
@@ -280,11 +265,7 @@ impl<'a> Resolver<'a> {
         let Extension { scope, extendee, mut field, field_type, .. } = extension;
         let extended = self.message(file, &extendee, &scope, 2)?;
         let ranges = self.extension_ranges.get(&extended);
-        let is_in_range = ranges.is_some_and(|ExtensionRanges { starts, ends, .. }| {
-            let after = starts.partition_point(|start| *start <= field.number);
-            after.checked_sub(1).is_some_and(|at| field.number < ends[at])
-        });
-        if !is_in_range && !self.is_unknown(extended) {
+        if !ranges.is_some_and(|(ranges, _)| ranges.has_number(field.number)) && !self.is_unknown(extended) {
             let text = format!("has number {}, which is in no extension range of `{extendee}`", field.number);
             return Err(self.error(file, 3, text));
         }
@@ -292,7 +273,7 @@ impl<'a> Resolver<'a> {
             self.field(file, &scope, &mut field, &field_type)?;
         }
         field.name = format!("[{}]", full_name(&scope, &field.name)).into();
-        if ranges.is_some_and(|it| it.is_message_set) {
+        if ranges.is_some_and(|(_, is_message_set)| *is_message_set) {
             // A MessageSet encodes its extensions differently, so readers of an ordinary field do not see them. The same is true
             // for groups.
             field.kind = Kind::Group;
@@ -318,39 +299,29 @@ impl<'a> Resolver<'a> {
             return Err(LinkError { help: self.help(file, name, scope), ..self.error(file, part, text) });
         };
         if let Some(owner) = self.local.get(&target).filter(|owner| **owner != file) {
-            let text = format!("uses `{name}`, which is `local` in {}", self.files[*owner as usize]);
-            let help = Some("remove `local` from its declaration".to_owned());
-            return Err(LinkError { help, ..self.error(file, part, text) });
+            let text = format!("uses `{name}`, which is `local` in {}", self.files[*owner as usize][0]);
+            return Err(self.error(file, part, text).help("remove `local` from its declaration"));
         }
         Ok(target)
     }
 
     /// Creates an error. The name of the element is put in front of its message later.
     fn error(&self, file: u32, part: i32, message: String) -> LinkError {
-        LinkError { file: self.files[file as usize].clone(), path: vec![part], message, help: None }
+        LinkError::new(&self.files[file as usize][0], vec![part], message)
     }
 
     /// What to do about a name that cannot be resolved: import the file that declares it, or correct a scalar type.
     fn help(&self, from: u32, name: &str, scope: &str) -> Option<String> {
-        let known = name.trim_start_matches('.').strip_prefix("google.protobuf.");
-        let file = match (self.names.declaring_file(name, scope), known) {
-            (Some(file), _) => self.import_path(from as usize, file as usize),
-            (None, Some("Timestamp")) => "google/protobuf/timestamp.proto",
-            (None, Some("Duration")) => "google/protobuf/duration.proto",
-            (None, Some("Any")) => "google/protobuf/any.proto",
-            (None, Some("Empty")) => "google/protobuf/empty.proto",
-            (None, Some("FieldMask")) => "google/protobuf/field_mask.proto",
-            (None, Some("Struct" | "Value" | "ListValue" | "NullValue")) => "google/protobuf/struct.proto",
-            (None, Some(wrapper)) if wrapper.ends_with("Value") => "google/protobuf/wrappers.proto",
-            _ => return nearest_scalar(name).map(|kind| format!("did you mean `{kind}`?")),
-        };
-        Some(format!("add `import \"{file}\";`"))
+        let declaring = self.names.declaring_file(name, scope);
+        let file = declaring.map(|it| self.import_path(from as usize, it as usize).to_owned());
+        let import = file.or_else(|| syntax::bundled_with(name)).map(|it| format!("add `import \"{it}\";`"));
+        import.or_else(|| nearest_scalar(name).map(|kind| format!("did you mean `{kind}`?")))
     }
 
     /// How a file can import another one. In a repository, the names of files start at its top, but imports may not.
     fn import_path(&self, from: usize, file: usize) -> &str {
-        let name = &*self.files[file];
-        let root = import_root(&self.files[from], &self.packages[from]);
+        let ([name, _], [from, package]) = (&self.files[file], &self.files[from]);
+        let root = import_root(from, package);
         root.and_then(|root| name.strip_prefix(root)?.strip_prefix('/')).unwrap_or(name)
     }
 }
@@ -370,19 +341,9 @@ fn nearest_scalar(name: &str) -> Option<String> {
 }
 
 /// Puts all declarations into one pool, and marks files with errors as broken.
-fn join(
-    files: Vec<Declarations>,
-    enums: Vec<Enum>,
-    unknown: Unknown,
-    imports: &[Vec<u32>],
-) -> (Pool, Vec<LinkError>) {
-    let mut pool = Pool {
-        files: Vec::with_capacity(files.len()),
-        messages: Vec::with_capacity(files.iter().map(|file| file.messages.len()).sum()),
-        enums,
-        services: Vec::with_capacity(files.iter().map(|file| file.services.len()).sum()),
-        extended: Vec::new(),
-    };
+fn join(files: Vec<Declarations>, enums: Vec<Enum>, unknown: Unknown, imports: &[Vec<u32>]) -> Linked {
+    let mut pool = Pool { enums, files: Vec::with_capacity(files.len()), ..Pool::default() };
+    pool.messages.reserve_exact(files.iter().map(|file| file.messages.len()).sum());
     let mut all_errors = Vec::new();
     let mut extensions: BTreeMap<MessageId, Vec<(Field, FileId, Vec<i32>)>> = BTreeMap::new();
     for (at, declared) in (0..).zip(files) {
@@ -414,7 +375,12 @@ fn join(
         pool.files.push(file);
         all_errors.extend(errors);
     }
-    pool.add_unknown(unknown);
+    // Messages that no file declares are in a file without a name.
+    let file = FileId(to_u32(pool.files.len()));
+    pool.files.extend((!unknown.is_empty()).then(|| File { is_broken: true, ..File::default() }));
+    for name in unknown.into_keys() {
+        pool.messages.push(Box::new(Message { name: name.into(), file, ..Message::default() }));
+    }
     // If numbers conflict, the result must not depend on the order of imports.
     for fields in extensions.values_mut() {
         fields.sort_by_key(|(_, file, _)| &pool[*file].name);
@@ -422,18 +388,4 @@ fn join(
     let extended = extensions.into_iter().map(|(id, fields)| ExtendedMessage::new(id, &pool[id], fields));
     pool.extended = extended.collect();
     (pool, all_errors)
-}
-
-impl Pool {
-    /// Adds messages that no file declares, in a file without a name.
-    fn add_unknown(&mut self, unknown: Unknown) {
-        if unknown.is_empty() {
-            return;
-        }
-        let file = FileId(to_u32(self.files.len()));
-        self.files.push(File { is_broken: true, ..File::default() });
-        for name in unknown.into_keys() {
-            self.messages.push(Box::new(Message { name: name.into(), file, ..Message::default() }));
-        }
-    }
 }

@@ -5,6 +5,7 @@
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
+use itertools::Itertools;
 use memchr::memmem;
 use regex_lite::Regex;
 
@@ -55,6 +56,11 @@ impl Sample {
         if number == 0 { Self::Zero } else { Self::Of(measure, number) }
     }
 
+    /// The string or bytes, if they are known.
+    fn text(&self) -> Option<&[u8]> {
+        if let Self::Text(text) = self { Some(text) } else { (*self == Self::Zero).then_some(&[]) }
+    }
+
     /// The least and the greatest measure that it may have. A character has one to four bytes.
     fn measure(&self, wanted: Measure) -> Option<[i128; 2]> {
         match (self, wanted) {
@@ -63,9 +69,7 @@ impl Sample {
             (Self::Of(Measure::Length, it), Measure::Bytes) => Some([*it, it * 4]),
             (Self::Of(Measure::Bytes, it), Measure::Length) => Some([(it + 3) / 4, *it]),
             (Self::Text(text), Measure::Bytes) => Some([text.len() as i128; 2]),
-            (Self::Text(text), Measure::Length) => {
-                Some([str::from_utf8(text).ok()?.chars().count() as i128; 2])
-            }
+            (Self::Text(it), Measure::Length) => Some([str::from_utf8(it).ok()?.chars().count() as i128; 2]),
             _ => None,
         }
     }
@@ -79,10 +83,8 @@ pub fn number(value: &Value) -> Option<i128> {
     };
     let word = word.parse::<bool>().map_or(&**word, |it| if it { "1" } else { "0" });
     let (whole, fraction) = word.split_once('.').unwrap_or((word, ""));
-    format!("{whole}{fraction:0<9}")
-        .parse()
-        .ok()
-        .filter(|it| fraction.len() <= 9 && (-HUGE / 1000..HUGE / 1000).contains(it))
+    let number = format!("{whole}{fraction:0<9}").parse().ok()?;
+    (fraction.len() <= 9 && (-HUGE / 1000..HUGE / 1000).contains(&number)).then_some(number)
 }
 
 /// The numbers of the type with this name in rules, and the distance between them. `None` if it has no numbers.
@@ -119,17 +121,23 @@ pub enum Check {
     Opaque,
 }
 
+/// The flags that an empty value passes.
+const ALLOW_EMPTY: [&str; 6] = ["unique", "no_sparse", "uri_ref", "lt_now", "header", "header value"];
+/// Formats, each with one that includes it.
+const WIDER: [[&str; 2]; 5] = [
+    ["ip", "address"],
+    ["hostname", "address"],
+    ["uri", "uri_ref"],
+    ["header name", "header"],
+    ["header value", "header"],
+];
 /// A string that has none of the formats.
 const INVALID: &[u8] = b"%";
 
 impl Check {
     /// Whether a value passes. `None` if that is not known.
     pub fn allows(&self, sample: &Sample) -> Option<bool> {
-        let text = if let Sample::Text(text) = sample {
-            Some(&text[..])
-        } else {
-            (*sample == Sample::Zero).then_some(&[][..])
-        };
+        let text = sample.text();
         match self {
             Self::Set => Some(true),
             Self::Between(measure, low, high) => {
@@ -150,9 +158,7 @@ impl Check {
             Self::Contains(part) => Some(contains(text?, part)),
             Self::NotContains(part) => Some(!contains(text?, part)),
             Self::Flag(name) => match (&**name, sample) {
-                ("unique" | "no_sparse" | "uri_ref" | "lt_now" | "header" | "header value", Sample::Zero) => {
-                    Some(true)
-                }
+                (name, Sample::Zero) if ALLOW_EMPTY.contains(&name) => Some(true),
                 ("uuid", Sample::Of(_, size)) if ![16, 36].contains(size) => Some(false),
                 _ => (text?.is_empty() || text? == INVALID && !name.starts_with("header")).then_some(false),
             },
@@ -171,14 +177,7 @@ impl Check {
             (Self::Flag(own), Self::Flag(other)) => {
                 // The formats for both versions of IP have names without the version.
                 let wider = own.replace("v4", "").replace("v6", "");
-                own == other
-                    || wider == *other
-                    || matches!(
-                        (&*wider, &**other),
-                        ("ip" | "hostname", "address")
-                            | ("uri", "uri_ref")
-                            | ("header name" | "header value", "header")
-                    )
+                own == other || wider == *other || WIDER.contains(&[&wider, other])
             }
             _ => false,
         }
@@ -196,7 +195,7 @@ pub fn samples<'c>(old: impl Iterator<Item = &'c Check>, new: &'c Check, kind: &
         match check {
             Check::In(values) | Check::NotIn(values) => named.extend(values.iter().cloned()),
             Check::Between(_, low, high) => {
-                limits.extend([*low, *high].into_iter().filter(|it| it.abs() <= HUGE));
+                limits.extend([low, high].into_iter().filter(|it| it.abs() <= HUGE))
             }
             Check::Prefix(it) | Check::Suffix(it) | Check::Contains(it) | Check::NotContains(it) => {
                 named.extend((!it.is_empty()).then(|| Sample::Text(it.clone())));
@@ -209,16 +208,12 @@ pub fn samples<'c>(old: impl Iterator<Item = &'c Check>, new: &'c Check, kind: &
     if let Some((range, step)) = numbers(kind) {
         limits.extend(named.iter().filter_map(|it| Some(it.measure(Measure::Number)?[0])));
         let whole = limits.iter().flat_map(|it| [0, -1, 1].map(|by| (it.div_euclid(ONE) + by) * ONE));
-        let between = limits.iter().zip(limits.iter().skip(1)).map(|(low, high)| low.midpoint(*high));
-        let mut numbers: Vec<i128> = whole.chain(between).chain(limits.iter().copied()).collect();
+        let between = limits.iter().tuple_windows().map(|(low, high)| low.midpoint(*high));
+        let numbers = whole.chain(between).chain(limits.iter().copied());
         // A `float` cannot tell a limit from the number next to it.
-        numbers.sort_by_key(|it| it % 1000 != 0);
-        all.extend(
-            numbers
-                .into_iter()
-                .filter(|it| range.contains(it) && it % step == 0)
-                .map(|it| Sample::of(Measure::Number, it)),
-        );
+        let numbers =
+            numbers.filter(|it| range.contains(it) && it % step == 0).sorted_by_key(|it| it % 1000 != 0);
+        all.extend(numbers.map(|it| Sample::of(Measure::Number, it)));
         return all;
     }
     let sizes: BTreeSet<i128> =

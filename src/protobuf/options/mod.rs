@@ -9,4 +9,4 @@ pub mod route;
 mod check;
 pub mod validation;
 
-pub use super::descriptor::options::{Behavior, Behaviors, Value};
+pub use super::descriptor::options::{Behavior, Value};

@@ -11,10 +11,9 @@ use crate::protobuf::syntax;
 
 /// The definitions of all options that are kept.
 static SCHEMA: LazyLock<Pool> = LazyLock::new(|| {
-    let bundled = ["descriptor", "cpp_features", "go_features", "java_features"]
-        .map(|name| format!("google/protobuf/{name}.proto"));
-    let bundled = bundled.iter().filter_map(|path| Some((&**path, syntax::bundled(path)?)));
-    let files = bundled.chain([
+    let bundled = ["descriptor", "cpp_features", "go_features", "java_features"];
+    let bundled = bundled.map(|name| format!("google/protobuf/{name}.proto"));
+    let files = bundled.iter().filter_map(|path| Some((&**path, syntax::bundled(path)?))).chain([
         ("google_api.proto", include_str!("google_api.proto")),
         ("protovalidate.proto", include_str!("protovalidate.proto")),
         ("protoc_gen_validate.proto", include_str!("protoc_gen_validate.proto")),
@@ -39,8 +38,8 @@ impl Options {
         });
         let mut all = normalize(all.collect(), message);
         let features = all.iter().position(|(name, _)| name == "features").map(|at| all.remove(at).1);
-        all.retain(|(name, value)| {
-            value.is_set() && !named(message, name).is_some_and(|it| is_default(value, it))
+        all.retain(|(name, it)| {
+            it.is_set() && !named(message, name).is_some_and(|field| is_default(it, field))
         });
         for (language, own) in features.iter().flat_map(Value::fields).filter(|it| it.0.starts_with("(pb.")) {
             all.extend(own.fields().map(|(name, it)| (format!("features.{language}.{name}"), it.clone())));
@@ -71,16 +70,10 @@ fn named(message: Option<MessageId>, name: &str) -> Option<&'static Field> {
     fields(message).find(|it| it.name.trim_matches(['[', ']']) == name.trim_matches(['(', ')']))
 }
 
-fn type_of(field: Option<&Field>) -> Option<MessageId> {
-    if let Target::Message(id) = field?.target { Some(id) } else { None }
-}
-
 fn is_default(value: &Value, field: &Field) -> bool {
-    let default = field.default_value().map(ToString::to_string);
-    default.is_some_and(|it| {
-        value.text() == Some(&it)
-            || spell(&it, field).unwrap_or(it) == value.word() && field.kind != Kind::String
-    })
+    let Some(default) = field.default_value().map(ToString::to_string) else { return false };
+    value.text() == Some(&default)
+        || field.kind != Kind::String && spell(&default, field).unwrap_or(default) == value.word()
 }
 
 /// Reads encoded fields. Unknown ones are named by their numbers.
@@ -89,16 +82,14 @@ fn decode(mut encoded: Fields<'_>, message: Option<MessageId>) -> Option<Vec<(St
     while let Some((number, value)) = encoded.next().ok()? {
         let field = fields(message).find(|it| it.number.unsigned_abs() == number);
         let value = match (value, field.map(|it| it.kind)) {
-            (Bytes(bytes), Some(Kind::Message)) => {
-                Value::Message(decode(encoded.nested(bytes).ok()?, type_of(field))?)
+            (Bytes(it), Some(Kind::Message)) => {
+                Value::Message(decode(encoded.nested(it).ok()?, field?.target.message())?)
             }
             (Bytes(bytes) | Group(bytes), _) => Value::Text(bytes.to_vec()),
             (Varint(bits) | Fixed32(bits) | Fixed64(bits), kind) => Value::Word(match kind {
                 Some(Kind::Float) => f32::from_bits(int(bits).cast_unsigned()).to_string(),
                 Some(Kind::Double) => f64::from_bits(bits).to_string(),
-                Some(Kind::Sint32 | Kind::Sint64) => {
-                    (bits >> 1 ^ (bits & 1).wrapping_neg()).cast_signed().to_string()
-                }
+                Some(Kind::Sint32 | Kind::Sint64) => zigzag(bits).to_string(),
                 Some(Kind::Int64 | Kind::Sfixed64) => bits.cast_signed().to_string(),
                 Some(Kind::Int32 | Kind::Sfixed32 | Kind::Enum) => int(bits).to_string(),
                 _ => bits.to_string(),
@@ -109,6 +100,10 @@ fn decode(mut encoded: Fields<'_>, message: Option<MessageId>) -> Option<Vec<(St
         all.push((name, value));
     }
     Some(all)
+}
+
+fn zigzag(bits: u64) -> i64 {
+    (bits >> 1 ^ (bits & 1).wrapping_neg()).cast_signed()
 }
 
 /// Sorts fields by name, merges the parts of a message, and spells all values alike.
@@ -125,9 +120,10 @@ fn normalize(mut all: Vec<(String, Value)>, message: Option<MessageId>) -> Vec<(
     });
     for (name, value) in &mut all {
         let field = named(message, name);
+        let inner = field.and_then(|it| it.target.message());
         match value {
-            Value::Message(fields) => *fields = normalize(std::mem::take(fields), type_of(field)),
-            _ if type_of(field).is_some() => *value = malformed(value.clone()),
+            Value::Message(fields) => *fields = normalize(std::mem::take(fields), inner),
+            _ if inner.is_some() => *value = malformed(value.clone()),
             Value::Word(word) => *word = field.and_then(|it| spell(word, it)).unwrap_or_else(|| word.clone()),
             Value::Text(_) => {}
         }

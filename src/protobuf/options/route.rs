@@ -3,6 +3,8 @@
 use std::fmt;
 use std::ops::Range;
 
+use itertools::Itertools;
+
 use super::Value;
 use crate::model::OldNew;
 use crate::protobuf::descriptor::options::HTTP;
@@ -117,26 +119,21 @@ impl<'v> Route<'v> {
                 }
             }
             let mut texts = ["abc", "def", "ghi", "jkl"].into_iter().cycle();
-            let path = request.into_iter().filter_map(|it| if it == "*" { texts.next() } else { Some(it) });
-            let request = format!("{} /{}{}", self.method, path.collect::<Vec<_>>().join("/"), self.verb);
+            let mut path =
+                request.into_iter().filter_map(|it| if it == "*" { texts.next() } else { Some(it) });
+            let request = format!("{} /{}{}", self.method, path.join("/"), self.verb);
             Some(format!("{} {fate}", wording::cut(&request)))
         })
     }
 
     fn matches(&self, request: &[&str]) -> bool {
         let fits = |(own, given): (&&str, &&str)| *own == "*" || own == given;
-        match self.segments.iter().position(|it| *it == "**") {
-            None => self.segments.len() == request.len() && self.segments.iter().zip(request).all(fits),
-            Some(at) => {
-                let (before, after) = (&self.segments[..at], &self.segments[at + 1..]);
-                self.segments.len() <= request.len() + 1
-                    && before
-                        .iter()
-                        .zip(request)
-                        .chain(after.iter().rev().zip(request.iter().rev()))
-                        .all(fits)
-            }
-        }
+        let Some(at) = self.segments.iter().position(|it| *it == "**") else {
+            return self.segments.len() == request.len() && self.segments.iter().zip(request).all(fits);
+        };
+        let before = self.segments[..at].iter().zip(request);
+        let after = self.segments[at + 1..].iter().rev().zip(request.iter().rev());
+        self.segments.len() <= request.len() + 1 && before.chain(after).all(fits)
     }
 
     /// The segments that each variable takes of a matching path with this many.
@@ -185,8 +182,7 @@ fn difference(routes: OldNew<&Route<'_>>, length: usize, methods: Methods<'_>) -
 fn numbers(pool: &Pool, message: MessageId, path: &str) -> Option<Vec<i32>> {
     let mut target = Target::Message(message);
     let number = |name: &str| {
-        let Target::Message(id) = target else { return None };
-        let field = pool[id].fields.iter().find(|it| it.name == name)?;
+        let field = pool[target.message()?].fields.iter().find(|it| it.name == name)?;
         target = field.target;
         Some(field.number)
     };
@@ -196,15 +192,12 @@ fn numbers(pool: &Pool, message: MessageId, path: &str) -> Option<Vec<i32>> {
 /// `POST /v1/orders/{id}, body: order`.
 impl fmt::Display for Binding<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Malformed(text) => f.write_str(text),
-            Self::Valid(Route { method, path, body, response_body, .. }) => {
-                write!(f, "{method} {path}")?;
-                let mut bodies = [("body", body), ("response_body", response_body)].into_iter();
-                bodies.try_for_each(
-                    |(name, it)| if it.is_empty() { Ok(()) } else { write!(f, ", {name}: {it}") },
-                )
-            }
-        }
+        let Route { method, path, body, response_body, .. } = match self {
+            Self::Malformed(text) => return f.write_str(text),
+            Self::Valid(route) => route,
+        };
+        let bodies =
+            [("body", body), ("response_body", response_body)].into_iter().filter(|it| !it.1.is_empty());
+        write!(f, "{method} {path}{}", bodies.map(|(name, it)| format!(", {name}: {it}")).join(""))
     }
 }

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use itertools::Itertools;
 use regex_lite::RegexBuilder;
 
 use super::Value;
@@ -14,6 +15,11 @@ const MAX_RULES: usize = 50;
 
 /// How many values of an enum are tried for `defined_only`. With more, the rule is not understood.
 const MAX_DEFINED: usize = 500;
+
+/// The types with parts, and the rules for each part.
+const PARTS: [(&str, &str); 3] = [("repeated", "items"), ("map", "keys"), ("map", "values")];
+/// The types whose rules are not about numbers.
+const OTHER_TYPES: [&str; 6] = ["string", "bytes", "message", "repeated", "map", "any"];
 
 /// Rules that refuse what the old ones accept, or may do so.
 #[derive(Debug, Default)]
@@ -40,19 +46,15 @@ impl<'p> Validation<'p> {
     pub fn of(pool: &'p Pool, message: &Message) -> Self {
         let options = message.options.read();
         let all = options.get("(buf.validate.message)");
-        let is_off = [
-            all.is_on("disabled"),
-            options.is_on("(validate.disabled)") || options.is_on("(validate.ignored)"),
-        ];
+        let is_ignored = options.is_on("(validate.disabled)") || options.is_on("(validate.ignored)");
+        let is_off = [all.is_on("disabled"), is_ignored];
         let mut rules = BTreeSet::new();
         for (name, value) in all.fields().filter(|(name, _)| !is_off[0] && *name != "disabled") {
             let fields: BTreeSet<_> = value.all("fields").collect();
             let own =
                 if name == "oneof" { text(name, &Vec::from_iter(fields)) } else { text(name, &[value]) };
             // A required choice is a choice, too.
-            if value.is_on("required") {
-                rules.insert(format!("{own}, required"));
-            }
+            rules.extend(value.is_on("required").then(|| format!("{own}, required")));
             rules.insert(own);
         }
         let choices = all.all("oneof").flat_map(|it| it.all("fields")).filter_map(Value::text);
@@ -101,17 +103,12 @@ impl<'p> Validation<'p> {
                 tighter.rules.new.insert(rule.text.clone());
             }
         }
-        if was.is_skipped && !is.is_skipped && matches!(messages.new.pool.used_type(new), Target::Message(_))
-        {
+        if was.is_skipped && !is.is_skipped && messages.new.pool.used_type(new).message().is_some() {
             tighter.rules.new.insert("skip = false".to_owned());
         }
-        let texts = |it: &Rules| {
-            it.all
-                .iter()
-                .map(|it| it.text.clone() + if it.base.skips_zero { " unless empty" } else { "" })
-                .collect()
-        };
-        tighter.rules.old = BTreeSet::difference(&texts(&was), &texts(&is)).cloned().collect();
+        let text = |it: &Rule| it.text.clone() + if it.base.skips_zero { " unless empty" } else { "" };
+        let [was, is]: [BTreeSet<_>; 2] = [was, is].map(|it| it.all.iter().map(text).collect());
+        tighter.rules.old = &was - &is;
         (!tighter.rules.new.is_empty()).then_some(tighter)
     }
 
@@ -119,21 +116,16 @@ impl<'p> Validation<'p> {
         let (options, target) = (field.options().read(), self.pool.used_type(field));
         let defined = if let Target::Enum(id) = target { &self.pool[id].values[..] } else { &[] };
         let defined = if defined.len() > MAX_DEFINED { &[] } else { defined };
-        let mut rules = Rules { defined: defined.iter().map(|it| it.number).collect(), ..Rules::default() };
-        for (at, name) in ["(buf.validate.field)", "(validate.rules)"]
-            .into_iter()
-            .enumerate()
-            .filter(|(at, _)| !self.is_off[*at])
-        {
-            let own = options.get(name);
-            let skips_zero = self.is_choice(field);
-            let base =
-                Base { part: "", has_presence: field.has_presence, skips_zero, is_old_family: at == 1 };
+        let defined =
+            defined.iter().map(|it| Sample::of(Measure::Number, i128::from(it.number) * ONE)).collect();
+        let mut rules = Rules { defined, ..Rules::default() };
+        let (has_presence, skips_zero) = (field.has_presence, self.is_choice(field));
+        let families = ["(buf.validate.field)", "(validate.rules)"].map(|name| options.get(name));
+        for (at, own) in families.into_iter().enumerate().filter(|(at, _)| !self.is_off[*at]) {
+            let base = Base { part: "", has_presence, skips_zero, is_old_family: at == 1 };
             let is_checked = rules.add(own, base);
-            for (kind, part) in
-                [("repeated", "items"), ("map", "keys"), ("map", "values")].into_iter().filter(|_| is_checked)
-            {
-                let has_presence = part != "keys" && matches!(target, Target::Message(_));
+            for (kind, part) in PARTS.into_iter().filter(|_| is_checked) {
+                let has_presence = part != "keys" && target.message().is_some();
                 rules.add(own.get(kind).get(part), Base { part, has_presence, skips_zero: false, ..base });
             }
         }
@@ -159,13 +151,9 @@ fn can_have(field: Option<&Field>, sample: &Sample, part: &str) -> bool {
 /// `max_len = 10`. Only the expression of a CEL rule matters.
 fn text(name: &str, values: &[&Value]) -> String {
     let shown = |it: &&Value| Some(it.get("expression")).filter(|it| it.is_set()).unwrap_or(it).to_string();
-    let (name, all) =
-        (name.trim_end_matches("_expression"), values.iter().map(shown).collect::<Vec<_>>().join(", "));
-    if values.len() > 1 || ["in", "not_in"].contains(&name) {
-        format!("{name} = [{all}]")
-    } else {
-        format!("{name} = {all}")
-    }
+    let (name, all) = (name.trim_end_matches("_expression"), values.iter().map(shown).join(", "));
+    let is_list = values.len() > 1 || ["in", "not_in"].contains(&name);
+    if is_list { format!("{name} = [{all}]") } else { format!("{name} = {all}") }
 }
 
 /// The rules for a field.
@@ -175,7 +163,7 @@ struct Rules {
     /// Whether the rules of the field's message type are turned off.
     is_skipped: bool,
     /// The values of its enum.
-    defined: Vec<i32>,
+    defined: BTreeSet<Sample>,
 }
 
 /// What the rules for one value have in common.
@@ -210,10 +198,7 @@ impl Rules {
         let ignore = rules.get("ignore").word();
         let is_ignored = ignore == "IGNORE_ALWAYS" || rules.is_on("skipped");
         self.is_skipped |= base.part != "keys" && (is_ignored || rules.get("message").is_on("skip"));
-        let is_type = |name: &str| {
-            numbers(name).is_some()
-                || ["string", "bytes", "message", "repeated", "map", "any"].contains(&name)
-        };
+        let is_type = |name: &str| numbers(name).is_some() || OTHER_TYPES.contains(&name);
         let groups = rules.fields().filter(|(name, _)| is_type(name)).chain([("", rules)]);
         let groups: Vec<_> = groups.filter(|_| !is_ignored).collect();
         let ignores_unset =
@@ -227,25 +212,22 @@ impl Rules {
                 let is_off = values[0].word() == "false" && name != "const" && !name.starts_with('(');
                 let is_inner = kind.is_empty() && is_type(name)
                     || base.part.is_empty() && ["items", "keys", "values"].contains(&name);
+                let rule = |base: Base, values, check| base.rule(kind, text(name, values), check);
                 match name {
                     "example" | "ignore" | "ignore_empty" | "skip" | "strict" => {}
                     "prefix" | "suffix" | "contains" if values[0].text() == Some("") => {}
                     _ if is_off || is_inner || self.all.len() > MAX_RULES => {}
-                    "cel" | "cel_expression" => self
-                        .all
-                        .extend(values.iter().map(|it| base.rule(kind, text(name, &[it]), Check::Opaque))),
+                    "cel" | "cel_expression" => {
+                        self.all.extend(values.chunks(1).map(|it| rule(base, it, Check::Opaque)))
+                    }
                     "required" => {
                         let check =
                             if base.has_presence { Check::Set } else { Check::NotIn([Sample::Zero].into()) };
-                        self.all.push(Base { skips_zero: false, ..base }.rule(
-                            kind,
-                            text(name, &values),
-                            check,
-                        ));
+                        self.all.push(rule(Base { skips_zero: false, ..base }, &values, check));
                     }
-                    _ => self.all.push(base.rule(
-                        kind,
-                        text(name, &values),
+                    _ => self.all.push(rule(
+                        base,
+                        &values,
                         self.check(kind, name, group).unwrap_or(Check::Opaque),
                     )),
                 }
@@ -272,9 +254,7 @@ impl Rules {
             "finite" => Check::Between(Measure::Number, -HUGE, HUGE),
             "const" | "in" => Check::In(listed()?),
             "not_in" => Check::NotIn(listed()?),
-            "defined_only" if !self.defined.is_empty() => Check::In(
-                self.defined.iter().map(|it| Sample::of(Measure::Number, i128::from(*it) * ONE)).collect(),
-            ),
+            "defined_only" if !self.defined.is_empty() => Check::In(self.defined.clone()),
             "prefix" => Check::Prefix(bytes()?),
             "suffix" => Check::Suffix(bytes()?),
             "contains" => Check::Contains(bytes()?),
@@ -313,11 +293,9 @@ impl Rule {
 
     /// Whether it may refuse a value that some old rules may accept.
     fn may_refuse(&self, sample: &Sample, old: &[&Self]) -> bool {
-        let covers = |old: &&Self| {
-            old.allows(sample)
-                .map_or_else(|| old.text == self.text || old.check.implies(&self.check), |it| !it)
-        };
-        self.allows(sample) != Some(true) && !old.iter().any(covers)
+        let implies = |old: &Self| old.text == self.text || old.check.implies(&self.check);
+        self.allows(sample) != Some(true)
+            && !old.iter().any(|it| it.allows(sample).map_or_else(|| implies(it), |it| !it))
     }
 
     /// A value of a field in words.

@@ -2,6 +2,8 @@
 
 use std::fmt;
 
+use itertools::Itertools;
+
 use super::Value;
 
 /// What a field that is not set looks like.
@@ -54,9 +56,8 @@ impl fmt::Display for Value {
             (Self::Word(word), _) => f.write_str(word),
             (_, Some(text)) => write!(f, "{text:?}"),
             (Self::Text(bytes), _) => write!(f, "\"{}\"", bytes.escape_ascii()),
-            (Self::Message(fields), _) => {
-                let fields: Vec<_> = fields.iter().map(|(name, value)| format!("{name}: {value}")).collect();
-                write!(f, "{{{}}}", fields.join(", "))
+            (Self::Message(all), _) => {
+                write!(f, "{{{}}}", all.iter().map(|(name, it)| format!("{name}: {it}")).join(", "))
             }
         }
     }

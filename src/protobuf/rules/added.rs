@@ -1,7 +1,6 @@
 //! A declaration was added. `ADDED.md` explains it to users.
 
-use super::rule::{Diff, DiffRule, Hit};
-use crate::model::{Description, Edit, OldNew, rule};
+use super::prelude::*;
 
 /// The rule.
 pub static RULE: DiffRule = DiffRule { rule: rule!(ADDED, Info, "a declaration was added"), find };
@@ -9,7 +8,7 @@ pub static RULE: DiffRule = DiffRule { rule: rule!(ADDED, Info, "a declaration w
 fn find(diff: &Diff<'_>) -> Vec<Hit> {
     let hits = diff.additions().map(|id| {
         let at = OldNew { old: None, new: Some(id) };
-        Hit::at(diff, at, move |change, _| describe(id.noun(), &change.element())).edit(Edit::Identity)
+        Hit::new(diff, at, move |change, _| describe(id.noun(), &change.element())).edit(Edit::Identity)
     });
     hits.collect()
 }

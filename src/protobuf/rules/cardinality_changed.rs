@@ -1,9 +1,6 @@
 //! A field became repeated, or stopped being repeated. `CARDINALITY_CHANGED.md` explains it to users.
 
-use super::rule::{Change, Context, Facts, ReadRule};
-use crate::model::{Description, OldNew, rule};
-use crate::protobuf::schema::Field;
-use crate::protobuf::schema::element::Aspect;
+use super::prelude::*;
 
 /// The rule.
 pub static RULE: ReadRule = ReadRule {

@@ -1,7 +1,6 @@
 //! A comparison takes too much work. `COMPARISON_LIMIT_EXCEEDED.md` explains it to users.
 
-use super::rule::ReadRule;
-use crate::model::{Description, rule};
+use super::prelude::*;
 
 /// The rule.
 pub static RULE: ReadRule = ReadRule {

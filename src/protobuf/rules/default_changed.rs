@@ -1,10 +1,7 @@
 //! The value of a missing field changed. `DEFAULT_CHANGED.md` explains it to users.
 
-use super::rule::{Change, Context, Facts, ReadRule};
-use crate::model::{Description, Impact, OldNew, rule};
-use crate::protobuf::impact::Impacts;
-use crate::protobuf::schema::element::Aspect;
-use crate::protobuf::schema::{DefaultValue, ElementId, EnumId, Field, Pool, Target};
+use super::prelude::*;
+use crate::protobuf::schema::DefaultValue;
 use crate::wording::cut_utf16;
 
 /// The rule.
@@ -26,23 +23,18 @@ const MAX_DEFAULT: usize = 64;
 fn check(writer: &Field, reader: &Field) -> Option<Facts> {
     let (written, read) = (writer.default_value()?, reader.default_value()?);
     let value = |default: &DefaultValue| cut_utf16(&default.to_string(), MAX_DEFAULT);
-    let number = |(field, default): (&Field, &DefaultValue)| {
-        value(default).parse().ok().map(f64::to_bits).filter(|_| field.target == Target::Scalar)
-    };
-    let differs = if writer.kind == reader.kind {
-        written != read
-    } else {
-        number((writer, written))? != number((reader, read))?
+    let number = |kind, it| value(it).parse().ok().map(f64::to_bits).filter(|_| kind != Kind::Enum);
+    let differs = match writer.kind == reader.kind {
+        true => written != read,
+        false => number(writer.kind, written)? != number(reader.kind, read)?,
     };
     differs.then(|| Facts::change(value(written), value(read)))
 }
 
 /// A required field is always written, but the reader may not know its enum value.
 fn impact(declarations: [Option<ElementId>; 2], impacts: &mut Impacts<'_>) -> Impact {
-    match impacts.fields(declarations) {
-        Some([writer, _]) if !writer.required => Impact::Misread,
-        _ => impacts.of_declarations(declarations),
-    }
+    let may_be_missing = impacts.fields(declarations).is_some_and(|[writer, _]| !writer.required);
+    if may_be_missing { Impact::Misread } else { impacts.of_declarations(declarations) }
 }
 
 /// A new first value is one edit of an enum, and not one of each field that uses it.
@@ -63,56 +55,45 @@ fn enum_with_default(pool: &Pool, field: &Field) -> Option<EnumId> {
 fn values(change: &Change<'_>) -> Option<OldNew<String>> {
     let quoted = change.each_field().map(|field| match field?.default_value()? {
         DefaultValue::String(text) => Some(format!("{:?}", cut_utf16(text, MAX_DEFAULT))),
-        DefaultValue::Bytes(bytes) => {
-            Some(format!("\"{}\"", cut_utf16(&bytes.escape_ascii().to_string(), MAX_DEFAULT)))
+        DefaultValue::Bytes(it) => {
+            Some(format!("\"{}\"", cut_utf16(&it.escape_ascii().to_string(), MAX_DEFAULT)))
         }
         _ => None,
     });
     quoted.both().or_else(|| {
         let values = change.pools.zip(change.at).map(|(pool, at)| enum_default(pool, at?)).both()?;
         let has_same_name = values.old.0 == values.new.0;
-        Some(
-            values.map(
-                |(name, number)| if has_same_name { format!("{name}={number}") } else { name.to_owned() },
-            ),
-        )
+        let text =
+            |(name, number)| if has_same_name { format!("{name}={number}") } else { format!("{name}") };
+        Some(values.map(text))
     })
 }
 
 /// The name and number of the default of an enum, or of a field that uses one.
 fn enum_default(pool: &Pool, declaration: ElementId) -> Option<(&str, i32)> {
-    let value = if let ElementId::Enum(id) = declaration {
-        pool[id].values.first()?
-    } else {
-        let field = pool.field(declaration)?;
-        let (Target::Enum(id), Some(DefaultValue::Enum(number))) = (field.target, field.default_value())
-        else {
-            return None;
-        };
+    let field = pool.field(declaration).map(|it| (it.target, it.default_value()));
+    let value = match (declaration, field) {
+        (ElementId::Enum(id), _) => pool[id].values.first()?,
         // In huge enums, only the first values are shown by name.
-        pool[id].values.iter().take(1_000).find(|value| value.number == *number)?
+        (_, Some((Target::Enum(id), Some(DefaultValue::Enum(number))))) => {
+            pool[id].values.iter().take(1_000).find(|value| value.number == *number)?
+        }
+        _ => return None,
     };
     Some((&value.name, value.number))
 }
 
 fn describe(change: &Change<'_>, values: OldNew<&str>, context: &mut Context<'_, '_>) -> Description {
     let (subject, OldNew { old, new }) = (change.subject(), values);
-    let (message, help, field) = if change.fields().is_some() {
-        let help = "keep the default, and have writers set the new value explicitly".to_owned();
-        (
-            format!("the default of {subject} changed from {old} to {new}"),
-            help,
-            format!("`{}`", change.name()),
-        )
+    let (whose, help, field) = if change.fields().is_some() {
+        let help = "keep the default, and have writers set the new value explicitly";
+        (subject, help.to_owned(), format!("`{}`", change.name()))
     } else {
         let help = format!("keep `{old}` first, and have writers set `{new}` explicitly");
-        (
-            format!("the default of enum {subject} (its first value) changed from {old} to {new}"),
-            help,
-            "field".to_owned(),
-        )
+        (format!("enum {subject} (its first value)"), help, "field".to_owned())
     };
-    Description::new(message, help).compare(values.map(|value| format!("default {value}"))).consequence(
-        format!("a missing {field} means {old} {} and {new} {}", context.places.old, context.places.new),
-    )
+    let places = &context.places;
+    Description::new(format!("the default of {whose} changed from {old} to {new}"), help)
+        .compare(values.map(|value| format!("default {value}")))
+        .consequence(format!("a missing {field} means {old} {} and {new} {}", places.old, places.new))
 }

@@ -1,8 +1,6 @@
 //! A declaration was marked as deprecated. `DEPRECATED.md` explains it to users.
 
-use super::rule::{Diff, DiffRule, Hit};
-use crate::model::{Description, OldNew, rule};
-use crate::protobuf::schema::ElementId;
+use super::prelude::*;
 
 /// The rule.
 pub static RULE: DiffRule =
@@ -10,9 +8,8 @@ pub static RULE: DiffRule =
 
 fn find(diff: &Diff<'_>) -> Vec<Hit> {
     let members = diff.edited.iter().flat_map(|it| &it.changed).map(|members| members.map(|it| it.id));
-    let is_deprecated = |at: &OldNew<ElementId>| {
-        diff.pools.new.is_deprecated(at.new) && !diff.pools.old.is_deprecated(at.old)
-    };
+    let OldNew { old, new } = diff.pools;
+    let is_deprecated = |at: &OldNew<ElementId>| new.is_deprecated(at.new) && !old.is_deprecated(at.old);
     let hits = diff.kept.iter().copied().chain(members).filter(is_deprecated).map(|at| {
         Hit::new(diff, at, move |change, _| {
             Description::new(format!("{} `{}` is deprecated now", at.new.noun(), change.element()), "")

@@ -1,17 +1,12 @@
 //! A reader does not know an enum value, or reads it as a different one. `ENUM_VALUE_NOT_READABLE.md` explains it to users.
 
-use super::rule::{Change, Context, Facts, ReadRule};
-use crate::model::{Description, Edit, Impact, OldNew, rule};
-use crate::protobuf::impact::{Impacts, unreadable_values};
-use crate::protobuf::schema::{ElementId, EnumId, Pool};
+use super::prelude::*;
+use crate::protobuf::impact::unreadable_values;
+use crate::protobuf::schema::EnumValue;
 
 /// The rule.
 pub static RULE: ReadRule = ReadRule {
-    rule: rule!(
-        ENUM_VALUE_NOT_READABLE,
-        Break,
-        "a reader does not know an enum value, or reads it as a different one"
-    ),
+    rule: rule!(ENUM_VALUE_NOT_READABLE, Break, "a reader misses an enum value, or reads another one"),
     impact,
     edit: |_| Some(Edit::Identity),
     describe,
@@ -22,20 +17,16 @@ pub static RULE: ReadRule = ReadRule {
 pub fn check(pools: [&Pool; 2], enums: [EnumId; 2]) -> impl Iterator<Item = (Facts, [Option<ElementId>; 2])> {
     let [writer, reader] = [0, 1].map(|side| &pools[side][enums[side]]);
     unreadable_values(writer, reader).into_iter().map(move |values| {
+        let numbered = |it: &EnumValue| format!("{}={}", it.name, it.number);
         let written = values[0].map(|at| &writer.values[at as usize]);
         let facts = match (written, values[1].map(|at| &reader.values[at as usize])) {
-            (Some(written), Some(read)) => Facts::change(
-                format!("{}={}", read.name, written.number),
-                format!("{}={}", read.name, read.number),
-            ),
+            (Some(was), Some(is)) => Facts::change(numbered(was), numbered(is)),
             (Some(written), None) => Facts::change(&*written.number.to_string(), "absent"),
             (None, _) => Facts::change("open", "closed"),
         };
-        let declaration = |side: usize| match values[side] {
-            Some(at) => ElementId::EnumValue(enums[side], at),
-            None => ElementId::Enum(enums[side]),
-        };
-        (facts, [Some(declaration(0)), Some(declaration(1))])
+        let declaration =
+            |id, value: Option<u32>| value.map_or(ElementId::Enum(id), |at| ElementId::EnumValue(id, at));
+        (facts, [0, 1].map(|side| Some(declaration(enums[side], values[side]))))
     })
 }
 
@@ -48,10 +39,8 @@ fn impact(declarations: [Option<ElementId>; 2], impacts: &mut Impacts<'_>) -> Im
     let [Some((writer, written)), Some((reader, read))] = enums else { return Impact::Lost };
     // The field is missing for readers that do not know the value.
     let is_needed = impacts.pools[1][reader].closed && impacts.compared.required_enums.contains(&reader);
-    match impacts.of_enum_value([writer, reader], [written, read]) {
-        Impact::Lost if is_needed => Impact::Refused,
-        impact => impact,
-    }
+    let impact = impacts.of_enum_value([writer, reader], [written, read]);
+    if impact == Impact::Lost && is_needed { Impact::Refused } else { impact }
 }
 
 fn describe(change: &Change<'_>, values: OldNew<&str>, _: &mut Context<'_, '_>) -> Description {

@@ -1,8 +1,7 @@
 //! An enum value was removed. `ENUM_VALUE_REMOVED.md` explains it to users.
 
 use super::field_removed::removed_members;
-use super::rule::DiffRule;
-use crate::model::rule;
+use super::prelude::*;
 
 /// The rule.
 pub static RULE: DiffRule = DiffRule {

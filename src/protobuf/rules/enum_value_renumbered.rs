@@ -1,7 +1,6 @@
 //! An enum value has a new number, and a new prefix or case. `ENUM_VALUE_RENUMBERED.md` explains it to users.
 
-use super::rule::{Diff, DiffRule, Edited, Hit, Member};
-use crate::model::{Description, Edit, OldNew, rule};
+use super::prelude::*;
 
 /// The rule.
 pub static RULE: DiffRule = DiffRule {

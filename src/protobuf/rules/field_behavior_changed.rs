@@ -4,11 +4,8 @@ use std::cell::LazyCell;
 
 use foldhash::HashSet;
 
-use super::rule::{Diff, DiffRule, Hit};
-use crate::model::{Description, OldNew, rule};
+use super::prelude::*;
 use crate::protobuf::options::Behavior::{self, Identifier, Immutable, InputOnly, OutputOnly, Required};
-use crate::protobuf::options::Behaviors;
-use crate::protobuf::schema::{ElementId, Field};
 
 /// The rule.
 pub static RULE: DiffRule = DiffRule {
@@ -36,16 +33,14 @@ fn find(diff: &Diff<'_>) -> Vec<Hit> {
     let in_requests = LazyCell::new(|| HashSet::from_iter(old.reached(old.methods().map(|it| it.request))));
     let mut hits = Vec::new();
     for edited in diff.with_substitutes() {
-        hits.extend(edited.changed.iter().filter_map(|members| {
-            changed(diff, members.map(|it| it.id), members.map(|it| it.field).both()?.map(|it| it.behaviors))
-        }));
+        hits.extend(edited.changed.iter().filter_map(|members| changed(diff, *members)));
         let added = edited.added.iter().filter(|it| it.field.is_some_and(is_required));
         hits.extend(added.filter(|_| in_requests.contains(&old.owner(edited.old.id))).map(|added| {
             let at = OldNew { old: edited.old.id, new: added.id };
             let hit = Hit::new(diff, at, |change, _| {
                 let help = "mark it as OPTIONAL, and choose a default for clients that do not send it";
                 Description::new(format!("the new field {} is REQUIRED", change.subject()), help)
-                    .labels(format!("without `{}`", change.name()), "")
+                    .labels(change.without(), "")
                     .consequence("old clients do not send it, so their requests are refused")
             });
             hit.values(["absent", "REQUIRED"].into())
@@ -54,7 +49,8 @@ fn find(diff: &Diff<'_>) -> Vec<Hit> {
     hits
 }
 
-fn changed(diff: &Diff<'_>, at: OldNew<ElementId>, OldNew { old, new }: OldNew<Behaviors>) -> Option<Hit> {
+fn changed(diff: &Diff<'_>, members: OldNew<Member<'_>>) -> Option<Hit> {
+    let OldNew { old, new } = members.map(|it| Some(it.field?.behaviors)).both()?;
     // An identifier is ignored like a field that is output only.
     let breaks = |(it, is_added, _): &&(Behavior, bool, &str)| {
         let (with, without) = if *is_added { (new, old) } else { (old, new) };
@@ -63,13 +59,9 @@ fn changed(diff: &Diff<'_>, at: OldNew<ElementId>, OldNew { old, new }: OldNew<B
     let (behavior, is_added, consequence) = BREAKS.iter().find(breaks)?;
     let values = OldNew { old, new }.map(|it| it.to_string());
     let labels = values.clone();
-    let hit = Hit::new(diff, at, move |change, _| {
-        let message = format!(
-            "{} is {} {}",
-            change.subject(),
-            if *is_added { "now" } else { "no longer" },
-            <&str>::from(behavior)
-        );
+    let (when, behavior) = (if *is_added { "now" } else { "no longer" }, <&str>::from(behavior));
+    let hit = Hit::new(diff, members.map(|it| it.id), move |change, _| {
+        let message = format!("{} is {when} {behavior}", change.subject());
         let help = "keep its behavior, and add a new field; if the server has always behaved like this, accept the change";
         Description::new(message, help).compare(labels.clone()).consequence(*consequence)
     });

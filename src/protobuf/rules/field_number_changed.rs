@@ -1,10 +1,6 @@
 //! A field's number changed. `FIELD_NUMBER_CHANGED.md` explains it to users.
 
-use super::rule::{Change, Context, Facts, ReadRule};
-use crate::model::{Description, Edit, Impact, OldNew, rule};
-use crate::protobuf::impact::Impacts;
-use crate::protobuf::schema::element::Aspect;
-use crate::protobuf::schema::{ElementId, Field};
+use super::prelude::*;
 
 /// The rule.
 pub static RULE: ReadRule = ReadRule {
@@ -34,9 +30,7 @@ fn impact(declarations: [Option<ElementId>; 2], impacts: &mut Impacts<'_>) -> Im
 fn describe(change: &Change<'_>, values: OldNew<&str>, _: &mut Context<'_, '_>) -> Description {
     let OldNew { old, new } = values;
     let message = format!("the number of {} changed from {old} to {new}", change.subject());
-    let help = format!(
-        "change `{}` back to number {old}; if it is a new field, give it a new name and an unused number",
-        change.name()
-    );
+    let otherwise = "if it is a new field, give it a new name and an unused number";
+    let help = format!("change `{}` back to number {old}; {otherwise}", change.name());
     Description::new(message, help).compare(values.map(|number| format!("number {number}")))
 }

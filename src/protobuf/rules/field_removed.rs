@@ -1,8 +1,6 @@
 //! A field was removed. `FIELD_REMOVED.md` explains it to users.
 
-use super::rule::{Diff, DiffRule, Hit};
-use crate::model::{Description, Edit, OldNew, rule};
-use crate::protobuf::schema::ElementId;
+use super::prelude::*;
 
 /// The rule.
 pub static RULE: DiffRule = DiffRule {
@@ -15,10 +13,9 @@ pub(super) fn removed_members(diff: &Diff<'_>, of_enums: bool) -> Vec<Hit> {
     let edited = diff.edited.iter().filter(|it| it.new.is_enum() == of_enums);
     let removed =
         edited.flat_map(|it| it.removed.iter().map(|member| OldNew { old: member.id, new: it.new.id }));
-    let hit = |at: OldNew<ElementId>| {
-        Hit::new(diff, at, move |change, _| describe(at.old.noun(), &change.element()))
-    };
-    removed.map(|at| hit(at).edit(Edit::Identity)).collect()
+    let hits =
+        removed.map(|at| Hit::new(diff, at, move |change, _| describe(at.old.noun(), &change.element())));
+    hits.map(|hit| hit.edit(Edit::Identity)).collect()
 }
 
 /// Says that a declaration was removed.

@@ -3,13 +3,12 @@
 use std::collections::BTreeSet;
 
 use foldhash::HashSet;
+use itertools::Itertools;
 
 use super::oneof_conflict;
-use super::rule::{Diff, DiffRule, Hit};
-use crate::model::{Description, Edit, OldNew, rule};
+use super::prelude::*;
 use crate::protobuf::descriptor::options::{KEPT, Options};
-use crate::protobuf::schema::element::Aspect;
-use crate::protobuf::schema::{ElementId, Message, MessageId, is_short_for, simple_name, to_u32};
+use crate::protobuf::schema::{Reserved, is_short_for, simple_name, to_u32};
 use crate::wording;
 
 /// The rule.
@@ -22,22 +21,19 @@ fn find(diff: &Diff<'_>) -> Vec<Hit> {
     let mut hits: Vec<_> =
         diff.altered.iter().copied().chain(members).chain(files).flat_map(|at| options(diff, at)).collect();
     for ids in &diff.files {
-        let dialects = diff.pools.zip(*ids).map(|(pool, id)| Some(&pool[id].dialect));
+        let dialects = diff.pools.get(*ids).map(|it| Some(&it.dialect));
         hits.extend(changed(diff, ids.map(ElementId::File), "syntax", dialects, "code that uses it"));
     }
     for ids in diff.altered_messages() {
         hits.extend(oneofs(diff, ids));
         let ranges = diff.pools.zip(ids).map(|(pool, id)| &pool[id].extension_ranges);
         if ranges.old.numbers().iter().any(|it| !ranges.new.gaps(*it).is_empty()) {
-            let text = |(first, last): &(i32, i32)| format!("{first} to {last}");
-            let texts = ranges.map(|it| it.numbers().iter().map(text).reduce(|all, next| all + ", " + &next));
-            hits.extend(changed(
-                diff,
-                ids.map(ElementId::Message),
-                "extensions",
-                texts,
-                "a schema that extends it",
-            ));
+            let text = |it: &Reserved| {
+                it.numbers().iter().map(|(first, last)| format!("{first} to {last}")).join(", ")
+            };
+            let (at, texts) =
+                (ids.map(ElementId::Message), ranges.map(|it| Some(text(it)).filter(|it| !it.is_empty())));
+            hits.extend(changed(diff, at, "extensions", texts, "a schema that extends it"));
         }
     }
     hits.extend(replaced_or_moved(diff));
@@ -48,30 +44,25 @@ fn find(diff: &Diff<'_>) -> Vec<Hit> {
 fn replaced_or_moved(diff: &Diff<'_>) -> Vec<Hit> {
     let mut hits = Vec::new();
     let removed: HashSet<ElementId> = diff.removed.iter().map(|(removed, _)| *removed).collect();
-    for (users, types) in
-        diff.replaced.iter().filter(|it| ElementId::of(it.1.old).is_some_and(|it| !removed.contains(&it)))
-    {
-        let names = diff.pools.zip(*types).map(|(pool, it)| pool.target_name(it).unwrap_or_default());
+    let is_kept = |it: Target| ElementId::of(it).is_some_and(|it| !removed.contains(&it));
+    for (users, types) in diff.replaced.iter().filter(|(_, types)| is_kept(types.old)) {
+        let names = diff.pools.names(*types);
         let is_same = is_short_for(names.old, names.new) || is_short_for(names.new, names.old);
         let hit = changed(diff, *users, "type", names.map(Some), "code that uses it").filter(|_| !is_same);
-        hits.extend(
-            hit.map(|hit| Hit { element: diff.pools.new.full_name(users.new), ..hit }.edit(Edit::Type)),
-        );
+        hits.extend(hit.map(|hit| hit.named(diff.pools.new.full_name(users.new)).edit(Edit::Type)));
     }
-    let files = |at: &OldNew<ElementId>| diff.pools.zip(*at).map(|(pool, at)| &pool[pool.file(at)]);
-    let moved = diff.moved.iter().map(|at| (at, "file", files(at).map(|it| Some(&*it.name))));
+    let moved = diff.moved.iter().map(|at| (at, "file", diff.pools.files(*at).map(|it| Some(&*it.name))));
     let nested = diff.altered.iter().filter(|_| !diff.has_root).filter_map(|at| {
         let parents = diff.pools.zip(*at).map(|(pool, at)| pool.parent(at));
         let names = diff.pools.zip(parents).map(|(pool, id)| id.map(|id| simple_name(&pool[id].name)));
         let is_kept = || parents.old.is_none_or(|id| !removed.contains(&ElementId::Message(id)));
         (names.old != names.new && is_kept()).then_some((at, "outer message", names))
     });
-    for (at, property, values) in
-        moved.chain(nested).filter(|it| files(it.0).old.package == files(it.0).new.package)
-    {
-        hits.extend(
-            changed(diff, *at, property, values, "code that imports it").map(|it| it.edit(Edit::Identity)),
-        );
+    for (at, property, values) in moved.chain(nested) {
+        let OldNew { old, new } = diff.pools.files(*at);
+        let hit = changed(diff, *at, property, values, "code that imports it")
+            .filter(|_| old.package == new.package);
+        hits.extend(hit.map(|it| it.edit(Edit::Identity)));
     }
     hits
 }
@@ -90,12 +81,10 @@ fn changed(
     let (property, whose) = (property.to_owned(), whose.to_owned());
     let hit = Hit::new(diff, at, move |change, _| {
         let (subject, OldNew { old, new }) = (change.subject(), &labels);
-        let message = format!("the {property} of {subject} changed from {old} to {new}");
-        Description::new(
-            message + &format!(": {whose} may stop compiling, but data is not affected"),
-            "undo it, or tell those who generate code from it, and accept the change",
-        )
-        .compare(labels.as_ref())
+        let message =
+            format!("the {property} of {subject} changed from {old} to {new}: {whose} may stop compiling");
+        let help = "undo it, or tell those who generate code from it, and accept the change";
+        Description::new(message + ", but data is not affected", help).compare(labels.as_ref())
     });
     Some(hit.values(values.map(|it| wording::or_none(it, ""))))
 }
@@ -146,7 +135,7 @@ fn language(option: &str, is_set: bool) -> Option<&'static str> {
 
 /// One hit for each oneof that fields joined or left, or that was renamed. If a field got or lost presence by it, that is the edit.
 fn oneofs(diff: &Diff<'_>, ids: OldNew<MessageId>) -> Vec<Hit> {
-    let OldNew { old, new } = diff.pools.zip(ids).map(|(pool, id)| &pool[id]);
+    let OldNew { old, new } = diff.pools.get(ids);
     let mut seen = HashSet::default();
     let fields = new.fields.iter().enumerate().take_while(|_| old.oneofs.len() + new.oneofs.len() > 0);
     let hits = fields.filter_map(|(is, field)| {
@@ -156,10 +145,7 @@ fn oneofs(diff: &Diff<'_>, ids: OldNew<MessageId>) -> Vec<Hit> {
         let oneof = names.new.or(names.old).filter(|it| names.old != names.new && seen.insert(*it))?;
         let at = ids.zip([was, is].into()).map(|(id, at)| ElementId::Field(id, to_u32(at), Aspect::Whole));
         let hit = changed(diff, at, "oneof", names, "code that uses it")?;
-        Some(
-            Hit { element: format!("{}.{oneof}", new.name), ..hit }
-                .edit(Edit::Other(oneof_conflict::RULE.rule.id)),
-        )
+        Some(hit.named(format!("{}.{oneof}", new.name)).edit(Edit::Other(oneof_conflict::RULE.rule.id)))
     });
     hits.collect()
 }

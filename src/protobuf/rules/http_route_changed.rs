@@ -1,11 +1,10 @@
 //! A request over HTTP no longer reaches its method, or means something else. `HTTP_ROUTE_CHANGED.md` explains it to users.
 
 use foldhash::HashSet;
+use itertools::Itertools;
 
-use super::rule::{Diff, DiffRule, Hit};
-use crate::model::{Description, OldNew, rule};
+use super::prelude::*;
 use crate::protobuf::options::route::{Binding, bindings};
-use crate::protobuf::schema::{ElementId, Target};
 use crate::wording;
 
 /// The rule.
@@ -15,21 +14,17 @@ pub static RULE: DiffRule =
 /// Looks at the methods with other options, and at those whose routes may name a field that is gone.
 fn find(diff: &Diff<'_>) -> Vec<Hit> {
     let old = diff.pools.old;
-    let lossy = diff
-        .edited
-        .iter()
-        .filter(|it| !it.new.is_enum() && (!it.removed.is_empty() || it.renamed().next().is_some()));
-    let lossy: HashSet<Target> = lossy.map(|it| old.owner(it.old.id)).collect();
+    let has_lost =
+        |it: &&Edited<'_>| !it.new.is_enum() && (!it.removed.is_empty() || it.renamed().next().is_some());
+    let lossy: HashSet<Target> = diff.edited.iter().filter(has_lost).map(|it| old.owner(it.old.id)).collect();
     let is_lossy = |id| {
         lossy.contains(&Target::Message(id)) || old[id].fields.iter().any(|it| lossy.contains(&it.target))
     };
-    let may_be_stale = |at: &&OldNew<ElementId>| {
-        !lossy.is_empty()
-            && old.method(at.old).is_some_and(|it| is_lossy(it.request) || is_lossy(it.response))
+    let is_stale = |at: &&OldNew<ElementId>| {
+        old.method(at.old).is_some_and(|it| is_lossy(it.request) || is_lossy(it.response))
     };
-    let mut seen = HashSet::default();
-    let all = diff.altered.iter().chain(diff.kept.iter().filter(may_be_stale));
-    all.filter(|at| seen.insert(**at)).filter_map(|at| of_method(diff, *at)).collect()
+    let stale = diff.kept.iter().take_while(|_| !lossy.is_empty()).filter(is_stale);
+    diff.altered.iter().chain(stale).unique().filter_map(|at| of_method(diff, *at)).collect()
 }
 
 fn of_method(diff: &Diff<'_>, at: OldNew<ElementId>) -> Option<Hit> {
@@ -39,8 +34,8 @@ fn of_method(diff: &Diff<'_>, at: OldNew<ElementId>) -> Option<Hit> {
     let texts = all.as_ref().map(|it| it.iter().map(Binding::to_string).collect::<HashSet<_>>());
     let mut consequence = None;
     let lost = all.old.iter().filter(|binding| match binding {
-        Binding::Valid(route) => {
-            route.first_break(&all.new, methods, &name).map(|it| consequence.get_or_insert(it)).is_some()
+        Binding::Valid(it) => {
+            it.first_break(&all.new, methods, &name).map(|it| consequence.get_or_insert(it)).is_some()
         }
         Binding::Malformed(text) => !texts.new.contains(text),
     });

@@ -2,9 +2,9 @@
 
 use std::collections::HashMap;
 
-use super::rule::{Change, Context, Facts, ReadRule};
-use crate::model::{Description, Edit, Impact, OldNew, rule};
-use crate::protobuf::schema::Enum;
+use super::json_name_changed::describe_names;
+use super::prelude::*;
+use crate::protobuf::schema::to_u32;
 
 /// The rule.
 pub static RULE: ReadRule = ReadRule {
@@ -21,19 +21,16 @@ pub fn check(writer: &Enum, reader: &Enum) -> Vec<(Facts, [u32; 2])> {
     if writer.values == reader.values {
         return Vec::new();
     }
-    let first = |found: &Enum| {
-        let mut out = HashMap::new();
-        for (at, value) in (0..).zip(&found.values) {
-            out.entry(value.number).or_insert(at);
-        }
-        out
+    // Of several values with one number, the first one stays in the table.
+    let first = |it: &Enum| -> HashMap<i32, usize> {
+        it.values.iter().enumerate().rev().map(|(at, it)| (it.number, at)).collect()
     };
     let (written, read) = (first(writer), first(reader));
-    let renamed = (0..).zip(&writer.values).filter_map(|(at, value)| {
+    let renamed = writer.values.iter().enumerate().filter_map(|(at, value)| {
         let now = *read.get(&value.number).filter(|_| written[&value.number] == at)?;
         // Writers use the first name, and readers know all of them.
-        let facts = || Facts::change(&*value.name, &*reader.values[now as usize].name);
-        reader.value_named(&value.name).is_none().then(|| (facts(), [at, now]))
+        let facts = || Facts::change(&*value.name, &*reader.values[now].name);
+        reader.value_named(&value.name).is_none().then(|| (facts(), [at, now].map(to_u32)))
     });
     renamed.collect()
 }
@@ -41,10 +38,9 @@ pub fn check(writer: &Enum, reader: &Enum) -> Vec<(Facts, [u32; 2])> {
 fn describe(change: &Change<'_>, values: OldNew<&str>, context: &mut Context<'_, '_>) -> Description {
     let OldNew { old, new } = values;
     let help = format!("keep `{old}`, and add `{new}` after it as an alias (`option allow_alias = true;`)");
-    Description::new(format!("value `{old}` was renamed to {}", change.subject()), help)
-        .compare(values.map(|name| format!("`{name}`")))
-        .consequence(format!(
-            "JSON contains `{old}` {} and `{new}` {}",
-            context.places.old, context.places.new
-        ))
+    describe_names(
+        Description::new(format!("value `{old}` was renamed to {}", change.subject()), help),
+        values,
+        context,
+    )
 }

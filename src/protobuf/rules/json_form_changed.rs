@@ -1,8 +1,6 @@
 //! A new type is written differently in JSON. `JSON_FORM_CHANGED.md` explains it to users.
 
-use super::rule::{Change, Context, Facts, ReadRule};
-use crate::model::{Description, Impact, OldNew, rule};
-use crate::protobuf::schema::{Field, Kind, Message};
+use super::prelude::*;
 
 /// The rule.
 pub static RULE: ReadRule = ReadRule {

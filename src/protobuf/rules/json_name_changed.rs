@@ -1,8 +1,6 @@
 //! A field has a different name in JSON. `JSON_NAME_CHANGED.md` explains it to users.
 
-use super::rule::{Change, Context, Facts, ReadRule};
-use crate::model::{Description, Edit, Impact, OldNew, rule};
-use crate::protobuf::schema::Field;
+use super::prelude::*;
 
 /// The rule.
 pub static RULE: ReadRule = ReadRule {
@@ -25,11 +23,18 @@ pub fn check(writer: &Field, reader: &Field) -> Option<Facts> {
 fn describe(change: &Change<'_>, values: OldNew<&str>, context: &mut Context<'_, '_>) -> Description {
     let OldNew { old, new } = values;
     let message = format!("the JSON name of `{}` changed from `{old}` to `{new}`", change.element());
-    let help = format!(
-        "restore the old name, or set `[json_name = \"{old}\"]` if all writers use JSON names, not field names"
-    );
-    Description::new(message, help).compare(values.map(|name| format!("`{name}`"))).consequence(format!(
-        "JSON contains `{old}` {} and `{new}` {}",
-        context.places.old, context.places.new
-    ))
+    let condition = "if all writers use JSON names, not field names";
+    let help = format!("restore the old name, or set `[json_name = \"{old}\"]` {condition}");
+    describe_names(Description::new(message, help), values, context)
+}
+
+/// Adds the names that JSON has in both versions.
+pub(super) fn describe_names(
+    text: Description,
+    names: OldNew<&str>,
+    context: &Context<'_, '_>,
+) -> Description {
+    let OldNew { old, new } =
+        names.zip(context.places.as_ref()).map(|(name, place)| format!("`{name}` {place}"));
+    text.compare(names.map(|name| format!("`{name}`"))).consequence(format!("JSON contains {old} and {new}"))
 }

@@ -1,7 +1,6 @@
 //! A field became a map, or stopped being a map. `MAP_CHANGED.md` explains it to users.
 
-use super::rule::{Change, Context, Facts, ReadRule};
-use crate::model::{Description, OldNew, rule};
+use super::prelude::*;
 
 /// The rule.
 pub static RULE: ReadRule = ReadRule {

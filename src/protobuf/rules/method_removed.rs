@@ -1,7 +1,6 @@
 //! A method was removed from a service, or renamed. `METHOD_REMOVED.md` explains it to users.
 
-use super::rule::ReadRule;
-use crate::model::{Description, rule};
+use super::prelude::*;
 
 /// The rule.
 pub static RULE: ReadRule = ReadRule {

@@ -1,16 +1,11 @@
 //! The request or response of a method became a stream, or stopped being one. `METHOD_STREAMING_CHANGED.md` explains it to users.
 
-use super::rule::{Change, Context, Facts, ReadRule};
-use crate::model::{Description, OldNew, rule};
+use super::prelude::*;
 use crate::protobuf::schema::Method;
 
 /// The rule.
 pub static RULE: ReadRule = ReadRule {
-    rule: rule!(
-        METHOD_STREAMING_CHANGED,
-        Break,
-        "the request or response of a method became a stream, or stopped being one"
-    ),
+    rule: rule!(METHOD_STREAMING_CHANGED, Break, "a method started or stopped streaming"),
     describe,
     ..ReadRule::DEFAULT
 };
@@ -29,7 +24,7 @@ pub fn check(existing: &Method, proposed: &Method) -> Option<Facts> {
 fn describe(change: &Change<'_>, values: OldNew<&str>, _: &mut Context<'_, '_>) -> Description {
     let message = format!("method {} changed from {} to {}", change.subject(), values.old, values.new);
     let help = format!("keep `{}`, and add a new method for {} calls", change.name(), values.new);
-    Description::new(message, help).compare(values).consequence(
-        "calls fail if one side streams zero or several messages, and the other expects exactly one",
-    )
+    let consequence =
+        "calls fail if one side streams zero or several messages, and the other expects exactly one";
+    Description::new(message, help).compare(values).consequence(consequence)
 }

@@ -5,8 +5,21 @@
 
 mod rule;
 
-use crate::model::{Levels, Rule, rules};
 pub use rule::{DiffRule, Facts, Hit, MAX_VALUE, ReadRule};
+
+use crate::model::rules;
+
+/// What rules are written with.
+mod prelude {
+    pub use super::rule::{DiffRule, Facts, Hit, ReadRule};
+    pub(crate) use crate::model::{Description, Edit, Impact, OldNew, rule};
+    pub use crate::protobuf::change::{Change, Context};
+    pub use crate::protobuf::diff::{Diff, Edited, Member};
+    pub use crate::protobuf::impact::Impacts;
+    pub use crate::protobuf::schema::{
+        Aspect, ElementId, Enum, EnumId, Field, Kind, Message, MessageId, Pool, Target,
+    };
+}
 
 rules! {
     /// In the order in which a comparison applies them (contract, section 2).
@@ -55,10 +68,3 @@ rules! {
     added,
     deprecated,
 }
-
-/// The rules about JSON, for the types of methods with HTTP routes.
-pub static IN_ROUTES: [Rule; 3] = [
-    Rule { levels: Levels::Route, ..json_name_changed::RULE.rule },
-    Rule { levels: Levels::Route, ..json_enum_value_renamed::RULE.rule },
-    Rule { levels: Levels::Route, ..json_form_changed::RULE.rule },
-];

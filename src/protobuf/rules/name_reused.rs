@@ -1,23 +1,14 @@
 //! A field or enum value has the name of a removed one, but a different number. `NAME_REUSED.md` explains it to users.
 
-use super::rule::{Diff, DiffRule, Edited, Hit, Member};
-use crate::model::{Description, Edit, OldNew, rule};
+use super::prelude::*;
 
 /// The rule.
-pub static RULE: DiffRule = DiffRule {
-    rule: rule!(
-        NAME_REUSED,
-        Risk,
-        "a field or enum value has the name of a removed one, but a different number"
-    ),
-    find,
-};
+pub static RULE: DiffRule =
+    DiffRule { rule: rule!(NAME_REUSED, Risk, "a removed name is back, with another number"), find };
 
 fn find(diff: &Diff<'_>) -> Vec<Hit> {
-    diff.edited
-        .iter()
-        .flat_map(|edited| edited.newcomers().filter_map(|member| reuse(diff, edited, member)))
-        .collect()
+    let types = diff.edited.iter();
+    types.flat_map(|edited| edited.newcomers().filter_map(|member| reuse(diff, edited, member))).collect()
 }
 
 fn reuse(diff: &Diff<'_>, edited: &Edited<'_>, member: Member<'_>) -> Option<Hit> {
@@ -27,23 +18,17 @@ fn reuse(diff: &Diff<'_>, edited: &Edited<'_>, member: Member<'_>) -> Option<Hit
         // That is `FIELD_NUMBER_CHANGED`.
         (Some(_), _) if !new.is_enum() => return None,
         // This only shows for enums that no field uses: otherwise, a reader is affected.
-        (Some(was), _) => {
-            (format!("had number {}", was.number), format!("change `{name}` back to number {}", was.number))
+        (Some(Member { number, .. }), _) => {
+            (format!("had number {number}"), format!("change `{name}` back to number {number}"))
         }
         (None, Some(former)) if former.number == number => return None,
         (None, Some(former)) => (format!("had number {} {}", former.number, former.when), rename()),
         (None, None) if old.reserved.has_name(name) => ("was reserved".to_owned(), rename()),
         (None, None) => return None,
     };
-    let hit = Hit::new(
-        diff,
-        OldNew { old: old.named(name).map_or(old.id, |was| was.id), new: id },
-        move |change, _| {
-            Description::new(
-                format!("{} has number {number}, but its name {before}", change.subject()),
-                &help,
-            )
-        },
-    );
+    let at = OldNew { old: old.named(name).map_or(old.id, |was| was.id), new: id };
+    let hit = Hit::new(diff, at, move |change, _| {
+        Description::new(format!("{} has number {number}, but its name {before}", change.subject()), &help)
+    });
     Some(hit.edit(Edit::Identity))
 }

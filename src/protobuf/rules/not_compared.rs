@@ -1,8 +1,7 @@
 //! Something changed, but cannot be compared. `NOT_COMPARED.md` explains it to users.
 
-use super::rule::{Change, ReadRule};
-use crate::model::{Description, Edit, FileChange, OldNew, rule};
-use crate::protobuf::schema::element::Aspect;
+use super::prelude::*;
+use crate::model::FileChange;
 
 /// The rule.
 pub static RULE: ReadRule = ReadRule {
@@ -11,11 +10,11 @@ pub static RULE: ReadRule = ReadRule {
     edit: |_| Some(Edit::Type),
     values,
     describe: |change, OldNew { old, new }, _| {
-        let message =
-            format!("{} changed from `{old}` to `{new}`, but a type cannot be found", change.subject());
+        let help = "check the names of the types, or add the directory with their files: `-I DIR`";
+        let subject = change.subject();
         Description::new(
-            message,
-            "check the names of the types, or add the directory with their files: `-I DIR`",
+            format!("{subject} changed from `{old}` to `{new}`, but a type cannot be found"),
+            help,
         )
     },
     ..ReadRule::DEFAULT

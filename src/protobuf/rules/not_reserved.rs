@@ -1,17 +1,10 @@
 //! A field or enum value was removed, but its number or name is not reserved. `NOT_RESERVED.md` explains it to users.
 
-use super::rule::{Change, Diff, DiffRule, Edited, Hit, Member};
-use crate::model::{Description, Edit, OldNew, rule};
+use super::prelude::*;
 
 /// The rule.
-pub static RULE: DiffRule = DiffRule {
-    rule: rule!(
-        NOT_RESERVED,
-        Risk,
-        "a field or enum value was removed, but its number or name is not reserved"
-    ),
-    find,
-};
+pub static RULE: DiffRule =
+    DiffRule { rule: rule!(NOT_RESERVED, Risk, "a removed number or name is not reserved"), find };
 
 fn find(diff: &Diff<'_>) -> Vec<Hit> {
     let hits = |edited| removed_members(diff, edited).chain(removed_reservations(diff, edited));
@@ -22,7 +15,7 @@ fn removed_members<'a>(diff: &'a Diff<'_>, edited: &'a Edited<'_>) -> impl Itera
     let Edited { new, .. } = edited;
     // A number that is still in use cannot be reserved, and neither can that of an extension.
     let is_extension = |it: &Member<'_>| {
-        it.is_extension() || new.extension_ranges.is_some_and(|ranges| ranges.has_number(it.number))
+        it.is_extension() || new.extension_ranges.is_some_and(|all| all.has_number(it.number))
     };
     let removed =
         edited.removed.iter().filter(move |it| new.numbered(it.number).is_none() && !is_extension(it));
@@ -39,8 +32,7 @@ fn removed_members<'a>(diff: &'a Diff<'_>, edited: &'a Edited<'_>) -> impl Itera
         let (what, lines) = (member.id.noun(), fix.join(" "));
         let hit = Hit::new(diff, OldNew { old: member.id, new: new.id }, move |change, _| {
             let message = format!("{what} {} was removed but {how}", change.subject());
-            Description::new(message, format!("add `{lines}`"))
-                .labels("", format!("without `{}` now", change.name()))
+            Description::new(message, format!("add `{lines}`")).labels("", change.without() + " now")
         });
         Some(Hit { fix, ..hit }.edit(Edit::Identity))
     })
@@ -54,9 +46,8 @@ fn removed_reservations(diff: &Diff<'_>, Edited { old, new, .. }: &Edited<'_>) -
         old.reserved.names().iter().map(|name| &**name).filter(|name| new.is_free_name(name)).collect();
     let fix = Some(new.reserving(&numbers, &names)).filter(|fix| !fix.is_empty())?;
     let (lines, values) = (fix.join(" "), [fix.join(" "), "absent".to_owned()].into());
-    let describe = move |change: &Change<'_>| {
+    let hit = Hit::new(diff, OldNew { old: old.id, new: new.id }, move |change, _| {
         Description::new(format!("`{lines}` was removed from {}", change.subject()), format!("add `{lines}`"))
-    };
-    let hit = Hit::new(diff, OldNew { old: old.id, new: new.id }, move |change, _| describe(change));
+    });
     Some(Hit { fix, ..hit }.values(values))
 }

@@ -1,7 +1,6 @@
 //! A new field or enum value has the number of a removed one. `NUMBER_REUSED.md` explains it to users.
 
-use super::rule::{Diff, DiffRule, Edited, Hit, Member};
-use crate::model::{Description, Edit, OldNew, rule};
+use super::prelude::*;
 
 /// The rule.
 pub static RULE: DiffRule = DiffRule {

@@ -1,9 +1,8 @@
 //! Fields that a writer can set together share a oneof in the reader. `ONEOF_CONFLICT.md` explains it to users.
 
-use super::rule::{Change, Context, Facts, ReadRule};
-use crate::model::{Description, Impact, OldNew, rule};
+use super::prelude::*;
 use crate::protobuf::impact::set_with_another;
-use crate::protobuf::schema::{ElementId, Message, Oneof};
+use crate::protobuf::schema::Oneof;
 
 /// The rule.
 pub static RULE: ReadRule = ReadRule {

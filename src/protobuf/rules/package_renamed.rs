@@ -1,10 +1,9 @@
 //! Messages are in a package with a different name. `PACKAGE_RENAMED.md` explains it to users.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
-use super::rule::{Change, Context, Diff, DiffRule, Hit};
-use crate::model::{Description, OldNew, rule};
-use crate::protobuf::schema::ElementId;
+use super::prelude::*;
 
 /// The rule.
 pub static RULE: DiffRule =
@@ -15,20 +14,20 @@ fn find(diff: &Diff<'_>) -> Vec<Hit> {
     let mut renamed = BTreeMap::new();
     let enums = diff.altered.iter().copied().filter(|it| matches!(it.new, ElementId::Enum(_)));
     for at in diff.messages.iter().map(|it| it.map(ElementId::Message)).chain(enums) {
-        let files = diff.pools.zip(at).map(|(pool, at)| &pool[pool.file(at)]);
+        let files = diff.pools.files(at);
         if files.old.package != files.new.package && !files.old.is_broken && !files.new.is_broken {
             renamed.entry([&files.old.package, &files.new.package]).or_insert(at);
         }
     }
-    let hits = renamed.into_iter().map(|([old, new], at)| {
-        Hit { element: new.to_string(), ..Hit::new(diff, at, describe) }.values([old, new].into())
-    });
-    hits.collect()
+    let hit = |([old, new], at): ([&Arc<str>; 2], _)| {
+        Hit::new(diff, at, describe).named(new.to_string()).values([old, new].into())
+    };
+    renamed.into_iter().map(hit).collect()
 }
 
 fn describe(change: &Change<'_>, _: &mut Context<'_, '_>) -> Description {
     let packages =
-        change.pools.zip(change.at).map(|(pool, at)| at.map_or("", |it| &*pool[pool.file(it)].package));
+        change.at.both().map(|at| change.pools.files(at).map(|it| &*it.package)).unwrap_or_default();
     let help =
         "keep the package if these messages are in a schema registry, or are sent in a `google.protobuf.Any`";
     Description { help: help.to_owned(), ..describe_names("messages", "package", packages) }

@@ -1,8 +1,6 @@
 //! A field gained or lost presence. `PRESENCE_CHANGED.md` explains it to users.
 
-use super::rule::{Change, Context, Diff, DiffRule, Hit, Member};
-use crate::model::{Description, OldNew, rule};
-use crate::protobuf::schema::Field;
+use super::prelude::*;
 
 /// The rule.
 pub static RULE: DiffRule =
@@ -13,9 +11,7 @@ fn find(diff: &Diff<'_>) -> Vec<Hit> {
     let changed = all.filter(|members| members.map(|it| it.field).both().is_some_and(has_other_presence));
     let presence =
         |it: Member<'_>| if it.field.is_some_and(|it| it.has_presence) { "explicit" } else { "implicit" };
-    changed
-        .map(|fields| Hit::new(diff, fields.map(|it| it.id), describe).values(fields.map(presence)))
-        .collect()
+    changed.map(|it| Hit::new(diff, it.map(|it| it.id), describe).values(it.map(presence))).collect()
 }
 
 /// Lists, messages and required fields have no choice, so there it follows from another edit.

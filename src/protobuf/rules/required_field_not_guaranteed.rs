@@ -1,10 +1,6 @@
 //! A reader requires a field that writers may leave out. `REQUIRED_FIELD_NOT_GUARANTEED.md` explains it to users.
 
-use super::rule::{Change, Context, Facts, ReadRule};
-use crate::model::{Description, Edit, Impact, OldNew, rule};
-use crate::protobuf::impact::Impacts;
-use crate::protobuf::schema::element::Aspect;
-use crate::protobuf::schema::{ElementId, Field};
+use super::prelude::*;
 
 /// The rule.
 pub static RULE: ReadRule = ReadRule {

@@ -1,9 +1,7 @@
 //! The root message's full name changed. `ROOT_MESSAGE_CHANGED.md` explains it to users.
 
-use super::rule::{Facts, ReadRule};
-use crate::model::{Description, Edit, Impact, rule};
-use crate::protobuf::impact::Impacts;
-use crate::protobuf::schema::{ElementId, Schema};
+use super::prelude::*;
+use crate::protobuf::schema::Schema;
 
 /// The rule.
 pub static RULE: ReadRule = ReadRule {

@@ -1,14 +1,11 @@
 //! The two kinds of rules: those about reading, which a walk applies in each direction, and those about edits, which look at a diff.
 
 use crate::model::{Description, Edit, Impact, Levels, OldNew, Rule, Side};
-use crate::protobuf::change::{Describe, Site};
+use crate::protobuf::change::{Change, Context, Describe, Site};
+use crate::protobuf::diff::Diff;
 use crate::protobuf::impact::Impacts;
 use crate::protobuf::schema::element::Aspect;
 use crate::protobuf::schema::{ElementId, Field, Unsupported};
-
-// What the functions of a rule are given.
-pub use crate::protobuf::change::{Change, Context};
-pub use crate::protobuf::diff::{Diff, Edited, Member};
 
 /// A rule about what a reader gets from a writer. In each pair, the writer comes first.
 #[derive(Debug)]
@@ -54,27 +51,12 @@ impl PartialEq for ReadRule {
 /// What a [`ReadRule`] found, in the broker's words.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Facts {
-    /// Two values that differ.
-    Change {
-        /// What the writer has.
-        writer: String,
-        /// What the reader has.
-        reader: String,
-    },
-    /// A construct that the contract does not cover, on one side.
-    Unsupported {
-        /// The side that uses it.
-        side: Side,
-        /// The construct.
-        detail: Unsupported,
-    },
-    /// The work limit was exceeded (contract, section 5).
-    Limit {
-        /// The work, including what exceeded the limit.
-        work: u64,
-        /// The limit.
-        limit: u64,
-    },
+    /// The values that the writer and the reader have.
+    Change { writer: String, reader: String },
+    /// A construct that the contract does not cover, and the side that uses it.
+    Unsupported { side: Side, detail: Unsupported },
+    /// The work that exceeded the limit (contract, section 5).
+    Limit { work: u64, limit: u64 },
 }
 
 /// How much of a value the broker prints, in UTF-16 units.
@@ -116,30 +98,20 @@ pub struct Hit {
 }
 
 impl Hit {
-    /// An edit of a declaration.
+    /// An edit of a declaration, which one version may lack.
     pub fn new(
         diff: &Diff<'_>,
-        declarations: OldNew<ElementId>,
+        at: impl Into<Site>,
         describe: impl Fn(&Change<'_>, &mut Context<'_, '_>) -> Description + Send + Sync + 'static,
     ) -> Self {
-        Self::at(diff, declarations.map(Some), describe)
+        let (at, describe) = (at.into(), Box::new(describe));
+        let element = Change { pools: diff.pools, at }.element();
+        Self { element, edit: None, at, describe, values: None, details: Vec::new(), fix: Vec::new() }
     }
 
-    /// An edit of a declaration that one version may lack.
-    pub fn at(
-        diff: &Diff<'_>,
-        at: Site,
-        describe: impl Fn(&Change<'_>, &mut Context<'_, '_>) -> Description + Send + Sync + 'static,
-    ) -> Self {
-        Self {
-            element: Change { pools: diff.pools, at }.element(),
-            edit: None,
-            at,
-            describe: Box::new(describe),
-            values: None,
-            details: Vec::new(),
-            fix: Vec::new(),
-        }
+    /// Gives the element another name than its declaration has.
+    pub fn named(self, element: String) -> Self {
+        Self { element, ..self }
     }
 
     /// Says what was done.

@@ -1,8 +1,6 @@
 //! A service was removed, or its full name changed. `SERVICE_REMOVED.md` explains it to users.
 
-use super::rule::{Change, Context, ReadRule};
-use crate::model::{Description, OldNew, rule};
-use crate::protobuf::schema::ElementId;
+use super::prelude::*;
 
 /// The rule.
 pub static RULE: ReadRule = ReadRule {

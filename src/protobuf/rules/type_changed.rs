@@ -1,9 +1,6 @@
 //! A field's type changed. `TYPE_CHANGED.md` explains it to users.
 
-use super::rule::{Change, Context, Facts, ReadRule};
-use crate::model::{Description, OldNew, rule};
-use crate::protobuf::schema::element::Aspect;
-use crate::protobuf::schema::{ElementId, Field, Kind, Pool, Target};
+use super::prelude::*;
 
 /// The rule.
 pub static RULE: ReadRule = ReadRule {
@@ -23,11 +20,8 @@ fn check(writer: &Field, reader: &Field) -> Option<Facts> {
 
 /// The whole map, if its keys and its values changed. Otherwise, accepting one change would accept both.
 fn cause(change: &Change<'_>) -> Option<OldNew<ElementId>> {
-    let (Some(ElementId::Field(old, ..)), Some(ElementId::Field(new, ..))) = (change.at.old, change.at.new)
-    else {
-        return None;
-    };
-    let mut parts = change.pools.old[old].fields.iter().zip(&change.pools.new[new].fields);
+    let OldNew { old, new } = change.pools.get(change.field_owners()?);
+    let mut parts = old.fields.iter().zip(&new.fields);
     change.map().filter(|_| parts.all(|(was, is)| was.kind != is.kind))
 }
 
@@ -43,12 +37,10 @@ fn values(change: &Change<'_>) -> Option<OldNew<String>> {
 
 fn describe(change: &Change<'_>, values: OldNew<&str>, context: &mut Context<'_, '_>) -> Description {
     let message = format!("{} changed from {} to {}", change.subject(), values.old, values.new);
-    let help = match change.each_field().new {
-        Some(Field { kind: Kind::String, .. }) => change.add_field_instead("_text", context),
-        Some(Field { target: Target::Scalar, .. }) => {
-            change.add_field_instead(&format!("_{}", values.new), context)
-        }
-        _ => change.add_field_instead("_v2", context),
+    let suffix = match change.each_field().new {
+        Some(Field { kind: Kind::String, .. }) => "text",
+        Some(Field { target: Target::Scalar, .. }) => values.new,
+        _ => "v2",
     };
-    Description::new(message, help).compare(values)
+    Description::new(message, change.add_field_instead(&format!("_{suffix}"), context)).compare(values)
 }

@@ -3,21 +3,13 @@
 use foldhash::{HashMap, HashSet};
 
 use super::json_form_changed;
-use super::rule::{Change, Diff, DiffRule, Hit};
-use crate::model::{Description, Edit, OldNew, rule};
+use super::prelude::*;
 use crate::protobuf::diff::without_name_of;
-use crate::protobuf::schema::{Enum, Field, Message, Pool, Target};
 use crate::wording;
 
 /// The rule.
-pub static RULE: DiffRule = DiffRule {
-    rule: rule!(
-        TYPE_REPLACED,
-        Risk,
-        "a field or method uses a different type, which lacks some fields or values"
-    ),
-    find,
-};
+pub static RULE: DiffRule =
+    DiffRule { rule: rule!(TYPE_REPLACED, Risk, "a new type lacks members of the old one"), find };
 
 fn find(diff: &Diff<'_>) -> Vec<Hit> {
     // Many fields may use the same large types.
@@ -27,13 +19,9 @@ fn find(diff: &Diff<'_>) -> Vec<Hit> {
         let (types, sizes) = (*types, diff.pools.zip(*types).map(size));
         let others = (lacking.len() == MAX_NAMES).then(|| format!("{} members to {}", sizes.old, sizes.new));
         let details = lacking.iter().map(|name| format!("without {name}")).chain(others).collect();
-        let names = diff.pools.zip(types).map(|(pool, it)| pool.target_name(it).unwrap_or_default());
         let hit = Hit::new(diff, *users, move |change, _| describe(change, types, &lacking));
-        Some(
-            Hit { element: diff.pools.new.full_name(users.new), details, ..hit }
-                .edit(Edit::Type)
-                .values(names),
-        )
+        let hit = Hit { details, ..hit }.named(diff.pools.new.full_name(users.new));
+        Some(hit.edit(Edit::Type).values(diff.pools.names(types)))
     });
     hits.collect()
 }
@@ -68,12 +56,8 @@ fn lacking_fields(was: &Message, is: &Message) -> Vec<String> {
     let is_kept = |field: &Field| {
         is.reserved.has_number(field.number) || is.field(field.number).is_some_and(|it| it.name == field.name)
     };
-    was.fields
-        .iter()
-        .filter(|field| !is_kept(field))
-        .take(MAX_NAMES)
-        .map(|field| field.name.to_string())
-        .collect()
+    let lacking = was.fields.iter().filter(|field| !is_kept(field));
+    lacking.take(MAX_NAMES).map(|field| field.name.to_string()).collect()
 }
 
 fn lacking_values(was: &Enum, is: &Enum) -> Vec<String> {
@@ -88,9 +72,7 @@ fn lacking_values(was: &Enum, is: &Enum) -> Vec<String> {
 }
 
 fn describe(change: &Change<'_>, types: OldNew<Target>, lacking: &[String]) -> Description {
-    let OldNew { old, new } =
-        change.pools.zip(types).map(|(pool, it)| pool.target_name(it).unwrap_or_default());
-    let names = wording::list(lacking.iter().map(String::as_str));
+    let (OldNew { old, new }, names) = (change.pools.names(types), wording::list(lacking));
     let difference = match lacking.len() {
         0 => "may have a different meaning".to_owned(),
         MAX_NAMES => format!("lacks at least {names}"),

@@ -1,7 +1,7 @@
 //! The broker does not cover something that a schema uses. `UNSUPPORTED_FEATURE.md` explains it to users.
 
-use super::rule::ReadRule;
-use crate::model::{Description, Version, rule};
+use super::prelude::*;
+use crate::model::Version;
 use crate::protobuf::schema::Unsupported;
 
 /// The rule.

@@ -1,17 +1,10 @@
 //! A reader rejects strings that are not valid UTF-8, and the writer does not check them. `UTF8_VALIDATION_ADDED.md` explains it to users.
 
-use super::rule::{Change, Context, Facts, ReadRule};
-use crate::model::{Description, OldNew, rule};
-use crate::protobuf::schema::Field;
-use crate::protobuf::schema::element::Aspect;
+use super::prelude::*;
 
 /// The rule.
 pub static RULE: ReadRule = ReadRule {
-    rule: rule!(
-        UTF8_VALIDATION_ADDED,
-        Break,
-        "a reader rejects strings that are not valid UTF-8, and the writer does not check them"
-    ),
+    rule: rule!(UTF8_VALIDATION_ADDED, Break, "only the reader requires valid UTF-8"),
     check: Some(check),
     aspect: Aspect::Type,
     describe,

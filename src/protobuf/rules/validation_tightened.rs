@@ -4,11 +4,9 @@ use std::cell::LazyCell;
 
 use foldhash::HashSet;
 
-use super::rule::{Change, Context, Diff, DiffRule, Hit};
-use crate::model::{Description, OldNew, rule};
+use super::prelude::*;
 use crate::protobuf::options::validation::{Tighter, Validation};
-use crate::protobuf::schema::element::Aspect;
-use crate::protobuf::schema::{ElementId, Field, MessageId, to_u32};
+use crate::protobuf::schema::to_u32;
 use crate::wording;
 
 /// The rule.
@@ -18,9 +16,8 @@ pub static RULE: DiffRule =
 fn find(diff: &Diff<'_>) -> Vec<Hit> {
     let mut hits: Vec<Hit> = diff.altered_messages().flat_map(|ids| in_message(diff, ids)).collect();
     for edited in diff.with_substitutes() {
-        let (ElementId::Message(old), ElementId::Message(new)) = (edited.old.id, edited.new.id) else {
-            continue;
-        };
+        let ids = OldNew { old: edited.old.id, new: edited.new.id };
+        let OldNew { old: ElementId::Message(old), new: ElementId::Message(new) } = ids else { continue };
         let messages = LazyCell::new(|| validation(diff, OldNew { old, new }));
         let changed = edited.changed.iter().map(|it| (Some(it.old), it.new));
         for (old, new) in changed.chain(edited.added.iter().map(|it| (None, *it))) {
@@ -44,7 +41,7 @@ fn validation<'p>(diff: &Diff<'p>, ids: OldNew<MessageId>) -> OldNew<Validation<
 
 /// The rules of a message itself, those of its oneofs, and those of fields that it no longer exempts.
 fn in_message(diff: &Diff<'_>, ids: OldNew<MessageId>) -> Vec<Hit> {
-    let OldNew { old, new } = diff.pools.zip(ids).map(|(pool, id)| &pool[id]);
+    let OldNew { old, new } = diff.pools.get(ids);
     if old.options.as_written() == new.options.as_written() && old.oneofs == new.oneofs {
         return Vec::new();
     }
@@ -52,7 +49,7 @@ fn in_message(diff: &Diff<'_>, ids: OldNew<MessageId>) -> Vec<Hit> {
     // A oneof may be required if it has all fields of one that was.
     let required: Vec<_> = old.oneofs.iter().filter(|it| rules.old.requires(it)).collect();
     let heirs = required.iter().filter_map(|it| {
-        let mut now = it.members.iter().map(|at| new.field(old.fields[*at as usize].number)?.oneof);
+        let mut now = old.numbers_in(it).map(|number| new.field(number)?.oneof);
         now.next()?.filter(|first| now.all(|it| it == Some(*first)))
     });
     let heirs: HashSet<u32> = heirs.collect();
@@ -62,13 +59,12 @@ fn in_message(diff: &Diff<'_>, ids: OldNew<MessageId>) -> Vec<Hit> {
         let example = required.is_empty().then(|| format!("a message without a field of `{}`", it.name));
         hit(diff, OldNew { new: ElementId::Oneof(ids.new, oneof), ..at }, Tighter { rules, example })
     });
-    let fields =
-        (0..).zip(&old.fields).filter(|(_, it)| rules.old.is_choice(it)).filter_map(|(was, field)| {
-            let is = new.position(field.number)?;
-            let at =
-                ids.zip([was, to_u32(is)].into()).map(|(id, at)| ElementId::Field(id, at, Aspect::Whole));
-            Some(hit(diff, at, Validation::compare(rules.as_ref(), Some(field), &new.fields[is])?))
-        });
+    let choices = (0..).zip(&old.fields).filter(|(_, it)| rules.old.is_choice(it));
+    let fields = choices.filter_map(|(was, field)| {
+        let is = new.position(field.number)?;
+        let at = ids.zip([was, to_u32(is)].into()).map(|(id, at)| ElementId::Field(id, at, Aspect::Whole));
+        Some(hit(diff, at, Validation::compare(rules.as_ref(), Some(field), &new.fields[is])?))
+    });
     oneofs.chain(fields).chain(rules.new.tighter_than(&rules.old).map(|it| hit(diff, at, it))).collect()
 }
 
@@ -78,7 +74,7 @@ fn hit(diff: &Diff<'_>, at: OldNew<ElementId>, tighter: Tighter) -> Hit {
 }
 
 fn describe(change: &Change<'_>, tighter: &Tighter, context: &mut Context<'_, '_>) -> Description {
-    let OldNew { old, new } = tighter.rules.as_ref().map(|all| wording::list(all.iter().map(|it| &**it)));
+    let OldNew { old, new } = tighter.rules.as_ref().map(wording::list);
     let (what, help) = match (change.each_field(), tighter.example.is_some()) {
         (OldNew { old: None, new: Some(_) }, is_certain) => (
             if is_certain { "refuses all old messages" } else { "may refuse all old messages" },

@@ -4,14 +4,16 @@ use std::hash::{BuildHasher as _, Hasher as _};
 use std::sync::Arc;
 
 use foldhash::fast::FixedState;
+use itertools::Itertools;
 
 use super::pool::{
     Enum, EnumId, Field, FileId, Message, MessageId, Method, Pool, ServiceId, Target, simple_name,
 };
+use super::to_u32;
 use crate::protobuf::descriptor::options::Options;
 
 /// An element of a schema that a finding points at.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum ElementId {
     /// The syntax or edition of a file.
     File(FileId),
@@ -43,6 +45,11 @@ impl ElementId {
         }
     }
 
+    /// The whole declaration, if this is a part of a field.
+    pub fn whole(self) -> Self {
+        if let Self::Field(id, at, _) = self { Self::Field(id, at, Aspect::Whole) } else { self }
+    }
+
     /// What sentences call it.
     pub fn noun(self) -> &'static str {
         match self {
@@ -59,7 +66,7 @@ impl ElementId {
 }
 
 /// The part of a field that a finding points at.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Aspect {
     /// The whole declaration.
     Whole,
@@ -95,21 +102,13 @@ pub fn hash_path(path: impl IntoIterator<Item = i32>) -> u64 {
 impl Pool {
     /// The type of a field as a source would declare it in a file.
     pub fn type_name(&self, file: FileId, field: &Field) -> String {
-        let in_package = |name: &str| {
-            let rest = name.strip_prefix(&*self[file].package).and_then(|rest| rest.strip_prefix('.'));
-            rest.unwrap_or(name).to_owned()
-        };
-        match field.target {
-            Target::Scalar => field.kind.name().to_lowercase(),
-            Target::Enum(target) => in_package(&self[target].name),
-            Target::Message(entry) if field.map => {
-                // Handwritten entries may contain themselves.
-                let parts = self[entry].fields.iter().take(2).filter(|field| !field.map);
-                let types: Vec<String> = parts.map(|field| self.type_name(file, field)).collect();
-                format!("map<{}>", types.join(", "))
-            }
-            Target::Message(target) => in_package(&self[target].name),
+        if let Some(entry) = field.target.message().filter(|_| field.map) {
+            // Handwritten entries may contain themselves.
+            let parts = self[entry].fields.iter().take(2).filter(|field| !field.map);
+            return format!("map<{}>", parts.map(|field| self.type_name(file, field)).join(", "));
         }
+        let Some(name) = self.target_name(field.target) else { return field.kind.name().to_lowercase() };
+        name.strip_prefix(&*self[file].package).and_then(|it| it.strip_prefix('.')).unwrap_or(name).to_owned()
     }
 
     /// The full name of a declaration, or the import path of a file. Unlike in Protobuf, that of an enum value includes its enum.
@@ -201,18 +200,13 @@ impl Pool {
     pub fn descriptor_path(&self, element: ElementId) -> DescriptorPath {
         let path = match element {
             // The numbers of `syntax` and `edition` in a file descriptor.
-            ElementId::File(file) => match &*self[file].dialect {
-                "proto2" | "proto3" => vec![12],
-                _ => vec![14],
-            },
+            ElementId::File(file) => vec![if self[file].dialect.starts_with("proto") { 12 } else { 14 }],
             ElementId::FileOption(_, number) => vec![8, number],
             ElementId::Message(id) => with(self.path(id), &[1]),
             ElementId::Field(id, at, aspect) => {
                 let field = &self[id].fields[at as usize];
-                let mut path = match self.extension(id, at) {
-                    Some((_, path)) => path.clone(),
-                    None => with(self.path(id), &[2, index(field.index)]),
-                };
+                let own = || with(self.path(id), &[2, index(field.index)]);
+                let mut path = self.extension(id, at).map_or_else(own, |(_, path)| path.clone());
                 path.extend(match aspect {
                     Aspect::Whole => None,
                     Aspect::Number => Some(3),
@@ -268,6 +262,12 @@ impl Pool {
         self[message].fields.get(at as usize)
     }
 
+    /// The ids of all methods.
+    pub fn method_ids(&self) -> impl Iterator<Item = ElementId> {
+        let services = (0..).map(ServiceId).zip(&self.services);
+        services.flat_map(|(id, it)| (0..to_u32(it.methods.len())).map(move |at| ElementId::Method(id, at)))
+    }
+
     /// The method that an id refers to, if it refers to one.
     pub fn method(&self, element: ElementId) -> Option<&Method> {
         let ElementId::Method(service, at) = element else { return None };
@@ -286,18 +286,14 @@ impl Pool {
 /// The path of a message in its file. `messages` contains all messages of the file or of the whole pool.
 pub fn message_path(messages: &[Box<Message>], id: MessageId) -> Vec<i32> {
     let message = &messages[id.0 as usize];
-    match message.parent {
-        Some(parent) => with(message_path(messages, parent), &[3, index(message.index)]),
-        None => vec![4, index(message.index)],
-    }
+    let list = message.parent.map_or(vec![4], |parent| with(message_path(messages, parent), &[3]));
+    with(list, &[index(message.index)])
 }
 
 /// The path of an enum in its file.
 pub fn enum_path(messages: &[Box<Message>], enumeration: &Enum) -> Vec<i32> {
-    match enumeration.parent {
-        Some(parent) => with(message_path(messages, parent), &[4, index(enumeration.index)]),
-        None => vec![5, index(enumeration.index)],
-    }
+    let list = enumeration.parent.map_or(vec![5], |parent| with(message_path(messages, parent), &[4]));
+    with(list, &[index(enumeration.index)])
 }
 
 fn with(mut path: Vec<i32>, rest: &[i32]) -> Vec<i32> {

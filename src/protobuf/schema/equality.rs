@@ -1,8 +1,9 @@
 //! Compares pools whose declarations have different ids.
 
 use foldhash::{HashMap, HashSet};
+use itertools::Itertools;
 
-use super::pool::{Enum, Field, File, FileId, Message, Method, Pool, Schema, Service, Target};
+use super::pool::{Field, FileId, Message, Method, Pool, Schema, Target};
 
 impl Schema {
     /// Whether both have the same root, and their files and imports the same declarations. The names of the files do not matter.
@@ -21,10 +22,11 @@ impl Schema {
             if facts[0] != facts[1] || !one.has_same_declarations(file, another, same) {
                 return false;
             }
-            let both = own.imports.iter().zip(&others.imports);
-            open.extend(
-                both.filter_map(|(it, other)| Some([*ids[0].get(&*it.path)?, *ids[1].get(&*other.path)?])),
-            );
+            for (it, other) in own.imports.iter().zip(&others.imports) {
+                open.extend(
+                    ids[0].get(&*it.path).zip(ids[1].get(&*other.path)).map(|(it, other)| [*it, *other]),
+                );
+            }
         }
         self.root_name() == other.root_name()
             && one.unknown_types().chain(another.unknown_types()).next().is_none()
@@ -32,18 +34,6 @@ impl Schema {
 }
 
 impl Pool {
-    /// Whether another pool has all files of this one, with the same declarations.
-    pub fn is_part_of(&self, other: &Self) -> bool {
-        let ids = other.file_ids_by_name();
-        // The file without a name contains the unknown types.
-        let mut files = (0..).map(FileId).zip(&self.files).filter(|(_, file)| !file.name.is_empty());
-        files.all(|(id, file)| {
-            ids.get(&*file.name).is_some_and(|&same| {
-                file_facts(file) == file_facts(&other[same]) && self.has_same_declarations(id, other, same)
-            })
-        })
-    }
-
     fn file_ids_by_name(&self) -> HashMap<&str, FileId> {
         self.files.iter().map(|file| &*file.name).zip((0..).map(FileId)).collect()
     }
@@ -65,32 +55,14 @@ impl Pool {
     }
 
     fn enum_facts(&self, file: FileId) -> impl Iterator<Item = impl PartialEq> {
-        self.enums_of(file).iter().map(
-            |Enum { name, values, closed, reserved, features, is_deprecated, .. }| {
-                (name, values, closed, reserved, features, is_deprecated)
-            },
-        )
+        let enums = self.enums_of(file).iter();
+        enums.map(|it| (&it.name, &it.values, it.closed, &it.reserved, &it.features, it.is_deprecated))
     }
 
     fn service_facts<'p>(&'p self, file: FileId) -> impl Iterator<Item = impl PartialEq> {
-        let facts = |it: &'p Method| {
-            (
-                &it.name,
-                &self[it.request].name,
-                &self[it.response].name,
-                it.streams,
-                it.is_deprecated,
-                &it.options,
-            )
-        };
-        self.services_of(file).iter().map(move |Service { name, methods, is_deprecated, .. }| {
-            (name, methods.iter().map(facts).collect::<Vec<_>>(), is_deprecated)
-        })
+        let types = |it: &Method| [it.request, it.response].map(|id| &self[id].name);
+        let facts = move |it: &'p Method| (&it.name, types(it), it.streams, it.is_deprecated, &it.options);
+        let services = self.services_of(file).iter();
+        services.map(move |it| (&it.name, it.methods.iter().map(facts).collect_vec(), it.is_deprecated))
     }
-}
-
-/// Leaves out the error, whose help depends on which other files were read.
-fn file_facts(file: &File) -> impl PartialEq {
-    let File { package, dialect, imports, language, features, has_extensions, is_broken, options, .. } = file;
-    (package, dialect, imports, language, features, has_extensions, is_broken, options)
 }

@@ -10,10 +10,11 @@ pub mod element;
 mod equality;
 mod root;
 
-pub use super::descriptor::Kind;
-pub use super::descriptor::defaults::DefaultValue;
-pub use super::descriptor::features::Unsupported;
-pub use element::ElementId;
+pub use element::{Aspect, ElementId};
 pub use error::LinkError;
 pub use pool::*;
 pub use reserved::Reserved;
+
+pub use super::descriptor::Kind;
+pub use super::descriptor::defaults::DefaultValue;
+pub use super::descriptor::features::Unsupported;

@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use ecow::EcoString;
 use foldhash::HashSet;
+use itertools::Itertools;
 
 use super::error::LinkError;
 use super::reserved::Reserved;
@@ -72,11 +73,7 @@ pub struct ExtendedMessage {
 
 impl ExtendedMessage {
     /// Adds extension fields. Of several fields with the same number, the first one counts.
-    pub(in crate::protobuf) fn new(
-        original: MessageId,
-        message: &Message,
-        extensions: Vec<(Field, FileId, Vec<i32>)>,
-    ) -> Self {
+    pub fn new(original: MessageId, message: &Message, extensions: Vec<(Field, FileId, Vec<i32>)>) -> Self {
         let (mut extended, mut paths) = (message.clone(), BTreeMap::new());
         for (field, file, path) in extensions {
             if message.position(field.number).is_none() && !paths.contains_key(&field.number) {
@@ -85,10 +82,9 @@ impl ExtendedMessage {
             }
         }
         extended.fields.sort_by_key(|field| field.number);
-        for oneof in 0..message.oneofs.len() {
-            let members = message.oneofs[oneof].members.iter();
-            let members = members.filter_map(|at| extended.position(message.fields[*at as usize].number));
-            extended.oneofs[oneof].members = members.map(to_u32).collect();
+        for (at, oneof) in message.oneofs.iter().enumerate() {
+            extended.oneofs[at].members =
+                message.numbers_in(oneof).filter_map(|it| extended.position(it)).map(to_u32).collect();
         }
         Self { message: extended, original, paths }
     }
@@ -181,29 +177,26 @@ impl Pool {
 
     /// The message or enum that a field uses. For a map, that of its values.
     pub fn used_type(&self, field: &Field) -> Target {
-        match field.target {
-            Target::Message(entry) if field.map => {
-                self[entry].field(2).map_or(Target::Scalar, |value| value.target)
-            }
-            target => target,
-        }
+        let entry = field.target.message().filter(|_| field.map);
+        entry.map_or(field.target, |id| self[id].field(2).map_or(Target::Scalar, |value| value.target))
     }
 
     /// The types that some messages reach, including themselves, but without the entries of maps.
     pub fn reached(&self, starts: impl IntoIterator<Item = MessageId>) -> Vec<Target> {
         let mut seen = HashSet::from_iter([Target::Scalar]);
-        let mut found: Vec<Target> =
-            starts.into_iter().map(Target::Message).filter(|it| seen.insert(*it)).collect();
+        let mut found = starts.into_iter().map(Target::Message).filter(|it| seen.insert(*it)).collect_vec();
         let mut next = 0;
-        while let Some(current) = found.get(next).copied() {
+        while let Some(current) = found.get(next) {
+            let fields = current.message().map_or(&[][..], |id| &self[id].fields);
+            found.extend(fields.iter().map(|it| self.used_type(it)).filter(|it| seen.insert(*it)));
             next += 1;
-            if let Target::Message(id) = current {
-                found.extend(
-                    self[id].fields.iter().map(|it| self.used_type(it)).filter(|it| seen.insert(*it)),
-                );
-            }
         }
         found
+    }
+
+    /// The full names of all messages and enums.
+    pub fn type_names(&self) -> impl Iterator<Item = &str> {
+        self.messages.iter().map(|it| &*it.name).chain(self.enums.iter().map(|it| &*it.name))
     }
 
     /// All messages and enums, except the entries of maps.
@@ -263,7 +256,8 @@ pub struct Import {
 }
 
 /// How a file imports another.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize)]
+#[serde(rename_all = "lowercase")]
 pub enum ImportKind {
     /// `import`.
     Plain,
@@ -324,11 +318,15 @@ impl Message {
         self.position(number).map(|at| &self.fields[at])
     }
 
+    /// The numbers of the fields in one of its oneofs.
+    pub fn numbers_in(&self, oneof: &Oneof) -> impl Iterator<Item = i32> {
+        oneof.members.iter().map(|at| self.fields[*at as usize].number)
+    }
+
     /// Indices in `oneofs`, ordered by the smallest field number. Empty oneofs come last.
     pub fn oneofs_by_member(&self) -> Vec<u32> {
-        let mut order: Vec<u32> = (0..).take(self.oneofs.len()).collect();
-        order.sort_by_key(|at| self.oneofs[*at as usize].members.first().copied().unwrap_or(u32::MAX));
-        order
+        let first = |at: &u32| self.oneofs[*at as usize].members.first().copied().unwrap_or(u32::MAX);
+        (0..).take(self.oneofs.len()).sorted_by_key(first).collect()
     }
 }
 
@@ -410,10 +408,8 @@ impl Field {
 
     /// The name in JSON. Readers also accept [`Self::name`].
     pub fn json_name(&self) -> Cow<'_, str> {
-        match self.rare.as_ref().and_then(|rare| rare.json_name.as_ref()) {
-            Some(name) => Cow::Borrowed(name),
-            None => default_json_name(&self.name).collect::<String>().into(),
-        }
+        let own = self.rare.as_ref().and_then(|rare| rare.json_name.as_deref());
+        own.map_or_else(|| default_json_name(&self.name).collect(), Cow::Borrowed)
     }
 
     /// Whether another field has the same name, also in JSON.
@@ -437,6 +433,13 @@ pub enum Target {
     Message(MessageId),
     /// An enum.
     Enum(EnumId),
+}
+
+impl Target {
+    /// The message, if it is one.
+    pub fn message(self) -> Option<MessageId> {
+        if let Self::Message(id) = self { Some(id) } else { None }
+    }
 }
 
 /// A oneof.
@@ -554,12 +557,8 @@ macro_rules! define_id {
 }
 
 define_id!(FileId, File, files, "The index of a file in [`Pool::files`].");
-define_id!(
-    MessageId,
-    Message,
-    messages + extended,
-    "A message: an index in [`Pool::messages`] or, past its end, a message with its extension fields."
-);
+// Ids past the end of the list are those of messages with their extension fields.
+define_id!(MessageId, Message, messages + extended, "The index of a message in [`Pool::messages`].");
 define_id!(EnumId, Enum, enums, "The index of an enum in [`Pool::enums`].");
 define_id!(ServiceId, Service, services, "The index of a service in [`Pool::services`].");
 
@@ -589,6 +588,11 @@ pub fn is_word(byte: u8) -> bool {
         table
     };
     TABLE[usize::from(byte)]
+}
+
+/// Whether a text can be the simple name of a declaration.
+pub fn is_name(text: &str) -> bool {
+    text.bytes().all(is_word) && text.starts_with(|it: char| !it.is_ascii_digit())
 }
 
 /// Converts a length or index. The limits on input are far below the maximum.

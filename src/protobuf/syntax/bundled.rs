@@ -14,25 +14,21 @@ pub fn bundled_paths() -> impl Iterator<Item = String> {
     FILES.iter().map(|file| format!("google/protobuf/{}", file.0))
 }
 
-static FILES: &[(&str, &str)] = &[
-    ("any.proto", include_str!("bundled/any.proto")),
-    ("api.proto", include_str!("bundled/api.proto")),
-    ("c_sharp_features.proto", include_str!("bundled/c_sharp_features.proto")),
-    ("compiler/plugin.proto", include_str!("bundled/compiler/plugin.proto")),
-    ("cpp_features.proto", include_str!("bundled/cpp_features.proto")),
-    ("cpp_file_options.proto", include_str!("bundled/cpp_file_options.proto")),
-    ("cpp_options.proto", include_str!("bundled/cpp_options.proto")),
-    ("descriptor.proto", include_str!("bundled/descriptor.proto")),
-    ("duration.proto", include_str!("bundled/duration.proto")),
-    ("empty.proto", include_str!("bundled/empty.proto")),
-    ("field_mask.proto", include_str!("bundled/field_mask.proto")),
-    ("go_features.proto", include_str!("bundled/go_features.proto")),
-    ("java_features.proto", include_str!("bundled/java_features.proto")),
-    ("json_enumvalue_options.proto", include_str!("bundled/json_enumvalue_options.proto")),
-    ("json_options.proto", include_str!("bundled/json_options.proto")),
-    ("source_context.proto", include_str!("bundled/source_context.proto")),
-    ("struct.proto", include_str!("bundled/struct.proto")),
-    ("timestamp.proto", include_str!("bundled/timestamp.proto")),
-    ("type.proto", include_str!("bundled/type.proto")),
-    ("wrappers.proto", include_str!("bundled/wrappers.proto")),
-];
+/// Pairs the names of files with their texts.
+macro_rules! files {
+($($name:literal)*) => { &[$((concat!($name, ".proto"), include_str!(concat!("bundled/", $name, ".proto")))),*] };
+}
+
+static FILES: &[(&str, &str)] = files! {
+    "any" "api" "c_sharp_features" "compiler/plugin" "cpp_features" "cpp_file_options" "cpp_options"
+    "descriptor" "duration" "empty" "field_mask" "go_features" "java_features" "json_enumvalue_options"
+    "json_options" "source_context" "struct" "timestamp" "type" "wrappers"
+};
+
+/// The import path of the file that declares a top-level message or enum, such as `google.protobuf.Any`.
+pub fn bundled_with(name: &str) -> Option<String> {
+    let name = name.trim_start_matches('.').strip_prefix("google.protobuf.")?;
+    let declares =
+        |text: &str| ["message", "enum"].iter().any(|it| text.contains(&format!("\n{it} {name} {{")));
+    FILES.iter().find(|file| declares(file.1)).map(|file| format!("google/protobuf/{}", file.0))
+}

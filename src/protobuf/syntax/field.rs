@@ -8,11 +8,14 @@ use super::parser::{Parser, lossy};
 use super::span::Span;
 use crate::protobuf::descriptor::features::{EDITION_2023, PROTO2, PROTO3};
 use crate::protobuf::descriptor::options::Place;
-use crate::protobuf::descriptor::{FieldDescriptor, Kind, Label, MessageDescriptor, Raw};
+use crate::protobuf::descriptor::{FieldDescriptor, Kind, Label, MessageDescriptor, Raw, default_json_name};
 use crate::protobuf::schema::DefaultValue;
 
 /// The largest field number.
 pub(super) const MAX_NUMBER: i32 = 536_870_911;
+
+/// The messages of a file or message, and the number of this list in its descriptor.
+type Messages<'m, 'a> = (&'m mut Vec<MessageDescriptor<'a>>, i32);
 
 /// What a field is declared in.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -41,43 +44,33 @@ fn keyword(word: &[u8]) -> Option<Kind> {
 }
 
 impl<'a> Parser<'a> {
-    /// Reads a field. Groups and maps add a message to `messages`, which is list number `list` of the descriptor.
+    /// Reads a field. Groups and maps add a message to `messages`.
     pub(super) fn field(
         &mut self,
         parent: Parent,
-        messages: &mut Vec<MessageDescriptor<'a>>,
-        list: i32,
+        messages: Messages<'_, 'a>,
     ) -> Option<FieldDescriptor<'a>> {
         let start = self.token.span;
         let label = self.label(parent);
         if self.word() == b"map" && self.lexer.peek_token() == b'<' {
-            return self.map_field(parent, start, messages, list);
+            return self.map_field(parent, start, messages);
         }
         if self.edition == PROTO2 && label.is_none() && parent != Parent::Oneof {
-            let message = "proto2 fields need a label";
-            if !self.has_syntax {
-                let help = "for proto3, start the file with `syntax = \"proto3\";`";
-                return self.last_error(start, message, help);
-            }
-            self.report(start, message, "write `optional`, `required` or `repeated` before the type");
+            let help = match self.has_syntax {
+                true => "write `optional`, `required` or `repeated` before the type",
+                false => "for proto3, start the file with `syntax = \"proto3\";`",
+            };
+            return self.error(start, "proto2 fields need a label", help);
         }
         let Type { kind, name, span } = self.field_type()?;
         let is_group = kind == Some(Kind::Group);
         self.mark(&[if name.is_some() || is_group { 6 } else { 5 }], span);
-        let mut field = FieldDescriptor {
-            kind,
-            type_name: name,
-            label: Some(label.unwrap_or(Label::Optional)),
-            proto3_optional: self.edition == PROTO3 && label == Some(Label::Optional),
-            ..FieldDescriptor::default()
-        };
+        let proto3_optional = self.edition == PROTO3 && label == Some(Label::Optional);
+        let (label, type_name) = (label.or(Some(Label::Optional)), name);
+        let mut field = FieldDescriptor { kind, type_name, label, proto3_optional, ..Default::default() };
         self.name_and_number(&mut field, parent)?;
         self.field_options(&mut field)?;
-        if is_group {
-            self.group(&mut field, start, messages, list)?;
-        } else {
-            self.semicolon()?;
-        }
+        if is_group { self.group(&mut field, start, messages) } else { self.semicolon() }?;
         self.mark(&[], start.to(self.last));
         Some(field)
     }
@@ -142,7 +135,7 @@ impl<'a> Parser<'a> {
         let (message, help) = match field.number {
             ..=0 => ("field numbers start at 1", "choose a larger number"),
             19_000..20_000 => {
-                ("field numbers 19000 to 19999 are reserved for Protobuf", "choose another number")
+                ("field numbers 19000 to 19999 are reserved for Protobuf", "choose another one")
             }
             // The extensions of a MessageSet may have larger numbers.
             MAX_NUMBER.. if field.number > MAX_NUMBER && parent != Parent::Extend => {
@@ -155,24 +148,27 @@ impl<'a> Parser<'a> {
     }
 
     /// Reads the body of a group, which declares a message and a field with the same name in lower case.
-    fn group(
-        &mut self,
-        field: &mut FieldDescriptor<'a>,
-        start: Span,
-        messages: &mut Vec<MessageDescriptor<'a>>,
-        list: i32,
-    ) -> Option<()> {
+    fn group(&mut self, field: &mut FieldDescriptor<'a>, start: Span, list: Messages<'_, 'a>) -> Option<()> {
         let name = field.name.clone();
         field.name = Cow::Owned(name.to_ascii_lowercase());
         field.type_name = Some(name.clone());
+        let message = MessageDescriptor { name, ..MessageDescriptor::default() };
+        self.beside_field(start, list, |parser| parser.message_body(message))
+    }
+
+    /// Adds the message of a group or map, which is not inside its field.
+    fn beside_field(
+        &mut self,
+        start: Span,
+        (messages, list): Messages<'_, 'a>,
+        read: impl FnOnce(&mut Self) -> Option<MessageDescriptor<'a>>,
+    ) -> Option<()> {
         let field_path = self.path.split_off(self.path.len().saturating_sub(2));
         self.enter(list, messages.len());
-        let mut message = MessageDescriptor { name, ..MessageDescriptor::default() };
-        let done = self.message_body(&mut message);
+        messages.push(read(self)?);
         self.end(start);
         self.path.extend(field_path);
-        messages.push(message);
-        done
+        Some(())
     }
 
     /// Reads `map<Key, Value> name = 1;`, which declares a repeated field and a message with a key and a value.
@@ -180,8 +176,7 @@ impl<'a> Parser<'a> {
         &mut self,
         parent: Parent,
         start: Span,
-        messages: &mut Vec<MessageDescriptor<'a>>,
-        list: i32,
+        list: Messages<'_, 'a>,
     ) -> Option<FieldDescriptor<'a>> {
         let map = self.token.span;
         if parent != Parent::Message {
@@ -191,28 +186,22 @@ impl<'a> Parser<'a> {
             self.report(map, "map fields have no label", "remove the label");
         }
         let types = self.map_type()?;
-        let mut field = FieldDescriptor {
-            kind: Some(Kind::Message),
-            label: Some(Label::Repeated),
-            ..FieldDescriptor::default()
-        };
+        let (kind, label) = (Some(Kind::Message), Some(Label::Repeated));
+        let mut field = FieldDescriptor { kind, label, ..FieldDescriptor::default() };
         self.name_and_number(&mut field, parent)?;
         self.field_options(&mut field)?;
         self.semicolon()?;
         self.mark(&[], start.to(self.last));
-        let field_path = self.path.split_off(self.path.len().saturating_sub(2));
-        self.enter(list, messages.len());
-        for (at, part) in (0..).zip(&types) {
-            self.mark(&[2, at], part.span);
-            self.mark(&[2, at, if part.name.is_some() { 6 } else { 5 }], part.span);
-        }
-        self.end(start);
-        self.path.extend(field_path);
-        // The key and the value.
-        self.declare(2);
         let name: Cow<'a, str> = Cow::Owned(entry_name(&field.name));
         field.type_name = Some(name.clone());
-        messages.push(map_entry(name, types, &field.features));
+        self.beside_field(start, list, |parser| {
+            for (at, part) in (0..).zip(&types) {
+                parser.mark(&[2, at], part.span);
+                parser.mark(&[2, at, if part.name.is_some() { 6 } else { 5 }], part.span);
+                parser.declare(1);
+            }
+            Some(map_entry(name, types, &field.features))
+        })?;
         Some(field)
     }
 
@@ -243,7 +232,10 @@ impl<'a> Parser<'a> {
         let mut options = Options::of(Place::Field);
         self.list(|parser| match parser.word() {
             b"default" => parser.default_option(field),
-            b"json_name" => parser.json_name_option(field),
+            b"json_name" => {
+                parser.assignment()?;
+                parser.string("a string").map(|(name, _)| field.set_json_name(Some(lossy(name))))
+            }
             _ => parser.option(b"packed", &mut options),
         })?;
         (field.packed, field.options, field.behaviors) = (options.flag, options.kept, options.behaviors);
@@ -251,16 +243,8 @@ impl<'a> Parser<'a> {
         self.symbol(b']', "`,` or `]`")
     }
 
-    fn json_name_option(&mut self, field: &mut FieldDescriptor<'a>) -> Option<()> {
-        self.next();
-        self.symbol(b'=', "`=`")?;
-        field.set_json_name(Some(lossy(self.string("a string")?.0)));
-        Some(())
-    }
-
     fn default_option(&mut self, field: &mut FieldDescriptor<'a>) -> Option<()> {
-        self.next();
-        self.symbol(b'=', "`=`")?;
+        self.assignment()?;
         let start = self.token.span;
         let value = self.default_value(field.kind)?;
         let span = start.to(self.last);
@@ -302,9 +286,7 @@ impl<'a> Parser<'a> {
         let text = String::from_utf8_lossy(self.bytes()).to_ascii_lowercase();
         let mut number = match self.token.kind {
             // Floats may be written as octal or hexadecimal integers.
-            TokenKind::Integer if is_float => {
-                lexer::integer(self.bytes()).map_or(text, |value| value.to_string())
-            }
+            TokenKind::Integer if is_float => lexer::integer(self.bytes()).map_or(text, |it| it.to_string()),
             TokenKind::Integer => text,
             TokenKind::Float if is_float => text,
             TokenKind::Word if is_float && matches!(self.word(), b"inf" | b"nan") => text,
@@ -334,7 +316,7 @@ fn to_float(value: f64) -> f32 {
 }
 
 /// Creates the message for the entries of a map field. Its fields have the features of the map field.
-fn map_entry<'a>(name: Cow<'a, str>, types: [Type<'a>; 2], features: &Raw<'a>) -> MessageDescriptor<'a> {
+fn map_entry<'a>(name: Cow<'a, str>, types: [Type<'a>; 2], features: &Raw) -> MessageDescriptor<'a> {
     let fields = [("key", 1), ("value", 2)].into_iter().zip(types);
     let fields = fields.map(|((name, number), part)| FieldDescriptor {
         name: name.into(),
@@ -350,11 +332,5 @@ fn map_entry<'a>(name: Cow<'a, str>, types: [Type<'a>; 2], features: &Raw<'a>) -
 
 /// The name of the message for a map field's entries: `FooBarEntry` for `foo_bar`.
 fn entry_name(field: &str) -> String {
-    let mut name = String::with_capacity(field.len() + 5);
-    for word in field.split('_') {
-        let mut letters = word.chars();
-        name.extend(letters.next().map(|first| first.to_ascii_uppercase()));
-        name.push_str(letters.as_str());
-    }
-    name + "Entry"
+    default_json_name(&format!("_{field}")).chain("Entry".chars()).collect()
 }

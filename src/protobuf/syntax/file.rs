@@ -1,6 +1,7 @@
 //! The statements of a file: syntax or edition, package and imports.
 
 use std::borrow::Cow;
+use std::cell::LazyCell;
 
 use super::lexer::{MAX_ERRORS, TokenKind};
 use super::options::Options;
@@ -35,23 +36,15 @@ impl<'a> Parser<'a> {
     pub(super) fn file(mut self, name: &'a str) -> (Parsed<'a>, Option<Spans>) {
         let mut file = FileDescriptor { name: name.into(), ..FileDescriptor::default() };
         let mut options = Options::of(Place::File);
-        self.syntax(&mut file);
-        while self.token.kind != TokenKind::End {
-            if self.top_level(&mut file, &mut options).is_some() {
-                continue;
-            }
-            // What cannot be read may be the syntax. Without it, all fields would seem to lack a label.
-            if !self.has_syntax {
-                self.stop();
-            }
-            self.skip_statement();
-            self.take(b'}');
+        let mut read = self.syntax(&mut file);
+        while read.is_some() && self.token.kind != TokenKind::End {
+            read = self.top_level(&mut file, &mut options);
         }
         file.java_string_check_utf8 = options.flag;
         (file.features, file.options) = (options.features, options.kept);
         self.declare(file.cost_of_long_names());
         // Names and numbers are only checked if everything could be read.
-        if self.spans.is_none() && !self.is_incomplete && !self.lexer.is_closed {
+        if self.spans.is_none() && read.is_some() && !self.lexer.is_closed {
             self.check_file(&file);
         }
         let errors = self.errors();
@@ -61,12 +54,10 @@ impl<'a> Parser<'a> {
     /// All errors in source order.
     fn errors(&mut self) -> Vec<Diagnostic> {
         let mut errors = std::mem::take(&mut self.lexer.errors);
-        if !self.errors_by_path.is_empty() {
-            let spans = spans(self.lexer.text);
-            errors.extend(self.errors_by_path.drain(..).map(|(paths, error)| {
-                let spans = paths.iter().filter_map(|path| spans.nearest(path));
-                Diagnostic { span: spans.max().unwrap_or_default(), ..error }
-            }));
+        let spans = LazyCell::new(|| spans(self.lexer.text));
+        for (paths, error) in self.errors_by_path.drain(..) {
+            let span = paths.iter().filter_map(|path| spans.nearest(path)).max().unwrap_or_default();
+            errors.push(Diagnostic { span, ..error });
         }
         errors.sort_by_key(|error| error.span.start);
         // If several errors are at the same position, the first one caused the others.
@@ -75,25 +66,21 @@ impl<'a> Parser<'a> {
         errors
     }
 
-    /// Reads `syntax = "…";` or `edition = "…";`, if the file starts with one. Like `protoc`, this does not read the rest of the
-    /// file if the value is unknown.
-    fn syntax(&mut self, file: &mut FileDescriptor<'a>) {
+    /// Reads `syntax = "…";` or `edition = "…";`, if the file starts with one.
+    fn syntax(&mut self, file: &mut FileDescriptor<'a>) -> Option<()> {
         let start = self.token.span;
         if !matches!(self.word(), b"syntax" | b"edition") {
-            return;
+            return Some(());
         }
-        let Some(edition) = self.version() else { return self.stop() };
-        self.edition = edition;
-        if edition == PROTO3 {
-            file.syntax = Cow::Borrowed("proto3");
-        } else if edition != PROTO2 {
-            (file.syntax, file.edition) = (Cow::Borrowed("editions"), Some(edition));
+        (self.edition, self.has_syntax) = (self.version()?, true);
+        match self.edition {
+            PROTO2 => {}
+            PROTO3 => file.syntax = Cow::Borrowed("proto3"),
+            edition => (file.syntax, file.edition) = (Cow::Borrowed("editions"), Some(edition)),
         }
-        self.has_syntax = true;
-        if self.semicolon().is_none() {
-            self.skip_statement();
-        }
+        self.semicolon()?;
         self.mark(&[if file.edition.is_some() { 14 } else { 12 }], start.to(self.last));
+        Some(())
     }
 
     /// Reads `syntax = "…"` or `edition = "…"`, and returns the number of the edition.
@@ -114,8 +101,9 @@ impl<'a> Parser<'a> {
         }
     }
 
-    fn top_level(&mut self, file: &mut FileDescriptor<'a>, options: &mut Options<'a>) -> Option<()> {
+    fn top_level(&mut self, file: &mut FileDescriptor<'a>, options: &mut Options) -> Option<()> {
         self.visibility()?;
+        let span = self.token.span;
         match self.word() {
             b"message" => self.message(&mut file.messages, 4),
             b"enum" => self.enumeration(&mut file.enums, 5),
@@ -125,27 +113,18 @@ impl<'a> Parser<'a> {
             b"package" => self.package(file),
             b"option" => self.option_statement(b"java_string_check_utf8", options),
             _ if self.take(b';') => Some(()),
-            // After an error in a block, a `}` can be left.
-            _ if self.token.is(b'}') && !self.lexer.errors.is_empty() => None,
             _ if self.token.is(b'}') => {
-                self.error(self.token.span, "unexpected `}`", "remove it, or add the missing `{`")
+                self.error(span, "unexpected `}`", "remove it, or add the missing `{`")
             }
             word @ (b"syntax" | b"edition") => {
                 let message = format!("`{}` has to be the first statement", String::from_utf8_lossy(word));
-                self.error(self.token.span, message, "move it to the start of the file")
+                self.error(span, message, "move it to the start of the file")
             }
             word => {
                 let keyword = wording::nearest(&String::from_utf8_lossy(word), KEYWORDS.into_iter());
-                let help = match keyword {
-                    Some(keyword) => format!("did you mean `{keyword}`?"),
-                    None => "files contain `message`, `enum`, `service`, `import` and `option`".to_owned(),
-                };
-                self.report(self.token.span, "expected a top-level statement", &help);
-                if keyword.is_none() {
-                    // The next statements are probably not top-level statements either, such as those after an extra `}`.
-                    self.stop();
-                }
-                None
+                let others = "files contain `message`, `enum`, `service`, `import` and `option`".to_owned();
+                let help = keyword.map_or(others, |it| format!("did you mean `{it}`?"));
+                self.error(span, "expected a top-level statement", &help)
             }
         }
     }
@@ -183,9 +162,7 @@ impl<'a> Parser<'a> {
         let (path, span) = self.string("the path of a file in quotes")?;
         self.semicolon()?;
         let path = lossy(path);
-        if path.contains('\\')
-            || path.as_bytes().split(|byte| *byte == b'/').any(|part| matches!(part, b"" | b"." | b".."))
-        {
+        if path.contains('\\') || path.split('/').any(|part| matches!(part, "" | "." | "..")) {
             let help = "write the path from an import directory, with single forward slashes";
             self.report(span, format!("invalid import path \"{path}\""), help);
         }

@@ -1,6 +1,6 @@
 //! Splits a source into tokens, and reads the values of numbers and strings.
 //!
-//! After an error, the lexer continues, so that all errors of a file can be reported together.
+//! After most errors, the lexer continues.
 
 use std::borrow::Cow;
 
@@ -87,9 +87,7 @@ impl<'a> Lexer<'a> {
         loop {
             self.skip(|byte| matches!(byte, b' ' | b'\n' | b'\t' | b'\r' | 0x0b | 0x0c));
             let start = self.at;
-            let Some(&byte) = self.text.get(start) else {
-                return self.token(TokenKind::End, start);
-            };
+            let Some(&byte) = self.text.get(start) else { return self.token(TokenKind::End, start) };
             self.at += 1;
             let kind = match byte {
                 b'0'..=b'9' => self.number(start, byte),
@@ -103,14 +101,14 @@ impl<'a> Lexer<'a> {
                     continue;
                 }
                 b'.' if self.peek().is_ascii_digit() => self.fraction(start),
-                0..=8 | 0x0e..0x20 => {
-                    self.skip(|byte| matches!(byte, 0..=8 | 0x0e..0x20));
-                    self.error(start, "control characters are only allowed in strings and comments", "");
-                    TokenKind::Symbol(byte)
-                }
-                0x80.. => {
-                    self.skip(|byte| byte >= 0x80);
-                    self.error(start, "non-ASCII characters are only allowed in strings and comments", "");
+                _ if is_foreign(byte) => {
+                    self.skip(is_foreign);
+                    let kind = if byte.is_ascii() { "control" } else { "non-ASCII" };
+                    self.error(
+                        start,
+                        &format!("{kind} characters are only allowed in strings and comments"),
+                        "",
+                    );
                     TokenKind::Symbol(byte)
                 }
                 _ => TokenKind::Symbol(byte),
@@ -283,6 +281,11 @@ impl<'a> Lexer<'a> {
     }
 }
 
+/// Whether a byte may only be in strings and comments.
+fn is_foreign(byte: u8) -> bool {
+    matches!(byte, 0..=8 | 0x0e..0x20 | 0x80..)
+}
+
 /// The value of an integer, or `None` if it needs more than 64 bits.
 pub(super) fn integer(text: &[u8]) -> Option<u64> {
     let (digits, radix) = match text {
@@ -290,13 +293,9 @@ pub(super) fn integer(text: &[u8]) -> Option<u64> {
         [b'0', digits @ ..] => (digits, 8),
         digits => (digits, 10),
     };
-    let mut value = 0u64;
-    for &digit in digits {
-        // The lexer has already reported digits that are not allowed.
-        let digit = (digit as char).to_digit(radix).unwrap_or(0);
-        value = value.checked_mul(u64::from(radix))?.checked_add(u64::from(digit))?;
-    }
-    Some(value)
+    // The lexer has already reported digits that are not allowed.
+    let mut digits = digits.iter().map(|digit| char::from(*digit).to_digit(radix).unwrap_or(0));
+    digits.try_fold(0u64, |value, digit| value.checked_mul(radix.into())?.checked_add(digit.into()))
 }
 
 /// The bytes of a string without its quotes and escape sequences.

@@ -10,7 +10,7 @@ use super::field::{MAX_NUMBER, Parent};
 use super::lexer::TokenKind;
 use super::options::Options;
 use super::parser::{Parser, index, lossy};
-use crate::protobuf::descriptor::features::{EDITION_2023, PROTO3};
+use crate::protobuf::descriptor::features::EDITION_2023;
 use crate::protobuf::descriptor::options::Place;
 use crate::protobuf::descriptor::{
     EnumDescriptor, EnumValueDescriptor, FieldDescriptor, FileDescriptor, MessageDescriptor,
@@ -25,45 +25,39 @@ impl<'a> Parser<'a> {
     pub(super) fn message(&mut self, messages: &mut Vec<MessageDescriptor<'a>>, list: i32) -> Option<()> {
         let (name, start) = self.begin("a message name", list, messages.len())?;
         let is_local = std::mem::take(&mut self.is_local);
-        let mut message = MessageDescriptor { name, is_local, ..MessageDescriptor::default() };
-        let done = if self.skips_messages {
+        let message = MessageDescriptor { name, is_local, ..MessageDescriptor::default() };
+        if self.skips_messages {
             self.skip_block();
-            Some(())
-        } else {
-            self.message_body(&mut message)
-        };
+        }
+        messages.push(if self.skips_messages { message } else { self.message_body(message)? });
         self.end(start);
-        messages.push(message);
-        done
+        Some(())
     }
 
     /// Reads `{ … }` of a message or group.
-    pub(super) fn message_body(&mut self, message: &mut MessageDescriptor<'a>) -> Option<()> {
+    pub(super) fn message_body(
+        &mut self,
+        mut message: MessageDescriptor<'a>,
+    ) -> Option<MessageDescriptor<'a>> {
         if self.depth >= MAX_DEPTH {
             let help = "move the inner messages out";
             return self.error(self.token.span, "messages are nested more than 31 levels deep", help);
         }
         self.depth += 1;
         let mut options = Options::of(Place::Message);
-        let done = self.block(|parser| parser.message_statement(message, &mut options));
+        self.block(|parser| parser.statement(&mut message, &mut options))?;
         self.depth -= 1;
         (message.message_set_wire_format, message.options) = (options.flag == Some(true), options.kept);
         (message.features, message.is_deprecated) = (options.features, options.is_deprecated);
         message.fields.shrink_to_fit();
-        exclude_range_ends(message);
-        if self.edition == PROTO3 {
-            let declared = message.oneofs.len();
-            add_synthetic_oneofs(message);
-            self.declare(message.oneofs.len() - declared);
-        }
-        done
+        exclude_range_ends(&mut message);
+        let declared = message.oneofs.len();
+        add_synthetic_oneofs(&mut message);
+        self.declare(message.oneofs.len() - declared);
+        Some(message)
     }
 
-    fn message_statement(
-        &mut self,
-        message: &mut MessageDescriptor<'a>,
-        options: &mut Options<'a>,
-    ) -> Option<()> {
+    fn statement(&mut self, message: &mut MessageDescriptor<'a>, options: &mut Options) -> Option<()> {
         self.visibility()?;
         match self.word() {
             b"message" => self.message(&mut message.messages, 3),
@@ -73,31 +67,27 @@ impl<'a> Parser<'a> {
             b"extend" => self.extend(&mut message.extensions, &mut message.messages, [6, 3]),
             b"option" => {
                 self.next();
-                if self.allows_entries && self.depth > 1 && self.word() == b"map_entry" {
-                    let mut entry = Options::default();
-                    self.option(b"map_entry", &mut entry)?;
-                    message.map_entry = entry.flag == Some(true);
+                let (mut entry, is_entry) = (Options::default(), self.word() == b"map_entry");
+                if self.allows_entries && self.depth > 1 && is_entry {
+                    self.option(b"map_entry", &mut entry)
+                        .map(|()| message.map_entry = entry.flag == Some(true))
                 } else {
-                    self.option(b"message_set_wire_format", options)?;
-                }
+                    self.option(b"message_set_wire_format", options)
+                }?;
                 self.semicolon()
             }
             b"oneof" => self.oneof(message),
             _ if self.take(b';') => Some(()),
-            _ => self.message_field(message, Parent::Message, None),
+            _ => self.message_field(message, None),
         }
     }
 
-    fn message_field(
-        &mut self,
-        message: &mut MessageDescriptor<'a>,
-        parent: Parent,
-        oneof_index: Option<i32>,
-    ) -> Option<()> {
+    fn message_field(&mut self, message: &mut MessageDescriptor<'a>, oneof_index: Option<i32>) -> Option<()> {
         self.enter(2, message.fields.len());
-        let field = self.field(parent, &mut message.messages, 3);
+        let parent = if oneof_index.is_some() { Parent::Oneof } else { Parent::Message };
+        let field = self.field(parent, (&mut message.messages, 3))?;
+        message.fields.push(FieldDescriptor { oneof_index, ..field });
         self.leave();
-        message.fields.push(FieldDescriptor { oneof_index, ..field? });
         Some(())
     }
 
@@ -107,13 +97,13 @@ impl<'a> Parser<'a> {
         // The fields belong to the message.
         self.leave();
         let mut options = Options::of(Place::Oneof);
-        let done = self.block(|parser| match parser.word() {
+        self.block(|parser| match parser.word() {
             b"option" => parser.option_statement(b"", &mut options),
-            _ => parser.message_field(message, Parent::Oneof, Some(index(at))),
-        });
+            _ => parser.message_field(message, Some(index(at))),
+        })?;
         self.mark(&[8, index(at)], start.to(self.last));
         message.oneofs.push(OneofDescriptor { name, features: options.features, options: options.kept });
-        done
+        Some(())
     }
 
     /// Reads `extend Name { … }`. `lists` are the numbers of the lists for extensions and for the messages of groups.
@@ -128,9 +118,9 @@ impl<'a> Parser<'a> {
         self.block(|parser| {
             parser.enter(lists[0], extensions.len());
             parser.mark(&[2], span);
-            let field = parser.field(Parent::Extend, messages, lists[1]);
+            let field = parser.field(Parent::Extend, (messages, lists[1]))?;
             parser.leave();
-            extensions.push(FieldDescriptor { extendee: Some(Box::new(name.clone())), ..field? });
+            extensions.push(FieldDescriptor { extendee: Some(Box::new(name.clone())), ..field });
             Some(())
         })
     }
@@ -164,16 +154,11 @@ impl<'a> Parser<'a> {
     fn range(&mut self, ranges: &mut Vec<(i32, i32)>, list: i32, smallest: i32) -> Option<()> {
         let start = self.token.span;
         let first = self.integer("a number or a range")?;
-        let mut last = first;
-        if self.word() == b"to" {
-            self.next();
-            if self.word() == b"max" {
-                self.next();
-                last = i32::MAX;
-            } else {
-                last = self.integer("a number or `max`")?;
-            }
-        }
+        let last = match self.take_word(b"to") {
+            false => first,
+            true if self.take_word(b"max") => i32::MAX,
+            true => self.integer("a number or `max`")?,
+        };
         let span = start.to(self.last);
         if first < smallest {
             self.report(span, "field numbers start at 1", "choose a larger number");
@@ -208,77 +193,57 @@ impl<'a> Parser<'a> {
         let is_local = std::mem::take(&mut self.is_local);
         let mut declared = EnumDescriptor { name, is_local, ..EnumDescriptor::default() };
         let mut options = Options::default();
-        let done = self.block(|parser| match parser.word() {
+        let EnumDescriptor { values, reserved_ranges, reserved_names, .. } = &mut declared;
+        self.block(|parser| match parser.word() {
             b"option" => parser.option_statement(b"allow_alias", &mut options),
-            b"reserved" => {
-                parser.reserved(&mut declared.reserved_ranges, &mut declared.reserved_names, [4, 5])
-            }
+            b"reserved" => parser.reserved(reserved_ranges, reserved_names, [4, 5]),
             _ if parser.take(b';') => Some(()),
-            _ => parser.enum_value(&mut declared.values),
-        });
+            _ => parser.enum_value(values.len()).map(|value| values.push(value)),
+        })?;
         declared.allow_alias = options.flag == Some(true);
         (declared.features, declared.is_deprecated) = (options.features, options.is_deprecated);
         self.end(start);
         enums.push(declared);
-        done
-    }
-
-    fn enum_value(&mut self, values: &mut Vec<EnumValueDescriptor<'a>>) -> Option<()> {
-        let start = self.token.span;
-        let name = self.name("a value name")?;
-        self.enter(2, values.len());
-        self.mark(&[1], self.last);
-        let mut value = EnumValueDescriptor { name, ..EnumValueDescriptor::default() };
-        let done = self.enum_value_rest(&mut value);
-        self.end(start);
-        done?;
-        values.push(value);
         Some(())
     }
 
-    /// Reads ` = 1 [option = …];`.
-    fn enum_value_rest(&mut self, value: &mut EnumValueDescriptor<'a>) -> Option<()> {
+    /// Reads `NAME = 1 [option = …];`, the value with this index.
+    fn enum_value(&mut self, at: usize) -> Option<EnumValueDescriptor<'a>> {
+        let (start, name) = (self.token.span, self.name("a value name")?);
+        self.enter(2, at);
+        self.mark(&[1], start);
         self.symbol(b'=', "`=` and a number")?;
-        let start = self.token.span;
-        value.number = self.integer("a number")?;
-        self.mark(&[2], start.to(self.last));
-        Options { features: value.features, is_deprecated: value.is_deprecated, .. } = self.option_list()?;
-        self.semicolon()
+        let (sign, number) = (self.token.span, self.integer("a number")?);
+        self.mark(&[2], sign.to(self.last));
+        let Options { features, is_deprecated, .. } = self.option_list()?;
+        self.semicolon()?;
+        self.end(start);
+        Some(EnumValueDescriptor { name, number, features, is_deprecated })
     }
 
     /// Reads `service Name { … }`.
     pub(super) fn service(&mut self, file: &mut FileDescriptor<'a>) -> Option<()> {
         let (name, start) = self.begin("a service name", 6, file.services.len())?;
         let (mut methods, mut options) = (Vec::new(), Options::default());
-        let done = self.block(|parser| match parser.word() {
+        self.block(|parser| match parser.word() {
             b"option" => parser.option_statement(b"", &mut options),
-            b"rpc" => {
-                parser.enter(2, methods.len());
-                let method = parser.method();
-                parser.leave();
-                methods.push(method?);
-                Some(())
-            }
+            b"rpc" => parser.method(methods.len()).map(|method| methods.push(method)),
             _ if parser.take(b';') => Some(()),
             _ => parser.expected("`rpc` or `option`"),
-        });
+        })?;
         self.end(start);
         file.services.push(ServiceDescriptor { name, methods, is_deprecated: options.is_deprecated });
-        done
+        Some(())
     }
 
-    /// Reads `rpc Name(Request) returns (Response);`.
-    fn method(&mut self) -> Option<MethodDescriptor<'a>> {
-        let start = self.token.span;
-        self.next();
-        let name = self.name("a method name")?;
-        self.mark(&[1], self.last);
+    /// Reads `rpc Name(Request) returns (Response);`, the method with this index.
+    fn method(&mut self, at: usize) -> Option<MethodDescriptor<'a>> {
+        let (name, start) = self.begin("a method name", 2, at)?;
         let (input, sends_stream) = self.method_type(2)?;
-        if self.word() != b"returns" {
+        if !self.take_word(b"returns") {
             let help = "write `rpc Name(Request) returns (Response);`";
             return self.error(self.token.span, "expected `returns`", help);
         }
-        self.next();
         let (output, receives_stream) = self.method_type(3)?;
         let mut options = Options::of(Place::Method);
         if self.token.is(b'{') {
@@ -290,7 +255,7 @@ impl<'a> Parser<'a> {
         } else {
             self.semicolon()?;
         }
-        self.mark(&[], start.to(self.last));
+        self.end(start);
         let (streams, is_deprecated) = ([sends_stream, receives_stream], options.is_deprecated);
         Some(MethodDescriptor { name, input, output, streams, is_deprecated, options: options.kept })
     }
@@ -298,10 +263,7 @@ impl<'a> Parser<'a> {
     /// Reads `(Name)` or `(stream Name)`. Also returns whether this is a stream.
     fn method_type(&mut self, part: i32) -> Option<(Cow<'a, str>, bool)> {
         self.symbol(b'(', "`(`")?;
-        let is_stream = self.word() == b"stream";
-        if is_stream {
-            self.next();
-        }
+        let is_stream = self.take_word(b"stream");
         let (name, span) = self.message_name()?;
         self.mark(&[part], span);
         self.symbol(b')', "`)`")?;

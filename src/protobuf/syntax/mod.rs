@@ -27,18 +27,17 @@ mod parser;
 mod span;
 mod value;
 
-pub use bundled::bundled;
 #[cfg(test)]
 pub use bundled::bundled_paths;
+pub use bundled::{bundled, bundled_with};
 pub use file::Parsed;
 #[cfg(any(test, fuzzing))]
 pub use file::spans;
 pub use insertion::Insertion;
 pub use outline::Outline;
+use parser::Parser;
 pub use span::{Diagnostic, Span};
 pub use value::option_value;
-
-use parser::Parser;
 
 /// The version of `protoc` whose behavior this module follows.
 pub const PROTOC: &str = "36.2";

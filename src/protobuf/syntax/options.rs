@@ -3,21 +3,22 @@
 
 use std::borrow::Cow;
 
+use itertools::Itertools;
 use prost_reflect::prost::encoding::{bytes, uint64};
 
-use super::lexer::{self, TokenKind};
+use super::lexer::TokenKind;
 use super::parser::Parser;
 use super::span::Span;
 use crate::protobuf::descriptor::Raw;
 use crate::protobuf::descriptor::features::{EDITION_2023, FEATURES, JAVA, JAVA_FEATURES};
-use crate::protobuf::descriptor::options::{self, Behaviors, KEPT, Place, Written};
+use crate::protobuf::descriptor::options::{self, Behaviors, KEPT, Place, Value, Written};
 
 /// The options of one element.
 #[derive(Default)]
-pub(super) struct Options<'a> {
+pub(super) struct Options {
     /// The value of the only other option that matters for the element, such as `packed` for a field.
     pub(super) flag: Option<bool>,
-    pub(super) features: Raw<'a>,
+    pub(super) features: Raw,
     pub(super) is_deprecated: bool,
     pub(super) behaviors: Behaviors,
     pub(super) kept: options::Options,
@@ -25,7 +26,7 @@ pub(super) struct Options<'a> {
     place: Option<Place>,
 }
 
-impl Options<'_> {
+impl Options {
     pub(super) fn of(place: Place) -> Self {
         Self { place: Some(place), ..Self::default() }
     }
@@ -33,14 +34,14 @@ impl Options<'_> {
 
 impl<'a> Parser<'a> {
     /// Reads `option name = value;`. `flag` is the name of the option for [`Options::flag`], or empty.
-    pub(super) fn option_statement(&mut self, flag: &[u8], options: &mut Options<'_>) -> Option<()> {
+    pub(super) fn option_statement(&mut self, flag: &[u8], options: &mut Options) -> Option<()> {
         self.next();
         self.option(flag, options)?;
         self.semicolon()
     }
 
     /// Reads `[name = value, …]`, if there is one.
-    pub(super) fn option_list(&mut self) -> Option<Options<'a>> {
+    pub(super) fn option_list(&mut self) -> Option<Options> {
         let mut options = Options::default();
         if self.take(b'[') {
             self.list(|parser| parser.option(b"", &mut options))?;
@@ -50,31 +51,32 @@ impl<'a> Parser<'a> {
     }
 
     /// Reads `name = value`.
-    pub(super) fn option(&mut self, flag: &[u8], options: &mut Options<'_>) -> Option<()> {
-        match self.word() {
-            b"deprecated" => {
-                self.next();
-                self.symbol(b'=', "`=`")?;
-                options.is_deprecated = self.boolean()? == "true";
-                Some(())
+    pub(super) fn option(&mut self, flag: &[u8], options: &mut Options) -> Option<()> {
+        let name = self.word();
+        if name != b"deprecated" && (name != flag || name.is_empty()) {
+            if let Some((_, message)) = MISPLACED.iter().find(|(option, _)| option.as_bytes() == name) {
+                self.report(self.token.span, *message, "remove it");
             }
-            name if !name.is_empty() && name == flag => {
-                self.next();
-                self.symbol(b'=', "`=`")?;
-                options.flag = Some(self.boolean()? == "true");
-                Some(())
-            }
-            name => {
-                if let Some((_, message)) = MISPLACED.iter().find(|(option, _)| option.as_bytes() == name) {
-                    self.report(self.token.span, *message, "remove it");
-                }
-                self.other_option(options)
-            }
+            return self.other_option(options);
         }
+        self.assignment()?;
+        let is_on = self.boolean()? == "true";
+        if name == flag {
+            options.flag = Some(is_on)
+        } else {
+            options.is_deprecated = is_on
+        }
+        Some(())
+    }
+
+    /// Reads the simple name of an option, and `=`.
+    pub(super) fn assignment(&mut self) -> Option<()> {
+        self.next();
+        self.symbol(b'=', "`=`")
     }
 
     /// Reads features or a behavior, or skips an option. Keeps its text if a rule needs it.
-    fn other_option(&mut self, options: &mut Options<'_>) -> Option<()> {
+    fn other_option(&mut self, options: &mut Options) -> Option<()> {
         let (start, is_custom) = (self.token.span, self.token.is(b'('));
         let (name, after_name) = (self.option_name()?, self.last.end as usize);
         let package = self.package.clone();
@@ -87,15 +89,9 @@ impl<'a> Parser<'a> {
             }
             _ => !is_custom && name == known,
         };
-        if is_named("features") {
-            self.features(start, &mut options.features)
-        } else {
-            self.skip_rest_of_option()
-        }?;
+        if is_named("features") { self.features(start, &mut options.features) } else { self.skip_option() }?;
         if is_named(Behaviors::OPTION.0) {
-            options
-                .behaviors
-                .add(str::from_utf8(&self.lexer.text[self.last.range()]).ok().and_then(|it| it.parse().ok()));
+            options.behaviors.add(self.text(self.last).parse().ok());
         } else if let Some((at, (place, _, number))) =
             (0..).zip(&KEPT).find(|(_, it)| Some(it.0) == options.place && is_named(it.1))
         {
@@ -122,184 +118,95 @@ impl<'a> Parser<'a> {
         self.symbol(b')', "`)`").map(|()| name)
     }
 
-    /// Skips the other parts of the name, and the value.
-    fn skip_rest_of_option(&mut self) -> Option<()> {
+    /// Skips the other parts of the name, `=`, and a number, word, string or aggregate.
+    fn skip_option(&mut self) -> Option<()> {
         while self.take(b'.') {
             self.option_name()?;
         }
-        self.skip_value()
-    }
-
-    /// Skips `=` and a number, word, string or aggregate.
-    fn skip_value(&mut self) -> Option<()> {
         self.symbol(b'=', "`=`")?;
-        if self.token.is(b'{') {
-            return self.skip_aggregate();
-        }
         let is_negative = self.take(b'-');
         match self.token.kind {
-            TokenKind::Integer | TokenKind::Float => {}
-            TokenKind::Word if !is_negative || matches!(self.word(), b"inf" | b"nan") => {}
-            TokenKind::Text if !is_negative => {}
+            TokenKind::Symbol(b'{') if !is_negative => return self.skip_aggregate(),
+            TokenKind::Text if !is_negative => return self.string("a value").map(drop),
+            TokenKind::Integer | TokenKind::Float => self.next(),
+            TokenKind::Word if !is_negative || matches!(self.word(), b"inf" | b"nan") => self.next(),
             _ => return self.expected("a value"),
         }
-        self.skip_scalar();
         Some(())
     }
 
-    /// Skips a token, or all adjacent strings.
-    fn skip_scalar(&mut self) {
-        let kind = self.token.kind;
-        self.next();
-        while kind == TokenKind::Text && self.token.kind == TokenKind::Text {
-            self.next();
-        }
-    }
-
-    /// Skips a message or list in text format, with everything in it. Only brackets of the same type have to match, because
-    /// others may be in comments that start with `#`.
+    /// Skips a message in text format. Only braces have to match, because other brackets may be in comments that start with `#`.
     fn skip_aggregate(&mut self) -> Option<()> {
-        let start = self.token.span;
-        let (open, close) = match self.token.kind {
-            TokenKind::Symbol(b'[') => (b'[', b']'),
-            TokenKind::Symbol(b'<') => (b'<', b'>'),
-            _ => (b'{', b'}'),
-        };
-        let mut depth = 0u32;
+        let (start, mut depth) = (self.token.span, 0u32);
         loop {
+            let rest = &self.lexer.text[self.token.span.start as usize..];
             match self.token.kind {
-                TokenKind::Symbol(symbol) if symbol == open => depth += 1,
-                TokenKind::Symbol(symbol) if symbol == close => depth = depth.saturating_sub(1),
-                TokenKind::Symbol(b'<')
-                    if self.starts_line()
-                        && self.lexer.text[self.token.span.start as usize..].starts_with(b"<<<<<<<") =>
-                {
-                    return self.expected("a value");
-                }
+                TokenKind::Symbol(b'{') => depth += 1,
+                TokenKind::Symbol(b'}') if depth == 1 => return self.symbol(b'}', "`}`"),
+                TokenKind::Symbol(b'}') => depth -= 1,
+                TokenKind::Symbol(b'<') if rest.starts_with(b"<<<<<<<") => return self.expected("a value"),
                 TokenKind::End => return self.unclosed(start),
                 _ => {}
             }
             self.next();
-            if depth == 0 {
-                return Some(());
-            }
         }
     }
 
     /// Reads the rest of `features.field_presence = IMPLICIT`, or of any other form of this option.
-    fn features(&mut self, name: Span, features: &mut Raw<'_>) -> Option<()> {
+    fn features(&mut self, name: Span, features: &mut Raw) -> Option<()> {
         if self.edition < EDITION_2023 {
             let help = "start the file with `edition = \"2023\";`, or remove the option";
             self.report(name, "only editions have features", help);
         }
-        let mut encoded = Vec::new();
-        self.feature_path(false, &mut encoded)?;
-        features.extend(&encoded);
-        Some(())
-    }
-
-    /// Reads the rest of an option: `.name = VALUE`, `.(pb.java).name = VALUE`, or `= { … }`.
-    fn feature_path(&mut self, is_java: bool, out: &mut Vec<u8>) -> Option<()> {
-        if self.take(b'=') {
-            if !self.token.is(b'{') {
-                return self.error(self.token.span, "expected `{`", "write `features.name = VALUE`");
-            }
-            return self.feature_block(is_java, out);
-        }
-        self.symbol(b'.', "`.` or `=`")?;
-        if self.token.is(b'(') {
-            let (language, mut inner) = (self.language(b')')?, Vec::new());
-            if language == JAVA {
-                self.feature_path(true, &mut inner)?;
-            } else {
-                self.skip_rest_of_option()?;
-            }
-            bytes::encode(language, &inner, out);
-            return Some(());
-        }
-        let number = self.feature_name(is_java)?;
-        self.symbol(b'=', "`=`")?;
-        self.feature_value(is_java, number, out)
-    }
-
-    /// Reads `{ name: VALUE [pb.java] { … } }`.
-    fn feature_block(&mut self, is_java: bool, out: &mut Vec<u8>) -> Option<()> {
-        let close = if self.token.is(b'<') { b'>' } else { b'}' };
-        self.next();
-        while !self.take(close) {
-            if self.token.is(b'[') {
-                let (language, mut inner) = (self.language(b']')?, Vec::new());
-                self.take(b':');
-                if language == JAVA { self.feature_block(true, &mut inner) } else { self.skip_aggregate() }?;
-                bytes::encode(language, &inner, out);
-            } else {
-                let number = self.feature_name(is_java)?;
-                self.take(b':');
-                self.feature_value(is_java, number, out)?;
-            }
-            if !self.take(b',') {
-                self.take(b';');
+        let mut values = Vec::new();
+        self.value("features", &mut values)?;
+        for (_, value) in values {
+            match encode(&value, false) {
+                Ok(encoded) => features.extend(&encoded),
+                Err([message, help]) => self.report(name.to(self.last), message, &help),
             }
         }
-        Some(())
-    }
-
-    /// Reads the name of a language's features in parentheses or brackets, such as `(pb.java)`. Returns its number in
-    /// `google.protobuf.FeatureSet`. The file that declares it need not be imported.
-    fn language(&mut self, close: u8) -> Option<u32> {
-        self.next();
-        let (name, _) = self.full_name("the name of a feature")?;
-        self.symbol(close, "the end of the name")?;
-        Some(match name.trim_start_matches('.') {
-            "pb.cpp" => 1000,
-            "pb.java" => JAVA,
-            "pb.go" => 1002,
-            "pb.csharp" => 1004,
-            _ => UNKNOWN,
-        })
-    }
-
-    /// Reads the name of a feature and returns its number. Unknown features of Java are allowed, because they may be newer.
-    fn feature_name(&mut self, is_java: bool) -> Option<u32> {
-        let span = self.token.span;
-        let name = self.name("the name of a feature")?;
-        let known = if is_java { &JAVA_FEATURES[..] } else { &FEATURES };
-        let found = (1..).zip(known).find(|(_, feature)| feature.0 == name).map(|(number, _)| number);
-        if found.is_none() && !is_java {
-            let names: Vec<&str> = known[..6].iter().map(|feature| feature.0).collect();
-            let help = format!("the features are {}", names.join(", "));
-            return self.error(span, format!("unknown feature `{name}`"), &help);
-        }
-        Some(found.unwrap_or(UNKNOWN))
-    }
-
-    fn feature_value(&mut self, is_java: bool, number: u32, out: &mut Vec<u8>) -> Option<()> {
-        let known = if is_java { &JAVA_FEATURES[..] } else { &FEATURES };
-        let (feature, names) = known.get(number as usize - 1).unwrap_or(&("", &[]));
-        let value = match self.token.kind {
-            TokenKind::Word => names.iter().position(|name| name.as_bytes() == self.word()),
-            // Allowed in `features = { … }`.
-            TokenKind::Integer => lexer::integer(self.bytes()).and_then(|value| usize::try_from(value).ok()),
-            _ => None,
-        };
-        match value {
-            // The remaining features only matter to compilers, and are not part of descriptors.
-            _ if !is_java && number > 6 => {}
-            Some(value) => uint64::encode(number, &(value as u64), out),
-            None if is_java => uint64::encode(UNKNOWN, &0, out),
-            None => {
-                let names: Vec<&str> = names[1..].iter().copied().filter(|name| !name.is_empty()).collect();
-                let message = format!("unknown value of `{feature}`");
-                return self.error(self.token.span, message, &format!("write {}", names.join(" or ")));
-            }
-        }
-        if self.token.is(b'{') || self.token.is(b'[') {
-            return self.skip_aggregate();
-        }
-        self.skip_scalar();
         Some(())
     }
 }
+
+/// Encodes a `google.protobuf.FeatureSet`, or the Java features in one. Unknown ones of Java are allowed, because they may be newer.
+/// The error is a message and its help.
+fn encode(features: &Value, is_java: bool) -> Result<Vec<u8>, [String; 2]> {
+    let Value::Message(fields) = features else {
+        return Err(["expected `{`", "write `features.name = VALUE`"].map(str::to_owned));
+    };
+    let (known, mut out) = (if is_java { &JAVA_FEATURES[..] } else { &FEATURES }, Vec::new());
+    for (name, value) in fields {
+        let feature = (1..).zip(known).find(|(_, it)| it.0 == name);
+        let values = (0..).zip(feature.map_or(&[][..], |(_, it)| it.1)).filter(|(_, it)| !it.is_empty());
+        let word = if let Value::Word(word) = value { &**word } else { "" };
+        let named = values.clone().find(|(_, it)| **it == word).map(|(number, _)| number);
+        match (&**name, feature, named.or(word.parse().ok())) {
+            ("(pb.java)", ..) => bytes::encode(JAVA, &encode(value, true)?, &mut out),
+            _ if name.starts_with('(') => {
+                let language = LANGUAGES.iter().find(|it| it.0 == name).map_or(UNKNOWN, |it| it.1);
+                bytes::encode(language, &Vec::new(), &mut out);
+            }
+            // The remaining features only matter to compilers, and are not part of descriptors.
+            (_, Some((7.., _)), _) => {}
+            (_, Some((number, _)), Some(value)) => uint64::encode(number, &value, &mut out),
+            _ if is_java => uint64::encode(UNKNOWN, &0, &mut out),
+            (_, Some(_), None) => {
+                let help = format!("write {}", values.skip(1).map(|it| it.1).join(" or "));
+                return Err([format!("unknown value of `{name}`"), help]);
+            }
+            (_, None, _) => {
+                let help = format!("the features are {}", known[..6].iter().map(|it| it.0).join(", "));
+                return Err([format!("unknown feature `{name}`"), help]);
+            }
+        }
+    }
+    Ok(out)
+}
+
+/// The other languages with features, and their numbers in `google.protobuf.FeatureSet`. Their files need not be imported.
+const LANGUAGES: [(&str, u32); 3] = [("(pb.cpp)", 1000), ("(pb.go)", 1002), ("(pb.csharp)", 1004)];
 
 /// Options that affect how values are read, and what is wrong if they are set on another element.
 const MISPLACED: [(&str, &str); 5] = [

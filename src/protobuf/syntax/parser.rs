@@ -1,7 +1,7 @@
 //! The parser's state, and the parts that all statements share: names, numbers, strings and blocks.
 //!
-//! Functions return `None` after an error that ends the statement. [`Parser::block`] then skips to the next statement,
-//! so that all errors of a file are reported together.
+//! Functions return `None` after a syntax error, which ends the file: what follows it could only be guessed. Other mistakes, such
+//! as a wrong label, are reported together.
 
 use std::borrow::Cow;
 
@@ -11,6 +11,9 @@ use crate::model::position;
 use crate::protobuf::descriptor::decode::MAX_DECLARED;
 use crate::protobuf::descriptor::features::PROTO2;
 use crate::wording;
+
+/// How the lines start that git writes around a merge conflict.
+const MARKERS: [&[u8]; 3] = [b"<<<<<<<", b"=======", b">>>>>>>"];
 
 /// Reads one source.
 #[derive(Default)]
@@ -42,8 +45,6 @@ pub(super) struct Parser<'a> {
     pub(super) is_local: bool,
     /// How many elements were declared.
     pub(super) declared: usize,
-    /// Whether a statement was skipped after an error.
-    pub(super) is_incomplete: bool,
     /// Errors whose spans are looked up at the end, with the paths of the two elements that cause them.
     pub(super) errors_by_path: Vec<([Vec<i32>; 2], Diagnostic)>,
     /// The positions of ordinary imports, and of those with `import option`.
@@ -63,18 +64,12 @@ impl<'a> Parser<'a> {
         self.token = self.lexer.next();
     }
 
-    /// Skips the rest of the source.
-    pub(super) fn stop(&mut self) {
-        self.lexer.close();
-        self.token = self.lexer.next();
-    }
-
     /// The text of the current token.
     pub(super) fn bytes(&self) -> &'a [u8] {
         &self.lexer.text[self.token.span.range()]
     }
 
-    fn text(&self, span: Span) -> Cow<'a, str> {
+    pub(super) fn text(&self, span: Span) -> Cow<'a, str> {
         let text = self.utf8.and_then(|text| text.get(span.range()));
         text.map_or_else(|| String::from_utf8_lossy(&self.lexer.text[span.range()]), Cow::Borrowed)
     }
@@ -86,11 +81,7 @@ impl<'a> Parser<'a> {
 
     /// Reads a symbol if it comes next, and says whether it did.
     pub(super) fn take(&mut self, symbol: u8) -> bool {
-        let is_next = self.token.is(symbol);
-        if is_next {
-            self.next();
-        }
-        is_next
+        self.token.is(symbol).then(|| self.next()).is_some()
     }
 
     /// Reads a symbol. `expected` describes what may come next.
@@ -98,23 +89,27 @@ impl<'a> Parser<'a> {
         if self.take(symbol) { Some(()) } else { self.expected(expected) }
     }
 
-    /// Reads the semicolon that ends a statement. If it is missing at the end of a line, the next line is a new
-    /// statement.
+    /// Reads the semicolon that ends a statement.
     pub(super) fn semicolon(&mut self) -> Option<()> {
         if self.take(b';') {
-            Some(())
-        } else if self.token.kind == TokenKind::End || !self.starts_line() {
-            self.expected("`;`")
-        } else {
-            let help = format!("add `;` after `{}`", wording::cut(&self.text(self.last)));
-            self.report(self.token.span, format!("expected `;`, found {}", self.found()), &help);
-            Some(())
+            return Some(());
         }
+        let help = format!("add `;` after `{}`", wording::cut(&self.text(self.last)));
+        self.error(
+            self.token.span,
+            format!("expected `;`, found {}", self.found()),
+            if self.starts_line() { &help } else { "" },
+        )
     }
 
     /// Whether the current token is on another line than the previous one.
     pub(super) fn starts_line(&self) -> bool {
         self.lexer.text[self.last.end as usize..self.token.span.start as usize].contains(&b'\n')
+    }
+
+    /// Reads a word if it comes next, and says whether it did.
+    pub(super) fn take_word(&mut self, word: &[u8]) -> bool {
+        (self.word() == word).then(|| self.next()).is_some()
     }
 
     /// Reads a word.
@@ -182,12 +177,10 @@ impl<'a> Parser<'a> {
         }
         let value = lexer::integer(self.bytes()).and_then(|value| i64::try_from(value).ok());
         let value = value.and_then(|value| i32::try_from(if is_negative { -value } else { value }).ok());
-        if value.is_none() {
-            self.report(self.token.span, "the number does not fit into 32 bits", "choose a smaller number");
-        }
         self.next();
-        // The rest of the statement can still be read. No other declaration has this number.
-        Some(value.unwrap_or(i32::MAX))
+        value.or_else(|| {
+            self.error(self.last, "the number does not fit into 32 bits", "choose a smaller number")
+        })
     }
 
     /// Reads one or more items with commas between them.
@@ -199,58 +192,20 @@ impl<'a> Parser<'a> {
         Some(())
     }
 
-    /// Reads `{ … }`. If a statement in it fails, this continues with the next one. If the `{` is missing at the end of a
-    /// line, the next line is a statement in the block.
+    /// Reads `{ … }`.
     pub(super) fn block(&mut self, mut statement: impl FnMut(&mut Self) -> Option<()>) -> Option<()> {
         let open = self.token.span;
-        if self.symbol(b'{', "`{`").is_none() && !(self.token.kind == TokenKind::Word && self.starts_line()) {
-            return None;
-        }
+        self.symbol(b'{', "`{`")?;
         while !self.take(b'}') {
-            if self.token.kind == TokenKind::End {
-                return self.unclosed(open);
-            }
-            if statement(self).is_none() {
-                self.skip_statement();
-            }
+            if self.token.kind == TokenKind::End { self.unclosed(open) } else { statement(self) }?;
         }
         Some(())
     }
 
-    /// Reports that a block is open at the end of the file. The errors after the place of the missing `}` are consequences.
+    /// Reports that a block is open at the end of the file.
     pub(super) fn unclosed<T>(&mut self, open: Span) -> Option<T> {
-        if self.lexer.is_closed {
-            return None;
-        }
-        let end = self.token.span;
-        let (open, after) = find_unclosed(self.lexer.text).unwrap_or((open, end));
-        self.lexer.errors.retain(|error| error.span.start < after.start);
-        let line = position(self.lexer.text, open.start).line;
-        let place = if after == end { ", found the end of the file" } else { " before this line" };
-        self.last_error(after, format!("expected `}}`{place}"), &format!("close the `{{` on line {line}"))
-    }
-
-    /// Continues after the semicolon or block that ends a statement, or before a `}` that closes an outer block. Ignores
-    /// errors on the way, because the statement already has one.
-    pub(super) fn skip_statement(&mut self) {
-        self.is_incomplete = true;
-        let (mut depth, errors) = (0u32, self.lexer.errors.len());
-        loop {
-            match self.token.kind {
-                TokenKind::End => return,
-                TokenKind::Symbol(b'}') if depth == 0 => return,
-                TokenKind::Symbol(b'{') => depth += 1,
-                TokenKind::Symbol(b'}') => depth -= 1,
-                _ => {}
-            }
-            let is_last = depth == 0 && (self.token.is(b';') || self.token.is(b'}'));
-            self.lexer.errors.truncate(errors);
-            self.next();
-            // The options of a field can contain blocks.
-            if is_last && !self.token.is(b',') && !self.token.is(b']') {
-                return;
-            }
-        }
+        let help = format!("close the `{{` on line {}", position(self.lexer.text, open.start).line);
+        self.error(self.token.span, "expected `}`, found the end of the file", &help)
     }
 
     /// Skips `{ … }` without splitting it into tokens.
@@ -278,16 +233,9 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// Reports an error after which the rest of the statement cannot be read.
+    /// Reports an error after which the rest of the file cannot be read.
     pub(super) fn error<T>(&mut self, span: Span, message: impl Into<String>, help: &str) -> Option<T> {
         self.report(span, message, help);
-        None
-    }
-
-    /// Reports an error after which the rest of the file would only lead to more errors.
-    pub(super) fn last_error<T>(&mut self, span: Span, message: impl Into<String>, help: &str) -> Option<T> {
-        self.report(span, message, help);
-        self.stop();
         None
     }
 
@@ -295,23 +243,23 @@ impl<'a> Parser<'a> {
     #[cold]
     pub(super) fn report(&mut self, span: Span, message: impl Into<String>, help: &str) {
         let errors = &self.lexer.errors;
-        // A missing `}` ends all blocks at the same place, and the lexer may have reported the token.
+        // The lexer may have reported the token.
         let is_known = self.lexer.is_closed || errors.last().is_some_and(|last| last.span == span);
         if is_known || errors.len() >= MAX_ERRORS {
             return;
         }
-        let mut error = Diagnostic::new(span, message, help);
         let text = &self.lexer.text[span.start as usize..];
-        if ["<<<<<<<", "=======", ">>>>>>>"].iter().any(|marker| text.starts_with(marker.as_bytes())) {
-            let help = "keep one of the two sides and delete the marker lines";
-            error = Diagnostic::new(span, "unresolved merge conflict", help);
-            self.stop();
+        let (message, help) = if MARKERS.iter().any(|marker| text.starts_with(marker)) {
+            ("unresolved merge conflict".into(), "keep one of the two sides and delete the marker lines")
         } else if text.starts_with(b"{{") {
-            let help = "if this is a template, check the file that it generates, or leave it out: `--exclude ./PATH`";
-            error = Diagnostic::new(span, "unexpected `{{`", help);
-            self.stop();
-        }
-        self.lexer.errors.push(error);
+            (
+                "unexpected `{{`".into(),
+                "check what the template generates, or leave it out: `--exclude ./PATH`",
+            )
+        } else {
+            (message.into(), help)
+        };
+        self.lexer.errors.push(Diagnostic::new(span, message, help));
     }
 
     /// Records the span of a part of the current element.
@@ -352,7 +300,7 @@ impl<'a> Parser<'a> {
     pub(super) fn declare(&mut self, count: usize) {
         self.declared = self.declared.saturating_add(count);
         if self.declared > MAX_DECLARED {
-            self.stop();
+            self.lexer.close();
         }
     }
 }
@@ -367,43 +315,5 @@ pub(super) fn lossy(bytes: Cow<'_, [u8]>) -> Cow<'_, str> {
     match bytes {
         Cow::Borrowed(bytes) => String::from_utf8_lossy(bytes),
         Cow::Owned(bytes) => String::from_utf8_lossy(&bytes).into_owned().into(),
-    }
-}
-
-/// Finds the block whose `}` is missing, if statements are indented as usual. Returns its `{` and the first token that is
-/// probably meant to be after the block.
-fn find_unclosed(text: &[u8]) -> Option<(Span, Span)> {
-    let mut lexer = Lexer::new(text);
-    // The open blocks, with the indentations of the statements that contain them.
-    let mut blocks: Vec<(usize, Span, Option<Span>)> = Vec::new();
-    let (mut end, mut indentation, mut starts_statement) = (0, 0, true);
-    loop {
-        let token = lexer.next();
-        let is_close = token.is(b'}');
-        let before = &text[end..token.span.start as usize];
-        if (starts_statement || is_close)
-            && let Some(line) = before.iter().rposition(|byte| *byte == b'\n')
-        {
-            indentation = before.len() - line - 1;
-            match blocks.last_mut() {
-                Some((outer, open, after)) if is_close && indentation < *outer => {
-                    return Some((*open, after.unwrap_or(token.span)));
-                }
-                Some((outer, _, after)) if !is_close && indentation <= *outer => {
-                    after.get_or_insert(token.span);
-                }
-                _ => {}
-            }
-        }
-        match token.kind {
-            TokenKind::End => {
-                return blocks.pop().map(|(_, open, after)| (open, after.unwrap_or(token.span)));
-            }
-            TokenKind::Symbol(b'{') => blocks.push((indentation, token.span, None)),
-            TokenKind::Symbol(b'}') => drop(blocks.pop()),
-            _ => {}
-        }
-        starts_statement = is_close || token.is(b'{') || token.is(b';');
-        end = token.span.end as usize;
     }
 }

@@ -1,4 +1,4 @@
-//! The values of options, in text format. The parser skips them, so they are read here when a rule needs one.
+//! The values of options, in text format. The parser skips all but features, so they are read when a rule needs one.
 
 use super::lexer::{self, TokenKind};
 use super::parser::Parser;
@@ -22,17 +22,25 @@ pub fn option_value(name: &str, text: &[u8]) -> Option<Fields> {
 impl Parser<'_> {
     /// Reads a name and its value.
     fn named_value(&mut self, fields: &mut Fields) -> Option<()> {
-        if !self.take(b'(') && !self.take(b'[') {
-            let name = self.name("")?;
+        let close = if self.take(b'(') {
+            b')'
+        } else if self.take(b'[') {
+            b']'
+        } else {
+            let name = self.name("a name")?;
             return self.value(&name, fields);
-        }
-        let name = format!("({})", self.full_name("")?.0.trim_start_matches('.'));
-        (self.take(b')') || self.take(b']')).then(|| self.value(&name, fields))?
+        };
+        let name = format!("({})", self.full_name("a name")?.0.trim_start_matches('.'));
+        self.symbol(close, "the end of the name")?;
+        self.value(&name, fields)
     }
 
     /// Reads a value or a list of values, or the rest of a name with dots.
-    fn value(&mut self, name: &str, fields: &mut Fields) -> Option<()> {
-        self.depth = Some(self.depth + 1).filter(|depth| *depth <= MAX_DEPTH && name.len() <= MAX_NAME)?;
+    pub(super) fn value(&mut self, name: &str, fields: &mut Fields) -> Option<()> {
+        self.depth += 1;
+        if self.depth > MAX_DEPTH || name.len() > MAX_NAME {
+            return self.error(self.last, "the value is nested too deeply, or its name is too long", "");
+        }
         let mut inner = Vec::new();
         if self.take(b'.') {
             self.named_value(&mut inner)?;
@@ -62,7 +70,7 @@ impl Parser<'_> {
         let word = match (self.token.kind, lexer::integer(self.bytes())) {
             (TokenKind::Text, _) => return Some(Value::Text(self.string("")?.0.into_owned())),
             (TokenKind::Integer, Some(number)) => number.to_string(),
-            (TokenKind::Symbol(_) | TokenKind::End, _) => return None,
+            (TokenKind::Symbol(_) | TokenKind::End, _) => return self.expected("a value"),
             _ => String::from_utf8_lossy(self.bytes()).into_owned(),
         };
         self.next();

@@ -91,11 +91,8 @@ pub fn of_subject(subject: &str, reasons: &str) -> FileChange {
     let message = format!("the registry would refuse this schema for `{subject}`");
     let help =
         "undo what the registry objects to, change the subject's compatibility level, or use a new subject";
-    let reasons = if reasons.is_empty() {
-        "it gives no reason; removed fields and messages are common ones"
-    } else {
-        reasons
-    };
+    let usual = "it gives no reason; removed fields and messages are common ones";
+    let reasons = if reasons.is_empty() { usual } else { reasons };
     FileChange::new(&RULE, subject, Description::new(format!("{message}: {reasons}"), help))
 }
 

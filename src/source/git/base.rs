@@ -1,6 +1,8 @@
 //! Finds the commit to compare with if the user names none: where the branch left the default branch or the target of a pull
 //! request. In CI, it is the commit before a push to that branch, or the release before a new one.
 
+use itertools::Itertools;
+
 use super::ci::Build;
 use super::fetch::{fetch_branch, quote};
 use super::release::Release;
@@ -31,11 +33,10 @@ impl Base {
             let help = "check out the pull request: `ref: ${{ github.event.pull_request.head.sha }}`";
             return Err(repository.no_revision("this is the target branch, not the pull request").help(help));
         }
-        match CheckedTag::find(repository, checked.unwrap_or("HEAD"))? {
-            Some(tag) => previous_release(repository, &tag.name, &head),
-            None => Branch { remote: remote_with_commits(repository)?, repository, build, head }
-                .base(checked, is_named),
+        if let Some(tag) = CheckedTag::find(repository, checked.unwrap_or("HEAD"))? {
+            return previous_release(repository, &tag.name, &head);
         }
+        Branch { remote: remote_with_commits(repository)?, repository, build, head }.base(checked, is_named)
     }
 
     fn at(commit: &str, why: &str) -> Self {
@@ -174,8 +175,7 @@ impl Branch<'_> {
         }
         let branches =
             self.repository.output(&["for-each-ref", "--format=%(refname:short)", "refs/heads"])?;
-        let mut branches = branches.lines();
-        Ok(branches.next().filter(|_| branches.next().is_none()).map(str::to_owned))
+        Ok(branches.lines().exactly_one().ok().map(str::to_owned))
     }
 
     /// The name and the id of the commit that this branch will be merged with.
@@ -183,9 +183,8 @@ impl Branch<'_> {
         let Self { repository, remote, .. } = self;
         let environment = &repository.environment;
         // An explicit range. For `git push`, pre-commit also sets the name of the remote branch.
-        let range = environment
-            .get("PRE_COMMIT_FROM_REF")
-            .filter(|_| environment.get("PRE_COMMIT_REMOTE_BRANCH").is_none());
+        let is_push = environment.get("PRE_COMMIT_REMOTE_BRANCH").is_some();
+        let range = environment.get("PRE_COMMIT_FROM_REF").filter(|_| !is_push);
         let from = range.map(str::to_owned).or(target.map(|target| self.on_remote(target)));
         let from = from.ok_or_else(|| self.no_default_branch())?;
         // Tags and branches may have the same name.
@@ -207,13 +206,13 @@ impl Branch<'_> {
     }
 
     fn no_default_branch(&self) -> InputError {
-        let help = match &self.remote {
-            Some(remote) => {
-                let fetch = fetch_branch(remote, "*");
-                format!("find it with `{fetch} && git remote set-head {} --auto`", quote(remote))
-            }
-            None => "name the branch to compare with: `--against git:BRANCH...`".to_owned(),
+        let find = |it: &str| {
+            format!("find it with `{} && git remote set-head {} --auto`", fetch_branch(it, "*"), quote(it))
         };
+        let help = self
+            .remote
+            .as_deref()
+            .map_or("name the branch to compare with: `--against git:BRANCH...`".into(), find);
         self.repository.no_revision("cannot find the default branch").help(help)
     }
 }

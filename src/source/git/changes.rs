@@ -5,6 +5,7 @@
 use std::path::PathBuf;
 
 use foldhash::HashSet;
+use itertools::Itertools;
 
 use super::objects::EntryKind;
 use super::snapshot::Snapshot;
@@ -22,8 +23,8 @@ pub struct Changed {
 impl Changed {
     /// Decodes what `--raw --no-renames -z` prints: `:MODE MODE ID ID STATUS`, and then the path.
     pub(super) fn parse(facts: &str, path: &str) -> Option<Self> {
-        let facts: Vec<&str> = facts.trim_start().strip_prefix(':')?.split(' ').collect();
-        let [old_mode, new_mode, old, new, _] = facts[..] else { return None };
+        let [old_mode, new_mode, old, new, _] =
+            facts.trim_start().strip_prefix(':')?.split(' ').collect_array()?;
         let kind = |mode: &str| (mode != "000000").then(|| EntryKind::from_mode(mode.as_bytes()));
         let kinds = OldNew { old: kind(old_mode), new: kind(new_mode) };
         Some(Self { path: path.to_owned(), kinds, ids: OldNew { old, new }.map(str::to_owned) })
@@ -66,8 +67,7 @@ impl Snapshot {
         }
         args.push("--");
         let output = self.repository.output(&args)?;
-        let parts: Vec<&str> = output.split('\0').collect();
-        Ok(parts.chunks_exact(2).filter_map(|it| Changed::parse(it[0], it[1])).collect())
+        Ok(output.split('\0').tuples().filter_map(|(facts, path)| Changed::parse(facts, path)).collect())
     }
 
     /// The old and the new path of each renamed file. In the work tree, git only knows staged renames.
@@ -77,7 +77,6 @@ impl Snapshot {
         let args = ["diff", "--find-renames", "--diff-filter=R", "--name-status", "-z", old, new];
         let output = self.repository.output(&args)?;
         // `RSIMILARITY NUL OLD NUL NEW NUL`
-        let parts: Vec<&str> = output.split('\0').collect();
-        Ok(parts.chunks_exact(3).map(|rename| [rename[1].into(), rename[2].into()]).collect())
+        Ok(output.split('\0').tuples().map(|(_, from, to)| [from.into(), to.into()]).collect())
     }
 }

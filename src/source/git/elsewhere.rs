@@ -8,10 +8,9 @@ use foldhash::HashSet;
 use super::changes::Changed;
 use super::fetch::quote;
 use super::objects::EntryKind;
-use super::repository::Repositories;
 use super::snapshot::Snapshot;
 use super::tracked::Tracked;
-use crate::model::{FileChange, OldNew, Origin, Result};
+use crate::model::{FileChange, OldNew, Result};
 use crate::protobuf::FileSet;
 use crate::protobuf::rules::not_compared;
 use crate::source::argument::GitPath;
@@ -20,20 +19,17 @@ use crate::source::disk;
 use crate::source::max_size::MaxSize;
 use crate::source::paths::{is_proto, is_schema, with_slashes};
 
+type Changes = Result<Vec<FileChange>>;
+
 impl Tracked {
     /// The changes since a commit that a comparison of this path misses. `files` are the sources that were read from it.
-    pub fn changed_elsewhere(
-        &self,
-        old: &Snapshot,
-        files: &FileSet,
-        context: &Context<'_>,
-    ) -> Result<Vec<FileChange>> {
+    pub fn changed_elsewhere(&self, old: &Snapshot, files: &FileSet, context: &Context<'_>) -> Changes {
         let mut found = Vec::new();
         for changed in old.diff(self.snapshot.as_ref())?.into_iter().filter(Changed::leads_elsewhere) {
             let path = Path::new(&changed.path);
             let change = match changed.kinds.old {
                 _ if self.is_excluded(path, context.inputs) => None,
-                Some(EntryKind::Submodule) => self.submodule(&changed, files, &context.repositories)?,
+                Some(EntryKind::Submodule) => self.submodule(&changed, files, context)?,
                 Some(EntryKind::Link) if self.is_above(path) && changed.kinds.new.is_some() => {
                     self.link(old, path)?
                 }
@@ -53,15 +49,14 @@ impl Tracked {
         &self,
         changed: &Changed,
         files: &FileSet,
-        repositories: &Repositories,
+        context: &Context<'_>,
     ) -> Result<Option<FileChange>> {
+        let repositories = &context.repositories;
         let (path, top) = (&changed.path, self.repository.directory().join(&changed.path));
         let imports = || files.pool().files.iter().flat_map(|file| &file.imports);
         let (mut ids, mut is_known) = (changed.ids.clone(), false);
-        let is_in_it = |file: &Origin| {
-            self.repository.inside(Path::new(file.path())).is_some_and(|it| it.starts_with(path))
-        };
-        let mut has_imports = imports().any(|it| it.is_missing) || files.origins().any(is_in_it);
+        let mut read = files.origins().filter_map(|file| self.repository.inside(Path::new(file.path())));
+        let mut has_imports = imports().any(|it| it.is_missing) || read.any(|it| it.starts_with(path));
         if let Some(submodule) = repositories.with_top(&top)?
             && submodule.commit(&ids.old)?.is_some()
             && (self.snapshot.is_none() || submodule.commit(&ids.new)?.is_some())
@@ -99,29 +94,17 @@ impl Tracked {
         let repository = &self.repository;
         let on_disk =
             || Ok(disk::real(&repository.directory().join(link))?.and_then(|it| repository.inside(&it)));
-        let (Some(was), is) =
-            (old.real(link)?, self.snapshot.as_ref().map_or_else(on_disk, |it| it.real(link))?)
-        else {
-            return Ok(None);
-        };
+        let Some(was) = old.real(link)? else { return Ok(None) };
+        let is = self.snapshot.as_ref().map_or_else(on_disk, |it| it.real(link))?;
         let is_followed = |target: &PathBuf| is_proto(link) && (target == link || !self.is_above(target));
-        if is.as_ref().is_some_and(|is| *is == was || is_followed(is) && is_followed(&was))
-            || !repository.files(Some(old))?.below(&was).any(is_schema)
-        {
+        let is_compared = is.as_ref().is_some_and(|is| *is == was || is_followed(is) && is_followed(&was));
+        if is_compared || !repository.files(Some(old))?.below(&was).any(is_schema) {
             return Ok(None);
         }
-        let path = with_slashes(link);
-        let help = format!(
-            "run `protoward check {}`, and accept this change",
-            quote(repository.origin_on_disk(link).path())
-        );
-        let change = not_compared::change(
-            &path,
-            format!("the symbolic link `{path}` leads to other schemas now"),
-            help,
-        );
-        Ok(Some(
-            change.with_values(OldNew { old: was, new: is.unwrap_or_default() }.map(|it| with_slashes(&it))),
-        ))
+        let (path, argument) = (with_slashes(link), quote(repository.origin_on_disk(link).path()));
+        let message = format!("the symbolic link `{path}` leads to other schemas now");
+        let help = format!("run `protoward check {argument}`, and accept this change");
+        let values = OldNew { old: was, new: is.unwrap_or_default() }.map(|it| with_slashes(&it));
+        Ok(Some(not_compared::change(&path, message, help).with_values(values)))
     }
 }

@@ -22,11 +22,8 @@ impl Repository {
 
     /// The command that fetches refs. In a shallow clone it fetches one commit, unless earlier ones are needed too.
     pub(super) fn fetch_command(&self, refs: &str, needs_history: bool) -> Result<String> {
-        let depth = match (self.is_shallow()?, needs_history) {
-            (false, _) => "",
-            (true, false) => "--depth=1 ",
-            (true, true) => "--unshallow ",
-        };
+        let depth = if needs_history { "--unshallow " } else { "--depth=1 " };
+        let depth = if self.is_shallow()? { depth } else { "" };
         Ok(format!("git fetch {depth}{} {refs}", self.quoted_remote()?))
     }
 
@@ -36,12 +33,9 @@ impl Repository {
 
     /// The help for a tag that cannot be found.
     pub(super) fn find_tags(&self) -> Result<String> {
-        Ok(match self.main_remote()? {
-            Some(_) => {
-                format!("fetch all tags with `{}`", self.fetch_command("'refs/tags/*:refs/tags/*'", false)?)
-            }
-            None => "list the tags with `git tag`".to_owned(),
-        })
+        let fetch =
+            format!("fetch all tags with `{}`", self.fetch_command("'refs/tags/*:refs/tags/*'", false)?);
+        Ok(if self.main_remote()?.is_some() { fetch } else { "list the tags with `git tag`".to_owned() })
     }
 
     /// The error for a commit that cannot be found.
@@ -51,12 +45,10 @@ impl Repository {
 
     /// Like [`Self::no_revision`], for a commit that a shallow clone may have cut off.
     pub(super) fn no_history(&self, message: String) -> Result<InputError> {
-        let error = self.no_revision(message);
-        if !self.is_shallow()? {
-            return Ok(error);
-        }
         let command = format!("git fetch --unshallow --tags {}", self.quoted_remote()?);
-        Ok(error.help(format!("this clone is shallow: fetch the history with `{command}`")))
+        let help =
+            self.is_shallow()?.then(|| format!("this clone is shallow: fetch the history with `{command}`"));
+        Ok(InputError { help, ..self.no_revision(message) })
     }
 
     /// The id of a commit that the user named. `needs_history` says whether its ancestors are needed, too.
@@ -115,10 +107,8 @@ pub(super) fn is_id(name: &str) -> bool {
 /// Quotes an argument for a shell.
 pub(super) fn quote(argument: &str) -> String {
     let is_plain = |c: char| c.is_ascii_alphanumeric() || "_./:@%+=,-".contains(c);
-    if argument.chars().all(is_plain) {
-        return argument.to_owned();
-    }
-    format!("'{}'", argument.replace('\'', r"'\''"))
+    let quoted = || format!("'{}'", argument.replace('\'', r"'\''"));
+    if argument.chars().all(is_plain) { argument.to_owned() } else { quoted() }
 }
 
 #[cfg(test)]

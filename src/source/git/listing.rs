@@ -50,10 +50,8 @@ impl Listing {
 impl Repository {
     /// All files in a snapshot, or else in the work tree.
     pub fn files(&self, snapshot: Option<&Snapshot>) -> Result<Listing> {
-        Ok(Listing {
-            text: self.output(&self.files_command(snapshot))?,
-            separator: if snapshot.is_some() { '\t' } else { ' ' },
-        })
+        let separator = if snapshot.is_some() { '\t' } else { ' ' };
+        Ok(Listing { text: self.output(&self.files_command(snapshot))?, separator })
     }
 
     /// Starts listing the files of the work tree.
@@ -76,12 +74,8 @@ impl Repository {
         if !disk::exists(&self.git_dir.join("info/sparse-checkout"))? {
             return Ok(HashSet::default());
         }
-        Ok(self
-            .files(None)?
-            .entries()
-            .filter(|(letter, _)| *letter == "S")
-            .map(|(_, path)| path.to_owned())
-            .collect())
+        let files = self.files(None)?;
+        Ok(files.entries().filter(|(letter, _)| *letter == "S").map(|(_, path)| path.to_owned()).collect())
     }
 
     /// The `.proto` and `.avsc` files in the work tree: those that git tracks, and new ones that it does not ignore.

@@ -66,17 +66,9 @@ struct Log<'r> {
 
 impl Log<'_> {
     fn read(&mut self, commit: &str, mut files: Files) -> Result<()> {
-        let options = [
-            "--first-parent",
-            "-m",
-            "--raw",
-            "--no-abbrev",
-            "--no-renames",
-            "--no-follow",
-            "--no-show-signature",
-        ];
-        let mut args =
-            [&["log"], &options[..], &["-z", "--format=%H %P", "--end-of-options", commit, "--"]].concat();
+        let options = ["--first-parent", "-m", "--raw", "--no-abbrev", "--no-renames", "--no-follow"];
+        let format = ["--no-show-signature", "-z", "--format=%H %P"];
+        let mut args = [&["log"][..], &options, &format, &["--end-of-options", commit, "--"]].concat();
         args.extend(files.keys().map(String::as_str));
         let output = self.repository.output(&args)?;
         // Each commit is a line of ids, and then the facts and the path of each file.
@@ -93,12 +85,8 @@ impl Log<'_> {
         Ok(())
     }
 
-    fn add(
-        &mut self,
-        Changed { path, kinds, ids }: Changed,
-        [commit, parent]: [&str; 2],
-        files: &mut Files,
-    ) -> Result<()> {
+    fn add(&mut self, changed: Changed, [commit, parent]: [&str; 2], files: &mut Files) -> Result<()> {
+        let Changed { path, kinds, ids } = changed;
         let (repository, Some(mut file)) = (self.repository, files.remove(&path)) else { return Ok(()) };
         let (mut id, mut moved_from) = (ids.old, None);
         if kinds.old.is_none() {

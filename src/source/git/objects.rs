@@ -5,6 +5,8 @@ use std::io::{self, BufRead, BufReader, Read, Write};
 use std::process::{Child, ChildStdout, Command, Stdio};
 use std::rc::Rc;
 
+use itertools::Itertools;
+
 /// A running `git cat-file --batch`.
 #[derive(Debug)]
 pub(super) struct ObjectReader {
@@ -105,12 +107,10 @@ pub(super) fn read_tree(mut bytes: &[u8], id_length: usize) -> Option<Folder> {
 pub(super) fn read_index(output: &str) -> HashMap<Rc<str>, Rc<Folder>> {
     let mut folders = HashMap::from([(String::new(), Folder::new())]);
     for record in output.split('\0') {
-        let Some((file, path)) = record.split_once('\t') else { continue };
-        let mut file = file.split(' ');
-        let (Some(mode), Some(id), Some(stage)) = (file.next(), file.next(), file.next()) else { continue };
+        let Some((file, mut path)) = record.split_once('\t') else { continue };
+        let Some([mode, id, stage]) = file.split(' ').next_array() else { continue };
         let kind = if stage == "0" { EntryKind::from_mode(mode.as_bytes()) } else { EntryKind::Unmerged };
         let mut entry = Entry { kind, id: id.into() };
-        let mut path = path;
         // Add the file to its folder, and each new folder to the one above.
         loop {
             let (parent, name) = path.rsplit_once('/').unwrap_or(("", path));

@@ -30,10 +30,8 @@ impl<'t> Release<'t> {
     }
 
     pub(super) fn is_prerelease(&self) -> bool {
-        self.parts
-            .iter()
-            .take_while(|(.., text)| !text.starts_with('+'))
-            .any(|(_, is_release, _)| !is_release)
+        let mut before_build = self.parts.iter().take_while(|(.., text)| !text.starts_with('+'));
+        before_build.any(|(_, is_release, _)| !is_release)
     }
 
     /// Whether the version is a date, such as `v20250211`.
@@ -56,13 +54,10 @@ impl<'t> Release<'t> {
 
     /// The release before this one. Pre-releases count only for another pre-release.
     pub(super) fn previous(&self, tags: impl Iterator<Item = &'t str>) -> Option<Self> {
-        let earlier = tags.filter_map(Self::parse).filter(|it| {
-            it.prefix == self.prefix
-                && it.is_date() == self.is_date()
-                && it.parts < self.parts
-                && (self.is_prerelease() || !it.is_prerelease())
-        });
-        earlier.max()
+        let alike = tags
+            .filter_map(Self::parse)
+            .filter(|it| (it.prefix, it.is_date()) == (self.prefix, self.is_date()));
+        alike.filter(|it| it.parts < self.parts && (self.is_prerelease() || !it.is_prerelease())).max()
     }
 }
 

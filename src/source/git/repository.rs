@@ -110,16 +110,9 @@ impl Repositories {
             Some(hook) => canonical(&root.join(hook)) == git_dir,
             None => canonical(Path::new(".")).starts_with(root),
         };
-        Ok(Repository {
-            top,
-            git_dir,
-            environment: self.environment.clone(),
-            is_current,
-            commands: Arc::clone(&self.commands),
-            objects: RefCell::default(),
-            folders: Cache::default(),
-            sources: Cache::default(),
-        })
+        let (environment, commands) = (self.environment.clone(), Arc::clone(&self.commands));
+        let (objects, folders, sources) = Default::default();
+        Ok(Repository { top, git_dir, environment, is_current, commands, objects, folders, sources })
     }
 }
 
@@ -243,10 +236,8 @@ impl Repository {
 
     /// Reads an object by its id. Errors name `origin`.
     pub(super) fn object(&self, id: &str, origin: impl Fn() -> Origin, max_size: MaxSize) -> Result<Vec<u8>> {
-        let failed = |why| {
-            InputError::new(ErrorKind::Git, &origin(), format!("cannot read the object {id}: {why}"))
-                .help(REFETCH)
-        };
+        let error = |message| InputError::new(ErrorKind::Git, &origin(), message).help(REFETCH);
+        let failed = |why| error(format!("cannot read the object {id}: {why}"));
         let mut objects = self.objects.borrow_mut();
         // After an error, the next object needs a new process.
         let start = || ObjectReader::start(self.command(&["cat-file", "--batch"]));
@@ -293,17 +284,10 @@ impl Repository {
 /// A `git` command for a directory, without the environment of a hook.
 fn git(directory: &Path, args: &[&str]) -> Command {
     let mut command = Command::new("git");
-    command
-        .current_dir(directory)
-        .args(["--no-pager", "--literal-pathspecs", "-c", "core.fsmonitor=false"])
-        .args(["-c", "diff.autoRefreshIndex=false"])
-        .args(args)
-        .envs([
-            ("GIT_OPTIONAL_LOCKS", "0"),
-            ("GIT_NO_LAZY_FETCH", "1"),
-            ("GIT_TERMINAL_PROMPT", "0"),
-            ("LC_ALL", "C"),
-        ]);
+    command.current_dir(directory).args(["--no-pager", "--literal-pathspecs"]);
+    command.args(["-c", "core.fsmonitor=false", "-c", "diff.autoRefreshIndex=false"]).args(args);
+    command.env("GIT_OPTIONAL_LOCKS", "0").env("GIT_NO_LAZY_FETCH", "1");
+    command.env("GIT_TERMINAL_PROMPT", "0").env("LC_ALL", "C");
     for name in REPOSITORY_VARIABLES.iter().chain(&HOOK_VARIABLES) {
         command.env_remove(name);
     }
@@ -320,15 +304,11 @@ fn reason(reply: &Reply) -> String {
 /// With these warnings, git succeeds although its list is incomplete.
 fn is_omission(line: &str) -> bool {
     // Not `refs/remotes/`: the default branch of a remote often dangles.
-    let warnings = [
-        "could not open directory",
-        "broken ref refs/tags/",
-        "broken ref refs/heads/",
-        "not point to a valid object",
-    ];
+    let is_broken_ref = ["tags", "heads"].iter().any(|it| line.contains(&format!("broken ref refs/{it}/")));
+    let warnings = ["could not open directory", "not point to a valid object"];
     // Git also warns about its own settings, which containers often cannot read.
     let is_unreadable_file = line.ends_with(": Permission denied") && !line.starts_with("warning: ");
-    is_unreadable_file || warnings.iter().any(|warning| line.contains(warning))
+    is_broken_ref || is_unreadable_file || warnings.iter().any(|warning| line.contains(warning))
 }
 
 /// Whether a command needed an object that a partial clone lacks.

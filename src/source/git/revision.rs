@@ -4,6 +4,8 @@ use std::iter;
 use std::path::Path;
 use std::rc::Rc;
 
+use itertools::Itertools;
+
 use super::repository::Repository;
 use super::snapshot::Snapshot;
 use super::tags;
@@ -36,9 +38,8 @@ pub(super) fn find(
             vec![repository.snapshot(&repository.short(&base)?, &base)?]
         }
         Revision::Range(from, to) => {
-            if repository.is_shallow()? {
-                notices.push(format!("this is a shallow clone, so `git:{revision}` may lack commits"));
-            }
+            let notice = format!("this is a shallow clone, so `git:{revision}` may lack commits");
+            notices.extend(repository.is_shallow()?.then_some(notice));
             range(repository, [or_head(from), or_head(to)], path)?
         }
         Revision::Tags { first, pattern } => {
@@ -82,10 +83,8 @@ fn range(repository: &Rc<Repository>, [from, to]: [&str; 2], path: &Path) -> Res
     let commits =
         repository.output(&[&command[..], &["--end-of-options", &range, "--", &pathspec]].concat())?;
     // Git prints two lines for each commit: `commit ID`, and the id of its tree.
-    let lines: Vec<&str> = commits.lines().collect();
-    let snapshots = lines.chunks_exact(2).map(|commit| {
-        let id = commit[0].trim_start_matches("commit ");
-        Snapshot::of_tree(repository, &format!("{id:.12}"), commit[1])
+    let snapshots = commits.lines().tuples().map(|(commit, tree)| {
+        Snapshot::of_tree(repository, &format!("{:.12}", commit.trim_start_matches("commit ")), tree)
     });
     Ok(iter::once(start).chain(snapshots).collect())
 }

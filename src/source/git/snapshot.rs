@@ -49,10 +49,8 @@ impl Snapshot {
     }
 
     pub fn origin(&self, path: &Path) -> Origin {
-        match self.tree() {
-            Some(_) => Origin::Commit { revision: self.name.to_string(), path: with_slashes(path) },
-            None => Origin::Staged(with_slashes(path)),
-        }
+        let (revision, path) = (self.name.to_string(), with_slashes(path));
+        if self.is_index() { Origin::Staged(path) } else { Origin::Commit { revision, path } }
     }
 
     pub fn exists(&self, path: &Path) -> Result<bool> {
@@ -130,10 +128,8 @@ impl Snapshot {
     }
 
     fn folder_at(&self, path: &Path) -> Result<Rc<Folder>> {
-        match self.follow(path)? {
-            Some((_, entry)) if entry.kind == EntryKind::Folder => self.folder(&entry),
-            _ => Err(self.missing(path)),
-        }
+        let entry = self.follow(path)?.map(|(_, entry)| entry).filter(|it| it.kind == EntryKind::Folder);
+        self.folder(&entry.ok_or_else(|| self.missing(path))?)
     }
 
     fn folder(&self, entry: &Entry) -> Result<Rc<Folder>> {
@@ -143,9 +139,8 @@ impl Snapshot {
     /// The entry that a path leads to, and its path without symbolic links.
     fn follow(&self, path: &Path) -> Result<Option<(PathBuf, Entry)>> {
         let top = Entry { kind: EntryKind::Folder, id: Rc::clone(&self.root) };
-        let mut rest = reversed_parts(path);
+        let (mut rest, mut links) = (reversed_parts(path), 0);
         let (mut folders, mut real) = (vec![top.clone()], PathBuf::new());
-        let mut links = 0;
         while let Some(part) = rest.pop() {
             if part == ".." {
                 folders.pop();

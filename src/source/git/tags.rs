@@ -5,6 +5,8 @@
 use std::collections::HashSet;
 use std::rc::Rc;
 
+use itertools::Itertools;
+
 use super::ci::built_tag;
 use super::release::Release;
 use super::repository::Repository;
@@ -25,9 +27,8 @@ pub(super) struct CheckedTag<'r> {
 impl<'r> CheckedTag<'r> {
     /// The checked revision if it is a tag, or else the tag that is being built.
     pub(super) fn find(repository: &Repository, revision: &'r str) -> Result<Option<Self>> {
-        let list = |args: &[&str]| {
-            repository.output(&[&["tag", "--list", "--format=%(refname:strip=2)"], args].concat())
-        };
+        let command = ["tag", "--list", "--format=%(refname:strip=2)"];
+        let list = |args: &[&str]| repository.output(&[&command, args].concat());
         let name = revision.trim_start_matches("refs/").trim_start_matches("tags/");
         let is_tag = revision != "HEAD" && list(&["--", name])?.trim_end() == name;
         let (name, revision) = match built_tag(&repository.environment) {
@@ -80,9 +81,8 @@ pub(super) fn releases(
     } else if let Some(first) = &search.first
         && repository.commit(first.tag)?.is_none()
     {
-        return Err(repository
-            .no_revision(format!("unknown revision `{}`", first.tag))
-            .help(repository.find_tags()?));
+        let message = format!("unknown revision `{}`", first.tag);
+        return Err(repository.no_revision(message).help(repository.find_tags()?));
     } else if repository.is_shallow()? {
         notices
             .push(format!("this shallow clone may lack tags: unless you did, {}", repository.find_tags()?));
@@ -111,8 +111,7 @@ impl Search<'_> {
     fn select(&self) -> Vec<Tag<'_>> {
         let current = self.checked_tag.as_ref().and_then(|tag| Release::parse(&tag.name));
         let tag = |&(tree, name)| Tag { release: Release::parse(name), name, tree };
-        let mut tags: Vec<Tag<'_>> = self.listed.iter().map(tag).collect();
-        tags.sort();
+        let mut tags = self.listed.iter().map(tag).sorted().collect_vec();
         // Some projects move `v1` to the latest of `v1.0`, `v1.1` and so on.
         let mut floating = HashSet::new();
         for Tag { name, tree, .. } in tags.iter().filter(|tag| !tag.is_prerelease()) {
@@ -135,10 +134,10 @@ impl Search<'_> {
         Ok(match (&self.first, &self.checked_tag) {
             (Some(first), Some(checked)) => {
                 let tagged = repository.commit(&format!("refs/tags/{}", first.tag))?;
-                let is_start = Release::parse(&checked.name)
-                    .is_some_and(|it| it.numbers() == first.numbers())
-                    || tagged.is_some() && tagged == repository.commit(checked.revision)?;
-                is_start.then(|| format!("the history starts at `{}`", first.tag))
+                let is_tagged = tagged.is_some() && tagged == repository.commit(checked.revision)?;
+                let is_named =
+                    Release::parse(&checked.name).is_some_and(|it| it.numbers() == first.numbers());
+                (is_tagged || is_named).then(|| format!("the history starts at `{}`", first.tag))
             }
             _ if !self.has_proposed || repository.is_shallow()? => None,
             (Some(first), None) => {

@@ -79,12 +79,9 @@ impl Tracked {
         for file in old.changed_in(self.snapshot.as_ref())?.iter().filter(|it| is_wanted(Path::new(it))) {
             // Git also lists files that were only touched. One that cannot be read counts as changed, so its check reports why.
             let is_left_out = self.snapshot.is_none() && left_out.contains(file);
-            let file = Path::new(file);
-            let text = if is_left_out {
-                Snapshot::of_index(&self.repository)?.read(file, max_size)
-            } else {
-                self.read(file, max_size)
-            };
+            let (file, index) =
+                (Path::new(file), is_left_out.then(|| Snapshot::of_index(&self.repository)).transpose()?);
+            let text = index.map_or_else(|| self.read(file, max_size), |it| it.read(file, max_size));
             if text.is_err() || text.ok() != old.read(file, max_size).ok() {
                 found.insert(file.to_owned());
             }
@@ -129,12 +126,8 @@ impl Tracked {
             return Ok(None);
         }
         let changed = old.diff(new)?;
-        let mut deleted = HashMap::new();
-        for file in changed
-            .iter()
-            .map(|it| Path::new(&it.path))
-            .filter(|it| is_proto(it) && !it.starts_with(directory))
-        {
+        let (files, mut deleted) = (changed.iter().map(|it| Path::new(&it.path)), HashMap::new());
+        for file in files.filter(|it| is_proto(it) && !it.starts_with(directory)) {
             if new.map_or_else(|| old.repository.lacks(file), |new| Ok(!new.exists(file)?))? {
                 deleted.insert(file.file_name(), file.display());
             }
@@ -163,9 +156,8 @@ impl Tracked {
             && repository.commit(&latest.name)? == repository.commit(checked)?
             && !latest.diff(self.snapshot.as_ref())?.iter().any(|it| is_schema(&it.path));
         let help = "name an earlier commit or release, or let CI find it without `--against`";
-        Ok(is_same.then(|| {
-            format!("`{}` is the checked commit, so it is compared with itself: {help}", latest.name)
-        }))
+        let name = &latest.name;
+        Ok(is_same.then(|| format!("`{name}` is the checked commit, so it is compared with itself: {help}")))
     }
 }
 

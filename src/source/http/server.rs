@@ -2,21 +2,23 @@
 
 use std::fmt::Display;
 use std::io::ErrorKind::{self, BrokenPipe, ConnectionAborted, ConnectionReset, UnexpectedEof};
-use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
+use std::sync::atomic::AtomicUsize;
+use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::time::Duration;
 
 use foldhash::HashMap;
+use itertools::Itertools;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use rustls::Error::{AlertReceived, InvalidCertificate};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
+use ureq::http::request::Builder;
 use ureq::http::{Request, Response, Uri};
 use ureq::tls::TlsConfig;
 use ureq::{Agent, Error};
 
-use super::address::Address;
-use super::failure::Failure;
+use super::address::{Address, Failure};
 use crate::parallel::REQUESTS;
 use crate::wording;
 
@@ -61,13 +63,8 @@ impl Server {
             .max_idle_connections_per_host(REQUESTS)
             .accept("application/json")
             .user_agent(concat!("protoward/", env!("CARGO_PKG_VERSION")));
-        Self {
-            address,
-            agent: config.build().into(),
-            timeout,
-            shared: Mutex::default(),
-            unanswered: 0.into(),
-        }
+        let (shared, unanswered) = Default::default();
+        Self { address, agent: config.build().into(), timeout, shared, unanswered }
     }
 
     /// The JSON at a path. An empty answer is `null`.
@@ -90,7 +87,7 @@ impl Server {
 
     /// A text from the server as it can be shown: in one line, and without credentials.
     pub fn quote(&self, text: &str) -> String {
-        wording::shorten(self.address.redact(text).split_whitespace().collect::<Vec<_>>().join(" "))
+        wording::shorten(self.address.redact(text).split_whitespace().join(" "))
     }
 
     /// The failure for an answer that a registry would not give.
@@ -165,10 +162,9 @@ impl Server {
         if let Some(credentials) = credentials {
             request = request.header("authorization", credentials);
         }
+        let post = |request: Builder| request.method("POST").header("content-type", "application/json");
         let response = match body {
-            Some(body) => {
-                self.agent.run(request.method("POST").header("content-type", "application/json").body(body)?)
-            }
+            Some(body) => self.agent.run(post(request).body(body)?),
             None => self.agent.run(request.body(())?),
         };
         let (head, body) = response?.into_parts();
@@ -184,14 +180,14 @@ impl Server {
                 .help("try again later, or raise `--timeout`"),
             Error::BodyExceedsLimit(_) => fail(&format!("the answer is larger than {} MiB", MAX_BYTES >> 20)),
             Error::Http(_) => fail(&"the credentials are not valid").help(self.address.api.credentials_help),
-            Error::Io(why) => match why.get_ref().and_then(|it| it.downcast_ref()) {
+            Error::Io(it) => match it.get_ref().and_then(|it| it.downcast_ref()) {
                 Some(InvalidCertificate(_)) => {
-                    fail(why).help("for a private CA, set SSL_CERT_FILE to its PEM file")
+                    fail(it).help("for a private CA, set SSL_CERT_FILE to its PEM file")
                 }
                 Some(AlertReceived(_)) => {
-                    fail(why).help("if a client certificate is needed, add `--client-cert`")
+                    fail(it).help("if a client certificate is needed, add `--client-cert`")
                 }
-                _ => fail(why),
+                _ => fail(it),
             },
             why => fail(why),
         }

@@ -9,7 +9,7 @@ use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::sign::CertifiedKey;
 use ureq::tls::{Certificate, ClientCert, PrivateKey, TlsConfig};
 
-use super::failure::Failure;
+use super::address::Failure;
 use crate::source::disk;
 use crate::source::max_size::MaxSize;
 
@@ -21,11 +21,8 @@ pub fn config(client_cert: &[PathBuf]) -> Result<TlsConfig, Failure> {
     let client =
         client.map_err(|why| Failure::new(format!("cannot use the client certificate: {why}"), help))?;
     let trusted = rustls_native_certs::load_native_certs().certs;
-    let config = TlsConfig::builder()
-        .unversioned_rustls_crypto_provider(Arc::new(provider()))
-        .root_certs(convert(&trusted).into())
-        .client_cert(client);
-    Ok(config.build())
+    let config = TlsConfig::builder().unversioned_rustls_crypto_provider(Arc::new(provider()));
+    Ok(config.root_certs(convert(&trusted).into()).client_cert(client).build())
 }
 
 fn read_client_cert(files: &[PathBuf]) -> Result<ClientCert, Box<dyn std::error::Error>> {
@@ -33,19 +30,13 @@ fn read_client_cert(files: &[PathBuf]) -> Result<ClientCert, Box<dyn std::error:
     let pem = texts?.join(&b'\n');
     let chain: Vec<_> = CertificateDer::pem_slice_iter(&pem).filter_map(Result::ok).collect();
     let key = PrivateKeyDer::from_pem_slice(&pem).map_err(|_| "there is no key")?;
-    let client = ClientCert::new_with_certs(
-        &convert(&chain),
-        PrivateKey::from_pem(&pem).map_err(|_| "there is no key")?,
-    );
+    let client = ClientCert::new_with_certs(&convert(&chain), PrivateKey::from_pem(&pem)?);
     // ureq would panic if they do not fit together.
     CertifiedKey::from_der(chain, key, &provider())?;
     Ok(client)
 }
 
-#[expect(
-    deprecated,
-    reason = "ring lacks post-quantum key exchange, but the alternative takes minutes to compile"
-)]
+#[expect(deprecated, reason = "ring lacks post-quantum keys, but aws-lc takes minutes to compile")]
 fn provider() -> CryptoProvider {
     rustls::crypto::ring::default_provider()
 }

@@ -51,10 +51,10 @@ pub fn avro_imports(
 /// The index of the repository that has a file, or else that of its directory, and the path of the file there.
 fn around(context: &Context<'_>, tree: &FileTree, path: &Path) -> Result<(Rc<AvroIndex>, PathBuf)> {
     if let Some(snapshot) = tree.snapshot() {
-        return Ok((context.avro_in_repository(&snapshot.repository, Some(snapshot))?, path.to_owned()));
+        return Ok((context.avro_in_git(&snapshot.repository, Some(snapshot))?, path.to_owned()));
     }
     if let Some((repository, inside)) = context.repositories.around(path)? {
-        let index = context.avro_in_repository(&repository, None)?;
+        let index = context.avro_in_git(&repository, None)?;
         if index.files.contains_key(&inside) {
             return Ok((index, inside));
         }

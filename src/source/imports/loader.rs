@@ -8,13 +8,13 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use foldhash::{HashMap, HashSet};
+use itertools::Itertools;
 
 use super::resolver::{Place, Resolver};
 use crate::model::{ErrorKind, InputError, Lines, Origin, Result};
 use crate::protobuf::descriptor::decode::{MAX_DECLARED, TOO_MANY, decode_file};
-use crate::protobuf::link::import_root;
-use crate::protobuf::link::{Declarations, link};
-use crate::protobuf::syntax::{self, Diagnostic, Span};
+use crate::protobuf::link::{Declarations, import_root, link};
+use crate::protobuf::syntax::{self, Diagnostic, Parsed, Span};
 use crate::protobuf::{BrokenFile, FileSet, MAX_ERRORS, SourceText};
 use crate::pulsar::base_64;
 use crate::{parallel, wording};
@@ -27,8 +27,8 @@ const BATCH: usize = 512;
 
 /// The sources that an input consists of, each with its name in the [`Pool`](crate::protobuf::schema::Pool).
 pub enum Own {
-    /// Files in a repository or on disk, and the names of those to skip unless another one imports them.
-    Files(Vec<(String, Place)>, HashSet<Arc<str>>),
+    /// Files in a repository or on disk.
+    Files(Vec<(String, Place)>),
     /// One text that was already read, and those that a registry response has for its imports, all by name.
     Text(String, Option<Place>, HashMap<String, SourceText>),
 }
@@ -41,12 +41,12 @@ pub fn load(own: Own, resolver: &Resolver<'_>, input: &Origin) -> Result<Arc<Fil
     let mut loader = Loader { input, resolver, found: Found::default() };
     let is_tree = matches!(own, Own::Files(..));
     let queue = loader.queue(own)?;
-    let names: Vec<Arc<str>> = loader.found.taken.iter().cloned().collect();
+    let names = queue.iter().map(|it| Arc::clone(&it.name)).collect_vec();
     loader.read(queue.into())?;
     resolver.forget_files();
     let mut files = loader.found.link(&names, input);
     files.is_tree = is_tree;
-    if !files.skipped.is_empty() || files.own().iter().any(|file| !files.pool()[*file].is_broken) {
+    if files.own().iter().any(|file| !files.pool()[*file].is_broken) {
         return Ok(Arc::new(files));
     }
     if files.broken().is_empty() {
@@ -90,10 +90,6 @@ struct Found {
     names: HashMap<Place, Arc<str>>,
     /// All names, including those of files without a place.
     taken: HashSet<Arc<str>>,
-    /// Own files that nothing has needed so far.
-    skipped: HashSet<Arc<str>>,
-    /// Those of them that are copies of built-in files, which the resolver never finds.
-    built_in: HashMap<Arc<str>, Place>,
     /// What the paths of own files have before their names.
     prefix: Option<String>,
     /// The total size of the files in bytes.
@@ -109,28 +105,22 @@ struct Found {
 impl Loader<'_, '_> {
     /// Names the own files, and returns those that have to be read.
     fn queue(&mut self, own: Own) -> Result<Vec<Unread>> {
-        let (files, skipped) = match own {
-            Own::Files(files, skipped) => (files, skipped),
-            Own::Text(name, place, texts) => {
-                self.found.given = texts;
-                let name = self.found.add_own(name.into(), place.as_ref());
-                return Ok(vec![Unread { text: self.found.given.remove(&*name), name, place, from: None }]);
+        let Self { found, resolver, .. } = self;
+        match own {
+            Own::Files(files) => {
+                // Large inputs need less memory if their tables do not grow step by step.
+                found.files.reserve(files.len());
+                found.texts.reserve(files.len());
+                let unread =
+                    |(name, place)| Ok(found.add_own(name, Some(resolver.text(&place)?), Some(place)));
+                files.into_iter().map(unread).collect()
             }
-        };
-        let mut queue = Vec::with_capacity(files.len().saturating_sub(skipped.len()));
-        self.found.reserve(files.len(), queue.capacity());
-        for (name, place) in files {
-            let name = skipped.get(&*name).cloned().unwrap_or_else(|| name.into());
-            let name = self.found.add_own(name, Some(&place));
-            if !skipped.contains(&name) {
-                let text = Some(self.resolver.text(&place)?);
-                queue.push(Unread { name, text, place: Some(place), from: None });
-            } else if syntax::bundled(&name).is_some() {
-                self.found.built_in.insert(name, place);
+            Own::Text(name, place, mut texts) => {
+                let text = texts.remove(&name);
+                found.given = texts;
+                Ok(vec![found.add_own(name, text, place)])
             }
         }
-        self.found.skipped = skipped;
-        Ok(queue)
     }
 
     /// Reads files and their imports. While one batch is parsed, the imports of the previous one are looked up.
@@ -167,11 +157,10 @@ impl Loader<'_, '_> {
         let Unread { name, text, place, .. } = file;
         self.found.texts.extend(text.map(|text| (Arc::clone(&name), text)));
         if !parsed.errors.is_empty() {
-            let mut errors = parsed.errors;
-            if self.found.errors.len() >= MAX_ERRORS {
-                errors.truncate(1);
-            }
-            self.found.errors.push(BrokenFile { name, errors });
+            let most = if self.found.errors.len() >= MAX_ERRORS { 1 } else { MAX_ERRORS };
+            self.found
+                .errors
+                .push(BrokenFile { name, errors: parsed.errors.into_iter().take(most).collect() });
             return Ok(());
         }
 
@@ -208,15 +197,11 @@ impl Loader<'_, '_> {
         }
         let (name, text, place) = if let Some(text) = found.given.remove(import) {
             (import.into(), Some(text), None)
-        } else if let Some(file) =
-            self.resolver.find(import, place, root)?.or_else(|| found.built_in.get(import).cloned())
-        {
-            let name = match found.names.get(&file) {
-                Some(name) if found.skipped.remove(name) => Arc::clone(name),
-                Some(name) => return Ok(Some(Arc::clone(name))),
-                None => found.unused_name(import, &file),
-            };
-            (name, Some(self.resolver.text(&file)?), Some(file))
+        } else if let Some(file) = self.resolver.find(import, place, root)? {
+            if let Some(known) = found.names.get(&file) {
+                return Ok(Some(Arc::clone(known)));
+            }
+            (found.unused_name(import, &file), Some(self.resolver.text(&file)?), Some(file))
         } else if syntax::bundled(import).is_none() {
             return Ok(None);
         } else if let Some(known) = found.taken.get(import) {
@@ -239,14 +224,6 @@ impl Loader<'_, '_> {
 }
 
 impl Found {
-    /// Large inputs need less memory if their tables do not grow step by step.
-    fn reserve(&mut self, named: usize, read: usize) {
-        self.names.reserve(named);
-        self.taken.reserve(named);
-        self.files.reserve(read);
-        self.texts.reserve(read);
-    }
-
     /// A name for an imported file. The same import may mean different files in different directories.
     fn unused_name(&self, import: &str, file: &Place) -> Arc<str> {
         let numbered = (2..).map(|number| format!("{import} ({number})").into());
@@ -259,10 +236,12 @@ impl Found {
         self.names.extend(place.map(|place| (place.clone(), Arc::clone(name))));
     }
 
-    fn add_own(&mut self, name: Arc<str>, place: Option<&Place>) -> Arc<str> {
-        self.prefix = self.prefix.take().or_else(|| Some(place?.path.strip_suffix(&*name)?.to_owned()));
-        self.add_name(&name, place);
-        name
+    fn add_own(&mut self, name: String, text: Option<SourceText>, place: Option<Place>) -> Unread {
+        self.prefix =
+            self.prefix.take().or_else(|| Some(place.as_ref()?.path.strip_suffix(&name)?.to_owned()));
+        let name = name.into();
+        self.add_name(&name, place.as_ref());
+        Unread { name, text, place, from: None }
     }
 
     /// Links all files. `own` are the names of those that the input consists of.
@@ -275,10 +254,8 @@ impl Found {
         }
         let (pool, link_errors) = link(self.files, None);
         let mut files = FileSet::new(pool, own);
-        files.texts = self.texts;
+        (files.texts, files.prefix) = (self.texts, self.prefix.unwrap_or_default());
         files.add_errors(self.errors, link_errors, input);
-        files.skipped = self.skipped;
-        files.prefix = self.prefix.unwrap_or_default();
         files
     }
 }
@@ -300,21 +277,16 @@ fn parse(file: &Unread, input: &Origin) -> Result<ParsedFile> {
     }
     let origin = file.text.as_ref().map_or(input, |text| &text.origin);
     let errors = syntax_errors(&parsed.errors, &bytes, origin, input);
-    let declarations = Declarations::of_source(&parsed.file, &file.name);
-    Ok(ParsedFile {
-        declarations,
-        imports: parsed.imports,
-        errors,
-        size: bytes.len(),
-        declared: parsed.declared,
-    })
+    let (declarations, Parsed { imports, declared, .. }) =
+        (Declarations::named(&parsed.file, Arc::clone(&file.name), true), parsed);
+    Ok(ParsedFile { declarations, imports, errors, size: bytes.len(), declared })
 }
 
 /// Reads a `FileDescriptorProto` in base64, which Confluent's clients upload instead of a source.
 fn decode(name: &Arc<str>, text: &[u8]) -> Option<ParsedFile> {
     let bytes = base_64::decode(text).ok().filter(|bytes| !bytes.is_empty())?;
     let (file, declared) = decode_file(&bytes).ok()?;
-    let mut declarations = Declarations::named(&file, name);
+    let mut declarations = Declarations::named(&file, Arc::clone(name), false);
     let imports = vec![Span::default(); declarations.imports_mut().len()];
     Some(ParsedFile { declarations, imports, errors: Vec::new(), size: text.len(), declared })
 }

@@ -2,10 +2,8 @@
 
 mod resolver;
 mod loader;
-mod unaffected;
 mod avro;
 
 pub(super) use avro::avro_imports;
 pub(super) use loader::{Own, load};
-pub(super) use resolver::{MANY_FILES, Place, Resolver, is_import_path};
-pub(super) use unaffected::files_to_skip;
+pub(super) use resolver::{MANY_FILES, Resolver, is_import_path};

@@ -108,15 +108,9 @@ impl<'a> Resolver<'a> {
             Some(_) => Tree { files: files.clone(), top: PathBuf::new(), working: None },
             None => Tree::on_disk(top_of(directory, context.inputs), directory),
         };
-        let mut out = Self {
-            context,
-            trees: vec![tree],
-            directories: Vec::new(),
-            index: OnceCell::new(),
-            files: Cache::default(),
-            changed: OnceCell::new(),
-            real_directories: Cache::default(),
-        };
+        let (directories, index, files, changed, real_directories) = Default::default();
+        let mut out =
+            Self { context, trees: vec![tree], directories, index, files, changed, real_directories };
         context.inputs.proto_paths.iter().try_for_each(|path| out.add_directory(path))?;
         Ok(out)
     }
@@ -194,12 +188,7 @@ impl<'a> Resolver<'a> {
 
     /// The file that an import in the file `from` means. Standard input and registry responses have no place. `root` is the
     /// directory where the imports of the file probably start. Only `-I` directories can replace built-in files.
-    pub(super) fn find(
-        &self,
-        import: &str,
-        from: Option<&Place>,
-        root: Option<&str>,
-    ) -> Result<Option<Place>> {
+    pub fn find(&self, import: &str, from: Option<&Place>, root: Option<&str>) -> Result<Option<Place>> {
         if !is_import_path(import) {
             return Ok(None);
         }
@@ -272,12 +261,9 @@ impl<'a> Resolver<'a> {
         if let Some(known) = self.index.get() {
             return Ok(known.as_deref());
         }
-        let index = match self.snapshot() {
-            Some(snapshot) => Some(snapshot.sources()?),
-            None => {
-                self.context.repositories.with_top(&self.trees[0].top)?.map(|it| it.sources()).transpose()?
-            }
-        };
+        let on_disk =
+            || self.context.repositories.with_top(&self.trees[0].top)?.map(|it| it.sources()).transpose();
+        let index = self.snapshot().map_or_else(on_disk, |it| it.sources().map(Some))?;
         Ok(self.index.get_or_init(|| index).as_deref())
     }
 
@@ -319,11 +305,8 @@ fn top_of(directory: &Path, inputs: &Inputs) -> PathBuf {
 
 /// Whether an import path stays inside the directories.
 pub fn is_import_path(name: &str) -> bool {
-    let stays = |part: &[u8]| !matches!(part, b"" | b"." | b"..");
-    let bytes = name.as_bytes();
-    bytes.split(|byte| *byte == b'/').all(stays)
-        && memchr::memchr2(b'\\', 0, bytes).is_none()
-        && !Path::new(name).is_absolute()
+    let stays = |part| !matches!(part, "" | "." | "..");
+    name.split('/').all(stays) && !name.contains(['\\', '\0']) && !Path::new(name).is_absolute()
 }
 
 #[cfg(test)]

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use clap::ValueEnum;
 use foldhash::HashSet;
+use itertools::Itertools;
 use serde::Deserialize;
 use serde_json::json;
 use serde_json::value::RawValue;
@@ -82,11 +83,8 @@ impl Subject<'_> {
         }
 
         let (all, unsupported) = self.with_references(&numbers)?;
-        let is_own = |it: &&Response| {
-            it.subject.as_deref() == Some(self.name)
-                && it.version.is_some_and(|number| numbers.contains(&number))
-        };
-        let own: Vec<&Response> = all.iter().filter(is_own).collect();
+        let own = all.iter().filter(|it| it.subject.as_deref() == Some(self.name));
+        let own = own.filter(|it| it.version.is_some_and(|number| numbers.contains(&number))).collect_vec();
         let resolver = Resolver::new(self.context, &FileTree::DISK, "".as_ref())?;
         let built_in = proposed.and_then(Input::files).map(|files| built_in(files)).unwrap_or_default();
         let mut out = history::of_subject(&own, &all, &built_in, self.origin, &resolver)?;
@@ -94,9 +92,9 @@ impl Subject<'_> {
         out.changes.extend(unsupported);
         out.strategy = policy;
         if let (Some(proposed @ Input { content: Ok(_), .. }), Some(latest)) = (proposed, own.last()) {
-            let why = self.ask(proposed, latest, &mut out.refusal).map_err(fail)?;
+            let why = self.ask(proposed, latest, &mut out).map_err(fail)?;
             out.notices.extend(
-                why.map(|why| format!("the registry was not asked whether it accepts the schema: {why}")),
+                why.map(|it| format!("the registry was not asked whether it accepts the schema: {it}")),
             );
         }
         Ok(out)
@@ -167,22 +165,16 @@ impl Subject<'_> {
         let context =
             subject.strip_prefix(":.").and_then(|rest| rest.split_once(':')).map(|(context, _)| context);
         let mut references = schema.references.unwrap_or_default();
-        for name in
-            references.iter_mut().filter_map(|it| it.subject.as_mut()).filter(|it| !it.starts_with(":."))
-        {
+        let names = references.iter_mut().filter_map(|it| it.subject.as_mut());
+        for name in names.filter(|it| !it.starts_with(":.")) {
             *name = context.map_or_else(|| name.clone(), |context| format!(":.{context}:{name}"));
         }
         Ok(Response { version: number, deleted: false, text, stored, subject: Some(subject), references })
     }
 
-    /// Asks whether the registry accepts a schema, and sets its `refusal`. Returns why it cannot be asked: only the latest version shows
+    /// Asks whether the registry accepts a schema, and adds its refusal to the history. Returns why it cannot be asked: only the latest version shows
     /// which subjects the imports stand for.
-    fn ask(
-        &self,
-        proposed: &Input,
-        latest: &Response,
-        refusal: &mut Option<FileChange>,
-    ) -> Result<Option<&str>, Failure> {
+    fn ask(&self, proposed: &Input, latest: &Response, out: &mut History) -> Result<Option<&str>, Failure> {
         let Some((schema_type, text, imports)) = upload(proposed) else {
             return Ok(Some("it needs one `.proto` or `.avsc` file"));
         };
@@ -209,18 +201,16 @@ impl Subject<'_> {
             }
             Err(failure) => return Err(failure),
         };
-        *refusal = Some(registry_rejects::of_subject(self.name, &reasons));
+        out.refusal = Some(registry_rejects::of_subject(self.name, &reasons));
         Ok(None)
     }
 }
 
-/// A version of a subject, or the latest one, and the size of the answer. `None` if it is a reference that does not exist.
-fn get(
-    server: &Server,
-    subject: &str,
-    version: Option<u64>,
-    own: &str,
-) -> Result<Option<(Schema, usize)>, Failure> {
+/// A schema and the size of the answer. `None` if it is a reference that does not exist.
+type Fetched = Option<(Schema, usize)>;
+
+/// Fetches a version of a subject, or the latest one.
+fn get(server: &Server, subject: &str, version: Option<u64>, own: &str) -> Result<Fetched, Failure> {
     let version = version.map_or_else(|| "latest".to_owned(), |number| number.to_string());
     let path = format!("/subjects/{}/versions/{version}", encode(subject));
     let json: Option<Box<RawValue>> =

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::sync::Arc;
 
+use itertools::Itertools;
 use serde_json::value::RawValue;
 
 use super::response::{Reference, Response, parse_list, parse_versions};
@@ -17,6 +18,9 @@ use crate::wording;
 
 /// Responses by their subject and version. Without a version, it is the latest one.
 type ByVersion<'r> = HashMap<(Option<&'r str>, Option<u64>), &'r Response>;
+
+/// Responses by import path.
+type Files<'r> = BTreeMap<String, &'r Response>;
 
 /// Reads the versions in a response, oldest first. `resolver` finds the imports that the response does not contain.
 pub fn read<'r>(
@@ -57,11 +61,9 @@ pub(super) fn of_topic(versions: &[Box<RawValue>], topic: &Version) -> Result<Hi
 
 /// The history of a name that a live registry does not know. `what` says whether it is a topic or a subject.
 pub(super) fn unknown(origin: &Origin, what: &str, similar: Option<String>) -> History {
-    let correct = similar.map(|name| format!("did you mean `{}`? Or if", wording::cut(&name)));
-    let help = format!(
-        "{} it is yet to be created, accept this",
-        correct.as_deref().unwrap_or("check the name; or if")
-    );
+    let correct = similar
+        .map_or("check the name; or if".into(), |it| format!("did you mean `{}`? Or if", wording::cut(&it)));
+    let help = format!("{correct} it is yet to be created, accept this");
     let message = format!("the {what} `{origin}` does not exist");
     let change = not_compared::change(origin.to_string(), message, help);
     History { changes: vec![change], may_be_first: true, ..History::default() }
@@ -75,8 +77,7 @@ fn without_references(responses: Vec<Response>, origin: &Origin) -> History {
             out.append(History { restarts: subject.is_none(), ..History::default() });
             out.skip(with_version(origin, version), "deleted");
         } else if let Some(schema) = stored {
-            let version = Arc::clone(&schema.version);
-            out.versions.push(Input::new(version, Ok(Content::Stored(schema))));
+            out.versions.push(Input::new(Arc::clone(&schema.version), Ok(Content::Stored(schema))));
         }
     }
     out
@@ -91,13 +92,11 @@ pub(super) fn of_subject(
     resolver: &Resolver<'_>,
 ) -> Result<History> {
     let mut out = History::default();
-    let mut by_version = ByVersion::new();
-    for response in responses {
-        by_version.insert((response.subject.as_deref(), response.version), response);
-    }
-    for response in responses.iter().rev() {
-        by_version.entry((response.subject.as_deref(), None)).or_insert(response);
-    }
+    // Of several with the same key, the last one stays.
+    let keys = responses
+        .iter()
+        .flat_map(|it| [None, it.version].map(|version| ((it.subject.as_deref(), version), it)));
+    let by_version: ByVersion<'_> = keys.collect();
 
     let (mut size, mut declared) = (0, 0);
     for response in own {
@@ -163,7 +162,7 @@ fn own_versions<'r>(
 /// Reads the schema with a name. `files` contains it and everything that it references.
 fn read_version(
     name: String,
-    files: BTreeMap<String, &Response>,
+    files: Files<'_>,
     built_in: &[(String, Vec<u8>)],
     version: &Arc<Version>,
     resolver: &Resolver<'_>,
@@ -182,22 +181,14 @@ fn read_version(
 }
 
 /// A source, and all sources that it references, directly or indirectly, by import path.
-fn with_references<'r>(
-    name: &str,
-    response: &'r Response,
-    by_version: &ByVersion<'r>,
-) -> BTreeMap<String, &'r Response> {
-    let mut files = BTreeMap::new();
-    let mut open = vec![(name, response)];
+fn with_references<'r>(name: &str, response: &'r Response, by_version: &ByVersion<'r>) -> Files<'r> {
+    let (mut files, mut open) = (Files::new(), vec![(name, response)]);
+    let found = |it: &'r Reference| Some((&*it.name, *by_version.get(&(it.subject.as_deref(), it.version))?));
     while let Some((name, response)) = open.pop() {
-        if files.contains_key(name) {
-            continue;
+        if !files.contains_key(name) {
+            files.insert(name.to_owned(), response);
+            open.extend(response.references.iter().filter_map(found));
         }
-        files.insert(name.to_owned(), response);
-        open.extend(response.references.iter().filter_map(|reference| {
-            let found = by_version.get(&(reference.subject.as_deref(), reference.version))?;
-            Some((reference.name.as_str(), *found))
-        }));
     }
     files
 }
@@ -210,11 +201,8 @@ fn refuse_mixed(responses: &[&Response], origin: &Origin) -> Result<()> {
         let message = format!("contains several subjects: {}", wording::list(subjects.into_iter()));
         return Err(invalid(origin, message).help("pass one subject, and the subjects that it references"));
     }
-    let numbers: Vec<u64> = responses.iter().filter_map(|response| response.version).collect();
-    match numbers.windows(2).find(|pair| pair[0] == pair[1]) {
-        Some(pair) => Err(invalid(origin, format!("contains version {} more than once", pair[0]))),
-        None => Ok(()),
-    }
+    let repeated = responses.iter().filter_map(|response| response.version).duplicates().next();
+    repeated.map_or(Ok(()), |it| Err(invalid(origin, format!("contains version {it} more than once"))))
 }
 
 /// No response contains a reference. A file with the same name is no substitute, because it may have changed since.

@@ -5,13 +5,14 @@ mod history;
 mod pulsar;
 mod confluent;
 
+pub(super) use history::read;
+
 use super::argument::Source;
 use super::context::Context;
 use super::input::{History, Input};
 use super::inputs::Inputs;
 use super::locator::Locator;
 use crate::model::{ErrorKind, InputError, Result, Strategy};
-pub(super) use history::read;
 
 /// Asks a live registry for the versions of a topic or subject, and for its strategy unless there is one. With a proposed schema, only
 /// the versions that the strategy needs are fetched.
@@ -47,14 +48,15 @@ pub fn expand(locator: &Locator, inputs: &Inputs) -> Result<Vec<Source>> {
         return Ok(vec![Source::Registry(locator.clone())]);
     }
     let origin = &locator.origin();
-    let found = inputs.registries.server(locator, &inputs.environment).and_then(|server| match locator {
-        Locator::Topic(pattern) => {
-            Ok(pulsar::topics(server, pattern)?.into_iter().map(Locator::Topic).collect())
+    let server = inputs.registries.server(locator, &inputs.environment).map_err(|it| it.at(origin))?;
+    let found = match locator {
+        Locator::Topic(it) => {
+            pulsar::topics(server, it).map(|all| all.into_iter().map(Locator::Topic).collect())
         }
-        Locator::Subject(pattern) => {
-            Ok(confluent::subjects(server, pattern)?.into_iter().map(Locator::Subject).collect())
+        Locator::Subject(it) => {
+            confluent::subjects(server, it).map(|all| all.into_iter().map(Locator::Subject).collect())
         }
-    });
+    };
     let found: Vec<Locator> = found.map_err(|it| it.at(origin))?;
     if found.is_empty() {
         let error = InputError::new(ErrorKind::NotFound, origin, "nothing in the registry matches this");

@@ -84,10 +84,8 @@ pub(super) fn topics(server: &Server, pattern: &Topic) -> Result<BTreeSet<Topic>
     }
     let mut found = BTreeSet::new();
     for topics in parallel::request(namespaces, |namespace| neighbors(server, &namespace)) {
-        let matches = |it: &Topic| {
-            wording::matches(&pattern.name, &it.name) && (pattern.is_persistent || !it.is_persistent)
-        };
-        found.extend(topics?.into_iter().filter(matches));
+        let topics = topics?.into_iter().filter(|it| pattern.is_persistent || !it.is_persistent);
+        found.extend(topics.filter(|it| wording::matches(&pattern.name, &it.name)));
     }
     Ok(found)
 }
@@ -105,10 +103,9 @@ fn matching(server: &Server, path: &str, pattern: &str) -> Result<Vec<String>> {
 /// The topics in the namespace of a topic, once for each partition.
 fn neighbors(server: &Server, topic: &Topic) -> Result<Vec<Topic>> {
     let path = topic.of_namespace("topics?mode=ALL");
-    let parse = |name: &String| {
-        name.parse().map_err(|_| server.unexpected(&path, &format!("`{name}` is not a topic")))
-    };
-    server.get_shared::<Vec<String>>(&path)?.iter().map(parse).collect()
+    let names: Vec<String> = server.get_shared(&path)?;
+    let invalid = |name| server.unexpected(&path, &format!("`{name}` is not a topic"));
+    names.iter().map(|name| name.parse().map_err(|_| invalid(name))).collect()
 }
 
 /// What the user may have meant: a topic in the same namespace or, if that does not exist, the same topic in another one.

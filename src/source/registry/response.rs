@@ -14,6 +14,9 @@ use crate::pulsar::{AvroFile, SchemaType, StoredSchema};
 use crate::source::detect::ALL_VERSIONS;
 use crate::wording;
 
+/// A schema, or `None` for the text of a Protobuf source.
+type Stored = Result<Option<StoredSchema>, String>;
+
 /// One version of a schema.
 pub(super) struct Response {
     pub(super) version: Option<u64>,
@@ -107,11 +110,7 @@ fn parse_version(text: &str, place: Option<usize>, file: &Version) -> Result<Res
 }
 
 /// The stored schema of a response, or `None` if the response contains the text of a Protobuf source.
-fn stored_schema(
-    object: &Object<'_>,
-    deleted: bool,
-    version: Arc<Version>,
-) -> Result<Option<StoredSchema>, String> {
+fn stored_schema(object: &Object<'_>, deleted: bool, version: Arc<Version>) -> Stored {
     // If there is a `schemaDefinition`, `schema` is the same in base64.
     let data = ["data", "schemaDefinition", "schema"].into_iter().find_map(|name| object.get(name));
     let schema_type = match object.value::<String>("type")? {
@@ -138,12 +137,11 @@ fn stored_schema(
     Ok(Some(StoredSchema::key_value(version, key, value)))
 }
 
-/// The type and the schema of a key or a value. A property names the type, but `pulsar-admin` nests complete responses.
-fn component<'a>(
-    data: &'a RawValue,
-    properties: &Object<'_>,
-    property: &str,
-) -> Result<(SchemaType, &'a RawValue), String> {
+/// The type and the schema of a key or a value.
+type Part<'a> = (SchemaType, &'a RawValue);
+
+/// Reads a key or a value. A property names the type, but `pulsar-admin` nests complete responses.
+fn component<'a>(data: &'a RawValue, properties: &Object<'_>, property: &str) -> Result<Part<'a>, String> {
     let nested = Object::parse(data.get()).unwrap_or_default();
     let nested_type =
         nested.value::<String>("type").ok().flatten().and_then(|it| SchemaType::known(&it).ok());
@@ -156,7 +154,7 @@ fn component<'a>(
 }
 
 /// The Avro schema in a response from Confluent's registry, or `None` if the response contains the text of a Protobuf source.
-fn confluent_schema(object: &Object<'_>, version: Arc<Version>) -> Result<Option<StoredSchema>, String> {
+fn confluent_schema(object: &Object<'_>, version: Arc<Version>) -> Stored {
     let text = bytes_of(object.get("schema").ok_or("neither `type` nor `schema` is present")?)?;
     let (subject, language) = (object.value::<String>("subject")?, object.value::<String>("schemaType")?);
     in_language(language.as_deref(), text, subject.as_deref().unwrap_or("schema"), version)
@@ -168,7 +166,7 @@ pub(super) fn in_language(
     text: Vec<u8>,
     subject: &str,
     version: Arc<Version>,
-) -> Result<Option<StoredSchema>, String> {
+) -> Stored {
     let name = wording::cut(subject);
     match language.unwrap_or("AVRO") {
         "PROTOBUF" => Ok(None),

@@ -13,21 +13,12 @@ pub fn compare(file: &Origin, commit: &str, old: Option<&[u8]>, new: Option<&[u8
     }
     let same = was.lines().zip(is.lines()).take_while(|(was, is)| was == is).count();
     let start: usize = is.split_inclusive('\n').take(same).map(str::len).sum();
-    let line = is[start..]
-        .lines()
-        .next()
-        .map(|line| Location::in_text(file, is.as_bytes(), start..start + line.len()));
-    let verb = if old.is_none() {
-        "added"
-    } else if new.is_none() {
-        "deleted"
-    } else {
-        "edited"
-    };
-    let description = Description::new(
-        format!("`{file}` was {verb} since {commit}, and this check already follows that"),
-        "review it together with the schemas: settings can hide a break",
-    );
+    let line =
+        is[start..].lines().next().map(|it| Location::in_text(file, is.as_bytes(), start..start + it.len()));
+    let verb = old.map_or("added", |_| if new.is_some() { "edited" } else { "deleted" });
+    let message = format!("`{file}` was {verb} since {commit}, and this check already follows that");
+    let description =
+        Description::new(message, "review it together with the schemas: settings can hide a break");
     let change = FileChange::new(&RULE, file.path(), description).in_file(file);
     Some(FileChange { location: line.or(change.location), ..change })
 }

@@ -147,7 +147,7 @@ fn sort_message(message: &mut MessageDescriptor<'_>) {
 }
 
 /// Keeps only features that affect how data is read: those of `FeatureSet`, two of Java, and whether other languages have any.
-fn merge(features: &mut Raw<'_>) {
+fn merge(features: &mut Raw) {
     let mut fields = parts(features.as_bytes());
     fields.sort_by_key(|part| part.0);
     let mut merged: Vec<(u64, Vec<u8>, bool)> = Vec::new();

@@ -71,20 +71,23 @@ fn in_a_proto3_source() {
         "syntax = \"proto3\";\n",
         &[
             ("message A {\n  int32 a = 1;\n", "4:1: expected `}`, found the end of the file"),
-            ("message A {\n  int32 a = 1;\n$", "4:1: expected `}` before this line"),
+            ("message A {\n  int32 a = 1;\n$", "9:1: expected `}`, found the end of the file"),
             (
                 "message A {\n  enum B {\n    C = 0;\n    D = 1;\n  int32 a = 1;\n  int32 b = 2;\n}\n$",
-                "6:3: expected `}` before this line",
+                "6:9: expected `=` and a number, found `a`",
             ),
             (
                 "service A {\n  rpc B(M)\n      returns (M) {\n    option (a) = {\n      b: 1\n    };\n  rpc C(M) returns (M);\n}\n$",
-                "8:3: expected `}` before this line",
+                "8:3: expected `option`, found `rpc`",
             ),
             ("message A\n  int32 a = 1;\n  int32 b = 2;\n}\n$", "3:3: expected `{`, found `int32`"),
-            ("message A {\n  message B {\n    int32 a = 1;\n}\n$", "5:1: expected `}` before this line"),
+            (
+                "message A {\n  message B {\n    int32 a = 1;\n}\n$",
+                "11:1: expected `}`, found the end of the file",
+            ),
             (
                 "message A {\nenum B {\nC = 0;\n}\n}\nmessage D {\n  M a = 1;\n$",
-                "9:1: expected `}` before this line",
+                "14:1: expected `}`, found the end of the file",
             ),
             ("message A {}\n}\n$", "3:1: unexpected `}`"),
             (

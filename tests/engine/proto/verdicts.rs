@@ -67,9 +67,9 @@ fn lines(text: &[u8], parsed: &Parsed<'_>) -> Vec<usize> {
 }
 
 #[test]
-fn several_errors_are_reported() {
+fn a_syntax_error_ends_a_file_and_other_errors_are_reported_together() {
     let text = b"syntax = \"proto3\";\nmessage A {\n  int32 a = ;\n  int32 b 2;\n  enum E { X = 0 }\n  string c = 3;\n}\nservice S { rpc }\n";
-    assert_eq!(lines(text, &parse("a.proto", text)), [3, 4, 5, 8]);
+    assert_eq!(lines(text, &parse("a.proto", text)), [3]);
     let text = b"syntax = \"proto3\";\nmessage A {\n  reserved 4;\n  int32 a = 1;\n  int32 b = 1;\n  required int32 c = 2;\n  int32 a = 3;\n  int32 d = 4;\n}\nenum E { X = 1; }\n";
     assert_eq!(lines(text, &parse("a.proto", text)), [5, 6, 7, 8, 10]);
 }

@@ -83,7 +83,7 @@ fn types(file: &FileDescriptor<'_>) -> Vec<(String, bool)> {
 }
 
 /// Sets one feature, mostly one that the contract covers.
-fn set_feature(features: &mut Raw<'static>, random: &mut Random) {
+fn set_feature(features: &mut Raw, random: &mut Random) {
     let end = if random.below(12) == 0 { FEATURES.len() } else { COVERED - 1 };
     features.extend(FEATURES[random.below(end)]);
 }
