@@ -16,8 +16,8 @@ fn run(directory: &Path, line: &str, env: &[(&str, &str)]) -> Output {
     (ended.status.code(), text(ended.stdout), text(ended.stderr))
 }
 
-fn examples() -> &'static Path {
-    Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/examples"))
+fn root() -> &'static Path {
+    Path::new(env!("CARGO_MANIFEST_DIR"))
 }
 
 #[test]
@@ -28,11 +28,11 @@ fn the_environment_does_not_matter() {
         &[("LANG", "ja_JP.SJIS"), ("LC_ALL", "POSIX"), ("TZ", ":/nowhere"), ("TERM", "")],
         &[("RUST_BACKTRACE", "full"), ("RUST_LOG", "trace"), ("HOME", "/nowhere"), ("USER", "")],
     ];
-    let formats = FORMATS.map(|format| ("monorepo", format!("check -v --format {format}")));
-    let others = ["audit history --strategy full-transitive", "audit history --format json"];
-    let others = others.map(|line| ("audit", line.to_owned()));
+    let formats = FORMATS.map(|format| ("tests/fixtures/monorepo", format!("check -v --format {format}")));
+    let others = ["audit histories --strategy full-transitive", "audit histories --format json"];
+    let others = others.map(|line| ("examples", line.to_owned()));
     for (directory, line) in formats.into_iter().chain(others) {
-        let directory = examples().join(directory);
+        let directory = root().join(directory);
         let first = run(&directory, &line, &[]);
         assert!(first.0.is_some_and(|exit| exit < 4), "{line}: {}", first.2);
         for env in environments {
@@ -77,7 +77,7 @@ fn neither_threads_nor_the_order_of_files_matter() {
 
 #[test]
 fn the_working_directory_changes_only_the_names_of_files() {
-    let orders = examples().join("orders");
+    let orders = root().join("examples/pulsar");
     let whole = format!("{}/", orders.display());
     for line in [
         "check @order.proto --against @history --root shop.Order --strategy full-transitive",

@@ -29,4 +29,4 @@ jobs:
       - run: .ci/test-wheel
       - uses: ./ # zizmor: ignore[self-repository] actionlint only checks the action with this syntax
         with:
-          args: check examples/orders/safe.proto --against examples/orders/history --root shop.Order --format github
+          args: check examples/pulsar/safe.proto --against examples/pulsar/history --root shop.Order --format github

@@ -77,7 +77,7 @@ class Action(unittest.TestCase):
                 continue
             env = runner | {name: values[value.strip("${ }")] for name, value in step["env"].items()}
             command = ["bash", "--noprofile", "--norc", "-eo", "pipefail", "-c", step["run"]]
-            results.append(subprocess.run(command, cwd=ROOT / "examples/orders", env=env, capture_output=True, text=True))
+            results.append(subprocess.run(command, cwd=ROOT / "examples/pulsar", env=env, capture_output=True, text=True))
         return *results, summary.read_text()
 
     def bodies(self):

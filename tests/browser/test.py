@@ -43,7 +43,7 @@ class Report(unittest.TestCase):
         return self.page.locator("[role=grid] tbody tr").nth(writer - 1).locator("td").nth(reader - 1)
 
     def test_a_cell_shows_its_findings(self):
-        self.open(ROOT / "examples/audit/history")
+        self.open(ROOT / "examples/histories")
         self.cell(1, 4).click()
         expect(self.panel).to_contain_text("Writer v1.proto, reader v4.proto: cannot read")
         expect(self.panel.get_by_text("v3.proto: oneof shop.Parcel.contact")).to_be_visible()
