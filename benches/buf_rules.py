@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Checks the tables in docs/buf.md: runs `buf breaking` and `protoward check --profile api` on an example for each rule of buf.
+"""Checks the tables in docs/guides/buf.md: runs `buf breaking` and `protoward check --profile api` on an example for each rule of buf.
 
     cargo build --release
     npm install --prefix benches/out @bufbuild/buf
@@ -18,7 +18,7 @@ import sys
 
 import measure
 
-PAGE = measure.HERE.parent / "docs" / "buf.md"
+PAGE = measure.HERE.parent / "docs" / "guides" / "buf.md"
 TABLE = measure.HERE.parent / "src" / "settings" / "buf_rules.txt"
 WORK = measure.OUT / "buf_rules"
 

@@ -5,6 +5,7 @@ use std::path::Path;
 
 use serde_json::Value;
 
+use crate::docs::Page;
 use crate::support::json_schema::mistakes;
 
 fn fits(settings: &str) -> bool {
@@ -15,12 +16,12 @@ fn fits(settings: &str) -> bool {
 #[test]
 fn the_documented_settings_fit() {
     let read = |path| fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join(path)).expect(path);
-    assert!(fits(&read("examples/monorepo/protoward.toml")) && fits(&read("src/settings/new.toml")));
-    let pages = ["README.md", "docs/settings.md", "docs/ci.md"].map(read).concat();
-    let blocks: Vec<_> = pages.split("```toml\n").skip(1).filter_map(|it| it.split("```").next()).collect();
+    assert!(fits(&read("tests/fixtures/monorepo/protoward.toml")) && fits(&read("src/settings/new.toml")));
+    let pages = crate::docs::pages();
+    let blocks: Vec<_> = pages.iter().flat_map(Page::blocks).filter(|it| it.language == "toml").collect();
     assert!(blocks.len() > 3);
     for block in blocks {
-        assert!(fits(block), "{block}");
+        assert!(fits(&block.text), "{}", block.text);
     }
 }
 

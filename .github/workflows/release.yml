@@ -1,4 +1,4 @@
-# Publishes a version when its tag is pushed: see docs/releasing.md.
+# Publishes a version when its tag is pushed: see docs/contributing/releasing.md.
 name: Release
 on:
   push:

@@ -8,7 +8,8 @@ use std::path::Path;
 pub(crate) fn snapshot(name: &str, text: &str) {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests").join(name);
     let text = text.replace('\u{1b}', "␛");
-    if std::env::var_os("UPDATE").is_some() {
+    // Other tests may be reading the file, so it is only written if it changes.
+    if std::env::var_os("UPDATE").is_some() && fs::read_to_string(&path).ok().as_ref() != Some(&text) {
         fs::write(&path, &text).expect("a snapshot");
     }
     let committed = fs::read_to_string(&path).unwrap_or_default();
