@@ -44,7 +44,7 @@ pub fn fix_schemas(report: &Report) -> anyhow::Result<bool> {
 }
 
 /// The text with the fixes.
-fn apply(text: &[u8], mut fixes: Vec<&Fix>) -> Vec<u8> {
+pub fn apply(text: &[u8], mut fixes: Vec<&Fix>) -> Vec<u8> {
     fixes.sort_by_key(|fix| fix.offset);
     let (mut edited, mut done, mut seen) = (Vec::new(), 0, HashSet::default());
     for Fix { offset, parts, .. } in fixes {

@@ -6,7 +6,7 @@ mod explain;
 mod args;
 mod files;
 mod run;
-mod edit;
+pub(crate) mod edit;
 mod check;
 mod accept;
 mod inspect;

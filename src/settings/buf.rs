@@ -89,7 +89,7 @@ impl Translation {
     }
 
     /// Adds the modules of a file.
-    fn add(&mut self, path: &Path, bytes: &[u8], may_be_workspace: bool) -> Result<()> {
+    pub(crate) fn add(&mut self, path: &Path, bytes: &[u8], may_be_workspace: bool) -> Result<()> {
         let invalid = |why: &str| {
             InputError::new(ErrorKind::Config, &Origin::from(path), wording::shorten(why.to_owned()))
         };
