@@ -1,6 +1,9 @@
 //! One function per fuzz target, for libFuzzer and for the tests here. A target panics if the program is wrong, whatever the
 //! input. An invalid input is not a reason to panic.
 
+pub(crate) mod live;
+pub(crate) mod options;
+
 use std::path::Path;
 
 use clap::ValueEnum;
@@ -8,20 +11,22 @@ use clap::ValueEnum;
 use super::encode::encode_set;
 use super::reference::compare::compare_sets;
 use super::written;
+use crate::cli::edit::apply;
 use crate::model::{Direction, Levels, OldNew};
 use crate::output::{self, Format, Style};
 use crate::protobuf::compare::can_read;
 use crate::protobuf::descriptor::decode::decode_set;
+use crate::protobuf::objection;
 use crate::protobuf::schema::{ElementId, MessageId, Schema};
 use crate::protobuf::syntax::{self, Span};
 use crate::source::{self, Input, InputType};
-use crate::{Profile, Report, Source, Strategy, Subject, audit, avro, check, settings};
+use crate::{Profile, Report, Source, Status, Strategy, Subject, Verdict, audit, avro, check, settings};
 
 /// A target and its name.
 pub(crate) type Target = (&'static str, fn(&[u8]));
 
 /// All targets.
-pub(crate) const TARGETS: [Target; 8] = [
+pub(crate) const TARGETS: [Target; 13] = [
     ("native", native),
     ("descriptor_set", descriptor_set),
     ("proto", source),
@@ -30,6 +35,11 @@ pub(crate) const TARGETS: [Target; 8] = [
     ("avro", avro_schemas),
     ("config", settings),
     ("differential", differential),
+    ("routes", |bytes| _ = options::routes(bytes)),
+    ("validation", |bytes| _ = options::validation(bytes)),
+    ("fix", |bytes| _ = fix(bytes)),
+    ("buf_yaml", |bytes| _ = buf_yaml(bytes)),
+    ("live_registry", |bytes| _ = live::live_registry(bytes)),
 ];
 
 /// Native schema data: the JSON envelope as it is stored.
@@ -114,6 +124,56 @@ pub(crate) fn settings(bytes: &[u8]) {
     }
 }
 
+/// `buf.yaml`, in the working directory and below it. Returns whether it can be translated.
+pub(crate) fn buf_yaml(bytes: &[u8]) -> bool {
+    ["buf.yaml", "proto/buf.yaml"].into_iter().all(|path| {
+        let mut translation = settings::Translation::default();
+        if let Err(error) = translation.add(Path::new(path), bytes, true) {
+            assert!(!error.message.is_empty());
+            return false;
+        }
+        let text = translation.to_toml();
+        if let Err(error) = settings::parse(text.as_bytes(), Path::new("protoward.toml")) {
+            panic!("{error} in\n{text}");
+        }
+        true
+    })
+}
+
+/// Two sources with a zero byte between them, of which the second is fixed. Returns whether there is anything to fix.
+pub(crate) fn fix(bytes: &[u8]) -> bool {
+    let [old, new] = bytes.splitn(2, |byte| *byte == 0).collect::<Vec<_>>()[..] else { return false };
+    let report = check_texts(old, new);
+    let fixes: Vec<_> = report.findings().filter_map(|it| it.fix.as_deref()).collect();
+    if fixes.is_empty() {
+        return false;
+    }
+    let fixed = apply(new, fixes);
+    let text = String::from_utf8_lossy(&fixed);
+    let mut rest = fixed.iter();
+    assert!(new.iter().all(|byte| rest.any(|it| it == byte)), "a fix only inserts:\n{text}");
+    assert_eq!(objection(new, &fixed), None, "{text}");
+
+    let edits = check_texts(new, &fixed);
+    assert!(edits.verdict() != Verdict::Invalid, "it no longer compiles:\n{text}\n{edits:#?}");
+    assert!(
+        edits.findings().all(|it| it.status == Status::Undecided),
+        "a fix only reserves:\n{text}\n{edits:#?}"
+    );
+    let again = check_texts(old, &fixed);
+    assert!(again.findings().all(|it| it.fix.is_none()), "there is more to fix:\n{text}\n{again:#?}");
+    true
+}
+
+/// Checks two sources with the profile that reports the most.
+fn check_texts(old: impl AsRef<[u8]>, new: impl AsRef<[u8]>) -> Report {
+    let mut subject =
+        Subject::new(Source::text("fuzz.proto", new.as_ref()), [Source::text("fuzz.proto", old.as_ref())]);
+    subject.profile = Some(Profile::Api);
+    subject.inputs.input_type = Some(InputType::Proto);
+    check(&subject)
+}
+
 /// Reads bytes as a history, inspects each version, checks them as files and as a topic, and writes every format.
 fn history(bytes: &[u8], input_type: Option<InputType>) {
     let source = Source::text("fuzz", bytes);
@@ -130,14 +190,22 @@ fn history(bytes: &[u8], input_type: Option<InputType>) {
     // Only an audit compares the versions in a registry response with each other.
     let report: Report = subjects.iter().map(if inputs.len() > 1 { audit } else { check }).collect();
     if inputs.len() > 1 {
-        for format in output::AuditFormat::value_variants() {
-            output::audit(&report, *format, Style::default(), &source::RepoPaths::default());
-        }
+        write_audits(&report);
     }
+    write_all(&report);
+}
+
+fn write_audits(report: &Report) {
+    for format in output::AuditFormat::value_variants() {
+        output::audit(report, *format, Style::default(), &source::RepoPaths::default());
+    }
+}
+
+fn write_all(report: &Report) {
     for format in Format::value_variants() {
         // SARIF contains the pages of all rules, which takes longer than everything else.
         if *format != Format::Sarif || report.findings().next().is_some() {
-            written(*format, &report);
+            written(*format, report);
         }
     }
 }

@@ -140,6 +140,43 @@ fn can_read_and_the_reference() {
 }
 
 #[test]
+fn routes() {
+    fuzz("routes", Shape::Text, 100);
+    assert_seeds_get_through("routes", targets::options::routes);
+}
+
+#[test]
+fn validation_rules() {
+    fuzz("validation", Shape::Text, 100);
+    assert_seeds_get_through("validation", targets::options::validation);
+}
+
+#[test]
+fn fixes() {
+    fuzz("fix", Shape::Text, 300);
+    assert_seeds_get_through("fix", targets::fix);
+}
+
+#[test]
+fn settings_of_buf() {
+    fuzz("buf_yaml", Shape::Text, 200);
+    assert_seeds_get_through("buf_yaml", targets::buf_yaml);
+}
+
+#[test]
+fn live_registries() {
+    fuzz("live_registry", Shape::Text, 20);
+    assert_seeds_get_through("live_registry", targets::live::live_registry);
+}
+
+/// A target that rejects all inputs early would never fail.
+fn assert_seeds_get_through(name: &str, target: fn(&[u8]) -> bool) {
+    for seed in seeds(name) {
+        assert!(target(&seed), "this seed ends early:\n{}", String::from_utf8_lossy(&seed));
+    }
+}
+
+#[test]
 fn every_target_is_a_libfuzzer_target() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("fuzz");
     let manifest = fs::read_to_string(folder.join("Cargo.toml")).expect("a manifest");

@@ -1,0 +1,104 @@
+//! The target for live registries: a local server gives the answers that the input lists.
+
+use std::io::{self, BufRead, BufReader, Read, Write};
+use std::net::{TcpListener, TcpStream};
+use std::sync::{LazyLock, Mutex, MutexGuard};
+
+use super::{write_all, write_audits};
+use crate::source::{self, Inputs};
+use crate::{Report, Source, Subject, Verdict, audit, check};
+
+/// The statuses that an answer can have. Those of a busy server are missing, because the client would wait.
+const STATUSES: [&str; 7] = ["200", "401", "403", "404", "405", "422", "500"];
+
+/// What the server answers, and what it was asked.
+struct Exchange {
+    /// Lines with the end of a path, a status and a body. The order of parallel requests does not change what they get.
+    answers: String,
+    /// The method and the path of each request, and the status of its answer.
+    requests: Vec<(String, String, &'static str)>,
+}
+
+static EXCHANGE: Mutex<Exchange> = Mutex::new(Exchange { answers: String::new(), requests: Vec::new() });
+
+/// The address of the server, which serves one input at a time.
+static ADDRESS: LazyLock<String> = LazyLock::new(|| {
+    let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
+    let address = format!("http://{}", listener.local_addr().expect("an address"));
+    std::thread::spawn(move || {
+        for stream in listener.incoming() {
+            let _ = stream.and_then(|stream| answer(&stream));
+        }
+    });
+    address
+});
+
+/// A line with a topic, a subject or a pattern, a line with a proposed schema (empty for an audit), and the answers. Returns whether
+/// there is a finding.
+pub(crate) fn live_registry(bytes: &[u8]) -> bool {
+    let text = String::from_utf8_lossy(bytes);
+    let [name, proposed, answers] = text.splitn(3, '\n').collect::<Vec<_>>()[..] else { return false };
+    let Ok(Source::Registry(locator)) = name.parse() else { return false };
+    *exchange() = Exchange { answers: answers.to_owned(), requests: Vec::new() };
+
+    let mut inputs = Inputs::default();
+    inputs.registries.address = Some(ADDRESS.clone());
+    let subject = |proposed, against| Subject {
+        inputs: Inputs { proposed, against: vec![against], ..inputs.clone() },
+        ..Subject::default()
+    };
+    let report = if proposed.is_empty() {
+        let Ok(histories) = source::expand(&locator, &inputs) else { return false };
+        let report: Report = histories.into_iter().take(4).map(|it| audit(&subject(vec![], it))).collect();
+        write_audits(&report);
+        report
+    } else {
+        let name = if proposed.starts_with('{') { "fuzz.avsc" } else { "fuzz.proto" };
+        check(&subject(vec![Source::text(name, proposed)], Source::Registry(locator)))
+    };
+    write_all(&report);
+
+    let requests = std::mem::take(&mut exchange().requests);
+    for (method, path, status) in requests {
+        assert!(
+            method == "GET" || path.starts_with("/compatibility/"),
+            "{method} {path} may change the registry"
+        );
+        assert!(!path.split('/').any(|part| part == ".."), "{path} leads elsewhere");
+        assert!(status != "500" || report.verdict() != Verdict::Compatible, "{path} failed: {report:#?}");
+    }
+    report.findings().next().is_some()
+}
+
+fn exchange() -> MutexGuard<'static, Exchange> {
+    EXCHANGE.lock().expect("no panic with the lock")
+}
+
+/// Answers one request with the first line that fits its path, or else with 404.
+fn answer(mut stream: &TcpStream) -> io::Result<()> {
+    let (method, path) = read_request(stream)?;
+    let mut exchange = exchange();
+    let found = exchange.answers.lines().find_map(|line| {
+        let [end, status, body] = line.splitn(3, ' ').collect::<Vec<_>>()[..] else { return None };
+        let status = STATUSES.into_iter().find(|it| *it == status)?;
+        path.ends_with(end).then_some((status, body))
+    });
+    let (status, body) = found.unwrap_or(("404", ""));
+    let length = body.len();
+    let response =
+        format!("HTTP/1.1 {status} \r\nconnection: close\r\ncontent-length: {length}\r\n\r\n{body}");
+    exchange.requests.push((method, path, status));
+    stream.write_all(response.as_bytes())
+}
+
+/// The method, and the path without the query.
+fn read_request(stream: &TcpStream) -> io::Result<(String, String)> {
+    let mut reader = BufReader::new(stream);
+    let head = reader.by_ref().lines().map_while(Result::ok).take_while(|line| !line.is_empty());
+    let head: Vec<String> = head.collect();
+    // Closing a connection with unread data would reset it.
+    let length = head.iter().find_map(|line| line.strip_prefix("content-length: ")?.parse().ok());
+    io::copy(&mut reader.take(length.unwrap_or(0)), &mut io::sink())?;
+    let mut words = head.iter().flat_map(|line| line.split([' ', '?'])).map(str::to_owned);
+    words.next().zip(words.next()).ok_or_else(|| io::ErrorKind::UnexpectedEof.into())
+}
