@@ -152,7 +152,10 @@ pub(crate) fn fix(bytes: &[u8]) -> bool {
     let text = String::from_utf8_lossy(&fixed);
     let mut rest = fixed.iter();
     assert!(new.iter().all(|byte| rest.any(|it| it == byte)), "a fix only inserts:\n{text}");
-    assert_eq!(objection(new, &fixed), None, "{text}");
+    // protox rejects the large numbers of a MessageSet, so `--fix` leaves such a file alone.
+    if !text.contains("message_set_wire_format") {
+        assert_eq!(objection(new, &fixed), None, "{text}");
+    }
 
     let edits = check_texts(new, &fixed);
     assert!(edits.verdict() != Verdict::Invalid, "it no longer compiles:\n{text}\n{edits:#?}");
