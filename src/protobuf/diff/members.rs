@@ -55,6 +55,8 @@ pub struct Type<'p> {
     pub extension_ranges: Option<&'p Reserved>,
     pub(super) name: &'p str,
     pub(super) file: &'p File,
+    /// The numbers that are too large for it. Only enums and MessageSets have none.
+    too_large: Option<(i32, i32)>,
     fields: &'p [Field],
     values: &'p [EnumValue],
     /// Empty unless the type is edited and large. Most are searched faster than they could be indexed.
@@ -84,7 +86,20 @@ impl<'p> Type<'p> {
                 }
             };
         let (file, by_number, by_name) = (&pool[pool.file(id)], HashMap::default(), HashMap::default());
-        Some(Self { id, reserved, extension_ranges, name, file, fields, values, by_number, by_name })
+        let is_limited = matches!(target, Target::Message(id) if !pool[id].message_set);
+        let too_large = is_limited.then_some((1 << 29, i32::MAX));
+        Some(Self {
+            id,
+            reserved,
+            extension_ranges,
+            name,
+            file,
+            too_large,
+            fields,
+            values,
+            by_number,
+            by_name,
+        })
     }
 
     pub(super) fn indexed(self) -> Self {
@@ -132,10 +147,11 @@ impl<'p> Type<'p> {
         self.numbered(number).is_none() && !self.reserved.has_number(number)
     }
 
-    /// All numbers that cannot be reserved: those of members and extensions, and those that already are.
+    /// All numbers that cannot be reserved: those of members and extensions, those that already are, and too large ones.
     pub fn taken(&self) -> Reserved {
         let ranges = self.extension_ranges.into_iter().chain([self.reserved]).flat_map(Reserved::numbers);
-        Reserved::new(self.members().map(|it| (it.number, it.number)).chain(ranges.copied()), &[])
+        let members = self.members().map(|it| (it.number, it.number));
+        Reserved::new(members.chain(ranges.copied()).chain(self.too_large), &[])
     }
 
     /// Whether a new member could have a name. Old files can reserve any text.
