@@ -1,11 +1,11 @@
-//! Equal schemas (`docs/avro.md`, section 3) and alike types (section 4).
+//! Equal schemas (`docs/contributing/avro-contract.md`, section 3) and alike types (section 4).
 
 use std::collections::HashMap;
 
 use super::schema::{Kind, Schema, Type, TypeId};
 
 impl Schema {
-    /// Whether the registry treats both as the same schema (`docs/avro.md`, section 3).
+    /// Whether the registry treats both as the same schema (`docs/contributing/avro-contract.md`, section 3).
     pub fn equals(&self, other: &Self) -> bool {
         Relation::new(is_equal).holds([self, other], [self.root, other.root])
     }

@@ -49,14 +49,15 @@ pub fn run(Accept { reason, check: args }: Accept) -> anyhow::Result<Verdict> {
     check::finish(&args, if has_edited { run::check(&args, true)? } else { run })
 }
 
-/// Separates the elements from what is to be checked, and checks that. Some elements are paths, such as a submodule, so only the
-/// findings of a plain check can tell them apart.
+/// Separates the elements from what is to be checked, and checks that. Some elements are paths or topics, so only the
+/// other arguments and the findings of a plain check can tell them apart.
 fn first_run(mut args: Check) -> anyhow::Result<(Check, Vec<String>, Run)> {
     let arguments = std::mem::take(&mut args.proposed);
     let plain = run::check(&args, true)?;
     let is_proposed = |argument: &Source| {
         let name = argument.to_string();
-        let is_source = argument.path().is_none_or(|path| path.exists() || is_schema(path));
+        let is_source = argument.path().is_none_or(|path| path.exists() || is_schema(path))
+            && !args.against.contains(argument);
         let is_subject = plain.report.outcomes.iter().any(|it| it.name.as_ref() == Some(&name));
         is_subject || (is_source && !plain.report.findings().any(|it| it.element == name))
     };

@@ -44,7 +44,7 @@ pub fn fix_schemas(report: &Report) -> anyhow::Result<bool> {
 }
 
 /// The text with the fixes.
-fn apply(text: &[u8], mut fixes: Vec<&Fix>) -> Vec<u8> {
+pub fn apply(text: &[u8], mut fixes: Vec<&Fix>) -> Vec<u8> {
     fixes.sort_by_key(|fix| fix.offset);
     let (mut edited, mut done, mut seen) = (Vec::new(), 0, HashSet::default());
     for Fix { offset, parts, .. } in fixes {
@@ -77,7 +77,11 @@ pub fn add_entries(path: &Path, subject: Option<&str>, mut entries: Vec<Accepted
         entries.retain(|it| seen.insert(key(it)));
         let edited =
             if entries.is_empty() { text.to_owned() } else { settings::with_entries(text, at, &entries)? };
-        Ok((edited, format!("added {} to `{}`", count(entries.len(), "accepted break"), path.display())))
+        let place = at.and(subject).map(|name| format!("the subject `{name}` in ")).unwrap_or_default();
+        Ok((
+            edited,
+            format!("added {} to {place}`{}`", count(entries.len(), "accepted break"), path.display()),
+        ))
     })
 }
 

@@ -90,7 +90,7 @@ impl Translation {
     }
 
     /// Adds the modules of a file.
-    fn add(&mut self, path: &Path, bytes: &[u8], may_be_workspace: bool) -> Result<()> {
+    pub(crate) fn add(&mut self, path: &Path, bytes: &[u8], may_be_workspace: bool) -> Result<()> {
         let invalid = |why: &str| InputError::new(ErrorKind::Config, &Origin::from(path), why);
         // Aliases can multiply the size of a document.
         let is_alias = |it: &&[u8]| b" [,{".contains(&it[0]) && it[1] == b'*' && it[2].is_ascii_graphic();

@@ -205,10 +205,7 @@ impl Selection {
 }
 
 fn has_name(subject: &Settings, argument: &Source) -> bool {
-    subject
-        .name
-        .as_ref()
-        .is_some_and(|Text(name)| matches!(argument, Source::Path(path) if path.as_os_str() == &**name))
+    matches!((&subject.name, argument), (Some(Text(name)), Source::Path(path)) if *path == Path::new(name))
 }
 
 fn is_same(one: &Source, other: &Source) -> bool {

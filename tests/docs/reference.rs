@@ -36,7 +36,7 @@ fn the_page_of_rules_has_what_explain_says() {
         write!(index, "| [`{id}`](#{})<br>{} |", id.to_lowercase(), summary.trim()).expect("memory");
         let mut all = Vec::new();
         for (profile, level) in levels.lines().filter_map(|line| line.strip_prefix("- ")?.split_once(": ")) {
-            let (level, exception) = with_exception(profile, level);
+            let (level, exception) = with_exception(level);
             write!(index, " {level}{} |", footnote(exception, &mut exceptions)).expect("memory");
             let exception = exception.map_or(String::new(), |it| format!(" (but {it})"));
             all.push((format!("{level}{exception}"), profile));
@@ -65,14 +65,8 @@ fn by_level(levels: &[(String, &str)]) -> String {
 }
 
 /// Splits `error, but info if …`.
-fn with_exception<'t>(profile: &str, level: &'t str) -> (&'t str, Option<&'t str>) {
-    match (profile, level) {
-        // Only the rules about JSON are off.
-        ("`wire`" | "`standard`", "off") => {
-            (level, Some("an error in the types that a method with an HTTP route uses"))
-        }
-        _ => level.split_once(", but ").map_or((level, None), |(level, but)| (level, Some(but))),
-    }
+fn with_exception(level: &str) -> (&str, Option<&str>) {
+    level.split_once(", but ").map_or((level, None), |(level, but)| (level, Some(but)))
 }
 
 /// The mark of a footnote, which is added to the list if it is new.

@@ -1,4 +1,4 @@
-//! In a large repository, unaffected files are not read. That must not change the report.
+//! In a large repository, a change that only adds things is checked without reading all files. That must not change the report.
 
 use std::fmt::Write as _;
 use std::fs;

@@ -1,4 +1,4 @@
-//! Turns JSON into a schema, and resolves the names of types (`docs/avro.md`, section 2).
+//! Turns JSON into a schema, and resolves the names of types (`docs/contributing/avro-contract.md`, section 2).
 
 mod names;
 mod object;

@@ -1,4 +1,4 @@
-//! Renames the writer's types and fields according to the reader's aliases (`docs/avro.md`, section 5).
+//! Renames the writer's types and fields according to the reader's aliases (`docs/contributing/avro-contract.md`, section 5).
 
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;

@@ -22,7 +22,7 @@ pub struct Compared {
     pub is_too_complex: bool,
 }
 
-/// Everything that a reader does not get as it was written (`docs/avro.md`, sections 4 to 6). With `is_json`, the data is JSON, whose
+/// Everything that a reader does not get as it was written (`docs/contributing/avro-contract.md`, sections 4 to 6). With `is_json`, the data is JSON, whose
 /// readers know nothing about aliases and the defaults of enums.
 pub fn compare(schemas: OldNew<&Schema>, direction: Direction, is_json: bool) -> Compared {
     // Types can refer to each other in long chains, which the usual stack is too small for.

@@ -5,7 +5,7 @@ use itertools::Itertools;
 
 use crate::protobuf::schema::element::Aspect;
 use crate::protobuf::schema::{
-    ElementId, EnumValue, Field, File, Kind, Pool, Reserved, Target, is_name, simple_name,
+    ElementId, EnumValue, Field, File, Kind, Message, Pool, Reserved, Target, is_name, simple_name,
 };
 
 /// A field or an enum value.
@@ -52,11 +52,10 @@ pub struct Type<'p> {
     pub id: ElementId,
     /// The numbers and names that members must not use.
     pub reserved: &'p Reserved,
-    /// The numbers that a message leaves to extensions.
-    pub extension_ranges: Option<&'p Reserved>,
+    /// `None` for an enum.
+    message: Option<&'p Message>,
     pub(super) name: &'p str,
     pub(super) file: &'p File,
-    fields: &'p [Field],
     values: &'p [EnumValue],
     /// Empty unless the type is edited and large. Most are searched faster than they could be indexed.
     by_number: HashMap<i32, Member<'p>>,
@@ -73,15 +72,13 @@ impl<'p> Type<'p> {
             }
             Target::Enum(id) => (ElementId::Enum(id), &pool[id].reserved, &*pool[id].values),
         };
-        let (fields, extension_ranges) =
-            message.map_or((&[][..], None), |it| (&it.fields, Some(&it.extension_ranges)));
-        let (name, file, (by_number, by_name)) =
-            (pool.target_name(target)?, &pool[pool.file(id)], Default::default());
-        Some(Self { id, reserved, extension_ranges, name, file, fields, values, by_number, by_name })
+        let (name, file) = (pool.target_name(target)?, &pool[pool.file(id)]);
+        let (by_number, by_name) = Default::default();
+        Some(Self { id, reserved, message, name, file, values, by_number, by_name })
     }
 
     pub(super) fn indexed(self) -> Self {
-        if self.fields.len() + self.values.len() < 50 {
+        if self.members().nth(50).is_none() {
             return self;
         }
         let by_number = self.members().map(|member| (member.number, member)).collect();
@@ -89,7 +86,8 @@ impl<'p> Type<'p> {
     }
 
     pub(super) fn members(&self) -> impl Iterator<Item = Member<'p>> + use<'p> {
-        let fields = self.fields.iter().map(|it| (it.number, &*it.name, Some(it), it.is_deprecated));
+        let fields = self.message.map_or(&[][..], |it| &it.fields).iter();
+        let fields = fields.map(|it| (it.number, &*it.name, Some(it), it.is_deprecated));
         let members =
             fields.chain(self.values.iter().map(|it| (it.number, &*it.name, None, it.is_deprecated)));
         let owner = self.id;
@@ -125,10 +123,17 @@ impl<'p> Type<'p> {
         self.numbered(number).is_none() && !self.reserved.has_number(number)
     }
 
-    /// All numbers that cannot be reserved: those of members and extensions, and those that already are.
+    /// The numbers that a message leaves to extensions.
+    pub fn extension_ranges(&self) -> Option<&'p Reserved> {
+        self.message.map(|it| &it.extension_ranges)
+    }
+
+    /// All numbers that cannot be reserved: those of members and extensions, those that already are, and too large ones.
     pub fn taken(&self) -> Reserved {
-        let ranges = self.extension_ranges.into_iter().chain([self.reserved]).flat_map(Reserved::numbers);
-        Reserved::new(self.members().map(|it| (it.number, it.number)).chain(ranges.copied()), &[])
+        let ranges = self.extension_ranges().into_iter().chain([self.reserved]).flat_map(Reserved::numbers);
+        let too_large = self.message.filter(|it| !it.message_set).map(|_| (1 << 29, i32::MAX));
+        let members = self.members().map(|it| (it.number, it.number));
+        Reserved::new(members.chain(ranges.copied()).chain(too_large), &[])
     }
 
     /// Whether a new member could have a name. Old files can reserve any text.

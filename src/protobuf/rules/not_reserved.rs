@@ -15,7 +15,7 @@ fn removed_members<'a>(diff: &'a Diff<'_>, edited: &'a Edited<'_>) -> impl Itera
     let Edited { new, .. } = edited;
     // A number that is still in use cannot be reserved, and neither can that of an extension.
     let is_extension = |it: &Member<'_>| {
-        it.is_extension() || new.extension_ranges.is_some_and(|all| all.has_number(it.number))
+        it.is_extension() || new.extension_ranges().is_some_and(|all| all.has_number(it.number))
     };
     let removed =
         edited.removed.iter().filter(move |it| new.numbered(it.number).is_none() && !is_extension(it));
