@@ -6,7 +6,7 @@ mod explain;
 mod args;
 mod files;
 mod run;
-pub(crate) mod edit;
+pub mod edit;
 mod check;
 mod accept;
 mod inspect;
