@@ -36,12 +36,8 @@ pub fn request<T: Send, R: Send>(items: Vec<T>, work: impl Fn(T) -> R + Send + S
 }
 
 /// Runs two tasks, in parallel if they are large. The second one stays on this thread.
-pub fn join<A: Send, B>(
-    are_large: bool,
-    one: impl FnOnce() -> A + Send,
-    other: impl FnOnce() -> B,
-) -> (A, B) {
-    if !are_large || !is_available() {
+pub fn join<A: Send, B>(is_large: bool, one: impl FnOnce() -> A + Send, other: impl FnOnce() -> B) -> (A, B) {
+    if !is_large || !is_available() {
         return (one(), other());
     }
     let mut first = None;

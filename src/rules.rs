@@ -7,9 +7,8 @@ use crate::{avro, pulsar, source, wording};
 /// All rules.
 pub fn all() -> impl Iterator<Item = &'static Rule> {
     let protobuf = READ_RULES.iter().map(|it| &it.rule).chain(DIFF_RULES.iter().map(|it| &it.rule));
-    protobuf.chain(
-        [avro::rules::RULES, pulsar::rules::RULES, source::rules::RULES].into_iter().flatten().copied(),
-    )
+    let others = [avro::rules::RULES, pulsar::rules::RULES, source::rules::RULES];
+    protobuf.chain(others.into_iter().flatten().copied())
 }
 
 impl Rule {

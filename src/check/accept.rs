@@ -61,7 +61,9 @@ impl AcceptedBreak {
     pub(crate) fn is_obsolete(&self, outcomes: &[&Outcome]) -> bool {
         let is_looked_for = |rule: &Rule| outcomes.iter().all(|it| rule.levels.of(it.profile) > Level::Off);
         let mut findings = outcomes.iter().flat_map(|it| &it.findings);
-        self.rule.is_some_and(is_looked_for) && !findings.any(|it| it.element == self.element)
+        // A notice may say that versions are missing, as in a shallow clone.
+        let is_certain = outcomes.iter().all(|it| it.notices.is_empty());
+        is_certain && self.rule.is_some_and(is_looked_for) && !findings.any(|it| it.element == self.element)
     }
 
     /// Whether it accepts a change between these values. It cannot name those of a rule that has none.
@@ -77,11 +79,7 @@ impl AcceptedBreak {
 }
 
 /// Why a change is accepted, given the entries that are about it. They have to accept it in all versions and directions.
-pub(super) fn reason<'a>(
-    entries: &[&'a AcceptedBreak],
-    seen: &[Occurrence],
-    details: &[String],
-) -> Option<&'a str> {
+pub fn reason<'a>(entries: &[&'a AcceptedBreak], seen: &[Occurrence], details: &[String]) -> Option<&'a str> {
     let entry = |values| entries.iter().find(|it| it.has_values(values) && it.has_details(details));
     let found: Vec<_> = values(seen).into_iter().map(entry).collect::<Option<_>>()?;
     Some(&found.first()?.reason)

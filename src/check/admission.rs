@@ -60,11 +60,7 @@ pub fn with_other_bytes(timeline: &Timeline<'_>, question: &Question) -> Option<
 }
 
 /// The difference that the broker stops at, and its line. Pairs that the matrix shows as readable are not compared again.
-fn first_rejection(
-    timeline: &Timeline<'_>,
-    question: &Question,
-    matrix: Option<&Matrix>,
-) -> Option<(Difference, String)> {
+fn first_rejection(timeline: &Timeline<'_>, question: &Question, matrix: Option<&Matrix>) -> Option<Refused> {
     let is_known = |step: &Step| match (&step.action, step.existing, matrix) {
         (Action::Compare(strategy), Some(old), Some(matrix)) if !question.has_other_bytes => {
             let places = OldNew { old, new: question.proposed };
@@ -90,3 +86,6 @@ fn verdict(timeline: &Timeline<'_>, difference: &Difference) -> Verdict {
     }
     if difference.is_undecided { Verdict::Undecided } else { Verdict::Incompatible }
 }
+
+/// Why the broker refuses a schema, and the line that it logs.
+type Refused = (Difference, String);

@@ -24,8 +24,8 @@ pub fn compare(timeline: &Timeline<'_>, question: &Question, steps: Vec<Step>) -
                 let places = OldNew { old, new: question.proposed };
                 let schemas = places.map(|at| timeline.stored(at, component)).both();
                 match schemas.filter(|it| it.new.schema_type().is_avro()) {
-                    Some(schemas) => compare_avro(timeline, question, pair, schemas),
-                    None => compare_protobuf(timeline, question, &pair, places),
+                    Some(schemas) => of_avro(timeline, question, pair, schemas),
+                    None => of_protobuf(timeline, question, &pair, places),
                 }
             }
             (Action::Skip(strategy) | Action::Compare(strategy), _) => {
@@ -46,12 +46,7 @@ fn is_wanted(timeline: &Timeline<'_>, question: &Question, pair: &Pair, rule: &R
     }
 }
 
-fn compare_protobuf(
-    timeline: &Timeline<'_>,
-    question: &Question,
-    pair: &Pair,
-    places: OldNew<usize>,
-) -> Pair {
+fn of_protobuf(timeline: &Timeline<'_>, question: &Question, pair: &Pair, places: OldNew<usize>) -> Pair {
     let earlier = || {
         let in_git = timeline.history.memory.iter().flatten().filter(|_| pair.is_latest()).cloned();
         let of_version = |at| {
@@ -101,12 +96,7 @@ fn compare_protobuf(
     Pair { found, opposite, unlisted, work: compared.work, gap, is_identical, ..*pair }
 }
 
-fn compare_avro(
-    timeline: &Timeline<'_>,
-    question: &Question,
-    pair: Pair,
-    stored: OldNew<&StoredSchema>,
-) -> Pair {
+fn of_avro(timeline: &Timeline<'_>, question: &Question, pair: Pair, stored: OldNew<&StoredSchema>) -> Pair {
     let Some(schemas) = stored.map(|schema| schema.avro().ok()).both() else { return pair };
     let schemas = schemas.as_ref().map(|schema| &**schema);
     let is_json = stored.old.schema_type().is_json();

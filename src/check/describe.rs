@@ -220,7 +220,7 @@ pub fn broker_line(timeline: &Timeline<'_>, pair: &Pair, found: &Found) -> Optio
         Cause::Avro(_) | Cause::TooComplex => line::of_avro(pair.strategy?),
         Cause::File(_) => return None,
         Cause::Protobuf(_) => {
-            line::of_protobuf(&found.difference, pair.strategy?, version, pair.fingerprint(timeline))
+            line::of_protobuf(&found.difference, pair.strategy?, (version, pair.fingerprint(timeline)))
         }
     })
 }

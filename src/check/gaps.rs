@@ -13,7 +13,8 @@ use crate::source::rules::file_skipped;
 
 /// The errors and notices of a timeline.
 pub struct Gaps<'a> {
-    timeline: &'a Timeline<'a>,
+    /// The versions.
+    pub timeline: &'a Timeline<'a>,
     /// The errors.
     pub errors: Vec<InputError>,
     /// The notices.
@@ -43,7 +44,7 @@ impl<'a> Gaps<'a> {
         let files = || (0..=timeline.last()).map(|at| timeline.files(at));
         let is_empty = history.unread == 0 && files().all(|it| it.is_some_and(|it| it.own().is_empty()));
         if is_empty && files().flatten().any(|it| it.excluded() > 0) {
-            let help = "correct the pattern for `--exclude`";
+            let help = "correct `--exclude` or `exclude` in the settings, or remove the subject";
             gaps.fail(ErrorKind::NothingToCompare, "all files are excluded", help);
         }
         gaps

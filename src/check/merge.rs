@@ -86,12 +86,8 @@ impl<'a> Change<'a> {
 
     /// The details of all its errors and warnings, sorted.
     pub fn details(&self) -> Vec<String> {
-        self.all(Level::Warning)
-            .flat_map(|it| &it.found.difference.details)
-            .sorted()
-            .dedup()
-            .cloned()
-            .collect()
+        let all = self.all(Level::Warning).flat_map(|it| &it.found.difference.details);
+        all.sorted().dedup().cloned().collect()
     }
 
     /// The difference that names the rule and is described: the one with the newest version. If any is about reading, it has the rule

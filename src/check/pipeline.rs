@@ -52,10 +52,8 @@ fn report(subject: &Subject, loaded: Loaded, is_audit: bool) -> Report {
         notices.push("nothing to check: there is no schema, or no Avro schema was edited".to_owned());
     }
     let roots = subject.roots.iter().map(|root| Some(&**root)).pad_using(1, |_| None);
-    let timelines = histories
-        .iter()
-        .cartesian_product(roots)
-        .map(|(it, root)| Timeline::new(subject, it, root, is_audit));
+    let all = histories.iter().cartesian_product(roots);
+    let timelines = all.map(|(history, root)| Timeline::new(subject, history, root, is_audit));
     let outcomes = timelines.map(|it| if is_audit { check_all(&it) } else { check_last(&it) }).collect();
     parallel::drop_later(histories);
     Report { outcomes, errors, notices, log, files, is_overview: false }
@@ -82,8 +80,7 @@ fn check_last(timeline: &Timeline<'_>) -> Outcome {
     let comparisons = pairs.iter().flat_map(|pair| pair.comparisons(timeline)).collect();
     let reused_version = reused.and_then(|version| version.number);
     let unlisted = pairs.iter().map(|pair| pair.unlisted).sum();
-    let outcome = outcome(timeline, comparisons, findings, gaps);
-    Outcome { unlisted, broker_line, reused_version, remark, ..outcome }
+    Outcome { unlisted, broker_line, reused_version, remark, ..outcome(gaps, comparisons, findings) }
 }
 
 /// The refusal of a live registry, unless an error explains it.
@@ -114,7 +111,7 @@ fn check_all(timeline: &Timeline<'_>) -> Outcome {
     all.sort_by_key(|finding| Reverse(finding.level));
     let admission = admission(timeline, matrix.as_ref());
     let (matrix, remark) = (matrix.filter(|_| has_schema), accepts_all(timeline));
-    Outcome { matrix, admission, remark, ..outcome(timeline, comparisons, all, gaps) }
+    Outcome { matrix, admission, remark, ..outcome(gaps, comparisons, all) }
 }
 
 /// Merges, judges and describes the differences of one proposed version.
@@ -130,22 +127,15 @@ fn findings(
     let message = format!("there are {} more findings", omitted.len());
     match omitted.first().map(|change| change.level) {
         // The check must fail even if all listed findings are accepted.
-        Some(Level::Error) => {
-            gaps.fail(ErrorKind::TooLarge, &message, "check one directory at a time to see them");
-        }
+        Some(Level::Error) => gaps.fail(ErrorKind::TooLarge, &message, "check one directory at a time"),
         Some(_) => gaps.notices.push(message),
         None => {}
     }
     describer.findings(question.proposed, pairs, listed)
 }
 
-fn outcome(
-    timeline: &Timeline<'_>,
-    comparisons: Vec<Comparison>,
-    findings: Vec<Finding>,
-    gaps: Gaps<'_>,
-) -> Outcome {
-    let Timeline { subject, history, .. } = timeline;
+fn outcome(gaps: Gaps<'_>, comparisons: Vec<Comparison>, findings: Vec<Finding>) -> Outcome {
+    let timeline @ Timeline { subject, history, .. } = gaps.timeline;
     Outcome {
         name: subject.name.clone(),
         proposed: Arc::clone(timeline.version(timeline.last())),

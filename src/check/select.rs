@@ -47,30 +47,18 @@ impl Question {
 
     /// What is to be done. Nothing, if the proposed version could not be read.
     pub fn select(&self, timeline: &Timeline<'_>) -> Plan {
-        match &timeline.schemas[self.proposed] {
-            Ok(Schema::Files(_)) => self.select_files(timeline),
-            Ok(Schema::Root(proposed)) => {
-                let registered: Vec<_> =
-                    self.existing.clone().filter_map(|at| Some((at, timeline.stored(at, None)?))).collect();
-                let compared =
-                    &registered[registered.partition_point(|(at, _)| *at < self.compared().start)..];
-                let is_first = self.existing.is_empty() && timeline.history.errors.is_empty();
-                let Self { strategy, broker, has_other_bytes, .. } = *self;
-                let (profile, registered) = (timeline.profile, &registered);
-                Request {
-                    strategy,
-                    broker,
-                    profile,
-                    registered,
-                    compared,
-                    is_first,
-                    proposed,
-                    has_other_bytes,
-                }
-                .plan()
-            }
-            Err(_) => Plan::default(),
-        }
+        let proposed = match &timeline.schemas[self.proposed] {
+            Ok(Schema::Root(proposed)) => proposed,
+            Ok(Schema::Files(_)) => return self.select_files(timeline),
+            Err(_) => return Plan::default(),
+        };
+        let stored = |at| Some((at, timeline.stored(at, None)?));
+        let registered = &self.existing.clone().filter_map(stored).collect::<Vec<_>>();
+        let compared = &registered[registered.partition_point(|(at, _)| *at < self.compared().start)..];
+        let is_first = self.existing.is_empty() && timeline.history.errors.is_empty();
+        let (&Self { strategy, broker, has_other_bytes, .. }, profile) = (self, timeline.profile);
+        Request { strategy, broker, profile, registered, compared, is_first, proposed, has_other_bytes }
+            .plan()
     }
 
     /// No registry stores whole files, so only the strategy decides.

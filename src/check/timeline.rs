@@ -25,7 +25,7 @@ pub struct Timeline<'a> {
     /// The root message that the user named.
     pub root: Option<&'a str>,
     /// The schema of each version.
-    pub schemas: Vec<Result<Schema<'a>, Vec<InputError>>>,
+    pub schemas: Vec<Read<Schema<'a>>>,
     /// Which packages existed side by side.
     pub packages: PackageHistory,
     /// Whether every version counts as proposed in its turn, and not only the last one.
@@ -138,11 +138,7 @@ fn implied_root(inputs: &[Input]) -> Option<String> {
 }
 
 /// The schema with the wanted root message. If there is none, it may have another name than in the `proposed` version.
-fn find_root(
-    input: &Input,
-    wanted: Option<&str>,
-    proposed: Option<&Input>,
-) -> Result<StoredSchema, Vec<InputError>> {
+fn find_root(input: &Input, wanted: Option<&str>, proposed: Option<&Input>) -> Read<StoredSchema> {
     input.topic(wanted).or_else(|errors| {
         let is_unknown = errors.iter().all(|error| error.kind == ErrorKind::UnknownRoot);
         let (Some(wanted), Some(proposed), true) = (wanted, proposed, is_unknown) else { return Err(errors) };
@@ -181,3 +177,6 @@ fn used_messages(pool: &Pool) -> HashSet<&str> {
     };
     pool.message_ids().flat_map(uses).map(|id| &*pool[id].name).collect()
 }
+
+/// A version, or all of its errors.
+type Read<T> = Result<T, Vec<InputError>>;

@@ -68,12 +68,8 @@ fn first_run(mut args: Check) -> anyhow::Result<(Check, Vec<String>, Run)> {
 }
 
 fn ensure_known(elements: &[String], report: &Report) -> anyhow::Result<()> {
-    let known = report
-        .findings()
-        .filter(|it| it.level >= Level::Warning)
-        .map(|it| &it.element)
-        .unique()
-        .collect_vec();
+    let acceptable = report.findings().filter(|it| it.level >= Level::Warning);
+    let known = acceptable.map(|it| &it.element).unique().collect_vec();
     let is_unknown = |element: &&String| !known.iter().any(|it| wording::matches(element, it));
     let Some(unknown) = elements.iter().find(is_unknown) else { return Ok(()) };
     let known = wording::list(known);

@@ -142,13 +142,8 @@ pub struct Check {
     /// text: for people. short: one line per finding. json: for programs. markdown: for reviewers. github: annotations in GitHub Actions. gitlab: a code
     /// quality report. sarif: SARIF 2.1.0 for code scanning. junit: a test report. broker: the line that a Pulsar broker logs
     /// for each topic that it rejects.
-    #[arg(
-        long,
-        default_value = "text",
-        ignore_case = true,
-        hide_default_value = true,
-        hide_possible_values = true
-    )]
+    #[arg(long, default_value = "text", ignore_case = true)]
+    #[arg(hide_default_value = true, hide_possible_values = true)]
     pub format: Format,
 
     /// Also write a report to a file: sarif=FILE.

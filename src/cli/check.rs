@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use anyhow::bail;
+use anyhow::{bail, ensure};
 
 use super::args::{Audit, Check, OutputArgs, repository};
 use super::run::{self, Run};
@@ -34,11 +34,9 @@ pub fn fix(args: &Check, mut run: Run) -> anyhow::Result<Run> {
 pub fn finish(args: &Check, Run { mut report, unused, .. }: Run) -> anyhow::Result<Verdict> {
     report.notices.extend(unused.iter().map(|(entry, _)| unused_notice(entry)));
     let has_topics = report.outcomes.iter().all(|it| it.profile == Profile::Pulsar && it.size.is_none());
-    if !has_topics && args.report.iter().any(|(format, _)| *format == Format::Broker) {
-        bail!(
-            "the broker only answers questions about topics: add `--root MESSAGE`, with the profile `pulsar`"
-        );
-    }
+    let help = "add `--root MESSAGE`, with the profile `pulsar`";
+    let asks_broker = args.report.iter().any(|(format, _)| *format == Format::Broker);
+    ensure!(has_topics || !asks_broker, "the broker only answers questions about topics: {help}");
     let paths = repository();
     let render = |report: &Report, format, style| output::check(report, format, style, &paths);
     write(report, render, (args.format, args.format), &args.report, &args.output)

@@ -6,6 +6,7 @@ use std::path::Path;
 
 use anyhow::{Context, Result};
 use foldhash::HashSet;
+use itertools::Itertools;
 
 use super::files;
 use super::terminal::print_details;
@@ -59,7 +60,7 @@ pub fn apply(text: &[u8], mut fixes: Vec<&Fix>) -> Vec<u8> {
 /// Removes entries from the settings.
 pub fn remove_entries(path: &Path, entries: &[&AcceptedBreak]) -> anyhow::Result<bool> {
     edit_settings(path, |text| {
-        let (elements, file) = (wording::list(entries.iter().map(|it| &*it.element)), path.display());
+        let (elements, file) = (wording::list(entries.iter().map(|it| &it.element).unique()), path.display());
         let done =
             format!("removed the accepted breaks at {elements} from `{file}`, because they no longer occur");
         Ok((settings::without_entries(text, entries)?, done))
@@ -78,10 +79,8 @@ pub fn add_entries(path: &Path, subject: Option<&str>, mut entries: Vec<Accepted
         let edited =
             if entries.is_empty() { text.to_owned() } else { settings::with_entries(text, at, &entries)? };
         let place = at.and(subject).map(|name| format!("the subject `{name}` in ")).unwrap_or_default();
-        Ok((
-            edited,
-            format!("added {} to {place}`{}`", count(entries.len(), "accepted break"), path.display()),
-        ))
+        let breaks = count(entries.len(), "accepted break");
+        Ok((edited, format!("added {breaks} to {place}`{}`", path.display())))
     })
 }
 

@@ -54,11 +54,8 @@ pub fn check(args: &Check, edits: bool) -> anyhow::Result<Run> {
         subjects[0].inputs.changes = changes.clone().unwrap_or_default();
         let mut report = run_all(&subjects, check::check, args.output.quiet);
         report.errors.extend(changes.err());
-        Ok(Run {
-            unused: selection.unused_entries(&report),
-            report,
-            settings: file.map(|it| it.path.clone()),
-        })
+        let (unused, settings) = (selection.unused_entries(&report), file.map(|it| it.path.clone()));
+        Ok(Run { report, settings, unused })
     })
 }
 

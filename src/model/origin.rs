@@ -45,12 +45,12 @@ impl Origin {
     /// Names one of several texts in a file: `schemas.json#order.proto`, `schemas.json (item 2)`.
     pub(crate) fn part(&self, suffix: &str) -> Self {
         let mut part = self.clone();
-        let (Self::Path(path) | Self::Staged(path) | Self::Commit { path, .. } | Self::Registry(path)) =
-            &mut part
-        else {
-            return Self::Path(format!("{self}{suffix}"));
-        };
-        path.push_str(suffix);
+        match &mut part {
+            Self::Path(it) | Self::Staged(it) | Self::Commit { path: it, .. } | Self::Registry(it) => {
+                *it += suffix
+            }
+            Self::Stdin => return Self::Path(format!("{self}{suffix}")),
+        }
         part
     }
 }
@@ -117,11 +117,9 @@ impl Version {
     /// Where something was, for a sentence: `on main`, `in v3.proto`. `None` if the name is too long for that.
     pub fn place(&self) -> Option<String> {
         let name = self.name();
-        let is_commit = matches!(self.origin, Origin::Commit { .. });
-        if is_commit {
-            Some(format!("on {name}"))
-        } else {
-            (!name.contains('/')).then(|| format!("in {name}"))
+        match self.origin {
+            Origin::Commit { .. } => Some(format!("on {name}")),
+            _ => (!name.contains('/')).then(|| format!("in {name}")),
         }
     }
 }

@@ -47,10 +47,8 @@ impl<'a> Table<'a> {
         let others =
             counts.filter_map(|all| Some(format!(", {} {}", all.len(), State::of(all[0]).phrase()?)));
         let affected = outcomes.iter().filter(|it| State::of(it) == State::Affected).count();
-        let (all, verb) = (
-            words::count(outcomes.len(), head[0]),
-            if affected == 1 || outcomes.len() == 1 { "is" } else { "are" },
-        );
+        let all = words::count(outcomes.len(), head[0]);
+        let verb = if affected == 1 || outcomes.len() == 1 { "is" } else { "are" };
         let counts = format!("{affected} of {all} {verb} affected{}", others.collect::<String>());
         outcomes.retain(|it| State::of(it) <= State::Unchecked);
         let first = outcomes.first().map(|it| it.proposed.origin.argument());

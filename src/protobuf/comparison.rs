@@ -1,14 +1,12 @@
 //! Compares two versions completely: walks in both directions, the services, and a diff.
 
-use std::sync::Arc;
-
 use foldhash::HashSet;
 
 use super::FileSet;
 use super::change::Change;
 use super::compare::{InJson, Scope, Violation, can_read, can_read_files, changed_services, renamed_root};
 use super::diff::{Diff, Earlier};
-use super::difference::{Found, of_hit, of_violation};
+use super::difference::{Found, Pools, of_hit, of_violation};
 use super::matching::{Matches, Start};
 use super::packages::PackageHistory;
 use super::routes::Routes;
@@ -92,14 +90,14 @@ struct Reading {
 impl Compared {
     /// Adds the results of the walks and of the diff. The broker knows no renamed fields, and looks into any message that it finds
     /// at a number.
-    fn with_results(
-        mut self,
+    fn new(
         readings: &[Reading],
         edits: Edits,
-        pools: OldNew<&Arc<Pool>>,
+        pools: Pools<'_>,
         routes: &Routes<'_>,
-        Options { as_broker, directions, .. }: Options<'_>,
+        asked: Options<'_>,
     ) -> Self {
+        let (Options { as_broker, directions, .. }, mut differences) = (asked, Vec::new());
         let walked = readings.iter().flat_map(|&Reading { direction, is_in_response, ref violations }| {
             let in_route = move |it: &Violation| it.is_json() && routes.use_json_in(it, direction);
             let found = violations.iter().map(move |it| of_violation(it, direction, pools, in_route(it)));
@@ -125,15 +123,15 @@ impl Compared {
             if found.edit == Edit::Identity && directions.iter().any(|it| found.counts_for(*it)) {
                 described.extend(cause.at.new.map(ElementId::whole));
             }
-            self.differences.push((found, cause));
+            differences.push((found, cause));
         }
-        self.additions = edits.additions.into_iter().filter(|it| !described.contains(it)).collect();
-        self
+        let additions = edits.additions.into_iter().filter(|it| !described.contains(it)).collect();
+        Self { differences, additions, ..Self::default() }
     }
 
     /// Leaves out the differences in well-known files, whose versions depend on the compiler. That is not done if the user
     /// asks about nothing else.
-    fn without_well_known(mut self, pools: OldNew<&Arc<Pool>>) -> Self {
+    fn without_well_known(mut self, pools: Pools<'_>) -> Self {
         self.additions.retain(|it| !pools.new[pools.new.file(*it)].is_well_known());
         self.differences.retain(|(_, cause)| {
             let OldNew { old, new } =
@@ -148,7 +146,7 @@ impl Compared {
 
 /// Compares two root messages and everything that they reach.
 pub fn compare_roots(schemas: OldNew<&Schema>, options: Options<'_>) -> Compared {
-    let (mut compared, pools) = (Compared::default(), schemas.map(Schema::pool));
+    let (mut work, pools) = (Vec::new(), schemas.map(Schema::pool));
     let mut read = |direction: Direction| {
         let [writer, reader] = direction.writer_reader(schemas);
         let start = Start { pair: [writer.root(), reader.root()], replaced: None };
@@ -157,7 +155,7 @@ pub fn compare_roots(schemas: OldNew<&Schema>, options: Options<'_>) -> Compared
             || can_read_files([writer.pool(), reader.pool()], &[start], &[], Scope::Specification, in_json);
         let violations = if options.as_broker {
             let reading = can_read(writer, reader);
-            compared.work.extend(reading.work.map(|work| (direction, work)));
+            work.extend(reading.work.map(|work| (direction, work)));
             // The broker knows nothing about JSON.
             let json =
                 options.in_json().then(by_specification).into_iter().flatten().filter(Violation::is_json);
@@ -173,7 +171,7 @@ pub fn compare_roots(schemas: OldNew<&Schema>, options: Options<'_>) -> Compared
     let mut readings: Vec<Reading> = options.directions.iter().copied().map(&mut read).collect();
     readings.extend(options.opposite().filter(|_| has_violations(&readings)).map(read));
     let edits = options.edits(Diff::of_roots(schemas));
-    let compared = compared.with_results(&readings, edits, pools, &Routes::default(), options);
+    let compared = Compared { work, ..Compared::new(&readings, edits, pools, &Routes::default(), options) };
     let is_asked = options.as_broker || pools.new[pools.new[schemas.new.root()].file].is_well_known();
     if is_asked { compared } else { compared.without_well_known(pools) }
 }
@@ -228,8 +226,8 @@ pub fn compare_files(files: OldNew<&FileSet>, packages: &PackageHistory, options
         parallel::join(are_large, readings, || options.edits(Diff::of_files(files, &matches)));
 
     let (has_nothing_in_common, is_incomplete) = (matches.have_nothing_in_common(), matches.is_incomplete);
-    let compared = Compared { has_nothing_in_common, is_incomplete, ..Compared::default() };
-    let compared = compared.with_results(&readings, edits, pools, &routes, options);
+    let compared = Compared::new(&readings, edits, pools, &routes, options);
+    let compared = Compared { has_nothing_in_common, is_incomplete, ..compared };
     let is_asked =
         !files.new.own().is_empty() && files.new.own().iter().all(|id| pools.new[*id].is_well_known());
     if is_asked { compared } else { compared.without_well_known(pools) }

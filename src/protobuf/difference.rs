@@ -47,16 +47,12 @@ pub fn of_hit(rule: &'static DiffRule, hit: Hit) -> Found {
 pub type Found = (Difference, Cause);
 
 /// The difference of a rule about reading. `in_route` says whether it is about JSON that HTTP clients see.
-pub fn of_violation(
-    violation: &Violation,
-    direction: Direction,
-    pools: OldNew<&Arc<Pool>>,
-    in_route: bool,
-) -> Found {
+pub fn of_violation(violation: &Violation, direction: Direction, pools: Pools<'_>, in_route: bool) -> Found {
     let messages = violation.messages.map(|pair| direction.old_new(pair));
     let around = messages.map_or_else(OldNew::default, |pair| pair.map(|id| Some(ElementId::Message(id))));
     let at = direction.old_new(violation.declarations).zip(around).map(|(own, around)| own.or(around));
     let change = Change { pools: pools.map(|pool| &**pool), at };
+    let path = &violation.path;
     let undecided = |element: &str, text: Description| {
         let difference = Difference::new(&violation.rule.rule, element.to_owned());
         (difference, Cause::new(at, Box::new(move |_, _| text.clone())))
@@ -72,15 +68,13 @@ pub fn of_violation(
         Facts::Unsupported { detail, .. } => {
             // The path starts with the message in the version that uses the construct.
             let renamed = messages.map(|it| change.pools.get(it)).and_then(|OldNew { old, new }| {
-                let member = violation.path.strip_prefix(&*old.name)?;
+                let member = path.strip_prefix(&*old.name)?;
                 (member.is_empty() || member.starts_with('.')).then(|| format!("{}{member}", new.name))
             });
-            let element = renamed.as_ref().unwrap_or(&violation.path);
+            let element = renamed.as_ref().unwrap_or(path);
             undecided(element, unsupported_feature::describe(element, detail))
         }
-        Facts::Limit { .. } => {
-            undecided(&violation.path, comparison_limit_exceeded::describe(&violation.path))
-        }
+        Facts::Limit { .. } => undecided(path, comparison_limit_exceeded::describe(path)),
     };
     let (impact, facts) = (violation.impact, facts(violation, direction));
     let evidence = Evidence::new(violation, direction.writer_reader(pools));
@@ -190,3 +184,6 @@ fn facts(violation: &Violation, direction: Direction) -> model::Facts {
         Facts::Limit { work, limit } => model::Facts { work: Some(work), limit: Some(limit), ..place },
     }
 }
+
+/// The files of both versions.
+pub type Pools<'p> = OldNew<&'p Arc<Pool>>;

@@ -208,16 +208,14 @@ impl FileSet {
         let named =
             pool.message_ids().filter(|id| *pool[*id].name == *name && !pool[*id].map_entry).collect_vec();
         let own = named.iter().copied().filter(|id| self.is_own(pool[*id].file));
-        if let Some([one, other]) = own.clone().map(|id| wording::cut(&pool[pool[id].file].name)).next_array()
-        {
+        let file = |id| wording::cut(&pool[pool.file(ElementId::Message(id))].name);
+        if let Some([one, other]) = own.clone().map(file).next_array() {
             let message = format!("two files declare `{}`: `{one}` and `{other}`", wording::cut(name));
             return Err(InputError::new(ErrorKind::NoRoot, input, message).help("pass only one of them"));
         }
         let aliased = || self.top().iter().find_map(|file| pool.find_root_in(*file, name));
-        own.chain(named.first().copied())
-            .next()
-            .or_else(aliased)
-            .ok_or_else(|| self.unknown_root(name, input))
+        let found = own.chain(named.first().copied()).next().or_else(aliased);
+        found.ok_or_else(|| self.unknown_root(name, input))
     }
 
     fn only_root(&self, input: &Origin) -> Result<MessageId> {

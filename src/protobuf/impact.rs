@@ -197,11 +197,8 @@ impl<'a> Impacts<'a> {
         } else {
             missing
         };
-        if !writer.required && has_other_default(writer, reader) {
-            impact.max(Impact::Misread)
-        } else {
-            impact
-        }
+        let differs_if_unset = !writer.required && has_other_default(writer, reader);
+        if differs_if_unset { impact.max(Impact::Misread) } else { impact }
     }
 
     /// The bytes of a packed list are read as something else of variable length.
@@ -252,7 +249,7 @@ impl<'a> Impacts<'a> {
             (String | Bytes | Message, _) => Impact::Refused,
             (written, read) if notation(written) != notation(read) => Impact::Misread,
             (written, _) => {
-                let Some(written_range) = self.range(0, writer) else { return Impact::None };
+                let Some(values) = self.range(0, writer) else { return Impact::None };
                 match reader.target {
                     Target::Enum(id) if self.pools[1][id].closed => {
                         let known = self.numbers(1, id);
@@ -267,8 +264,9 @@ impl<'a> Impacts<'a> {
                         }
                     }
                     _ => match self.range(1, reader) {
-                        Some(read) if !read.contains(written_range.start()) => Impact::Misread,
-                        Some(read) if !read.contains(written_range.end()) => Impact::Misread,
+                        Some(read) if read.start() > values.start() || read.end() < values.end() => {
+                            Impact::Misread
+                        }
                         _ => Impact::None,
                     },
                 }
@@ -306,9 +304,7 @@ pub fn unreadable_values(writer: &Enum, reader: &Enum) -> Vec<[Option<u32>; 2]> 
     } else if reader.closed {
         let readable: HashSet<i32> = reader.values.iter().map(|value| value.number).collect();
         let missing = (0..).zip(&writer.values).filter(|(_, value)| !readable.contains(&value.number));
-        let missing = missing
-            .sorted_by_key(|(_, value)| value.number)
-            .dedup_by(|one, other| one.1.number == other.1.number);
+        let missing = missing.sorted_by_key(|(_, it)| it.number).unique_by(|(_, it)| it.number);
         found.extend(missing.map(|(at, _)| [Some(at), None]));
     }
     found
@@ -348,7 +344,7 @@ pub fn uncertain_types<'p>(pools: [&'p Pool; 2], fields: [&Field; 2]) -> Option<
         Target::Message(id) => pools[side].is_incomplete(id).then_some(&*pools[side][id].name),
         Target::Enum(id) => Some(&*pools[side][id].name),
         Target::Scalar => {
-            Some(fields[side].kind).filter(|it| it.wire_type() == WireType::Varint).map(Kind::name)
+            (fields[side].kind.wire_type() == WireType::Varint).then(|| fields[side].kind.name())
         }
     };
     (fields[0].kind.is_message() != fields[1].kind.is_message()).then_some([name(0)?, name(1)?])

@@ -87,9 +87,10 @@ impl Matches {
         let services = match_services([existing, proposed], search);
         let [old_enums, new_enums] = [existing, proposed].map(enums);
         let enums = match_names(&old_enums, &new_enums, search);
-        let messages = removed(&old, &new, &pairs, proposed).map(|it| ElementId::Message(MessageId(it.id)));
-        let gone = removed(&old_enums, &new_enums, &enums, proposed).map(|it| ElementId::Enum(EnumId(it.id)));
-        let removed = messages.chain(gone).filter(|_| !search.is_exceeded).collect();
+        let messages = removed([&old, &new], &pairs, proposed).into_iter().map(|it| MessageId(it.id));
+        let gone = removed([&old_enums, &new_enums], &enums, proposed).into_iter().map(|it| EnumId(it.id));
+        let removed = messages.map(ElementId::Message).chain(gone.map(ElementId::Enum));
+        let removed = removed.filter(|_| !search.is_exceeded).collect();
         let enums = enums.into_iter().map(|(old, new)| [EnumId(old), EnumId(new)]).collect();
         let start =
             |(old, new): &(u32, u32)| Start { pair: [MessageId(*old), MessageId(*new)], replaced: None };
@@ -324,11 +325,10 @@ fn moved_together<'p>(old: &[&'p Named<'p>], new: &[&'p Named<'p>]) -> Option<Ve
 /// matched. Names in different packages are only matched if the package was renamed: the old one is gone, and the new one is new.
 fn match_similar([old, new]: &Both<'_>, packages: &[HashSet<&str>; 2], search: &mut Search<'_>) -> Ids {
     let ([old_packages, new_packages], history) = (packages, search.history);
-    let is_renamed =
-        |was, is| !new_packages.contains(was) && !old_packages.contains(is) && !history.has_both(was, is);
-    let both = search
-        .pairs(old, new)
-        .filter(|(old, new)| old.package() == new.package() || is_renamed(old.package(), new.package()));
+    let may_be_same = |was, is| {
+        was == is || !new_packages.contains(was) && !old_packages.contains(is) && !history.has_both(was, is)
+    };
+    let both = search.pairs(old, new).filter(|(old, new)| may_be_same(old.package(), new.package()));
     let mut candidates: Vec<_> = both.map(|(old, new)| (old.similarity(new), old.id, new.id)).collect();
     candidates.sort_unstable_by(|one, other| other.cmp(one));
     let (mut pairs, mut seen_old, mut seen_new) = (Vec::new(), HashSet::new(), HashSet::new());
@@ -367,12 +367,7 @@ fn remove_unrelated([existing, proposed]: [&Pool; 2], pairs: &mut Vec<(u32, u32)
 
 /// The own declarations that are in no pair, unless their file only has errors now, or several copies became one. A copy that was
 /// there before does not count: it may be an old version.
-fn removed<'n, 'p>(
-    old: &'n [Named<'p>],
-    new: &'n [Named<'p>],
-    pairs: &[(u32, u32)],
-    proposed: &'n FileSet,
-) -> impl Iterator<Item = &'n Named<'p>> + use<'n, 'p> {
+fn removed<'p>([old, new]: [&'p [Named<'p>]; 2], pairs: &Ids, proposed: &FileSet) -> Vec<&'p Named<'p>> {
     let mut is_matched = vec![false; old.last().map_or(0, |last| last.id as usize + 1)];
     for (old, _) in pairs {
         is_matched[*old as usize] = true;
@@ -382,12 +377,11 @@ fn removed<'n, 'p>(
         let moved = new.iter().filter(|it| !known.contains(&(it.path(), it.name)));
         moved.map(|it| it.name).collect::<HashSet<_>>()
     });
-    old.iter().filter(move |it| {
-        it.is_own && !is_matched[it.id as usize] && !moved.contains(it.name) && !proposed.is_broken(it.path())
-    })
+    let gone = old.iter().filter(|it| it.is_own && !is_matched[it.id as usize]);
+    gone.filter(|it| !moved.contains(it.name) && !proposed.is_broken(it.path())).collect()
 }
 
-fn match_services<'p>(sides: [&'p FileSet; 2], search: &mut Search<'_>) -> Vec<Services> {
+fn match_services(sides: [&FileSet; 2], search: &mut Search<'_>) -> Vec<Services> {
     let ([old, mut new], proposed) = (sides.map(services), sides[1]);
     // A new copy among the tests does not replace a service, unless its whole file was moved there.
     let files: HashSet<&str> = proposed.pool().files.iter().map(|file| &*file.name).collect();
@@ -402,9 +396,9 @@ fn match_services<'p>(sides: [&'p FileSet; 2], search: &mut Search<'_>) -> Vec<S
     let added = new.iter().filter(|it| !matched.contains(&it.id));
     let mut added: HashMap<_, _> =
         added.map(|it| ((it.path(), signatures(new_pool, it)), ServiceId(it.id))).collect();
-    let with_successor =
-        |old: &Named<'p>| (ServiceId(old.id), added.remove(&(old.path(), signatures(old_pool, old))));
-    let mut out: Vec<_> = removed(&old, &new, &pairs, proposed).map(with_successor).collect();
+    let gone = removed([&old, &new], &pairs, proposed).into_iter();
+    let gone = gone.map(|it| (ServiceId(it.id), added.remove(&(it.path(), signatures(old_pool, it)))));
+    let mut out = gone.collect_vec();
     out.extend(pairs.into_iter().map(|(old, new)| (ServiceId(old), Some(ServiceId(new)))));
     out.sort_unstable();
     out
@@ -418,11 +412,8 @@ fn signatures<'p>(pool: &'p Pool, service: &Named<'_>) -> Vec<[&'p str; 3]> {
 
 /// Adds the requests and responses of methods whose type is not a version of the old one. Returns all pairs of methods, and
 /// their responses.
-fn add_methods(
-    [existing, proposed]: [&Pool; 2],
-    services: &[Services],
-    starts: &mut Vec<Start>,
-) -> (Vec<[ElementId; 2]>, Vec<Start>) {
+fn add_methods(pools: [&Pool; 2], services: &[Services], starts: &mut Vec<Start>) -> Calls {
+    let [existing, proposed] = pools;
     let (count, mut found) = (starts.len(), Vec::new());
     let is_matched = |matched: &[Start], pair: [MessageId; 2]| {
         let found = matched.binary_search_by_key(&pair[1], |start| start.pair[1]);
@@ -438,7 +429,7 @@ fn add_methods(
             let pairs = [[old_method.request, method.request], [old_method.response, method.response]];
             let [_, response] = pairs.map(|pair| {
                 let is_known = is_matched(&starts[..count], pair);
-                let is_replaced = !is_known && !is_same_type([existing, proposed], pair);
+                let is_replaced = !is_known && !is_same_type(pools, pair);
                 let start = Start { pair, replaced: is_replaced.then_some(methods) };
                 starts.extend((!is_known).then_some(start));
                 start
@@ -455,3 +446,6 @@ fn is_same_type(pools: [&Pool; 2], [old, new]: [MessageId; 2]) -> bool {
     let may_mean = |side: usize, id, short, long| pools[side].is_incomplete(id) && is_short_for(short, long);
     was == is || may_mean(0, old, was, is) || may_mean(1, new, is, was)
 }
+
+/// The methods that both versions have, and their responses.
+type Calls = (Vec<[ElementId; 2]>, Vec<Start>);

@@ -11,12 +11,8 @@ use crate::wording::cut_utf16;
 const MAX_LINE: usize = 2_048;
 
 /// The line for a comparison of native schemas. `version` and `fingerprint` are those of the existing one.
-pub fn of_protobuf(
-    difference: &Difference,
-    strategy: Strategy,
-    version: Option<u64>,
-    fingerprint: Option<Fingerprint>,
-) -> String {
+pub fn of_protobuf(difference: &Difference, strategy: Strategy, existing: Existing) -> String {
+    let (version, fingerprint) = existing;
     let start = [
         ("strategy", Some(strategy.to_string())),
         ("direction", difference.direction.map(|direction| direction.to_string())),
@@ -74,3 +70,6 @@ fn facts(facts: &Facts) -> [(&'static str, Option<String>); 9] {
         ("limit", limit.map(|limit| limit.to_string())),
     ]
 }
+
+/// The number and the fingerprint of the version that was compared with.
+type Existing = (Option<u64>, Option<Fingerprint>);

@@ -50,11 +50,8 @@ impl Refusal {
         let schema = matches!(self, Self::Invalid(..) | Self::Union).then_some(role);
         let edit =
             if matches!(self, Self::Other(Reason::OtherRoot(_))) { Edit::Root } else { Edit::Other(rule.id) };
-        Difference {
-            edit,
-            facts: Facts { schema, detail, ..Facts::default() },
-            ..Difference::new(rule, element)
-        }
+        let facts = Facts { schema, detail, ..Facts::default() };
+        Difference { edit, facts, ..Difference::new(rule, element) }
     }
 
     /// Puts it into words. `version` is the existing version that it is about, or else the proposed one.

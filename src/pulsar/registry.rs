@@ -83,11 +83,10 @@ pub fn compared(strategy: Strategy, operation: Option<Operation>) -> usize {
 ///
 /// If the schema is not valid or, in `pulsar`, if the broker's runtime cannot build it.
 pub fn protobuf(schema: &StoredSchema, profile: Profile) -> Result<Schema, Unreadable> {
-    let files = schema
-        .files()
-        .filter(|(files, root)| profile != Profile::Pulsar && !files.pool().is_incomplete(*root));
-    files
-        .map_or_else(|| schema.reconstruct(), |(files, root)| Ok(Schema::new(Arc::clone(files.pool()), root)))
+    match schema.files().filter(|(it, root)| profile != Profile::Pulsar && !it.pool().is_incomplete(*root)) {
+        Some((files, root)) => Ok(Schema::new(Arc::clone(files.pool()), root)),
+        None => schema.reconstruct(),
+    }
 }
 
 /// The key and the value of a `KEY_VALUE` schema, or any other schema itself.
@@ -129,10 +128,8 @@ impl Request<'_> {
             return plan.refuse(Refusal::UnknownStrategy);
         }
         let is_decided = operation == Operation::Register && self.is_decided(plan);
-        if is_decided
-            || self.strategy == Strategy::AlwaysCompatible
-            || self.is_first && operation != Operation::Consume
-        {
+        let is_first_version = self.is_first && operation != Operation::Consume;
+        if is_decided || is_first_version || self.strategy == Strategy::AlwaysCompatible {
             return;
         }
         if self.is_first {
@@ -256,9 +253,8 @@ impl Request<'_> {
             let types = OldNew { old: other.components(), new: Some(proposed) }.map(|it| it.map(types));
             plan.add(Some(*at), None, Action::Refuse(Reason::OtherComponents(types).into()));
         }
-        for (side, part) in
-            parts(self.proposed).into_iter().enumerate().filter(|_| others.is_empty() || !existing.is_empty())
-        {
+        let is_comparable = others.is_empty() || !existing.is_empty();
+        for (side, part) in parts(self.proposed).into_iter().enumerate().filter(|_| is_comparable) {
             let existing = existing.iter().filter_map(|(at, it)| Some((*at, &it.components()?[side])));
             self.compare_part(&existing.collect_vec(), part, strategy, plan);
         }
@@ -308,12 +304,8 @@ impl Request<'_> {
 type Part<'a> = (Option<Component>, &'a StoredSchema);
 
 /// The broker parses all Avro schemas before it compares any, and then starts with the last one.
-fn compare_avro(
-    existing: &[Existing<'_>],
-    (component, proposed): Part<'_>,
-    strategy: Strategy,
-    plan: &mut Plan,
-) {
+fn compare_avro(existing: &[Existing<'_>], part: Part<'_>, strategy: Strategy, plan: &mut Plan) {
+    let (component, proposed) = part;
     for (at, schema) in existing.iter().map(|(at, schema)| (Some(*at), *schema)).chain([(None, proposed)]) {
         if let Err(why) = schema.avro() {
             let refusal = Refusal::Invalid(schema.schema_type().clone(), why);

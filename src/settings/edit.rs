@@ -11,14 +11,10 @@ use crate::check::AcceptedBreak;
 use crate::model::position;
 
 /// The text with more entries, in a subject or else at the top, where they apply to all subjects.
-pub fn with_entries(
-    text: &str,
-    subject: Option<usize>,
-    entries: &[AcceptedBreak],
-) -> Result<String, TomlError> {
+pub fn with_entries(text: &str, subject: Option<usize>, new: &[AcceptedBreak]) -> Result<String, TomlError> {
     let (mark, text) = text.split_at(if text.starts_with('\u{feff}') { 3 } else { 0 });
     let newline = if text.contains("\r\n") { "\r\n" } else { "\n" };
-    let (mut document, tables) = (text.parse::<DocumentMut>()?, entries.iter().map(table));
+    let (mut document, tables) = (text.parse::<DocumentMut>()?, new.iter().map(table));
     let owner = match subject {
         Some(at) => &mut document["subject"][at],
         None => document.as_item_mut(),

@@ -109,7 +109,7 @@ impl Selection {
         let layers = [options, own, file];
         let name = own.name.clone().map(|Text(name)| name);
         let of_subject = name.as_ref().map_or(String::new(), |name| format!(" (subject `{name}`)"));
-        let chosen = self.profile_and_broker(own, against.iter().any(Source::is_topic));
+        let chosen = self.asked(own, against.iter().any(Source::is_topic));
         let (profile, broker) = chosen.map_err(|error| format!("{error}{of_subject}"))?;
         let proposed = match (at, at.and_then(Source::bare_revision)) {
             (Some(whole), _) if own.proposed.is_empty() => vec![whole.clone()],
@@ -140,11 +140,7 @@ impl Selection {
 
     /// The broker needs the profile `pulsar`. The first layer that names a profile or asks the broker decides between them, except
     /// that the options cannot silently change the profile of a subject.
-    fn profile_and_broker(
-        &self,
-        own: &Settings,
-        is_topic: bool,
-    ) -> Result<(Option<Profile>, Option<Broker>), &str> {
+    fn asked(&self, own: &Settings, is_topic: bool) -> Result<(Option<Profile>, Option<Broker>), &str> {
         let Self { options, file, common } = self;
         let layers = [options, own, file];
         let asks = |layer: &Settings| layer.operation.is_some() || layer.checker.is_some();

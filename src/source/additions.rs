@@ -25,11 +25,7 @@ use crate::{parallel, protobuf};
 const MAX_NAMES: usize = 32;
 
 /// The changed files of a directory in a commit and now. `None` if more has to be read, or the directory is small.
-pub(super) fn read(
-    context: &Context<'_>,
-    source: &Source,
-    against: &[Source],
-) -> Result<Option<(History, Input)>> {
+pub fn read(context: &Context<'_>, source: &Source, against: &[Source]) -> Result<Option<(History, Input)>> {
     let (new, snapshots) = in_git(context, source, against)?;
     let ([old], [against]) = (&snapshots[..], against) else { return Ok(None) };
     let Some(revision) = against.bare_revision() else { return Ok(None) };

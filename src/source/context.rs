@@ -29,11 +29,7 @@ impl<'a> Context<'a> {
     }
 
     /// The Avro schemas that git knows in a snapshot, or else in the work tree.
-    pub(super) fn avro_in_git(
-        &self,
-        repository: &Repository,
-        snapshot: Option<&Snapshot>,
-    ) -> Result<Rc<AvroIndex>> {
+    pub fn avro_in_git(&self, repository: &Repository, snapshot: Option<&Snapshot>) -> Result<Rc<AvroIndex>> {
         let top = repository.top.clone().filter(|_| snapshot.is_none()).unwrap_or_default();
         let tree = FileTree(snapshot.cloned());
         cached(&self.avro_indexes, &(repository.git_dir.clone(), tree.origin(&top)), || {

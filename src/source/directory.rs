@@ -26,12 +26,7 @@ type Read<'r> = &'r dyn Fn(Option<u64>, &Path, bool) -> History;
 /// Reads the versions in a directory in the order of their names, or the directory itself if it is not a list of versions.
 /// `proposed` are the names in the proposed directory. If both have some in common, an entry such as `v1` is only a version if it
 /// declares the same as another one, and the proposed directory lacks it.
-pub(super) fn versions(
-    tree: &FileTree,
-    directory: &Path,
-    proposed: &[String],
-    read: Read<'_>,
-) -> Result<History> {
+pub fn versions(tree: &FileTree, directory: &Path, proposed: &[String], read: Read<'_>) -> Result<History> {
     let (origin, children, mut out) = (tree.origin(directory), tree.list(directory)?, History::default());
     let mut numbered: BTreeMap<Vec<u64>, Vec<&Child>> = BTreeMap::new();
     let words = children.iter().filter_map(|child| version_name::numbered_word(stem(child))).counts();
@@ -41,7 +36,9 @@ pub(super) fn versions(
         let version = version_name::of(stem(child)).filter(|_| !is_word);
         let is_schema =
             if child.is_dir { version.is_some() } else { InputType::of_name(&child.path).is_some() };
-        if !is_schema || child.name.starts_with('.') {
+        if !is_schema && child.is_dir && !child.name.starts_with('.') {
+            out.notices.push(format!("`{}` has no version number, and is left out", tree.origin(&child.path)));
+        } else if !is_schema || child.name.starts_with('.') {
             out.skip(tree.origin(&child.path), "hidden, or neither a schema file nor a numbered directory");
         } else if let Some(version) = version {
             numbered.entry(version).or_default().push(child);

@@ -159,11 +159,8 @@ fn read_both(context: &Context<'_>, plan: &Plan, source: &Source, extent: Extent
     }
     if context.inputs.live().is_none() && found.is_some_and(|it| it.is_dir() || it.len() > 100_000) {
         let Context { inputs, reads_avro, .. } = *context;
-        return parallel::join(
-            true,
-            || read_existing(&Context { reads_avro, ..Context::new(inputs) }, None),
-            read,
-        );
+        let in_thread = || read_existing(&Context { reads_avro, ..Context::new(inputs) }, None);
+        return parallel::join(true, in_thread, read);
     }
     let input = read();
     (read_existing(context, Some(&input)), input)
@@ -204,7 +201,7 @@ fn history(
 ) -> Result<History> {
     let is_gone = input.fails_with(ErrorKind::NotFound) || input.fails_with(ErrorKind::NoSchema);
     let existed = existing.versions.last().is_some_and(|last| last.files().is_some());
-    if let Some(revision) = plan.against.last().and_then(Source::bare_revision).filter(|_| is_gone && existed)
+    if let Some(revision) = plan.against.last().filter(|_| is_gone && existed).and_then(Source::bare_revision)
     {
         match Tracked::find(source, &context.repositories)?.moved_away(revision)? {
             Some(help) => input.content = Err(vec![input.errors()[0].clone().help(help)]),

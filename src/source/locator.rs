@@ -57,11 +57,8 @@ impl FromStr for Topic {
     fn from_str(text: &str) -> Result<Self, String> {
         let (domain, path) = text.split_once("://").unwrap_or(("persistent", text));
         let is_short = !text.contains('/');
-        let [tenant, namespace, name] = path
-            .split('/')
-            .collect_array()
-            .or(is_short.then_some(["public", "default", text]))
-            .unwrap_or_default();
+        let parts = path.split('/').collect_array().or(is_short.then_some(["public", "default", text]));
+        let [tenant, namespace, name] = parts.unwrap_or_default();
         let partitioned = name.rsplit_once("-partition-").filter(|(_, index)| index.parse::<u32>().is_ok());
         let parts = [tenant, namespace, partitioned.map_or(name, |(topic, _)| topic)];
         if !parts.into_iter().all(is_name) || !["persistent", "non-persistent"].contains(&domain) {

@@ -61,9 +61,7 @@ impl FromStr for MaxSize {
         let number = digits.parse::<u64>().ok().filter(|_| digits.bytes().all(|b| b.is_ascii_digit()));
         let size = number.map(|number| Self(number.saturating_mul(unit)));
         let size = size.filter(|size| size.0 > 0 && *size <= Self::LARGEST);
-        size.ok_or_else(|| {
-            format!("expected a number of bytes from 1 to {}, such as 65536 or 64K", Self::LARGEST)
-        })
+        size.ok_or(format!("expected a number of bytes from 1 to {}, such as 65536 or 64K", Self::LARGEST))
     }
 }
 

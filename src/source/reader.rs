@@ -81,7 +81,7 @@ impl<'a> Reader<'a> {
             InputType::Native => Content::Stored(StoredSchema::native(Arc::clone(version), bytes)),
             InputType::DescriptorSet => Content::Files(Arc::new(descriptor_set::read(bytes, origin)?)),
             InputType::Avro => {
-                let imports = path.map(|path| imports::avro_imports(self.context, &self.tree, path, &bytes));
+                let imports = path.map(|path| imports::avro_files(self.context, &self.tree, path, &bytes));
                 let mut files = imports.transpose()?.unwrap_or_default();
                 files.insert(0, AvroFile::new(editable, bytes));
                 Content::Stored(StoredSchema::avro_file(Arc::clone(version), files)?)

@@ -72,10 +72,7 @@ type File<'f> = (&'f Path, Option<&'f str>);
 /// The same Avro schema in lower version folders, oldest first: `v7/order.avsc` for `v8/order.avsc`, or `7/0/…` for `7/1/…`.
 /// Folders often have their version in the namespace, too, so in the same place, the simple name
 /// or the name of the file is enough.
-pub(super) fn lower_versions<'f, T>(
-    (path, name): File<'_>,
-    files: impl Iterator<Item = (File<'f>, T)>,
-) -> Vec<T> {
+pub fn lower_versions<'f, T>((path, name): File<'_>, files: impl Iterator<Item = (File<'f>, T)>) -> Vec<T> {
     let ((layout, own), mut best) = (of_folders(path), BTreeMap::new());
     for ((file, other), found) in files.take_while(|_| !own.is_empty()) {
         let ((other_layout, version), names) = (of_folders(file), name.zip(other));

@@ -44,9 +44,8 @@ impl Schema {
     fn check_unions(&self) -> Result<()> {
         for found in &self.types {
             let members = found.kind.members().iter().map(|member| &self.types[*member]);
-            if let Some(label) =
-                members.map(|it| it.full_name().unwrap_or(it.kind.label())).duplicates().next()
-            {
+            let labels = members.map(|it| it.full_name().unwrap_or(it.kind.label()));
+            if let Some(label) = labels.duplicates().next() {
                 return error(found.at, format!("the union contains `{}` twice", wording::cut(label)));
             }
         }

@@ -30,15 +30,12 @@ fn is_digit(c: char) -> bool {
 /// `Double.valueOf`, except for hexadecimal numbers.
 pub(super) fn java_float(text: &str) -> Option<f64> {
     let text = text.trim_matches(|c| c <= ' ');
-    match text.strip_prefix(['+', '-']).unwrap_or(text) {
-        "NaN" => return Some(f64::NAN),
-        "Infinity" => return Some(if text.starts_with('-') { f64::NEG_INFINITY } else { f64::INFINITY }),
-        _ => {}
+    if matches!(text.strip_prefix(['+', '-']).unwrap_or(text), "NaN" | "Infinity") {
+        return text.parse().ok();
     }
     let number = text.strip_suffix(['d', 'D', 'f', 'F']).unwrap_or(text);
     // Rust also accepts words such as `inf`.
-    let is_number = number.chars().all(|c| c.is_ascii_digit() || "+-.eE".contains(c));
-    if is_number { number.parse().ok() } else { None }
+    number.parse().ok().filter(|_| number.chars().all(|c| c.is_ascii_digit() || "+-.eE".contains(c)))
 }
 
 #[cfg(test)]

@@ -76,8 +76,8 @@ impl<'a> Aliases<'a> {
             return Ok(());
         }
         for (at, part) in found.kind.parts().enumerate() {
-            if let (Some(name), Some(field)) = (&found.name, fields.get(at))
-                && !field.aliases.is_empty()
+            if let Some((name, field)) =
+                found.name.as_ref().zip(fields.get(at).filter(|it| !it.aliases.is_empty()))
             {
                 let map = *self.fields.entry(&name.full).or_insert(self.maps.len());
                 self.maps.resize_with(self.maps.len().max(map + 1), HashMap::new);
@@ -145,11 +145,8 @@ impl Rebuild<'_> {
             self.visit(part, depth + 1)?;
             let default = kind.fields().get(at).and_then(|field| field.default.as_ref());
             if default.is_some_and(|it| !self.defaults.check(it, part) || self.defaults.is_refused) {
-                return Err(Refusal::Invalid(
-                    id,
-                    Some(at),
-                    "aliases need a valid default value in the writer",
-                ));
+                let why = "aliases need a valid default value in the writer";
+                return Err(Refusal::Invalid(id, Some(at), why));
             }
         }
         self.defaults.rebuilding.remove(&id);

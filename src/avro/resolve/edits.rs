@@ -43,9 +43,8 @@ pub(super) fn problems(
     let simple =
         |(record, field): &Key<'_>| format!("{}.{field}", schema::split_name(record.unwrap_or_default()).1);
     let known: HashSet<_> = old.keys().map(simple).collect();
-    for ((record, name), at) in
-        new.into_iter().filter(|(key, _)| !known.contains(&simple(key))).take(MAX_PROBLEMS)
-    {
+    let new = new.into_iter().filter(|(key, _)| !known.contains(&simple(key)));
+    for ((record, name), at) in new.take(MAX_PROBLEMS) {
         let element = format!("{}.{name}", record.unwrap_or_default());
         let problem = Kind::UnneededDefault.at(element, [""; 2], [0; 2], direction);
         out.push(Problem { places: OldNew { old: None, new: Some(at) }, ..problem });

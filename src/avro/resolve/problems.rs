@@ -39,7 +39,7 @@ fn resolve(schemas: OldNew<&Schema>, direction: Direction, is_json: bool) -> Com
         Ok(renamed) => renamed,
         Err(Refusal::TooDeep) => return Compared { problems: Vec::new(), is_too_complex: true },
         Err(Refusal::Invalid(id, field, reason)) => {
-            let problem = refused(writer, (id, field), Why::Unresolvable(reason), direction);
+            let problem = refused(writer, id, field, Why::Unresolvable(reason), direction);
             return Compared { problems: vec![problem], is_too_complex: false };
         }
     };
@@ -49,22 +49,14 @@ fn resolve(schemas: OldNew<&Schema>, direction: Direction, is_json: bool) -> Com
     let faults = walk.faults.iter().unique_by(|fault| element([writer, reader], &walk, fault, direction).0);
     let problems = faults.map(|fault| problem([writer, reader], &walk, fault, direction));
     let mut problems = problems.sorted_by_key(|problem| problem.places.new).collect_vec();
-    problems.extend(if is_json {
-        let reader = reader.for_json();
-        silent::problems([writer, &reader], &Walk::new(writer, &reader), direction)
-    } else {
-        silent::problems([renamed, reader], &walk, direction)
-    });
+    let in_json = is_json.then(|| reader.for_json());
+    let in_json = in_json.as_ref().map(|reader| Walk::new(writer, reader));
+    problems.extend(silent::problems(in_json.as_ref().unwrap_or(&walk), direction));
     Compared { problems, is_too_complex: walk.is_exceeded }
 }
 
 /// Aliases could not be applied to the writer.
-fn refused(
-    writer: &Schema,
-    (id, field): (TypeId, Option<usize>),
-    kind: Why,
-    direction: Direction,
-) -> Problem {
+fn refused(writer: &Schema, id: TypeId, field: Option<usize>, kind: Why, direction: Direction) -> Problem {
     let found = &writer.types[id];
     let name = shorten(writer.describe(id));
     let (element, target, at) = match field.map(|field| &found.kind.fields()[field]) {
@@ -76,12 +68,7 @@ fn refused(
 }
 
 /// The name of the declaration that people have to edit, which is the same in both directions, and where it is.
-fn element(
-    schemas: [&Schema; 2],
-    walk: &Walk<'_>,
-    fault: &Fault,
-    direction: Direction,
-) -> (String, [Option<usize>; 2]) {
+fn element(schemas: [&Schema; 2], walk: &Walk<'_>, fault: &Fault, direction: Direction) -> Element {
     let (place, new) = (fault.place, direction.old_new([0, 1]).new);
     let types = fault.resized.unwrap_or(walk.pairs[place.pair].types);
     let found = [0, 1].map(|side| &schemas[side].types[types[side]]);
@@ -115,3 +102,6 @@ fn problem(schemas: [&Schema; 2], walk: &Walk<'_>, fault: &Fault, direction: Dir
     let values = direction.old_new(texts.map(shorten));
     Problem { kind, element: shorten(element), values, places: direction.old_new(places), direction }
 }
+
+/// The name of a declaration, and where it is in the writer and the reader.
+type Element = (String, [Option<usize>; 2]);

@@ -22,7 +22,7 @@ const COST_OF_PAIR: usize = 20;
 
 /// The result of a walk. The first type of each pair is the writer's, the second the reader's.
 pub(super) struct Walk<'a> {
-    schemas: [&'a Schema; 2],
+    pub(super) schemas: [&'a Schema; 2],
     /// Pairs of records. The first one stands for the root types.
     pub(super) pairs: Vec<Pair>,
     /// The pairs that the root types reach.

@@ -14,7 +14,8 @@ use crate::avro::schema::{Field, Kind, Primitive, Schema, Type, TypeId, split_na
 use crate::model::Direction;
 
 /// The problems in the pairs of types that a walk reached.
-pub(super) fn problems(schemas: [&Schema; 2], walk: &Walk<'_>, direction: Direction) -> Vec<Problem> {
+pub(super) fn problems(walk: &Walk<'_>, direction: Direction) -> Vec<Problem> {
+    let schemas = walk.schemas;
     let types = |ids: [TypeId; 2]| [0, 1].map(|side| &schemas[side].types[ids[side]]);
     let confused = confused_members(schemas, walk);
     let is_confused = |pair: &usize| {
@@ -29,7 +30,7 @@ pub(super) fn problems(schemas: [&Schema; 2], walk: &Walk<'_>, direction: Direct
     let symbols =
         |has_default| leaves.iter().flat_map(move |it| missing_symbols(it.1, has_default, direction));
     let mut found: Vec<Problem> = symbols(false).take(MAX_PROBLEMS).collect();
-    found.extend(leaves.iter().filter_map(|leaf| changed_value(*leaf, schemas, walk, direction)));
+    found.extend(leaves.iter().filter_map(|leaf| changed_value(*leaf, walk, direction)));
     found.extend(confused.iter().map(|pair| confused_member(types(walk.pairs[*pair].types), direction)));
     // For old readers, the default of an enum is there to take new symbols.
     found.extend(symbols(true).take(if direction == Direction::Backward { MAX_PROBLEMS } else { 0 }));
@@ -139,17 +140,12 @@ fn missing_symbols(enums: [&Type; 2], has_default: bool, direction: Direction) -
     let missing =
         enums[0].kind.symbols().iter().filter(|it| default.is_some() == has_default && !read.contains(it));
     let (name, values) = (full_name(direction.old_new(enums).new), ["present", default.unwrap_or("absent")]);
-    missing
-        .map(|symbol| kind.at(format!("{name}.{symbol}"), values, enums.map(|it| it.at), direction))
-        .collect()
+    let places = enums.map(|it| it.at);
+    missing.map(|symbol| kind.at(format!("{name}.{symbol}"), values, places, direction)).collect()
 }
 
-fn changed_value(
-    (place, types): (Place, [&Type; 2]),
-    schemas: [&Schema; 2],
-    walk: &Walk<'_>,
-    direction: Direction,
-) -> Option<Problem> {
+fn changed_value(leaf: (Place, [&Type; 2]), walk: &Walk<'_>, direction: Direction) -> Option<Problem> {
+    let ((place, types), schemas) = (leaf, walk.schemas);
     let (kind, [written, read]) = match types.map(scale) {
         [Some((was, scale)), Some((is, other))] if scale != other => (problem::Kind::Scale, [was, is]),
         _ => (problem::Kind::Inexact, inexact_promotion(types, schemas[1].is_json)?.map(str::to_owned)),

@@ -12,11 +12,8 @@ use crate::protobuf::schema::{DefaultValue, Enum, Field, File, FileId, ImportKin
 pub fn text(inspections: &[Inspection], style: Style) -> String {
     let text = Style { width: Some(80), ..style }.print(|out| {
         for inspection in inspections {
-            if style.is_quiet() {
-                print_problems(out, inspection);
-            } else {
-                print_schemas(out, inspection);
-            }
+            let print = if style.is_quiet() { print_problems } else { print_schemas };
+            print(out, inspection);
             for reason in &inspection.unsupported {
                 out.put(format!("{}: ", inspection.input));
                 out.paint(YELLOW, "unsupported").put(": ").line(reason);

@@ -15,17 +15,14 @@ use crate::protobuf::schema::{ElementId, EnumId, Field, MessageId, Pool, Target,
 
 /// Finds fields and enum values whose names in JSON are unknown to readers. Each pair of messages comes with the fields or methods
 /// that use them, if they are not versions of each other. `enums` are compared even if no field uses them.
-pub(super) fn changed_names(
-    pools: [&Pool; 2],
-    pairs: impl Iterator<Item = ([MessageId; 2], Option<[ElementId; 2]>)>,
-    enums: &[[EnumId; 2]],
-) -> Vec<Violation> {
+pub(super) fn changed_names(pools: [&Pool; 2], pairs: Vec<Walked>, enums: &[[EnumId; 2]]) -> Vec<Violation> {
     let [writer, reader] = pools;
     let (mut out, mut seen) = (Vec::new(), HashSet::new());
     for (pair, replaced) in pairs {
+        let messages = Some(pair);
         if let Some(facts) = json_form_changed::check(&writer[pair[0]], &reader[pair[1]]) {
             let violation = violation(&json_form_changed::RULE, facts, pair.map(ElementId::Message));
-            out.push(Violation { replaced, messages: Some(pair), ..violation });
+            out.push(Violation { replaced, messages, ..violation });
             continue;
         }
         if replaced.is_none() {
@@ -42,22 +39,15 @@ pub(super) fn changed_names(
                 names.get(&written.name).is_some_and(|it| json_name_changed::check(written, it).is_none())
             };
             if let Some(facts) = json_name_changed::check(written, field).filter(|_| !is_known()) {
-                let fields = [(pair[0], to_u32(written_at)), (pair[1], at)]
-                    .map(|(id, at)| ElementId::Field(id, at, Aspect::Whole));
+                let whole = |(id, at)| ElementId::Field(id, at, Aspect::Whole);
+                let fields = [(pair[0], to_u32(written_at)), (pair[1], at)].map(whole);
                 let violation = violation(&json_name_changed::RULE, facts, fields);
-                out.push(Violation {
-                    field: Some(field.number),
-                    replaced,
-                    messages: Some(pair),
-                    ..violation
-                });
+                out.push(Violation { field: Some(field.number), replaced, messages, ..violation });
             }
             if let (Target::Enum(old), Target::Enum(new)) = (written.target, field.target)
                 && seen.insert([old, new])
             {
-                out.extend(
-                    renamed_values(pools, [old, new]).map(|it| Violation { messages: Some(pair), ..it }),
-                );
+                out.extend(renamed_values(pools, [old, new]).map(|it| Violation { messages, ..it }));
             }
         }
     }
@@ -96,10 +86,8 @@ fn reused_names(pools: [&Pool; 2], pair: [MessageId; 2]) -> impl Iterator<Item =
     read.filter_map(move |(id, field)| {
         let (written_id, written) = written.get(&field.json_name())?;
         let facts = json_form_changed::check_fields(written, field)?;
-        Some(Violation {
-            messages: Some(pair),
-            ..violation(&json_form_changed::RULE, facts, [*written_id, id])
-        })
+        let violation = violation(&json_form_changed::RULE, facts, [*written_id, id]);
+        Some(Violation { messages: Some(pair), ..violation })
     })
 }
 
@@ -126,3 +114,6 @@ fn renamed_values(pools: [&Pool; 2], enums: [EnumId; 2]) -> impl Iterator<Item =
 fn violation(rule: &'static ReadRule, facts: Facts, at: [ElementId; 2]) -> Violation {
     Violation { impact: Some(Impact::Refused), ..Violation::new(rule, String::new(), facts).at(at.map(Some)) }
 }
+
+/// Two messages that were compared, and their users if one replaces the other.
+type Walked = ([MessageId; 2], Option<[ElementId; 2]>);

@@ -78,16 +78,15 @@ pub fn can_read_files(
     let in_json = in_json.filter(|_| !progress.is_stopped());
     let mut violations = progress.violations;
     for pair in enums.iter().filter(|pair| !compared.enums.contains(*pair)) {
-        let violation =
-            |facts| Violation::new(&enum_value_not_readable::RULE, pools[1][pair[1]].name.to_string(), facts);
-        violations
-            .extend(enum_value_not_readable::check(pools, *pair).map(|(facts, at)| violation(facts).at(at)));
+        let (rule, name) = (&enum_value_not_readable::RULE, &pools[1][pair[1]].name);
+        let found = enum_value_not_readable::check(pools, *pair);
+        violations.extend(found.map(|(facts, at)| Violation::new(rule, name.to_string(), facts).at(at)));
     }
     if let Some(InJson { matters, with_names: true }) = in_json {
         let pairs = compared.messages.iter().map(|pair| (*pair, None));
         let replaced = compared.replaced.iter().map(|(pair, users)| (*pair, Some(*users)));
         let pairs =
-            pairs.filter(|(pair, _)| json::may_differ(pools, *pair)).chain(replaced).sorted_unstable();
+            pairs.filter(|(pair, _)| json::may_differ(pools, *pair)).chain(replaced).sorted().collect();
         violations.extend(json::changed_names(pools, pairs, enums).into_iter().filter(matters));
     }
     let mut impacts = Impacts::new(pools, compared);

@@ -35,10 +35,8 @@ fn compare_methods(pools: [&Pool; 2], [old, new]: [ServiceId; 2], out: &mut Vec<
         let name = format!("{}.{}", pools[0][old].name, method.name);
         match methods.get(&*method.name) {
             None => {
-                let facts = Facts::change("present", "absent");
-                out.push(
-                    refused(&method_removed::RULE, name, facts).at([was, Some(ElementId::Service(new))]),
-                );
+                let (facts, now) = (Facts::change("present", "absent"), Some(ElementId::Service(new)));
+                out.push(refused(&method_removed::RULE, name, facts).at([was, now]));
             }
             Some((at, now)) => {
                 let facts = method_streaming_changed::check(method, now);

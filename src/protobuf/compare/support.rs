@@ -42,9 +42,7 @@ pub(super) fn scan(pool: &Pool, roots: &[MessageId], side: Side, progress: &mut 
         scanner.queue(*root);
     }
     let mut next = 0;
-    while let Some(id) = scanner.messages.get(next).copied()
-        && !scanner.progress.is_stopped()
-    {
+    while let Some(&id) = scanner.messages.get(next).filter(|_| !scanner.progress.is_stopped()) {
         scanner.message(id);
         next += 1;
     }
@@ -188,20 +186,17 @@ impl<'s> Scanner<'s> {
 
     /// Scans a file the first time that a message or field leads to it.
     fn file(&mut self, id: FileId, from: ElementId) {
-        if !self.files.insert(id) {
-            return;
+        if self.files.insert(id) {
+            self.charge(1);
+            self.add(self.pool[id].language.as_ref(), ElementId::File(id));
+            self.add(self.pool[id].features.as_deref(), from);
         }
-        self.charge(1);
-        self.add(self.pool[id].language.as_ref(), ElementId::File(id));
-        self.add(self.pool[id].features.as_deref(), from);
     }
 
     /// Scans a message's features, then those of the messages around it, up to the first one that is already done.
     fn scopes(&mut self, innermost: Option<MessageId>) {
         let mut scope = innermost;
-        while let Some(id) = scope
-            && self.scopes.insert(id)
-        {
+        while let Some(id) = scope.filter(|id| self.scopes.insert(*id)) {
             self.charge(1);
             let message = &self.pool[id];
             let path = std::mem::replace(&mut self.path, [&message.name, ""]);

@@ -121,9 +121,9 @@ impl<'s> Walk<'s> {
         self.compare_oneofs(at, writer, reader);
         for ((index, field), written) in fields() {
             // No rule applies to equal fields, but the types that they use may differ.
-            if let Some((written_index, written)) = written
-                && (field.target != Target::Scalar || written != field)
-            {
+            let may_differ =
+                |(_, written): &(u32, &Field)| field.target != Target::Scalar || *written != field;
+            if let Some((written_index, written)) = written.filter(may_differ) {
                 self.compare_fields(at, [written_index, index], [written, field]);
             }
         }
@@ -181,10 +181,8 @@ impl<'s> Walk<'s> {
         }
         match (written.target, read.target) {
             (Target::Enum(writer), Target::Enum(reader)) => self.compare_enums(at, indices, [writer, reader]),
-            (Target::Message(one), Target::Message(other))
-                if !has_other_type || self.is_same([one, other]) =>
-            {
-                self.queue_messages(at, indices, [one, other]);
+            (Target::Message(old), Target::Message(new)) if !has_other_type || self.is_same([old, new]) => {
+                self.queue_messages(at, indices, [old, new]);
             }
             _ => {}
         }

@@ -179,15 +179,13 @@ fn message<'a>(mut reader: Reader<'a, '_>) -> Result<MessageDescriptor<'a>> {
 }
 
 fn range(mut reader: Reader<'_, '_>) -> Result<(i32, i32)> {
-    let (mut start, mut end) = (0, 0);
+    let mut ends = [0; 2];
     while let Some(found) = reader.fields.next()? {
-        match found {
-            (1, Value::Varint(v)) => start = int(v),
-            (2, Value::Varint(v)) => end = int(v),
-            _ => {}
+        if let (number @ (1 | 2), Value::Varint(v)) = found {
+            ends[number as usize - 1] = int(v);
         }
     }
-    Ok((start, end))
+    Ok(ends.into())
 }
 
 fn field<'a>(mut reader: Reader<'a, '_>) -> Result<FieldDescriptor<'a>> {

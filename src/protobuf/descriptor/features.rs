@@ -80,9 +80,7 @@ pub fn refused_edition(file: &FileDescriptor<'_>) -> Option<&'static str> {
 pub fn unsupported_language(file: &FileDescriptor<'_>) -> Option<Unsupported> {
     match (&*file.syntax, file.edition) {
         ("" | "proto2" | "proto3", None) | ("editions", Some(EDITION_2023 | EDITION_2024)) => None,
-        (syntax, edition) => {
-            Some(Unsupported::Language { syntax: syntax.into(), edition: edition.unwrap_or(0) })
-        }
+        (syntax, it) => Some(Unsupported::Language { syntax: syntax.into(), edition: it.unwrap_or(0) }),
     }
 }
 

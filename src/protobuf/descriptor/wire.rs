@@ -119,10 +119,7 @@ impl<'a> Fields<'a> {
     fn tag(&mut self) -> Result<(u32, u32), WireError> {
         #[expect(clippy::cast_possible_truncation, reason = "the reference runtime truncates tags")]
         let tag = self.varint()? as u32;
-        if tag >> 3 == 0 {
-            return Err(self.error("a field has the number 0"));
-        }
-        Ok((tag >> 3, tag & 7))
+        if tag >> 3 == 0 { Err(self.error("a field has the number 0")) } else { Ok((tag >> 3, tag & 7)) }
     }
 
     /// Reads a number without a tag.

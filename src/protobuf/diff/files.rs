@@ -8,15 +8,11 @@ use crate::protobuf::link::import_root;
 use crate::protobuf::schema::{ElementId, File, FileId};
 
 /// The own files that have a declaration in common, and the top-level declarations that are in another file now.
-pub(super) fn pair(
-    files: OldNew<&FileSet>,
-    kept: &[OldNew<ElementId>],
-) -> (Vec<OldNew<FileId>>, Vec<OldNew<ElementId>>) {
+pub(super) fn pair(files: OldNew<&FileSet>, kept: &[Both]) -> (Vec<OldNew<FileId>>, Vec<Both>) {
     let (mut same, mut moved, mut seen) = (Vec::new(), Vec::new(), HashSet::default());
     let pools = files.map(|it| &**it.pool());
-    for pair in
-        kept.iter().filter(|it| pools.old.parent(it.old).is_none() && pools.new.parent(it.new).is_none())
-    {
+    let is_top_level = |it: &&Both| pools.old.parent(it.old).or(pools.new.parent(it.new)).is_none();
+    for pair in kept.iter().filter(is_top_level) {
         let ids = pools.zip(*pair).map(|(pool, at)| pool.file(at));
         if same.last() == Some(&ids) {
             continue;
@@ -50,3 +46,5 @@ pub(super) fn pair(
 fn import_path(file: &File) -> &str {
     file.name[import_root(&file.name, &file.package).map_or(0, str::len)..].trim_start_matches('/')
 }
+
+type Both = OldNew<ElementId>;

@@ -19,6 +19,7 @@ const MAX_SUBSTITUTED: usize = 100_000;
 type Types = OldNew<Target>;
 /// A field or method, and its types.
 type Replaced = (OldNew<ElementId>, Types);
+type Messages = Vec<OldNew<MessageId>>;
 type Pools<'p> = OldNew<&'p Pool>;
 
 /// What differs between two versions.
@@ -112,12 +113,7 @@ impl<'p> Diff<'p> {
         Self { has_root: true, removed, ..Self::of_types(pools, messages, &types, replaced) }
     }
 
-    fn of_types(
-        pools: Pools<'p>,
-        messages: Vec<OldNew<MessageId>>,
-        types: &[Types],
-        replaced: Vec<Replaced>,
-    ) -> Self {
+    fn of_types(pools: Pools<'p>, messages: Messages, types: &[Types], replaced: Vec<Replaced>) -> Self {
         let edit = |pair: &OldNew<Target>| Edited::new(pools, *pair);
         let (mut kept, mut altered, mut edited) = (Vec::with_capacity(types.len()), Vec::new(), Vec::new());
         for pair in types {

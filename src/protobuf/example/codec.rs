@@ -68,11 +68,8 @@ impl<'a> Codec<'a> {
                 let declared = self.pool[id].values.iter().map(|value| value.number);
                 let unknown = [99, 500, -1].into_iter().filter(|_| !self.pool[id].closed);
                 let first = first.iter().copied().filter(|it| declared.clone().contains(it));
-                let numbers = first
-                    .chain(declared.clone().take(8).skip(1))
-                    .chain(unknown)
-                    .chain(declared.clone().next());
-                numbers.map(Value::EnumNumber).collect()
+                let others = declared.clone().take(8).skip(1).chain(unknown).chain(declared.clone().next());
+                first.chain(others).map(Value::EnumNumber).collect()
             }
             _ => scalars(field),
         };
@@ -192,6 +189,7 @@ impl<'a> Codec<'a> {
 
     /// A value in JSON; `None` if a closed enum does not contain it.
     fn value(&self, field: &Field, value: &Value) -> Option<Json> {
+        let content = |keys| self.value_content(field, value, keys);
         Some(match (value, field.target) {
             (Value::List(entries), Target::Message(id)) if field.map => {
                 Json::Object(entries.iter().filter_map(|entry| self.entry(id, entry.as_message()?)).collect())
@@ -208,10 +206,7 @@ impl<'a> Codec<'a> {
             // With as few digits as possible.
             (Value::F32(value), _) => Json::from(value.to_string().parse::<f64>().unwrap_or_default()),
             (Value::F64(value), _) => Json::from(*value),
-            _ => match [Keys::Names, Keys::Numbers]
-                .into_iter()
-                .find_map(|it| self.value_content(field, value, it))?
-            {
+            _ => match content(Keys::Names).or_else(|| content(Keys::Numbers))? {
                 Content::Name(name) => Json::from(name),
                 Content::Number(number) => Json::Number(serde_json::Number::from_i128(number)?),
                 _ => return None,

@@ -321,13 +321,8 @@ impl Declarations {
         match self.facts.field(&field, 0, &MessageDescriptor::default(), scope.features) {
             Ok((field, field_type)) => {
                 let (path, scope) = (self.path.clone(), Arc::clone(&scope.name));
-                self.extensions.push(Extension {
-                    path,
-                    scope,
-                    extendee: (***extendee).into(),
-                    field,
-                    field_type,
-                });
+                let extendee = (***extendee).into();
+                self.extensions.push(Extension { path, scope, extendee, field, field_type });
             }
             Err((part, why)) => self.error(&[part], format!("extension `{name}` {why}")),
         }

@@ -7,7 +7,7 @@ use ecow::EcoString;
 
 use crate::protobuf::descriptor::features::{self, EDITION_2023, Features};
 use crate::protobuf::descriptor::{FieldDescriptor, Kind, Label, MessageDescriptor};
-use crate::protobuf::schema::{DefaultValue, Enum, Field, RareFacts, Target};
+use crate::protobuf::schema::{DefaultValue, Enum, EnumValue, Field, RareFacts, Target};
 
 /// Everything that determines the type of a field. If the type has a name, this is kept until the name is resolved.
 #[derive(Debug)]
@@ -30,6 +30,9 @@ pub(super) struct FileFacts {
     pub(super) has_imports: bool,
 }
 
+/// An error has the number of the wrong part of the field's descriptor, and the rest of a sentence about the field.
+type Result<T> = std::result::Result<T, (i32, String)>;
+
 impl FileFacts {
     /// Returns the field, and its type if that still has to be resolved. `at` is the field's index in the message.
     pub(super) fn field(
@@ -38,7 +41,7 @@ impl FileFacts {
         at: u32,
         message: &MessageDescriptor<'_>,
         features: Features,
-    ) -> Result<(Field, Option<FieldType>), (i32, String)> {
+    ) -> Result<(Field, Option<FieldType>)> {
         if field.number <= 0 {
             return Err((3, format!("has number {}, but numbers start at 1", field.number)));
         }
@@ -46,14 +49,12 @@ impl FileFacts {
             return Err((2, "is not an extension, but names a message that it extends".to_owned()));
         }
         let oneofs = message.oneofs.len();
-        let oneof = match field.oneof_index {
-            None => None,
-            Some(at) => match u32::try_from(at) {
-                Ok(at) if (at as usize) < oneofs => Some(at),
-                _ => return Err((9, format!("is in oneof number {at}, but the message has {oneofs}"))),
-            },
-        };
-        let features = self.features_of(field, oneof, message, features);
+        let oneof = field.oneof_index.map(i32::cast_unsigned);
+        if let Some(at) = field.oneof_index.filter(|at| at.cast_unsigned() as usize >= oneofs) {
+            return Err((9, format!("is in oneof number {at}, but the message has {oneofs}")));
+        }
+        let of_oneof = oneof.map_or(&[][..], |at| message.oneofs[at as usize].features.as_bytes());
+        let features = self.features_of(field, features.merge(of_oneof));
         let repeated = field.label == Some(Label::Repeated);
         let is_rare = field.json_name.is_some()
             || !field.features.as_bytes().is_empty()
@@ -94,16 +95,7 @@ impl FileFacts {
     }
 
     /// Applies the features of the oneof, then those implied by the label and options, then the field's own.
-    fn features_of(
-        &self,
-        field: &FieldDescriptor<'_>,
-        oneof: Option<u32>,
-        message: &MessageDescriptor<'_>,
-        mut features: Features,
-    ) -> Features {
-        if let Some(oneof) = oneof {
-            features = features.merge(message.oneofs[oneof as usize].features.as_bytes());
-        }
+    fn features_of(&self, field: &FieldDescriptor<'_>, mut features: Features) -> Features {
         if self.edition < EDITION_2023 {
             features.required |= field.label == Some(Label::Required);
             features.explicit |= field.label == Some(Label::Required) || field.proto3_optional;
@@ -133,7 +125,7 @@ impl FieldType {
         target: Target,
         is_entry: bool,
         enumeration: Option<&Enum>,
-    ) -> Result<(), (i32, String)> {
+    ) -> Result<()> {
         let kind = self.kind(target)?;
         if self.packed_option == Some(true) && !(field.repeated && kind.is_packable()) {
             return Err((8, "is packed, but only repeated numbers, bools and enums can be".to_owned()));
@@ -153,7 +145,7 @@ impl FieldType {
     }
 
     /// Determines the type from its name and its number, which have to agree.
-    fn kind(&self, target: Target) -> Result<Kind, (i32, String)> {
+    fn kind(&self, target: Target) -> Result<Kind> {
         let name = self.name.as_deref().unwrap_or_default();
         match (self.kind, target) {
             (None, Target::Scalar) => Err((5, "has neither a type nor a type name".to_owned())),
@@ -173,31 +165,20 @@ impl FieldType {
     }
 
     /// The default value that the field declares, or else the first value of its enum.
-    fn default(
-        &self,
-        kind: Kind,
-        repeated: bool,
-        enumeration: Option<&Enum>,
-    ) -> Result<Option<DefaultValue>, (i32, String)> {
-        let error = |message: String| Err((7, message));
-        match (&self.default, enumeration) {
-            (None, _) if repeated => Ok(None),
-            (None, Some(target)) => Ok(target.values.first().map(|value| DefaultValue::Enum(value.number))),
-            (None, None) => Ok(None),
-            (Some(_), _) if repeated => error("is repeated and cannot have a default value".to_owned()),
-            (Some(_), _) if kind.is_message() => {
-                error("is a message and cannot have a default value".to_owned())
-            }
-            (Some(name), Some(target)) => match target.value_named(name) {
-                Some(value) => Ok(Some(DefaultValue::Enum(value.number))),
-                None => {
-                    error(format!("has default value `{name}`, which `{}` does not declare", target.name))
-                }
-            },
-            (Some(text), None) => match DefaultValue::parse(kind, text) {
-                Some(default) => Ok(Some(default)),
-                None => error(format!("has default value {text:?}, which is not a valid {}", kind.name())),
-            },
-        }
+    fn default(&self, kind: Kind, repeated: bool, target: Option<&Enum>) -> Result<Option<DefaultValue>> {
+        let of_value = |value: &EnumValue| DefaultValue::Enum(value.number);
+        let Some(text) = &self.default else {
+            return Ok(target.filter(|_| !repeated).and_then(|it| it.values.first()).map(of_value));
+        };
+        let value = match target {
+            _ if repeated => Err("is repeated and cannot have a default value".to_owned()),
+            _ if kind.is_message() => Err("is a message and cannot have a default value".to_owned()),
+            Some(target) => target.value_named(text).map(of_value).ok_or_else(|| {
+                format!("has default value `{text}`, which `{}` does not declare", target.name)
+            }),
+            None => DefaultValue::parse(kind, text)
+                .ok_or_else(|| format!("has default value {text:?}, which is not a valid {}", kind.name())),
+        };
+        value.map(Some).map_err(|why| (7, why))
     }
 }

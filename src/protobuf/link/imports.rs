@@ -34,19 +34,16 @@ pub(super) fn sort(mut files: Vec<Declarations>, root: Option<&str>) -> Vec<Decl
         while let Some((file, next)) = open.last_mut() {
             let (file, at) = (*file, *next);
             *next += 1;
-            let Some(Import { path: import, kind, is_missing, .. }) =
-                files[file].file.imports.get(at).filter(is_used)
-            else {
+            let import = files[file].file.imports.get(at).filter(is_used);
+            let Some(Import { path: import, kind, is_missing, .. }) = import else {
                 is_sorted[file] = Some(true);
                 order.push(file);
                 open.pop();
                 continue;
             };
-            if *is_missing {
-                continue;
-            }
             let error = |message| LinkError::new(files[file].name(), vec![3, index(to_u32(at))], message);
             let error = match by_name.get(&**import).map(|import| (*import, is_sorted[*import])) {
+                _ if *is_missing => continue,
                 Some((_, Some(true))) => continue,
                 Some((import, None)) => {
                     is_sorted[import] = Some(false);

@@ -186,9 +186,8 @@ impl<'a> Resolver<'a> {
                 Target::Scalar => (Target::Scalar, at),
             }));
             for (id, it) in (first..).zip(&file.messages).filter(|(_, it)| it.extensible) {
-                resolver
-                    .extension_ranges
-                    .insert(MessageId(id), (it.extension_ranges.clone(), it.message_set));
+                let ranges = (it.extension_ranges.clone(), it.message_set);
+                resolver.extension_ranges.insert(MessageId(id), ranges);
             }
         }
         resolver.first_unknown = MessageId(to_u32(resolver.is_map_entry.len()));
@@ -206,9 +205,7 @@ impl<'a> Resolver<'a> {
             if let (Target::Message(entry), true) = (field.target, field.map) {
                 file.map_fields.push((entry, place));
             }
-            if let Err(error) = resolved
-                && errors.len() < MAX_ERRORS
-            {
+            if let Some(error) = resolved.err().filter(|_| errors.len() < MAX_ERRORS) {
                 let element = format!("field `{}.{}`", message.name, field.name);
                 let step = vec![2, index(field.index)];
                 errors.push(error.inside(&element, &[message_path(&file.messages, id), step].concat()));
@@ -283,10 +280,8 @@ impl<'a> Resolver<'a> {
 
     /// Finds a message by name. `part` is the number of the descriptor field that contains the name.
     fn message(&self, file: u32, name: &str, scope: &str, part: i32) -> Result<MessageId> {
-        match self.target(file, name, scope, part)? {
-            Target::Message(id) => Ok(id),
-            _ => Err(self.error(file, part, format!("uses `{name}`, which is not a message"))),
-        }
+        let found = self.target(file, name, scope, part)?.message();
+        found.ok_or_else(|| self.error(file, part, format!("uses `{name}`, which is not a message")))
     }
 
     fn target(&self, file: u32, name: &str, scope: &str, part: i32) -> Result<Target> {
@@ -349,9 +344,8 @@ fn join(files: Vec<Declarations>, enums: Vec<Enum>, unknown: Unknown, imports: &
     for (at, declared) in (0..).zip(files) {
         let Declarations { mut file, mut messages, mut services, errors, .. } = declared;
         let first = to_u32(pool.messages.len());
-        for message in &mut messages {
-            message.file = FileId(at);
-            message.parent = message.parent.map(|id| MessageId(id.0 + first));
+        for it in &mut messages {
+            (it.file, it.parent) = (FileId(at), it.parent.map(|id| MessageId(id.0 + first)));
         }
         for service in &mut services {
             if !errors.is_empty() {

@@ -1,6 +1,5 @@
 //! Resolves the names of types as the reference runtime does (contract, section 7).
 
-use std::collections::hash_map::Entry;
 use std::hash::BuildHasher as _;
 use std::sync::Arc;
 
@@ -85,19 +84,14 @@ impl<'a> Names<'a> {
         {
             return false;
         }
-        match self.symbols.entry(Arc::clone(name)) {
-            Entry::Vacant(entry) => {
-                entry.insert((file, symbol));
-                true
-            }
-            Entry::Occupied(first) => {
-                let others = self.more_symbols.entry(Arc::clone(name)).or_default();
-                // The names of a file are declared together.
-                let is_new = others.last().unwrap_or(first.get()).0 != file;
-                others.push((file, symbol));
-                is_new
-            }
-        }
+        let Some(first) = self.symbols.get(name) else {
+            return self.symbols.insert(Arc::clone(name), (file, symbol)).is_none();
+        };
+        let others = self.more_symbols.entry(Arc::clone(name)).or_default();
+        // The names of a file are declared together.
+        let is_new = others.last().unwrap_or(first).0 != file;
+        others.push((file, symbol));
+        is_new
     }
 
     /// Finds the type that `name` refers to in a file, inside the message or package `scope`. Returns `None` if there
@@ -130,10 +124,8 @@ impl<'a> Names<'a> {
     }
 
     fn find_type(&self, file: u32, name: &str) -> Option<Target> {
-        match self.find(file, name, |symbol| matches!(symbol, Symbol::Type(_))) {
-            Some(Symbol::Type(target)) => Some(target),
-            _ => None,
-        }
+        let found = self.find(file, name, |symbol| matches!(symbol, Symbol::Type(_)))?;
+        if let Symbol::Type(target) = found { Some(target) } else { None }
     }
 
     /// Whether a type, a service or a package has this name.
@@ -154,16 +146,8 @@ impl<'a> Names<'a> {
     /// Finds the file's own declaration of a name, or else that of a visible file.
     fn find(&self, file: u32, name: &str, is_wanted: impl Fn(Symbol) -> bool) -> Option<Symbol> {
         let is_visible = |other: u32| self.visible[file as usize].binary_search(&other).is_ok();
-        let mut visible = None;
-        for (other, symbol) in self.all(name).filter(|it| is_wanted(it.1)) {
-            if *other == file {
-                return Some(*symbol);
-            }
-            if visible.is_none() && is_visible(*other) {
-                visible = Some(*symbol);
-            }
-        }
-        visible
+        let wanted = self.all(name).filter(|it| is_wanted(it.1));
+        wanted.filter(|it| it.0 == file || is_visible(it.0)).min_by_key(|it| it.0 != file).map(|it| it.1)
     }
 
     fn all(&self, name: &str) -> impl Iterator<Item = &(u32, Symbol)> {

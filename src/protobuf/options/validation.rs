@@ -225,11 +225,10 @@ impl Rules {
                             if base.has_presence { Check::Set } else { Check::NotIn([Sample::Zero].into()) };
                         self.all.push(rule(Base { skips_zero: false, ..base }, &values, check));
                     }
-                    _ => self.all.push(rule(
-                        base,
-                        &values,
-                        self.check(kind, name, group).unwrap_or(Check::Opaque),
-                    )),
+                    _ => {
+                        let check = self.check(kind, name, group).unwrap_or(Check::Opaque);
+                        self.all.push(rule(base, &values, check));
+                    }
                 }
             }
         }

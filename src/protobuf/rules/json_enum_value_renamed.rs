@@ -38,9 +38,6 @@ pub fn check(writer: &Enum, reader: &Enum) -> Vec<(Facts, [u32; 2])> {
 fn describe(change: &Change<'_>, values: OldNew<&str>, context: &mut Context<'_, '_>) -> Description {
     let OldNew { old, new } = values;
     let help = format!("keep `{old}`, and add `{new}` after it as an alias (`option allow_alias = true;`)");
-    describe_names(
-        Description::new(format!("value `{old}` was renamed to {}", change.subject()), help),
-        values,
-        context,
-    )
+    let message = format!("value `{old}` was renamed to {}", change.subject());
+    describe_names(Description::new(message, help), values, &context.places)
 }

@@ -25,16 +25,11 @@ fn describe(change: &Change<'_>, values: OldNew<&str>, context: &mut Context<'_,
     let message = format!("the JSON name of `{}` changed from `{old}` to `{new}`", change.element());
     let condition = "if all writers use JSON names, not field names";
     let help = format!("restore the old name, or set `[json_name = \"{old}\"]` {condition}");
-    describe_names(Description::new(message, help), values, context)
+    describe_names(Description::new(message, help), values, &context.places)
 }
 
 /// Adds the names that JSON has in both versions.
-pub(super) fn describe_names(
-    text: Description,
-    names: OldNew<&str>,
-    context: &Context<'_, '_>,
-) -> Description {
-    let OldNew { old, new } =
-        names.zip(context.places.as_ref()).map(|(name, place)| format!("`{name}` {place}"));
+pub(super) fn describe_names(text: Description, names: OldNew<&str>, places: &OldNew<String>) -> Description {
+    let OldNew { old, new } = names.zip(places.as_ref()).map(|(name, place)| format!("`{name}` {place}"));
     text.compare(names.map(|name| format!("`{name}`"))).consequence(format!("JSON contains {old} and {new}"))
 }

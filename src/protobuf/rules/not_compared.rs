@@ -11,11 +11,8 @@ pub static RULE: ReadRule = ReadRule {
     values,
     describe: |change, OldNew { old, new }, _| {
         let help = "check the names of the types, or add the directory with their files: `-I DIR`";
-        let subject = change.subject();
-        Description::new(
-            format!("{subject} changed from `{old}` to `{new}`, but a type cannot be found"),
-            help,
-        )
+        let what = format!("{} changed from `{old}` to `{new}`", change.subject());
+        Description::new(what + ", but a type cannot be found", help)
     },
     ..ReadRule::DEFAULT
 };

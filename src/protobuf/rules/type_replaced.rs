@@ -78,8 +78,9 @@ fn describe(change: &Change<'_>, types: OldNew<Target>, lacking: &[String]) -> D
         MAX_NAMES => format!("lacks at least {names}"),
         _ => format!("lacks {names}"),
     };
+    let help = "keep the old type while other programs rely on it; if it was only renamed, binary data is not affected";
     Description::new(
         format!("{} changed from `{old}` to `{new}`, which {difference}", change.subject()),
-        "keep the old type while other programs rely on it; if it was only renamed, binary data is not affected",
+        help,
     )
 }

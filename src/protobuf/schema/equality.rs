@@ -23,9 +23,8 @@ impl Schema {
                 return false;
             }
             for (it, other) in own.imports.iter().zip(&others.imports) {
-                open.extend(
-                    ids[0].get(&*it.path).zip(ids[1].get(&*other.path)).map(|(it, other)| [*it, *other]),
-                );
+                let pair = ids[0].get(&*it.path).zip(ids[1].get(&*other.path));
+                open.extend(pair.map(|(it, other)| [*it, *other]));
             }
         }
         self.root_name() == other.root_name()

@@ -15,7 +15,7 @@ use crate::protobuf::schema::DefaultValue;
 pub(super) const MAX_NUMBER: i32 = 536_870_911;
 
 /// The messages of a file or message, and the number of this list in its descriptor.
-type Messages<'m, 'a> = (&'m mut Vec<MessageDescriptor<'a>>, i32);
+pub(super) type Messages<'m, 'a> = (&'m mut Vec<MessageDescriptor<'a>>, i32);
 
 /// What a field is declared in.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -44,16 +44,12 @@ fn keyword(word: &[u8]) -> Option<Kind> {
 }
 
 impl<'a> Parser<'a> {
-    /// Reads a field. Groups and maps add a message to `messages`.
-    pub(super) fn field(
-        &mut self,
-        parent: Parent,
-        messages: Messages<'_, 'a>,
-    ) -> Option<FieldDescriptor<'a>> {
+    /// Reads a field. Groups and maps add a message to `list`.
+    pub(super) fn field(&mut self, parent: Parent, list: Messages<'_, 'a>) -> Option<FieldDescriptor<'a>> {
         let start = self.token.span;
         let label = self.label(parent);
         if self.word() == b"map" && self.lexer.peek_token() == b'<' {
-            return self.map_field(parent, start, messages);
+            return self.map(parent, start, list);
         }
         if self.edition == PROTO2 && label.is_none() && parent != Parent::Oneof {
             let help = match self.has_syntax {
@@ -70,7 +66,7 @@ impl<'a> Parser<'a> {
         let mut field = FieldDescriptor { kind, type_name, label, proto3_optional, ..Default::default() };
         self.name_and_number(&mut field, parent)?;
         self.field_options(&mut field)?;
-        if is_group { self.group(&mut field, start, messages) } else { self.semicolon() }?;
+        if is_group { self.group(&mut field, start, list) } else { self.semicolon() }?;
         self.mark(&[], start.to(self.last));
         Some(field)
     }
@@ -153,7 +149,7 @@ impl<'a> Parser<'a> {
         field.name = Cow::Owned(name.to_ascii_lowercase());
         field.type_name = Some(name.clone());
         let message = MessageDescriptor { name, ..MessageDescriptor::default() };
-        self.beside_field(start, list, |parser| parser.message_body(message))
+        self.beside_field(start, list, |parser| parser.body(message))
     }
 
     /// Adds the message of a group or map, which is not inside its field.
@@ -172,12 +168,7 @@ impl<'a> Parser<'a> {
     }
 
     /// Reads `map<Key, Value> name = 1;`, which declares a repeated field and a message with a key and a value.
-    fn map_field(
-        &mut self,
-        parent: Parent,
-        start: Span,
-        list: Messages<'_, 'a>,
-    ) -> Option<FieldDescriptor<'a>> {
+    fn map(&mut self, parent: Parent, start: Span, list: Messages<'_, 'a>) -> Option<FieldDescriptor<'a>> {
         let map = self.token.span;
         if parent != Parent::Message {
             let what = if parent == Parent::Oneof { "in a oneof" } else { "an extension" };

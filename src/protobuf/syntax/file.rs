@@ -108,7 +108,7 @@ impl<'a> Parser<'a> {
             b"message" => self.message(&mut file.messages, 4),
             b"enum" => self.enumeration(&mut file.enums, 5),
             b"service" => self.service(file),
-            b"extend" => self.extend(&mut file.extensions, &mut file.messages, [7, 4]),
+            b"extend" => self.extend((&mut file.extensions, 7), (&mut file.messages, 4)),
             b"import" => self.import(file),
             b"package" => self.package(file),
             b"option" => self.option_statement(b"java_string_check_utf8", options),

@@ -104,11 +104,8 @@ impl<'a> Lexer<'a> {
                 _ if is_foreign(byte) => {
                     self.skip(is_foreign);
                     let kind = if byte.is_ascii() { "control" } else { "non-ASCII" };
-                    self.error(
-                        start,
-                        &format!("{kind} characters are only allowed in strings and comments"),
-                        "",
-                    );
+                    let message = format!("{kind} characters are only allowed in strings and comments");
+                    self.error(start, &message, "");
                     TokenKind::Symbol(byte)
                 }
                 _ => TokenKind::Symbol(byte),

@@ -6,7 +6,7 @@
 use std::borrow::Cow;
 use std::collections::HashSet;
 
-use super::field::{MAX_NUMBER, Parent};
+use super::field::{MAX_NUMBER, Messages, Parent};
 use super::lexer::TokenKind;
 use super::options::Options;
 use super::parser::{Parser, index, lossy};
@@ -20,6 +20,10 @@ use crate::protobuf::descriptor::{
 /// How deep messages may nest in `protoc`.
 const MAX_DEPTH: u32 = 31;
 
+/// The extensions of a file or message, and the number of this list in its descriptor.
+type Fields<'m, 'a> = (&'m mut Vec<FieldDescriptor<'a>>, i32);
+type Ranges = Vec<(i32, i32)>;
+
 impl<'a> Parser<'a> {
     /// Reads `message Name { … }`.
     pub(super) fn message(&mut self, messages: &mut Vec<MessageDescriptor<'a>>, list: i32) -> Option<()> {
@@ -29,16 +33,13 @@ impl<'a> Parser<'a> {
         if self.skips_messages {
             self.skip_block();
         }
-        messages.push(if self.skips_messages { message } else { self.message_body(message)? });
+        messages.push(if self.skips_messages { message } else { self.body(message)? });
         self.end(start);
         Some(())
     }
 
     /// Reads `{ … }` of a message or group.
-    pub(super) fn message_body(
-        &mut self,
-        mut message: MessageDescriptor<'a>,
-    ) -> Option<MessageDescriptor<'a>> {
+    pub(super) fn body(&mut self, mut message: MessageDescriptor<'a>) -> Option<MessageDescriptor<'a>> {
         if self.depth >= MAX_DEPTH {
             let help = "move the inner messages out";
             return self.error(self.token.span, "messages are nested more than 31 levels deep", help);
@@ -64,7 +65,7 @@ impl<'a> Parser<'a> {
             b"enum" => self.enumeration(&mut message.enums, 4),
             b"extensions" => self.extensions(message),
             b"reserved" => self.reserved(&mut message.reserved_ranges, &mut message.reserved_names, [9, 10]),
-            b"extend" => self.extend(&mut message.extensions, &mut message.messages, [6, 3]),
+            b"extend" => self.extend((&mut message.extensions, 6), (&mut message.messages, 3)),
             b"option" => {
                 self.next();
                 let (mut entry, is_entry) = (Options::default(), self.word() == b"map_entry");
@@ -107,20 +108,15 @@ impl<'a> Parser<'a> {
     }
 
     /// Reads `extend Name { … }`. `lists` are the numbers of the lists for extensions and for the messages of groups.
-    pub(super) fn extend(
-        &mut self,
-        extensions: &mut Vec<FieldDescriptor<'a>>,
-        messages: &mut Vec<MessageDescriptor<'a>>,
-        lists: [i32; 2],
-    ) -> Option<()> {
+    pub(super) fn extend(&mut self, extensions: Fields<'_, 'a>, messages: Messages<'_, 'a>) -> Option<()> {
         self.next();
         let (name, span) = self.message_name()?;
         self.block(|parser| {
-            parser.enter(lists[0], extensions.len());
+            parser.enter(extensions.1, extensions.0.len());
             parser.mark(&[2], span);
-            let field = parser.field(Parent::Extend, (messages, lists[1]))?;
+            let field = parser.field(Parent::Extend, (messages.0, messages.1))?;
             parser.leave();
-            extensions.push(FieldDescriptor { extendee: Some(Box::new(name.clone())), ..field });
+            extensions.0.push(FieldDescriptor { extendee: Some(Box::new(name.clone())), ..field });
             Some(())
         })
     }
@@ -135,7 +131,7 @@ impl<'a> Parser<'a> {
     /// Reads `reserved 2, 4 to 6;` or `reserved "a", "b";`. `lists` are the numbers of the lists for ranges and names.
     fn reserved(
         &mut self,
-        ranges: &mut Vec<(i32, i32)>,
+        ranges: &mut Ranges,
         names: &mut Vec<Cow<'a, str>>,
         lists: [i32; 2],
     ) -> Option<()> {
@@ -151,7 +147,7 @@ impl<'a> Parser<'a> {
     }
 
     /// Reads `2`, `4 to 6` or `8 to max`. Ranges include their ends, and `max` is [`i32::MAX`].
-    fn range(&mut self, ranges: &mut Vec<(i32, i32)>, list: i32, smallest: i32) -> Option<()> {
+    fn range(&mut self, ranges: &mut Ranges, list: i32, smallest: i32) -> Option<()> {
         let start = self.token.span;
         let first = self.integer("a number or a range")?;
         let last = match self.take_word(b"to") {

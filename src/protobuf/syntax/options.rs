@@ -61,10 +61,9 @@ impl<'a> Parser<'a> {
         }
         self.assignment()?;
         let is_on = self.boolean()? == "true";
-        if name == flag {
-            options.flag = Some(is_on)
-        } else {
-            options.is_deprecated = is_on
+        match name == flag {
+            true => options.flag = Some(is_on),
+            false => options.is_deprecated = is_on,
         }
         Some(())
     }

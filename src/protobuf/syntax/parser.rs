@@ -95,11 +95,8 @@ impl<'a> Parser<'a> {
             return Some(());
         }
         let help = format!("add `;` after `{}`", wording::cut(&self.text(self.last)));
-        self.error(
-            self.token.span,
-            format!("expected `;`, found {}", self.found()),
-            if self.starts_line() { &help } else { "" },
-        )
+        let help = if self.starts_line() { &help } else { "" };
+        self.error(self.token.span, format!("expected `;`, found {}", self.found()), help)
     }
 
     /// Whether the current token is on another line than the previous one.
@@ -178,9 +175,8 @@ impl<'a> Parser<'a> {
         let value = lexer::integer(self.bytes()).and_then(|value| i64::try_from(value).ok());
         let value = value.and_then(|value| i32::try_from(if is_negative { -value } else { value }).ok());
         self.next();
-        value.or_else(|| {
-            self.error(self.last, "the number does not fit into 32 bits", "choose a smaller number")
-        })
+        let message = "the number does not fit into 32 bits";
+        value.or_else(|| self.error(self.last, message, "choose a smaller number"))
     }
 
     /// Reads one or more items with commas between them.
@@ -252,10 +248,8 @@ impl<'a> Parser<'a> {
         let (message, help) = if MARKERS.iter().any(|marker| text.starts_with(marker)) {
             ("unresolved merge conflict".into(), "keep one of the two sides and delete the marker lines")
         } else if text.starts_with(b"{{") {
-            (
-                "unexpected `{{`".into(),
-                "check what the template generates, or leave it out: `--exclude ./PATH`",
-            )
+            let help = "check what the template generates, or leave it out: `--exclude ./PATH`";
+            ("unexpected `{{`".into(), help)
         } else {
             (message.into(), help)
         };

@@ -7,8 +7,6 @@ pub static RULE: Rule = rule!(ALWAYS_INCOMPATIBLE, Break, "the strategy rejects 
 
 /// Puts the refusal into words.
 pub fn describe() -> Description {
-    Description::new(
-        "strategy ALWAYS_INCOMPATIBLE rejects the schema without comparing it",
-        "choose another strategy",
-    )
+    let message = "strategy ALWAYS_INCOMPATIBLE rejects the schema without comparing it";
+    Description::new(message, "choose another strategy")
 }

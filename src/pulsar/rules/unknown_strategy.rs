@@ -7,8 +7,6 @@ pub static RULE: Rule = rule!(UNKNOWN_STRATEGY, Break, "the broker's checker doe
 
 /// Puts the refusal into words.
 pub fn describe() -> Description {
-    Description::new(
-        "UNDEFINED is not a strategy",
-        "use the strategy that the topic inherits from its namespace or the broker",
-    )
+    let help = "use the strategy that the topic inherits from its namespace or the broker";
+    Description::new("UNDEFINED is not a strategy", help)
 }

@@ -209,10 +209,8 @@ impl Branch<'_> {
         let find = |it: &str| {
             format!("find it with `{} && git remote set-head {} --auto`", fetch_branch(it, "*"), quote(it))
         };
-        let help = self
-            .remote
-            .as_deref()
-            .map_or("name the branch to compare with: `--against git:BRANCH...`".into(), find);
+        let name = "name the branch to compare with: `--against git:BRANCH...`";
+        let help = self.remote.as_deref().map_or(name.into(), find);
         self.repository.no_revision("cannot find the default branch").help(help)
     }
 }

@@ -19,6 +19,7 @@ use crate::source::disk;
 use crate::source::max_size::MaxSize;
 use crate::source::paths::{is_proto, is_schema, with_slashes};
 
+type Change = Result<Option<FileChange>>;
 type Changes = Result<Vec<FileChange>>;
 
 impl Tracked {
@@ -45,12 +46,7 @@ impl Tracked {
     }
 
     /// A submodule matters if it is in this directory, or provides imports.
-    fn submodule(
-        &self,
-        changed: &Changed,
-        files: &FileSet,
-        context: &Context<'_>,
-    ) -> Result<Option<FileChange>> {
+    fn submodule(&self, changed: &Changed, files: &FileSet, context: &Context<'_>) -> Change {
         let repositories = &context.repositories;
         let (path, top) = (&changed.path, self.repository.directory().join(&changed.path));
         let imports = || files.pool().files.iter().flat_map(|file| &file.imports);
@@ -90,7 +86,7 @@ impl Tracked {
     }
 
     /// A link to a source is followed, unless the directory has that file anyway.
-    fn link(&self, old: &Snapshot, link: &Path) -> Result<Option<FileChange>> {
+    fn link(&self, old: &Snapshot, link: &Path) -> Change {
         let repository = &self.repository;
         let on_disk =
             || Ok(disk::real(&repository.directory().join(link))?.and_then(|it| repository.inside(&it)));

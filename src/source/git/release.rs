@@ -54,9 +54,8 @@ impl<'t> Release<'t> {
 
     /// The release before this one. Pre-releases count only for another pre-release.
     pub(super) fn previous(&self, tags: impl Iterator<Item = &'t str>) -> Option<Self> {
-        let alike = tags
-            .filter_map(Self::parse)
-            .filter(|it| (it.prefix, it.is_date()) == (self.prefix, self.is_date()));
+        let is_alike = |it: &Self| (it.prefix, it.is_date()) == (self.prefix, self.is_date());
+        let alike = tags.filter_map(Self::parse).filter(is_alike);
         alike.filter(|it| it.parts < self.parts && (self.is_prerelease() || !it.is_prerelease())).max()
     }
 }

@@ -15,12 +15,7 @@ use crate::source::file_tree::FileTree;
 
 /// The nearest files that define what a schema lacks, directly or indirectly. The `-I` directories come last. A type that no file
 /// defines is reported when the schema is parsed.
-pub fn avro_imports(
-    context: &Context<'_>,
-    tree: &FileTree,
-    path: &Path,
-    text: &[u8],
-) -> Result<Vec<AvroFile>> {
+pub fn avro_files(context: &Context<'_>, tree: &FileTree, path: &Path, text: &[u8]) -> Result<Vec<AvroFile>> {
     let Names { defined, mut missing } = Names::of(text).unwrap_or_default();
     if missing.is_empty() {
         return Ok(Vec::new());

@@ -158,9 +158,8 @@ impl Loader<'_, '_> {
         self.found.texts.extend(text.map(|text| (Arc::clone(&name), text)));
         if !parsed.errors.is_empty() {
             let most = if self.found.errors.len() >= MAX_ERRORS { 1 } else { MAX_ERRORS };
-            self.found
-                .errors
-                .push(BrokenFile { name, errors: parsed.errors.into_iter().take(most).collect() });
+            let errors = parsed.errors.into_iter().take(most).collect();
+            self.found.errors.push(BrokenFile { name, errors });
             return Ok(());
         }
 

@@ -4,6 +4,6 @@ mod resolver;
 mod loader;
 mod avro;
 
-pub(super) use avro::avro_imports;
+pub(super) use avro::avro_files;
 pub(super) use loader::{Own, load};
 pub(super) use resolver::{MANY_FILES, Resolver, is_import_path};

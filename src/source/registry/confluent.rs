@@ -93,9 +93,8 @@ impl Subject<'_> {
         out.strategy = policy;
         if let (Some(proposed @ Input { content: Ok(_), .. }), Some(latest)) = (proposed, own.last()) {
             let why = self.ask(proposed, latest, &mut out).map_err(fail)?;
-            out.notices.extend(
-                why.map(|it| format!("the registry was not asked whether it accepts the schema: {it}")),
-            );
+            let notice = |why| format!("the registry was not asked whether it accepts the schema: {why}");
+            out.notices.extend(why.map(notice));
         }
         Ok(out)
     }
@@ -142,10 +141,8 @@ impl Subject<'_> {
                 self.context.inputs.max_size.check(size, self.origin)?;
                 match self.response(subject, version, schema) {
                     Ok(response) => {
-                        let needed = response
-                            .references
-                            .iter()
-                            .filter_map(|it| Some((it.subject.clone()?, it.version)));
+                        let references = response.references.iter();
+                        let needed = references.filter_map(|it| Some((it.subject.clone()?, it.version)));
                         open.extend(needed.filter(|it| is_name(&it.0) && seen.insert(it.clone())));
                         all.push(response);
                     }

@@ -23,12 +23,8 @@ type ByVersion<'r> = HashMap<(Option<&'r str>, Option<u64>), &'r Response>;
 type Files<'r> = BTreeMap<String, &'r Response>;
 
 /// Reads the versions in a response, oldest first. `resolver` finds the imports that the response does not contain.
-pub fn read<'r>(
-    bytes: &[u8],
-    file: &Version,
-    resolver: impl FnOnce() -> Result<Resolver<'r>>,
-) -> Result<History> {
-    let (text, origin) = (envelope::to_utf8(bytes), &file.origin);
+pub fn read<'r>(json: &[u8], file: &Version, resolver: impl Fn() -> Result<Resolver<'r>>) -> Result<History> {
+    let (text, origin) = (envelope::to_utf8(json), &file.origin);
     let mut responses = parse_versions(&text, file)
         .map_err(|why| invalid(origin, format!("cannot read this registry response: {why}")))?;
     responses.sort_by_key(|response| response.version.unwrap_or(u64::MAX));
@@ -39,7 +35,7 @@ pub fn read<'r>(
     }
     if has(true) || responses.iter().any(|response| !response.references.is_empty()) {
         let mut out = History::default();
-        let own = own_versions(&responses, origin, &mut out)?;
+        let own = own(&responses, origin, &mut out)?;
         out.append(of_subject(&own, &responses, &[], origin, &resolver()?)?);
         return Ok(out);
     }
@@ -93,10 +89,9 @@ pub(super) fn of_subject(
 ) -> Result<History> {
     let mut out = History::default();
     // Of several with the same key, the last one stays.
-    let keys = responses
-        .iter()
-        .flat_map(|it| [None, it.version].map(|version| ((it.subject.as_deref(), version), it)));
-    let by_version: ByVersion<'_> = keys.collect();
+    let versions = responses.iter().flat_map(|it| [(None, it), (it.version, it)]);
+    let by_version: ByVersion<'_> =
+        versions.map(|(number, it)| ((it.subject.as_deref(), number), it)).collect();
 
     let (mut size, mut declared) = (0, 0);
     for response in own {
@@ -133,11 +128,7 @@ pub(super) fn of_subject(
 }
 
 /// The responses that are neither deleted nor referenced by another subject.
-fn own_versions<'r>(
-    responses: &'r [Response],
-    origin: &Origin,
-    out: &mut History,
-) -> Result<Vec<&'r Response>> {
+fn own<'r>(responses: &'r [Response], origin: &Origin, out: &mut History) -> Result<Vec<&'r Response>> {
     let mut referenced = HashSet::new();
     for response in responses {
         let subjects = response.references.iter().map(|reference| &reference.subject);

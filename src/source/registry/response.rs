@@ -161,12 +161,7 @@ fn confluent_schema(object: &Object<'_>, version: Arc<Version>) -> Stored {
 }
 
 /// The same for the `schemaType` and the text of a subject. Fails for other languages, such as JSON Schema.
-pub(super) fn in_language(
-    language: Option<&str>,
-    text: Vec<u8>,
-    subject: &str,
-    version: Arc<Version>,
-) -> Stored {
+pub fn in_language(language: Option<&str>, text: Vec<u8>, subject: &str, version: Arc<Version>) -> Stored {
     let name = wording::cut(subject);
     match language.unwrap_or("AVRO") {
         "PROTOBUF" => Ok(None),
