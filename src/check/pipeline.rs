@@ -111,7 +111,7 @@ fn check_all(timeline: &Timeline<'_>) -> Outcome {
     all.sort_by_key(|finding| Reverse(finding.level));
     let admission = admission(timeline, matrix.as_ref());
     let (matrix, remark) = (matrix.filter(|_| has_schema), accepts_all(timeline));
-    Outcome { matrix, admission, remark, ..outcome(gaps, comparisons, all) }
+    Outcome { remark, matrix, admission, ..outcome(gaps, comparisons, all) }
 }
 
 /// Merges, judges and describes the differences of one proposed version.

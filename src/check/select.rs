@@ -67,7 +67,7 @@ impl Question {
         match self.strategy {
             Strategy::Undefined => plan.refuse(Refusal::UnknownStrategy),
             Strategy::AlwaysIncompatible if !self.existing.is_empty() => {
-                plan.refuse(Refusal::AlwaysIncompatible)
+                plan.refuse(Refusal::AlwaysIncompatible);
             }
             _ => {}
         }

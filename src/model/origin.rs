@@ -47,7 +47,7 @@ impl Origin {
         let mut part = self.clone();
         match &mut part {
             Self::Path(it) | Self::Staged(it) | Self::Commit { path: it, .. } | Self::Registry(it) => {
-                *it += suffix
+                it.push_str(suffix);
             }
             Self::Stdin => return Self::Path(format!("{self}{suffix}")),
         }

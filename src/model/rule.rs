@@ -69,8 +69,9 @@ impl Levels {
         match (self, profile) {
             (Self::Loss | Self::Route, Profile::Pulsar) | (Self::Warning, _) => Level::Warning,
             (Self::Info, _) => Level::Info,
-            (Self::Break | Self::Loss | Self::Route | Self::Undecided, _) => Level::Error,
-            (_, Profile::Api) | (Self::Json, Profile::Json) => Level::Error,
+            (Self::Break | Self::Loss | Self::Route | Self::Undecided, _)
+            | (_, Profile::Api)
+            | (Self::Json, Profile::Json) => Level::Error,
             (Self::Json, _) => Level::Off,
             (Self::Risk, _) => Level::Warning,
             (Self::Api, _) => Level::Info,

@@ -79,7 +79,7 @@ pub(super) fn split(mut history: History, is_audit: bool) -> Vec<History> {
             let changes =
                 broken.map(|it| file_skipped::had_errors(&newest.path, &it.errors()[0])).collect_vec();
             let (may_be_first, compared_with) = (!changes.is_empty(), history.compared_with.clone());
-            all.push(History { versions, changes, may_be_first, compared_with, ..History::default() });
+            all.push(History { versions, compared_with, may_be_first, changes, ..History::default() });
         }
     }
     for input in &mut history.versions {

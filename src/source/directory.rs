@@ -37,7 +37,8 @@ pub fn versions(tree: &FileTree, directory: &Path, proposed: &[String], read: Re
         let is_schema =
             if child.is_dir { version.is_some() } else { InputType::of_name(&child.path).is_some() };
         if !is_schema && child.is_dir && !child.name.starts_with('.') {
-            out.notices.push(format!("`{}` has no version number, and is left out", tree.origin(&child.path)));
+            out.notices
+                .push(format!("`{}` has no version number, and is left out", tree.origin(&child.path)));
         } else if !is_schema || child.name.starts_with('.') {
             out.skip(tree.origin(&child.path), "hidden, or neither a schema file nor a numbered directory");
         } else if let Some(version) = version {

@@ -19,9 +19,8 @@ pub(super) fn of(stem: &str) -> Option<Vec<u64>> {
     };
     let is_trailing = |at: &usize| stem[*at..].chars().all(|c| is_digit(c) || SEPARATORS.contains(&c));
     let numbers = run(&stem[starts().find(is_marked).or_else(|| starts().find(is_trailing))?..]);
-    let parts = numbers.into_iter().flat_map(|it| match is_compact_date(it) {
-        true => vec![&it[..4], &it[4..6], &it[6..8], &it[8..]],
-        false => vec![it],
+    let parts = numbers.into_iter().flat_map(|it| {
+        if is_compact_date(it) { vec![&it[..4], &it[4..6], &it[6..8], &it[8..]] } else { vec![it] }
     });
     parts.filter(|digits| !digits.is_empty()).map(|digits| digits.parse().ok()).collect()
 }

@@ -22,7 +22,7 @@ pub(super) fn changed_names(pools: [&Pool; 2], pairs: Vec<Walked>, enums: &[[Enu
         let messages = Some(pair);
         if let Some(facts) = json_form_changed::check(&writer[pair[0]], &reader[pair[1]]) {
             let violation = violation(&json_form_changed::RULE, facts, pair.map(ElementId::Message));
-            out.push(Violation { replaced, messages, ..violation });
+            out.push(Violation { messages, replaced, ..violation });
             continue;
         }
         if replaced.is_none() {
@@ -42,7 +42,7 @@ pub(super) fn changed_names(pools: [&Pool; 2], pairs: Vec<Walked>, enums: &[[Enu
                 let whole = |(id, at)| ElementId::Field(id, at, Aspect::Whole);
                 let fields = [(pair[0], to_u32(written_at)), (pair[1], at)].map(whole);
                 let violation = violation(&json_name_changed::RULE, facts, fields);
-                out.push(Violation { field: Some(field.number), replaced, messages, ..violation });
+                out.push(Violation { field: Some(field.number), messages, replaced, ..violation });
             }
             if let (Target::Enum(old), Target::Enum(new)) = (written.target, field.target)
                 && seen.insert([old, new])

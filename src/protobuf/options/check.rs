@@ -195,7 +195,7 @@ pub fn samples<'c>(old: impl Iterator<Item = &'c Check>, new: &'c Check, kind: &
         match check {
             Check::In(values) | Check::NotIn(values) => named.extend(values.iter().cloned()),
             Check::Between(_, low, high) => {
-                limits.extend([low, high].into_iter().filter(|it| it.abs() <= HUGE))
+                limits.extend([low, high].into_iter().filter(|it| it.abs() <= HUGE));
             }
             Check::Prefix(it) | Check::Suffix(it) | Check::Contains(it) | Check::NotContains(it) => {
                 named.extend((!it.is_empty()).then(|| Sample::Text(it.clone())));

@@ -218,7 +218,7 @@ impl Rules {
                     "prefix" | "suffix" | "contains" if values[0].text() == Some("") => {}
                     _ if is_off || is_inner || self.all.len() > MAX_RULES => {}
                     "cel" | "cel_expression" => {
-                        self.all.extend(values.chunks(1).map(|it| rule(base, it, Check::Opaque)))
+                        self.all.extend(values.chunks(1).map(|it| rule(base, it, Check::Opaque)));
                     }
                     "required" => {
                         let check =

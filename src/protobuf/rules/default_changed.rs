@@ -24,9 +24,10 @@ fn check(writer: &Field, reader: &Field) -> Option<Facts> {
     let (written, read) = (writer.default_value()?, reader.default_value()?);
     let value = |default: &DefaultValue| cut_utf16(&default.to_string(), MAX_DEFAULT);
     let number = |kind, it| value(it).parse().ok().map(f64::to_bits).filter(|_| kind != Kind::Enum);
-    let differs = match writer.kind == reader.kind {
-        true => written != read,
-        false => number(writer.kind, written)? != number(reader.kind, read)?,
+    let differs = if writer.kind == reader.kind {
+        written != read
+    } else {
+        number(writer.kind, written)? != number(reader.kind, read)?
     };
     differs.then(|| Facts::change(value(written), value(read)))
 }
@@ -63,9 +64,7 @@ fn values(change: &Change<'_>) -> Option<OldNew<String>> {
     quoted.both().or_else(|| {
         let values = change.pools.zip(change.at).map(|(pool, at)| enum_default(pool, at?)).both()?;
         let has_same_name = values.old.0 == values.new.0;
-        let text =
-            |(name, number)| if has_same_name { format!("{name}={number}") } else { format!("{name}") };
-        Some(values.map(text))
+        Some(values.map(|(name, it)| if has_same_name { format!("{name}={it}") } else { name.to_owned() }))
     })
 }
 

@@ -19,7 +19,7 @@ pub fn describe(element: &str, construct: &Unsupported) -> Description {
             "remove the extension ranges, or compare with `--profile standard`, which covers them"
         }
         Unsupported::LegacyClosedEnum => "use an enum from a file with the same syntax",
-        _ => "remove the feature setting",
+        Unsupported::Feature(_) => "remove the feature setting",
     };
     Description::new(format!("`{element}` cannot be compared: {construct}"), help)
 }

@@ -52,9 +52,10 @@ impl<'a> Parser<'a> {
             return self.map(parent, start, list);
         }
         if self.edition == PROTO2 && label.is_none() && parent != Parent::Oneof {
-            let help = match self.has_syntax {
-                true => "write `optional`, `required` or `repeated` before the type",
-                false => "for proto3, start the file with `syntax = \"proto3\";`",
+            let help = if self.has_syntax {
+                "write `optional`, `required` or `repeated` before the type"
+            } else {
+                "for proto3, start the file with `syntax = \"proto3\";`"
             };
             return self.error(start, "proto2 fields need a label", help);
         }
@@ -63,7 +64,7 @@ impl<'a> Parser<'a> {
         self.mark(&[if name.is_some() || is_group { 6 } else { 5 }], span);
         let proto3_optional = self.edition == PROTO3 && label == Some(Label::Optional);
         let (label, type_name) = (label.or(Some(Label::Optional)), name);
-        let mut field = FieldDescriptor { kind, type_name, label, proto3_optional, ..Default::default() };
+        let mut field = FieldDescriptor { label, kind, type_name, proto3_optional, ..Default::default() };
         self.name_and_number(&mut field, parent)?;
         self.field_options(&mut field)?;
         if is_group { self.group(&mut field, start, list) } else { self.semicolon() }?;
@@ -178,7 +179,7 @@ impl<'a> Parser<'a> {
         }
         let types = self.map_type()?;
         let (kind, label) = (Some(Kind::Message), Some(Label::Repeated));
-        let mut field = FieldDescriptor { kind, label, ..FieldDescriptor::default() };
+        let mut field = FieldDescriptor { label, kind, ..FieldDescriptor::default() };
         self.name_and_number(&mut field, parent)?;
         self.field_options(&mut field)?;
         self.semicolon()?;

@@ -109,14 +109,15 @@ impl<'a> Parser<'a> {
 
     /// Reads `extend Name { … }`. `lists` are the numbers of the lists for extensions and for the messages of groups.
     pub(super) fn extend(&mut self, extensions: Fields<'_, 'a>, messages: Messages<'_, 'a>) -> Option<()> {
+        let ((extensions, list), (messages, nested)) = (extensions, messages);
         self.next();
         let (name, span) = self.message_name()?;
         self.block(|parser| {
-            parser.enter(extensions.1, extensions.0.len());
+            parser.enter(list, extensions.len());
             parser.mark(&[2], span);
-            let field = parser.field(Parent::Extend, (messages.0, messages.1))?;
+            let field = parser.field(Parent::Extend, (messages, nested))?;
             parser.leave();
-            extensions.0.push(FieldDescriptor { extendee: Some(Box::new(name.clone())), ..field });
+            extensions.push(FieldDescriptor { extendee: Some(Box::new(name.clone())), ..field });
             Some(())
         })
     }

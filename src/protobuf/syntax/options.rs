@@ -61,9 +61,10 @@ impl<'a> Parser<'a> {
         }
         self.assignment()?;
         let is_on = self.boolean()? == "true";
-        match name == flag {
-            true => options.flag = Some(is_on),
-            false => options.is_deprecated = is_on,
+        if name == flag {
+            options.flag = Some(is_on);
+        } else {
+            options.is_deprecated = is_on;
         }
         Some(())
     }
