@@ -13,6 +13,9 @@ use crate::model::{
 use crate::parallel;
 use crate::pulsar::{self, Action, Step};
 
+/// Why the broker refuses a schema, and the line that it logs.
+type Refused = (Difference, String);
+
 /// `None` unless the history is that of a topic, and all of it could be read.
 pub fn admission(timeline: &Timeline<'_>, matrix: Option<&Matrix>) -> Option<Admission> {
     let (versions, history) = (0..timeline.schemas.len(), timeline.history);
@@ -86,6 +89,3 @@ fn verdict(timeline: &Timeline<'_>, difference: &Difference) -> Verdict {
     }
     if difference.is_undecided { Verdict::Undecided } else { Verdict::Incompatible }
 }
-
-/// Why the broker refuses a schema, and the line that it logs.
-type Refused = (Difference, String);

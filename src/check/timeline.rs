@@ -12,6 +12,9 @@ use crate::protobuf::{FileSet, PackageHistory};
 use crate::pulsar::{self, StoredSchema};
 use crate::source::{History, Input, Locator};
 
+/// A version, or all of its errors.
+type Read<T> = Result<T, Vec<InputError>>;
+
 /// The versions of a schema, oldest first. One that cannot be read keeps its place, so that no older one counts as the latest.
 pub struct Timeline<'a> {
     /// The settings.
@@ -177,6 +180,3 @@ fn used_messages(pool: &Pool) -> HashSet<&str> {
     };
     pool.message_ids().flat_map(uses).map(|id| &*pool[id].name).collect()
 }
-
-/// A version, or all of its errors.
-type Read<T> = Result<T, Vec<InputError>>;

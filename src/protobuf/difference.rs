@@ -14,6 +14,9 @@ use super::schema::{ElementId, Message, Pool, simple_name};
 use crate::model::{self, Description, Difference, Direction, Edit, Levels, OldNew, Role, Side};
 use crate::wording::cut_utf16;
 
+/// The files of both versions.
+pub type Pools<'p> = OldNew<&'p Arc<Pool>>;
+
 /// How much of a path the broker prints, in UTF-16 units.
 const MAX_PATH: usize = 768;
 
@@ -184,6 +187,3 @@ fn facts(violation: &Violation, direction: Direction) -> model::Facts {
         Facts::Limit { work, limit } => model::Facts { work: Some(work), limit: Some(limit), ..place },
     }
 }
-
-/// The files of both versions.
-pub type Pools<'p> = OldNew<&'p Arc<Pool>>;

@@ -15,6 +15,9 @@ use crate::protobuf::schema::{
     ElementId, EnumId, File, FileId, MessageId, Method, Pool, ServiceId, is_short_for, simple_name,
 };
 
+/// The methods that both versions have, and their responses.
+type Methods = (Vec<[ElementId; 2]>, Vec<Start>);
+
 /// How many pairs of declarations with similar names are considered in one comparison.
 const MAX_CANDIDATES: usize = 2_000_000;
 
@@ -412,7 +415,7 @@ fn signatures<'p>(pool: &'p Pool, service: &Named<'_>) -> Vec<[&'p str; 3]> {
 
 /// Adds the requests and responses of methods whose type is not a version of the old one. Returns all pairs of methods, and
 /// their responses.
-fn add_methods(pools: [&Pool; 2], services: &[Services], starts: &mut Vec<Start>) -> Calls {
+fn add_methods(pools: [&Pool; 2], services: &[Services], starts: &mut Vec<Start>) -> Methods {
     let [existing, proposed] = pools;
     let (count, mut found) = (starts.len(), Vec::new());
     let is_matched = |matched: &[Start], pair: [MessageId; 2]| {
@@ -446,6 +449,3 @@ fn is_same_type(pools: [&Pool; 2], [old, new]: [MessageId; 2]) -> bool {
     let may_mean = |side: usize, id, short, long| pools[side].is_incomplete(id) && is_short_for(short, long);
     was == is || may_mean(0, old, was, is) || may_mean(1, new, is, was)
 }
-
-/// The methods that both versions have, and their responses.
-type Calls = (Vec<[ElementId; 2]>, Vec<Start>);

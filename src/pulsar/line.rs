@@ -7,6 +7,9 @@ use super::refusal::Refusal;
 use crate::model::{Difference, Facts, Fingerprint, Strategy};
 use crate::wording::cut_utf16;
 
+/// The number and the fingerprint of the version that was compared with.
+type Existing = (Option<u64>, Option<Fingerprint>);
+
 /// The longest line, in UTF-16 units.
 const MAX_LINE: usize = 2_048;
 
@@ -70,6 +73,3 @@ fn facts(facts: &Facts) -> [(&'static str, Option<String>); 9] {
         ("limit", limit.map(|limit| limit.to_string())),
     ]
 }
-
-/// The number and the fingerprint of the version that was compared with.
-type Existing = (Option<u64>, Option<Fingerprint>);

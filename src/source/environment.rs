@@ -9,8 +9,18 @@ use foldhash::HashMap;
 use super::commands::Commands;
 
 /// Variables that only CI systems set. Not all of them set `CI`, and some builds turn it off.
-const CI: &str = "CI GITHUB_ACTIONS GITLAB_CI JENKINS_URL TF_BUILD BITBUCKET_BUILD_NUMBER BUILDKITE CIRCLECI \
-                  TEAMCITY_VERSION CODEBUILD_BUILD_ID";
+const CI: [&str; 10] = [
+    "CI",
+    "GITHUB_ACTIONS",
+    "GITLAB_CI",
+    "JENKINS_URL",
+    "TF_BUILD",
+    "BITBUCKET_BUILD_NUMBER",
+    "BUILDKITE",
+    "CIRCLECI",
+    "TEAMCITY_VERSION",
+    "CODEBUILD_BUILD_ID",
+];
 
 /// The surroundings of one run. The default has no variables, and remembers nothing.
 #[derive(Clone, Default)]
@@ -37,7 +47,7 @@ impl Environment {
 
     /// Whether a CI system runs the program.
     pub fn is_ci(&self) -> bool {
-        CI.split(' ').filter_map(|name| self.get(name)).any(|value| value != "false" && value != "0")
+        CI.iter().filter_map(|name| self.get(name)).any(|value| value != "false" && value != "0")
     }
 
     /// Whether pre-commit runs the program.

@@ -157,7 +157,9 @@ fn read_both(context: &Context<'_>, plan: &Plan, source: &Source, extent: Extent
     {
         return both;
     }
-    if context.inputs.live().is_none() && found.is_some_and(|it| it.is_dir() || it.len() > 100_000) {
+    // Another thread needs a context of its own, which several proposed schemas could not share.
+    let is_large = plan.proposed.len() == 1 && found.is_some_and(|it| it.is_dir() || it.len() > 100_000);
+    if is_large && context.inputs.live().is_none() {
         let Context { inputs, reads_avro, .. } = *context;
         let in_thread = || read_existing(&Context { reads_avro, ..Context::new(inputs) }, None);
         return parallel::join(true, in_thread, read);

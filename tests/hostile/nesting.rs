@@ -14,10 +14,7 @@ fn sources() {
         ("message M{oneof o{".repeat(DEEP), "error: "),
         (format!("message M {{ option {}x = 1; }}", "(".repeat(DEEP)), "expected the name"),
         (format!("message M {{ option (x) = {}1; }}", "-".repeat(DEEP)), "expected a value"),
-        (
-            format!("message M {{ optional int32 a = 1 {}; }}", "[".repeat(DEEP)),
-            "expected the name of an option",
-        ),
+        (format!("message M {{ int32 a = 1 {}; }}", "[".repeat(DEEP)), "expected the name of an option"),
         (format!("package a{};", ".a".repeat(DEEP)), "package names have at most"),
         (format!("message M {{ map<int32,{} x = 1; }}", "map<int32,".repeat(DEEP)), "error: "),
         ("/*".repeat(99), "inside a block comment"),

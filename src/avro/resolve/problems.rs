@@ -10,6 +10,9 @@ use crate::avro::schema::{Kind, Schema, TypeId};
 use crate::model::{Direction, OldNew};
 use crate::wording::shorten;
 
+/// The name of a declaration, and where it is in the writer and the reader.
+type Element = (String, [Option<usize>; 2]);
+
 /// Enough for [`MAX_DEPTH`](super::read::MAX_DEPTH). Only the part that is used takes up memory.
 const STACK: usize = 64 << 20;
 
@@ -102,6 +105,3 @@ fn problem(schemas: [&Schema; 2], walk: &Walk<'_>, fault: &Fault, direction: Dir
     let values = direction.old_new(texts.map(shorten));
     Problem { kind, element: shorten(element), values, places: direction.old_new(places), direction }
 }
-
-/// The name of a declaration, and where it is in the writer and the reader.
-type Element = (String, [Option<usize>; 2]);

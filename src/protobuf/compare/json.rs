@@ -13,6 +13,9 @@ use crate::protobuf::rules::{
 use crate::protobuf::schema::element::Aspect;
 use crate::protobuf::schema::{ElementId, EnumId, Field, MessageId, Pool, Target, to_u32};
 
+/// Two messages that were compared, and their users if one replaces the other.
+type Walked = ([MessageId; 2], Option<[ElementId; 2]>);
+
 /// Finds fields and enum values whose names in JSON are unknown to readers. Each pair of messages comes with the fields or methods
 /// that use them, if they are not versions of each other. `enums` are compared even if no field uses them.
 pub(super) fn changed_names(pools: [&Pool; 2], pairs: Vec<Walked>, enums: &[[EnumId; 2]]) -> Vec<Violation> {
@@ -114,6 +117,3 @@ fn renamed_values(pools: [&Pool; 2], enums: [EnumId; 2]) -> impl Iterator<Item =
 fn violation(rule: &'static ReadRule, facts: Facts, at: [ElementId; 2]) -> Violation {
     Violation { impact: Some(Impact::Refused), ..Violation::new(rule, String::new(), facts).at(at.map(Some)) }
 }
-
-/// Two messages that were compared, and their users if one replaces the other.
-type Walked = ([MessageId; 2], Option<[ElementId; 2]>);

@@ -30,7 +30,8 @@ pub enum Scope {
 
 /// Compares all pairs of messages that the starts reach. A topic has one start, two sets of files have many.
 pub(super) fn walk(pools: [&Pool; 2], starts: &[Start], scope: Scope, progress: &mut Progress) -> Compared {
-    let ([writer, reader], (steps, compared, differences, names)) = (pools, Default::default());
+    let [writer, reader] = pools;
+    let (steps, compared, differences, names) = Default::default();
     let mut walk = Walk { writer, reader, scope, progress, steps, compared, differences, names };
     walk.steps.reserve(starts.len());
     for Start { pair, replaced } in starts {

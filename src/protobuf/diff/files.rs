@@ -7,6 +7,8 @@ use crate::protobuf::FileSet;
 use crate::protobuf::link::import_root;
 use crate::protobuf::schema::{ElementId, File, FileId};
 
+type Both = OldNew<ElementId>;
+
 /// The own files that have a declaration in common, and the top-level declarations that are in another file now.
 pub(super) fn pair(files: OldNew<&FileSet>, kept: &[Both]) -> (Vec<OldNew<FileId>>, Vec<Both>) {
     let (mut same, mut moved, mut seen) = (Vec::new(), Vec::new(), HashSet::default());
@@ -46,5 +48,3 @@ pub(super) fn pair(files: OldNew<&FileSet>, kept: &[Both]) -> (Vec<OldNew<FileId
 fn import_path(file: &File) -> &str {
     file.name[import_root(&file.name, &file.package).map_or(0, str::len)..].trim_start_matches('/')
 }
-
-type Both = OldNew<ElementId>;

@@ -144,17 +144,20 @@ impl Declarations {
         let file = &self.file;
         let in_file =
             [("syntax or edition", file.language.as_ref()), ("file options", file.features.as_deref())];
-        let in_messages = self.messages.iter().map(|it| {
-            let oneofs = it.oneofs.iter().filter_map(|it| it.features.as_deref());
-            let mut members = it.fields.iter().filter_map(Field::features).chain(oneofs);
-            (&*it.name, it.features.as_deref().or_else(|| members.next()))
+        let in_file = in_file.into_iter().map(|(place, found)| (place, "", found));
+        let in_messages = self.messages.iter().flat_map(|it| {
+            let fields = it.fields.iter().map(|field| (&*it.name, &*field.name, field.features()));
+            let oneofs = it.oneofs.iter().map(|oneof| (&*it.name, &*oneof.name, oneof.features.as_deref()));
+            [(&*it.name, "", it.features.as_deref())].into_iter().chain(fields).chain(oneofs)
         });
-        let in_enums = self.enums.iter().map(|it| {
-            let mut values = it.values.iter().filter_map(|it| it.features.as_deref());
-            (&*it.name, it.features.as_deref().or_else(|| values.next()))
+        let in_enums = self.enums.iter().flat_map(|it| {
+            let values = it.values.iter().map(|value| (&*it.name, &*value.name, value.features.as_deref()));
+            [(&*it.name, "", it.features.as_deref())].into_iter().chain(values)
         });
-        let mut all = in_file.into_iter().chain(in_messages).chain(in_enums);
-        all.find_map(|(place, found)| Some(format!("{}: {place}: {}", file.name, found?)))
+        in_file.chain(in_messages).chain(in_enums).find_map(|(place, member, found)| {
+            let (found, dot) = (found?, if member.is_empty() { "" } else { "." });
+            Some(format!("{}: {place}{dot}{member}: {found}", file.name))
+        })
     }
 
     fn add_file(&mut self, file: &FileDescriptor<'_>, features: Features) {

@@ -94,7 +94,7 @@ impl FileFacts {
         Ok((out, None))
     }
 
-    /// Applies the features of the oneof, then those implied by the label and options, then the field's own.
+    /// Applies the features that the label and the options imply, and then the field's own.
     fn features_of(&self, field: &FieldDescriptor<'_>, mut features: Features) -> Features {
         if self.edition < EDITION_2023 {
             features.required |= field.label == Some(Label::Required);

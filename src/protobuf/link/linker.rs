@@ -199,13 +199,16 @@ impl<'a> Resolver<'a> {
     fn resolve(&self, at: u32, file: &mut Declarations) {
         let mut errors = Vec::new();
         for (id, place, field_type) in std::mem::take(&mut file.field_types) {
+            if errors.len() == MAX_ERRORS {
+                break;
+            }
             let message = &mut file.messages[id.0 as usize];
             let field = &mut message.fields[place as usize];
             let resolved = self.field(at, &message.name, field, &field_type);
             if let (Target::Message(entry), true) = (field.target, field.map) {
                 file.map_fields.push((entry, place));
             }
-            if let Some(error) = resolved.err().filter(|_| errors.len() < MAX_ERRORS) {
+            if let Err(error) = resolved {
                 let element = format!("field `{}.{}`", message.name, field.name);
                 let step = vec![2, index(field.index)];
                 errors.push(error.inside(&element, &[message_path(&file.messages, id), step].concat()));

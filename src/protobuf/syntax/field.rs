@@ -57,7 +57,9 @@ impl<'a> Parser<'a> {
             } else {
                 "for proto3, start the file with `syntax = \"proto3\";`"
             };
-            return self.error(start, "proto2 fields need a label", help);
+            self.report(start, "proto2 fields need a label", help);
+            // Without `syntax`, all other fields have the same reason.
+            self.has_syntax.then_some(())?;
         }
         let Type { kind, name, span } = self.field_type()?;
         let is_group = kind == Some(Kind::Group);
@@ -67,7 +69,11 @@ impl<'a> Parser<'a> {
         let mut field = FieldDescriptor { label, kind, type_name, proto3_optional, ..Default::default() };
         self.name_and_number(&mut field, parent)?;
         self.field_options(&mut field)?;
-        if is_group { self.group(&mut field, start, list) } else { self.semicolon() }?;
+        if is_group {
+            self.group(&mut field, start, list)?;
+        } else {
+            self.semicolon()?;
+        }
         self.mark(&[], start.to(self.last));
         Some(field)
     }

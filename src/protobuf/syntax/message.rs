@@ -70,11 +70,11 @@ impl<'a> Parser<'a> {
                 self.next();
                 let (mut entry, is_entry) = (Options::default(), self.word() == b"map_entry");
                 if self.allows_entries && self.depth > 1 && is_entry {
-                    self.option(b"map_entry", &mut entry)
-                        .map(|()| message.map_entry = entry.flag == Some(true))
+                    self.option(b"map_entry", &mut entry)?;
+                    message.map_entry = entry.flag == Some(true);
                 } else {
-                    self.option(b"message_set_wire_format", options)
-                }?;
+                    self.option(b"message_set_wire_format", options)?;
+                }
                 self.semicolon()
             }
             b"oneof" => self.oneof(message),
@@ -107,7 +107,7 @@ impl<'a> Parser<'a> {
         Some(())
     }
 
-    /// Reads `extend Name { … }`. `lists` are the numbers of the lists for extensions and for the messages of groups.
+    /// Reads `extend Name { … }`. Groups add a message to `messages`.
     pub(super) fn extend(&mut self, extensions: Fields<'_, 'a>, messages: Messages<'_, 'a>) -> Option<()> {
         let ((extensions, list), (messages, nested)) = (extensions, messages);
         self.next();

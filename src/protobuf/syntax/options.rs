@@ -7,6 +7,7 @@ use itertools::Itertools;
 use prost_reflect::prost::encoding::{bytes, uint64};
 
 use super::lexer::TokenKind;
+use super::option_value;
 use super::parser::Parser;
 use super::span::Span;
 use crate::protobuf::descriptor::Raw;
@@ -89,13 +90,17 @@ impl<'a> Parser<'a> {
             }
             _ => !is_custom && name == known,
         };
-        if is_named("features") { self.features(start, &mut options.features) } else { self.skip_option() }?;
+        self.skip_option()?;
+        let text = &self.lexer.text[after_name..self.last.end as usize];
+        if is_named("features") {
+            self.features(start.to(self.last), text, &mut options.features);
+        }
         if is_named(Behaviors::OPTION.0) {
             options.behaviors.add(self.text(self.last).parse().ok());
         } else if let Some((at, (place, _, number))) =
             (0..).zip(&KEPT).find(|(_, it)| Some(it.0) == options.place && is_named(it.1))
         {
-            options.kept.add(at, Written::Text(&self.lexer.text[after_name..self.last.end as usize]));
+            options.kept.add(at, Written::Text(text));
             if *place == Place::File {
                 self.mark(&[8, number.cast_signed()], start.to(self.last));
             }
@@ -152,21 +157,21 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// Reads the rest of `features.field_presence = IMPLICIT`, or of any other form of this option.
-    fn features(&mut self, name: Span, features: &mut Raw) -> Option<()> {
+    /// Encodes what follows the name in `features.field_presence = IMPLICIT`, or in any other form of this option.
+    fn features(&mut self, option: Span, text: &[u8], features: &mut Raw) {
         if self.edition < EDITION_2023 {
             let help = "start the file with `edition = \"2023\";`, or remove the option";
-            self.report(name, "only editions have features", help);
+            return self.report(option, "only editions have features", help);
         }
-        let mut values = Vec::new();
-        self.value("features", &mut values)?;
+        let Some(values) = option_value("features", text) else {
+            return self.report(option, "cannot read these features", "write `features.name = VALUE`");
+        };
         for (_, value) in values {
             match encode(&value, false) {
                 Ok(encoded) => features.extend(&encoded),
-                Err([message, help]) => self.report(name.to(self.last), message, &help),
+                Err([message, help]) => self.report(option, message, &help),
             }
         }
-        Some(())
     }
 }
 

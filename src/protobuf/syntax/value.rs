@@ -1,4 +1,4 @@
-//! The values of options, in text format. The parser skips all but features, so they are read when a rule needs one.
+//! The values of options, in text format. The parser of files only skips them, so they are read when they are needed.
 
 use super::lexer::{self, TokenKind};
 use super::parser::Parser;
@@ -9,6 +9,9 @@ const MAX_DEPTH: u32 = 100;
 
 /// How long a name may be. Each item of a list has a copy.
 const MAX_NAME: usize = 200;
+
+/// How many values an option may contain.
+const MAX_VALUES: usize = 100_000;
 
 type Fields = Vec<(String, Value)>;
 
@@ -36,10 +39,10 @@ impl Parser<'_> {
     }
 
     /// Reads a value or a list of values, or the rest of a name with dots.
-    pub(super) fn value(&mut self, name: &str, fields: &mut Fields) -> Option<()> {
-        self.depth += 1;
-        if self.depth > MAX_DEPTH || name.len() > MAX_NAME {
-            return self.error(self.last, "the value is nested too deeply, or its name is too long", "");
+    fn value(&mut self, name: &str, fields: &mut Fields) -> Option<()> {
+        (self.depth, self.declared) = (self.depth + 1, self.declared + 1);
+        if self.depth > MAX_DEPTH || self.declared > MAX_VALUES || name.len() > MAX_NAME {
+            return None;
         }
         let mut inner = Vec::new();
         if self.take(b'.') {

@@ -1,4 +1,4 @@
-//! Where a registry is, the credentials for it, and why it gave no usable answer.
+//! Where a registry is, and the credentials for it.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
@@ -6,7 +6,7 @@ use percent_encoding::percent_decode_str;
 use ureq::http::Uri;
 use ureq::http::uri::Authority;
 
-use crate::model::{ErrorKind, InputError, Origin};
+use super::failure::Failure;
 use crate::source::environment::Environment;
 
 /// What differs between the interfaces of registries.
@@ -81,55 +81,5 @@ impl Address {
     /// A text from the server without the credentials, which it may repeat.
     pub fn redact(&self, text: &str) -> String {
         self.secrets.iter().fold(text.to_owned(), |text, secret| text.replace(secret, "***"))
-    }
-}
-
-/// A request that failed, or could not be made.
-#[derive(Clone, Debug)]
-pub struct Failure {
-    /// The HTTP status, if the server answered with an error.
-    pub status: Option<u16>,
-    /// The `error_code` in an answer of Confluent's interface.
-    pub code: Option<u64>,
-    /// What happened, with the server's reason.
-    pub why: String,
-    pub(super) url: Option<String>,
-    pub(super) help: String,
-}
-
-impl Failure {
-    pub fn new(why: impl Into<String>, help: impl Into<String>) -> Self {
-        Self { status: None, code: None, why: why.into(), url: None, help: help.into() }
-    }
-
-    pub(super) fn help(self, help: &str) -> Self {
-        Self { help: help.to_owned(), ..self }
-    }
-
-    /// Says what else helps if the credentials do not allow the request.
-    pub fn if_denied(self, help: &str) -> Self {
-        let is_denied = matches!(self.status, Some(401 | 403));
-        if is_denied { Self { help: format!("{help}, or {}", self.help), ..self } } else { self }
-    }
-
-    /// The error of the source that needed the answer.
-    pub fn at(self, input: &Origin) -> InputError {
-        let request = self.url.map(|url| format!("cannot read {url}: ")).unwrap_or_default();
-        InputError::new(ErrorKind::Registry, input, request + &self.why).help(self.help)
-    }
-}
-
-/// For requests that may ask for something that does not exist.
-pub trait Optional<T> {
-    /// `None` if the server answered with one of these statuses.
-    fn unless(self, statuses: &[u16]) -> Result<Option<T>, Failure>;
-}
-
-impl<T> Optional<T> for Result<T, Failure> {
-    fn unless(self, statuses: &[u16]) -> Result<Option<T>, Failure> {
-        match self {
-            Err(Failure { status: Some(status), .. }) if statuses.contains(&status) => Ok(None),
-            answer => answer.map(Some),
-        }
     }
 }

@@ -3,6 +3,7 @@
 //! Addresses and credentials come from the options and the environment, and never from `protoward.toml`: a pull request can edit that
 //! file. No error contains a credential, or more of a server's answer than a short reason.
 
+mod failure;
 mod address;
 mod tls;
 mod server;
@@ -13,7 +14,7 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use address::{Address, CONFLUENT, PULSAR};
-pub(super) use address::{Failure, Optional};
+pub(super) use failure::{Failure, Optional};
 pub(super) use server::{Server, encode};
 
 use super::environment::Environment;

@@ -18,7 +18,8 @@ use ureq::http::{Request, Response, Uri};
 use ureq::tls::TlsConfig;
 use ureq::{Agent, Error};
 
-use super::address::{Address, Failure};
+use super::address::Address;
+use super::failure::Failure;
 use crate::parallel::REQUESTS;
 use crate::wording;
 

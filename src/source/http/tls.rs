@@ -9,7 +9,7 @@ use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::sign::CertifiedKey;
 use ureq::tls::{Certificate, ClientCert, PrivateKey, TlsConfig};
 
-use super::address::Failure;
+use super::failure::Failure;
 use crate::source::disk;
 use crate::source::max_size::MaxSize;
 

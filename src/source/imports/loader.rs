@@ -103,7 +103,7 @@ struct Found {
 }
 
 impl Loader<'_, '_> {
-    /// Names the own files, and returns those that have to be read.
+    /// Names the own files.
     fn queue(&mut self, own: Own) -> Result<Vec<Unread>> {
         let Self { found, resolver, .. } = self;
         match own {

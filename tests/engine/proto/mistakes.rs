@@ -130,6 +130,21 @@ fn in_a_proto3_source() {
 }
 
 #[test]
+fn in_features() {
+    let many = format!("option features = {{ [pb.cpp] {{ a: [{}] }} }};\n$", "1,".repeat(100_000));
+    check(
+        "edition = \"2023\";\n",
+        &[
+            ("option features.field_presence IMPLICIT;\n$", "2:32: expected `=`, found `IMPLICIT`"),
+            ("option features { field_presence: IMPLICIT };\n$", "2:17: expected `=`, found `{`"),
+            ("option features.field_presence = [IMPLICIT];\n$", "2:34: expected a value, found `[`"),
+            ("option features.presence = IMPLICIT;\n$", "2:8: unknown feature `presence`"),
+            (&many, "2:8: cannot read these features"),
+        ],
+    );
+}
+
+#[test]
 fn merge_conflicts() {
     const MESSAGE: &str = "unresolved merge conflict";
     for text in [
