@@ -49,24 +49,25 @@ impl Body {
     fn after(text: &[u8], start: u32) -> Option<Self> {
         let mut lexer = Lexer::at(text, start as usize);
         let (mut first, mut reserved, mut depth) = (None, None, 0);
-        let (mut is_open, mut is_reserved) = (false, false);
+        let (mut in_options, mut is_open, mut is_reserved) = (false, false, false);
         loop {
             let token = lexer.next();
             match token.kind {
                 TokenKind::End => return None,
-                TokenKind::Symbol(b'}') if depth == 1 => {
+                TokenKind::Symbol(b'}') if is_open && depth == 1 => {
                     return Some(Self { first, reserved, close: token.span.start });
                 }
                 TokenKind::Symbol(b';') if std::mem::take(&mut is_reserved) => {
                     reserved = Some(token.span.end);
                 }
                 // A group can have options with braces before its body.
-                TokenKind::Symbol(b'{' | b'[') => depth += 1,
-                TokenKind::Symbol(b'}' | b']') => depth -= 1,
+                TokenKind::Symbol(b'[' | b']') if depth == 0 => in_options = token.is(b'['),
+                TokenKind::Symbol(b'{') => depth += 1,
+                TokenKind::Symbol(b'}') => depth -= 1,
                 _ => is_reserved |= is_open && depth == 1 && &text[token.span.range()] == b"reserved",
             }
             first = first.or(is_open.then_some(token.span.start));
-            is_open |= depth == 1 && token.is(b'{');
+            is_open |= !in_options && token.is(b'{');
         }
     }
 }
