@@ -33,8 +33,8 @@ pub use old_new::OldNew;
 pub use origin::{Origin, Version};
 pub use profile::{Level, Profile};
 pub use report::{Calls, Comparison, Outcome, Remark, Report, Size};
+pub(crate) use rule::rule;
 pub use rule::{Levels, Rule};
-pub(crate) use rule::{rule, rules};
 pub use strategy::{Direction, Strategy};
 pub use verdict::Verdict;
 

@@ -27,18 +27,7 @@ macro_rules! rule {
     };
 }
 
-/// Declares the module of each rule, and lists the rules.
-macro_rules! rules {
-    ($(#[$doc:meta])* $list:ident: $kind:ty = $($rule:ident,)*) => {
-        $(pub mod $rule;)*
-
-        $(#[$doc])*
-        pub static $list: &[&$kind] = &[$(&$rule::RULE),*];
-    };
-}
-
 pub(crate) use rule;
-pub(crate) use rules;
 
 /// The levels of a rule in all profiles. Of several rules with the same level that describe one edit, the first kind is reported.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

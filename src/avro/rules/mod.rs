@@ -1,19 +1,24 @@
 //! The rules for Avro: one file and one page each. Every kind of problem belongs to one of them, or to a rule about edits
 //! that Protobuf has, too.
 
+pub mod avro_default_missing;
+pub mod avro_type_not_readable;
+pub mod avro_union_not_readable;
+pub mod avro_value_not_readable;
+pub mod avro_values_affected;
+
 use super::resolve::{Kind, Member, Problem};
-use crate::model::{Description, Difference, Edit, Facts, Impact, Rule, rules};
+use crate::model::{Description, Difference, Edit, Facts, Impact, Rule};
 use crate::protobuf::rules::{added, enum_value_removed, field_removed, package_renamed};
 
-rules! {
-    /// All rules.
-    RULES: Rule =
-    avro_type_not_readable,
-    avro_union_not_readable,
-    avro_default_missing,
-    avro_value_not_readable,
-    avro_values_affected,
-}
+/// All rules.
+pub static RULES: &[&Rule] = &[
+    &avro_type_not_readable::RULE,
+    &avro_union_not_readable::RULE,
+    &avro_default_missing::RULE,
+    &avro_value_not_readable::RULE,
+    &avro_values_affected::RULE,
+];
 
 type Describe = fn(&Problem) -> Description;
 

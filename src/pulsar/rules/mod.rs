@@ -1,8 +1,16 @@
 //! The rules for schemas that are rejected without a comparison: one file and one page each.
 
-use crate::model::{Rule, rules};
+pub mod always_incompatible;
+pub mod registry_rejects;
+pub mod schema_reconstruction_failed;
+pub mod unknown_strategy;
 
-rules! {
-    /// All rules.
-    RULES: Rule = registry_rejects, always_incompatible, unknown_strategy, schema_reconstruction_failed,
-}
+use crate::model::Rule;
+
+/// All rules.
+pub static RULES: &[&Rule] = &[
+    &registry_rejects::RULE,
+    &always_incompatible::RULE,
+    &unknown_strategy::RULE,
+    &schema_reconstruction_failed::RULE,
+];

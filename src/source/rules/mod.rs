@@ -1,8 +1,9 @@
 //! The rules about whole files: one file and one page each. Submodules, links and references are `NOT_COMPARED`, as types can be.
 
-use crate::model::{Rule, rules};
+pub mod file_skipped;
+pub mod settings_changed;
 
-rules! {
-    /// All rules.
-    RULES: Rule = file_skipped, settings_changed,
-}
+use crate::model::Rule;
+
+/// All rules.
+pub static RULES: &[&Rule] = &[&file_skipped::RULE, &settings_changed::RULE];
