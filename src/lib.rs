@@ -46,7 +46,7 @@ pub use check::{AcceptedBreak, Subject, audit, check};
 #[doc(hidden)]
 pub use cli::main;
 pub use model::{
-    Broker, Checker, Finding, InputError, Level, Location, Occurrence, Operation, Outcome, Profile, Report,
-    Rule, Status, Strategy, Verdict,
+    Broker, Checker, Finding, InputError, Level, Location, Occurrence, Operation, Outcome, Profile,
+    Report, Rule, Status, Strategy, Verdict,
 };
 pub use source::{Inputs, Source};

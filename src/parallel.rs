@@ -13,7 +13,11 @@ pub fn is_available() -> bool {
 }
 
 /// Applies `work` to all items, in parallel if there are at least `many`.
-pub fn map<T: Send, R: Send>(items: Vec<T>, many: usize, work: impl Fn(T) -> R + Send + Sync) -> Vec<R> {
+pub fn map<T: Send, R: Send>(
+    items: Vec<T>,
+    many: usize,
+    work: impl Fn(T) -> R + Send + Sync,
+) -> Vec<R> {
     if items.len() < many || !is_available() {
         items.into_iter().map(work).collect()
     } else {
@@ -28,15 +32,26 @@ pub const REQUESTS: usize = 8;
 /// Applies `work`, which mostly waits for a server, to [`REQUESTS`] items at a time.
 pub fn request<T: Send, R: Send>(items: Vec<T>, work: impl Fn(T) -> R + Send + Sync) -> Vec<R> {
     static POOL: OnceLock<Option<rayon::ThreadPool>> = OnceLock::new();
-    let start = || rayon::ThreadPoolBuilder::new().num_threads(REQUESTS).build().ok();
+    let start = || {
+        rayon::ThreadPoolBuilder::new()
+            .num_threads(REQUESTS)
+            .build()
+            .ok()
+    };
     match (items.len() > 1).then(|| POOL.get_or_init(start)) {
-        Some(Some(pool)) => pool.install(|| items.into_par_iter().with_max_len(1).map(work).collect()),
+        Some(Some(pool)) => {
+            pool.install(|| items.into_par_iter().with_max_len(1).map(work).collect())
+        }
         _ => items.into_iter().map(work).collect(),
     }
 }
 
 /// Runs two tasks, in parallel if they are large. The second one stays on this thread.
-pub fn join<A: Send, B>(is_large: bool, one: impl FnOnce() -> A + Send, other: impl FnOnce() -> B) -> (A, B) {
+pub fn join<A: Send, B>(
+    is_large: bool,
+    one: impl FnOnce() -> A + Send,
+    other: impl FnOnce() -> B,
+) -> (A, B) {
     if !is_large || !is_available() {
         return (one(), other());
     }
@@ -49,7 +64,11 @@ pub fn join<A: Send, B>(is_large: bool, one: impl FnOnce() -> A + Send, other: i
 }
 
 /// Changes all items in place, in parallel if there are at least `many`. `work` also gets the index of the item.
-pub fn for_each<T: Send>(items: &mut [T], many: usize, work: impl Fn((usize, &mut T)) + Send + Sync) {
+pub fn for_each<T: Send>(
+    items: &mut [T],
+    many: usize,
+    work: impl Fn((usize, &mut T)) + Send + Sync,
+) {
     if items.len() < many || !is_available() {
         items.iter_mut().enumerate().for_each(work);
     } else {

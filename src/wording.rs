@@ -19,24 +19,39 @@ pub fn nearest<'a>(wanted: &str, names: impl Iterator<Item = &'a str>) -> Option
         1.0 - strsim::normalized_damerau_levenshtein(&lower(wanted), &lower(name))
     };
     let candidates = names.take(MAX_NAMES).map(|name| (distance(name), name));
-    candidates.filter(|(d, _)| *d < 0.4).min_by(|a, b| a.0.total_cmp(&b.0)).map(|(_, name)| name)
+    candidates
+        .filter(|(d, _)| *d < 0.4)
+        .min_by(|a, b| a.0.total_cmp(&b.0))
+        .map(|(_, name)| name)
 }
 
 /// Long names are cut, because the time to compare them grows with the square of their length.
 fn lower(name: &str) -> String {
-    name.chars().take(200).flat_map(char::to_lowercase).collect()
+    name.chars()
+        .take(200)
+        .flat_map(char::to_lowercase)
+        .collect()
 }
 
 /// Whether two names are the same, except for case, and for `-` instead of `_`.
 pub fn is_same_name(one: &str, other: &str) -> bool {
-    one.replace('-', "_").eq_ignore_ascii_case(&other.replace('-', "_"))
+    one.replace('-', "_")
+        .eq_ignore_ascii_case(&other.replace('-', "_"))
 }
 
 /// Lists names like this: `a`, `b` and 7 more.
 pub fn list(names: impl IntoIterator<Item = impl AsRef<str>>) -> String {
     let mut names = names.into_iter().fuse();
-    let mut shown = names.by_ref().take(8).map(|it| format!("`{}`", cut(it.as_ref()))).collect_vec();
-    shown.extend(Some(names.count()).filter(|more| *more > 0).map(|more| format!("{more} more")));
+    let mut shown = names
+        .by_ref()
+        .take(8)
+        .map(|it| format!("`{}`", cut(it.as_ref())))
+        .collect_vec();
+    shown.extend(
+        Some(names.count())
+            .filter(|more| *more > 0)
+            .map(|more| format!("{more} more")),
+    );
     and(&shown)
 }
 
@@ -51,17 +66,30 @@ pub fn and(items: &[String]) -> String {
 /// All items with a separator between them, or else `none`.
 pub fn or_none(items: impl IntoIterator<Item = impl ToString>, separator: &str) -> String {
     let all: Vec<String> = items.into_iter().map(|it| it.to_string()).collect();
-    if all.is_empty() { "none".to_owned() } else { all.join(separator) }
+    if all.is_empty() {
+        "none".to_owned()
+    } else {
+        all.join(separator)
+    }
 }
 
 /// Whether a text matches a pattern, in which `*` stands for any text.
 pub fn matches(pattern: &str, text: &str) -> bool {
-    let Some((start, rest)) = pattern.split_once('*') else { return pattern == text };
-    let Some(text) = text.strip_prefix(start) else { return false };
+    let Some((start, rest)) = pattern.split_once('*') else {
+        return pattern == text;
+    };
+    let Some(text) = text.strip_prefix(start) else {
+        return false;
+    };
     let (middle, end) = rest.rsplit_once('*').unwrap_or(("", rest));
-    let Some(text) = text.strip_suffix(end) else { return false };
+    let Some(text) = text.strip_suffix(end) else {
+        return false;
+    };
     // The first place of each part leaves the most text for the next ones.
-    middle.split('*').try_fold(text, |text, part| Some(text.split_once(part)?.1)).is_some()
+    middle
+        .split('*')
+        .try_fold(text, |text, part| Some(text.split_once(part)?.1))
+        .is_some()
 }
 
 /// The pattern for `--exclude` that matches the packages of alpha, beta and test versions.
@@ -79,13 +107,17 @@ pub fn exclusion(pattern: &str) -> impl Fn(&str) -> bool {
     let separator = if pattern.contains('/') { '/' } else { '.' };
     let pattern = pattern.trim_start_matches("./").trim_end_matches('/');
     let below = format!("{pattern}{separator}*");
-    move |text| pattern == UNSTABLE && is_unstable(text) || matches(pattern, text) || matches(&below, text)
+    move |text| {
+        pattern == UNSTABLE && is_unstable(text) || matches(pattern, text) || matches(&below, text)
+    }
 }
 
 /// Cuts a text that is too long for a message.
 pub fn cut(text: &str) -> String {
     const LONG: usize = 120;
-    text.char_indices().nth(LONG).map_or_else(|| text.to_owned(), |(at, _)| format!("{}…", &text[..at]))
+    text.char_indices()
+        .nth(LONG)
+        .map_or_else(|| text.to_owned(), |(at, _)| format!("{}…", &text[..at]))
 }
 
 /// Cuts a text to `max` UTF-16 units, as the broker does: the first `max - 3` and `...`. If the cut leaves half of a surrogate pair,
@@ -114,9 +146,20 @@ pub fn shorten(text: String) -> String {
     if text.len() <= START + END {
         return text;
     }
-    let start = text.char_indices().nth(START).map_or(text.len(), |(at, _)| at);
-    let end = text.char_indices().rev().nth(END - 1).map_or(0, |(at, _)| at);
-    if start < end { format!("{}…{}", &text[..start], &text[end..]) } else { text }
+    let start = text
+        .char_indices()
+        .nth(START)
+        .map_or(text.len(), |(at, _)| at);
+    let end = text
+        .char_indices()
+        .rev()
+        .nth(END - 1)
+        .map_or(0, |(at, _)| at);
+    if start < end {
+        format!("{}…{}", &text[..start], &text[end..])
+    } else {
+        text
+    }
 }
 
 #[cfg(test)]
@@ -128,7 +171,10 @@ mod tests {
         let names = ["shop.Order", "shop.Item", "shop.Customer"];
         assert_eq!(nearest("shop.Ordr", names.into_iter()), Some("shop.Order"));
         assert_eq!(nearest("Item", names.into_iter()), Some("shop.Item"));
-        assert_eq!(nearest("store.Customer", names.into_iter()), Some("shop.Customer"));
+        assert_eq!(
+            nearest("store.Customer", names.into_iter()),
+            Some("shop.Customer")
+        );
         assert_eq!(nearest("something.else.Entirely", names.into_iter()), None);
     }
 
@@ -138,7 +184,10 @@ mod tests {
             assert_eq!(shorten(text.clone()), text);
         }
         let long = shorten(format!("`{}é` is not declared", "é".repeat(100_000)));
-        assert!(long.starts_with("`é") && long.ends_with("é` is not declared"), "{long}");
+        assert!(
+            long.starts_with("`é") && long.ends_with("é` is not declared"),
+            "{long}"
+        );
         assert_eq!(long.chars().count(), 901);
     }
 

@@ -12,7 +12,9 @@ fn crate_root() -> &'static Path {
 
 fn protoward() -> Command {
     let mut command = support::protoward();
-    command.current_dir(crate_root().join("tests/cmd/check.in")).env("COLUMNS", "80");
+    command
+        .current_dir(crate_root().join("tests/cmd/check.in"))
+        .env("COLUMNS", "80");
     command
 }
 
@@ -20,23 +22,51 @@ fn output(args: &[&str]) -> Output {
     protoward().args(args).output().expect("the program starts")
 }
 
-const BREAKING: [&str; 4] = ["check", "orders/id-as-text.proto", "--against", "orders/history"];
-const SAFE: [&str; 4] = ["check", "orders/with-note.proto", "--against", "orders/history"];
+const BREAKING: [&str; 4] = [
+    "check",
+    "orders/id-as-text.proto",
+    "--against",
+    "orders/history",
+];
+const SAFE: [&str; 4] = [
+    "check",
+    "orders/with-note.proto",
+    "--against",
+    "orders/history",
+];
 
 #[test]
 fn command_lines() {
     let cases = trycmd::TestCases::new();
-    cases.env("COLUMNS", "80").env("NO_COLOR", "1").case("tests/cmd/*.md");
+    cases
+        .env("COLUMNS", "80")
+        .env("NO_COLOR", "1")
+        .case("tests/cmd/*.md");
 }
 
 #[test]
 fn short_help_fits_on_a_screen() {
-    let commands = ["check", "audit", "inspect", "init", "explain", "man", "completions"]
-        .map(|command| vec![command, "-h"]);
+    let commands = [
+        "check",
+        "audit",
+        "inspect",
+        "init",
+        "explain",
+        "man",
+        "completions",
+    ]
+    .map(|command| vec![command, "-h"]);
     for args in commands.iter().chain([&vec!["-h"]]) {
         let help = String::from_utf8(output(args).stdout).expect("text");
-        assert!(help.lines().count() <= 24, "{args:?} takes {} lines", help.lines().count());
-        assert!(help.lines().all(|line| line.chars().count() <= 80), "{args:?} is wider than 80");
+        assert!(
+            help.lines().count() <= 24,
+            "{args:?} takes {} lines",
+            help.lines().count()
+        );
+        assert!(
+            help.lines().all(|line| line.chars().count() <= 80),
+            "{args:?} is wider than 80"
+        );
     }
 }
 
@@ -56,7 +86,10 @@ fn committed_completions_are_up_to_date() {
             fs::write(&path, &printed).expect("completions are written");
         }
         let committed = fs::read(&path).unwrap_or_default();
-        assert!(printed == committed, "completions/{file} is out of date: run `UPDATE=1 cargo test`");
+        assert!(
+            printed == committed,
+            "completions/{file} is out of date: run `UPDATE=1 cargo test`"
+        );
     }
 }
 
@@ -67,12 +100,23 @@ fn a_closed_pipe_does_not_change_the_exit_code() {
             let (reader, writer) = std::io::pipe().expect("a pipe");
             drop(reader);
             let mut command = protoward();
-            let child =
-                command.args(args).args(["--format", format]).stdout(writer).stderr(Stdio::piped()).spawn();
+            let child = command
+                .args(args)
+                .args(["--format", format])
+                .stdout(writer)
+                .stderr(Stdio::piped())
+                .spawn();
             drop(command);
-            let ended = child.expect("the program starts").wait_with_output().expect("the program ends");
+            let ended = child
+                .expect("the program starts")
+                .wait_with_output()
+                .expect("the program ends");
             assert_eq!(ended.status.code(), Some(code), "{format}");
-            assert!(ended.stderr.is_empty(), "{}", String::from_utf8_lossy(&ended.stderr));
+            assert!(
+                ended.stderr.is_empty(),
+                "{}",
+                String::from_utf8_lossy(&ended.stderr)
+            );
         }
     }
 }
@@ -80,8 +124,18 @@ fn a_closed_pipe_does_not_change_the_exit_code() {
 #[test]
 #[cfg(target_os = "linux")]
 fn a_full_disk_is_an_error() {
-    let full = fs::File::options().write(true).open("/dev/full").expect("a full disk");
-    let ended = protoward().args(SAFE).stdout(full).output().expect("the program ends");
+    let full = fs::File::options()
+        .write(true)
+        .open("/dev/full")
+        .expect("a full disk");
+    let ended = protoward()
+        .args(SAFE)
+        .stdout(full)
+        .output()
+        .expect("the program ends");
     assert_eq!(ended.status.code(), Some(2));
-    assert!(String::from_utf8_lossy(&ended.stderr).starts_with("error: cannot write to standard output: "));
+    assert!(
+        String::from_utf8_lossy(&ended.stderr)
+            .starts_with("error: cannot write to standard output: ")
+    );
 }

@@ -16,6 +16,8 @@ fn the_examples_in_the_documentation_are_valid() {
             scratch.write(&format!("{directory}/README.md"), "");
         }
         scratch.write("a.proto", "syntax = \"proto3\"; message A {}");
-        scratch.check(".", &["a.proto", "--against", "a.proto"]).is(0, &[]);
+        scratch
+            .check(".", &["a.proto", "--against", "a.proto"])
+            .is(0, &[]);
     }
 }

@@ -23,18 +23,31 @@ const LICENSES: [&str; 14] = [
 
 #[test]
 fn licenses_are_compatible_and_versions_are_unique() {
-    let args = "tree --locked --offline --edges normal,build --prefix none --no-dedupe --format {p}|{l}";
+    let args =
+        "tree --locked --offline --edges normal,build --prefix none --no-dedupe --format {p}|{l}";
     let cargo = std::env::var("CARGO").unwrap_or_else(|_| "cargo".to_owned());
     let mut command = Command::new(cargo);
-    command.args(args.split(' ')).current_dir(env!("CARGO_MANIFEST_DIR"));
+    command
+        .args(args.split(' '))
+        .current_dir(env!("CARGO_MANIFEST_DIR"));
     let output = command.output().expect("cargo runs");
-    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    assert!(
+        output.status.success(),
+        "{}",
+        String::from_utf8_lossy(&output.stderr)
+    );
     let text = String::from_utf8(output.stdout).expect("text");
     let mut versions: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
     for line in text.lines() {
         let (package, license) = line.split_once('|').expect("a package and its license");
-        assert!(LICENSES.contains(&license), "the license of {package}: {license}");
-        versions.entry(package.split(' ').next().unwrap_or_default()).or_default().insert(package);
+        assert!(
+            LICENSES.contains(&license),
+            "the license of {package}: {license}"
+        );
+        versions
+            .entry(package.split(' ').next().unwrap_or_default())
+            .or_default()
+            .insert(package);
     }
     assert!(versions.len() > 20, "only {} packages", versions.len());
     // Macros of prost-reflect use an older version at build time.
@@ -47,8 +60,11 @@ fn licenses_are_compatible_and_versions_are_unique() {
 
 #[test]
 fn all_packages_come_from_crates_io() {
-    let sources = include_str!("../Cargo.lock").lines().filter(|line| line.starts_with("source = "));
-    let others: Vec<&str> =
-        sources.filter(|line| !line.contains("github.com/rust-lang/crates.io-index")).collect();
+    let sources = include_str!("../Cargo.lock")
+        .lines()
+        .filter(|line| line.starts_with("source = "));
+    let others: Vec<&str> = sources
+        .filter(|line| !line.contains("github.com/rust-lang/crates.io-index"))
+        .collect();
     assert_eq!(others, [""; 0]);
 }

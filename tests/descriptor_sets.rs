@@ -9,7 +9,10 @@ use crate::support::scratch::Scratch;
 
 /// A length-delimited field with a tag of one byte.
 fn field(tag: u8, bytes: &[u8]) -> Vec<u8> {
-    let length = u8::try_from(bytes.len()).ok().filter(|length| *length < 128).expect("a length of one byte");
+    let length = u8::try_from(bytes.len())
+        .ok()
+        .filter(|length| *length < 128)
+        .expect("a length of one byte");
     [&[tag, length], bytes].concat()
 }
 
@@ -17,7 +20,11 @@ fn field(tag: u8, bytes: &[u8]) -> Vec<u8> {
 fn file(name: &str, imports: &[&str], message: &str, more: &[u8]) -> Vec<u8> {
     let mut out = field(0x0a, name.as_bytes());
     out.extend(field(0x12, b"shop"));
-    out.extend(imports.iter().flat_map(|import| field(0x1a, import.as_bytes())));
+    out.extend(
+        imports
+            .iter()
+            .flat_map(|import| field(0x1a, import.as_bytes())),
+    );
     out.extend(field(0x22, &field(0x0a, message.as_bytes())));
     out.extend(field(0x62, b"proto3"));
     out.extend(more);
@@ -34,7 +41,10 @@ fn order(more: &[u8]) -> Vec<u8> {
 
 /// Source information that puts the first message on a line, counted from 1.
 fn on_line(line: u8) -> Vec<u8> {
-    field(0x4a, &field(0x0a, &[0x0a, 2, 4, 0, 0x12, 3, line - 1, 0, 1]))
+    field(
+        0x4a,
+        &field(0x0a, &[0x0a, 2, 4, 0, 0x12, 3, line - 1, 0, 1]),
+    )
 }
 
 fn write(s: &Scratch, name: &str, sets: &[Vec<u8>]) {
@@ -44,7 +54,10 @@ fn write(s: &Scratch, name: &str, sets: &[Vec<u8>]) {
 /// Runs a command, checks its exit code, and returns its JSON.
 #[track_caller]
 fn run(s: &Scratch, command: &str, exit: i32) -> Value {
-    let args: Vec<&str> = command.split(' ').chain(["--format=json", "--output=out"]).collect();
+    let args: Vec<&str> = command
+        .split(' ')
+        .chain(["--format=json", "--output=out"])
+        .collect();
     s.run(".", &args, &[]).is(exit, &[]);
     serde_json::from_slice(&fs::read(s.0.join("out")).expect("a report")).expect("JSON")
 }
@@ -61,9 +74,14 @@ fn the_root_is_in_the_file_that_no_other_one_imports() {
     assert_eq!(candidates(&s, "set.binpb"), json!(["shop.Order"]));
     run(&s, "inspect set.binpb --root shop.Item", 0);
 
-    write(&s, "two.pb", &[item(b""), file("user.proto", &[], "User", b"")]);
+    write(
+        &s,
+        "two.pb",
+        &[item(b""), file("user.proto", &[], "User", b"")],
+    );
     assert_eq!(candidates(&s, "two.pb"), json!(["shop.Item", "shop.User"]));
-    s.check(".", &["two.pb", "--against=set.binpb", "--as=test"]).is(2, &["--root"]);
+    s.check(".", &["two.pb", "--against=set.binpb", "--as=test"])
+        .is(2, &["--root"]);
 }
 
 #[test]
@@ -71,7 +89,14 @@ fn positions_and_the_extensions_of_buf_do_not_make_another_schema() {
     let s = Scratch::new();
     let is_import = |yes: bool| vec![0xd2, 0xf6, 0x03, 2, 8, u8::from(yes)];
     write(&s, "set.binpb", &[item(b""), order(b"")]);
-    write(&s, "image", &[item(&is_import(true)), order(&[on_line(3), is_import(false)].concat())]);
+    write(
+        &s,
+        "image",
+        &[
+            item(&is_import(true)),
+            order(&[on_line(3), is_import(false)].concat()),
+        ],
+    );
     let report = run(&s, "check image --against set.binpb --as test", 0);
     assert_eq!(report["subjects"][0]["comparisons"][0]["identical"], true);
 }
@@ -80,17 +105,32 @@ fn positions_and_the_extensions_of_buf_do_not_make_another_schema() {
 fn a_topic_with_an_import_cycle_is_undecided() {
     let s = Scratch::new();
     write(&s, "set.binpb", &[item(b""), order(b"")]);
-    write(&s, "cycle.pb", &[file("item.proto", &["order.proto"], "Item", b""), order(b"")]);
+    write(
+        &s,
+        "cycle.pb",
+        &[
+            file("item.proto", &["order.proto"], "Item", b""),
+            order(b""),
+        ],
+    );
     let report = run(&s, "check cycle.pb --against set.binpb --as test", 3);
-    assert_eq!(report["subjects"][0]["findings"][0]["rule"], "SCHEMA_RECONSTRUCTION_FAILED");
+    assert_eq!(
+        report["subjects"][0]["findings"][0]["rule"],
+        "SCHEMA_RECONSTRUCTION_FAILED"
+    );
 }
 
 #[test]
 fn the_last_file_with_a_name_counts() {
     let s = Scratch::new();
-    write(&s, "twice.pb", &[file("item.proto", &[], "Old", b""), item(b"")]);
+    write(
+        &s,
+        "twice.pb",
+        &[file("item.proto", &[], "Old", b""), item(b"")],
+    );
     assert_eq!(candidates(&s, "twice.pb"), json!(["shop.Item"]));
-    s.run(".", &["inspect", "twice.pb", "--root=shop.Old"], &[]).is(2, &["shop.Old"]);
+    s.run(".", &["inspect", "twice.pb", "--root=shop.Old"], &[])
+        .is(2, &["shop.Old"]);
 }
 
 #[test]
@@ -105,9 +145,17 @@ fn positions_come_from_the_last_file_with_a_name() {
         // Source information can be split.
         (vec![[on_line(7), on_line(9)].concat()], Some(7)),
     ] {
-        write(&s, "new.binpb", &infos.iter().map(|info| item(info)).collect::<Vec<_>>());
+        write(
+            &s,
+            "new.binpb",
+            &infos.iter().map(|info| item(info)).collect::<Vec<_>>(),
+        );
         let report = run(&s, "check new.binpb --against old.proto --as test", 1);
-        assert_eq!(report["subjects"][0]["findings"][0]["location"]["line"].as_u64(), line, "{infos:?}");
+        assert_eq!(
+            report["subjects"][0]["findings"][0]["location"]["line"].as_u64(),
+            line,
+            "{infos:?}"
+        );
     }
 }
 
@@ -138,7 +186,12 @@ enum E {
     ];
     let s = Scratch::new();
     s.write("old.proto", OLD);
-    s.write("new.proto", &edits.iter().fold(OLD.to_owned(), |text, (old, new)| text.replace(old, new)));
+    s.write(
+        "new.proto",
+        &edits
+            .iter()
+            .fold(OLD.to_owned(), |text, (old, new)| text.replace(old, new)),
+    );
     let protoc = protoc_bin_vendored::protoc_bin_path().expect("protoc");
     let mut protoc = s.command(protoc.to_str().expect("UTF-8"), ".");
     protoc.args(["--include_source_info", "-o", "new.binpb", "new.proto"]);
@@ -146,15 +199,27 @@ enum E {
 
     let positions = |name: &str| {
         let report = run(&s, &format!("check {name} --against old.proto"), 1);
-        let findings = report["subjects"][0]["findings"].as_array().expect("findings");
-        let position = |finding: &Value| ["line", "column"].map(|key| finding["location"][key].as_u64());
-        let mut all: Vec<_> = findings.iter().map(|it| position(it).map(Option::unwrap_or_default)).collect();
+        let findings = report["subjects"][0]["findings"]
+            .as_array()
+            .expect("findings");
+        let position =
+            |finding: &Value| ["line", "column"].map(|key| finding["location"][key].as_u64());
+        let mut all: Vec<_> = findings
+            .iter()
+            .map(|it| position(it).map(Option::unwrap_or_default))
+            .collect();
         all.sort_unstable();
         all
     };
-    assert_eq!(positions("new.proto"), [[3, 12], [4, 27], [5, 3], [6, 15], [9, 33], [15, 3]]);
+    assert_eq!(
+        positions("new.proto"),
+        [[3, 12], [4, 27], [5, 3], [6, 15], [9, 33], [15, 3]]
+    );
     // For maps, protoc has only the position of the whole type.
-    assert_eq!(positions("new.binpb"), [[3, 12], [4, 27], [5, 3], [6, 3], [9, 33], [15, 3]]);
+    assert_eq!(
+        positions("new.binpb"),
+        [[3, 12], [4, 27], [5, 3], [6, 3], [9, 33], [15, 3]]
+    );
 }
 
 #[test]
@@ -168,7 +233,10 @@ fn damaged_sets_are_input_errors() {
         ("garbage.desc", b"\xff\xfe\xfd".to_vec()),
         ("truncated.desc", whole[..whole.len() - 1].to_vec()),
         // The name of a message is longer than the message.
-        ("message.desc", [whole.clone(), order(&field(0x22, &[0x0a, 99]))].concat()),
+        (
+            "message.desc",
+            [whole.clone(), order(&field(0x22, &[0x0a, 99]))].concat(),
+        ),
         // The options have `features`, with a number that does not end.
         ("features.desc", item(b"\x42\x05\x92\x03\x02\x08\xff")),
     ] {
@@ -182,7 +250,8 @@ fn damaged_sets_are_input_errors() {
 fn a_set_without_an_import_is_an_error() {
     let s = Scratch::new();
     write(&s, "lonely.desc", &[order(b"")]);
-    s.check(".", &["lonely.desc", "--against=lonely.desc"]).is(2, &["item.proto", "--include_imports"]);
+    s.check(".", &["lonely.desc", "--against=lonely.desc"])
+        .is(2, &["item.proto", "--include_imports"]);
 }
 
 #[test]
@@ -194,7 +263,8 @@ fn a_directory_can_contain_versions_in_all_formats() {
         "rootMessageTypeName": "shop.Item",
         "rootFileDescriptorName": "item.proto",
     });
-    let response = |version: u64| json!({"version": version, "type": "PROTOBUF_NATIVE", "data": native});
+    let response =
+        |version: u64| json!({"version": version, "type": "PROTOBUF_NATIVE", "data": native});
     s.write("h/1.proto", source);
     write(&s, "h/2.binpb", &[item(b"")]);
     s.write("h/3/shop/item.proto", source);
@@ -205,8 +275,17 @@ fn a_directory_can_contain_versions_in_all_formats() {
     write(&s, "h/v8/item.pb", &[item(b"")]);
     s.write("new.proto", source);
 
-    let report = run(&s, "check new.proto --against h --strategy BACKWARD_TRANSITIVE", 0);
-    let comparisons = report["subjects"][0]["comparisons"].as_array().expect("comparisons");
-    let versions: Vec<&Value> = comparisons.iter().map(|comparison| &comparison["version"]).collect();
+    let report = run(
+        &s,
+        "check new.proto --against h --strategy BACKWARD_TRANSITIVE",
+        0,
+    );
+    let comparisons = report["subjects"][0]["comparisons"]
+        .as_array()
+        .expect("comparisons");
+    let versions: Vec<&Value> = comparisons
+        .iter()
+        .map(|comparison| &comparison["version"])
+        .collect();
     assert_eq!(json!(versions), json!([1, 2, 3, 4, 5, 6, 7, 8]));
 }

@@ -11,7 +11,11 @@ type Output = (Option<i32>, String, String);
 fn run(directory: &Path, line: &str, env: &[(&str, &str)]) -> Output {
     let mut command = support::protoward();
     command.env("COLUMNS", "80").envs(env.iter().copied());
-    let ended = command.args(line.split(' ')).current_dir(directory).output().expect("the program ends");
+    let ended = command
+        .args(line.split(' '))
+        .current_dir(directory)
+        .output()
+        .expect("the program ends");
     let text = |bytes| String::from_utf8(bytes).expect("text");
     (ended.status.code(), text(ended.stdout), text(ended.stderr))
 }
@@ -23,13 +27,40 @@ fn root() -> &'static Path {
 #[test]
 fn the_environment_does_not_matter() {
     let environments: [&[(&str, &str)]; 4] = [
-        &[("LC_ALL", "C"), ("TZ", "UTC"), ("TERM", "dumb"), ("RAYON_NUM_THREADS", "1")],
-        &[("LC_ALL", "tr_TR.UTF-8"), ("TZ", "Pacific/Kiritimati"), ("TERM", "xterm-256color")],
-        &[("LANG", "ja_JP.SJIS"), ("LC_ALL", "POSIX"), ("TZ", ":/nowhere"), ("TERM", "")],
-        &[("RUST_BACKTRACE", "full"), ("RUST_LOG", "trace"), ("HOME", "/nowhere"), ("USER", "")],
+        &[
+            ("LC_ALL", "C"),
+            ("TZ", "UTC"),
+            ("TERM", "dumb"),
+            ("RAYON_NUM_THREADS", "1"),
+        ],
+        &[
+            ("LC_ALL", "tr_TR.UTF-8"),
+            ("TZ", "Pacific/Kiritimati"),
+            ("TERM", "xterm-256color"),
+        ],
+        &[
+            ("LANG", "ja_JP.SJIS"),
+            ("LC_ALL", "POSIX"),
+            ("TZ", ":/nowhere"),
+            ("TERM", ""),
+        ],
+        &[
+            ("RUST_BACKTRACE", "full"),
+            ("RUST_LOG", "trace"),
+            ("HOME", "/nowhere"),
+            ("USER", ""),
+        ],
     ];
-    let formats = FORMATS.map(|format| ("tests/fixtures/monorepo", format!("check -v --format {format}")));
-    let others = ["audit histories --strategy full-transitive", "audit histories --format json"];
+    let formats = FORMATS.map(|format| {
+        (
+            "tests/fixtures/monorepo",
+            format!("check -v --format {format}"),
+        )
+    });
+    let others = [
+        "audit histories --strategy full-transitive",
+        "audit histories --format json",
+    ];
     let others = others.map(|line| ("examples", line.to_owned()));
     for (directory, line) in formats.into_iter().chain(others) {
         let directory = root().join(directory);
@@ -45,7 +76,11 @@ fn the_environment_does_not_matter() {
 fn write_history(scratch: &Scratch, numbers: impl Iterator<Item = usize>) {
     for number in numbers {
         let message = |at: usize| {
-            let kind = if (number + at).is_multiple_of(17) { "string" } else { "int32" };
+            let kind = if (number + at).is_multiple_of(17) {
+                "string"
+            } else {
+                "int32"
+            };
             format!("message M{at} {{\n  {kind} a = 1;\n  int32 b{number} = {number};\n}}\n")
         };
         let messages: String = (0..20).map(message).collect();
@@ -71,7 +106,11 @@ fn neither_threads_nor_the_order_of_files_matter() {
         "inspect tree:tree --format json",
     ] {
         let first = run(&one.0, line, &[("RAYON_NUM_THREADS", "1")]);
-        assert_eq!(run(&other.0, line, &[("RAYON_NUM_THREADS", "4")]), first, "{line}");
+        assert_eq!(
+            run(&other.0, line, &[("RAYON_NUM_THREADS", "4")]),
+            first,
+            "{line}"
+        );
     }
 }
 
@@ -86,6 +125,14 @@ fn the_working_directory_changes_only_the_names_of_files() {
     ] {
         let here = run(&orders, &line.replace('@', ""), &[]);
         let there = run(Path::new("/"), &line.replace('@', &whole), &[]);
-        assert_eq!((there.0, there.1.replace(&whole, ""), there.2.replace(&whole, "")), here, "{line}");
+        assert_eq!(
+            (
+                there.0,
+                there.1.replace(&whole, ""),
+                there.2.replace(&whole, "")
+            ),
+            here,
+            "{line}"
+        );
     }
 }

@@ -20,7 +20,11 @@ fn files(directory: &Path) -> Vec<PathBuf> {
     let mut files = Vec::new();
     for entry in fs::read_dir(directory).expect("a directory") {
         let path = entry.expect("an entry").path();
-        files.extend(if path.is_dir() { self::files(&path) } else { vec![path] });
+        files.extend(if path.is_dir() {
+            self::files(&path)
+        } else {
+            vec![path]
+        });
     }
     files.sort();
     files
@@ -45,11 +49,19 @@ pub(crate) struct Block {
 
 /// The pages at the top of the repository, in `docs/` and in `examples/`.
 pub(crate) fn pages() -> Vec<Page> {
-    let top = ["README.md", "ARCHITECTURE.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md"];
+    let top = [
+        "README.md",
+        "ARCHITECTURE.md",
+        "CHANGELOG.md",
+        "CONTRIBUTING.md",
+        "SECURITY.md",
+    ];
     let mut pages = Vec::from(top.map(Page::read));
     for file in [files(&root().join("docs")), files(&root().join("examples"))].concat() {
         if file.extension().is_some_and(|end| end == "md") {
-            pages.push(Page::read(file.strip_prefix(root()).expect("a file of ours")));
+            pages.push(Page::read(
+                file.strip_prefix(root()).expect("a file of ours"),
+            ));
         }
     }
     pages
@@ -58,7 +70,10 @@ pub(crate) fn pages() -> Vec<Page> {
 impl Page {
     pub(crate) fn read(path: impl AsRef<Path>) -> Self {
         let text = fs::read_to_string(root().join(&path)).expect("a page");
-        Self { path: path.as_ref().to_owned(), text }
+        Self {
+            path: path.as_ref().to_owned(),
+            text,
+        }
     }
 
     fn events(&self) -> Parser<'_> {
@@ -73,7 +88,12 @@ impl Page {
                 (Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(tag))), _) => {
                     let language = tag.split(' ').next().unwrap_or_default().to_owned();
                     let file = tag.split_once(" file=").map(|(_, file)| file.to_owned());
-                    open = Some(Block { language, file, text: String::new(), range });
+                    open = Some(Block {
+                        language,
+                        file,
+                        text: String::new(),
+                        range,
+                    });
                 }
                 (Event::Text(text), Some(block)) => block.text.push_str(&text),
                 (Event::End(TagEnd::CodeBlock), _) => blocks.extend(open.take()),
@@ -87,14 +107,23 @@ impl Page {
 #[test]
 fn the_readme_is_short() {
     let words = Page::read("README.md").text.split_whitespace().count();
-    assert!(words <= 900, "the README has {words} words: move some to docs/");
+    assert!(
+        words <= 900,
+        "the README has {words} words: move some to docs/"
+    );
 }
 
 /// The first column of a table that a script in `benches/` writes.
 fn first_column<'a>(text: &'a str, name: &str) -> Vec<&'a str> {
-    let (_, rest) = text.split_once(&format!("<!-- {name}: kept by ")).expect("the start of the table");
-    let (table, _) = rest.split_once(&format!("<!-- end of {name} -->")).expect("its end");
-    let rows = table.lines().filter_map(|line| line.strip_prefix("| ")?.split(" |").next());
+    let (_, rest) = text
+        .split_once(&format!("<!-- {name}: kept by "))
+        .expect("the start of the table");
+    let (table, _) = rest
+        .split_once(&format!("<!-- end of {name} -->"))
+        .expect("its end");
+    let rows = table
+        .lines()
+        .filter_map(|line| line.strip_prefix("| ")?.split(" |").next());
     let mut cells: Vec<&str> = rows.skip(1).collect();
     cells.dedup();
     cells
@@ -103,12 +132,20 @@ fn first_column<'a>(text: &'a str, name: &str) -> Vec<&'a str> {
 #[test]
 fn every_benchmark_has_figures() {
     let text = fs::read_to_string(root().join("docs/speed.md")).expect("figures");
-    for (name, script, start) in
-        [("comparison", "compare.py", "\": Case("), ("growth", "growth.py", "\": Curve(")]
-    {
+    for (name, script, start) in [
+        ("comparison", "compare.py", "\": Case("),
+        ("growth", "growth.py", "\": Curve("),
+    ] {
         let script = fs::read_to_string(root().join("benches").join(script)).expect("a script");
-        let titles: Vec<&str> =
-            script.split(start).skip(1).filter_map(|case| case.split('"').nth(1)).collect();
-        assert_eq!(first_column(&text, name), titles, "{name}: run the script in benches/ with --write");
+        let titles: Vec<&str> = script
+            .split(start)
+            .skip(1)
+            .filter_map(|case| case.split('"').nth(1))
+            .collect();
+        assert_eq!(
+            first_column(&text, name),
+            titles,
+            "{name}: run the script in benches/ with --write"
+        );
     }
 }

@@ -21,10 +21,23 @@ fn random_removals_are_reserved() {
         folder.write("new/a.proto", &new);
         let (was, mut before) = (compile(&folder, "old"), compile(&folder, "new"));
         let fix = || {
-            let output =
-                folder.check(".", &["new/a.proto", "--against", "old/a.proto", "--fix", "--format", "short"]);
+            let output = folder.check(
+                ".",
+                &[
+                    "new/a.proto",
+                    "--against",
+                    "old/a.proto",
+                    "--fix",
+                    "--format",
+                    "short",
+                ],
+            );
             assert!(matches!(output.exit, Some(0 | 1)), "{}", output.text);
-            assert!(!output.text.contains("NOT_RESERVED"), "{}\n{old}\n{new}", output.text);
+            assert!(
+                !output.text.contains("NOT_RESERVED"),
+                "{}\n{old}\n{new}",
+                output.text
+            );
             fs::read_to_string(folder.0.join("new/a.proto")).expect("a file")
         };
         let edited = fix();
@@ -55,7 +68,10 @@ fn assert_only_reserved_differs(before: &str, after: &str) {
             is_kept.is_some() || line.contains("reserved") && rest(line).trim().is_empty(),
             "{line:?} in\n{after}"
         );
-        assert!(!line.ends_with('\n') || line.ends_with("\r\n") == before.contains('\r'), "{line:?}");
+        assert!(
+            !line.ends_with('\n') || line.ends_with("\r\n") == before.contains('\r'),
+            "{line:?}"
+        );
     }
     assert_eq!(lines.next(), None, "{after}");
 }
@@ -64,10 +80,17 @@ fn assert_only_reserved_differs(before: &str, after: &str) {
 fn compile(folder: &Scratch, version: &str) -> DescriptorProto {
     let mut protoc = Command::new(protoc_bin_vendored::protoc_bin_path().expect("protoc"));
     let directory = folder.0.join(version);
-    let output =
-        protoc.current_dir(&directory).args(["-o", "../set.binpb", "a.proto"]).output().expect("protoc runs");
+    let output = protoc
+        .current_dir(&directory)
+        .args(["-o", "../set.binpb", "a.proto"])
+        .output()
+        .expect("protoc runs");
     let text = fs::read_to_string(directory.join("a.proto")).expect("a file");
-    assert!(output.status.success(), "{}\n{text}", String::from_utf8_lossy(&output.stderr));
+    assert!(
+        output.status.success(),
+        "{}\n{text}",
+        String::from_utf8_lossy(&output.stderr)
+    );
     let set = FileDescriptorSet::decode(&*fs::read(folder.0.join("set.binpb")).expect("a set"))
         .expect("descriptors");
     set.file[0].message_type[0].clone()
@@ -82,27 +105,51 @@ fn clear_reserved(message: &mut DescriptorProto) {
 }
 
 /// The numbers and names that a type uses or reserves.
-fn taken(members: &[(i32, &str)], ranges: impl Iterator<Item = i32>, names: &[String]) -> BTreeSet<String> {
-    let members = members.iter().flat_map(|(number, name)| [number.to_string(), (*name).to_owned()]);
-    members.chain(ranges.map(|it| it.to_string())).chain(names.iter().cloned()).collect()
+fn taken(
+    members: &[(i32, &str)],
+    ranges: impl Iterator<Item = i32>,
+    names: &[String],
+) -> BTreeSet<String> {
+    let members = members
+        .iter()
+        .flat_map(|(number, name)| [number.to_string(), (*name).to_owned()]);
+    members
+        .chain(ranges.map(|it| it.to_string()))
+        .chain(names.iter().cloned())
+        .collect()
 }
 
 /// What a new member could take, although the old version used or reserved it.
 fn freed(old: &DescriptorProto, new: &DescriptorProto) -> BTreeSet<String> {
     let of_message = |it: &DescriptorProto| {
         let members: Vec<_> = it.field.iter().map(|it| (it.number(), it.name())).collect();
-        taken(&members, it.reserved_range.iter().flat_map(|it| it.start()..it.end()), &it.reserved_name)
+        taken(
+            &members,
+            it.reserved_range.iter().flat_map(|it| it.start()..it.end()),
+            &it.reserved_name,
+        )
     };
     let of_enum = |it: &EnumDescriptorProto| {
         let members: Vec<_> = it.value.iter().map(|it| (it.number(), it.name())).collect();
-        taken(&members, it.reserved_range.iter().flat_map(|it| it.start()..=it.end()), &it.reserved_name)
+        taken(
+            &members,
+            it.reserved_range
+                .iter()
+                .flat_map(|it| it.start()..=it.end()),
+            &it.reserved_name,
+        )
     };
     let mut all = &of_message(old) - &of_message(new);
     for (old, new) in old.enum_type.iter().zip(&new.enum_type) {
         all.extend(&of_enum(old) - &of_enum(new));
     }
     for old in &old.nested_type {
-        all.extend(new.nested_type.iter().filter(|it| it.name == old.name).flat_map(|new| freed(old, new)));
+        all.extend(
+            new.nested_type
+                .iter()
+                .filter(|it| it.name == old.name)
+                .flat_map(|new| freed(old, new)),
+        );
     }
     all
 }
@@ -119,10 +166,22 @@ struct Generator<'a> {
 
 impl Generator<'_> {
     fn files(random: &mut Random) -> [String; 2] {
-        let dialect = *random.pick(&["syntax = 'proto2';", "syntax = 'proto3';", "edition = '2023';"]);
-        let (indent, newline) = (*random.pick(&["  ", "    ", "\t", ""]), *random.pick(&["\n", "\r\n"]));
-        let mut generator =
-            Generator { random, texts: [dialect; 2].map(String::from), dialect, indent, next: 0 };
+        let dialect = *random.pick(&[
+            "syntax = 'proto2';",
+            "syntax = 'proto3';",
+            "edition = '2023';",
+        ]);
+        let (indent, newline) = (
+            *random.pick(&["  ", "    ", "\t", ""]),
+            *random.pick(&["\n", "\r\n"]),
+        );
+        let mut generator = Generator {
+            random,
+            texts: [dialect; 2].map(String::from),
+            dialect,
+            indent,
+            next: 0,
+        };
         generator.message("message Top", Some(0), 0);
         generator.texts.map(|text| text.replace('\n', newline))
     }
@@ -133,9 +192,18 @@ impl Generator<'_> {
 
     /// Adds a statement to each version that has one: on a new line at some depth, or else on the same line.
     fn add(&mut self, depth: Option<usize>, statements: [&str; 2]) {
-        let space = depth.map_or(" ".to_owned(), |depth| format!("\n{}", self.indent.repeat(depth)));
-        let comment = *self.random.pick(&["", "", "", " /* } { */", " // }\n", "\n\n// é; {\n"]);
-        for (text, statement) in self.texts.iter_mut().zip(statements).filter(|(_, it)| !it.is_empty()) {
+        let space = depth.map_or(" ".to_owned(), |depth| {
+            format!("\n{}", self.indent.repeat(depth))
+        });
+        let comment = *self
+            .random
+            .pick(&["", "", "", " /* } { */", " // }\n", "\n\n// é; {\n"]);
+        for (text, statement) in self
+            .texts
+            .iter_mut()
+            .zip(statements)
+            .filter(|(_, it)| !it.is_empty())
+        {
             text.extend([&space, statement, comment]);
         }
     }
@@ -151,7 +219,12 @@ impl Generator<'_> {
         self.next
     }
 
-    fn block(&mut self, head: &str, depth: Option<usize>, body: impl FnOnce(&mut Self, Option<usize>)) {
+    fn block(
+        &mut self,
+        head: &str,
+        depth: Option<usize>,
+        body: impl FnOnce(&mut Self, Option<usize>),
+    ) {
         let inner = depth.filter(|_| !self.one_in(4));
         self.add(depth, [&format!("{head} {{"); 2]);
         body(self, inner.map(|it| it + 1));
@@ -160,7 +233,9 @@ impl Generator<'_> {
 
     fn message(&mut self, head: &str, depth: Option<usize>, level: usize) {
         self.block(head, depth, |this, depth| {
-            for _ in 0..this.random.below(if level < 2 { 8 } else { 3 }) + usize::from(level == 0) * 3 {
+            for _ in
+                0..this.random.below(if level < 2 { 8 } else { 3 }) + usize::from(level == 0) * 3
+            {
                 this.statement(depth, level);
             }
         });
@@ -168,11 +243,19 @@ impl Generator<'_> {
 
     fn statement(&mut self, depth: Option<usize>, level: usize) {
         let (n, is_proto2) = (self.number(), self.dialect.contains("proto2"));
-        let label = if is_proto2 { *self.random.pick(&["optional ", "required ", "repeated "]) } else { "" };
+        let label = if is_proto2 {
+            *self.random.pick(&["optional ", "required ", "repeated "])
+        } else {
+            ""
+        };
         match self.random.below(10) {
             0 if level < 3 => self.message(&format!("message M{n}"), depth, level + 1),
             1 if level < 3 && is_proto2 => {
-                self.message(&format!("optional group G{n} = {n} [deprecated = true]"), depth, level + 1);
+                self.message(
+                    &format!("optional group G{n} = {n} [deprecated = true]"),
+                    depth,
+                    level + 1,
+                );
             }
             2 => self.enumeration(depth, n),
             3 => self.block(&format!("oneof o{n}"), depth, |this, depth| {
@@ -184,21 +267,34 @@ impl Generator<'_> {
             // A new field takes a number from the middle of a range.
             6 => self.add(
                 depth,
-                [&format!("reserved {n} to {};", n + 5), &format!("repeated bool b{n} = {};", n + 2)],
+                [
+                    &format!("reserved {n} to {};", n + 5),
+                    &format!("repeated bool b{n} = {};", n + 2),
+                ],
             ),
-            _ => self.maybe(depth, &format!("{label}string f{n} = {n} [json_name = '}}{n}'];")),
+            _ => self.maybe(
+                depth,
+                &format!("{label}string f{n} = {n} [json_name = '}}{n}'];"),
+            ),
         }
     }
 
     fn reserved(&mut self, depth: Option<usize>, n: i32) {
-        let quote = if self.dialect.contains("edition") { "" } else { "\"" };
+        let quote = if self.dialect.contains("edition") {
+            ""
+        } else {
+            "\""
+        };
         self.maybe(depth, &format!("reserved {n}, {} to {};", n + 2, n + 4));
         self.maybe(depth, &format!("reserved {quote}r{n}{quote};"));
     }
 
     fn enumeration(&mut self, depth: Option<usize>, n: i32) {
         self.block(&format!("enum E{n}"), depth, |this, depth| {
-            this.add(depth, [&format!("option allow_alias = true; ZERO{n} = 0; NONE{n} = 0;"); 2]);
+            this.add(
+                depth,
+                [&format!("option allow_alias = true; ZERO{n} = 0; NONE{n} = 0;"); 2],
+            );
             this.maybe(depth, &format!("ONE{n} = 1; FIRST{n} = 1;"));
             this.maybe(depth, &format!("MINUS{n} = -1;"));
             this.reserved(depth, 5);

@@ -19,7 +19,10 @@ fn compare(writer: &str, reader: &str) -> Value {
     scratch.write("new.proto", &format!("syntax = \"proto2\";\n{reader}"));
     let args = "check new.proto --against old.proto --root Root --strategy BACKWARD --format json";
     let mut command = scratch.command(env!("CARGO_BIN_EXE_protoward"), ".");
-    let output = command.args(args.split(' ')).output().expect("the program runs");
+    let output = command
+        .args(args.split(' '))
+        .output()
+        .expect("the program runs");
     let mut report: Value = serde_json::from_slice(&output.stdout).expect("a report");
     report["subjects"][0].take()
 }
@@ -27,7 +30,10 @@ fn compare(writer: &str, reader: &str) -> Value {
 /// A message with `count` fields, whose numbers are multiples of `apart`.
 fn flat(count: usize, apart: usize) -> String {
     let field = |at: usize| format!("optional int32 f{at} = {};", at * apart);
-    format!("message Root {{ {} }}", (1..=count).map(field).collect::<String>())
+    format!(
+        "message Root {{ {} }}",
+        (1..=count).map(field).collect::<String>()
+    )
 }
 
 /// The work of a comparison. If it exceeds the limit: the path, the work and the limit.
@@ -35,11 +41,17 @@ fn cost(writer: &str, reader: &str) -> Result<Work, (String, u64, u64)> {
     let subject = compare(writer, reader);
     let finding = &subject["findings"][0];
     if finding["rule"] != "COMPARISON_LIMIT_EXCEEDED" {
-        return Ok(Work::deserialize(&subject["comparisons"][0]["work"]).expect("a comparison that ends"));
+        return Ok(
+            Work::deserialize(&subject["comparisons"][0]["work"]).expect("a comparison that ends")
+        );
     }
     let occurrence = &finding["occurrences"][0];
     let number = |key: &str| occurrence[key].as_u64().expect("a number");
-    Err((occurrence["path"].as_str().expect("a path").to_owned(), number("work"), number("limit")))
+    Err((
+        occurrence["path"].as_str().expect("a path").to_owned(),
+        number("work"),
+        number("limit"),
+    ))
 }
 
 #[test]
@@ -59,10 +71,15 @@ fn sparse_numbers_cost_nothing() {
 #[test]
 fn an_enum_costs_six_units_per_value() {
     let with = |count: usize, more: &str| {
-        let values = (0..count).map(|at| format!("V{at} = {at};")).collect::<Vec<_>>().concat();
+        let values = (0..count)
+            .map(|at| format!("V{at} = {at};"))
+            .collect::<Vec<_>>()
+            .concat();
         format!("message Root {{ optional E f1 = 1; {more} }} enum E {{ {values} }}")
     };
-    let cost = |count| cost(&with(count, ""), &with(count, "optional int32 f2 = 2;")).map(|work| work.total);
+    let cost = |count| {
+        cost(&with(count, ""), &with(count, "optional int32 f2 = 2;")).map(|work| work.total)
+    };
     assert_eq!(cost(3), Ok(40));
     assert_eq!(cost(16_663), Ok(100_000));
     assert_eq!(cost(16_664), Err(("Root.f1".to_owned(), 100_006, 100_000)));
@@ -72,13 +89,30 @@ fn an_enum_costs_six_units_per_value() {
 fn cycles_cost_their_least_common_multiple() {
     let cycle = |length: usize| {
         let name = |at: usize| {
-            if at.is_multiple_of(length) { "Root".to_owned() } else { format!("M{}", at % length) }
+            if at.is_multiple_of(length) {
+                "Root".to_owned()
+            } else {
+                format!("M{}", at % length)
+            }
         };
-        let message = |at| format!("message {} {{ optional {} f = 1; }}", name(at), name(at + 1));
+        let message = |at| {
+            format!(
+                "message {} {{ optional {} f = 1; }}",
+                name(at),
+                name(at + 1)
+            )
+        };
         (0..length).map(message).collect::<String>()
     };
     let cost = |one, other| cost(&cycle(one), &cycle(other));
-    assert_eq!(cost(3, 4), Ok(Work { graph: 30, total: 78, limit: 480 }));
+    assert_eq!(
+        cost(3, 4),
+        Ok(Work {
+            graph: 30,
+            total: 78,
+            limit: 480
+        })
+    );
     let (path, work, limit) = cost(101, 103).expect_err("more than 16 times the support scans");
     assert_eq!((work, limit), (13_090, 13_088));
     assert!(path.starts_with("Root.f.f."));
@@ -86,7 +120,8 @@ fn cycles_cost_their_least_common_multiple() {
 
 #[test]
 fn a_comparison_continues_after_the_limit() {
-    let with = |last: &str| flat(14_999, 1).replace('}', &format!("optional {last} last = 16000; }}"));
+    let with =
+        |last: &str| flat(14_999, 1).replace('}', &format!("optional {last} last = 16000; }}"));
     let subject = compare(&with("int32"), &with("string"));
     let findings = subject["findings"].as_array().expect("findings");
     let rules: Vec<&Value> = findings.iter().map(|finding| &finding["rule"]).collect();

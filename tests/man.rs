@@ -6,7 +6,10 @@ use std::process::{Command, Stdio};
 use crate::support;
 
 fn protoward(args: &[&str]) -> String {
-    let output = support::protoward().args(args).output().expect("the program starts");
+    let output = support::protoward()
+        .args(args)
+        .output()
+        .expect("the program starts");
     assert!(output.status.success(), "{args:?}");
     String::from_utf8(output.stdout).expect("text")
 }
@@ -14,7 +17,10 @@ fn protoward(args: &[&str]) -> String {
 /// The commands that the short help lists, except `help`.
 fn commands() -> Vec<String> {
     let help = protoward(&["-h"]);
-    let list = help.split_once("Commands:\n").expect("a list of commands").1;
+    let list = help
+        .split_once("Commands:\n")
+        .expect("a list of commands")
+        .1;
     let list = list.split_once("\n\n").expect("the end of the list").0;
     let name = |line: &str| {
         line.strip_prefix("  ")?
@@ -32,8 +38,10 @@ fn options(help: &str) -> Vec<String> {
         .lines()
         .filter(|line| line.trim_start().starts_with('-'))
         .flat_map(|line| line.split([' ', ',']));
-    let mut out: Vec<_> =
-        words.filter(|word| word.starts_with('-') && word.len() > 1).map(str::to_owned).collect();
+    let mut out: Vec<_> = words
+        .filter(|word| word.starts_with('-') && word.len() > 1)
+        .map(str::to_owned)
+        .collect();
     out.dedup();
     out
 }
@@ -43,18 +51,32 @@ fn every_option_is_in_the_man_page() {
     let commands = commands();
     assert!(commands.len() >= 7, "{commands:?}");
     for command in &commands {
-        let (help, page) = (protoward(&[command, "--help"]), protoward(&["man", command]));
+        let (help, page) = (
+            protoward(&[command, "--help"]),
+            protoward(&["man", command]),
+        );
         let options = options(&help);
         assert!(options.len() >= 2, "{command}: {options:?}");
         for option in options {
             let written = format!("\\fB{}\\fR", option.replace('-', "\\-"));
-            assert!(page.contains(&written), "{command}: no {option} in the page");
+            assert!(
+                page.contains(&written),
+                "{command}: no {option} in the page"
+            );
         }
         assert_eq!(page.matches(".TH protoward-").count(), 1);
-        assert_eq!(page.matches(".ie \\n(.g").count(), 1, "{command}: one preamble");
+        assert_eq!(
+            page.matches(".ie \\n(.g").count(),
+            1,
+            "{command}: one preamble"
+        );
         let has_examples = help.contains("\nExamples:\n");
         assert_eq!(page.contains(".SH EXAMPLES\n"), has_examples, "{command}");
-        assert_eq!(page.contains(".SH \"EXIT STATUS\"\n"), help.contains("\nExit codes: "), "{command}");
+        assert_eq!(
+            page.contains(".SH \"EXIT STATUS\"\n"),
+            help.contains("\nExit codes: "),
+            "{command}"
+        );
     }
 }
 
@@ -62,7 +84,10 @@ fn every_option_is_in_the_man_page() {
 fn the_main_page_lists_all_others() {
     let page = protoward(&["man"]);
     for command in commands() {
-        assert!(page.contains(&format!("protoward\\-{command}(1)")), "{command}");
+        assert!(
+            page.contains(&format!("protoward\\-{command}(1)")),
+            "{command}"
+        );
     }
     assert_eq!(page, protoward(&["man", "protoward"]));
 }
@@ -78,8 +103,17 @@ fn pages_are_well_formed() {
             .spawn();
         let Ok(mut groff) = groff else { return };
         let page = protoward(&["man", &command]);
-        groff.stdin.take().expect("a pipe").write_all(page.as_bytes()).expect("an open pipe");
+        groff
+            .stdin
+            .take()
+            .expect("a pipe")
+            .write_all(page.as_bytes())
+            .expect("an open pipe");
         let ended = groff.wait_with_output().expect("groff ends");
-        assert!(ended.stderr.is_empty(), "{command}: {}", String::from_utf8_lossy(&ended.stderr));
+        assert!(
+            ended.stderr.is_empty(),
+            "{command}: {}",
+            String::from_utf8_lossy(&ended.stderr)
+        );
     }
 }

@@ -46,15 +46,25 @@ const ONLY_IN_CLI: [&str; 12] = [
 fn modules_use_only_the_ones_above_them() {
     let mut order = declared_modules(&code(&src().join("lib.rs")));
     order.retain(|module| module != "engine");
-    assert!(order.len() > 10 && order.ends_with(&["cli".to_owned()]), "{order:?}");
+    assert!(
+        order.len() > 10 && order.ends_with(&["cli".to_owned()]),
+        "{order:?}"
+    );
     let place = |name: &str| order.iter().position(|module| module == name);
     let mut count = 0;
     for (file, text) in sources() {
-        let module = file.split('/').next().unwrap_or_default().trim_end_matches(".rs");
+        let module = file
+            .split('/')
+            .next()
+            .unwrap_or_default()
+            .trim_end_matches(".rs");
         let Some(own) = place(module) else { continue };
         for used in used_modules(&text, "crate::") {
             if let Some(other) = place(&used) {
-                assert!(other <= own, "src/{file} uses `{used}`, which comes later in lib.rs");
+                assert!(
+                    other <= own,
+                    "src/{file} uses `{used}`, which comes later in lib.rs"
+                );
                 count += 1;
             }
         }
@@ -80,20 +90,40 @@ fn check_order_in(parent: &str) {
         .flat_map(|(module, names)| names.split(|c| !is_word(c)).map(move |name| (name, module)))
         .collect();
     let place = |name: &str| {
-        let module = exports.iter().find(|export| export.0 == name).map_or(name, |export| export.1);
+        let module = exports
+            .iter()
+            .find(|export| export.0 == name)
+            .map_or(name, |export| export.1);
         order.iter().position(|known| known == module)
     };
     let mut count = 0;
     for (file, text) in sources() {
-        let Some(path) = file.strip_prefix(&format!("{parent}/")).filter(|path| *path != "mod.rs") else {
+        let Some(path) = file
+            .strip_prefix(&format!("{parent}/"))
+            .filter(|path| *path != "mod.rs")
+        else {
             continue;
         };
-        let module = path.split('/').next().unwrap_or_default().trim_end_matches(".rs");
+        let module = path
+            .split('/')
+            .next()
+            .unwrap_or_default()
+            .trim_end_matches(".rs");
         let own = place(module).expect("a module");
         let is_inner = path.contains('/') && !path.ends_with("/mod.rs");
-        for used in used_modules(&text, if is_inner { "super::super::" } else { "super::" }) {
+        for used in used_modules(
+            &text,
+            if is_inner {
+                "super::super::"
+            } else {
+                "super::"
+            },
+        ) {
             if let Some(other) = place(&used) {
-                assert!(other <= own, "src/{file} uses `{used}`, which comes later in {parent}/mod.rs");
+                assert!(
+                    other <= own,
+                    "src/{file} uses `{used}`, which comes later in {parent}/mod.rs"
+                );
                 count += 1;
             }
         }
@@ -105,7 +135,9 @@ fn check_order_in(parent: &str) {
 fn files_processes_and_some_crates_are_used_in_few_modules() {
     for (path, modules) in LIMITED {
         for (file, _) in sources().iter().filter(|(_, text)| names(text, path)) {
-            let may = modules.iter().any(|module| file == module || file.starts_with(&format!("{module}/")));
+            let may = modules
+                .iter()
+                .any(|module| file == module || file.starts_with(&format!("{module}/")));
             assert!(may, "src/{file} uses `{path}`");
         }
     }
@@ -113,7 +145,10 @@ fn files_processes_and_some_crates_are_used_in_few_modules() {
 
 #[test]
 fn only_the_command_line_reads_variables_and_writes_files() {
-    for (file, text) in sources().iter().filter(|(file, _)| !file.starts_with("cli/")) {
+    for (file, text) in sources()
+        .iter()
+        .filter(|(file, _)| !file.starts_with("cli/"))
+    {
         for name in ONLY_IN_CLI {
             assert!(!text.contains(name), "src/{file} uses `{name}`");
         }
@@ -122,9 +157,16 @@ fn only_the_command_line_reads_variables_and_writes_files() {
 
 #[test]
 fn one_file_parses_the_syntax_of_sources() {
-    let parses = |text: &str| ["\"git:\"", "\"tree:\""].iter().any(|prefix| text.contains(prefix));
-    let files: Vec<_> =
-        sources().into_iter().filter(|(_, text)| parses(text)).map(|(file, _)| file).collect();
+    let parses = |text: &str| {
+        ["\"git:\"", "\"tree:\""]
+            .iter()
+            .any(|prefix| text.contains(prefix))
+    };
+    let files: Vec<_> = sources()
+        .into_iter()
+        .filter(|(_, text)| parses(text))
+        .map(|(file, _)| file)
+        .collect();
     assert_eq!(files, ["source/argument.rs"]);
 }
 
@@ -140,7 +182,11 @@ fn sources() -> Vec<(String, String)> {
             if path.is_dir() {
                 add(&path, out);
             } else if path.extension().is_some_and(|end| end == "rs") {
-                let name = path.strip_prefix(src()).expect("inside").to_string_lossy().replace('\\', "/");
+                let name = path
+                    .strip_prefix(src())
+                    .expect("inside")
+                    .to_string_lossy()
+                    .replace('\\', "/");
                 out.push((name, code(&path)));
             }
         }
@@ -152,15 +198,29 @@ fn sources() -> Vec<(String, String)> {
 
 fn code(path: &Path) -> String {
     let text = fs::read_to_string(path).expect("a source file");
-    let text = text.split("#[cfg(test)]\nmod tests").next().unwrap_or_default();
-    let lines = text.lines().map(|line| line.split("//").next().unwrap_or_default());
+    let text = text
+        .split("#[cfg(test)]\nmod tests")
+        .next()
+        .unwrap_or_default();
+    let lines = text
+        .lines()
+        .map(|line| line.split("//").next().unwrap_or_default());
     lines.flat_map(|line| [line, "\n"]).collect()
 }
 
 /// The modules that a file declares, in order.
 fn declared_modules(text: &str) -> Vec<String> {
-    let declared = |line: &str| Some(line.trim_start_matches("pub ").strip_prefix("mod ")?.to_owned());
-    text.lines().filter_map(declared).map(|name| name.trim_end_matches(';').to_owned()).collect()
+    let declared = |line: &str| {
+        Some(
+            line.trim_start_matches("pub ")
+                .strip_prefix("mod ")?
+                .to_owned(),
+        )
+    };
+    text.lines()
+        .filter_map(declared)
+        .map(|name| name.trim_end_matches(';').to_owned())
+        .collect()
 }
 
 /// The module in every `crate::module` or `crate::{one, other}`, or after another root.
@@ -170,8 +230,15 @@ fn used_modules(text: &str, root: &str) -> Vec<String> {
         let end = rest.find(|c: char| !is_word(c)).unwrap_or(rest.len());
         if end > 0 {
             out.push(rest[..end].to_owned());
-        } else if let Some((group, _)) = rest.strip_prefix('{').and_then(|rest| rest.split_once("};")) {
-            out.extend(group.split([',', ':', '{', '}', ' ', '\n']).map(str::to_owned));
+        } else if let Some((group, _)) = rest
+            .strip_prefix('{')
+            .and_then(|rest| rest.split_once("};"))
+        {
+            out.extend(
+                group
+                    .split([',', ':', '{', '}', ' ', '\n'])
+                    .map(str::to_owned),
+            );
         }
     }
     out

@@ -16,12 +16,19 @@ use crate::support::snapshot::snapshot;
 
 /// All rules that have a file or a page. Each must be in the program's list.
 pub(crate) fn rules() -> Vec<&'static Rule> {
-    let list =
-        |folder: &Path| fs::read_dir(folder).into_iter().flatten().map(|it| it.expect("a file").path());
+    let list = |folder: &Path| {
+        fs::read_dir(folder)
+            .into_iter()
+            .flatten()
+            .map(|it| it.expect("a file").path())
+    };
     let modules = list(&Path::new(env!("CARGO_MANIFEST_DIR")).join("src"));
     let mut rules = BTreeSet::new();
     for file in modules.flat_map(|module| list(&module.join("rules"))) {
-        let name = file.file_stem().and_then(|name| name.to_str()).expect("a name");
+        let name = file
+            .file_stem()
+            .and_then(|name| name.to_str())
+            .expect("a name");
         if !["mod", "rule"].contains(&name) {
             let rule = Rule::named(name).unwrap_or_else(|why| panic!("{}: {why}", file.display()));
             let code = file.with_file_name(format!("{}.rs", rule.id.to_lowercase()));
@@ -34,12 +41,19 @@ pub(crate) fn rules() -> Vec<&'static Rule> {
 }
 
 fn is_warning_or_info(rule: &Rule) -> bool {
-    matches!(rule.levels.of(Profile::Standard), Level::Warning | Level::Info)
+    matches!(
+        rule.levels.of(Profile::Standard),
+        Level::Warning | Level::Info
+    )
 }
 
 /// The title of the section with the examples that a rule reports.
 fn reported(rule: &Rule) -> &'static str {
-    if is_warning_or_info(rule) { "Reported" } else { "Breaks" }
+    if is_warning_or_info(rule) {
+        "Reported"
+    } else {
+        "Breaks"
+    }
 }
 
 /// A writer and a reader, or some versions and a proposed schema.
@@ -55,7 +69,11 @@ struct Example {
 }
 
 fn examples(rule: &'static Rule, title: &str) -> Vec<Example> {
-    let section = Page::of(rule.page).sections.into_iter().find(|it| it.title == title).expect(title);
+    let section = Page::of(rule.page)
+        .sections
+        .into_iter()
+        .find(|it| it.title == title)
+        .expect(title);
     let (mut examples, mut files, mut roles) = (Vec::<Example>::new(), Vec::new(), Vec::new());
     for block in section.blocks {
         let Some((language, role)) = block.tag.split_once(' ') else {
@@ -64,12 +82,26 @@ fn examples(rule: &'static Rule, title: &str) -> Vec<Example> {
             }
             continue;
         };
-        let name = if role == "version" { format!("v{}", files.len() + 1) } else { role.to_owned() };
-        files.push((format!("{name}.{}", if language == "avro" { "avsc" } else { language }), block.text));
+        let name = if role == "version" {
+            format!("v{}", files.len() + 1)
+        } else {
+            role.to_owned()
+        };
+        files.push((
+            format!(
+                "{name}.{}",
+                if language == "avro" { "avsc" } else { language }
+            ),
+            block.text,
+        ));
         match (&roles[..], role) {
             ([], "writer") | ([] | ["version", ..], "version") => roles.push(role),
             (["writer"], "reader") | (["version", ..], "proposed") => {
-                examples.push(Example::new(rule, std::mem::take(&mut files), role == "reader"));
+                examples.push(Example::new(
+                    rule,
+                    std::mem::take(&mut files),
+                    role == "reader",
+                ));
                 roles.clear();
             }
             _ => panic!("{}: {role} after {roles:?}", rule.id),
@@ -86,30 +118,54 @@ impl Example {
             _ => (rule.id == "UNSUPPORTED_FEATURE").then_some(Profile::Pulsar),
         };
         let root = (rule.id == "ROOT_MESSAGE_CHANGED").then(|| first_message(&files[1].1));
-        Self { files, is_pair, consequence: String::new(), profile, root }
+        Self {
+            files,
+            is_pair,
+            consequence: String::new(),
+            profile,
+            root,
+        }
     }
 
     fn check(&self) -> Report {
-        let mut sources: Vec<_> = self.files.iter().map(|(name, text)| Source::text(name, &**text)).collect();
+        let mut sources: Vec<_> = self
+            .files
+            .iter()
+            .map(|(name, text)| Source::text(name, &**text))
+            .collect();
         let report = check(&Subject {
             strategy: self.is_pair.then_some(Strategy::Backward),
             profile: self.profile,
             roots: self.root.iter().cloned().collect(),
             ..Subject::new(sources.pop().expect("a proposed schema"), sources)
         });
-        assert!(report.outcomes[0].errors.is_empty(), "{:?}", report.outcomes[0].errors);
+        assert!(
+            report.outcomes[0].errors.is_empty(),
+            "{:?}",
+            report.outcomes[0].errors
+        );
         report
     }
 
     /// The arguments of `check`, and its output. Other warnings and infos are off, so that a new one changes no snapshot.
     fn transcript(&self, rule: &Rule, options: &str) -> (String, String) {
         let folder = Scratch::new();
-        self.files.iter().for_each(|(name, text)| folder.write(name, text));
-        let others = rules().into_iter().filter(|other| is_warning_or_info(other) && *other != rule);
-        let off: Vec<_> = others.map(|other| format!("{} = 'off'\n", other.id)).collect();
+        self.files
+            .iter()
+            .for_each(|(name, text)| folder.write(name, text));
+        let others = rules()
+            .into_iter()
+            .filter(|other| is_warning_or_info(other) && *other != rule);
+        let off: Vec<_> = others
+            .map(|other| format!("{} = 'off'\n", other.id))
+            .collect();
         folder.write("protoward.toml", &format!("[rules]\n{}", off.concat()));
         let mut names: Vec<&str> = self.files.iter().map(|(name, _)| &**name).collect();
-        let mut args = format!("{} --against {}", names.pop().expect("a proposed schema"), names.join(" "));
+        let mut args = format!(
+            "{} --against {}",
+            names.pop().expect("a proposed schema"),
+            names.join(" ")
+        );
         args.extend(self.profile.map(|profile| format!(" --profile {profile}")));
         args.extend((rule.levels.of(Profile::Standard) == Level::Info).then_some(" -v"));
         args.extend(self.root.as_ref().map(|root| format!(" --root {root}")));
@@ -120,12 +176,24 @@ impl Example {
 
 /// The full name of the first message in a source.
 fn first_message(text: &str) -> String {
-    let word = |before: &str| text.split(before).nth(1).and_then(|rest| rest.split([' ', ';', '{']).next());
-    format!("{}.{}", word("package ").expect("a package"), word("message ").expect("a message"))
+    let word = |before: &str| {
+        text.split(before)
+            .nth(1)
+            .and_then(|rest| rest.split([' ', ';', '{']).next())
+    };
+    format!(
+        "{}.{}",
+        word("package ").expect("a package"),
+        word("message ").expect("a message")
+    )
 }
 
 fn ids(report: &Report, is_wanted: fn(&Finding) -> bool) -> BTreeSet<&'static str> {
-    report.findings().filter(|it| is_wanted(it)).map(|it| it.rule.id).collect()
+    report
+        .findings()
+        .filter(|it| is_wanted(it))
+        .map(|it| it.rule.id)
+        .collect()
 }
 
 #[test]
@@ -133,27 +201,47 @@ fn pages_have_the_same_sections() {
     for rule in rules() {
         let page = Page::of(rule.page);
         assert_eq!(page.title, rule.id);
-        assert!(page.lead.ends_with('.'), "{}: the page starts with a sentence", rule.id);
+        assert!(
+            page.lead.ends_with('.'),
+            "{}: the page starts with a sentence",
+            rule.id
+        );
         let titles: Vec<&str> = page.sections.iter().map(|section| section.title).collect();
         let titles = titles.strip_suffix(&["In other tools"]).unwrap_or(&titles);
         assert_eq!(
             titles,
-            ["Why it matters", reported(rule), "Safe", "How to change it safely"],
+            [
+                "Why it matters",
+                reported(rule),
+                "Safe",
+                "How to change it safely"
+            ],
             "{}",
             rule.id
         );
-        assert!(!page.sections.iter().any(Section::is_empty), "{}: a section is empty", rule.id);
+        assert!(
+            !page.sections.iter().any(Section::is_empty),
+            "{}: a section is empty",
+            rule.id
+        );
         // Rustdoc would compile untagged code as Rust, and examples in other sections would not be checked.
         for section in &page.sections {
             let has_examples = [reported(rule), "Safe"].contains(&section.title);
             for tag in section.blocks.iter().map(|block| block.tag) {
                 let is_schema = tag.starts_with("proto ") || tag.starts_with("avro ");
                 let is_known = ["text", "console"].contains(&tag) || (has_examples && is_schema);
-                assert!(is_known, "{}: a block tagged {tag:?} under {}", rule.id, section.title);
+                assert!(
+                    is_known,
+                    "{}: a block tagged {tag:?} under {}",
+                    rule.id, section.title
+                );
             }
         }
         // A rule that does not depend on the schemas alone shows a command line instead.
-        let has_command = page.sections[1].blocks.iter().any(|block| block.tag == "console");
+        let has_command = page.sections[1]
+            .blocks
+            .iter()
+            .any(|block| block.tag == "console");
         for title in [reported(rule), "Safe"] {
             assert_eq!(
                 examples(rule, title).is_empty(),
@@ -170,9 +258,23 @@ fn examples_are_reported_by_their_rule_and_break_no_other() {
     for rule in rules() {
         for example in examples(rule, reported(rule)) {
             let report = example.check();
-            assert!(ids(&report, |_| true).contains(rule.id), "{}: {:?}", rule.id, example.files);
-            let errors = (!is_warning_or_info(rule)).then_some(rule.id).into_iter().collect();
-            assert_eq!(ids(&report, Finding::fails), errors, "{}: {:?}", rule.id, example.files);
+            assert!(
+                ids(&report, |_| true).contains(rule.id),
+                "{}: {:?}",
+                rule.id,
+                example.files
+            );
+            let errors = (!is_warning_or_info(rule))
+                .then_some(rule.id)
+                .into_iter()
+                .collect();
+            assert_eq!(
+                ids(&report, Finding::fails),
+                errors,
+                "{}: {:?}",
+                rule.id,
+                example.files
+            );
         }
     }
 }
@@ -181,11 +283,26 @@ fn examples_are_reported_by_their_rule_and_break_no_other() {
 fn safe_examples_are_compatible() {
     for rule in rules() {
         for example in examples(rule, "Safe") {
-            let [.., (_, latest), (_, proposed)] = &example.files[..] else { panic!("too few schemas") };
-            assert_ne!(latest, proposed, "{}: the example compares a schema with itself", rule.id);
+            let [.., (_, latest), (_, proposed)] = &example.files[..] else {
+                panic!("too few schemas")
+            };
+            assert_ne!(
+                latest, proposed,
+                "{}: the example compares a schema with itself",
+                rule.id
+            );
             let report = example.check();
-            assert_eq!(ids(&report, Finding::fails), BTreeSet::new(), "{}: {proposed}", rule.id);
-            assert!(!ids(&report, |_| true).contains(rule.id), "{}: {proposed}", rule.id);
+            assert_eq!(
+                ids(&report, Finding::fails),
+                BTreeSet::new(),
+                "{}: {proposed}",
+                rule.id
+            );
+            assert!(
+                !ids(&report, |_| true).contains(rule.id),
+                "{}: {proposed}",
+                rule.id
+            );
         }
     }
 }
@@ -194,14 +311,21 @@ fn safe_examples_are_compatible() {
 #[test]
 fn breaking_examples_show_what_happens_to_a_value() {
     let shorten = |line: &str| {
-        let line = regex_lite::Regex::new(r" written in writer\.\w+( reads)?").expect("a pattern").replace(
-            line,
-            |found: &regex_lite::Captures<'_>| if found.get(1).is_some() { " is read" } else { "" },
-        );
+        let line = regex_lite::Regex::new(r" written in writer\.\w+( reads)?")
+            .expect("a pattern")
+            .replace(line, |found: &regex_lite::Captures<'_>| {
+                if found.get(1).is_some() {
+                    " is read"
+                } else {
+                    ""
+                }
+            });
         let line = line.strip_suffix(" here").unwrap_or(&line);
         // Defaults need both names.
         match line.split_once(" in writer.proto and ") {
-            Some((written, read)) => format!("{written} for the writer and {read} for the reader\n"),
+            Some((written, read)) => {
+                format!("{written} for the writer and {read} for the reader\n")
+            }
             None => format!("{line}\n"),
         }
     };
@@ -209,12 +333,20 @@ fn breaking_examples_show_what_happens_to_a_value() {
     for rule in rules().into_iter().filter(|rule| !is_warning_or_info(rule)) {
         for example in examples(rule, "Breaks") {
             let (_, text) = example.transcript(rule, "--strategy BACKWARD");
-            let lines = text.lines().filter_map(|line| line.trim_start().strip_prefix("= "));
-            let is_impact =
-                |line: &&str| ["lost", "misread", "refused", "policy"].iter().any(|it| line.starts_with(it));
+            let lines = text
+                .lines()
+                .filter_map(|line| line.trim_start().strip_prefix("= "));
+            let is_impact = |line: &&str| {
+                ["lost", "misread", "refused", "policy"]
+                    .iter()
+                    .any(|it| line.starts_with(it))
+            };
             let said: String = lines.filter(is_impact).map(shorten).collect();
             if said != example.consequence {
-                wrong.push(format!("{}\n  page: {}  report: {said}", rule.id, example.consequence));
+                wrong.push(format!(
+                    "{}\n  page: {}  report: {said}",
+                    rule.id, example.consequence
+                ));
             }
         }
     }
@@ -249,14 +381,19 @@ fn rules_without_examples_match_their_snapshot() {
     let order = "syntax = \"proto3\";\npackage shop;\nmessage Order { int32 id = 1; }\n";
     folder.write("order.proto", order);
     folder.write("next.proto", &order.replace("int32", "int64"));
-    folder.write("order.avsc", r#"{"type": "record", "name": "shop.Order", "fields": []}"#);
+    folder.write(
+        "order.avsc",
+        r#"{"type": "record", "name": "shop.Order", "fields": []}"#,
+    );
     folder.write(
         "history/v1.json",
         r#"{"fileDescriptorSet":"CgE","rootMessageTypeName":"A","rootFileDescriptorName":"a"}"#,
     );
     let wide = |more: &str| {
-        let fields =
-            (1..=14_285).map(|n| format!("optional int32 f{n} = {n};\n")).collect::<Vec<_>>().concat();
+        let fields = (1..=14_285)
+            .map(|n| format!("optional int32 f{n} = {n};\n"))
+            .collect::<Vec<_>>()
+            .concat();
         format!("syntax = \"proto2\";\npackage load;\nmessage Wide {{\n{fields}{more}}}\n")
     };
     folder.write("wide.proto", &wide(""));

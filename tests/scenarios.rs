@@ -73,7 +73,12 @@ fn scenarios_hold() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let filter = std::env::var("SCENARIO").unwrap_or_default();
     let mut files = scenario_files(&root.join("tests/scenarios"));
-    let name = |file: &Path| file.strip_prefix(root).unwrap_or(file).display().to_string();
+    let name = |file: &Path| {
+        file.strip_prefix(root)
+            .unwrap_or(file)
+            .display()
+            .to_string()
+    };
     files.retain(|file| name(file).contains(&filter));
     files.sort();
     assert!(!files.is_empty(), "no scenario has `{filter}` in its path");
@@ -81,7 +86,12 @@ fn scenarios_hold() {
     let failure = |file: &PathBuf| play(file).err().map(|why| format!("{}: {why}", name(file)));
     let failures: Vec<String> = files.par_iter().filter_map(failure).collect();
     let list = failures.join("\n\n");
-    assert!(failures.is_empty(), "{list}\n\n{} of {} scenarios failed", failures.len(), files.len());
+    assert!(
+        failures.is_empty(),
+        "{list}\n\n{} of {} scenarios failed",
+        failures.len(),
+        files.len()
+    );
 }
 
 fn scenario_files(directory: &Path) -> Vec<PathBuf> {
@@ -90,7 +100,10 @@ fn scenario_files(directory: &Path) -> Vec<PathBuf> {
         let path = entry.expect("an entry").path();
         if path.is_dir() {
             files.extend(scenario_files(&path));
-        } else if path.extension().is_some_and(|extension| extension == "toml") {
+        } else if path
+            .extension()
+            .is_some_and(|extension| extension == "toml")
+        {
             files.push(path);
         }
     }
@@ -103,9 +116,13 @@ fn play(file: &Path) -> Result {
     // Not in `target/`, where the program would find this repository.
     let home = tempfile::tempdir()?;
     let sandbox = Sandbox::new(home.path(), serve(scenario.server.clone()))?;
-    sandbox.prepare(&scenario).map_err(|why| format!("setup: {why}"))?;
+    sandbox
+        .prepare(&scenario)
+        .map_err(|why| format!("setup: {why}"))?;
     for (number, run) in (1..).zip(&scenario.run) {
-        sandbox.run(run).map_err(|why| format!("{}\nrun {number}, `{}`: {why}", scenario.about, run.args))?;
+        sandbox
+            .run(run)
+            .map_err(|why| format!("{}\nrun {number}, `{}`: {why}", scenario.about, run.args))?;
     }
     Ok(())
 }
@@ -115,7 +132,9 @@ fn serve(answers: BTreeMap<String, String>) -> Option<Server> {
     let is_needed = !answers.is_empty();
     let handler = move |request: &server::Request, out: &mut dyn std::io::Write| {
         let answer = answers.get(&request.line).map_or("404 ", String::as_str);
-        let status = answer.split_once(' ').and_then(|(status, body)| Some((status.parse().ok()?, body)));
+        let status = answer
+            .split_once(' ')
+            .and_then(|(status, body)| Some((status.parse().ok()?, body)));
         let (status, body) = status.unwrap_or((200, answer));
         server::answer(out, status, "", body)
     };
@@ -136,17 +155,29 @@ impl Sandbox {
         let home = home.canonicalize()?;
         let work = home.join("work");
         fs::create_dir(&work)?;
-        let directory = Path::new(PROGRAM).parent().ok_or("the program has no directory")?;
+        let directory = Path::new(PROGRAM)
+            .parent()
+            .ok_or("the program has no directory")?;
         let path = format!("{}:{}", directory.display(), std::env::var("PATH")?);
-        Ok(Self { home, work, path, server })
+        Ok(Self {
+            home,
+            work,
+            path,
+            server,
+        })
     }
 
     fn command(&self, program: &str) -> Command {
         let mut command = crate::support::command(program);
         command.current_dir(&self.work).stdin(Stdio::null());
-        command.env("PATH", &self.path).env("HOME", &self.home).env("GIT_CONFIG_NOSYSTEM", "1");
+        command
+            .env("PATH", &self.path)
+            .env("HOME", &self.home)
+            .env("GIT_CONFIG_NOSYSTEM", "1");
         for who in ["GIT_AUTHOR", "GIT_COMMITTER"] {
-            command.env(format!("{who}_NAME"), "a").env(format!("{who}_EMAIL"), "a@example.com");
+            command
+                .env(format!("{who}_NAME"), "a")
+                .env(format!("{who}_EMAIL"), "a@example.com");
         }
         for name in ["PULSAR_ADMIN_URL", "SCHEMA_REGISTRY_URL"] {
             command.envs(self.server.as_ref().map(|server| (name, &server.url)));
@@ -157,12 +188,16 @@ impl Sandbox {
     fn shell(&self, script: Option<&str>) -> Result {
         let Some(script) = script else { return Ok(()) };
         let output = self.command("bash").args(["-ec", script]).output()?;
-        ensure(output.status.success(), || format!("this script failed:\n{script}\n{}", text(&output)))
+        ensure(output.status.success(), || {
+            format!("this script failed:\n{script}\n{}", text(&output))
+        })
     }
 
     fn git(&self, args: &[&str]) -> Result {
         let output = self.command("git").args(args).output()?;
-        ensure(output.status.success(), || format!("git {args:?} failed:\n{}", text(&output)))
+        ensure(output.status.success(), || {
+            format!("git {args:?} failed:\n{}", text(&output))
+        })
     }
 
     fn write(&self, files: &Files) -> Result {
@@ -180,7 +215,8 @@ impl Sandbox {
         }
         for (number, commit) in (1..).zip(&scenario.commit) {
             if let Some(branch) = &commit.branch {
-                self.git(&["checkout", branch, "--"]).or_else(|_| self.git(&["checkout", "-b", branch]))?;
+                self.git(&["checkout", branch, "--"])
+                    .or_else(|_| self.git(&["checkout", "-b", branch]))?;
             }
             for path in &commit.remove {
                 self.git(&["rm", "-r", path])?;
@@ -201,17 +237,22 @@ impl Sandbox {
         let args = shlex::split(&run.args).ok_or("`args` has an open quote")?;
         let (output, report) = self.output_and_report(run, &args)?;
         compare(run, &output, &report).map_err(|why| format!("{why}\n{}", text(&output)))?;
-        if args.first().is_some_and(|command| command == "check" || command == "accept") {
+        if args
+            .first()
+            .is_some_and(|command| command == "check" || command == "accept")
+        {
             compare_verdict(run.exit, &report)?;
         }
         let requests = self.server.iter().flat_map(Server::requests);
-        let requests: Vec<String> =
-            requests.map(|it| format!("{} {}", it.line, it.body).trim_end().to_owned()).collect();
+        let requests: Vec<String> = requests
+            .map(|it| format!("{} {}", it.line, it.body).trim_end().to_owned())
+            .collect();
         if let Some(expected) = &run.requests {
             let is_sent = |pattern: &String| requests.iter().any(|it| matches_pattern(pattern, it));
-            ensure(expected.len() == requests.len() && expected.iter().all(is_sent), || {
-                format!("it sent {requests:#?}")
-            })?;
+            ensure(
+                expected.len() == requests.len() && expected.iter().all(is_sent),
+                || format!("it sent {requests:#?}"),
+            )?;
         }
         self.shell(run.after.as_deref())
     }
@@ -230,8 +271,14 @@ impl Sandbox {
             }
             Some("audit") if needs_report && !args.iter().any(|arg| arg == "--format") => {
                 let output = self.program(run)?.args(args).output()?;
-                let again = self.program(run)?.args(args).args(["--format", "json"]).output()?;
-                ensure(again.status == output.status, || "the exit code depends on the format".to_owned())?;
+                let again = self
+                    .program(run)?
+                    .args(args)
+                    .args(["--format", "json"])
+                    .output()?;
+                ensure(again.status == output.status, || {
+                    "the exit code depends on the format".to_owned()
+                })?;
                 Ok((output, parse(&again.stdout)))
             }
             _ => {
@@ -247,7 +294,10 @@ impl Sandbox {
         command.current_dir(self.work.join(&run.cwd));
         let work = self.work.to_string_lossy();
         for (name, value) in &run.env {
-            command.env(name, value.replace("$PWD", &work).replace("$PATH", &self.path));
+            command.env(
+                name,
+                value.replace("$PWD", &work).replace("$PATH", &self.path),
+            );
         }
         if let Some(file) = &run.stdin {
             command.stdin(File::open(self.work.join(file))?);
@@ -258,18 +308,28 @@ impl Sandbox {
 
 fn compare(run: &Run, output: &Output, report: &Value) -> Result {
     // Where lines are wrapped does not matter.
-    let text = text(output).split_whitespace().collect::<Vec<_>>().join(" ");
+    let text = text(output)
+        .split_whitespace()
+        .collect::<Vec<_>>()
+        .join(" ");
     // Otherwise, a mistyped option would satisfy `exit = 2`.
-    let is_mistyped = text.contains("unexpected argument") || text.contains("unrecognized subcommand");
+    let is_mistyped =
+        text.contains("unexpected argument") || text.contains("unrecognized subcommand");
     ensure(!is_mistyped, || "unknown option or command".to_owned())?;
-    ensure(output.status.code() == Some(run.exit), || format!("{}, not {}", output.status, run.exit))?;
+    ensure(output.status.code() == Some(run.exit), || {
+        format!("{}, not {}", output.status, run.exit)
+    })?;
     if let Some(expected) = &run.reports {
         compare_findings(expected, run.exactly, report)?;
     }
     for (pointer, expected) in &run.json {
         ensure(!report.is_null(), || "there is no JSON".to_owned())?;
-        let found = report.pointer(pointer).map_or_else(|| "absent".into(), spell_null);
-        ensure(found == *expected, || format!("{pointer} is {found}, not {expected}"))?;
+        let found = report
+            .pointer(pointer)
+            .map_or_else(|| "absent".into(), spell_null);
+        ensure(found == *expected, || {
+            format!("{pointer} is {found}, not {expected}")
+        })?;
     }
     for words in &run.says {
         ensure(text.contains(words), || format!("does not say {words:?}"))?;
@@ -289,21 +349,31 @@ fn compare_verdict(exit: i32, report: &Value) -> Result {
         // There may be no report at all.
         _ => verdict != "compatible" && verdict != "incompatible",
     };
-    ensure(agrees, || format!("the exit code is {exit}, but the verdict is {verdict}"))
+    ensure(agrees, || {
+        format!("the exit code is {exit}, but the verdict is {verdict}")
+    })
 }
 
 fn compare_findings(expected: &[String], exactly: bool, report: &Value) -> Result {
-    let subjects = report["subjects"].as_array().ok_or("there is no JSON report")?;
-    let findings = subjects.iter().filter_map(|subject| subject["findings"].as_array()).flatten();
+    let subjects = report["subjects"]
+        .as_array()
+        .ok_or("there is no JSON report")?;
+    let findings = subjects
+        .iter()
+        .filter_map(|subject| subject["findings"].as_array())
+        .flatten();
     let found: Vec<Finding<'_>> = findings.map(Finding::new).collect();
     for line in expected {
         let is_found = found.iter().any(|finding| finding.matches(line));
         ensure(is_found, || format!("`{line}` is not among {found:?}"))?;
     }
     for finding in &found {
-        let counts = matches!(finding.kind, "error" | "undecided") || (exactly && finding.kind == "warning");
+        let counts =
+            matches!(finding.kind, "error" | "undecided") || (exactly && finding.kind == "warning");
         let is_expected = expected.iter().any(|line| finding.matches(line));
-        ensure(is_expected || !counts, || format!("{finding:?} is not expected"))?;
+        ensure(is_expected || !counts, || {
+            format!("{finding:?} is not expected")
+        })?;
     }
     Ok(())
 }
@@ -326,21 +396,30 @@ impl<'a> Finding<'a> {
         } else {
             text("level")
         };
-        Self { kind, rule: text("rule"), element: text("element") }
+        Self {
+            kind,
+            rule: text("rule"),
+            element: text("element"),
+        }
     }
 
     fn matches(&self, line: &str) -> bool {
         let mut words = line.splitn(3, ' ');
         words.next() == Some(self.kind)
-            && words.next().is_some_and(|rules| rules.split('|').any(|rule| rule == self.rule))
-            && words.next().is_none_or(|pattern| matches_pattern(pattern, self.element))
+            && words
+                .next()
+                .is_some_and(|rules| rules.split('|').any(|rule| rule == self.rule))
+            && words
+                .next()
+                .is_none_or(|pattern| matches_pattern(pattern, self.element))
     }
 }
 
 /// In the pattern, `*` matches any text.
 fn matches_pattern(pattern: &str, text: &str) -> bool {
     let parts: Vec<String> = pattern.split('*').map(regex_lite::escape).collect();
-    regex_lite::Regex::new(&format!("^{}$", parts.join(".*"))).is_ok_and(|regex| regex.is_match(text))
+    regex_lite::Regex::new(&format!("^{}$", parts.join(".*")))
+        .is_ok_and(|regex| regex.is_match(text))
 }
 
 /// TOML has no null, so scenarios write it as a string.
@@ -348,14 +427,19 @@ fn spell_null(value: &Value) -> Value {
     match value {
         Value::Null => "null".into(),
         Value::Array(items) => items.iter().map(spell_null).collect(),
-        Value::Object(entries) => entries.iter().map(|(key, item)| (key.clone(), spell_null(item))).collect(),
+        Value::Object(entries) => entries
+            .iter()
+            .map(|(key, item)| (key.clone(), spell_null(item)))
+            .collect(),
         other => other.clone(),
     }
 }
 
 /// Standard output, and then standard error.
 fn text(output: &Output) -> String {
-    [&output.stdout, &output.stderr].map(|bytes| String::from_utf8_lossy(bytes)).concat()
+    [&output.stdout, &output.stderr]
+        .map(|bytes| String::from_utf8_lossy(bytes))
+        .concat()
 }
 
 fn ensure(holds: bool, why: impl FnOnce() -> String) -> Result {

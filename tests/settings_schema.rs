@@ -15,10 +15,18 @@ fn fits(settings: &str) -> bool {
 
 #[test]
 fn the_documented_settings_fit() {
-    let read = |path| fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join(path)).expect(path);
-    assert!(fits(&read("tests/fixtures/monorepo/protoward.toml")) && fits(&read("src/settings/new.toml")));
+    let read =
+        |path| fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join(path)).expect(path);
+    assert!(
+        fits(&read("tests/fixtures/monorepo/protoward.toml"))
+            && fits(&read("src/settings/new.toml"))
+    );
     let pages = crate::docs::pages();
-    let blocks: Vec<_> = pages.iter().flat_map(Page::blocks).filter(|it| it.language == "toml").collect();
+    let blocks: Vec<_> = pages
+        .iter()
+        .flat_map(Page::blocks)
+        .filter(|it| it.language == "toml")
+        .collect();
     assert!(blocks.len() > 3);
     for block in blocks {
         assert!(fits(&block.text), "{}", block.text);

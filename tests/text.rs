@@ -15,18 +15,30 @@ fn shop(folder: &Scratch) {
     for (version, total) in [(1, "double"), (2, "double"), (3, "int32")] {
         folder.write(
             &format!("history/v{version}.proto"),
-            &order(&format!("  int64 id = 1;\n  {total} total = 2;\n  int32 count = 3;")),
+            &order(&format!(
+                "  int64 id = 1;\n  {total} total = 2;\n  int32 count = 3;"
+            )),
         );
     }
-    folder.write("order.proto", &order("  string id = 1;\n  double total = 2;\n  int64 count = 3;"));
+    folder.write(
+        "order.proto",
+        &order("  string id = 1;\n  double total = 2;\n  int64 count = 3;"),
+    );
     let entry = |element: &str| {
         format!(
             "[[subject.allow]]\nrule = \"TYPE_CHANGED\"\nelement = \"{element}\"\nreason = \"small numbers only\"\n"
         )
     };
     let subject = "[[subject]]\nname = \"orders\"\nproposed = \"order.proto\"\nagainst = \"history\"\nstrategy = \"FULL_TRANSITIVE\"\n";
-    folder
-        .write("protoward.toml", &[subject, &entry("shop.Order.count"), &entry("shop.Order.cuont")].concat());
+    folder.write(
+        "protoward.toml",
+        &[
+            subject,
+            &entry("shop.Order.count"),
+            &entry("shop.Order.cuont"),
+        ]
+        .concat(),
+    );
 }
 
 #[test]
@@ -50,11 +62,17 @@ fn versions_accepted_findings_and_notices() {
 fn the_worst_impact_of_all_versions_is_shown() {
     let folder = Scratch::new();
     for (version, kind) in [(1, "string"), (2, "int32")] {
-        folder.write(&format!("history/v{version}.proto"), &order(&format!("{kind} id = 1;")));
+        folder.write(
+            &format!("history/v{version}.proto"),
+            &order(&format!("{kind} id = 1;")),
+        );
     }
     folder.write("order.proto", &order("int64 id = 1;"));
     let text = folder.transcript("order.proto --against history --strategy BACKWARD_TRANSITIVE");
-    assert!(text.contains("lost: {\"id\": \"abc\"} written in v1.proto reads as {} here"), "{text}");
+    assert!(
+        text.contains("lost: {\"id\": \"abc\"} written in v1.proto reads as {} here"),
+        "{text}"
+    );
 }
 
 /// Changes of map values, and types that replace others.
@@ -70,7 +88,10 @@ fn maps_and_replaced_types() {
     };
     folder.write("old.proto", &file("int32", "A", "C"));
     folder.write("new.proto", &file("int64", "B", "D"));
-    snapshot("text/elements.txt", &folder.transcript("new.proto --against old.proto"));
+    snapshot(
+        "text/elements.txt",
+        &folder.transcript("new.proto --against old.proto"),
+    );
 }
 
 /// Long source lines must not make this slow.
@@ -78,13 +99,25 @@ fn maps_and_replaced_types() {
 fn only_the_first_findings_are_shown_in_full() {
     let folder = Scratch::new();
     for end in ["\n", " "] {
-        let fields =
-            |kind: &str| (1..=2_000).map(|n| format!("{kind} f{n} = {n};{end}")).collect::<Vec<_>>().concat();
+        let fields = |kind: &str| {
+            (1..=2_000)
+                .map(|n| format!("{kind} f{n} = {n};{end}"))
+                .collect::<Vec<_>>()
+                .concat()
+        };
         folder.write("old.proto", &order(&fields("int32")));
         folder.write("new.proto", &order(&fields("string")));
         let text = folder.transcript("new.proto --against old.proto");
         let count = |start: &str| text.lines().filter(|line| line.starts_with(start)).count();
-        assert_eq!((count("error[TYPE_CHANGED]"), count("new.proto:")), (50, 1_950));
-        assert_eq!(count("2000 breaking changes"), 1, "{}", text.lines().last().unwrap_or_default());
+        assert_eq!(
+            (count("error[TYPE_CHANGED]"), count("new.proto:")),
+            (50, 1_950)
+        );
+        assert_eq!(
+            count("2000 breaking changes"),
+            1,
+            "{}",
+            text.lines().last().unwrap_or_default()
+        );
     }
 }

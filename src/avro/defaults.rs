@@ -41,7 +41,15 @@ pub(super) struct Defaults<'a> {
 impl<'a> Defaults<'a> {
     pub(super) fn new(schema: &'a Schema, rule: Rule) -> Self {
         let (known, rebuilding) = (HashMap::new(), HashSet::new());
-        Self { schema, rule, known, depth: 0, work: 0, rebuilding, is_refused: false }
+        Self {
+            schema,
+            rule,
+            known,
+            depth: 0,
+            work: 0,
+            rebuilding,
+            is_refused: false,
+        }
     }
 
     /// Whether a type can have this default value.
@@ -51,7 +59,11 @@ impl<'a> Defaults<'a> {
             return false;
         }
         self.depth += 1;
-        let check = if self.rule == Rule::CanBeWritten { Self::can_be_written } else { Self::is_strict };
+        let check = if self.rule == Rule::CanBeWritten {
+            Self::can_be_written
+        } else {
+            Self::is_strict
+        };
         let is_valid = check(self, json, target);
         self.depth -= 1;
         is_valid
@@ -65,14 +77,18 @@ impl<'a> Defaults<'a> {
                 symbols.contains(symbol)
             }
             (Kind::Enum { .. }, _) => false,
-            (Kind::Array(part), Value::Array(values)) => values.iter().all(|it| self.check(it, *part)),
+            (Kind::Array(part), Value::Array(values)) => {
+                values.iter().all(|it| self.check(it, *part))
+            }
             (Kind::Map(_), Value::Array(values)) => values.is_empty(),
             (Kind::Array(part) | Kind::Map(part), Value::Object(members)) => {
                 members.iter().all(|(_, value)| self.check(value, *part))
             }
             (Kind::Record(_), _) => self.check_fields(json, target),
             (Kind::Union(members), value) => {
-                let first = members.iter().position(|member| schema.types[*member].kind.accepts(value));
+                let first = members
+                    .iter()
+                    .position(|member| schema.types[*member].kind.accepts(value));
                 self.work += first.unwrap_or(members.len());
                 first.is_some_and(|first| self.check(json, members[first]))
             }
@@ -87,13 +103,19 @@ impl<'a> Defaults<'a> {
             (Kind::Primitive(Primitive::Long), Value::Integer(text)) => text.parse::<i64>().is_ok(),
             (Kind::Primitive(Primitive::Int | Primitive::Long), _) => false,
             (kind @ Kind::Primitive(_), value) => kind.accepts(value),
-            (Kind::Enum { .. }, _) if self.rule == Rule::Portable => self.can_be_written(json, target),
-            (Kind::Union(members), _) if self.rule == Rule::Portable => {
-                members.first().is_some_and(|first| self.check(json, *first))
+            (Kind::Enum { .. }, _) if self.rule == Rule::Portable => {
+                self.can_be_written(json, target)
             }
+            (Kind::Union(members), _) if self.rule == Rule::Portable => members
+                .first()
+                .is_some_and(|first| self.check(json, *first)),
             (Kind::Fixed(_) | Kind::Enum { .. }, Value::String(_)) => true,
-            (Kind::Array(part), Value::Array(values)) => values.iter().all(|it| self.check(it, *part)),
-            (Kind::Map(part), Value::Object(members)) => members.iter().all(|it| self.check(&it.1, *part)),
+            (Kind::Array(part), Value::Array(values)) => {
+                values.iter().all(|it| self.check(it, *part))
+            }
+            (Kind::Map(part), Value::Object(members)) => {
+                members.iter().all(|it| self.check(&it.1, *part))
+            }
             (Kind::Record(_), Value::Object(_)) => {
                 self.is_refused |= self.rebuilding.contains(&target);
                 !self.is_refused && self.check_fields(json, target)
@@ -126,7 +148,9 @@ impl Kind {
         match self {
             Self::Primitive(Primitive::Null) => *value == Value::Null,
             Self::Primitive(Primitive::Boolean) => matches!(value, Value::Bool(_)),
-            Self::Primitive(Primitive::Bytes | Primitive::String) | Self::Fixed(_) => value.text().is_some(),
+            Self::Primitive(Primitive::Bytes | Primitive::String) | Self::Fixed(_) => {
+                value.text().is_some()
+            }
             Self::Primitive(_) => matches!(value, Value::Integer(_) | Value::Float(_)),
             _ => true,
         }

@@ -19,8 +19,8 @@ impl Schema {
 /// Whether two types are equal, apart from the types that they are made of.
 fn is_equal(a: &Type, b: &Type) -> bool {
     let mut fields = a.kind.fields().iter().zip(b.kind.fields());
-    let has_same_fields =
-        fields.all(|(a, b)| (&a.default, a.order, &a.properties) == (&b.default, b.order, &b.properties));
+    let has_same_fields = fields
+        .all(|(a, b)| (&a.default, a.order, &a.properties) == (&b.default, b.order, &b.properties));
     // Nothing is known about the type of a reference yet.
     let is_known = !matches!(a.kind, Kind::Reference(_));
     is_known
@@ -32,9 +32,20 @@ fn is_equal(a: &Type, b: &Type) -> bool {
 
 /// Whether two types are alike, apart from the types that they are made of.
 pub(super) fn is_alike(a: &Type, b: &Type) -> bool {
-    let has_same_fields = a.kind.fields().iter().zip(b.kind.fields()).all(|(a, b)| a.name == b.name);
-    let [one, other] =
-        [a, b].map(|it| (it.kind.label(), it.kind.fixed_size(), it.kind.symbols(), it.short_name()));
+    let has_same_fields = a
+        .kind
+        .fields()
+        .iter()
+        .zip(b.kind.fields())
+        .all(|(a, b)| a.name == b.name);
+    let [one, other] = [a, b].map(|it| {
+        (
+            it.kind.label(),
+            it.kind.fixed_size(),
+            it.kind.symbols(),
+            it.short_name(),
+        )
+    });
     has_same_fields && one == other
 }
 
@@ -51,7 +62,10 @@ pub(super) struct Relation {
 
 impl Relation {
     pub(super) fn new(check: fn(&Type, &Type) -> bool) -> Self {
-        Self { check, known: HashMap::new() }
+        Self {
+            check,
+            known: HashMap::new(),
+        }
     }
 
     pub(super) fn holds(&mut self, schemas: [&Schema; 2], types: [TypeId; 2]) -> bool {

@@ -45,12 +45,18 @@ impl Value {
 
     /// The string, if it is one.
     pub(super) fn text(&self) -> Option<&str> {
-        if let Self::String(text) = self { Some(text) } else { None }
+        if let Self::String(text) = self {
+            Some(text)
+        } else {
+            None
+        }
     }
 
     /// A member of an object.
     pub(super) fn get(&self, key: &str) -> Option<&Json> {
-        let Self::Object(members) = self else { return None };
+        let Self::Object(members) = self else {
+            return None;
+        };
         Some(&members[find(members, key)?].1)
     }
 }
@@ -68,10 +74,18 @@ const MAX_VALUES: usize = 2_000_000;
 
 /// Parses a text whose first byte has the position `start`.
 pub(super) fn parse(text: &str, start: usize) -> Result<Json> {
-    let mut parser = Parser { rest: text, end: start + text.len(), values: 0 };
+    let mut parser = Parser {
+        rest: text,
+        end: start + text.len(),
+        values: 0,
+    };
     let json = parser.value(0)?;
     parser.skip_space()?;
-    if parser.rest.is_empty() { Ok(json) } else { error(parser.at(), "nothing may follow the schema") }
+    if parser.rest.is_empty() {
+        Ok(json)
+    } else {
+        error(parser.at(), "nothing may follow the schema")
+    }
 }
 
 struct Parser<'a> {
@@ -90,12 +104,16 @@ impl Parser<'_> {
             return error(at, format!("more than {MAX_VALUES} JSON values"));
         }
         if depth == MAX_DEPTH && self.rest.starts_with(['[', '{']) {
-            return error(at, format!("more than {MAX_DEPTH} nested arrays and objects"));
+            return error(
+                at,
+                format!("more than {MAX_DEPTH} nested arrays and objects"),
+            );
         }
         let value = if self.take('[')? {
             Value::Array(self.list(']', |parser| parser.value(depth + 1))?.into())
         } else if self.take('{')? {
-            let mut members = self.list('}', |parser| Ok((parser.key()?, parser.value(depth + 1)?)))?;
+            let mut members =
+                self.list('}', |parser| Ok((parser.key()?, parser.value(depth + 1)?)))?;
             // The last of several equal keys wins.
             members.reverse();
             members.sort_by(|(a, _), (b, _)| a.cmp(b));
@@ -124,12 +142,18 @@ impl Parser<'_> {
     fn key(&mut self) -> Result<Box<str>> {
         self.skip_space()?;
         let key = self.string()?;
-        if self.take(':')? { Ok(key) } else { error(self.at(), "expected `:`") }
+        if self.take(':')? {
+            Ok(key)
+        } else {
+            error(self.at(), "expected `:`")
+        }
     }
 
     fn string(&mut self) -> Result<Box<str>> {
         let mut strings = serde_json::Deserializer::from_str(self.rest).into_iter();
-        let Some(Ok(string)) = strings.next() else { return error(self.at(), "not a valid JSON string") };
+        let Some(Ok(string)) = strings.next() else {
+            return error(self.at(), "not a valid JSON string");
+        };
         self.rest = &self.rest[strings.byte_offset()..];
         Ok(string)
     }
@@ -137,7 +161,9 @@ impl Parser<'_> {
     /// Reads a number, `true`, `false` or `null`.
     fn word(&mut self) -> Result<Value> {
         let word = <&RawValue>::deserialize(&mut serde_json::Deserializer::from_str(self.rest));
-        let Ok(word) = word.map(RawValue::get) else { return error(self.at(), "expected a JSON value") };
+        let Ok(word) = word.map(RawValue::get) else {
+            return error(self.at(), "expected a JSON value");
+        };
         self.rest = &self.rest[word.len()..];
         Ok(match word {
             "null" => Value::Null,
@@ -156,8 +182,12 @@ impl Parser<'_> {
                 self.rest = self.rest.trim_start_matches(|c| c != '\r' && c != '\n');
                 continue;
             }
-            let Some(comment) = self.rest.strip_prefix("/*") else { return Ok(()) };
-            let Some(end) = comment.find("*/") else { return error(self.at(), "the comment is not closed") };
+            let Some(comment) = self.rest.strip_prefix("/*") else {
+                return Ok(());
+            };
+            let Some(end) = comment.find("*/") else {
+                return error(self.at(), "the comment is not closed");
+            };
             self.rest = &comment[end + 2..];
         }
     }
@@ -189,7 +219,11 @@ pub struct ParseError {
 pub(super) type Result<T> = std::result::Result<T, ParseError>;
 
 pub(super) fn error<T>(at: usize, message: impl Into<String>) -> Result<T> {
-    Err(ParseError { message: message.into(), at, lacks_type: false })
+    Err(ParseError {
+        message: message.into(),
+        at,
+        lacks_type: false,
+    })
 }
 
 #[cfg(test)]
@@ -209,7 +243,10 @@ mod tests {
 
     #[test]
     fn the_last_of_equal_keys_wins() {
-        assert_eq!(value(r#"{"a": 1, "b": 2, "a": 3}"#), value(r#"{"b": 2, "a": 3}"#));
+        assert_eq!(
+            value(r#"{"a": 1, "b": 2, "a": 3}"#),
+            value(r#"{"b": 2, "a": 3}"#)
+        );
     }
 
     #[test]
@@ -217,7 +254,10 @@ mod tests {
         assert_ne!(value("1"), value("1.0"));
         assert_eq!(value("1.0"), value("10e-1"));
         assert_eq!(value("1e999"), value("2e999"));
-        assert_ne!(value("123456789012345678901234567890"), value("123456789012345678901234567891"));
+        assert_ne!(
+            value("123456789012345678901234567890"),
+            value("123456789012345678901234567891")
+        );
     }
 
     #[test]

@@ -48,7 +48,10 @@ pub(super) enum Kind {
     Map(TypeId),
     Union(Box<[TypeId]>),
     Fixed(u32),
-    Enum { symbols: Box<[Box<str>]>, default: Option<Box<str>> },
+    Enum {
+        symbols: Box<[Box<str>]>,
+        default: Option<Box<str>>,
+    },
     Record(Box<[Field]>),
     Reference(Box<str>),
 }
@@ -90,7 +93,10 @@ impl Schema {
     /// The schema as readers of JSON use it: they know neither aliases nor the defaults of enums.
     #[must_use]
     pub fn for_json(&self) -> Self {
-        let mut schema = Self { is_json: true, ..self.clone() };
+        let mut schema = Self {
+            is_json: true,
+            ..self.clone()
+        };
         for found in &mut schema.types {
             if let Kind::Enum { default, .. } = &mut found.kind {
                 *default = None;
@@ -117,7 +123,10 @@ impl Schema {
             (Kind::Array(items), _) => format!("array<{}>", self.describe(*items)),
             (Kind::Map(values), _) => format!("map<{}>", self.describe(*values)),
             (Kind::Union(members), _) if members.is_empty() => "empty union".to_owned(),
-            (Kind::Union(members), _) => members.iter().map(|member| self.describe(*member)).join(" | "),
+            (Kind::Union(members), _) => members
+                .iter()
+                .map(|member| self.describe(*member))
+                .join(" | "),
             (kind, _) => kind.label().to_owned(),
         }
     }
@@ -134,38 +143,69 @@ impl Type {
     }
 
     pub(super) fn property(&self, key: &str) -> Option<&Json> {
-        self.properties.iter().find(|(name, _)| **name == *key).map(|(_, value)| value)
+        self.properties
+            .iter()
+            .find(|(name, _)| **name == *key)
+            .map(|(_, value)| value)
     }
 }
 
 impl Kind {
     /// Those of an enum, and otherwise none.
     pub(super) fn symbols(&self) -> &[Box<str>] {
-        if let Self::Enum { symbols, .. } = self { symbols } else { &[] }
+        if let Self::Enum { symbols, .. } = self {
+            symbols
+        } else {
+            &[]
+        }
     }
 
     /// Those of a union, and otherwise none.
     pub(super) fn members(&self) -> &[TypeId] {
-        if let Self::Union(members) = self { members } else { &[] }
+        if let Self::Union(members) = self {
+            members
+        } else {
+            &[]
+        }
     }
 
     /// The fields of a record. Other types have none.
     pub(super) fn fields(&self) -> &[Field] {
-        if let Self::Record(fields) = self { fields } else { &[] }
+        if let Self::Record(fields) = self {
+            fields
+        } else {
+            &[]
+        }
     }
 
     pub(super) fn fixed_size(&self) -> Option<u32> {
-        if let Self::Fixed(size) = self { Some(*size) } else { None }
+        if let Self::Fixed(size) = self {
+            Some(*size)
+        } else {
+            None
+        }
     }
 
     /// The types that this one is made of, in text order.
     pub(super) fn parts(&self) -> impl Iterator<Item = TypeId> {
-        let only = if let Self::Array(part) | Self::Map(part) = self { Some(*part) } else { None };
-        self.members().iter().copied().chain(self.fields().iter().map(|field| field.target)).chain(only)
+        let only = if let Self::Array(part) | Self::Map(part) = self {
+            Some(*part)
+        } else {
+            None
+        };
+        self.members()
+            .iter()
+            .copied()
+            .chain(self.fields().iter().map(|field| field.target))
+            .chain(only)
     }
 
     pub(super) fn label(&self) -> &'static str {
-        if let Self::Primitive(primitive) = self { primitive.name() } else { self.into() }
+        if let Self::Primitive(primitive) = self {
+            primitive.name()
+        } else {
+            self.into()
+        }
     }
 }
 
@@ -177,8 +217,10 @@ impl Primitive {
     /// Whether a reader with the other type accepts these values, too.
     pub(super) fn promotes_to(self, other: Self) -> bool {
         use Primitive::{Bytes, Double, Float, Int, Long, String};
-        let is_wider =
-            matches!((self, other), (Int, Long) | (Int | Long, Float) | (Int | Long | Float, Double));
+        let is_wider = matches!(
+            (self, other),
+            (Int, Long) | (Int | Long, Float) | (Int | Long | Float, Double)
+        );
         is_wider || matches!((self, other), (String, Bytes) | (Bytes, String))
     }
 }

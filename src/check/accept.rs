@@ -38,7 +38,9 @@ impl AcceptedBreak {
             location: None,
         };
         let entries = values(&finding.occurrences).into_iter().map(entry);
-        entries.filter(|it| it.is_about(finding.rule, &finding.element)).collect()
+        entries
+            .filter(|it| it.is_about(finding.rule, &finding.element))
+            .collect()
     }
 
     /// Whether it is about a rule and an element. Settings cannot accept their own edit.
@@ -50,20 +52,32 @@ impl AcceptedBreak {
 
     /// Whether it is meant for one break that none of these outcomes has. A pattern is meant for later breaks, too.
     pub(crate) fn is_unused(&self, outcomes: &[&Outcome]) -> bool {
-        let mut own =
-            outcomes.iter().flat_map(|it| &it.findings).filter(|it| self.is_about(it.rule, &it.element));
+        let mut own = outcomes
+            .iter()
+            .flat_map(|it| &it.findings)
+            .filter(|it| self.is_about(it.rule, &it.element));
         !self.element.contains('*')
-            && !own.any(|it| values(&it.occurrences).iter().any(|it| self.has_values(*it)))
+            && !own.any(|it| {
+                values(&it.occurrences)
+                    .iter()
+                    .any(|it| self.has_values(*it))
+            })
     }
 
     /// Whether an unused entry is certain to be obsolete. If the element still has a finding, or the profile does not look for the rule,
     /// the entry may be meant for a check with other options.
     pub(crate) fn is_obsolete(&self, outcomes: &[&Outcome]) -> bool {
-        let is_looked_for = |rule: &Rule| outcomes.iter().all(|it| rule.levels.of(it.profile) > Level::Off);
+        let is_looked_for = |rule: &Rule| {
+            outcomes
+                .iter()
+                .all(|it| rule.levels.of(it.profile) > Level::Off)
+        };
         let mut findings = outcomes.iter().flat_map(|it| &it.findings);
         // A notice may say that versions are missing, as in a shallow clone.
         let is_certain = outcomes.iter().all(|it| it.notices.is_empty());
-        is_certain && self.rule.is_some_and(is_looked_for) && !findings.any(|it| it.element == self.element)
+        is_certain
+            && self.rule.is_some_and(is_looked_for)
+            && !findings.any(|it| it.element == self.element)
     }
 
     /// Whether it accepts a change between these values. It cannot name those of a rule that has none.
@@ -74,13 +88,23 @@ impl AcceptedBreak {
 
     /// Whether it accepts a change with these details.
     pub(super) fn has_details(&self, details: &[String]) -> bool {
-        self.details.as_ref().is_none_or(|own| details.iter().all(|it| own.contains(it)))
+        self.details
+            .as_ref()
+            .is_none_or(|own| details.iter().all(|it| own.contains(it)))
     }
 }
 
 /// Why a change is accepted, given the entries that are about it. They have to accept it in all versions and directions.
-pub fn reason<'a>(entries: &[&'a AcceptedBreak], seen: &[Occurrence], details: &[String]) -> Option<&'a str> {
-    let entry = |values| entries.iter().find(|it| it.has_values(values) && it.has_details(details));
+pub fn reason<'a>(
+    entries: &[&'a AcceptedBreak],
+    seen: &[Occurrence],
+    details: &[String],
+) -> Option<&'a str> {
+    let entry = |values| {
+        entries
+            .iter()
+            .find(|it| it.has_values(values) && it.has_details(details))
+    };
     let found: Vec<_> = values(seen).into_iter().map(entry).collect::<Option<_>>()?;
     Some(&found.first()?.reason)
 }
@@ -88,6 +112,10 @@ pub fn reason<'a>(entries: &[&'a AcceptedBreak], seen: &[Occurrence], details: &
 /// The values of some occurrences, newest first, or only `None` if they have none.
 fn values(occurrences: &[Occurrence]) -> Vec<Option<&OldNew<String>>> {
     let newest_first = occurrences.iter().sorted_by_key(|it| it.age);
-    let all = newest_first.filter_map(|it| it.values.as_ref()).dedup().map(Some).collect_vec();
+    let all = newest_first
+        .filter_map(|it| it.values.as_ref())
+        .dedup()
+        .map(Some)
+        .collect_vec();
     if all.is_empty() { vec![None] } else { all }
 }

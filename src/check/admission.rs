@@ -8,7 +8,8 @@ use super::describe::broker_line;
 use super::select::Question;
 use super::timeline::Timeline;
 use crate::model::{
-    Admission, Broker, Checker, Difference, Level, Matrix, OldNew, Operation, Profile, Rejection, Verdict,
+    Admission, Broker, Checker, Difference, Level, Matrix, OldNew, Operation, Profile, Rejection,
+    Verdict,
 };
 use crate::parallel;
 use crate::pulsar::{self, Action, Step};
@@ -22,20 +23,34 @@ pub fn admission(timeline: &Timeline<'_>, matrix: Option<&Matrix>) -> Option<Adm
     if timeline.profile != Profile::Pulsar {
         return None;
     }
-    if versions.clone().any(|at| timeline.stored(at, None).is_none()) {
+    if versions
+        .clone()
+        .any(|at| timeline.stored(at, None).is_none())
+    {
         // A new topic refuses nobody, but one that does not exist was not checked.
         return (history.has_no_schema() && history.changes.is_empty()).then(Admission::default);
     }
     let ask = |proposed, operation| {
-        let oldest = versions.end.saturating_sub(pulsar::compared(timeline.strategy, Some(operation)));
+        let oldest = versions
+            .end
+            .saturating_sub(pulsar::compared(timeline.strategy, Some(operation)));
         let question = |checker| Question {
-            existing: if operation == Operation::Consume { oldest } else { 0 }..versions.end,
-            broker: Broker { operation: Some(operation), checker, no_auto_update: false },
+            existing: if operation == Operation::Consume {
+                oldest
+            } else {
+                0
+            }..versions.end,
+            broker: Broker {
+                operation: Some(operation),
+                checker,
+                no_auto_update: false,
+            },
             is_about_edits: false,
             has_other_bytes: operation == Operation::Register,
             ..Question::new(timeline, proposed)
         };
-        let (difference, broker_line) = first_rejection(timeline, &question(Checker::Advanced), matrix)?;
+        let (difference, broker_line) =
+            first_rejection(timeline, &question(Checker::Advanced), matrix)?;
         Some(Rejection {
             version: Arc::clone(timeline.version(proposed)),
             verdict: verdict(timeline, &difference),
@@ -45,9 +60,14 @@ pub fn admission(timeline: &Timeline<'_>, matrix: Option<&Matrix>) -> Option<Adm
             is_new: first_rejection(timeline, &question(Checker::RootName), matrix).is_none(),
         })
     };
-    let consumers = parallel::map(versions.clone().collect(), 16, |at| ask(at, Operation::Consume));
+    let consumers = parallel::map(versions.clone().collect(), 16, |at| {
+        ask(at, Operation::Consume)
+    });
     let refused_consumers = consumers.into_iter().flatten().collect();
-    Some(Admission { refused_consumers, blocked: ask(timeline.last(), Operation::Register) })
+    Some(Admission {
+        refused_consumers,
+        blocked: ask(timeline.last(), Operation::Register),
+    })
 }
 
 /// A notice if a source counts as a registered version, but a client that sends other bytes for it would be refused.
@@ -56,36 +76,74 @@ pub fn with_other_bytes(timeline: &Timeline<'_>, question: &Question) -> Option<
     if proposed.data().is_some() || proposed.schema_type().is_avro() {
         return None;
     }
-    let question = Question { is_about_edits: false, has_other_bytes: true, ..question.clone() };
-    let notice =
-        "the broker refuses a client that sends other bytes for this schema, as one in another language may";
+    let question = Question {
+        is_about_edits: false,
+        has_other_bytes: true,
+        ..question.clone()
+    };
+    let notice = "the broker refuses a client that sends other bytes for this schema, as one in another language may";
     first_rejection(timeline, &question, None).map(|(_, line)| format!("{notice}: {line}"))
 }
 
 /// The difference that the broker stops at, and its line. Pairs that the matrix shows as readable are not compared again.
-fn first_rejection(timeline: &Timeline<'_>, question: &Question, matrix: Option<&Matrix>) -> Option<Refused> {
+fn first_rejection(
+    timeline: &Timeline<'_>,
+    question: &Question,
+    matrix: Option<&Matrix>,
+) -> Option<Refused> {
     let is_known = |step: &Step| match (&step.action, step.existing, matrix) {
         (Action::Compare(strategy), Some(old), Some(matrix)) if !question.has_other_bytes => {
-            let places = OldNew { old, new: question.proposed };
-            let mut pairs = strategy.directions().iter().map(|it| it.writer_reader(places));
-            pairs.all(|[writer, reader]| matrix.cells[writer][reader].verdict == Verdict::Compatible)
+            let places = OldNew {
+                old,
+                new: question.proposed,
+            };
+            let mut pairs = strategy
+                .directions()
+                .iter()
+                .map(|it| it.writer_reader(places));
+            pairs
+                .all(|[writer, reader]| matrix.cells[writer][reader].verdict == Verdict::Compatible)
         }
         _ => false,
     };
-    let steps = question.select(timeline).steps.into_iter().filter(|step| !is_known(step));
-    steps.flat_map(|step| compare(timeline, question, vec![step])).find_map(|pair| {
-        pair.found.iter().find_map(|it| Some((it.difference.clone(), broker_line(timeline, &pair, it)?)))
-    })
+    let steps = question
+        .select(timeline)
+        .steps
+        .into_iter()
+        .filter(|step| !is_known(step));
+    steps
+        .flat_map(|step| compare(timeline, question, vec![step]))
+        .find_map(|pair| {
+            pair.found
+                .iter()
+                .find_map(|it| Some((it.difference.clone(), broker_line(timeline, &pair, it)?)))
+        })
 }
 
 /// A refusal counts like the break that causes it. For a consumer with an old version, the old and the new value are swapped.
 fn verdict(timeline: &Timeline<'_>, difference: &Difference) -> Verdict {
-    let Difference { rule, element, values, .. } = difference;
-    let swapped = values.clone().map(|OldNew { old, new }| OldNew { old: new, new: old });
-    let mut entries = timeline.subject.accepted.iter().filter(|it| it.is_about(rule, element));
-    let is_accepted = entries.any(|it| it.has_values(values.as_ref()) || it.has_values(swapped.as_ref()));
+    let Difference {
+        rule,
+        element,
+        values,
+        ..
+    } = difference;
+    let swapped = values
+        .clone()
+        .map(|OldNew { old, new }| OldNew { old: new, new: old });
+    let mut entries = timeline
+        .subject
+        .accepted
+        .iter()
+        .filter(|it| it.is_about(rule, element));
+    let is_accepted =
+        entries.any(|it| it.has_values(values.as_ref()) || it.has_values(swapped.as_ref()));
     if is_accepted || timeline.level(difference, true) < Level::Error {
         return Verdict::Compatible;
     }
-    if difference.is_undecided { Verdict::Undecided } else { Verdict::Incompatible }
+    if difference.is_undecided {
+        Verdict::Undecided
+    } else {
+        Verdict::Incompatible
+    }
 }

@@ -18,19 +18,37 @@ pub struct Advice<'a> {
 impl<'a> Advice<'a> {
     /// Indexes the differences of one proposed version.
     pub fn new(timeline: &'a Timeline<'a>, pairs: &'a [Pair]) -> Self {
-        let all =
-            pairs.iter().flat_map(|pair| pair.found.iter().chain(&pair.opposite).map(move |it| (pair, it)));
-        let all =
-            all.filter(|(_, it)| it.difference.direction.is_some() || it.level(timeline) == Level::Error);
-        Self { timeline, by_edit: all.map(|(pair, it)| (identity(pair, it), it)).into_group_map() }
+        let all = pairs.iter().flat_map(|pair| {
+            pair.found
+                .iter()
+                .chain(&pair.opposite)
+                .map(move |it| (pair, it))
+        });
+        let all = all.filter(|(_, it)| {
+            it.difference.direction.is_some() || it.level(timeline) == Level::Error
+        });
+        Self {
+            timeline,
+            by_edit: all
+                .map(|(pair, it)| (identity(pair, it), it))
+                .into_group_map(),
+        }
     }
 
     /// The end of the help for an error. `is_in_request` says whether a server reads the edited declaration.
     pub fn of(&self, change: &Change<'_>, is_in_request: bool) -> Option<String> {
         let (timeline, main) = (self.timeline, change.main());
-        let is_consumer = timeline.subject.broker.and_then(|it| it.operation) == Some(Operation::Consume);
-        let all = self.by_edit.get(&identity(main.pair, main.found)).filter(|_| !is_consumer)?;
-        let harmful = || all.iter().map(|it| &it.difference).filter(|it| it.impact != Some(Impact::None));
+        let is_consumer =
+            timeline.subject.broker.and_then(|it| it.operation) == Some(Operation::Consume);
+        let all = self
+            .by_edit
+            .get(&identity(main.pair, main.found))
+            .filter(|_| !is_consumer)?;
+        let harmful = || {
+            all.iter()
+                .map(|it| &it.difference)
+                .filter(|it| it.impact != Some(Impact::None))
+        };
         let broken = harmful().next()?.direction?;
         if harmful().any(|it| it.direction != Some(broken) || it.impact.is_none()) {
             return None;
@@ -38,23 +56,37 @@ impl<'a> Advice<'a> {
         let safe = broken.opposite();
         if harmful().any(|it| it.is_in_response) {
             // No strategy passes that: each asks for responses in both directions.
-            let first = if safe == Direction::Backward { "clients" } else { "servers" };
-            return (!is_in_request).then(|| format!("upgrade all {first} first, and accept the change"));
+            let first = if safe == Direction::Backward {
+                "clients"
+            } else {
+                "servers"
+            };
+            return (!is_in_request)
+                .then(|| format!("upgrade all {first} first, and accept the change"));
         }
         let who = match (safe, is_in_request) {
             (Direction::Backward, true) => "all servers and other readers first",
             (Direction::Backward, false) => "all readers first",
-            (Direction::Forward, true) => "all clients and other writers first, if no old data is stored",
+            (Direction::Forward, true) => {
+                "all clients and other writers first, if no old data is stored"
+            }
             (Direction::Forward, false) => "all writers first, if no old data is stored",
         };
-        let transitive = if timeline.strategy.is_transitive() { "_TRANSITIVE" } else { "" };
-        let fails = |it: &&Found| it.difference.counts_for(safe) && it.level(timeline) == Level::Error;
+        let transitive = if timeline.strategy.is_transitive() {
+            "_TRANSITIVE"
+        } else {
+            ""
+        };
+        let fails =
+            |it: &&Found| it.difference.counts_for(safe) && it.level(timeline) == Level::Error;
         let how = match (all.iter().any(fails), timeline.profile) {
             (false, _) if timeline.history.strategy.is_some() => {
                 format!("set the strategy in the registry to {safe}{transitive}")
             }
             (false, _) => format!("use `--strategy {safe}{transitive}`"),
-            (true, Profile::Standard) => format!("use `--profile wire --strategy {safe}{transitive}`"),
+            (true, Profile::Standard) => {
+                format!("use `--profile wire --strategy {safe}{transitive}`")
+            }
             (true, Profile::Pulsar) => return None,
             (true, _) => "accept the change".to_owned(),
         };

@@ -8,7 +8,8 @@ use super::pair::{Found, Pair};
 use super::select::Question;
 use super::timeline::Timeline;
 use crate::model::{
-    Cell, Comparison, Difference, Direction, FileChange, Impact, Levels, Matrix, Obstacle, Strategy, Verdict,
+    Cell, Comparison, Difference, Direction, FileChange, Impact, Levels, Matrix, Obstacle,
+    Strategy, Verdict,
 };
 use crate::parallel;
 
@@ -16,8 +17,16 @@ use crate::parallel;
 const MAX_WORK: usize = 200_000_000;
 const LEAST_WORK: usize = 100;
 
-const READABLE: Cell = Cell { verdict: Verdict::Compatible, impact: Some(Impact::None), rule: None };
-const UNREAD: Cell = Cell { verdict: Verdict::Invalid, impact: None, rule: None };
+const READABLE: Cell = Cell {
+    verdict: Verdict::Compatible,
+    impact: Some(Impact::None),
+    rule: None,
+};
+const UNREAD: Cell = Cell {
+    verdict: Verdict::Invalid,
+    impact: None,
+    rule: None,
+};
 
 /// The comparisons of all versions.
 pub struct Audit {
@@ -43,12 +52,22 @@ impl Audit {
     /// Compares the versions of a timeline.
     pub fn new(timeline: &Timeline<'_>) -> Self {
         let all = 0..timeline.schemas.len();
-        let size = |at| timeline.pool(at, None).map_or(0, |pool| pool.declarations()).max(LEAST_WORK);
+        let size = |at| {
+            timeline
+                .pool(at, None)
+                .map_or(0, |pool| pool.declarations())
+                .max(LEAST_WORK)
+        };
         let has_matrix = all.clone().map(|at| size(at) * at).sum::<usize>() <= MAX_WORK;
-        let mut rows = parallel::map(all.clone().collect(), 3, |old| Row::new(timeline, old, has_matrix));
+        let mut rows = parallel::map(all.clone().collect(), 3, |old| {
+            Row::new(timeline, old, has_matrix)
+        });
 
         let gaps = gaps(timeline);
-        let obstacles = rows.iter_mut().flat_map(|row| row.obstacles.drain(..)).collect();
+        let obstacles = rows
+            .iter_mut()
+            .flat_map(|row| row.obstacles.drain(..))
+            .collect();
         let cell = |writer: usize, reader: usize| {
             let (old, new) = (writer.min(reader), writer.max(reader));
             let compared = match (new - old).checked_sub(1) {
@@ -57,7 +76,8 @@ impl Audit {
                 None => UNREAD,
             };
             let gap = gaps[old..new].iter().find_map(|it| *it);
-            gap.filter(|_| compared.verdict == Verdict::Compatible).unwrap_or(compared)
+            gap.filter(|_| compared.verdict == Verdict::Compatible)
+                .unwrap_or(compared)
         };
         let row = |writer| all.clone().map(|reader| cell(writer, reader)).collect();
         let matrix = has_matrix.then(|| Matrix {
@@ -65,9 +85,15 @@ impl Audit {
             cells: all.clone().map(row).collect(),
             obstacles,
         });
-        let mut audit = Self { rounds: all.map(|_| Vec::new()).collect(), comparisons: Vec::new(), matrix };
+        let mut audit = Self {
+            rounds: all.map(|_| Vec::new()).collect(),
+            comparisons: Vec::new(),
+            matrix,
+        };
         for row in rows {
-            row.pairs.into_iter().for_each(|pair| audit.rounds[pair.proposed].push(pair));
+            row.pairs
+                .into_iter()
+                .for_each(|pair| audit.rounds[pair.proposed].push(pair));
             audit.comparisons.extend(row.comparisons);
         }
         // The nearest version shows best what an edit did.
@@ -80,35 +106,60 @@ impl Audit {
 
 impl Row {
     fn new(timeline: &Timeline<'_>, old: usize, has_matrix: bool) -> Self {
-        let run = |question: &Question| compare(timeline, question, question.select(timeline).steps);
+        let run =
+            |question: &Question| compare(timeline, question, question.select(timeline).steps);
         let key = |pair: &Pair, found: &Found| {
             let (component, edit, element) = identity(pair, found);
-            (component, edit, element.to_owned(), found.difference.values.clone(), found.level(timeline))
+            (
+                component,
+                edit,
+                element.to_owned(),
+                found.difference.values.clone(),
+                found.level(timeline),
+            )
         };
         let (mut row, mut known) = (Self::default(), HashSet::default());
         for new in old + 1..timeline.schemas.len() {
             let is_selected = new == old + 1 || timeline.strategy.is_transitive();
             let question = Question::between(timeline, old, new);
-            let pairs = if is_selected { run(&question) } else { Vec::new() };
+            let pairs = if is_selected {
+                run(&question)
+            } else {
+                Vec::new()
+            };
             let is_read = timeline.schemas[old].is_ok() && timeline.schemas[new].is_ok();
             if has_matrix {
-                let both = Question { strategy: Strategy::Full, is_about_edits: false, ..question };
+                let both = Question {
+                    strategy: Strategy::Full,
+                    is_about_edits: false,
+                    ..question
+                };
                 match question.strategy.directions() {
                     _ if !is_read => row.cells.push([UNREAD; 2]),
                     [_, _] if is_selected => row.add_cells(timeline, [old, new], &pairs),
                     _ => row.add_cells(timeline, [old, new], &run(&both)),
                 }
             }
-            row.comparisons.extend(pairs.iter().flat_map(|pair| pair.comparisons(timeline)));
+            row.comparisons
+                .extend(pairs.iter().flat_map(|pair| pair.comparisons(timeline)));
             // What the version before had, too, was made earlier.
-            let keys =
-                pairs.iter().flat_map(|pair| pair.found.iter().map(|found| key(pair, found))).collect();
-            let before = if is_read { std::mem::replace(&mut known, keys) } else { HashSet::default() };
+            let keys = pairs
+                .iter()
+                .flat_map(|pair| pair.found.iter().map(|found| key(pair, found)))
+                .collect();
+            let before = if is_read {
+                std::mem::replace(&mut known, keys)
+            } else {
+                HashSet::default()
+            };
             for mut pair in pairs {
                 let found = std::mem::take(&mut pair.found).into_iter();
-                let found: Vec<_> = found.filter(|found| !before.contains(&key(&pair, found))).collect();
+                let found: Vec<_> = found
+                    .filter(|found| !before.contains(&key(&pair, found)))
+                    .collect();
                 let is_needed = !found.is_empty() || pair.gap.is_some() || pair.is_latest();
-                row.pairs.extend(is_needed.then_some(Pair { found, ..pair }));
+                row.pairs
+                    .extend(is_needed.then_some(Pair { found, ..pair }));
             }
         }
         row
@@ -118,31 +169,57 @@ impl Row {
     fn add_cells(&mut self, timeline: &Timeline<'_>, [old, new]: [usize; 2], pairs: &[Pair]) {
         self.cells.push(Direction::BOTH.map(|direction| {
             let cells = pairs.iter().map(|pair| pair.cell(timeline, direction));
-            cells.max_by_key(|cell| (cell.verdict, cell.impact)).unwrap_or(READABLE)
+            cells
+                .max_by_key(|cell| (cell.verdict, cell.impact))
+                .unwrap_or(READABLE)
         }));
         if timeline.schemas.len() - old > timeline.subject.explained_versions {
             return;
         }
         for direction in Direction::BOTH {
-            let obstacle = |Difference { rule, element, values, impact, .. }: &Difference| Obstacle {
+            let obstacle = |Difference {
+                                rule,
+                                element,
+                                values,
+                                impact,
+                                ..
+                            }: &Difference| Obstacle {
                 rule: rule.id,
                 element: element.clone(),
                 values: values.clone(),
                 impact: *impact,
             };
             let mut edits = HashSet::default();
-            let all = pairs.iter().flat_map(|pair| pair.obstacles(timeline, direction));
-            let first = all.filter(|it| edits.insert((it.edit, &it.element))).take(Obstacle::MOST);
-            self.obstacles.push((direction.writer_reader([old, new].into()), first.map(obstacle).collect()));
+            let all = pairs
+                .iter()
+                .flat_map(|pair| pair.obstacles(timeline, direction));
+            let first = all
+                .filter(|it| edits.insert((it.edit, &it.element)))
+                .take(Obstacle::MOST);
+            self.obstacles.push((
+                direction.writer_reader([old, new].into()),
+                first.map(obstacle).collect(),
+            ));
         }
     }
 }
 
 /// For each version, what cannot be compared on the way to the next one, such as a submodule.
 fn gaps(timeline: &Timeline<'_>) -> Vec<Option<Cell>> {
-    let undecided = || timeline.history.changes.iter().filter(|it| it.difference.levels == Levels::Undecided);
+    let undecided = || {
+        timeline
+            .history
+            .changes
+            .iter()
+            .filter(|it| it.difference.levels == Levels::Undecided)
+    };
     let gap = |at| undecided().find(|it| it.existing.as_ref() == Some(timeline.version(at)));
-    let cell =
-        |it: &FileChange| Cell { verdict: Verdict::Undecided, impact: None, rule: Some(it.difference.rule) };
-    (0..timeline.schemas.len()).map(|at| gap(at).map(cell)).collect()
+    let cell = |it: &FileChange| Cell {
+        verdict: Verdict::Undecided,
+        impact: None,
+        rule: Some(it.difference.rule),
+    };
+    (0..timeline.schemas.len())
+        .map(|at| gap(at).map(cell))
+        .collect()
 }

@@ -10,27 +10,51 @@ use crate::{avro, protobuf};
 
 /// The result of each step.
 pub fn compare(timeline: &Timeline<'_>, question: &Question, steps: Vec<Step>) -> Vec<Pair> {
-    let run = |Step { existing, component, action }| {
-        let pair = Pair { existing, proposed: question.proposed, component, ..Pair::default() };
+    let run = |Step {
+                   existing,
+                   component,
+                   action,
+               }| {
+        let pair = Pair {
+            existing,
+            proposed: question.proposed,
+            component,
+            ..Pair::default()
+        };
         match (action, existing) {
             (Action::Refuse(refusal), _) => {
                 let existing = existing.map(|at| &**timeline.version(at));
                 let difference = refusal.difference(existing, timeline.version(question.proposed));
-                let found = Found { difference, cause: Cause::Refusal(refusal), is_rejected: true };
-                Pair { found: vec![found], ..pair }
+                let found = Found {
+                    difference,
+                    cause: Cause::Refusal(refusal),
+                    is_rejected: true,
+                };
+                Pair {
+                    found: vec![found],
+                    ..pair
+                }
             }
             (Action::Compare(strategy), Some(old)) => {
-                let pair = Pair { strategy: Some(strategy), ..pair };
-                let places = OldNew { old, new: question.proposed };
+                let pair = Pair {
+                    strategy: Some(strategy),
+                    ..pair
+                };
+                let places = OldNew {
+                    old,
+                    new: question.proposed,
+                };
                 let schemas = places.map(|at| timeline.stored(at, component)).both();
                 match schemas.filter(|it| it.new.schema_type().is_avro()) {
                     Some(schemas) => of_avro(timeline, question, pair, schemas),
                     None => of_protobuf(timeline, question, &pair, places),
                 }
             }
-            (Action::Skip(strategy) | Action::Compare(strategy), _) => {
-                Pair { strategy: Some(strategy), is_identical: true, ..pair }
-            }
+            (Action::Skip(strategy) | Action::Compare(strategy), _) => Pair {
+                strategy: Some(strategy),
+                is_identical: true,
+                ..pair
+            },
         }
     };
     steps.into_iter().map(run).collect()
@@ -39,29 +63,54 @@ pub fn compare(timeline: &Timeline<'_>, question: &Question, steps: Vec<Step>) -
 /// Whether to look for a rule about JSON or about an edit. Warnings are about the step from the latest version, but errors count
 /// against every version.
 fn is_wanted(timeline: &Timeline<'_>, question: &Question, pair: &Pair, rule: &Rule) -> bool {
-    let least = if pair.is_latest() { Level::Info } else { Level::Error };
+    let least = if pair.is_latest() {
+        Level::Info
+    } else {
+        Level::Error
+    };
     match rule.levels {
         Levels::Json | Levels::Loss => timeline.highest_level(rule) > Level::Off,
         _ => question.is_about_edits && timeline.highest_level(rule) >= least,
     }
 }
 
-fn of_protobuf(timeline: &Timeline<'_>, question: &Question, pair: &Pair, places: OldNew<usize>) -> Pair {
+fn of_protobuf(
+    timeline: &Timeline<'_>,
+    question: &Question,
+    pair: &Pair,
+    places: OldNew<usize>,
+) -> Pair {
     let earlier = || {
-        let in_git = timeline.history.memory.iter().flatten().filter(|_| pair.is_latest()).cloned();
+        let in_git = timeline
+            .history
+            .memory
+            .iter()
+            .flatten()
+            .filter(|_| pair.is_latest())
+            .cloned();
         let of_version = |at| {
             let when = format!("in {}", timeline.version(at).name()).into();
-            Some(protobuf::Earlier { pool: timeline.pool(at, pair.component)?, when })
+            Some(protobuf::Earlier {
+                pool: timeline.pool(at, pair.component)?,
+                when,
+            })
         };
-        in_git.chain((0..places.old).rev().filter_map(of_version)).collect()
+        in_git
+            .chain((0..places.old).rev().filter_map(of_version))
+            .collect()
     };
     let counts_additions =
         timeline.subject.is_brief && timeline.highest_level(&added::RULE.rule) == Level::Info;
     let is_counted = |rule: &Rule| counts_additions && *rule == added::RULE.rule;
     let is_wanted = &|rule: &Rule| is_wanted(timeline, question, pair, rule) && !is_counted(rule);
-    let as_broker = timeline.profile == Profile::Pulsar && question.broker.checker == Checker::Advanced;
-    let options =
-        protobuf::Options { directions: pair.directions(), as_broker, is_wanted, earlier: &earlier };
+    let as_broker =
+        timeline.profile == Profile::Pulsar && question.broker.checker == Checker::Advanced;
+    let options = protobuf::Options {
+        directions: pair.directions(),
+        as_broker,
+        is_wanted,
+        earlier: &earlier,
+    };
 
     let files = places.map(|at| timeline.files(at)).both();
     let root = |at| pulsar::protobuf(timeline.stored(at, pair.component)?, timeline.profile).ok();
@@ -73,9 +122,12 @@ fn of_protobuf(timeline: &Timeline<'_>, question: &Question, pair: &Pair, places
     let is_identical = compared.is_none();
     let compared = compared.unwrap_or_default();
     let has_changed = |name| files.is_some_and(|it| it.old.text(name) != it.new.text(name));
-    let mut broken = files.iter().flat_map(|it| it.old.broken().iter().chain(it.new.broken()));
+    let mut broken = files
+        .iter()
+        .flat_map(|it| it.old.broken().iter().chain(it.new.broken()));
     // In git, both sides have the same path, so the user cannot have named the wrong file.
-    let is_unrelated = compared.has_nothing_in_common && !timeline.version(places.old).origin.is_in_git();
+    let is_unrelated =
+        compared.has_nothing_in_common && !timeline.version(places.old).origin.is_in_git();
     let gap = match compared.is_incomplete {
         true => Some(Gap::TooManyNames),
         false if broken.any(|it| has_changed(&it.name)) => Some(Gap::BrokenFile),
@@ -85,19 +137,44 @@ fn of_protobuf(timeline: &Timeline<'_>, question: &Question, pair: &Pair, places
         let is_brokers = matches!(it.levels, Levels::Break | Levels::Undecided);
         as_broker && is_brokers && *it.rule != not_compared::RULE.rule && !it.is_in_response
     };
-    let found = compared.differences.into_iter().map(|(difference, cause)| Found {
-        is_rejected: is_rejected(&difference),
-        difference,
-        cause: Cause::Protobuf(cause),
+    let found = compared
+        .differences
+        .into_iter()
+        .map(|(difference, cause)| Found {
+            is_rejected: is_rejected(&difference),
+            difference,
+            cause: Cause::Protobuf(cause),
+        });
+    let (found, opposite) = found.partition(|it| {
+        pair.directions()
+            .iter()
+            .any(|own| it.difference.counts_for(*own))
     });
-    let (found, opposite) =
-        found.partition(|it| pair.directions().iter().any(|own| it.difference.counts_for(*own)));
-    let unlisted = if counts_additions && pair.is_latest() { compared.additions.len() } else { 0 };
-    Pair { found, opposite, unlisted, work: compared.work, gap, is_identical, ..*pair }
+    let unlisted = if counts_additions && pair.is_latest() {
+        compared.additions.len()
+    } else {
+        0
+    };
+    Pair {
+        found,
+        opposite,
+        unlisted,
+        work: compared.work,
+        gap,
+        is_identical,
+        ..*pair
+    }
 }
 
-fn of_avro(timeline: &Timeline<'_>, question: &Question, pair: Pair, stored: OldNew<&StoredSchema>) -> Pair {
-    let Some(schemas) = stored.map(|schema| schema.avro().ok()).both() else { return pair };
+fn of_avro(
+    timeline: &Timeline<'_>,
+    question: &Question,
+    pair: Pair,
+    stored: OldNew<&StoredSchema>,
+) -> Pair {
+    let Some(schemas) = stored.map(|schema| schema.avro().ok()).both() else {
+        return pair;
+    };
     let schemas = schemas.as_ref().map(|schema| &**schema);
     let is_json = stored.old.schema_type().is_json();
     // The data of these topics is Protobuf, so brokers do not check them, and only Avro's own check says anything about it.
@@ -111,22 +188,41 @@ fn of_avro(timeline: &Timeline<'_>, question: &Question, pair: Pair, stored: Old
                 || (is_plausible && is_wanted(timeline, question, &pair, difference.rule))
             {
                 let is_rejected = problem.kind.is_rejected() && !is_legacy;
-                found.push(Found { difference, cause: Cause::Avro(problem), is_rejected });
+                found.push(Found {
+                    difference,
+                    cause: Cause::Avro(problem),
+                    is_rejected,
+                });
             }
         }
         if compared.is_too_complex {
-            let element =
-                schemas.new.name().map_or_else(|| stored.new.version.origin.to_string(), str::to_owned);
+            let element = schemas
+                .new
+                .name()
+                .map_or_else(|| stored.new.version.origin.to_string(), str::to_owned);
             let difference = Difference::new(&comparison_limit_exceeded::RULE.rule, element);
-            let difference = Difference { direction: Some(direction), ..difference };
-            found.push(Found { difference, cause: Cause::TooComplex, is_rejected: false });
+            let difference = Difference {
+                direction: Some(direction),
+                ..difference
+            };
+            found.push(Found {
+                difference,
+                cause: Cause::TooComplex,
+                is_rejected: false,
+            });
         }
         found
     };
     // The broker looks at the other direction first.
     let found: Vec<Found> = pair.directions().iter().rev().flat_map(read).collect();
     let is_broken = found.iter().any(|it| it.difference.direction.is_some());
-    let others = Direction::BOTH.iter().filter(|it| is_broken && !pair.directions().contains(it));
+    let others = Direction::BOTH
+        .iter()
+        .filter(|it| is_broken && !pair.directions().contains(it));
     let opposite = others.flat_map(read).collect();
-    Pair { found, opposite, ..pair }
+    Pair {
+        found,
+        opposite,
+        ..pair
+    }
 }

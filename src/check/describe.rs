@@ -10,8 +10,8 @@ use super::merge::{Change, Seen};
 use super::pair::{Cause, Found, Pair};
 use super::timeline::Timeline;
 use crate::model::{
-    Description, Difference, Evidence, Finding, Fix, Level, Levels, Location, Occurrence, OldNew, Profile,
-    Role, Status,
+    Description, Difference, Evidence, Finding, Fix, Level, Levels, Location, Occurrence, OldNew,
+    Profile, Role, Status,
 };
 use crate::parallel;
 use crate::protobuf::rules::comparison_limit_exceeded;
@@ -35,17 +35,40 @@ impl<'a> Describer<'a> {
     /// Starts with a timeline.
     pub fn new(timeline: &'a Timeline<'a>) -> Self {
         let history = timeline.history;
-        let remembered = history.memory.iter().flatten().map(|it| Arc::clone(&it.pool));
-        let numbers =
-            FreeNumbers::new(|| history.versions.iter().flat_map(Input::pools).chain(remembered).collect());
-        Self { timeline, numbers, fixer: Fixer::default() }
+        let remembered = history
+            .memory
+            .iter()
+            .flatten()
+            .map(|it| Arc::clone(&it.pool));
+        let numbers = FreeNumbers::new(|| {
+            history
+                .versions
+                .iter()
+                .flat_map(Input::pools)
+                .chain(remembered)
+                .collect()
+        });
+        Self {
+            timeline,
+            numbers,
+            fixer: Fixer::default(),
+        }
     }
 
     /// The findings of one proposed version. For files, they are sorted by position within each level.
-    pub fn findings(&mut self, proposed: usize, pairs: &[Pair], changes: &[Change<'_>]) -> Vec<Finding> {
+    pub fn findings(
+        &mut self,
+        proposed: usize,
+        pairs: &[Pair],
+        changes: &[Change<'_>],
+    ) -> Vec<Finding> {
         let (timeline, files) = (self.timeline, self.timeline.files(proposed));
         // The first position in a file takes the longest to find.
-        let locate = |in_proposed| changes.first().and_then(|it| locate(timeline, it.main(), in_proposed));
+        let locate = |in_proposed| {
+            changes
+                .first()
+                .and_then(|it| locate(timeline, it.main(), in_proposed))
+        };
         let is_large = files.is_some_and(|files| files.pool().messages.len() > 1_000);
         parallel::join(is_large, || locate(false), || locate(true));
         let (mut users, advice) = (None, LazyCell::new(|| Advice::new(timeline, pairs)));
@@ -55,13 +78,15 @@ impl<'a> Describer<'a> {
             // Who uses an addition does not matter, and those files may not have been read.
             let usage = match (&found.cause, files, self.pools(pair)) {
                 _ if found.difference.levels == Levels::Info => None,
-                (Cause::Protobuf(cause), Some(files), Some(pools)) => {
-                    users.get_or_insert_with(|| Users::new(files)).of(cause.at, &pools.old)
-                }
+                (Cause::Protobuf(cause), Some(files), Some(pools)) => users
+                    .get_or_insert_with(|| Users::new(files))
+                    .of(cause.at, &pools.old),
                 _ => None,
             };
             let is_in_request = usage.as_ref().is_some_and(|it| it.is_in_request);
-            let advice = (change.level == Level::Error).then(|| advice.of(change, is_in_request)).flatten();
+            let advice = (change.level == Level::Error)
+                .then(|| advice.of(change, is_in_request))
+                .flatten();
             findings.push(self.finding(change, usage, advice));
         }
         if files.is_some() {
@@ -70,34 +95,71 @@ impl<'a> Describer<'a> {
         findings
     }
 
-    fn finding(&mut self, change: &Change<'_>, usage: Option<Usage>, advice: Option<String>) -> Finding {
+    fn finding(
+        &mut self,
+        change: &Change<'_>,
+        usage: Option<Usage>,
+        advice: Option<String>,
+    ) -> Finding {
         let main = change.main();
-        let Difference { rule, element, is_undecided, .. } = &main.found.difference;
-        let entries: Vec<_> =
-            self.timeline.subject.accepted.iter().filter(|it| it.is_about(rule, element)).collect();
+        let Difference {
+            rule,
+            element,
+            is_undecided,
+            ..
+        } = &main.found.difference;
+        let entries: Vec<_> = self
+            .timeline
+            .subject
+            .accepted
+            .iter()
+            .filter(|it| it.is_about(rule, element))
+            .collect();
         let unaccepted = unaccepted(change, &entries);
         let description = self.description(unaccepted.unwrap_or(main));
-        let help =
-            self.help(change, description.help) + &advice.map_or(String::new(), |it| format!("; or {it}"));
+        let help = self.help(change, description.help)
+            + &advice.map_or(String::new(), |it| format!("; or {it}"));
         let with_examples = description.consequence.is_none() && unaccepted.is_none();
         let mut all = [main].into_iter().chain(change.seen.iter().copied());
-        let occurrences: Vec<_> =
-            change.seen.iter().map(|seen| self.occurrence(*seen, with_examples)).collect();
+        let occurrences: Vec<_> = change
+            .seen
+            .iter()
+            .map(|seen| self.occurrence(*seen, with_examples))
+            .collect();
         let details = change.details();
-        let in_tests = usage.as_ref().filter(|it| it.is_only_for_tests).map(|_| ONLY_FOR_TESTS);
+        let in_tests = usage
+            .as_ref()
+            .filter(|it| it.is_only_for_tests)
+            .map(|_| ONLY_FOR_TESTS);
         let status = match accept::reason(&entries, &occurrences, &details).or(in_tests) {
             Some(reason) if change.level >= Level::Warning => Status::Accepted(reason.to_owned()),
             _ if *is_undecided => Status::Undecided,
             _ => Status::Open,
         };
-        let fix = self.fix(change).filter(|it| status == Status::Open || !it.is_complete).map(Box::new);
+        let fix = self
+            .fix(change)
+            .filter(|it| status == Status::Open || !it.is_complete)
+            .map(Box::new);
         // Requests are only affected in the directions of the strategy.
         let is_asked = |it: &Seen<'_>| {
-            it.found.difference.direction.is_none_or(|own| it.pair.directions().contains(&own))
+            it.found
+                .difference
+                .direction
+                .is_none_or(|own| it.pair.directions().contains(&own))
         };
         let with_requests = change.seen.iter().any(is_asked);
-        let (used_by, methods) =
-            usage.map(|it| (it.used_by, if with_requests { it.methods } else { it.responses })).unzip();
+        let (used_by, methods) = usage
+            .map(|it| {
+                (
+                    it.used_by,
+                    if with_requests {
+                        it.methods
+                    } else {
+                        it.responses
+                    },
+                )
+            })
+            .unzip();
         Finding {
             rule,
             level: change.level,
@@ -110,58 +172,99 @@ impl<'a> Describer<'a> {
             used_by,
             methods,
             occurrences,
-            description: Description { help, ..description },
+            description: Description {
+                help,
+                ..description
+            },
         }
     }
 
     /// The fix of any rule that describes the change. The versions in an audit are not meant to be edited.
     fn fix(&mut self, change: &Change<'_>) -> Option<Fix> {
-        let (seen, cause) = change.all(Level::Info).find_map(|seen| match &seen.found.cause {
-            Cause::Protobuf(cause) if !cause.fix.is_empty() && !self.timeline.is_audit => Some((seen, cause)),
-            _ => None,
-        })?;
+        let (seen, cause) = change
+            .all(Level::Info)
+            .find_map(|seen| match &seen.found.cause {
+                Cause::Protobuf(cause) if !cause.fix.is_empty() && !self.timeline.is_audit => {
+                    Some((seen, cause))
+                }
+                _ => None,
+            })?;
         let files = self.timeline.history.versions[seen.pair.proposed].files()?;
         let is_complete = seen.found.difference.rule == change.main().found.difference.rule;
-        self.fixer.add(files, cause.at.new?, &cause.fix, is_complete)
+        self.fixer
+            .add(files, cause.at.new?, &cause.fix, is_complete)
     }
 
     fn description(&mut self, Seen { pair, found, .. }: Seen<'_>) -> Description {
         match &found.cause {
             Cause::Protobuf(cause) => self.pools(pair).map_or_else(Description::default, |pools| {
-                let change = protobuf::Change { pools: pools.as_ref().map(|pool| &**pool), at: cause.at };
+                let change = protobuf::Change {
+                    pools: pools.as_ref().map(|pool| &**pool),
+                    at: cause.at,
+                };
                 let existing = pair.existing.map(|at| &**self.timeline.version(at));
-                let places =
-                    Occurrence::places_of(existing, self.timeline.later_version(pair.proposed).as_deref());
-                (cause.describe)(&change, &mut protobuf::Context { places, numbers: &mut self.numbers })
+                let places = Occurrence::places_of(
+                    existing,
+                    self.timeline.later_version(pair.proposed).as_deref(),
+                );
+                (cause.describe)(
+                    &change,
+                    &mut protobuf::Context {
+                        places,
+                        numbers: &mut self.numbers,
+                    },
+                )
             }),
             Cause::Avro(problem) => problem.describe(),
             Cause::TooComplex => comparison_limit_exceeded::describe(&found.difference.element),
-            Cause::Refusal(refusal) => {
-                refusal.describe(self.timeline.version(pair.existing.unwrap_or(pair.proposed)))
-            }
+            Cause::Refusal(refusal) => refusal.describe(
+                self.timeline
+                    .version(pair.existing.unwrap_or(pair.proposed)),
+            ),
             Cause::File(change) => change.description.clone(),
         }
     }
 
     /// A rule says how to correct the proposed version. That does not help if only earlier versions are at fault.
     fn help(&self, change: &Change<'_>, of_rule: String) -> String {
-        let is_in_existing =
-            change.seen.iter().all(|it| it.found.difference.facts.schema == Some(Role::Existing));
-        let is_recent = change.seen.iter().any(|it| it.pair.existing.is_none() || it.pair.is_latest());
-        match (is_in_existing, is_recent || matches!(change.main().found.cause, Cause::File(_))) {
+        let is_in_existing = change
+            .seen
+            .iter()
+            .all(|it| it.found.difference.facts.schema == Some(Role::Existing));
+        let is_recent = change
+            .seen
+            .iter()
+            .any(|it| it.pair.existing.is_none() || it.pair.is_latest());
+        match (
+            is_in_existing,
+            is_recent || matches!(change.main().found.cause, Cause::File(_)),
+        ) {
             (false, true) => of_rule,
-            (true, true) => "an existing version cannot be corrected: accept this, or use a new topic".into(),
-            (true, false) => "only older versions are affected: use a strategy without `_TRANSITIVE`".into(),
+            (true, true) => {
+                "an existing version cannot be corrected: accept this, or use a new topic".into()
+            }
+            (true, false) => {
+                "only older versions are affected: use a strategy without `_TRANSITIVE`".into()
+            }
             (false, false) => {
-                let latest = self.timeline.version(change.main().pair.proposed - 1).name();
-                format!("{of_rule}; but if {latest} already has this change, accept it instead of undoing it")
+                let latest = self
+                    .timeline
+                    .version(change.main().pair.proposed - 1)
+                    .name();
+                format!(
+                    "{of_rule}; but if {latest} already has this change, accept it instead of undoing it"
+                )
             }
         }
     }
 
     fn occurrence(&self, seen: Seen<'_>, with_example: bool) -> Occurrence {
         let (Seen { pair, found, worst }, timeline) = (seen, self.timeline);
-        let evidence = if let Cause::Protobuf(cause) = &worst.cause { cause.evidence.clone() } else { None };
+        let evidence = if let Cause::Protobuf(cause) = &worst.cause {
+            cause.evidence.clone()
+        } else {
+            None
+        };
         Occurrence {
             existing: pair.existing.map(|at| Arc::clone(timeline.version(at))),
             age: pair.existing.map_or(0, |at| pair.proposed - at - 1),
@@ -170,7 +273,9 @@ impl<'a> Describer<'a> {
             location: locate(timeline, seen, false),
             values: found.difference.values.clone(),
             impact: worst.difference.impact,
-            evidence: evidence.filter(|_| with_example).map(|it| Box::new(it) as Box<dyn Evidence>),
+            evidence: evidence
+                .filter(|_| with_example)
+                .map(|it| Box::new(it) as Box<dyn Evidence>),
             fingerprint: pair.fingerprint(timeline),
             facts: found.difference.facts.clone(),
             broker_line: broker_line(timeline, pair, found),
@@ -178,28 +283,50 @@ impl<'a> Describer<'a> {
     }
 
     fn pools(&self, pair: &Pair) -> Option<OldNew<Arc<Pool>>> {
-        pair.places()?.map(|at| self.timeline.pool(at, pair.component)).both()
+        pair.places()?
+            .map(|at| self.timeline.pool(at, pair.component))
+            .both()
     }
 }
 
 /// If entries accept the details of the main difference, one whose details they lack. That is what the user needs to see.
 fn unaccepted<'a>(change: &Change<'a>, entries: &[&AcceptedBreak]) -> Option<Seen<'a>> {
-    let is_accepted =
-        |seen: &Seen<'_>| entries.iter().any(|it| it.has_details(&seen.found.difference.details));
-    change.all(Level::Warning).find(|it| !is_accepted(it)).filter(|_| is_accepted(&change.main()))
+    let is_accepted = |seen: &Seen<'_>| {
+        entries
+            .iter()
+            .any(|it| it.has_details(&seen.found.difference.details))
+    };
+    change
+        .all(Level::Warning)
+        .find(|it| !is_accepted(it))
+        .filter(|_| is_accepted(&change.main()))
 }
 
 /// The position of a difference in the proposed or in the existing version.
 fn locate(timeline: &Timeline<'_>, seen: Seen<'_>, in_proposed: bool) -> Option<Location> {
     let Seen { pair, found, .. } = seen;
-    let at = if in_proposed { pair.proposed } else { pair.existing? };
+    let at = if in_proposed {
+        pair.proposed
+    } else {
+        pair.existing?
+    };
     let stored = || timeline.stored(at, pair.component);
     match &found.cause {
         Cause::Protobuf(cause) => {
-            let element = if in_proposed { cause.at.new } else { cause.at.old }?;
-            timeline.files(at).map_or_else(|| stored()?.locate(element), |files| files.locate(element))
+            let element = if in_proposed {
+                cause.at.new
+            } else {
+                cause.at.old
+            }?;
+            timeline
+                .files(at)
+                .map_or_else(|| stored()?.locate(element), |files| files.locate(element))
         }
-        Cause::Avro(it) => stored()?.avro_location(if in_proposed { it.places.new } else { it.places.old }?),
+        Cause::Avro(it) => stored()?.avro_location(if in_proposed {
+            it.places.new
+        } else {
+            it.places.old
+        }?),
         Cause::File(change) => change.location.clone().filter(|_| in_proposed),
         Cause::TooComplex | Cause::Refusal(_) => None,
     }
@@ -211,7 +338,10 @@ fn position(finding: &Finding) -> impl Ord {
 
 /// The line that Pulsar's broker logs for a difference, if it is asked about a topic and rejects it.
 pub fn broker_line(timeline: &Timeline<'_>, pair: &Pair, found: &Found) -> Option<String> {
-    if timeline.profile != Profile::Pulsar || !found.is_rejected || timeline.files(pair.proposed).is_some() {
+    if timeline.profile != Profile::Pulsar
+        || !found.is_rejected
+        || timeline.files(pair.proposed).is_some()
+    {
         return None;
     }
     let version = pair.existing.and_then(|at| timeline.version(at).number);
@@ -219,8 +349,10 @@ pub fn broker_line(timeline: &Timeline<'_>, pair: &Pair, found: &Found) -> Optio
         Cause::Refusal(refusal) => line::of_refusal(refusal, &found.difference, version),
         Cause::Avro(_) | Cause::TooComplex => line::of_avro(pair.strategy?),
         Cause::File(_) => return None,
-        Cause::Protobuf(_) => {
-            line::of_protobuf(&found.difference, pair.strategy?, (version, pair.fingerprint(timeline)))
-        }
+        Cause::Protobuf(_) => line::of_protobuf(
+            &found.difference,
+            pair.strategy?,
+            (version, pair.fingerprint(timeline)),
+        ),
     })
 }

@@ -19,7 +19,10 @@ impl Timeline<'_> {
         if difference.is_undecided {
             return Level::Error;
         }
-        self.configured(difference.rule, self.level_in_profile(difference, is_rejected))
+        self.configured(
+            difference.rule,
+            self.level_in_profile(difference, is_rejected),
+        )
     }
 
     /// The highest level that the differences of a rule can have.
@@ -28,7 +31,11 @@ impl Timeline<'_> {
     }
 
     fn configured(&self, rule: &Rule, default: Level) -> Level {
-        let own = self.subject.levels.iter().rfind(|(known, _)| *known == rule);
+        let own = self
+            .subject
+            .levels
+            .iter()
+            .rfind(|(known, _)| *known == rule);
         match own.map_or(default, |(_, level)| *level) {
             Level::Warning if self.subject.denies_warnings => Level::Error,
             level => level,

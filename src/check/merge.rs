@@ -33,24 +33,42 @@ pub struct Seen<'a> {
 /// What differences have in common if they describe the same edit.
 pub fn identity<'a>(pair: &Pair, found: &'a Found) -> (Option<Component>, Edit, &'a str) {
     let difference = &found.difference;
-    (pair.component, difference.edit, if difference.edit == Edit::Root { "" } else { &difference.element })
+    (
+        pair.component,
+        difference.edit,
+        if difference.edit == Edit::Root {
+            ""
+        } else {
+            &difference.element
+        },
+    )
 }
 
 /// The changes that are not turned off: the highest level first, then by the kind of their rule, and otherwise in the order
 /// in which they were found.
 pub fn merge<'a>(timeline: &Timeline<'_>, pairs: &'a [Pair]) -> Vec<Change<'a>> {
-    let all = pairs.iter().flat_map(|pair| pair.found.iter().map(move |found| (pair, found)));
+    let all = pairs
+        .iter()
+        .flat_map(|pair| pair.found.iter().map(move |found| (pair, found)));
     let all = all.map(|(pair, found)| (found.level(timeline), pair, found));
     let all = all.sorted_by_key(|(level, _, found)| (Reverse(*level), rank(found)));
 
     let (mut changes, mut places) = (Vec::<Change<'_>>::new(), HashMap::default());
     for (level, pair, found) in all.take_while(|(level, ..)| *level > Level::Off) {
         let place = *places.entry(identity(pair, found)).or_insert(changes.len());
-        let seen = Seen { pair, found, worst: found };
+        let seen = Seen {
+            pair,
+            found,
+            worst: found,
+        };
         match changes.get_mut(place) {
             Some(it) if it.level == level && rank(it.seen[0].found) == rank(found) => it.add(seen),
             Some(change) => change.hidden.push((level, seen)),
-            None => changes.push(Change { level, seen: vec![seen], hidden: Vec::new() }),
+            None => changes.push(Change {
+                level,
+                seen: vec![seen],
+                hidden: Vec::new(),
+            }),
         }
     }
     changes
@@ -58,7 +76,9 @@ pub fn merge<'a>(timeline: &Timeline<'_>, pairs: &'a [Pair]) -> Vec<Change<'a>> 
 
 /// The broker's rules keep their order.
 fn rank(found: &Found) -> Levels {
-    Some(found.difference.levels).filter(|it| *it != Levels::Undecided).unwrap_or(Levels::Break)
+    Some(found.difference.levels)
+        .filter(|it| *it != Levels::Undecided)
+        .unwrap_or(Levels::Break)
 }
 
 impl<'a> Change<'a> {
@@ -70,8 +90,14 @@ impl<'a> Change<'a> {
             let has_direction = new.direction.is_none() || new.direction == known.direction;
             has_direction && (new.rule != known.rule || new.values == known.values)
         };
-        let in_pair = self.seen.iter_mut().rev().take_while(|seen| std::ptr::eq(seen.pair, next.pair));
-        let Some(seen) = in_pair.into_iter().find(is_same) else { return self.seen.push(next) };
+        let in_pair = self
+            .seen
+            .iter_mut()
+            .rev()
+            .take_while(|seen| std::ptr::eq(seen.pair, next.pair));
+        let Some(seen) = in_pair.into_iter().find(is_same) else {
+            return self.seen.push(next);
+        };
         if new.impact > seen.worst.difference.impact {
             seen.worst = next.found;
         }
@@ -81,12 +107,17 @@ impl<'a> Change<'a> {
     /// All differences with at least some level, hidden ones last.
     pub fn all(&self, least: Level) -> impl Iterator<Item = Seen<'a>> {
         let hidden = self.hidden.iter().filter(move |(level, _)| *level >= least);
-        self.seen.iter().chain(hidden.map(|(_, seen)| seen)).copied()
+        self.seen
+            .iter()
+            .chain(hidden.map(|(_, seen)| seen))
+            .copied()
     }
 
     /// The details of all its errors and warnings, sorted.
     pub fn details(&self) -> Vec<String> {
-        let all = self.all(Level::Warning).flat_map(|it| &it.found.difference.details);
+        let all = self
+            .all(Level::Warning)
+            .flat_map(|it| &it.found.difference.details);
         all.sorted().dedup().cloned().collect()
     }
 
@@ -95,8 +126,17 @@ impl<'a> Change<'a> {
     pub fn main(&self) -> Seen<'a> {
         let is_about_reading =
             |it: &&Seen<'_>| it.found.difference.direction.is_some() || it.found.is_rejected;
-        let rule = self.seen.iter().find(is_about_reading).map(|it| it.found.difference.rule);
-        let alike = self.seen.iter().filter(|it| rule.is_none_or(|rule| it.found.difference.rule == rule));
-        *alike.min_by_key(|it| Reverse(it.pair.existing)).unwrap_or(&self.seen[0])
+        let rule = self
+            .seen
+            .iter()
+            .find(is_about_reading)
+            .map(|it| it.found.difference.rule);
+        let alike = self
+            .seen
+            .iter()
+            .filter(|it| rule.is_none_or(|rule| it.found.difference.rule == rule));
+        *alike
+            .min_by_key(|it| Reverse(it.pair.existing))
+            .unwrap_or(&self.seen[0])
     }
 }

@@ -44,21 +44,30 @@ fn full_names(pool: &Pool, user: ElementId, name: &str) -> impl Iterator<Item = 
         _ => "",
     };
     let scopes = std::iter::successors(Some(scope), |it| Some(it.rsplit_once('.')?.0));
-    scopes.map(move |scope| format!("{scope}.{name}")).chain([name.to_owned()])
+    scopes
+        .map(move |scope| format!("{scope}.{name}"))
+        .chain([name.to_owned()])
 }
 
 /// The unknown types of a schema, by name and file, each with the first field or method there that uses it.
 fn users(pool: &Pool) -> BTreeMap<(&str, &str), ElementId> {
     let fields = pool.message_ids().flat_map(|id| {
         let fields = (0..).zip(&pool[id].fields);
-        fields
-            .filter_map(move |(at, it)| Some((it.target.message()?, ElementId::Field(id, at, Aspect::Type))))
+        fields.filter_map(move |(at, it)| {
+            Some((it.target.message()?, ElementId::Field(id, at, Aspect::Type)))
+        })
     });
-    let methods = pool.method_ids().filter_map(|id| Some((id, pool.method(id)?)));
+    let methods = pool
+        .method_ids()
+        .filter_map(|id| Some((id, pool.method(id)?)));
     let methods = methods.flat_map(|(id, it)| [(it.request, id), (it.response, id)]);
     let mut out = BTreeMap::new();
-    for (used, user) in fields.chain(methods).filter(|(used, _)| pool.is_unknown(*used)) {
-        out.entry((&*pool[used].name, &*pool[pool.file(user)].name)).or_insert(user);
+    for (used, user) in fields
+        .chain(methods)
+        .filter(|(used, _)| pool.is_unknown(*used))
+    {
+        out.entry((&*pool[used].name, &*pool[pool.file(user)].name))
+            .or_insert(user);
     }
     out
 }
@@ -68,8 +77,11 @@ fn declaring_files<'f>(existing: &'f FileSet, proposed: &'f FileSet) -> HashMap<
     let pool = existing.pool();
     let types = pool.messages.iter().map(|it| (&*it.name, it.file));
     let types = types.chain(pool.enums.iter().map(|it| (&*it.name, it.file)));
-    let types =
-        types.filter(|(_, id)| !pool[*id].is_broken && !pool[*id].is_test() && !existing.is_excluded(*id));
+    let types = types.filter(|(_, id)| {
+        !pool[*id].is_broken && !pool[*id].is_test() && !existing.is_excluded(*id)
+    });
     let types = types.map(|(name, id)| (name, &*pool[id].name));
-    types.sorted_by_cached_key(|(_, file)| (proposed.is_broken(file), *file)).collect()
+    types
+        .sorted_by_cached_key(|(_, file)| (proposed.is_broken(file), *file))
+        .collect()
 }

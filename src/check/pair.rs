@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use super::timeline::Timeline;
 use crate::model::{
-    Cell, Comparison, Component, Difference, Direction, FileChange, Fingerprint, Impact, Level, OldNew,
-    Strategy, Verdict, Work,
+    Cell, Comparison, Component, Difference, Direction, FileChange, Fingerprint, Impact, Level,
+    OldNew, Strategy, Verdict, Work,
 };
 use crate::pulsar::Refusal;
 use crate::pulsar::rules::registry_rejects;
@@ -86,10 +86,21 @@ impl Found {
 impl Pair {
     /// A change that no comparison finds.
     pub fn of_file(existing: Option<usize>, proposed: usize, change: FileChange) -> Self {
-        let (difference, is_rejected) =
-            (change.difference.clone(), *change.difference.rule == registry_rejects::RULE);
-        let found = Found { difference, is_rejected, cause: Cause::File(change.into()) };
-        Self { existing, proposed, found: vec![found], ..Self::default() }
+        let (difference, is_rejected) = (
+            change.difference.clone(),
+            *change.difference.rule == registry_rejects::RULE,
+        );
+        let found = Found {
+            difference,
+            is_rejected,
+            cause: Cause::File(change.into()),
+        };
+        Self {
+            existing,
+            proposed,
+            found: vec![found],
+            ..Self::default()
+        }
     }
 
     /// The directions of the comparison. A refusal has none.
@@ -99,17 +110,23 @@ impl Pair {
 
     /// The places of both versions, if there are two.
     pub fn places(&self) -> Option<OldNew<usize>> {
-        Some(OldNew { old: self.existing?, new: self.proposed })
+        Some(OldNew {
+            old: self.existing?,
+            new: self.proposed,
+        })
     }
 
     /// Whether the existing version is the one right before the proposed one.
     pub fn is_latest(&self) -> bool {
-        self.existing.is_some_and(|existing| existing + 1 == self.proposed)
+        self.existing
+            .is_some_and(|existing| existing + 1 == self.proposed)
     }
 
     /// The fingerprint of the existing schema, if Pulsar stores it.
     pub fn fingerprint(&self, timeline: &Timeline<'_>) -> Option<Fingerprint> {
-        timeline.stored(self.existing?, self.component)?.fingerprint()
+        timeline
+            .stored(self.existing?, self.component)?
+            .fingerprint()
     }
 
     /// The pair in each of its directions, for the report.
@@ -124,7 +141,11 @@ impl Pair {
                 identical: self.is_identical,
                 verdict: self.cell(timeline, direction).verdict,
                 fingerprint,
-                work: self.work.iter().find(|(known, _)| *known == direction).map(|(_, work)| *work),
+                work: self
+                    .work
+                    .iter()
+                    .find(|(known, _)| *known == direction)
+                    .map(|(_, work)| *work),
             })
         })
     }
@@ -132,14 +153,23 @@ impl Pair {
     /// The differences that decide whether the reader of one direction can read the writer. If it is a server, its clients must also
     /// be able to read its responses.
     fn about_reading(&self, direction: Direction) -> impl Iterator<Item = &Found> {
-        let is_about_reading = |it: &Difference| it.direction.is_some() || it.levels.is_about_reading();
+        let is_about_reading =
+            |it: &Difference| it.direction.is_some() || it.levels.is_about_reading();
         let found = self.found.iter();
-        found.filter(move |it| it.difference.counts_for(direction) && is_about_reading(&it.difference))
+        found.filter(move |it| {
+            it.difference.counts_for(direction) && is_about_reading(&it.difference)
+        })
     }
 
     /// Those of them that are errors by the profile alone.
-    pub fn obstacles(&self, timeline: &Timeline<'_>, reader: Direction) -> impl Iterator<Item = &Difference> {
-        self.about_reading(reader).filter(|it| it.is_break(timeline)).map(|it| &it.difference)
+    pub fn obstacles(
+        &self,
+        timeline: &Timeline<'_>,
+        reader: Direction,
+    ) -> impl Iterator<Item = &Difference> {
+        self.about_reading(reader)
+            .filter(|it| it.is_break(timeline))
+            .map(|it| &it.difference)
     }
 
     /// Whether the reader of one direction can read the writer.
@@ -147,12 +177,22 @@ impl Pair {
         let obstacles = self.obstacles(timeline, direction);
         let worst = obstacles.min_by_key(|it| (it.is_undecided, it.impact == Some(Impact::None)));
         let verdict = match worst {
-            Some(Difference { is_undecided: false, .. }) => Verdict::Incompatible,
+            Some(Difference {
+                is_undecided: false,
+                ..
+            }) => Verdict::Incompatible,
             None if self.gap.is_none() => Verdict::Compatible,
             _ => Verdict::Undecided,
         };
         let least = (verdict == Verdict::Compatible).then_some(Impact::None);
-        let impact = self.about_reading(direction).map(|it| it.difference.impact).fold(least, Option::max);
-        Cell { verdict, impact, rule: worst.map(|it| it.rule) }
+        let impact = self
+            .about_reading(direction)
+            .map(|it| it.difference.impact)
+            .fold(least, Option::max);
+        Cell {
+            verdict,
+            impact,
+            rule: worst.map(|it| it.rule),
+        }
     }
 }

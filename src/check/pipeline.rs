@@ -16,7 +16,9 @@ use super::remark::{accepts_all, remark};
 use super::select::Question;
 use super::subject::Subject;
 use super::timeline::Timeline;
-use crate::model::{Comparison, ErrorKind, Finding, Level, Outcome, Profile, Report, Size, Verdict};
+use crate::model::{
+    Comparison, ErrorKind, Finding, Level, Outcome, Profile, Report, Size, Verdict,
+};
 use crate::parallel;
 use crate::protobuf::FileSet;
 use crate::source::{self, Extent, Loaded};
@@ -34,7 +36,11 @@ pub fn check(subject: &Subject) -> Report {
         Some(Profile::Pulsar) => Extent::Files,
         _ => Extent::Changes,
     };
-    report(subject, source::load(&subject.inputs, extent, subject.strategy), false)
+    report(
+        subject,
+        source::load(&subject.inputs, extent, subject.strategy),
+        false,
+    )
 }
 
 /// Checks each version in `against` as if it were proposed after the earlier ones, and finds out which versions can read which
@@ -42,21 +48,50 @@ pub fn check(subject: &Subject) -> Report {
 ///
 /// A change is reported once, with the version that made it. Like [`check`], this does not fail.
 pub fn audit(subject: &Subject) -> Report {
-    report(subject, source::load_history(&subject.inputs, subject.strategy), true)
+    report(
+        subject,
+        source::load_history(&subject.inputs, subject.strategy),
+        true,
+    )
 }
 
 fn report(subject: &Subject, loaded: Loaded, is_audit: bool) -> Report {
-    let Loaded { histories, errors, log, files } = loaded;
+    let Loaded {
+        histories,
+        errors,
+        log,
+        files,
+    } = loaded;
     let mut notices = Vec::new();
     if histories.is_empty() && errors.is_empty() {
-        notices.push("nothing to check: there is no schema, or no Avro schema was edited".to_owned());
+        notices
+            .push("nothing to check: there is no schema, or no Avro schema was edited".to_owned());
     }
-    let roots = subject.roots.iter().map(|root| Some(&**root)).pad_using(1, |_| None);
+    let roots = subject
+        .roots
+        .iter()
+        .map(|root| Some(&**root))
+        .pad_using(1, |_| None);
     let all = histories.iter().cartesian_product(roots);
     let timelines = all.map(|(history, root)| Timeline::new(subject, history, root, is_audit));
-    let outcomes = timelines.map(|it| if is_audit { check_all(&it) } else { check_last(&it) }).collect();
+    let outcomes = timelines
+        .map(|it| {
+            if is_audit {
+                check_all(&it)
+            } else {
+                check_last(&it)
+            }
+        })
+        .collect();
     parallel::drop_later(histories);
-    Report { outcomes, errors, notices, log, files, is_overview: false }
+    Report {
+        outcomes,
+        errors,
+        notices,
+        log,
+        files,
+        is_overview: false,
+    }
 }
 
 /// Checks the last version.
@@ -68,19 +103,40 @@ fn check_last(timeline: &Timeline<'_>) -> Outcome {
     let mut gaps = Gaps::new(timeline, question.compared().start);
     gaps.add_check(&question);
     let reused = plan.reused.map(|at| timeline.version(at));
-    gaps.notices.extend(reused.map(|it| format!("already registered as {}, which is reused", it.name())));
-    gaps.notices.extend(reused.and_then(|_| with_other_bytes(timeline, &question)));
+    gaps.notices
+        .extend(reused.map(|it| format!("already registered as {}, which is reused", it.name())));
+    gaps.notices
+        .extend(reused.and_then(|_| with_other_bytes(timeline, &question)));
     pairs.extend(refusal(timeline, &pairs));
-    let findings = findings(&mut Describer::new(timeline), &question, &mut pairs, &mut gaps);
+    let findings = findings(
+        &mut Describer::new(timeline),
+        &question,
+        &mut pairs,
+        &mut gaps,
+    );
 
-    let broker_line =
-        pairs.iter().find_map(|pair| pair.found.iter().find_map(|it| broker_line(timeline, pair, it)));
+    let broker_line = pairs.iter().find_map(|pair| {
+        pair.found
+            .iter()
+            .find_map(|it| broker_line(timeline, pair, it))
+    });
     let is_compatible = Verdict::of(&findings, &gaps.errors) == Verdict::Compatible;
-    let remark = is_compatible.then(|| remark(timeline, &pairs, &findings, broker_line.is_some())).flatten();
-    let comparisons = pairs.iter().flat_map(|pair| pair.comparisons(timeline)).collect();
+    let remark = is_compatible
+        .then(|| remark(timeline, &pairs, &findings, broker_line.is_some()))
+        .flatten();
+    let comparisons = pairs
+        .iter()
+        .flat_map(|pair| pair.comparisons(timeline))
+        .collect();
     let reused_version = reused.and_then(|version| version.number);
     let unlisted = pairs.iter().map(|pair| pair.unlisted).sum();
-    Outcome { unlisted, broker_line, reused_version, remark, ..outcome(gaps, comparisons, findings) }
+    Outcome {
+        unlisted,
+        broker_line,
+        reused_version,
+        remark,
+        ..outcome(gaps, comparisons, findings)
+    }
 }
 
 /// The refusal of a live registry, unless an error explains it.
@@ -93,25 +149,45 @@ fn refusal(timeline: &Timeline<'_>, pairs: &[Pair]) -> Option<Pair> {
 
 /// Checks all versions.
 fn check_all(timeline: &Timeline<'_>) -> Outcome {
-    let Audit { mut rounds, comparisons, matrix } = Audit::new(timeline);
+    let Audit {
+        mut rounds,
+        comparisons,
+        matrix,
+    } = Audit::new(timeline);
     let mut gaps = Gaps::new(timeline, 0);
     // Each version has to be compared with the next one, too.
-    gaps.errors.extend((0..rounds.len()).filter_map(|at| timeline.files(at)).flat_map(FileSet::errors));
+    gaps.errors.extend(
+        (0..rounds.len())
+            .filter_map(|at| timeline.files(at))
+            .flat_map(FileSet::errors),
+    );
     let has_schema = !timeline.history.has_no_schema();
     if has_schema && rounds.len() < 2 && gaps.errors.is_empty() {
-        gaps.notices.push("nothing to compare: there is only one version".to_owned());
-    } else if matrix.is_none() {
         gaps.notices
-            .push("the history is too large to show who can read whom: name fewer versions".to_owned());
+            .push("nothing to compare: there is only one version".to_owned());
+    } else if matrix.is_none() {
+        gaps.notices.push(
+            "the history is too large to show who can read whom: name fewer versions".to_owned(),
+        );
     }
     let (mut describer, mut all) = (Describer::new(timeline), Vec::new());
     for (proposed, pairs) in rounds.iter_mut().enumerate() {
-        all.extend(findings(&mut describer, &Question::new(timeline, proposed), pairs, &mut gaps));
+        all.extend(findings(
+            &mut describer,
+            &Question::new(timeline, proposed),
+            pairs,
+            &mut gaps,
+        ));
     }
     all.sort_by_key(|finding| Reverse(finding.level));
     let admission = admission(timeline, matrix.as_ref());
     let (matrix, remark) = (matrix.filter(|_| has_schema), accepts_all(timeline));
-    Outcome { remark, matrix, admission, ..outcome(gaps, comparisons, all) }
+    Outcome {
+        remark,
+        matrix,
+        admission,
+        ..outcome(gaps, comparisons, all)
+    }
 }
 
 /// Merges, judges and describes the differences of one proposed version.
@@ -127,7 +203,11 @@ fn findings(
     let message = format!("there are {} more findings", omitted.len());
     match omitted.first().map(|change| change.level) {
         // The check must fail even if all listed findings are accepted.
-        Some(Level::Error) => gaps.fail(ErrorKind::TooLarge, &message, "check one directory at a time"),
+        Some(Level::Error) => gaps.fail(
+            ErrorKind::TooLarge,
+            &message,
+            "check one directory at a time",
+        ),
         Some(_) => gaps.notices.push(message),
         None => {}
     }
@@ -135,7 +215,9 @@ fn findings(
 }
 
 fn outcome(gaps: Gaps<'_>, comparisons: Vec<Comparison>, findings: Vec<Finding>) -> Outcome {
-    let timeline @ Timeline { subject, history, .. } = gaps.timeline;
+    let timeline @ Timeline {
+        subject, history, ..
+    } = gaps.timeline;
     Outcome {
         name: subject.name.clone(),
         proposed: Arc::clone(timeline.version(timeline.last())),
@@ -145,7 +227,9 @@ fn outcome(gaps: Gaps<'_>, comparisons: Vec<Comparison>, findings: Vec<Finding>)
         profile: timeline.profile,
         broker: subject.broker,
         compared_with: history.compared_with.clone(),
-        size: timeline.files(timeline.last()).map(|files| size(files, history.unread)),
+        size: timeline
+            .files(timeline.last())
+            .map(|files| size(files, history.unread)),
         comparisons,
         findings,
         unlisted: 0,
@@ -165,7 +249,11 @@ fn size(files: &FileSet, unread: usize) -> Size {
     Size {
         files: files.own().iter().filter(|file| counts(**file)).count() + unread,
         unread,
-        messages: pool.messages.iter().filter(|it| !it.map_entry && counts(it.file)).count(),
+        messages: pool
+            .messages
+            .iter()
+            .filter(|it| !it.map_entry && counts(it.file))
+            .count(),
         services: pool.services.iter().filter(|it| counts(it.file)).count(),
         excluded: files.excluded(),
     }

@@ -7,7 +7,8 @@ use crate::protobuf;
 
 /// The remark if the user has set no strategy, and that of the registry compares nothing.
 pub fn accepts_all(timeline: &Timeline<'_>) -> Option<Remark> {
-    (timeline.history.strategy == Some(Strategy::AlwaysCompatible)).then_some(Remark::RegistryAcceptsAll)
+    (timeline.history.strategy == Some(Strategy::AlwaysCompatible))
+        .then_some(Remark::RegistryAcceptsAll)
 }
 
 /// The remark for a check whose verdict is compatible. `is_rejected` says whether Pulsar's broker would reject the schema.
@@ -17,15 +18,28 @@ pub fn remark(
     findings: &[Finding],
     is_rejected: bool,
 ) -> Option<Remark> {
-    let operation = timeline.subject.broker.and_then(|broker| broker.operation).unwrap_or(Operation::Test);
+    let operation = timeline
+        .subject
+        .broker
+        .and_then(|broker| broker.operation)
+        .unwrap_or(Operation::Test);
     let directions = timeline.strategy.directions();
     let files = |pair: &Pair| pair.places()?.map(|at| timeline.files(at)).both();
     let has_services =
         |files: &protobuf::FileSet| files.pool().services.iter().any(|it| files.is_own(it.file));
     // A break is still one if the settings lower it.
-    let has_breaks = pairs.iter().flat_map(|pair| &pair.found).any(|it| it.is_break(timeline));
-    let needs_attention = has_breaks || findings.iter().any(|finding| finding.level >= Level::Warning);
-    let mut compared = pairs.iter().filter(|pair| pair.strategy.is_some()).peekable();
+    let has_breaks = pairs
+        .iter()
+        .flat_map(|pair| &pair.found)
+        .any(|it| it.is_break(timeline));
+    let needs_attention = has_breaks
+        || findings
+            .iter()
+            .any(|finding| finding.level >= Level::Warning);
+    let mut compared = pairs
+        .iter()
+        .filter(|pair| pair.strategy.is_some())
+        .peekable();
     let calls = || match timeline.files(timeline.last()).is_some_and(has_services) {
         false => Calls::None,
         true if pairs.iter().filter_map(files).any(protobuf::adds_methods) => Calls::New,

@@ -26,23 +26,42 @@ pub struct Question {
 impl Question {
     /// The subject's question about a version.
     pub fn new(timeline: &Timeline<'_>, proposed: usize) -> Self {
-        let (strategy, broker) = (timeline.strategy, timeline.subject.broker.unwrap_or_default());
+        let (strategy, broker) = (
+            timeline.strategy,
+            timeline.subject.broker.unwrap_or_default(),
+        );
         // A consumer edits nothing.
         let is_about_edits = broker.operation != Some(Operation::Consume);
-        Self { existing: 0..proposed, proposed, strategy, broker, is_about_edits, has_other_bytes: false }
+        Self {
+            existing: 0..proposed,
+            proposed,
+            strategy,
+            broker,
+            is_about_edits,
+            has_other_bytes: false,
+        }
     }
 
     /// The question for the broker's checker about only two versions.
     pub fn between(timeline: &Timeline<'_>, old: usize, new: usize) -> Self {
         let question = Self::new(timeline, new);
-        let broker = Broker { operation: None, ..question.broker };
-        Self { existing: old..old + 1, broker, is_about_edits: true, ..question }
+        let broker = Broker {
+            operation: None,
+            ..question.broker
+        };
+        Self {
+            existing: old..old + 1,
+            broker,
+            is_about_edits: true,
+            ..question
+        }
     }
 
     /// The places of the versions that the strategy selects, whether they could be read or not.
     pub fn compared(&self) -> Range<usize> {
         let Range { start, end } = self.existing;
-        end.saturating_sub(pulsar::compared(self.strategy, self.broker.operation)).max(start)..end
+        end.saturating_sub(pulsar::compared(self.strategy, self.broker.operation))
+            .max(start)..end
     }
 
     /// What is to be done. Nothing, if the proposed version could not be read.
@@ -54,11 +73,29 @@ impl Question {
         };
         let stored = |at| Some((at, timeline.stored(at, None)?));
         let registered = &self.existing.clone().filter_map(stored).collect::<Vec<_>>();
-        let compared = &registered[registered.partition_point(|(at, _)| *at < self.compared().start)..];
+        let compared =
+            &registered[registered.partition_point(|(at, _)| *at < self.compared().start)..];
         let is_first = self.existing.is_empty() && timeline.history.errors.is_empty();
-        let (&Self { strategy, broker, has_other_bytes, .. }, profile) = (self, timeline.profile);
-        Request { strategy, broker, profile, registered, compared, is_first, proposed, has_other_bytes }
-            .plan()
+        let (
+            &Self {
+                strategy,
+                broker,
+                has_other_bytes,
+                ..
+            },
+            profile,
+        ) = (self, timeline.profile);
+        Request {
+            strategy,
+            broker,
+            profile,
+            registered,
+            compared,
+            is_first,
+            proposed,
+            has_other_bytes,
+        }
+        .plan()
     }
 
     /// No registry stores whole files, so only the strategy decides.

@@ -35,9 +35,15 @@ pub struct Subject {
 impl Subject {
     /// Compares a proposed schema with its earlier versions, oldest first, with the default settings.
     pub fn new(proposed: Source, against: impl IntoIterator<Item = Source>) -> Self {
-        let inputs =
-            Inputs { proposed: vec![proposed], against: against.into_iter().collect(), ..Inputs::default() };
-        Self { inputs, ..Self::default() }
+        let inputs = Inputs {
+            proposed: vec![proposed],
+            against: against.into_iter().collect(),
+            ..Inputs::default()
+        };
+        Self {
+            inputs,
+            ..Self::default()
+        }
     }
 
     /// Whether the user asks about root messages, whatever the inputs are.

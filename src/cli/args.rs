@@ -397,7 +397,11 @@ pub enum Denied {
 
 fn denied(name: &str) -> Result<Denied, String> {
     let is_all = name.eq_ignore_ascii_case("warnings");
-    if is_all { Ok(Denied::Warnings) } else { Rule::named(name).map(Denied::Rule) }
+    if is_all {
+        Ok(Denied::Warnings)
+    } else {
+        Rule::named(name).map(Denied::Rule)
+    }
 }
 
 fn report<F: ValueEnum>(text: &str) -> Result<(F, PathBuf), String> {
@@ -411,10 +415,24 @@ impl Reading {
     pub fn inputs(&self) -> Inputs {
         let (address, client_cert) = (self.registry.clone(), self.client_cert.clone());
         let timeout = self.timeout.map(Duration::from_secs);
-        let registries = Registries { address, client_cert, timeout, ..Registries::default() };
-        let (input_type, max_size, environment) =
-            (self.input_type, self.max_input_size, Environment::new(env::vars_os()));
-        Inputs { input_type, max_size, environment, registries, ..Inputs::default() }
+        let registries = Registries {
+            address,
+            client_cert,
+            timeout,
+            ..Registries::default()
+        };
+        let (input_type, max_size, environment) = (
+            self.input_type,
+            self.max_input_size,
+            Environment::new(env::vars_os()),
+        );
+        Inputs {
+            input_type,
+            max_size,
+            environment,
+            registries,
+            ..Inputs::default()
+        }
     }
 }
 
@@ -436,6 +454,10 @@ impl OutputArgs {
 
     /// The style of the result.
     pub fn result_style(&self) -> Style {
-        self.style(if self.file.is_some() { Stream::File } else { Stream::Stdout })
+        self.style(if self.file.is_some() {
+            Stream::File
+        } else {
+            Stream::Stdout
+        })
     }
 }

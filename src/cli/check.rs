@@ -24,26 +24,64 @@ pub fn fix(args: &Check, mut run: Run) -> anyhow::Result<Run> {
     }
     // Other repositories may share a file that is named with `--config`.
     let is_as_configured = args.proposed.is_empty() && args.comparing.config.is_none();
-    let Some(path) = run.settings.as_ref().filter(|_| args.fix && is_as_configured) else { return Ok(run) };
-    let obsolete: Vec<_> =
-        run.unused.iter().filter_map(|(it, is_obsolete)| is_obsolete.then_some(it)).collect();
-    if edit::remove_entries(path, &obsolete)? { run::check(args, true) } else { Ok(run) }
+    let Some(path) = run
+        .settings
+        .as_ref()
+        .filter(|_| args.fix && is_as_configured)
+    else {
+        return Ok(run);
+    };
+    let obsolete: Vec<_> = run
+        .unused
+        .iter()
+        .filter_map(|(it, is_obsolete)| is_obsolete.then_some(it))
+        .collect();
+    if edit::remove_entries(path, &obsolete)? {
+        run::check(args, true)
+    } else {
+        Ok(run)
+    }
 }
 
 /// Writes the reports of the last run.
-pub fn finish(args: &Check, Run { mut report, unused, .. }: Run) -> anyhow::Result<Verdict> {
-    report.notices.extend(unused.iter().map(|(entry, _)| unused_notice(entry)));
-    let has_topics = report.outcomes.iter().all(|it| it.profile == Profile::Pulsar && it.size.is_none());
+pub fn finish(
+    args: &Check,
+    Run {
+        mut report, unused, ..
+    }: Run,
+) -> anyhow::Result<Verdict> {
+    report
+        .notices
+        .extend(unused.iter().map(|(entry, _)| unused_notice(entry)));
+    let has_topics = report
+        .outcomes
+        .iter()
+        .all(|it| it.profile == Profile::Pulsar && it.size.is_none());
     let help = "add `--root MESSAGE`, with the profile `pulsar`";
-    let asks_broker = args.report.iter().any(|(format, _)| *format == Format::Broker);
-    ensure!(has_topics || !asks_broker, "the broker only answers questions about topics: {help}");
+    let asks_broker = args
+        .report
+        .iter()
+        .any(|(format, _)| *format == Format::Broker);
+    ensure!(
+        has_topics || !asks_broker,
+        "the broker only answers questions about topics: {help}"
+    );
     let paths = repository();
     let render = |report: &Report, format, style| output::check(report, format, style, &paths);
-    write(report, render, (args.format, args.format), &args.report, &args.output)
+    write(
+        report,
+        render,
+        (args.format, args.format),
+        &args.report,
+        &args.output,
+    )
 }
 
 fn unused_notice(entry: &AcceptedBreak) -> String {
-    let position = entry.location.as_ref().map_or(String::new(), |at| format!("{}:{}: ", at.file, at.line));
+    let position = entry
+        .location
+        .as_ref()
+        .map_or(String::new(), |at| format!("{}:{}: ", at.file, at.line));
     let rule = entry.rule.map_or("break", |rule| rule.id);
     format!(
         "{position}the accepted {rule} at `{}` does not occur; correct the entry, or remove it once no version from before the change \
@@ -55,7 +93,13 @@ fn unused_notice(entry: &AcceptedBreak) -> String {
 pub fn audit(args: &Audit) -> anyhow::Result<Verdict> {
     let paths = repository();
     let render = |report: &Report, format, style| output::audit(report, format, style, &paths);
-    write(run::audit(args)?.report, render, (args.format, Format::Text), &args.report, &args.output)
+    write(
+        run::audit(args)?.report,
+        render,
+        (args.format, Format::Text),
+        &args.report,
+        &args.output,
+    )
 }
 
 /// Writes the details to standard error, and then the result and the other reports. The details depend on the kind of the result.
@@ -67,17 +111,38 @@ fn write<F: Copy>(
     args: &OutputArgs,
 ) -> anyhow::Result<Verdict> {
     // Like all mistakes on the command line, these leave earlier reports alone.
-    let mistake = report.errors.iter().find(|error| error.kind == ErrorKind::Usage);
+    let mistake = report
+        .errors
+        .iter()
+        .find(|error| error.kind == ErrorKind::Usage);
     if let Some(error) = mistake.filter(|_| report.outcomes.is_empty()) {
-        bail!("{}{}", error.message, error.help.as_ref().map_or(String::new(), |help| format!(": {help}")));
+        bail!(
+            "{}{}",
+            error.message,
+            error
+                .help
+                .as_ref()
+                .map_or(String::new(), |help| format!(": {help}"))
+        );
     }
     let file = args.file.as_deref();
-    let outputs: Vec<&Path> = file.into_iter().chain(reports.iter().map(|(_, path)| &**path)).collect();
+    let outputs: Vec<&Path> = file
+        .into_iter()
+        .chain(reports.iter().map(|(_, path)| &**path))
+        .collect();
     files::refuse_overwrite(&outputs, &report.files)?;
-    print_details(&output::details(&report, kind, file.is_some(), args.style(Stream::Stderr)));
+    print_details(&output::details(
+        &report,
+        kind,
+        file.is_some(),
+        args.style(Stream::Stderr),
+    ));
     files::write(file, &render(&report, format, args.result_style()))?;
     for (format, path) in reports {
-        files::write(Some(path), &render(&report, *format, args.style(Stream::File)))?;
+        files::write(
+            Some(path),
+            &render(&report, *format, args.style(Stream::File)),
+        )?;
     }
     let verdict = report.verdict();
     // The process ends, which frees a large report faster than dropping it.

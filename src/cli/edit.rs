@@ -31,10 +31,14 @@ pub fn fix_schemas(report: &Report) -> anyhow::Result<bool> {
     }
     let mut has_edited = false;
     for fixes in by_file.into_values() {
-        let Fix { original, location, .. } = fixes[0];
+        let Fix {
+            original, location, ..
+        } = fixes[0];
         let (path, edited) = (location.file.path(), apply(original, fixes));
         if let Some(objection) = protobuf::objection(original, &edited) {
-            note(&format!("`{path}` was not fixed, because it would no longer compile: {objection}"));
+            note(&format!(
+                "`{path}` was not fixed, because it would no longer compile: {objection}"
+            ));
             continue;
         }
         files::update(Path::new(path), original, &edited)?;
@@ -50,7 +54,12 @@ pub fn apply(text: &[u8], mut fixes: Vec<&Fix>) -> Vec<u8> {
     let (mut edited, mut done, mut seen) = (Vec::new(), 0, HashSet::default());
     for Fix { offset, parts, .. } in fixes {
         edited.extend(text.get(done..*offset).unwrap_or_default());
-        edited.extend(parts.iter().filter(|part| seen.insert((offset, *part))).flat_map(|part| part.bytes()));
+        edited.extend(
+            parts
+                .iter()
+                .filter(|part| seen.insert((offset, *part)))
+                .flat_map(|part| part.bytes()),
+        );
         done = *offset;
     }
     edited.extend(text.get(done..).unwrap_or_default());
@@ -60,27 +69,54 @@ pub fn apply(text: &[u8], mut fixes: Vec<&Fix>) -> Vec<u8> {
 /// Removes entries from the settings.
 pub fn remove_entries(path: &Path, entries: &[&AcceptedBreak]) -> anyhow::Result<bool> {
     edit_settings(path, |text| {
-        let (elements, file) = (wording::list(entries.iter().map(|it| &it.element).unique()), path.display());
-        let done =
-            format!("removed the accepted breaks at {elements} from `{file}`, because they no longer occur");
+        let (elements, file) = (
+            wording::list(entries.iter().map(|it| &it.element).unique()),
+            path.display(),
+        );
+        let done = format!(
+            "removed the accepted breaks at {elements} from `{file}`, because they no longer occur"
+        );
         Ok((settings::without_entries(text, entries)?, done))
     })
 }
 
 /// Adds the entries that a subject lacks, or else the top of the settings.
-pub fn add_entries(path: &Path, subject: Option<&str>, mut entries: Vec<AcceptedBreak>) -> Result<bool> {
+pub fn add_entries(
+    path: &Path,
+    subject: Option<&str>,
+    mut entries: Vec<AcceptedBreak>,
+) -> Result<bool> {
     edit_settings(path, |text| {
         let top = settings::parse(text.as_bytes(), path)?;
-        let at = top.subject.iter().position(|it| it.get_ref().name.as_ref().map(|name| &*name.0) == subject);
-        let known = at.iter().flat_map(|at| &top.subject[*at].get_ref().accepted).chain(&top.accepted);
-        let key = |it: &AcceptedBreak| AcceptedBreak { reason: String::new(), location: None, ..it.clone() };
+        let at = top
+            .subject
+            .iter()
+            .position(|it| it.get_ref().name.as_ref().map(|name| &*name.0) == subject);
+        let known = at
+            .iter()
+            .flat_map(|at| &top.subject[*at].get_ref().accepted)
+            .chain(&top.accepted);
+        let key = |it: &AcceptedBreak| AcceptedBreak {
+            reason: String::new(),
+            location: None,
+            ..it.clone()
+        };
         let mut seen: HashSet<_> = known.map(key).collect();
         entries.retain(|it| seen.insert(key(it)));
-        let edited =
-            if entries.is_empty() { text.to_owned() } else { settings::with_entries(text, at, &entries)? };
-        let place = at.and(subject).map(|name| format!("the subject `{name}` in ")).unwrap_or_default();
+        let edited = if entries.is_empty() {
+            text.to_owned()
+        } else {
+            settings::with_entries(text, at, &entries)?
+        };
+        let place = at
+            .and(subject)
+            .map(|name| format!("the subject `{name}` in "))
+            .unwrap_or_default();
         let breaks = count(entries.len(), "accepted break");
-        Ok((edited, format!("added {breaks} to {place}`{}`", path.display())))
+        Ok((
+            edited,
+            format!("added {breaks} to {place}`{}`", path.display()),
+        ))
     })
 }
 

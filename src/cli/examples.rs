@@ -23,5 +23,7 @@ pub fn of(command: &str) -> Option<(&'static str, &'static str)> {
 
 /// The end of a command's long help.
 pub fn help(command: &str) -> String {
-    of(command).map_or_else(String::new, |(lines, codes)| format!("Examples:\n{lines}\nExit codes: {codes}"))
+    of(command).map_or_else(String::new, |(lines, codes)| {
+        format!("Examples:\n{lines}\nExit codes: {codes}")
+    })
 }

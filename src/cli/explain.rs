@@ -15,7 +15,8 @@ pub enum Topic {
 impl Topic {
     /// The rule with this name.
     pub fn named(name: &str) -> Result<Self, String> {
-        BufRule::named(name).map_or_else(|| Rule::named(name).map(Self::Own), |it| Ok(Self::Buf(it)))
+        BufRule::named(name)
+            .map_or_else(|| Rule::named(name).map(Self::Own), |it| Ok(Self::Buf(it)))
     }
 }
 
@@ -25,10 +26,17 @@ pub fn run(topic: Option<Topic>, style: Style) -> String {
         None => explain::list(style),
         Some(Topic::Own(rule)) => explain::page(rule, style),
         Some(Topic::Buf(rule)) => match rule.counterparts().next() {
-            None => format!("buf's `{}` has no counterpart: such changes are not reported.\n", rule.id),
+            None => format!(
+                "buf's `{}` has no counterpart: such changes are not reported.\n",
+                rule.id
+            ),
             Some(closest) => {
                 let all = wording::list(rule.counterparts().map(|it| it.id));
-                format!("buf's `{}` corresponds to {all}.\n\n{}", rule.id, explain::page(closest, style))
+                format!(
+                    "buf's `{}` corresponds to {all}.\n\n{}",
+                    rule.id,
+                    explain::page(closest, style)
+                )
             }
         },
     }

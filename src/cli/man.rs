@@ -14,10 +14,18 @@ pub fn page(name: Option<&str>) -> anyhow::Result<String> {
     let mut cli = Cli::command();
     cli.build();
     let known = wording::list(cli.get_subcommands().map(Command::get_name));
-    let unknown = |name| format!("unknown command `{}`; the commands are {known}", wording::cut(name));
+    let unknown = |name| {
+        format!(
+            "unknown command `{}`; the commands are {known}",
+            wording::cut(name)
+        )
+    };
     let command = match name {
         None | Some("protoward") => cli.clone(),
-        Some(name) => cli.find_subcommand(name).with_context(|| unknown(name))?.clone(),
+        Some(name) => cli
+            .find_subcommand(name)
+            .with_context(|| unknown(name))?
+            .clone(),
     };
     let (is_main, examples) = (command.has_subcommands(), examples::of(command.get_name()));
     let source = format!("protoward {}", env!("CARGO_PKG_VERSION"));
@@ -31,15 +39,23 @@ pub fn page(name: Option<&str>) -> anyhow::Result<String> {
     man.render_options_section(&mut page)?;
     if let Some((examples, exit_codes)) = examples {
         rest.control("SH", ["EXAMPLES"]).control("nf", []);
-        examples.lines().for_each(|line| _ = rest.text([roman(line)]));
-        rest.control("fi", []).control("SH", ["EXIT STATUS"]).text([roman(exit_codes)]);
+        examples
+            .lines()
+            .for_each(|line| _ = rest.text([roman(line)]));
+        rest.control("fi", [])
+            .control("SH", ["EXIT STATUS"])
+            .text([roman(exit_codes)]);
     }
     if is_main {
         man.render_subcommands_section(&mut page)?;
     } else {
-        rest.control("SH", ["SEE ALSO"]).text([roman("protoward(1)")]);
+        rest.control("SH", ["SEE ALSO"])
+            .text([roman("protoward(1)")]);
     }
     // Each section starts with the same preamble, which is only needed once.
     let preamble = Roff::default().render();
-    Ok(format!("{preamble}{}", (String::from_utf8(page)? + &rest.render()).replace(&preamble, "")))
+    Ok(format!(
+        "{preamble}{}",
+        (String::from_utf8(page)? + &rest.render()).replace(&preamble, "")
+    ))
 }

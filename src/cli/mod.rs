@@ -25,7 +25,10 @@ use crate::output::{self, Verbosity};
 /// Runs the `protoward` command with the arguments, the environment and the streams of the process.
 pub fn main() -> ExitCode {
     let verdict = run(Cli::parse().command).unwrap_or_else(|error| {
-        terminal::print_details(&format!("error: {}\n", output::escape(&format!("{error:#}"))));
+        terminal::print_details(&format!(
+            "error: {}\n",
+            output::escape(&format!("{error:#}"))
+        ));
         Verdict::Invalid
     });
     ExitCode::from(verdict.exit_code())

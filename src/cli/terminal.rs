@@ -26,21 +26,31 @@ impl Stream {
         };
         let is_plain = env::var_os("NO_COLOR").is_some_and(|it| !it.is_empty())
             || env::var_os("TERM").is_some_and(|it| it == "dumb");
-        let color = color == ColorChoice::Always || (color == ColorChoice::Auto && is_terminal && !is_plain);
-        Style { color, verbosity, width: is_terminal.then(width).flatten() }
+        let color = color == ColorChoice::Always
+            || (color == ColorChoice::Auto && is_terminal && !is_plain);
+        Style {
+            color,
+            verbosity,
+            width: is_terminal.then(width).flatten(),
+        }
     }
 }
 
 fn width() -> Option<usize> {
-    let columns =
-        env::var("COLUMNS").ok().and_then(|columns| columns.parse().ok()).filter(|columns| *columns > 0);
+    let columns = env::var("COLUMNS")
+        .ok()
+        .and_then(|columns| columns.parse().ok())
+        .filter(|columns| *columns > 0);
     columns.or_else(|| terminal_size::terminal_size().map(|(width, _)| width.0.into()))
 }
 
 /// Writes a result to standard output. A closed pipe is no error.
 pub fn print(text: &str) -> anyhow::Result<()> {
     let mut stdout = io::stdout().lock();
-    match stdout.write_all(text.as_bytes()).and_then(|()| stdout.flush()) {
+    match stdout
+        .write_all(text.as_bytes())
+        .and_then(|()| stdout.flush())
+    {
         Err(error) if error.kind() == ErrorKind::BrokenPipe => Ok(()),
         result => result.context("cannot write to standard output"),
     }

@@ -63,11 +63,20 @@ pub struct InputError {
 impl InputError {
     pub(crate) fn new(kind: ErrorKind, input: &Origin, message: impl Into<String>) -> Self {
         let message = wording::shorten(message.into());
-        Self { kind, message, help: None, input: input.clone(), location: None }
+        Self {
+            kind,
+            message,
+            help: None,
+            input: input.clone(),
+            location: None,
+        }
     }
 
     pub(crate) fn help(self, help: impl Into<String>) -> Self {
-        Self { help: Some(wording::shorten(help.into())), ..self }
+        Self {
+            help: Some(wording::shorten(help.into())),
+            ..self
+        }
     }
 }
 

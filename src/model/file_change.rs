@@ -24,18 +24,39 @@ pub struct FileChange {
 
 impl FileChange {
     /// A change without a position, which always counts.
-    pub(crate) fn new(rule: &'static Rule, element: impl Into<String>, description: Description) -> Self {
+    pub(crate) fn new(
+        rule: &'static Rule,
+        element: impl Into<String>,
+        description: Description,
+    ) -> Self {
         let difference = Difference::new(rule, element.into());
-        Self { difference, description, location: None, existing: None }
+        Self {
+            difference,
+            description,
+            location: None,
+            existing: None,
+        }
     }
 
     /// Points at a whole file or directory.
     pub(crate) fn in_file(self, file: &Origin) -> Self {
-        Self { location: Some(Location { text: None, ..Location::in_text(file, &[], 0..0) }), ..self }
+        Self {
+            location: Some(Location {
+                text: None,
+                ..Location::in_text(file, &[], 0..0)
+            }),
+            ..self
+        }
     }
 
     /// Says what both versions have, so that an entry can accept exactly this change.
     pub(crate) fn with_values(self, values: OldNew<String>) -> Self {
-        Self { difference: Difference { values: Some(values), ..self.difference }, ..self }
+        Self {
+            difference: Difference {
+                values: Some(values),
+                ..self.difference
+            },
+            ..self
+        }
     }
 }

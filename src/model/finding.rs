@@ -50,17 +50,26 @@ impl Finding {
 
     /// Why it is accepted, if it is.
     pub fn accepted(&self) -> Option<&str> {
-        if let Status::Accepted(reason) = &self.status { Some(reason) } else { None }
+        if let Status::Accepted(reason) = &self.status {
+            Some(reason)
+        } else {
+            None
+        }
     }
 
     /// Whether it is known that no value is affected.
     pub fn is_harmless(&self) -> bool {
-        self.occurrences.iter().all(|it| it.impact == Some(Impact::None))
+        self.occurrences
+            .iter()
+            .all(|it| it.impact == Some(Impact::None))
     }
 
     /// The occurrence that the description is about: the first one with the newest existing version.
     pub fn newest(&self) -> &Occurrence {
-        self.occurrences.iter().min_by_key(|it| it.age).unwrap_or(&self.occurrences[0])
+        self.occurrences
+            .iter()
+            .min_by_key(|it| it.age)
+            .unwrap_or(&self.occurrences[0])
     }
 }
 
@@ -92,11 +101,21 @@ pub struct Description {
 
 impl Description {
     pub(crate) fn new(message: impl Into<String>, help: impl Into<String>) -> Self {
-        Self { message: message.into(), help: help.into(), ..Self::default() }
+        Self {
+            message: message.into(),
+            help: help.into(),
+            ..Self::default()
+        }
     }
 
     pub(crate) fn labels(self, old: impl Into<String>, new: impl Into<String>) -> Self {
-        Self { labels: OldNew { old: old.into(), new: new.into() }, ..self }
+        Self {
+            labels: OldNew {
+                old: old.into(),
+                new: new.into(),
+            },
+            ..self
+        }
     }
 
     /// Labels the lines with what each version has.
@@ -105,7 +124,10 @@ impl Description {
     }
 
     pub(crate) fn consequence(self, text: impl Into<String>) -> Self {
-        Self { consequence: Some(text.into()), ..self }
+        Self {
+            consequence: Some(text.into()),
+            ..self
+        }
     }
 }
 
@@ -156,11 +178,17 @@ impl Occurrence {
         Self::places_of(self.existing.as_deref(), self.proposed.as_deref())
     }
 
-    pub(crate) fn places_of(existing: Option<&Version>, proposed: Option<&Version>) -> OldNew<String> {
-        let places =
-            [existing.and_then(Version::place), proposed.map_or(Some("here".to_owned()), Version::place)];
-        let or_else =
-            |(place, age): (Option<String>, _)| place.unwrap_or_else(|| format!("in the {age} version"));
+    pub(crate) fn places_of(
+        existing: Option<&Version>,
+        proposed: Option<&Version>,
+    ) -> OldNew<String> {
+        let places = [
+            existing.and_then(Version::place),
+            proposed.map_or(Some("here".to_owned()), Version::place),
+        ];
+        let or_else = |(place, age): (Option<String>, _)| {
+            place.unwrap_or_else(|| format!("in the {age} version"))
+        };
         OldNew::from(places).zip(["old", "new"].into()).map(or_else)
     }
 }

@@ -34,10 +34,18 @@ impl Location {
 fn line_at(text: &[u8], at: usize) -> Option<Box<str>> {
     const LONGEST: usize = 4096;
     let (before, after) = text.split_at(text.len().min(at));
-    let (before, after) =
-        (&before[before.len().saturating_sub(LONGEST + 1)..], &after[..after.len().min(LONGEST + 1)]);
-    let before = before.rsplit(|byte| *byte == b'\n').next().unwrap_or_default();
-    let after = after.split(|byte| *byte == b'\n' || *byte == b'\r').next().unwrap_or_default();
+    let (before, after) = (
+        &before[before.len().saturating_sub(LONGEST + 1)..],
+        &after[..after.len().min(LONGEST + 1)],
+    );
+    let before = before
+        .rsplit(|byte| *byte == b'\n')
+        .next()
+        .unwrap_or_default();
+    let after = after
+        .split(|byte| *byte == b'\n' || *byte == b'\r')
+        .next()
+        .unwrap_or_default();
     let is_short = before.len() + after.len() <= LONGEST;
     is_short.then(|| String::from_utf8_lossy(&[before, after].concat()).into())
 }
@@ -58,7 +66,9 @@ pub fn position(text: &[u8], at: u32) -> Position {
 
 /// Counts the characters, except for a byte order mark at the start.
 fn characters(bytes: &[u8]) -> usize {
-    let bytes = bytes.strip_prefix(b"\xef\xbb\xbf".as_slice()).unwrap_or(bytes);
+    let bytes = bytes
+        .strip_prefix(b"\xef\xbb\xbf".as_slice())
+        .unwrap_or(bytes);
     String::from_utf8_lossy(bytes).chars().count()
 }
 
@@ -86,16 +96,24 @@ impl Lines {
     }
 
     fn position(&self, text: &[u8], at: usize) -> Position {
-        let (start, position) = self.known[self.known.partition_point(|(start, _)| *start <= at) - 1];
+        let (start, position) =
+            self.known[self.known.partition_point(|(start, _)| *start <= at) - 1];
         position.after(&text[start..at.min(text.len())])
     }
 
     /// Does the same as [`Location::in_text`]. The text must be the one that was passed to [`Lines::new`].
     pub fn locate(&self, file: &Origin, text: &[u8], range: Range<usize>) -> Location {
         let [start, end] = [range.start, range.end].map(|at| self.position(text, at));
-        let [line, column, end_line, end_column] =
-            [start.line, start.column, end.line, end.column].map(|it| u32::try_from(it).unwrap_or(u32::MAX));
-        Location { file: file.clone(), line, column, end_line, end_column, text: line_at(text, range.start) }
+        let [line, column, end_line, end_column] = [start.line, start.column, end.line, end.column]
+            .map(|it| u32::try_from(it).unwrap_or(u32::MAX));
+        Location {
+            file: file.clone(),
+            line,
+            column,
+            end_line,
+            end_column,
+            text: line_at(text, range.start),
+        }
     }
 }
 
@@ -103,9 +121,15 @@ impl Position {
     /// The position after a text that starts here.
     fn after(self, text: &[u8]) -> Self {
         let Some(last) = memrchr(b'\n', text) else {
-            return Self { column: self.column + characters(text), ..self };
+            return Self {
+                column: self.column + characters(text),
+                ..self
+            };
         };
-        Self { line: self.line + memchr_iter(b'\n', text).count(), column: 1 + characters(&text[last + 1..]) }
+        Self {
+            line: self.line + memchr_iter(b'\n', text).count(),
+            column: 1 + characters(&text[last + 1..]),
+        }
     }
 }
 
@@ -132,13 +156,26 @@ mod tests {
 
     #[test]
     fn long_lines_have_the_same_columns() {
-        let piece = [b"\xef\xbb\xbfa", "é😀".as_bytes(), b"\xff\xc3(\xe2\x82 ", b"xyz"].concat();
+        let piece = [
+            b"\xef\xbb\xbfa",
+            "é😀".as_bytes(),
+            b"\xff\xc3(\xe2\x82 ",
+            b"xyz",
+        ]
+        .concat();
         let two_lines = [&b"\n"[..], &piece.repeat(700), b"\n", &piece.repeat(900)].concat();
         for text in [piece.repeat(1_500), two_lines] {
             let lines = Lines::new(&text);
             assert!(lines.known.len() >= 4, "{}", lines.known.len());
-            for at in (0..text.len() + 9).step_by(97).filter_map(|at| u32::try_from(at).ok()) {
-                assert_eq!(lines.position(&text, at as usize), position(&text, at), "{at}");
+            for at in (0..text.len() + 9)
+                .step_by(97)
+                .filter_map(|at| u32::try_from(at).ok())
+            {
+                assert_eq!(
+                    lines.position(&text, at as usize),
+                    position(&text, at),
+                    "{at}"
+                );
             }
         }
     }

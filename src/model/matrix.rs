@@ -57,7 +57,10 @@ pub struct Cell {
 impl Matrix {
     /// The strategies that compare versions.
     pub fn strategies() -> impl Iterator<Item = Strategy> {
-        Strategy::value_variants().iter().copied().filter(|strategy| !strategy.directions().is_empty())
+        Strategy::value_variants()
+            .iter()
+            .copied()
+            .filter(|strategy| !strategy.directions().is_empty())
     }
 
     /// The indices of the worst writer and reader that a strategy asks about. `None` if the history satisfies the strategy.
@@ -66,18 +69,37 @@ impl Matrix {
             let oldest = if strategy.is_transitive() { 0 } else { new - 1 };
             (oldest..new).rev().map(move |old| [old, new])
         });
-        let pairs = versions
-            .flat_map(|pair| strategy.directions().iter().map(move |it| it.writer_reader(pair.into())));
+        let pairs = versions.flat_map(|pair| {
+            strategy
+                .directions()
+                .iter()
+                .map(move |it| it.writer_reader(pair.into()))
+        });
         let cell = |&[writer, reader]: &[usize; 2]| self.cells[writer][reader];
         let failing = pairs.filter(|pair| cell(pair).verdict != Verdict::Compatible);
-        failing.min_by_key(|pair| (Reverse(cell(pair).verdict), cell(pair).impact == Some(Impact::None)))
+        failing.min_by_key(|pair| {
+            (
+                Reverse(cell(pair).verdict),
+                cell(pair).impact == Some(Impact::None),
+            )
+        })
     }
 
     /// The satisfied strategies that no other satisfied one includes. There may be two, such as `BACKWARD_TRANSITIVE` and `FULL`.
     pub fn strictest(&self) -> Vec<Strategy> {
-        let satisfied: Vec<Strategy> = Self::strategies().filter(|it| self.worst(*it).is_none()).collect();
-        let is_included = |strategy| satisfied.iter().any(|it| *it != strategy && includes(*it, strategy));
-        satisfied.iter().copied().filter(|strategy| !is_included(*strategy)).collect()
+        let satisfied: Vec<Strategy> = Self::strategies()
+            .filter(|it| self.worst(*it).is_none())
+            .collect();
+        let is_included = |strategy| {
+            satisfied
+                .iter()
+                .any(|it| *it != strategy && includes(*it, strategy))
+        };
+        satisfied
+            .iter()
+            .copied()
+            .filter(|strategy| !is_included(*strategy))
+            .collect()
     }
 }
 

@@ -12,24 +12,36 @@ pub struct OldNew<T> {
 impl<T> OldNew<T> {
     /// Converts both.
     pub fn map<U>(self, mut convert: impl FnMut(T) -> U) -> OldNew<U> {
-        OldNew { old: convert(self.old), new: convert(self.new) }
+        OldNew {
+            old: convert(self.old),
+            new: convert(self.new),
+        }
     }
 
     /// Pairs each with its counterpart.
     pub fn zip<U>(self, other: OldNew<U>) -> OldNew<(T, U)> {
-        OldNew { old: (self.old, other.old), new: (self.new, other.new) }
+        OldNew {
+            old: (self.old, other.old),
+            new: (self.new, other.new),
+        }
     }
 
     /// Borrows both.
     pub fn as_ref(&self) -> OldNew<&T> {
-        OldNew { old: &self.old, new: &self.new }
+        OldNew {
+            old: &self.old,
+            new: &self.new,
+        }
     }
 }
 
 impl<T> OldNew<Option<T>> {
     /// Both, unless one is missing.
     pub fn both(self) -> Option<OldNew<T>> {
-        Some(OldNew { old: self.old?, new: self.new? })
+        Some(OldNew {
+            old: self.old?,
+            new: self.new?,
+        })
     }
 }
 

@@ -46,7 +46,10 @@ impl Origin {
     pub(crate) fn part(&self, suffix: &str) -> Self {
         let mut part = self.clone();
         match &mut part {
-            Self::Path(it) | Self::Staged(it) | Self::Commit { path: it, .. } | Self::Registry(it) => {
+            Self::Path(it)
+            | Self::Staged(it)
+            | Self::Commit { path: it, .. }
+            | Self::Registry(it) => {
                 it.push_str(suffix);
             }
             Self::Stdin => return Self::Path(format!("{self}{suffix}")),
@@ -104,9 +107,15 @@ impl Version {
     pub fn has_number_in_name(&self) -> bool {
         let name = self.file_name();
         // In `orders-1.json`, the number may belong to the name of the topic.
-        let is_topic = Path::new(name).extension().is_some_and(|it| it.eq_ignore_ascii_case("json"))
-            && !name.trim_start_matches('v').starts_with(|c: char| c.is_ascii_digit());
-        let mut numbers = name.split(|c: char| !c.is_ascii_digit()).filter_map(|digits| digits.parse().ok());
+        let is_topic = Path::new(name)
+            .extension()
+            .is_some_and(|it| it.eq_ignore_ascii_case("json"))
+            && !name
+                .trim_start_matches('v')
+                .starts_with(|c: char| c.is_ascii_digit());
+        let mut numbers = name
+            .split(|c: char| !c.is_ascii_digit())
+            .filter_map(|digits| digits.parse().ok());
         !is_topic && numbers.any(|number| Some(number) == self.number)
     }
 

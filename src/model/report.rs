@@ -35,7 +35,10 @@ pub struct Report {
 impl Report {
     /// The worst verdict of all schemas.
     pub fn verdict(&self) -> Verdict {
-        self.outcomes.iter().map(Outcome::verdict).fold(Verdict::of([], &self.errors), Verdict::max)
+        self.outcomes
+            .iter()
+            .map(Outcome::verdict)
+            .fold(Verdict::of([], &self.errors), Verdict::max)
     }
 
     /// The findings of all schemas.
@@ -46,7 +49,8 @@ impl Report {
     /// Whether there is an error or a warning anywhere, accepted or not. Programs use several schemas, so one that is compatible
     /// then promises nothing about the order of upgrades.
     pub fn needs_attention(&self) -> bool {
-        self.verdict() != Verdict::Compatible || self.findings().any(|it| it.level >= Level::Warning)
+        self.verdict() != Verdict::Compatible
+            || self.findings().any(|it| it.level >= Level::Warning)
     }
 }
 
@@ -54,7 +58,15 @@ impl Report {
 impl FromIterator<Self> for Report {
     fn from_iter<I: IntoIterator<Item = Self>>(reports: I) -> Self {
         let mut all = Self::default();
-        for Self { outcomes, errors, notices, log, files, is_overview } in reports {
+        for Self {
+            outcomes,
+            errors,
+            notices,
+            log,
+            files,
+            is_overview,
+        } in reports
+        {
             all.outcomes.extend(outcomes);
             all.errors.extend(errors);
             all.notices.extend(notices);
@@ -112,16 +124,22 @@ pub struct Outcome {
 impl Outcome {
     /// The verdict of its findings, errors and rejections.
     pub fn verdict(&self) -> Verdict {
-        self.rejections().map(|it| it.verdict).fold(Verdict::of(&self.findings, &self.errors), Verdict::max)
+        self.rejections()
+            .map(|it| it.verdict)
+            .fold(Verdict::of(&self.findings, &self.errors), Verdict::max)
     }
 
     /// For each version in the matrix, the indices of the findings that it introduced.
     pub fn timeline(&self) -> Vec<Vec<usize>> {
-        let versions =
-            self.findings.iter().map(|it| &**it.newest().proposed.as_ref().unwrap_or(&self.proposed));
+        let versions = self
+            .findings
+            .iter()
+            .map(|it| &**it.newest().proposed.as_ref().unwrap_or(&self.proposed));
         let mut changes = versions.zip(0..).into_group_map();
         let versions = self.matrix.iter().flat_map(|it| &it.versions);
-        versions.map(|it| changes.remove(&**it).unwrap_or_default()).collect()
+        versions
+            .map(|it| changes.remove(&**it).unwrap_or_default())
+            .collect()
     }
 
     /// What an audit found that the broker refuses.

@@ -69,6 +69,9 @@ impl Levels {
 
     /// Whether the rule is about what readers get, and so decides who can read whom.
     pub fn is_about_reading(self) -> bool {
-        matches!(self, Self::Break | Self::Loss | Self::Route | Self::Json | Self::Undecided)
+        matches!(
+            self,
+            Self::Break | Self::Loss | Self::Route | Self::Json | Self::Undecided
+        )
     }
 }

@@ -41,7 +41,10 @@ impl Strategy {
 
     /// Whether all versions are compared, and not only the latest.
     pub fn is_transitive(self) -> bool {
-        matches!(self, Self::BackwardTransitive | Self::ForwardTransitive | Self::FullTransitive)
+        matches!(
+            self,
+            Self::BackwardTransitive | Self::ForwardTransitive | Self::FullTransitive
+        )
     }
 }
 
@@ -62,12 +65,20 @@ impl Direction {
     /// The other one.
     #[must_use]
     pub fn opposite(self) -> Self {
-        if self == Self::Backward { Self::Forward } else { Self::Backward }
+        if self == Self::Backward {
+            Self::Forward
+        } else {
+            Self::Backward
+        }
     }
 
     /// The writer and the reader.
     pub fn writer_reader<T>(self, OldNew { old, new }: OldNew<T>) -> [T; 2] {
-        if self == Self::Backward { [old, new] } else { [new, old] }
+        if self == Self::Backward {
+            [old, new]
+        } else {
+            [new, old]
+        }
     }
 
     /// The opposite of [`Self::writer_reader`].

@@ -19,10 +19,19 @@ pub enum Verdict {
 impl Verdict {
     /// The verdict of all formats and of the exit code.
     pub fn of<'f>(findings: impl IntoIterator<Item = &'f Finding>, errors: &[InputError]) -> Self {
-        let least = if errors.is_empty() { Self::Compatible } else { Self::Invalid };
+        let least = if errors.is_empty() {
+            Self::Compatible
+        } else {
+            Self::Invalid
+        };
         let failing = findings.into_iter().filter(|finding| finding.fails());
-        let verdict =
-            |it: &Finding| if it.status == Status::Undecided { Self::Undecided } else { Self::Incompatible };
+        let verdict = |it: &Finding| {
+            if it.status == Status::Undecided {
+                Self::Undecided
+            } else {
+                Self::Incompatible
+            }
+        };
         failing.map(verdict).fold(least, Self::max)
     }
 

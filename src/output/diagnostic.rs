@@ -1,6 +1,8 @@
 //! One finding or error in full, as rustc would show it: what happened, the lines of both versions, and what to do.
 
-use annotate_snippets::{AnnotationKind, Element, Level, Origin, Padding, Renderer, Snippet, Title};
+use annotate_snippets::{
+    AnnotationKind, Element, Level, Origin, Padding, Renderer, Snippet, Title,
+};
 
 use super::entry::{Entry, Kind};
 use super::printer::{self, BLUE, BOLD, CYAN, Color, Printer, Style, escape};
@@ -17,7 +19,11 @@ enum Place<'a> {
 impl Place<'_> {
     /// The number of its line, if that is shown.
     fn shown_line(&self) -> Option<u32> {
-        if let Self::Range(at, _) = self { at.text.as_ref().map(|_| at.line) } else { None }
+        if let Self::Range(at, _) = self {
+            at.text.as_ref().map(|_| at.line)
+        } else {
+            None
+        }
     }
 }
 
@@ -30,11 +36,17 @@ pub(super) fn print(out: &mut Printer, entry: &Entry<'_>) {
     let margin = last_line.map_or(1, |line| line.to_string().len());
 
     // The renderer indents the further lines of a text as far as the first one.
-    let room = |indent| printer::wrapping(out.style.width.map(|width| width.saturating_sub(indent)));
+    let room =
+        |indent| printer::wrapping(out.style.width.map(|width| width.saturating_sub(indent)));
     let wrap = |text: &str, indent: usize| textwrap::fill(&escape(text), room(indent));
-    let title = wrap(entry.message, word.len() + rule.map_or(0, |id| id.len() + "[]".len()) + ": ".len());
+    let title = wrap(
+        entry.message,
+        word.len() + rule.map_or(0, |id| id.len() + "[]".len()) + ": ".len(),
+    );
     let title_lines = title.lines().count();
-    let title = rule.into_iter().fold(Level::ERROR.with_name(word).primary_title(title), Title::id);
+    let title = rule
+        .into_iter()
+        .fold(Level::ERROR.with_name(word).primary_title(title), Title::id);
 
     // It also draws a gap around source lines, but not around a mere name.
     let mut elements = Vec::new();
@@ -42,7 +54,11 @@ pub(super) fn print(out: &mut Printer, entry: &Entry<'_>) {
         if at > 0 && place.shown_line().is_none() {
             elements.push(Padding.into());
         }
-        let kind = if at == 0 { AnnotationKind::Primary } else { AnnotationKind::Context };
+        let kind = if at == 0 {
+            AnnotationKind::Primary
+        } else {
+            AnnotationKind::Context
+        };
         elements.push(element(place, kind));
     }
     if !details.is_empty() && places.last().and_then(Place::shown_line).is_none() {
@@ -50,13 +66,22 @@ pub(super) fn print(out: &mut Printer, entry: &Entry<'_>) {
     }
     for (key, text) in details {
         let indent = margin + " = ".len() + key.len() + ": ".len();
-        elements.push(Level::NOTE.with_name(key).message(wrap(&text, indent)).into());
+        elements.push(
+            Level::NOTE
+                .with_name(key)
+                .message(wrap(&text, indent))
+                .into(),
+        );
     }
 
     let rendered = renderer(out.style, color).render(&[title.elements(elements)]);
     for (at, line) in rendered.lines().enumerate() {
         // Without line numbers, arrows would be in the first column.
-        let indent = if last_line.is_none() && at >= title_lines { " " } else { "" };
+        let indent = if last_line.is_none() && at >= title_lines {
+            " "
+        } else {
+            ""
+        };
         out.put(indent).raw_line(line);
     }
     out.end();
@@ -64,7 +89,10 @@ pub(super) fn print(out: &mut Printer, entry: &Entry<'_>) {
 
 /// The edited line, and the same line in the newest existing version.
 fn places<'a>(entry: &Entry<'a>) -> Vec<Place<'a>> {
-    let label = entry.finding().map(|it| it.description.labels.new.clone()).unwrap_or_default();
+    let label = entry
+        .finding()
+        .map(|it| it.description.labels.new.clone())
+        .unwrap_or_default();
     let new = match entry.location {
         Some(_) if entry.is_deleted() => None,
         Some(location) => Some(Place::Range(location, label)),
@@ -79,7 +107,9 @@ fn places<'a>(entry: &Entry<'a>) -> Vec<Place<'a>> {
 fn old_place(finding: &Finding) -> Option<Place<'_>> {
     let newest = finding.newest();
     let version = newest.existing.as_ref()?;
-    let Some(location) = &newest.location else { return Some(Place::Input(version.name())) };
+    let Some(location) = &newest.location else {
+        return Some(Place::Input(version.name()));
+    };
     let label = match finding.description.labels.old.as_str() {
         "" => String::new(),
         label => format!("{label} {}", version.place().as_deref().unwrap_or("before")),
@@ -94,11 +124,20 @@ fn element(place: &Place<'_>, kind: AnnotationKind) -> Element<'static> {
     };
     let file = escape(&at.file.to_string()).into_owned();
     let Some(text) = &at.text else {
-        return Origin::path(file).line(at.line as usize).char_column(at.column as usize).into();
+        return Origin::path(file)
+            .line(at.line as usize)
+            .char_column(at.column as usize)
+            .into();
     };
     let (line, range) = marked(at, text);
-    let mark = kind.span(range).label((!label.is_empty()).then(|| escape(label).into_owned()));
-    Snippet::source(line).path(file).line_start(at.line.max(1) as usize).annotation(mark).into()
+    let mark = kind
+        .span(range)
+        .label((!label.is_empty()).then(|| escape(label).into_owned()));
+    Snippet::source(line)
+        .path(file)
+        .line_start(at.line.max(1) as usize)
+        .annotation(mark)
+        .into()
 }
 
 /// The visible form of a line, and the bytes to mark. A descriptor set can claim any columns, so they are cut to the line.
@@ -107,9 +146,21 @@ fn marked(at: &Location, text: &str) -> (String, std::ops::Range<usize>) {
     const MAX_AFTER: usize = 400;
     let [first, end] = [at.column, at.end_column].map(|column| column.saturating_sub(1) as usize);
     let text = text.trim_start_matches('\u{feff}').trim_end();
-    let line: String = text.chars().take(first.saturating_add(MAX_AFTER)).map(visible).collect();
-    let byte = |column: usize| line.char_indices().nth(column).map_or(line.len(), |(at, _)| at);
-    let range = byte(first)..if at.end_line == at.line { byte(end.max(first)) } else { line.len() };
+    let line: String = text
+        .chars()
+        .take(first.saturating_add(MAX_AFTER))
+        .map(visible)
+        .collect();
+    let byte = |column: usize| {
+        line.char_indices()
+            .nth(column)
+            .map_or(line.len(), |(at, _)| at)
+    };
+    let range = byte(first)..if at.end_line == at.line {
+        byte(end.max(first))
+    } else {
+        line.len()
+    };
     (line, range)
 }
 
@@ -118,7 +169,9 @@ fn visible(c: char) -> char {
     match c {
         '\t' => c,
         '\u{7f}' => '\u{2421}',
-        '\0'..='\u{1f}' => char::from_u32(0x2400 + u32::from(c)).unwrap_or(char::REPLACEMENT_CHARACTER),
+        '\0'..='\u{1f}' => {
+            char::from_u32(0x2400 + u32::from(c)).unwrap_or(char::REPLACEMENT_CHARACTER)
+        }
         _ if printer::is_control(c) => char::REPLACEMENT_CHARACTER,
         _ => c,
     }
@@ -129,6 +182,12 @@ fn renderer(style: Style, color: Color) -> Renderer {
     /// Long source lines are cut around the marked range, however wide the terminal is.
     const MAX_WIDTH: usize = 200;
     let plain = Renderer::plain().term_width(style.width.map_or(140, |width| width.min(MAX_WIDTH)));
-    let colored = plain.clone().error(color).note(CYAN).line_num(BLUE).context(BLUE).emphasis(BOLD);
+    let colored = plain
+        .clone()
+        .error(color)
+        .note(CYAN)
+        .line_num(BLUE)
+        .context(BLUE)
+        .emphasis(BOLD);
     if style.color { colored } else { plain }
 }

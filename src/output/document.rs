@@ -19,7 +19,10 @@ macro_rules! object {
 pub(super) use object;
 
 /// A JSON array whose items are converted one by one, when they are written.
-pub(super) fn each<'a, T, S: Serialize>(items: &'a [T], convert: impl Fn(&'a T) -> S) -> impl Serialize {
+pub(super) fn each<'a, T, S: Serialize>(
+    items: &'a [T],
+    convert: impl Fn(&'a T) -> S,
+) -> impl Serialize {
     Each(items, convert)
 }
 
@@ -37,7 +40,9 @@ pub(super) fn to_string(document: &impl Serialize) -> String {
     let mut out = String::with_capacity(json.len() + 1);
     for c in json.chars() {
         match c {
-            _ if is_control(c) && c != '\n' => out.extend(format!("\\u{:04x}", u32::from(c)).chars()),
+            _ if is_control(c) && c != '\n' => {
+                out.extend(format!("\\u{:04x}", u32::from(c)).chars())
+            }
             _ => out.push(c),
         }
     }

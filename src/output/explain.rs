@@ -13,14 +13,35 @@ const MAX_WIDTH: usize = 100;
 /// All rules, by their level in the default profile. Outside a terminal, each takes one line, which is easier to search.
 pub fn list(style: Style) -> String {
     let width = rules::all().map(|rule| rule.id.len()).max().unwrap_or(0);
-    let group = |rule: &Rule| (rule.levels.of(Profile::default()), rule.levels == Levels::Undecided);
+    let group = |rule: &Rule| {
+        (
+            rule.levels.of(Profile::default()),
+            rule.levels == Levels::Undecided,
+        )
+    };
     style.print(|out| {
         for (level, is_undecided, title) in [
             (Level::Error, false, "errors: fail the check"),
-            (Level::Error, true, "undecided: fail the check, because something cannot be compared"),
-            (Level::Warning, false, "warnings: fail the check with --deny, and most with --profile api"),
-            (Level::Info, false, "harmless changes: counted, and listed with --verbose"),
-            (Level::Off, false, "JSON: fail the check behind an HTTP route, or with --profile json or api"),
+            (
+                Level::Error,
+                true,
+                "undecided: fail the check, because something cannot be compared",
+            ),
+            (
+                Level::Warning,
+                false,
+                "warnings: fail the check with --deny, and most with --profile api",
+            ),
+            (
+                Level::Info,
+                false,
+                "harmless changes: counted, and listed with --verbose",
+            ),
+            (
+                Level::Off,
+                false,
+                "JSON: fail the check behind an HTTP route, or with --profile json or api",
+            ),
         ] {
             out.paint(BOLD, title).end_paragraph();
             for rule in rules::all().filter(|rule| group(rule) == (level, is_undecided)) {
@@ -36,18 +57,27 @@ pub fn list(style: Style) -> String {
 pub fn page(rule: &Rule, style: Style) -> String {
     let level = |profile: &Profile| format!("- `{profile}`: {}\n", level(rule.levels, *profile));
     let levels: String = Profile::value_variants().iter().map(level).collect();
-    let markdown = format!("{}\n\n## Level in each profile\n\n{levels}", rule.page.trim_end());
+    let markdown = format!(
+        "{}\n\n## Level in each profile\n\n{levels}",
+        rule.page.trim_end()
+    );
     if !style.color && style.width.is_none() {
         return markdown;
     }
     let width = style.width.map_or(MAX_WIDTH, |width| width.min(MAX_WIDTH));
-    Style { width: Some(width), ..style }.print(|out| print_markdown(out, &markdown))
+    Style {
+        width: Some(width),
+        ..style
+    }
+    .print(|out| print_markdown(out, &markdown))
 }
 
 fn level(levels: Levels, profile: Profile) -> String {
     let exception = match (levels, profile) {
         (Levels::Break, Profile::Wire) => ", but info if no value or call is affected",
-        (Levels::Break, Profile::Pulsar) => ", but a warning for a topic if the broker accepts the change",
+        (Levels::Break, Profile::Pulsar) => {
+            ", but a warning for a topic if the broker accepts the change"
+        }
         (Levels::Json, Profile::Wire | Profile::Standard) => ", but an error behind an HTTP route",
         (Levels::Json, Profile::Pulsar) => ", but a warning behind an HTTP route",
         _ => "",
@@ -72,7 +102,11 @@ fn print_markdown(out: &mut Printer, markdown: &str) {
         } else if line.starts_with('|') {
             // A list fits any width, and needs neither the header nor the line below it.
             for row in std::iter::from_fn(|| lines.next_if(|line| line.starts_with('|'))).skip(1) {
-                print_prose(out, "  - ", &row.trim_matches(['|', ' ']).replace(" | ", ": "));
+                print_prose(
+                    out,
+                    "  - ",
+                    &row.trim_matches(['|', ' ']).replace(" | ", ": "),
+                );
             }
         } else if line.is_empty() {
             out.end();
@@ -80,7 +114,11 @@ fn print_markdown(out: &mut Printer, markdown: &str) {
             let (marker, text) = list_item(line).unwrap_or(("", line));
             let more = std::iter::from_fn(|| lines.next_if(|line| continues_paragraph(line)));
             let text = std::iter::once(text).chain(more).map(str::trim).join(" ");
-            let start = if marker.is_empty() { String::new() } else { format!("{marker:>3} ") };
+            let start = if marker.is_empty() {
+                String::new()
+            } else {
+                format!("{marker:>3} ")
+            };
             print_prose(out, &start, &text);
         }
     }
@@ -88,12 +126,20 @@ fn print_markdown(out: &mut Printer, markdown: &str) {
 
 /// The `-` or `12.` at the start of a list item, and the text after it.
 fn list_item(line: &str) -> Option<(&str, &str)> {
-    let is_number = |marker: &str| marker.strip_suffix('.').is_some_and(|it| it.parse::<u32>().is_ok());
-    line.split_once(' ').filter(|(marker, _)| *marker == "-" || is_number(marker))
+    let is_number = |marker: &str| {
+        marker
+            .strip_suffix('.')
+            .is_some_and(|it| it.parse::<u32>().is_ok())
+    };
+    line.split_once(' ')
+        .filter(|(marker, _)| *marker == "-" || is_number(marker))
 }
 
 fn continues_paragraph(line: &str) -> bool {
-    !(line.is_empty() || line.starts_with(['#', '|']) || line.starts_with("```") || list_item(line).is_some())
+    !(line.is_empty()
+        || line.starts_with(['#', '|'])
+        || line.starts_with("```")
+        || list_item(line).is_some())
 }
 
 /// Prints a text after `start`, and indents its further lines as far. Backticks become color.
@@ -113,6 +159,9 @@ mod tests {
     fn a_page_on_a_terminal() {
         let page = "# A\n\nOne\ntwo.\n\n- x\n  y\n1. n\n\n| a | b |\n|---|---|\n| `c` | d |\n\n```proto writer\n# no\n\n```\nend";
         let expected = "A\n\nOne two.\n\n  - x y\n 1. n\n\n  - c: d\n\n  writer\n    # no\n\nend\n";
-        assert_eq!(Style::default().print(|out| print_markdown(out, page)), expected);
+        assert_eq!(
+            Style::default().print(|out| print_markdown(out, page)),
+            expected
+        );
     }
 }

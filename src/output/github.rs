@@ -14,15 +14,22 @@ const MAX_MESSAGE: usize = 4_096;
 
 /// Prints the most serious entries first, since GitHub shows only some of them.
 pub(super) fn print(out: &mut Printer, report: &Report, paths: &RepoPaths) {
-    let findings = entry::distinct_findings(report).into_iter().filter(|entry| entry.kind != Kind::Info);
-    for entry in entry::errors(report).chain(findings).chain(entry::notices(report)) {
+    let findings = entry::distinct_findings(report)
+        .into_iter()
+        .filter(|entry| entry.kind != Kind::Info);
+    for entry in entry::errors(report)
+        .chain(findings)
+        .chain(entry::notices(report))
+    {
         print_annotation(out, &entry, paths);
     }
 
     // The last line of a failed step should not say "compatible".
-    for (_, summary) in Summary::all(report).sorted_by_cached_key(|(outcome, _)| outcome.verdict()) {
+    for (_, summary) in Summary::all(report).sorted_by_cached_key(|(outcome, _)| outcome.verdict())
+    {
         // The runner would read a command in the middle of a line, too.
-        out.put("protoward: ").line(summary.to_string().replace("##[", "# #["));
+        out.put("protoward: ")
+            .line(summary.to_string().replace("##[", "# #["));
     }
 }
 
@@ -48,7 +55,11 @@ fn print_annotation(out: &mut Printer, entry: &Entry<'_>, paths: &RepoPaths) {
         }
     }
     let message = cut_utf16(&entry.lines().join("\n"), MAX_MESSAGE);
-    out.line(format!("title=protoward {}::{}", entry.id(), data(&message)));
+    out.line(format!(
+        "title=protoward {}::{}",
+        entry.id(),
+        data(&message)
+    ));
 }
 
 /// Encodes the message of a command.

@@ -10,13 +10,21 @@ use crate::source::RepoPaths;
 
 pub(super) fn render(report: &Report, paths: &RepoPaths) -> String {
     let entries = entry::with_fingerprints(report);
-    document::to_string(&each(&entries, |(entry, fingerprint)| issue(entry, fingerprint, paths)))
+    document::to_string(&each(&entries, |(entry, fingerprint)| {
+        issue(entry, fingerprint, paths)
+    }))
 }
 
 fn issue(entry: &Entry<'_>, fingerprint: &str, paths: &RepoPaths) -> impl Serialize {
-    let accepted = entry.accepted().map(|reason| format!(" (accepted: {reason})")).unwrap_or_default();
+    let accepted = entry
+        .accepted()
+        .map(|reason| format!(" (accepted: {reason})"))
+        .unwrap_or_default();
     // GitLab ignores issues without a path.
-    let path = entry.path(paths).or_else(|| Some(entry.input?.to_string())).unwrap_or_else(|| ".".to_owned());
+    let path = entry
+        .path(paths)
+        .or_else(|| Some(entry.input?.to_string()))
+        .unwrap_or_else(|| ".".to_owned());
     let (begin, end) = entry.range().map_or((1, 1), |at| (at.line, at.end_line));
     object! {
         description: format!("{}{}", escape(entry.message), escape(&accepted)),

@@ -16,16 +16,31 @@ pub(super) fn is_policy(finding: &Finding) -> bool {
 /// A keyword and a sentence for each direction in which values are affected.
 pub(super) fn lines(finding: &Finding, profile: Profile) -> Vec<(&'static str, String)> {
     if is_policy(finding) {
-        let who = if profile == Profile::Pulsar { "Pulsar's contract" } else { "a conservative rule" };
-        return vec![("policy", format!("no value is affected, but {who} rejects the change"))];
+        let who = if profile == Profile::Pulsar {
+            "Pulsar's contract"
+        } else {
+            "a conservative rule"
+        };
+        return vec![(
+            "policy",
+            format!("no value is affected, but {who} rejects the change"),
+        )];
     }
-    if let Some(text) = finding.description.consequence.as_ref().filter(|_| !finding.is_harmless()) {
+    if let Some(text) = finding
+        .description
+        .consequence
+        .as_ref()
+        .filter(|_| !finding.is_harmless())
+    {
         let impacts = finding.occurrences.iter().filter_map(|it| it.impact);
         let worst = impacts.filter(|impact| *impact != Impact::None).max();
         return vec![(worst.map_or("impact", Impact::into), text.clone())];
     }
     let line = |direction| {
-        let occurrences = finding.occurrences.iter().filter(|it| it.direction == Some(direction));
+        let occurrences = finding
+            .occurrences
+            .iter()
+            .filter(|it| it.direction == Some(direction));
         let worst = occurrences.min_by_key(|it| (Reverse(it.impact), it.age))?;
         Some((worst.impact?.into(), sentence(worst, direction)?))
     };
@@ -37,21 +52,45 @@ fn sentence(occurrence: &Occurrence, direction: Direction) -> Option<String> {
     let impact = occurrence.impact.filter(|impact| *impact != Impact::None)?;
     let [writer, reader] = direction.writer_reader(occurrence.places());
     Some(match (occurrence.example(), impact) {
-        (Some(Example { written, read: Some(read) }), _) => {
-            format!("{} written {writer} reads as {} {reader}", inline(&written), inline(&read))
+        (
+            Some(Example {
+                written,
+                read: Some(read),
+            }),
+            _,
+        ) => {
+            format!(
+                "{} written {writer} reads as {} {reader}",
+                inline(&written),
+                inline(&read)
+            )
         }
-        (Some(Example { written, read: None }), _) => {
-            format!("{} written {writer} cannot be parsed {reader}", inline(&written))
+        (
+            Some(Example {
+                written,
+                read: None,
+            }),
+            _,
+        ) => {
+            format!(
+                "{} written {writer} cannot be parsed {reader}",
+                inline(&written)
+            )
         }
-        (None, Impact::Refused) => format!("some messages written {writer} cannot be parsed {reader}"),
-        (None, Impact::Misread) => format!("some values written {writer} mean something else {reader}"),
+        (None, Impact::Refused) => {
+            format!("some messages written {writer} cannot be parsed {reader}")
+        }
+        (None, Impact::Misread) => {
+            format!("some values written {writer} mean something else {reader}")
+        }
         (None, _) => format!("some values written {writer} are missing {reader}"),
     })
 }
 
 /// JSON on one line, with a space after colons and commas.
 fn inline(value: &Value) -> String {
-    let member = |(key, value): (&String, _)| format!("{}: {}", Value::from(key.as_str()), inline(value));
+    let member =
+        |(key, value): (&String, _)| format!("{}: {}", Value::from(key.as_str()), inline(value));
     match value {
         Value::Array(items) => format!("[{}]", words::commas(items.iter().map(inline))),
         Value::Object(members) => format!("{{{}}}", words::commas(members.iter().map(member))),

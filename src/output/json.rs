@@ -5,8 +5,8 @@ use serde::Serialize;
 use super::document::{self, each, object};
 use super::entry;
 use crate::model::{
-    Admission, Comparison, Component, Finding, Fix, InputError, Location, Matrix, Occurrence, Operation,
-    Outcome, Rejection, Report, Status, Strategy, UsedBy, Verdict, Version,
+    Admission, Comparison, Component, Finding, Fix, InputError, Location, Matrix, Occurrence,
+    Operation, Outcome, Rejection, Report, Status, Strategy, UsedBy, Verdict, Version,
 };
 
 pub(super) fn render(report: &Report) -> String {
@@ -30,7 +30,10 @@ pub(super) fn tool() -> impl Serialize {
 }
 
 fn subject(outcome: &Outcome) -> impl Serialize {
-    let (broker, size) = (outcome.broker.unwrap_or_default(), outcome.size.unwrap_or_default());
+    let (broker, size) = (
+        outcome.broker.unwrap_or_default(),
+        outcome.size.unwrap_or_default(),
+    );
     object! {
         name: &outcome.name,
         proposed: outcome.proposed.origin.argument(),
@@ -60,7 +63,12 @@ fn subject(outcome: &Outcome) -> impl Serialize {
     }
 }
 
-fn admission(Admission { refused_consumers, blocked }: &Admission) -> impl Serialize {
+fn admission(
+    Admission {
+        refused_consumers,
+        blocked,
+    }: &Admission,
+) -> impl Serialize {
     let keys = |is_listed: fn(&Rejection) -> bool| {
         let consumers = refused_consumers.iter().filter(|it| is_listed(it)).map(|it| {
             let input = it.version.number.is_none().then(|| it.version.origin.argument());
@@ -111,7 +119,15 @@ fn finding(finding: &Finding) -> impl Serialize {
     }
 }
 
-fn fix(Fix { title, location: at, offset, parts, .. }: &Fix) -> impl Serialize {
+fn fix(
+    Fix {
+        title,
+        location: at,
+        offset,
+        parts,
+        ..
+    }: &Fix,
+) -> impl Serialize {
     object! { title: title, edits: [object! { location: location(at), start: offset, end: offset, text: parts.concat() }] }
 }
 
@@ -120,7 +136,9 @@ fn users(users: &UsedBy) -> impl Serialize {
 }
 
 fn occurrence(occurrence: &Occurrence, component: Option<Component>) -> impl Serialize {
-    let Occurrence { existing, facts, .. } = occurrence;
+    let Occurrence {
+        existing, facts, ..
+    } = occurrence;
     object! {
         version: existing.as_ref().and_then(|version| version.number),
         existing: existing.as_ref().map(|version| version.origin.argument()),

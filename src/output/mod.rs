@@ -81,7 +81,11 @@ pub fn check(report: &Report, format: Format, style: Style, paths: &RepoPaths) -
 }
 
 fn print_broker_lines(out: &mut Printer, report: &Report) {
-    for line in report.outcomes.iter().filter_map(|outcome| outcome.broker_line.as_ref()) {
+    for line in report
+        .outcomes
+        .iter()
+        .filter_map(|outcome| outcome.broker_line.as_ref())
+    {
         out.line(line);
     }
 }
@@ -108,15 +112,27 @@ pub fn details(report: &Report, format: Format, is_file: bool, style: Style) -> 
         let result_shows_errors = matches!(format, Format::Short | Format::Github) && !is_file;
         if !result_shows_errors {
             // The rows of a table have the other errors, which are usually alike.
-            let shown = if report.is_overview { report.errors.len() + 1 } else { usize::MAX };
-            entry::errors(report).take(shown).for_each(|error| diagnostic::print(out, &error));
+            let shown = if report.is_overview {
+                report.errors.len() + 1
+            } else {
+                usize::MAX
+            };
+            entry::errors(report)
+                .take(shown)
+                .for_each(|error| diagnostic::print(out, &error));
         }
         match format {
             _ if style.is_quiet() => {}
-            Format::Short => entry::notices(report).for_each(|notice| short::print_line(out, &notice)),
+            Format::Short => {
+                entry::notices(report).for_each(|notice| short::print_line(out, &notice))
+            }
             Format::Broker => {
                 let mut findings = entry::distinct_findings(report);
-                findings.retain(|entry| entry.finding().is_some_and(|it| it.newest().broker_line.is_none()));
+                findings.retain(|entry| {
+                    entry
+                        .finding()
+                        .is_some_and(|it| it.newest().broker_line.is_none())
+                });
                 text::print_findings(out, &findings);
                 text::print_notices(out, report);
                 // The broker's lines do not name their topics.

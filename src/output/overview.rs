@@ -9,12 +9,24 @@ use crate::model::{Admission, Outcome, Rejection, Remark, Report, Verdict};
 
 pub(super) fn print(out: &mut Printer, report: &Report) {
     let table = Table::of(report);
-    let width = |column: usize| table.lines().map(|cells| cells[column].chars().count()).max().unwrap_or(0);
+    let width = |column: usize| {
+        table
+            .lines()
+            .map(|cells| cells[column].chars().count())
+            .max()
+            .unwrap_or(0)
+    };
     let widths: Vec<usize> = (0..table.head.len()).map(width).collect();
     let mut print_line = |cells: &[String], [first, rest]: [Color; 2]| {
-        let padded: Vec<String> =
-            cells.iter().zip(&widths).map(|(cell, width)| format!("{cell:width$}")).collect();
-        out.paint(first, &padded[0]).put("  ").paint(rest, padded[1..].join("  ").trim_end()).end();
+        let padded: Vec<String> = cells
+            .iter()
+            .zip(&widths)
+            .map(|(cell, width)| format!("{cell:width$}"))
+            .collect();
+        out.paint(first, &padded[0])
+            .put("  ")
+            .paint(rest, padded[1..].join("  ").trim_end())
+            .end();
     };
     if !table.rows.is_empty() {
         print_line(&table.head, [BOLD; 2]);
@@ -39,30 +51,67 @@ pub(super) struct Table<'a> {
 
 impl<'a> Table<'a> {
     pub(super) fn of(report: &'a Report) -> Self {
-        let has_topics = report.outcomes.iter().any(|it| it.admission.is_some() || it.broker.is_some());
-        let of_topics = ["topic", "strategy", "versions", "consumers refused", "new versions", "cause"];
-        let head = if has_topics { &of_topics[..] } else { &["subject", "strategy", "versions", "cause"] };
-        let mut outcomes = report.outcomes.iter().sorted_by_key(|it| State::of(it)).collect_vec();
+        let has_topics = report
+            .outcomes
+            .iter()
+            .any(|it| it.admission.is_some() || it.broker.is_some());
+        let of_topics = [
+            "topic",
+            "strategy",
+            "versions",
+            "consumers refused",
+            "new versions",
+            "cause",
+        ];
+        let head = if has_topics {
+            &of_topics[..]
+        } else {
+            &["subject", "strategy", "versions", "cause"]
+        };
+        let mut outcomes = report
+            .outcomes
+            .iter()
+            .sorted_by_key(|it| State::of(it))
+            .collect_vec();
         let counts = outcomes.chunk_by(|one, other| State::of(one) == State::of(other));
-        let others =
-            counts.filter_map(|all| Some(format!(", {} {}", all.len(), State::of(all[0]).phrase()?)));
-        let affected = outcomes.iter().filter(|it| State::of(it) == State::Affected).count();
+        let others = counts
+            .filter_map(|all| Some(format!(", {} {}", all.len(), State::of(all[0]).phrase()?)));
+        let affected = outcomes
+            .iter()
+            .filter(|it| State::of(it) == State::Affected)
+            .count();
         let all = words::count(outcomes.len(), head[0]);
-        let verb = if affected == 1 || outcomes.len() == 1 { "is" } else { "are" };
-        let counts = format!("{affected} of {all} {verb} affected{}", others.collect::<String>());
+        let verb = if affected == 1 || outcomes.len() == 1 {
+            "is"
+        } else {
+            "are"
+        };
+        let counts = format!(
+            "{affected} of {all} {verb} affected{}",
+            others.collect::<String>()
+        );
         outcomes.retain(|it| State::of(it) <= State::Unchecked);
         let first = outcomes.first().map(|it| it.proposed.origin.argument());
-        let command =
-            first.and_then(|it| Some(format!(". Details: protoward audit {}", shlex::try_quote(&it).ok()?)));
+        let command = first.and_then(|it| {
+            Some(format!(
+                ". Details: protoward audit {}",
+                shlex::try_quote(&it).ok()?
+            ))
+        });
         Self {
             head: head.iter().map(|&it| it.to_owned()).collect(),
             summary: counts + &command.unwrap_or_default(),
-            rows: outcomes.into_iter().map(|it| (it, row(it, has_topics))).collect(),
+            rows: outcomes
+                .into_iter()
+                .map(|it| (it, row(it, has_topics)))
+                .collect(),
         }
     }
 
     fn lines(&self) -> impl Iterator<Item = &[String]> {
-        [&*self.head].into_iter().chain(self.rows.iter().map(|(_, cells)| &**cells))
+        [&*self.head]
+            .into_iter()
+            .chain(self.rows.iter().map(|(_, cells)| &**cells))
     }
 }
 
@@ -83,7 +132,9 @@ impl State {
             Verdict::Incompatible if outcome.admission.is_some() => Self::BrokenEarlier,
             Verdict::Incompatible => Self::Affected,
             Verdict::Invalid | Verdict::Undecided => Self::Unchecked,
-            Verdict::Compatible if outcome.remark == Some(Remark::RegistryAcceptsAll) => Self::AcceptsAll,
+            Verdict::Compatible if outcome.remark == Some(Remark::RegistryAcceptsAll) => {
+                Self::AcceptsAll
+            }
             Verdict::Compatible => Self::Fine,
         }
     }
@@ -102,22 +153,52 @@ impl State {
 }
 
 fn row(outcome: &Outcome, has_topics: bool) -> Vec<String> {
-    let numbers: Vec<u64> =
-        outcome.matrix.iter().flat_map(|it| &it.versions).filter_map(|it| it.number).collect();
+    let numbers: Vec<u64> = outcome
+        .matrix
+        .iter()
+        .flat_map(|it| &it.versions)
+        .filter_map(|it| it.number)
+        .collect();
     let (strategy, versions) = match numbers[..] {
         [] => ("-".to_owned(), "-".to_owned()),
         [only] => (outcome.strategy.to_string(), only.to_string()),
         [first, .., last] => (outcome.strategy.to_string(), format!("{first}-{last}")),
     };
     let mut cells = vec![outcome.name.clone().unwrap_or_default(), strategy, versions];
-    let admission = outcome.admission.as_ref().map(|Admission { refused_consumers: refused, blocked }| {
-        let blocked = blocked.as_ref().map_or("possible".to_owned(), |it| format!("blocked{}", novelty(it)));
-        [if refused.is_empty() { "none".to_owned() } else { consumers(refused.iter()) }, blocked]
-    });
-    cells.extend(admission.unwrap_or(["-", "-"].map(str::to_owned)).into_iter().filter(|_| has_topics));
-    let finding = outcome.findings.iter().filter(|it| it.fails()).min_by_key(|it| Kind::of(it));
-    let cause =
-        outcome.rejections().next().map(cause).or_else(|| Some(outcome.errors.first()?.message.clone()));
+    let admission = outcome.admission.as_ref().map(
+        |Admission {
+             refused_consumers: refused,
+             blocked,
+         }| {
+            let blocked = blocked.as_ref().map_or("possible".to_owned(), |it| {
+                format!("blocked{}", novelty(it))
+            });
+            [
+                if refused.is_empty() {
+                    "none".to_owned()
+                } else {
+                    consumers(refused.iter())
+                },
+                blocked,
+            ]
+        },
+    );
+    cells.extend(
+        admission
+            .unwrap_or(["-", "-"].map(str::to_owned))
+            .into_iter()
+            .filter(|_| has_topics),
+    );
+    let finding = outcome
+        .findings
+        .iter()
+        .filter(|it| it.fails())
+        .min_by_key(|it| Kind::of(it));
+    let cause = outcome
+        .rejections()
+        .next()
+        .map(cause)
+        .or_else(|| Some(outcome.errors.first()?.message.clone()));
     cells.extend(cause.or_else(|| finding.map(|it| format!("{} at {}", it.rule.id, it.element))));
     cells
 }
@@ -125,8 +206,11 @@ fn row(outcome: &Outcome, has_topics: bool) -> Vec<String> {
 /// The versions of refused consumers: `0 (not new), 1`, `0, 1, 2 and 9 other versions`.
 pub(super) fn consumers<'a>(refused: impl Iterator<Item = &'a Rejection>) -> String {
     const SHOWN: usize = 8;
-    let name =
-        |it: &Rejection| it.version.number.map_or_else(|| it.version.name(), |number| number.to_string());
+    let name = |it: &Rejection| {
+        it.version
+            .number
+            .map_or_else(|| it.version.name(), |number| number.to_string())
+    };
     let names: Vec<String> = refused.map(|it| name(it) + novelty(it)).collect();
     match names.len() {
         ..=SHOWN => words::commas(names),
@@ -141,7 +225,24 @@ pub(super) fn novelty(rejection: &Rejection) -> &'static str {
 
 /// `TYPE_CHANGED at shop.Order.id`.
 pub(super) fn cause(rejection: &Rejection) -> String {
-    let Rejection { rule, element, verdict, .. } = rejection;
-    let place = if element == rule.id { String::new() } else { format!(" at {element}") };
-    format!("{}{place}{}", rule.id, if *verdict == Verdict::Compatible { " (accepted)" } else { "" })
+    let Rejection {
+        rule,
+        element,
+        verdict,
+        ..
+    } = rejection;
+    let place = if element == rule.id {
+        String::new()
+    } else {
+        format!(" at {element}")
+    };
+    format!(
+        "{}{place}{}",
+        rule.id,
+        if *verdict == Verdict::Compatible {
+            " (accepted)"
+        } else {
+            ""
+        }
+    )
 }

@@ -55,7 +55,10 @@ impl Style {
 
     /// The text that a function prints in this style.
     pub(super) fn print(self, print: impl FnOnce(&mut Printer)) -> String {
-        let mut out = Printer { style: self, text: String::new() };
+        let mut out = Printer {
+            style: self,
+            text: String::new(),
+        };
         print(&mut out);
         out.text
     }
@@ -77,7 +80,11 @@ impl Printer {
         if !self.style.color {
             return self.put(text);
         }
-        self.text.extend([color.to_string().into(), escape(text.as_ref()), format!("{color:#}").into()]);
+        self.text.extend([
+            color.to_string().into(),
+            escape(text.as_ref()),
+            format!("{color:#}").into(),
+        ]);
         self
     }
 
@@ -103,7 +110,8 @@ impl Printer {
 
     /// Like [`Self::wrap`], but breaks only after commas.
     pub(super) fn wrap_list(&mut self, indent: usize) {
-        let items = WordSeparator::Custom(|line| Box::new(line.split_inclusive(", ").map(Word::from)));
+        let items =
+            WordSeparator::Custom(|line| Box::new(line.split_inclusive(", ").map(Word::from)));
         self.break_line(indent, items);
     }
 
@@ -111,7 +119,9 @@ impl Printer {
         let start = self.text.rfind('\n').map_or(0, |at| at + 1);
         let line = self.text.split_off(start);
         let indent = " ".repeat(indent);
-        let options = wrapping(self.style.width).word_separator(separator).subsequent_indent(&indent);
+        let options = wrapping(self.style.width)
+            .word_separator(separator)
+            .subsequent_indent(&indent);
         self.raw_line(&textwrap::fill(&line, options));
     }
 
@@ -126,8 +136,12 @@ impl Printer {
 pub(super) fn wrapping<'a>(width: Option<usize>) -> Options<'a> {
     /// Narrower lines are harder to read than lines that the terminal breaks.
     const MIN_WIDTH: usize = 24;
-    let width = width.filter(|width| *width >= MIN_WIDTH).unwrap_or(usize::MAX);
-    Options::new(width).break_words(false).word_splitter(WordSplitter::NoHyphenation)
+    let width = width
+        .filter(|width| *width >= MIN_WIDTH)
+        .unwrap_or(usize::MAX);
+    Options::new(width)
+        .break_words(false)
+        .word_splitter(WordSplitter::NoHyphenation)
 }
 
 /// A text on one line, in which control characters are written as in Rust.
@@ -135,14 +149,23 @@ pub fn escape(text: &str) -> Cow<'_, str> {
     if !text.contains(is_control) {
         return Cow::Borrowed(text);
     }
-    let visible = |c: char| if is_control(c) { c.escape_default().to_string() } else { c.to_string() };
+    let visible = |c: char| {
+        if is_control(c) {
+            c.escape_default().to_string()
+        } else {
+            c.to_string()
+        }
+    };
     text.chars().map(visible).collect()
 }
 
 /// Whether a character controls a terminal or the direction of text, is invisible, or ends a line.
 pub(super) fn is_control(c: char) -> bool {
     c.is_control()
-        || matches!(c, '\u{61c}' | '\u{200b}' | '\u{200e}' | '\u{200f}' | '\u{feff}')
+        || matches!(
+            c,
+            '\u{61c}' | '\u{200b}' | '\u{200e}' | '\u{200f}' | '\u{feff}'
+        )
         || matches!(c, '\u{2028}'..='\u{202e}' | '\u{2060}'..='\u{2069}' | '\u{fffe}' | '\u{ffff}')
 }
 
@@ -158,9 +181,19 @@ mod tests {
 
     #[test]
     fn colors_take_no_room_and_options_stay_whole() {
-        let style = Style { color: true, width: Some(30), ..Style::default() };
-        let text =
-            style.print(|out| out.paint(CYAN, "help").put(": keep the field, or add --no-config").wrap(6));
-        assert_eq!(text, format!("{CYAN}help{CYAN:#}: keep the field, or add\n      --no-config\n"));
+        let style = Style {
+            color: true,
+            width: Some(30),
+            ..Style::default()
+        };
+        let text = style.print(|out| {
+            out.paint(CYAN, "help")
+                .put(": keep the field, or add --no-config")
+                .wrap(6)
+        });
+        assert_eq!(
+            text,
+            format!("{CYAN}help{CYAN:#}: keep the field, or add\n      --no-config\n")
+        );
     }
 }

@@ -23,7 +23,9 @@ pub(super) fn render(report: &Report, paths: &RepoPaths) -> String {
         }
     }
     let version = env!("CARGO_PKG_VERSION");
-    let summaries: Vec<_> = Summary::all(report).map(|(_, summary)| summary.to_string()).collect();
+    let summaries: Vec<_> = Summary::all(report)
+        .map(|(_, summary)| summary.to_string())
+        .collect();
     document::to_string(&json!({
         "$schema": SCHEMA,
         "version": "2.1.0",
@@ -61,7 +63,8 @@ fn result(entry: &Entry<'_>, finding: &Finding, fingerprint: &str, paths: &RepoP
     let mut lines = entry.lines();
     // GitHub shows the first sentence if there is little space.
     lines[0].push('.');
-    let mut location = json!({"logicalLocations": [{"fullyQualifiedName": escape(&finding.element)}]});
+    let mut location =
+        json!({"logicalLocations": [{"fullyQualifiedName": escape(&finding.element)}]});
     if let Some(path) = entry.path(paths) {
         location["physicalLocation"] = physical(&path, entry.range());
     }
@@ -75,20 +78,24 @@ fn result(entry: &Entry<'_>, finding: &Finding, fingerprint: &str, paths: &RepoP
         "relatedLocations": existing(finding, paths).as_slice(),
     });
     if let Some(reason) = finding.accepted().map(escape) {
-        result["suppressions"] = json!([{"kind": "external", "status": "accepted", "justification": reason}]);
+        result["suppressions"] =
+            json!([{"kind": "external", "status": "accepted", "justification": reason}]);
     }
     if let Some(fix) = finding.fix.as_ref().filter(|_| entry.range().is_some()) {
         let place = physical(&entry.path(paths).unwrap_or_default(), Some(&fix.location));
-        let replacement =
-            json!({"deletedRegion": place["region"], "insertedContent": {"text": fix.parts.concat()}});
-        let change = json!({"artifactLocation": place["artifactLocation"], "replacements": [replacement]});
-        result["fixes"] = json!([{"description": {"text": fix.title}, "artifactChanges": [change]}]);
+        let replacement = json!({"deletedRegion": place["region"], "insertedContent": {"text": fix.parts.concat()}});
+        let change =
+            json!({"artifactLocation": place["artifactLocation"], "replacements": [replacement]});
+        result["fixes"] =
+            json!([{"description": {"text": fix.title}, "artifactChanges": [change]}]);
     }
     result
 }
 
 fn notification(entry: &Entry<'_>, paths: &RepoPaths) -> Value {
-    let location = entry.path(paths).map(|path| json!({"physicalLocation": physical(&path, entry.range())}));
+    let location = entry
+        .path(paths)
+        .map(|path| json!({"physicalLocation": physical(&path, entry.range())}));
     json!({
         "descriptor": {"id": entry.id()},
         "level": level(entry.kind.level()),
@@ -109,15 +116,27 @@ fn level(level: Level) -> &'static str {
 /// The line of the newest existing version, if a tool can open it.
 fn existing(finding: &Finding, paths: &RepoPaths) -> Option<Value> {
     let newest = finding.newest();
-    let at = newest.location.as_ref().filter(|at| entry::is_checked_out(&at.file))?;
-    let text = format!("existing schema: {}", escape(&newest.existing.as_ref()?.name()));
+    let at = newest
+        .location
+        .as_ref()
+        .filter(|at| entry::is_checked_out(&at.file))?;
+    let text = format!(
+        "existing schema: {}",
+        escape(&newest.existing.as_ref()?.name())
+    );
     let location = physical(&paths.path(&at.file)?, Some(at));
     Some(json!({"id": 1, "message": {"text": text}, "physicalLocation": location}))
 }
 
 fn physical(path: &str, range: Option<&Location>) -> Value {
     let region = match range {
-        Some(Location { line, column, end_line, end_column, .. }) => {
+        Some(Location {
+            line,
+            column,
+            end_line,
+            end_column,
+            ..
+        }) => {
             json!({"startLine": line, "startColumn": column, "endLine": end_line, "endColumn": end_column})
         }
         // Code scanning needs a line.

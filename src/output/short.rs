@@ -19,7 +19,11 @@ pub(super) fn print(out: &mut Printer, report: &Report) {
 }
 
 pub(super) fn print_line(out: &mut Printer, entry: &Entry<'_>) {
-    if let Some(place) = entry.location.map(words::position).or_else(|| Some(entry.input?.to_string())) {
+    if let Some(place) = entry
+        .location
+        .map(words::position)
+        .or_else(|| Some(entry.input?.to_string()))
+    {
         out.put(place).put(": ");
     }
     print_without_place(out, entry);
@@ -29,9 +33,18 @@ pub(super) fn print_without_place(out: &mut Printer, entry: &Entry<'_>) {
     let (word, color) = entry.kind.heading();
     let Some(finding) = entry.finding() else {
         // Unlike a rule, an error has no page that says what to do.
-        let help = entry.help.map(|help| format!("; {help}")).unwrap_or_default();
-        return out.paint(color, word).put(": ").put(entry.message).line(help);
+        let help = entry
+            .help
+            .map(|help| format!("; {help}"))
+            .unwrap_or_default();
+        return out
+            .paint(color, word)
+            .put(": ")
+            .put(entry.message)
+            .line(help);
     };
-    out.paint(color, format!("{word}[{}]", finding.rule.id)).put(": ").put(entry.sentence());
+    out.paint(color, format!("{word}[{}]", finding.rule.id))
+        .put(": ")
+        .put(entry.sentence());
     out.end();
 }

@@ -18,7 +18,8 @@ pub(super) fn print(out: &mut Printer, report: &Report) {
         out.paint(color(outcome.verdict()), result).put(rest);
         let failing = outcome.findings.iter().filter(|finding| finding.fails());
         if let Some(finding) = failing.min_by_key(|it| (Kind::of(it), it.rule.id)) {
-            out.put(". Details: protoward explain ").put(finding.rule.id);
+            out.put(". Details: protoward explain ")
+                .put(finding.rule.id);
         }
         out.end();
     }
@@ -28,13 +29,28 @@ pub(super) fn print(out: &mut Printer, report: &Report) {
 }
 
 fn print_total(out: &mut Printer, report: &Report) {
-    let verdicts = [Verdict::Incompatible, Verdict::Invalid, Verdict::Undecided, Verdict::Compatible];
+    let verdicts = [
+        Verdict::Incompatible,
+        Verdict::Invalid,
+        Verdict::Undecided,
+        Verdict::Compatible,
+    ];
     let totals = verdicts.into_iter().filter_map(|verdict| {
-        let number = report.outcomes.iter().filter(|outcome| outcome.verdict() == verdict).count();
-        let name = if verdict == Verdict::Invalid { "with errors" } else { verdict.name() };
+        let number = report
+            .outcomes
+            .iter()
+            .filter(|outcome| outcome.verdict() == verdict)
+            .count();
+        let name = if verdict == Verdict::Invalid {
+            "with errors"
+        } else {
+            verdict.name()
+        };
         (number > 0).then(|| format!("{number} {name}"))
     });
-    out.paint(BOLD, words::count(report.outcomes.len(), "subject")).put(": ").put(words::commas(totals));
+    out.paint(BOLD, words::count(report.outcomes.len(), "subject"))
+        .put(": ")
+        .put(words::commas(totals));
     out.line(words::more([(report.errors.len(), "other error")]));
 }
 
@@ -58,12 +74,23 @@ impl Summary {
     /// Each outcome with its summary.
     pub(super) fn all(report: &Report) -> impl Iterator<Item = (&Outcome, Self)> {
         let needs_attention = report.needs_attention();
-        report.outcomes.iter().map(move |outcome| (outcome, Self::of(outcome, needs_attention)))
+        report
+            .outcomes
+            .iter()
+            .map(move |outcome| (outcome, Self::of(outcome, needs_attention)))
     }
 
     pub(super) fn of(outcome: &Outcome, needs_attention: bool) -> Self {
-        let name = outcome.name.as_ref().map(|name| format!("{name}: ")).unwrap_or_default();
-        let problems = problems(outcome.findings.iter(), outcome.rejections(), outcome.errors.len());
+        let name = outcome
+            .name
+            .as_ref()
+            .map(|name| format!("{name}: "))
+            .unwrap_or_default();
+        let problems = problems(
+            outcome.findings.iter(),
+            outcome.rejections(),
+            outcome.errors.len(),
+        );
         let files = outcome.size.unwrap_or_default();
         let result = match &outcome.root {
             Some(root) if problems.is_empty() => format!("{name}compatible: {root}"),
@@ -75,11 +102,23 @@ impl Summary {
         let excluded = words::more([(files.excluded, "excluded file")]);
         let passing = passing(outcome.findings.iter(), outcome.unlisted);
         let fixes = outcome.findings.iter().filter_map(|it| it.fix.as_ref());
-        let fixable = fixes.filter(|it| it.is_complete && entry::is_checked_out(&it.location.file)).count();
-        let fixable = if fixable == 0 { String::new() } else { format!(", {fixable} fixable with `--fix`") };
+        let fixable = fixes
+            .filter(|it| it.is_complete && entry::is_checked_out(&it.location.file))
+            .count();
+        let fixable = if fixable == 0 {
+            String::new()
+        } else {
+            format!(", {fixable} fixable with `--fix`")
+        };
         let is_true = |it: &Remark| !(needs_attention && matches!(it, Remark::Order(..)));
-        let remark = outcome.remark.filter(is_true).map_or(String::new(), |it| format!("; {}", remark(it)));
-        Self { result, rest: format!(" ({}){excluded}{passing}{fixable}{remark}", scope(outcome)) }
+        let remark = outcome
+            .remark
+            .filter(is_true)
+            .map_or(String::new(), |it| format!("; {}", remark(it)));
+        Self {
+            result,
+            rest: format!(" ({}){excluded}{passing}{fixable}{remark}", scope(outcome)),
+        }
     }
 }
 
@@ -95,7 +134,11 @@ pub(super) fn headline(report: &Report) -> String {
     let findings = || entries.iter().filter_map(entry::Entry::finding);
     let rejections = report.outcomes.iter().flat_map(Outcome::rejections);
     let problems = problems(findings(), rejections, entry::errors(report).count());
-    let result = if problems.is_empty() { "compatible".to_owned() } else { problems.join(", ") };
+    let result = if problems.is_empty() {
+        "compatible".to_owned()
+    } else {
+        problems.join(", ")
+    };
     result + &passing(findings().filter(|it| it.level >= Level::Warning), 0)
 }
 
@@ -110,7 +153,12 @@ fn problems<'a>(
     words::counts([
         (number(Kind::Error), "breaking change"),
         (number(Kind::Undecided), "undecided finding"),
-        (rejections.filter(|it| it.verdict != Verdict::Compatible).count(), "refusal"),
+        (
+            rejections
+                .filter(|it| it.verdict != Verdict::Compatible)
+                .count(),
+            "refusal",
+        ),
         (errors, "error"),
     ])
 }
@@ -124,17 +172,33 @@ pub(super) fn passing<'a>(findings: impl Iterator<Item = &'a Finding>, unlisted:
         (Kind::Info, Level::Info, "harmless change"),
     ];
     let unlisted = std::iter::repeat_n((Kind::Info, Level::Info), unlisted);
-    let classes: Vec<_> =
-        findings.map(|finding| (Kind::of(finding), finding.level)).chain(unlisted).collect();
+    let classes: Vec<_> = findings
+        .map(|finding| (Kind::of(finding), finding.level))
+        .chain(unlisted)
+        .collect();
     let number = |class| classes.iter().filter(|it| **it == class).count();
     words::more(nouns.map(|(kind, level, noun)| (number((kind, level)), noun)))
 }
 
 /// `: 2 files, 5 messages`, or nothing.
-fn size(&Size { files, messages, services, unread, .. }: &Size) -> String {
-    let declared = [(messages, "message"), (services, "service")].into_iter().filter(|_| unread == 0);
+fn size(
+    &Size {
+        files,
+        messages,
+        services,
+        unread,
+        ..
+    }: &Size,
+) -> String {
+    let declared = [(messages, "message"), (services, "service")]
+        .into_iter()
+        .filter(|_| unread == 0);
     let counts = words::counts([(files, "file")].into_iter().chain(declared));
-    if counts.is_empty() { String::new() } else { format!(": {}", counts.join(", ")) }
+    if counts.is_empty() {
+        String::new()
+    } else {
+        format!(": {}", counts.join(", "))
+    }
 }
 
 /// What was compared, and how: `proto compared with main, FULL, standard profile`.
@@ -142,13 +206,22 @@ pub(super) fn scope(outcome: &Outcome) -> String {
     let what = match &outcome.matrix {
         Some(matrix) => words::count(matrix.versions.len(), "version"),
         None => match (&outcome.proposed.origin, existing(outcome)) {
-            (Origin::Path(path), Some(existing)) if path == "." => format!("compared with {existing}"),
+            (Origin::Path(path), Some(existing)) if path == "." => {
+                format!("compared with {existing}")
+            }
             (proposed, Some(existing)) => format!("{proposed} compared with {existing}"),
             (proposed, None) => proposed.to_string(),
         },
     };
-    let source = if outcome.is_strategy_of_registry { " from the registry" } else { "" };
-    format!("{what}, {}{source}, {} profile", outcome.strategy, outcome.profile)
+    let source = if outcome.is_strategy_of_registry {
+        " from the registry"
+    } else {
+        ""
+    };
+    format!(
+        "{what}, {}{source}, {} profile",
+        outcome.strategy, outcome.profile
+    )
 }
 
 /// The existing versions that were compared: `main`, `3 versions`.
@@ -156,8 +229,14 @@ fn existing(outcome: &Outcome) -> Option<String> {
     outcome.compared_with.clone().or_else(|| {
         let versions: HashSet<_> = outcome.comparisons.iter().map(|it| &it.existing).collect();
         let any = versions.iter().next()?;
-        let name = if versions.len() == 1 { any.name() } else { words::count(versions.len(), "version") };
-        let Origin::Registry(registry) = &any.origin else { return Some(name) };
+        let name = if versions.len() == 1 {
+            any.name()
+        } else {
+            words::count(versions.len(), "version")
+        };
+        let Origin::Registry(registry) = &any.origin else {
+            return Some(name);
+        };
         Some(format!("{name} of {registry}"))
     })
 }
@@ -171,10 +250,14 @@ pub(super) fn remark(remark: Remark) -> &'static str {
         }
         Remark::NothingCompared => "there was nothing to compare",
         Remark::Unchanged => "no declaration has changed",
-        Remark::Order(None, Calls::New) => "upgrade in any order, but servers first for new methods",
+        Remark::Order(None, Calls::New) => {
+            "upgrade in any order, but servers first for new methods"
+        }
         Remark::Order(None, _) => "upgrade in any order",
         Remark::Order(Some(Direction::Backward), Calls::None) => "upgrade readers first",
-        Remark::Order(Some(Direction::Backward), _) => "upgrade servers first, and other readers first",
+        Remark::Order(Some(Direction::Backward), _) => {
+            "upgrade servers first, and other readers first"
+        }
         Remark::Order(Some(Direction::Forward), Calls::None) => "upgrade writers first",
         Remark::Order(Some(Direction::Forward), Calls::Known) => {
             "upgrade clients first, and other writers first"

@@ -34,7 +34,8 @@ impl<'p> OldNew<&'p Pool> {
 
     /// The full names of two messages or enums.
     pub fn names(self, types: OldNew<Target>) -> OldNew<&'p str> {
-        self.zip(types).map(|(pool, it)| pool.target_name(it).unwrap_or_default())
+        self.zip(types)
+            .map(|(pool, it)| pool.target_name(it).unwrap_or_default())
     }
 }
 
@@ -59,9 +60,10 @@ impl<'a> Change<'a> {
         let member = |owner: &str, was| format!("{owner}.{}", old.simple_name(was));
         match (self.at.old, self.at.new) {
             (Some(was @ (Service(_) | Method(..))), _) | (Some(was), None) => old.full_name(was),
-            (Some(was @ Field(..)), Some(Message(id))) | (Some(was @ Oneof(..)), Some(Field(id, ..))) => {
-                new.field_of_entry(id).map_or_else(|| member(&new[id].name, was), |map| new.full_name(map))
-            }
+            (Some(was @ Field(..)), Some(Message(id)))
+            | (Some(was @ Oneof(..)), Some(Field(id, ..))) => new
+                .field_of_entry(id)
+                .map_or_else(|| member(&new[id].name, was), |map| new.full_name(map)),
             (Some(was @ EnumValue(..)), Some(Enum(id))) => member(&new[id].name, was),
             (_, is) => is.map_or_else(String::new, |is| new.full_name(is)),
         }
@@ -72,7 +74,9 @@ impl<'a> Change<'a> {
         let element = self.element();
         match self.fields() {
             Some(OldNew { new, .. }) if self.map().is_some() => format!("`{element}.{}`", new.name),
-            Some(OldNew { old, new }) if old.name != new.name => format!("`{element}` (was `{}`)", old.name),
+            Some(OldNew { old, new }) if old.name != new.name => {
+                format!("`{element}` (was `{}`)", old.name)
+            }
             _ => format!("`{element}`"),
         }
     }
@@ -81,7 +85,10 @@ impl<'a> Change<'a> {
     pub fn name(&self) -> String {
         let element = self.element();
         // Extension fields have names such as `[shop.priority]`.
-        element.find(".[").map_or_else(|| simple_name(&element), |at| &element[at + 1..]).to_owned()
+        element
+            .find(".[")
+            .map_or_else(|| simple_name(&element), |at| &element[at + 1..])
+            .to_owned()
     }
 
     /// The label for the version that lacks the element: ``without `note` ``.
@@ -101,25 +108,44 @@ impl<'a> Change<'a> {
 
     /// The map fields, if the declarations are their keys or values.
     pub fn map(&self) -> Option<OldNew<ElementId>> {
-        self.pools.zip(self.field_owners()?).map(|(pool, entry)| pool.field_of_entry(entry)).both()
+        self.pools
+            .zip(self.field_owners()?)
+            .map(|(pool, entry)| pool.field_of_entry(entry))
+            .both()
     }
 
     /// The messages that contain the declarations, if these are fields.
     pub fn field_owners(&self) -> Option<OldNew<MessageId>> {
-        self.at.map(|at| if let ElementId::Field(owner, ..) = at? { Some(owner) } else { None }).both()
+        self.at
+            .map(|at| {
+                if let ElementId::Field(owner, ..) = at? {
+                    Some(owner)
+                } else {
+                    None
+                }
+            })
+            .both()
     }
 
     /// Suggests a new field instead of a changed one. `suffix` is appended to its name.
     pub fn add_field_instead(&self, suffix: &str, context: &mut Context<'_, '_>) -> String {
-        let change = Self { at: self.map().map_or(self.at, |map| map.map(Some)), ..*self };
-        let (Some(OldNew { old, new }), Some(owners)) = (change.fields(), change.field_owners()) else {
+        let change = Self {
+            at: self.map().map_or(self.at, |map| map.map(Some)),
+            ..*self
+        };
+        let (Some(OldNew { old, new }), Some(owners)) = (change.fields(), change.field_owners())
+        else {
             return format!("keep `{}`, and add a new field", self.name());
         };
         let (pool, name, number) = (self.pools.new, &new.name, context.numbers.next(&change));
         if old.name != *name {
-            let (was, example) =
-                (&old.name, number.map_or(String::new(), |it| format!(", for example {it}")));
-            return format!("give `{name}` a new number{example}, and keep `{was}` or reserve its number");
+            let (was, example) = (
+                &old.name,
+                number.map_or(String::new(), |it| format!(", for example {it}")),
+            );
+            return format!(
+                "give `{name}` a new number{example}, and keep `{was}` or reserve its number"
+            );
         }
         let file = pool[owners.new].file;
         let label = match new {
@@ -130,7 +156,10 @@ impl<'a> Change<'a> {
         };
         let kind = pool.type_name(file, new);
         let example = |number| format!(", for example `{label}{kind} {name}{suffix} = {number};`");
-        format!("keep `{name}`, and add a new field{}", number.map_or(String::new(), example))
+        format!(
+            "keep `{name}`, and add a new field{}",
+            number.map_or(String::new(), example)
+        )
     }
 }
 
@@ -153,19 +182,30 @@ pub struct FreeNumbers<'h> {
 impl<'h> FreeNumbers<'h> {
     /// `versions` is only called if a number is needed.
     pub fn new(versions: impl FnOnce() -> Vec<Arc<Pool>> + 'h) -> Self {
-        Self { used: LazyCell::new(Box::new(|| highest_numbers(&versions()))), suggested: Highest::default() }
+        Self {
+            used: LazyCell::new(Box::new(|| highest_numbers(&versions()))),
+            suggested: Highest::default(),
+        }
     }
 
     /// A number for the changed field or enum value. `None` if there is none left, or an extension range may contain it.
     pub fn next(&mut self, change: &Change<'_>) -> Option<i32> {
         let owners = change.pools.zip(change.at).map(|(pool, at)| match at? {
-            ElementId::Field(id, ..) | ElementId::Message(id) if !pool[id].extensible => Some(&pool[id].name),
+            ElementId::Field(id, ..) | ElementId::Message(id) if !pool[id].extensible => {
+                Some(&pool[id].name)
+            }
             ElementId::EnumValue(id, _) | ElementId::Enum(id) => Some(&pool[id].name),
             _ => None,
         });
         let owner = owners.new?;
-        let used = [owners.old, owners.new].into_iter().filter_map(|name| self.used.get(name?));
-        let number = match used.chain(self.suggested.get(owner)).max()?.checked_add(1)? {
+        let used = [owners.old, owners.new]
+            .into_iter()
+            .filter_map(|name| self.used.get(name?));
+        let number = match used
+            .chain(self.suggested.get(owner))
+            .max()?
+            .checked_add(1)?
+        {
             // `protoc` keeps these for itself.
             19_000..=19_999 => 20_000,
             number => number,
@@ -177,16 +217,28 @@ impl<'h> FreeNumbers<'h> {
 
 fn highest_numbers(versions: &[Arc<Pool>]) -> Highest {
     let mut highest = Highest::default();
-    highest.reserve(versions.last().map_or(0, |pool| pool.messages.len() + pool.enums.len()));
+    highest.reserve(
+        versions
+            .last()
+            .map_or(0, |pool| pool.messages.len() + pool.enums.len()),
+    );
     let mut add = |name: &Arc<str>, last: Option<i32>, reserved: &Reserved| {
         let known = highest.entry(Arc::clone(name)).or_default();
         *known = last.max(reserved.highest()).unwrap_or_default().max(*known);
     };
     for it in versions.iter().flat_map(|pool| &pool.messages) {
-        add(&it.name, it.fields.last().map(|last| last.number), &it.reserved);
+        add(
+            &it.name,
+            it.fields.last().map(|last| last.number),
+            &it.reserved,
+        );
     }
     for it in versions.iter().flat_map(|pool| &pool.enums) {
-        add(&it.name, it.values.iter().map(|value| value.number).max(), &it.reserved);
+        add(
+            &it.name,
+            it.values.iter().map(|value| value.number).max(),
+            &it.reserved,
+        );
     }
     highest
 }

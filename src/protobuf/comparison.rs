@@ -4,7 +4,9 @@ use foldhash::HashSet;
 
 use super::FileSet;
 use super::change::Change;
-use super::compare::{InJson, Scope, Violation, can_read, can_read_files, changed_services, renamed_root};
+use super::compare::{
+    InJson, Scope, Violation, can_read, can_read_files, changed_services, renamed_root,
+};
 use super::diff::{Diff, Earlier};
 use super::difference::{Found, Pools, of_hit, of_violation};
 use super::matching::{Matches, Start};
@@ -46,23 +48,39 @@ pub struct Compared {
 
 impl Options<'_> {
     fn in_json(&self) -> bool {
-        READ_RULES.iter().any(|it| it.rule.levels == Levels::Json && (self.is_wanted)(&it.rule))
+        READ_RULES
+            .iter()
+            .any(|it| it.rule.levels == Levels::Json && (self.is_wanted)(&it.rule))
     }
 
     /// The direction that the strategy does not ask about.
     fn opposite(&self) -> Option<Direction> {
-        if let [only] = self.directions { Some(only.opposite()) } else { None }
+        if let [only] = self.directions {
+            Some(only.opposite())
+        } else {
+            None
+        }
     }
 
     /// Applies the rules about edits.
     fn edits(&self, diff: Diff<'_>) -> Edits {
-        let needs_memory =
-            [&number_reused::RULE, &name_reused::RULE].iter().any(|it| (self.is_wanted)(&it.rule));
-        let diff = if needs_memory { diff.with_memory(self.earlier) } else { diff };
+        let needs_memory = [&number_reused::RULE, &name_reused::RULE]
+            .iter()
+            .any(|it| (self.is_wanted)(&it.rule));
+        let diff = if needs_memory {
+            diff.with_memory(self.earlier)
+        } else {
+            diff
+        };
         let wanted = DIFF_RULES.iter().filter(|it| (self.is_wanted)(&it.rule));
-        let hits = wanted.flat_map(|rule| (rule.find)(&diff).into_iter().map(|hit| of_hit(rule, hit)));
+        let hits =
+            wanted.flat_map(|rule| (rule.find)(&diff).into_iter().map(|hit| of_hit(rule, hit)));
         let edited = diff.edited.iter().filter(|it| !it.changed.is_empty());
-        let heirs = edited.flat_map(|it| it.added.iter().filter(|new| it.old.named(new.name).is_some()));
+        let heirs = edited.flat_map(|it| {
+            it.added
+                .iter()
+                .filter(|new| it.old.named(new.name).is_some())
+        });
         Edits {
             differences: hits.collect(),
             additions: diff.additions().collect(),
@@ -97,15 +115,43 @@ impl Compared {
         routes: &Routes<'_>,
         asked: Options<'_>,
     ) -> Self {
-        let (Options { as_broker, directions, .. }, mut differences) = (asked, Vec::new());
-        let walked = readings.iter().flat_map(|&Reading { direction, is_in_response, ref violations }| {
-            let in_route = move |it: &Violation| it.is_json() && routes.use_json_in(it, direction);
-            let found = violations.iter().map(move |it| of_violation(it, direction, pools, in_route(it)));
-            found.map(move |(found, cause)| (Difference { is_in_response, ..found }, cause))
-        });
+        let (
+            Options {
+                as_broker,
+                directions,
+                ..
+            },
+            mut differences,
+        ) = (asked, Vec::new());
+        let walked = readings.iter().flat_map(
+            |&Reading {
+                 direction,
+                 is_in_response,
+                 ref violations,
+             }| {
+                let in_route =
+                    move |it: &Violation| it.is_json() && routes.use_json_in(it, direction);
+                let found = violations
+                    .iter()
+                    .map(move |it| of_violation(it, direction, pools, in_route(it)));
+                found.map(move |(found, cause)| {
+                    (
+                        Difference {
+                            is_in_response,
+                            ..found
+                        },
+                        cause,
+                    )
+                })
+            },
+        );
         let (mut moved, mut described) = (HashSet::default(), HashSet::default());
         for (mut found, cause) in walked.chain(edits.differences) {
-            let fields = Change { pools: pools.map(|pool| &**pool), at: cause.at }.fields();
+            let fields = Change {
+                pools: pools.map(|pool| &**pool),
+                at: cause.at,
+            }
+            .fields();
             match (cause.at.new, fields) {
                 (Some(field @ ElementId::Field(.., Aspect::Number)), _) => {
                     moved.insert(found.element.clone());
@@ -115,7 +161,9 @@ impl Compared {
                 }
                 _ if as_broker && found.edit == Edit::Type => {}
                 // A field with a new number is also compared with the one that had that number, but that is the same edit.
-                (_, Some(OldNew { old, new })) if old.name != new.name && moved.contains(&found.element) => {
+                (_, Some(OldNew { old, new }))
+                    if old.name != new.name && moved.contains(&found.element) =>
+                {
                     found.edit = Edit::Identity;
                 }
                 _ => {}
@@ -125,19 +173,30 @@ impl Compared {
             }
             differences.push((found, cause));
         }
-        let additions = edits.additions.into_iter().filter(|it| !described.contains(it)).collect();
-        Self { differences, additions, ..Self::default() }
+        let additions = edits
+            .additions
+            .into_iter()
+            .filter(|it| !described.contains(it))
+            .collect();
+        Self {
+            differences,
+            additions,
+            ..Self::default()
+        }
     }
 
     /// Leaves out the differences in well-known files, whose versions depend on the compiler. That is not done if the user
     /// asks about nothing else.
     fn without_well_known(mut self, pools: Pools<'_>) -> Self {
-        self.additions.retain(|it| !pools.new[pools.new.file(*it)].is_well_known());
+        self.additions
+            .retain(|it| !pools.new[pools.new.file(*it)].is_well_known());
         self.differences.retain(|(_, cause)| {
-            let OldNew { old, new } =
-                pools.zip(cause.at).map(|(pool, at)| Some(pool[pool.file(at?)].is_well_known()));
+            let OldNew { old, new } = pools
+                .zip(cause.at)
+                .map(|(pool, at)| Some(pool[pool.file(at?)].is_well_known()));
             // For a removed type, the new side is only some file.
-            let new = new.filter(|_| !matches!(cause.at.new, Some(ElementId::File(_))) || old.is_none());
+            let new =
+                new.filter(|_| !matches!(cause.at.new, Some(ElementId::File(_))) || old.is_none());
             old.into_iter().chain(new).min() != Some(true)
         });
         self
@@ -149,41 +208,92 @@ pub fn compare_roots(schemas: OldNew<&Schema>, options: Options<'_>) -> Compared
     let (mut work, pools) = (Vec::new(), schemas.map(Schema::pool));
     let mut read = |direction: Direction| {
         let [writer, reader] = direction.writer_reader(schemas);
-        let start = Start { pair: [writer.root(), reader.root()], replaced: None };
-        let in_json = options.in_json().then_some(InJson { matters: &|_| true, with_names: true });
-        let by_specification =
-            || can_read_files([writer.pool(), reader.pool()], &[start], &[], Scope::Specification, in_json);
+        let start = Start {
+            pair: [writer.root(), reader.root()],
+            replaced: None,
+        };
+        let in_json = options.in_json().then_some(InJson {
+            matters: &|_| true,
+            with_names: true,
+        });
+        let by_specification = || {
+            can_read_files(
+                [writer.pool(), reader.pool()],
+                &[start],
+                &[],
+                Scope::Specification,
+                in_json,
+            )
+        };
         let violations = if options.as_broker {
             let reading = can_read(writer, reader);
             work.extend(reading.work.map(|work| (direction, work)));
             // The broker knows nothing about JSON.
-            let json =
-                options.in_json().then(by_specification).into_iter().flatten().filter(Violation::is_json);
+            let json = options
+                .in_json()
+                .then(by_specification)
+                .into_iter()
+                .flatten()
+                .filter(Violation::is_json);
             reading.violations.into_iter().chain(json).collect()
         } else {
             // The fields are compared anyway, so the name itself affects no value.
-            let renamed =
-                renamed_root(writer, reader).map(|it| Violation { impact: Some(Impact::None), ..it });
+            let renamed = renamed_root(writer, reader).map(|it| Violation {
+                impact: Some(Impact::None),
+                ..it
+            });
             renamed.into_iter().chain(by_specification()).collect()
         };
-        Reading { direction, is_in_response: false, violations }
+        Reading {
+            direction,
+            is_in_response: false,
+            violations,
+        }
     };
     let mut readings: Vec<Reading> = options.directions.iter().copied().map(&mut read).collect();
-    readings.extend(options.opposite().filter(|_| has_violations(&readings)).map(read));
+    readings.extend(
+        options
+            .opposite()
+            .filter(|_| has_violations(&readings))
+            .map(read),
+    );
     let edits = options.edits(Diff::of_roots(schemas));
-    let compared = Compared { work, ..Compared::new(&readings, edits, pools, &Routes::default(), options) };
-    let is_asked = options.as_broker || pools.new[pools.new[schemas.new.root()].file].is_well_known();
-    if is_asked { compared } else { compared.without_well_known(pools) }
+    let compared = Compared {
+        work,
+        ..Compared::new(&readings, edits, pools, &Routes::default(), options)
+    };
+    let is_asked =
+        options.as_broker || pools.new[pools.new[schemas.new.root()].file].is_well_known();
+    if is_asked {
+        compared
+    } else {
+        compared.without_well_known(pools)
+    }
 }
 
 /// Compares all messages, enums and services of two sets of files.
-pub fn compare_files(files: OldNew<&FileSet>, packages: &PackageHistory, options: Options<'_>) -> Compared {
+pub fn compare_files(
+    files: OldNew<&FileSet>,
+    packages: &PackageHistory,
+    options: Options<'_>,
+) -> Compared {
     let pools = files.map(FileSet::pool);
     let matches = Matches::new(files.old, files.new, packages);
-    let all: Vec<Start> = matches.starts.iter().chain(&matches.renamed).copied().collect();
+    let all: Vec<Start> = matches
+        .starts
+        .iter()
+        .chain(&matches.renamed)
+        .copied()
+        .collect();
     let enums = shared_enums(pools.new, &matches);
-    let (scope, in_json) =
-        (if options.as_broker { Scope::Files } else { Scope::Specification }, options.in_json());
+    let (scope, in_json) = (
+        if options.as_broker {
+            Scope::Files
+        } else {
+            Scope::Specification
+        },
+        options.in_json(),
+    );
     let routes = Routes::of(pools.old);
     let mut services = changed_services([pools.old, pools.new], &matches);
     services.retain(|it| !is_removed_test(it, pools.old));
@@ -196,41 +306,81 @@ pub fn compare_files(files: OldNew<&FileSet>, packages: &PackageHistory, options
             (&all, &enums[..], &services[..], scope)
         };
         let is_forward = direction == Direction::Forward;
-        let starts: Vec<Start> =
-            starts.iter().map(|it| if is_forward { it.reversed() } else { *it }).collect();
-        let enums: Vec<_> = enums.iter().map(|pair| direction.writer_reader((*pair).into())).collect();
+        let starts: Vec<Start> = starts
+            .iter()
+            .map(|it| if is_forward { it.reversed() } else { *it })
+            .collect();
+        let enums: Vec<_> = enums
+            .iter()
+            .map(|pair| direction.writer_reader((*pair).into()))
+            .collect();
         let sides = direction.writer_reader(pools).map(|pool| &**pool);
         let matters = |it: &Violation| in_json || routes.use_json_in(it, direction);
-        let in_json = (in_json || routes.exist()).then_some(InJson { matters: &matters, with_names });
+        let in_json = (in_json || routes.exist()).then_some(InJson {
+            matters: &matters,
+            with_names,
+        });
         let mut violations = can_read_files(sides, &starts, &enums, scope, in_json);
-        violations.extend(services.iter().cloned().map(|it| if is_forward { it.reversed() } else { it }));
-        Reading { direction, is_in_response, violations }
+        violations.extend(
+            services
+                .iter()
+                .cloned()
+                .map(|it| if is_forward { it.reversed() } else { it }),
+        );
+        Reading {
+            direction,
+            is_in_response,
+            violations,
+        }
     };
     // Responses go the other way than requests. The remaining walks only tell more about what the first ones find.
-    let whole = options.directions.iter().map(|direction| (*direction, false));
-    let first: Vec<_> = whole.chain(options.opposite().map(|direction| (direction, true))).collect();
-    let rest = first.iter().map(|(direction, is_in_response)| (*direction, !is_in_response)).collect();
+    let whole = options
+        .directions
+        .iter()
+        .map(|direction| (*direction, false));
+    let first: Vec<_> = whole
+        .chain(options.opposite().map(|direction| (direction, true)))
+        .collect();
+    let rest = first
+        .iter()
+        .map(|(direction, is_in_response)| (*direction, !is_in_response))
+        .collect();
     let are_large = matches.starts.len() > 1_000;
     let readings = || {
         let many = if are_large { 2 } else { usize::MAX };
         let mut readings = parallel::map(first, many, |it| read(it, true));
         // Responses have no other names in JSON if no message has, in either direction.
-        let with_names =
-            readings.iter().any(|it| it.is_in_response || it.violations.iter().any(Violation::is_json));
+        let with_names = readings
+            .iter()
+            .any(|it| it.is_in_response || it.violations.iter().any(Violation::is_json));
         if has_violations(&readings) {
             readings.extend(parallel::map(rest, many, |it| read(it, with_names)));
         }
         readings
     };
-    let (readings, edits) =
-        parallel::join(are_large, readings, || options.edits(Diff::of_files(files, &matches)));
+    let (readings, edits) = parallel::join(are_large, readings, || {
+        options.edits(Diff::of_files(files, &matches))
+    });
 
-    let (has_nothing_in_common, is_incomplete) = (matches.have_nothing_in_common(), matches.is_incomplete);
+    let (has_nothing_in_common, is_incomplete) =
+        (matches.have_nothing_in_common(), matches.is_incomplete);
     let compared = Compared::new(&readings, edits, pools, &routes, options);
-    let compared = Compared { has_nothing_in_common, is_incomplete, ..compared };
-    let is_asked =
-        !files.new.own().is_empty() && files.new.own().iter().all(|id| pools.new[*id].is_well_known());
-    if is_asked { compared } else { compared.without_well_known(pools) }
+    let compared = Compared {
+        has_nothing_in_common,
+        is_incomplete,
+        ..compared
+    };
+    let is_asked = !files.new.own().is_empty()
+        && files
+            .new
+            .own()
+            .iter()
+            .all(|id| pools.new[*id].is_well_known());
+    if is_asked {
+        compared
+    } else {
+        compared.without_well_known(pools)
+    }
 }
 
 fn has_violations(readings: &[Reading]) -> bool {
@@ -239,20 +389,30 @@ fn has_violations(readings: &[Reading]) -> bool {
 
 /// The enums in files without messages. These are made for others to import, so they count even if no field here uses them.
 fn shared_enums(proposed: &Pool, matches: &Matches) -> Vec<[EnumId; 2]> {
-    let is_shared = |pair: &[EnumId; 2]| proposed.messages_of(proposed[pair[1]].file).next().is_none();
+    let is_shared = |pair: &[EnumId; 2]| {
+        proposed
+            .messages_of(proposed[pair[1]].file)
+            .next()
+            .is_none()
+    };
     matches.enums.iter().copied().filter(is_shared).collect()
 }
 
 /// Whether a violation is about a service that was deleted together with its test or third-party file.
 fn is_removed_test(violation: &Violation, existing: &Pool) -> bool {
-    let [Some(old), None] = violation.declarations else { return false };
+    let [Some(old), None] = violation.declarations else {
+        return false;
+    };
     existing[existing.file(old)].is_test()
 }
 
 /// Whether the new files have a method that the old ones lack.
 pub fn adds_methods(OldNew { old, new }: OldNew<&FileSet>) -> bool {
     fn methods(service: &Service) -> impl Iterator<Item = (&str, &str)> {
-        service.methods.iter().map(|method| (&*service.name, &*method.name))
+        service
+            .methods
+            .iter()
+            .map(|method| (&*service.name, &*method.name))
     }
     let known: HashSet<_> = old.pool().services.iter().flat_map(methods).collect();
     let own = new.pool().services.iter().filter(|it| new.is_own(it.file));

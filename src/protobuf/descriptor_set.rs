@@ -16,7 +16,8 @@ const BUF_IMAGE_FILE: u32 = 8042;
 /// files that define common options.
 pub fn read(bytes: Vec<u8>, input: &Origin) -> Result<FileSet> {
     let help = "create one with `protoc --include_imports -o FILE` or `buf build -o FILE`";
-    let invalid = |message: String| InputError::new(ErrorKind::InvalidInput, input, message).help(help);
+    let invalid =
+        |message: String| InputError::new(ErrorKind::InvalidInput, input, message).help(help);
     let files = decode_set(&bytes).map_err(|error| match error.what {
         TOO_MANY => InputError::new(ErrorKind::TooLarge, input, format!("declares {error}")),
         _ => invalid(format!("not a valid descriptor set: {error}")),
@@ -25,16 +26,26 @@ pub fn read(bytes: Vec<u8>, input: &Origin) -> Result<FileSet> {
         return Err(invalid("is a descriptor set without files".to_owned()));
     }
     let mut declarations: Vec<Declarations> = files.iter().map(Declarations::of).collect();
-    let absent: Vec<&str> =
-        OPTION_FILES.iter().map(|it| it.0).filter(|path| files.iter().all(|it| it.name != *path)).collect();
+    let absent: Vec<&str> = OPTION_FILES
+        .iter()
+        .map(|it| it.0)
+        .filter(|path| files.iter().all(|it| it.name != *path))
+        .collect();
     for import in declarations.iter_mut().flat_map(Declarations::imports_mut) {
         import.is_missing = absent.contains(&&*import.path);
     }
     let is_import = |file: &[u8]| {
-        let fields = bytes_fields(file, BUF_IMAGE_FILE).flat_map(|image| Fields::new(image).well_formed());
-        fields.filter(|(number, _)| *number == 1).last().is_some_and(|(_, value)| value != Value::Varint(0))
+        let fields =
+            bytes_fields(file, BUF_IMAGE_FILE).flat_map(|image| Fields::new(image).well_formed());
+        fields
+            .filter(|(number, _)| *number == 1)
+            .last()
+            .is_some_and(|(_, value)| value != Value::Varint(0))
     };
-    let own = files.iter().zip(bytes_fields(&bytes, 1)).filter(|(_, encoded)| !is_import(encoded));
+    let own = files
+        .iter()
+        .zip(bytes_fields(&bytes, 1))
+        .filter(|(_, encoded)| !is_import(encoded));
     let own: Vec<_> = own.map(|(file, _)| file.name.as_ref().into()).collect();
     drop(files);
     let (pool, errors) = link(declarations, None);
@@ -53,7 +64,8 @@ pub fn is_descriptor_set(bytes: &[u8]) -> bool {
 fn has_first_field(message: &[u8]) -> bool {
     let mut fields = Fields::new(message);
     let all = std::iter::from_fn(|| fields.next().transpose());
-    all.process_results(|all| all.filter(|it| matches!(it, (1, Value::Bytes(_)))).count() > 0) == Ok(true)
+    all.process_results(|all| all.filter(|it| matches!(it, (1, Value::Bytes(_)))).count() > 0)
+        == Ok(true)
 }
 
 /// Whether the bytes start like a descriptor set: with a file whose first field is a name that ends in `.proto`.
@@ -62,6 +74,10 @@ pub fn is_truncated_set(bytes: &[u8]) -> bool {
     let (Some(0x0a), Ok(_tag), Ok(length)) = (bytes.first(), set.varint(), set.varint()) else {
         return false;
     };
-    let Ok(Some((1, Value::Bytes(name)))) = set.next() else { return false };
-    (name.len() as u64) < length && name.ends_with(b".proto") && !name.iter().any(u8::is_ascii_control)
+    let Ok(Some((1, Value::Bytes(name)))) = set.next() else {
+        return false;
+    };
+    (name.len() as u64) < length
+        && name.ends_with(b".proto")
+        && !name.iter().any(u8::is_ascii_control)
 }

@@ -53,15 +53,30 @@ impl FileSet {
     pub fn new(pool: impl Into<Arc<Pool>>, own: &[Arc<str>]) -> Self {
         let pool = pool.into();
         let wanted: HashSet<&str> = own.iter().map(|name| &**name).collect();
-        let is_own: Vec<bool> = pool.files.iter().map(|file| wanted.contains(&*file.name)).collect();
-        let own =
-            pool.file_ids().filter(|id| is_own[id.0 as usize]).sorted_by_key(|id| &pool[*id].name).collect();
-        Self { pool, own, is_own, ..Self::default() }
+        let is_own: Vec<bool> = pool
+            .files
+            .iter()
+            .map(|file| wanted.contains(&*file.name))
+            .collect();
+        let own = pool
+            .file_ids()
+            .filter(|id| is_own[id.0 as usize])
+            .sorted_by_key(|id| &pool[*id].name)
+            .collect();
+        Self {
+            pool,
+            own,
+            is_own,
+            ..Self::default()
+        }
     }
 
     /// Adds the errors of files that could not be parsed or linked. Their positions must be known by now.
     pub fn add_errors(&mut self, parsed: Vec<BrokenFile>, linked: Vec<LinkError>, input: &Origin) {
-        let mut broken: BTreeMap<_, _> = parsed.into_iter().map(|file| (file.name, file.errors)).collect();
+        let mut broken: BTreeMap<_, _> = parsed
+            .into_iter()
+            .map(|file| (file.name, file.errors))
+            .collect();
         for error in linked {
             // After many broken files, one error of each is enough. But none may be left out: the others are compared.
             let has_many = broken.len() > MAX_ERRORS;
@@ -76,23 +91,60 @@ impl FileSet {
         }
     }
 
-    fn link_error(&self, LinkError { file, path, message, help }: LinkError, input: &Origin) -> InputError {
-        let location = self.locate_path(&DescriptorPath { file: file.clone(), path, map_field: None });
-        let message = if location.is_some() { message } else { format!("{file}: {message}") };
-        InputError { help, location, ..InputError::new(ErrorKind::InvalidSchema, input, message) }
+    fn link_error(
+        &self,
+        LinkError {
+            file,
+            path,
+            message,
+            help,
+        }: LinkError,
+        input: &Origin,
+    ) -> InputError {
+        let location = self.locate_path(&DescriptorPath {
+            file: file.clone(),
+            path,
+            map_field: None,
+        });
+        let message = if location.is_some() {
+            message
+        } else {
+            format!("{file}: {message}")
+        };
+        InputError {
+            help,
+            location,
+            ..InputError::new(ErrorKind::InvalidSchema, input, message)
+        }
     }
 
     /// Treats the files of some packages and their subpackages, or those at some paths, as if they were only imported. A pattern
     /// with a `/` is a path, and `*` matches any text.
     pub fn exclude(&mut self, patterns: &[String]) {
-        let Self { pool, own, is_own, broken, prefix, excluded, .. } = self;
+        let Self {
+            pool,
+            own,
+            is_own,
+            broken,
+            prefix,
+            excluded,
+            ..
+        } = self;
         for pattern in patterns {
             let (is_path, matches) = (pattern.contains('/'), wording::exclusion(pattern));
             let has_path = |name: &str| matches(name) || matches(&format!("{prefix}{name}"));
-            let is_it = |file: &File| if is_path { has_path(&file.name) } else { matches(&file.package) };
+            let is_it = |file: &File| {
+                if is_path {
+                    has_path(&file.name)
+                } else {
+                    matches(&file.package)
+                }
+            };
             broken.retain(|file| !(is_path && has_path(&file.name)));
             for (id, _) in (0..).zip(&pool.files).filter(|(_, file)| is_it(file)) {
-                excluded.entry(FileId(id)).or_insert(std::mem::take(&mut is_own[id as usize]));
+                excluded
+                    .entry(FileId(id))
+                    .or_insert(std::mem::take(&mut is_own[id as usize]));
             }
         }
         own.retain(|id| is_own[id.0 as usize]);
@@ -115,7 +167,9 @@ impl FileSet {
 
     /// Whether the file with this name has errors.
     pub fn is_broken(&self, name: &str) -> bool {
-        self.broken.binary_search_by(|file| (*file.name).cmp(name)).is_ok()
+        self.broken
+            .binary_search_by(|file| (*file.name).cmp(name))
+            .is_ok()
     }
 
     /// The errors of all files, or the first hundred.
@@ -123,7 +177,11 @@ impl FileSet {
         let mut all = self.broken.iter().flat_map(|file| &file.errors);
         let mut errors: Vec<InputError> = all.by_ref().take(MAX_ERRORS).cloned().collect();
         if let Some(next) = all.next() {
-            errors.push(InputError::new(next.kind, &next.input, format!("and {} more", 1 + all.count())));
+            errors.push(InputError::new(
+                next.kind,
+                &next.input,
+                format!("and {} more", 1 + all.count()),
+            ));
         }
         errors
     }
@@ -157,10 +215,18 @@ impl FileSet {
     pub fn top(&self) -> Vec<FileId> {
         let imports = self.own.iter().flat_map(|id| &self.pool[*id].imports);
         let imported: HashSet<&str> = imports.map(|import| &*import.path).collect();
-        let top =
-            self.own.iter().copied().filter(|id| !imported.contains(&*self.pool[*id].name)).collect_vec();
+        let top = self
+            .own
+            .iter()
+            .copied()
+            .filter(|id| !imported.contains(&*self.pool[*id].name))
+            .collect_vec();
         // There are none if all files import each other in a cycle.
-        if top.is_empty() { self.own.last().copied().into_iter().collect() } else { top }
+        if top.is_empty() {
+            self.own.last().copied().into_iter().collect()
+        } else {
+            top
+        }
     }
 
     /// The position of a declaration, if it is known.
@@ -193,7 +259,10 @@ impl FileSet {
 
     /// The top-level messages that may be the root: those of files that no other file imports.
     pub fn roots(&self) -> Vec<MessageId> {
-        self.top().iter().flat_map(|file| self.pool.top_level(*file)).collect()
+        self.top()
+            .iter()
+            .flat_map(|file| self.pool.top_level(*file))
+            .collect()
     }
 
     /// Finds a root message by its full name, or by an alias that the broker accepts, such as `Order` or `.Order` for
@@ -204,16 +273,32 @@ impl FileSet {
     /// If the message does not exist, or if no name is given and there are several messages.
     pub fn root(&self, name: Option<&str>, input: &Origin) -> Result<MessageId> {
         let pool = &*self.pool;
-        let Some(name) = name else { return self.only_root(input) };
-        let named =
-            pool.message_ids().filter(|id| *pool[*id].name == *name && !pool[*id].map_entry).collect_vec();
-        let own = named.iter().copied().filter(|id| self.is_own(pool[*id].file));
+        let Some(name) = name else {
+            return self.only_root(input);
+        };
+        let named = pool
+            .message_ids()
+            .filter(|id| *pool[*id].name == *name && !pool[*id].map_entry)
+            .collect_vec();
+        let own = named
+            .iter()
+            .copied()
+            .filter(|id| self.is_own(pool[*id].file));
         let file = |id| wording::cut(&pool[pool.file(ElementId::Message(id))].name);
         if let Some([one, other]) = own.clone().map(file).next_array() {
-            let message = format!("two files declare `{}`: `{one}` and `{other}`", wording::cut(name));
-            return Err(InputError::new(ErrorKind::NoRoot, input, message).help("pass only one of them"));
+            let message = format!(
+                "two files declare `{}`: `{one}` and `{other}`",
+                wording::cut(name)
+            );
+            return Err(
+                InputError::new(ErrorKind::NoRoot, input, message).help("pass only one of them")
+            );
         }
-        let aliased = || self.top().iter().find_map(|file| pool.find_root_in(*file, name));
+        let aliased = || {
+            self.top()
+                .iter()
+                .find_map(|file| pool.find_root_in(*file, name))
+        };
         let found = own.chain(named.first().copied()).next().or_else(aliased);
         found.ok_or_else(|| self.unknown_root(name, input))
     }
@@ -233,9 +318,19 @@ impl FileSet {
 
     fn unknown_root(&self, name: &str, input: &Origin) -> InputError {
         let message = format!("no file declares a message `{}`", wording::cut(name));
-        let messages = self.roots().into_iter().chain(self.pool.message_ids()).map(|id| &self.pool[id]);
-        let nearest = wording::nearest(name, messages.filter(|it| !it.map_entry).map(|it| &*it.name));
+        let messages = self
+            .roots()
+            .into_iter()
+            .chain(self.pool.message_ids())
+            .map(|id| &self.pool[id]);
+        let nearest = wording::nearest(
+            name,
+            messages.filter(|it| !it.map_entry).map(|it| &*it.name),
+        );
         let help = nearest.map(|name| format!("did you mean `{name}`?"));
-        InputError { help, ..InputError::new(ErrorKind::UnknownRoot, input, message) }
+        InputError {
+            help,
+            ..InputError::new(ErrorKind::UnknownRoot, input, message)
+        }
     }
 }

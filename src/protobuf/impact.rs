@@ -47,7 +47,14 @@ impl<'a> Impacts<'a> {
     /// Starts with a new pair of schemas.
     pub fn new(pools: [&'a Pool; 2], compared: Compared) -> Self {
         let (messages, enums, numbers) = Default::default();
-        Self { pools, compared, messages, enums, numbers, work_left: 10_000_000 }
+        Self {
+            pools,
+            compared,
+            messages,
+            enums,
+            numbers,
+            work_left: 10_000_000,
+        }
     }
 
     /// Whether the results are still reliable.
@@ -62,48 +69,74 @@ impl<'a> Impacts<'a> {
 
     /// Like [`Self::of_field`], for the fields that two declarations refer to.
     pub fn of_declarations(&mut self, declarations: [Option<ElementId>; 2]) -> Impact {
-        let Some(fields) = self.fields(declarations) else { return Impact::Lost };
-        let is_entry =
-            matches!(declarations[1], Some(ElementId::Field(id, ..)) if self.pools[1][id].map_entry);
-        if is_entry { in_map_entry(self.of_field(fields), fields) } else { self.of_field(fields) }
+        let Some(fields) = self.fields(declarations) else {
+            return Impact::Lost;
+        };
+        let is_entry = matches!(declarations[1], Some(ElementId::Field(id, ..)) if self.pools[1][id].map_entry);
+        if is_entry {
+            in_map_entry(self.of_field(fields), fields)
+        } else {
+            self.of_field(fields)
+        }
     }
 
     /// The reader looks for the value at the new number, where it may find the value of another field. If another field now has the
     /// old number, it gets this field's value.
-    pub fn of_moved_field(&mut self, messages: [&Message; 2], [writer, reader]: [&Field; 2]) -> Impact {
+    pub fn of_moved_field(
+        &mut self,
+        messages: [&Message; 2],
+        [writer, reader]: [&Field; 2],
+    ) -> Impact {
         let pairs = [
-            messages[1].field(writer.number).map(|other| [writer, other]),
-            messages[0].field(reader.number).map(|other| [other, reader]),
+            messages[1]
+                .field(writer.number)
+                .map(|other| [writer, other]),
+            messages[0]
+                .field(reader.number)
+                .map(|other| [other, reader]),
         ];
         let impacts = pairs.into_iter().flatten().map(|[writer, reader]| {
             // Messages of different types often parse, with their fields mixed up.
             let are_messages = writer.kind.is_message() && writer.kind == reader.kind;
             let impact = (!are_messages).then(|| self.of_field_itself([writer, reader]));
-            impact.filter(|it| *it != Impact::None).unwrap_or(Impact::Misread)
+            impact
+                .filter(|it| *it != Impact::None)
+                .unwrap_or(Impact::Misread)
         });
         impacts.max().unwrap_or(Impact::Lost)
     }
 
     /// What readers get for one of the [`unreadable_values`].
     pub fn of_enum_value(&mut self, enums: [EnumId; 2], values: [Option<u32>; 2]) -> Impact {
-        let [Some(written), Some(read)] = values else { return Impact::Lost };
+        let [Some(written), Some(read)] = values else {
+            return Impact::Lost;
+        };
         let [writer, reader] = [0, 1].map(|side| &self.pools[side][enums[side]]);
-        let (written, read) = (writer.values[written as usize].number, reader.values[read as usize].number);
+        let (written, read) = (
+            writer.values[written as usize].number,
+            reader.values[read as usize].number,
+        );
         // One of the two numbers may belong to another value on the other side.
-        let is_taken =
-            self.numbers(1, enums[1]).contains(&written) || self.numbers(0, enums[0]).contains(&read);
-        if is_taken { Impact::Misread } else { Impact::Lost }
+        let is_taken = self.numbers(1, enums[1]).contains(&written)
+            || self.numbers(0, enums[0]).contains(&read);
+        if is_taken {
+            Impact::Misread
+        } else {
+            Impact::Lost
+        }
     }
 
     /// The worst outcome for any value of the writer's field that is read as the reader's field.
     pub fn of_field(&mut self, [writer, reader]: [&Field; 2]) -> Impact {
         let inside = used_messages(writer, reader).map(|pair| self.of_message(pair));
-        self.of_field_itself([writer, reader]).max(inside.unwrap_or(Impact::None))
+        self.of_field_itself([writer, reader])
+            .max(inside.unwrap_or(Impact::None))
     }
 
     /// The worst outcome for any message of the writer's type that is read as the reader's type.
     pub fn of_message(&mut self, pair: [MessageId; 2]) -> Impact {
-        let (mut worst, mut queue, mut seen) = (Impact::None, vec![pair], HashSet::from_iter([pair]));
+        let (mut worst, mut queue, mut seen) =
+            (Impact::None, vec![pair], HashSet::from_iter([pair]));
         while let Some(current) = queue.pop() {
             if self.compared.messages.contains(&current) {
                 continue;
@@ -145,7 +178,11 @@ impl<'a> Impacts<'a> {
                 }
                 let Some(written) = written else { continue };
                 let own = self.of_field_itself([written, field]);
-                worst = worst.max(if reader.map_entry { in_map_entry(own, [written, field]) } else { own });
+                worst = worst.max(if reader.map_entry {
+                    in_map_entry(own, [written, field])
+                } else {
+                    own
+                });
                 queue.extend(used_messages(written, field).filter(|pair| seen.insert(*pair)));
             }
         }
@@ -164,7 +201,9 @@ impl<'a> Impacts<'a> {
         }
         let problems = unreadable_values(&self.pools[0][pair[0]], &self.pools[1][pair[1]]);
         let ignores_values = problems.iter().any(|[_, read]| read.is_none());
-        let impacts = problems.into_iter().map(|values| self.of_enum_value(pair, values));
+        let impacts = problems
+            .into_iter()
+            .map(|values| self.of_enum_value(pair, values));
         let found = (impacts.max().unwrap_or(Impact::None), ignores_values);
         self.enums.insert(pair, found);
         found
@@ -182,7 +221,11 @@ impl<'a> Impacts<'a> {
     /// The same as [`Self::of_field`], except that the fields of messages are not compared.
     fn of_field_itself(&mut self, [writer, reader]: [&Field; 2]) -> Impact {
         let (sent, read) = (writer.kind.wire_type(), reader.kind.wire_type());
-        let missing = if reader.must_be_set() { Impact::Refused } else { Impact::Lost };
+        let missing = if reader.must_be_set() {
+            Impact::Refused
+        } else {
+            Impact::Lost
+        };
         let impact = if writer.packed {
             match (reader.is_packable(), read) {
                 (true, read) if read == sent => self.of_values(writer, reader),
@@ -190,7 +233,8 @@ impl<'a> Impacts<'a> {
                 _ => missing,
             }
         } else if sent == read {
-            self.of_values(writer, reader).max(Self::of_cardinality(writer, reader))
+            self.of_values(writer, reader)
+                .max(Self::of_cardinality(writer, reader))
         } else if sent == WireType::Length && reader.is_packable() {
             // The reader takes the bytes for a packed list.
             Impact::Refused
@@ -198,7 +242,11 @@ impl<'a> Impacts<'a> {
             missing
         };
         let differs_if_unset = !writer.required && has_other_default(writer, reader);
-        if differs_if_unset { impact.max(Impact::Misread) } else { impact }
+        if differs_if_unset {
+            impact.max(Impact::Misread)
+        } else {
+            impact
+        }
     }
 
     /// The bytes of a packed list are read as something else of variable length.
@@ -208,7 +256,9 @@ impl<'a> Impacts<'a> {
         match (writer.kind.wire_type(), reader.kind.wire_type()) {
             (WireType::Fixed64, WireType::Fixed32) => Impact::Misread,
             _ if reader.kind == Kind::Bytes => Impact::Misread,
-            _ if reader.kind == Kind::String && (!reader.utf8_validated || is_ascii) => Impact::Misread,
+            _ if reader.kind == Kind::String && (!reader.utf8_validated || is_ascii) => {
+                Impact::Misread
+            }
             _ => Impact::Refused,
         }
     }
@@ -239,7 +289,12 @@ impl<'a> Impacts<'a> {
 
     fn of_scalars(&mut self, writer: &Field, reader: &Field) -> Impact {
         use Kind::{Bool, Bytes, Int64, Message, Sint32, Sint64, String, Uint32, Uint64};
-        let notation = |it| (matches!(it, Sint32 | Sint64), matches!(it, Kind::Float | Kind::Double));
+        let notation = |it| {
+            (
+                matches!(it, Sint32 | Sint64),
+                matches!(it, Kind::Float | Kind::Double),
+            )
+        };
         let is_checked = reader.kind == String && reader.utf8_validated;
         match (writer.kind, reader.kind) {
             (String, String | Bytes) if !is_checked || writer.utf8_validated => Impact::None,
@@ -249,7 +304,9 @@ impl<'a> Impacts<'a> {
             (String | Bytes | Message, _) => Impact::Refused,
             (written, read) if notation(written) != notation(read) => Impact::Misread,
             (written, _) => {
-                let Some(values) = self.range(0, writer) else { return Impact::None };
+                let Some(values) = self.range(0, writer) else {
+                    return Impact::None;
+                };
                 match reader.target {
                     Target::Enum(id) if self.pools[1][id].closed => {
                         let known = self.numbers(1, id);
@@ -259,12 +316,16 @@ impl<'a> Impacts<'a> {
                             // The upper half is cut off, and what is left may be the number of a value.
                             Int64 | Uint64 => Impact::Misread,
                             // Large numbers turn negative.
-                            Uint32 if known.first().is_some_and(|number| *number < 0) => Impact::Misread,
+                            Uint32 if known.first().is_some_and(|number| *number < 0) => {
+                                Impact::Misread
+                            }
                             _ => Impact::Lost,
                         }
                     }
                     _ => match self.range(1, reader) {
-                        Some(read) if read.start() > values.start() || read.end() < values.end() => {
+                        Some(read)
+                            if read.start() > values.start() || read.end() < values.end() =>
+                        {
                             Impact::Misread
                         }
                         _ => Impact::None,
@@ -303,8 +364,12 @@ pub fn unreadable_values(writer: &Enum, reader: &Enum) -> Vec<[Option<u32>; 2]> 
         found.push([None, None]);
     } else if reader.closed {
         let readable: HashSet<i32> = reader.values.iter().map(|value| value.number).collect();
-        let missing = (0..).zip(&writer.values).filter(|(_, value)| !readable.contains(&value.number));
-        let missing = missing.sorted_by_key(|(_, it)| it.number).unique_by(|(_, it)| it.number);
+        let missing = (0..)
+            .zip(&writer.values)
+            .filter(|(_, value)| !readable.contains(&value.number));
+        let missing = missing
+            .sorted_by_key(|(_, it)| it.number)
+            .unique_by(|(_, it)| it.number);
         found.extend(missing.map(|(at, _)| [Some(at), None]));
     }
     found
@@ -312,28 +377,48 @@ pub fn unreadable_values(writer: &Enum, reader: &Enum) -> Vec<[Option<u32>; 2]> 
 
 fn renumbered_values(writer: &Enum, reader: &Enum) -> Vec<[Option<u32>; 2]> {
     let is_same = |at: usize| {
-        let [written, read] = [writer, reader].map(|it| it.values.get(at).map(|v| (&v.name, v.number)));
+        let [written, read] =
+            [writer, reader].map(|it| it.values.get(at).map(|v| (&v.name, v.number)));
         written == read
     };
     // Most values keep their places, so names are looked up only after the first difference.
-    let Some(first) = (0..reader.values.len()).find(|at| !is_same(*at)) else { return Vec::new() };
-    let written: HashMap<&str, u32> = writer.values.iter().map(|value| &*value.name).zip(0..).collect();
-    let changed = (0..).zip(&reader.values).skip(first).filter_map(|(at, value)| {
-        let written_at = *written.get(&*value.name)?;
-        (writer.values[written_at as usize].number != value.number).then_some([Some(written_at), Some(at)])
-    });
+    let Some(first) = (0..reader.values.len()).find(|at| !is_same(*at)) else {
+        return Vec::new();
+    };
+    let written: HashMap<&str, u32> = writer
+        .values
+        .iter()
+        .map(|value| &*value.name)
+        .zip(0..)
+        .collect();
+    let changed = (0..)
+        .zip(&reader.values)
+        .skip(first)
+        .filter_map(|(at, value)| {
+            let written_at = *written.get(&*value.name)?;
+            (writer.values[written_at as usize].number != value.number)
+                .then_some([Some(written_at), Some(at)])
+        });
     changed.collect()
 }
 
 /// The index of the writer's first field that can be set together with another member of the reader's oneof. Synthetic oneofs do
 /// not count.
 pub fn set_with_another(writer: &Message, reader: &Message, oneof: &Oneof) -> Option<u32> {
-    let mut written = reader.numbers_in(oneof).filter_map(|number| writer.position(number));
+    let mut written = reader
+        .numbers_in(oneof)
+        .filter_map(|number| writer.position(number));
     let (first, second) = (written.next()?, written.next()?);
-    let group = |at: usize| writer.fields[at].oneof.filter(|o| !writer.oneofs[*o as usize].synthetic);
+    let group = |at: usize| {
+        writer.fields[at]
+            .oneof
+            .filter(|o| !writer.oneofs[*o as usize].synthetic)
+    };
     let offender = match group(first) {
         None => Some(first),
-        shared => std::iter::once(second).chain(written).find(|at| group(*at) != shared),
+        shared => std::iter::once(second)
+            .chain(written)
+            .find(|at| group(*at) != shared),
     };
     offender.map(to_u32)
 }
@@ -341,7 +426,9 @@ pub fn set_with_another(writer: &Message, reader: &Message, oneof: &Oneof) -> Op
 /// The types of two fields if one is encoded like an enum, and the other cannot be found: it may be an enum, too.
 pub fn uncertain_types<'p>(pools: [&'p Pool; 2], fields: [&Field; 2]) -> Option<[&'p str; 2]> {
     let name = |side: usize| match fields[side].target {
-        Target::Message(id) => pools[side].is_incomplete(id).then_some(&*pools[side][id].name),
+        Target::Message(id) => pools[side]
+            .is_incomplete(id)
+            .then_some(&*pools[side][id].name),
         Target::Enum(id) => Some(&*pools[side][id].name),
         Target::Scalar => {
             (fields[side].kind.wire_type() == WireType::Varint).then(|| fields[side].kind.name())
@@ -359,18 +446,26 @@ fn used_messages(writer: &Field, reader: &Field) -> Option<[MessageId; 2]> {
 fn in_map_entry(impact: Impact, [writer, reader]: [&Field; 2]) -> Impact {
     let is_unknown_value =
         matches!(reader.target, Target::Enum(_)) && writer.kind.wire_type() == WireType::Varint;
-    if impact == Impact::Lost && !is_unknown_value { Impact::Misread } else { impact }
+    if impact == Impact::Lost && !is_unknown_value {
+        Impact::Misread
+    } else {
+        impact
+    }
 }
 
 /// Whether a field without a value means something else to the reader.
 fn has_other_default(writer: &Field, reader: &Field) -> bool {
     match (writer.default_value(), reader.default_value()) {
         (Some(DefaultValue::String(text)), Some(DefaultValue::Bytes(bytes)))
-        | (Some(DefaultValue::Bytes(bytes)), Some(DefaultValue::String(text))) => text.as_bytes() != &**bytes,
-        (Some(written), Some(read)) => match (number(writer.kind, written), number(reader.kind, read)) {
-            (Some(written), Some(read)) => written != read,
-            _ => mem::discriminant(written) == mem::discriminant(read) && written != read,
-        },
+        | (Some(DefaultValue::Bytes(bytes)), Some(DefaultValue::String(text))) => {
+            text.as_bytes() != &**bytes
+        }
+        (Some(written), Some(read)) => {
+            match (number(writer.kind, written), number(reader.kind, read)) {
+                (Some(written), Some(read)) => written != read,
+                _ => mem::discriminant(written) == mem::discriminant(read) && written != read,
+            }
+        }
         _ => false,
     }
 }

@@ -16,7 +16,9 @@ impl PackageHistory {
         let mut spans: HashMap<Arc<str>, [usize; 2]> = HashMap::new();
         for (at, files) in versions.enumerate() {
             for file in files.own() {
-                spans.entry(Arc::clone(&files.pool()[*file].package)).or_insert([at; 2])[1] = at;
+                spans
+                    .entry(Arc::clone(&files.pool()[*file].package))
+                    .or_insert([at; 2])[1] = at;
             }
         }
         Self(spans)

@@ -9,7 +9,8 @@ use super::schema::File;
 pub fn is_test_or_third_party(path: &str, package: &str) -> bool {
     const DIRECTORIES: [&str; 5] = ["test", "tests", "testdata", "vendor", "third_party"];
     let mut directories = path.rsplit('/').skip(1);
-    directories.any(|name| DIRECTORIES.contains(&name) && !package.split('.').any(|part| part == name))
+    directories
+        .any(|name| DIRECTORIES.contains(&name) && !package.split('.').any(|part| part == name))
 }
 
 impl File {
@@ -23,7 +24,14 @@ impl File {
 pub fn shared_parts(one: &Path, other: &Path) -> (usize, usize) {
     /// Keeps very deep paths from taking long.
     const LAST_PARTS: usize = 16;
-    let [one, other] = [one, other].map(|path| path.iter().rev().take(LAST_PARTS).collect::<Vec<_>>());
+    let [one, other] =
+        [one, other].map(|path| path.iter().rev().take(LAST_PARTS).collect::<Vec<_>>());
     let anywhere = one.iter().filter(|part| other.contains(part));
-    (anywhere.count(), one.iter().zip(&other).take_while(|(one, other)| one == other).count())
+    (
+        anywhere.count(),
+        one.iter()
+            .zip(&other)
+            .take_while(|(one, other)| one == other)
+            .count(),
+    )
 }

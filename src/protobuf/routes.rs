@@ -20,7 +20,10 @@ pub struct Routes<'p> {
 impl<'p> Routes<'p> {
     /// Those of all services.
     pub fn of(pool: &'p Pool) -> Self {
-        Self { pool: pool.methods().any(has_route).then_some(pool), ..Self::default() }
+        Self {
+            pool: pool.methods().any(has_route).then_some(pool),
+            ..Self::default()
+        }
     }
 
     /// Whether there are any.
@@ -30,10 +33,22 @@ impl<'p> Routes<'p> {
 
     /// Whether HTTP clients see the declarations of a violation, whichever rule it has.
     pub fn use_json_in(&self, violation: &Violation, direction: Direction) -> bool {
-        let declarations = violation.replaced.map_or(violation.declarations, |users| users.map(Some));
-        let (Some(pool), Some(old)) = (self.pool, direction.old_new(declarations).old) else { return false };
-        let messages = || pool.methods().filter(|it| has_route(it)).flat_map(|it| [it.request, it.response]);
-        let types = || self.types.get_or_init(|| pool.reached(messages()).into_iter().collect());
-        pool.method(old).map_or_else(|| types().contains(&pool.owner(old)), has_route)
+        let declarations = violation
+            .replaced
+            .map_or(violation.declarations, |users| users.map(Some));
+        let (Some(pool), Some(old)) = (self.pool, direction.old_new(declarations).old) else {
+            return false;
+        };
+        let messages = || {
+            pool.methods()
+                .filter(|it| has_route(it))
+                .flat_map(|it| [it.request, it.response])
+        };
+        let types = || {
+            self.types
+                .get_or_init(|| pool.reached(messages()).into_iter().collect())
+        };
+        pool.method(old)
+            .map_or_else(|| types().contains(&pool.owner(old)), has_route)
     }
 }

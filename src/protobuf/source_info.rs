@@ -37,32 +37,61 @@ struct FileInfo {
 impl SourceInfo {
     /// The source info of an encoded `FileDescriptorSet`.
     pub fn new(set: Vec<u8>) -> Self {
-        Self { set, files: OnceLock::new() }
+        Self {
+            set,
+            files: OnceLock::new(),
+        }
     }
 
     /// The position of a declaration, or of the innermost declaration around it that has one.
     pub fn locate(&self, wanted: &DescriptorPath) -> Option<Location> {
         let file = self.files.get_or_init(|| self.files()).get(&*wanted.file)?;
-        let locations = file.locations.get_or_init(|| self.locations(self.bytes(&file.range)));
+        let locations = file
+            .locations
+            .get_or_init(|| self.locations(self.bytes(&file.range)));
         let exact = |path: &[i32]| {
             let (top, mut decoded) = (top(path.iter().copied()), file.decoded.lock().ok()?);
-            let positions = decoded.entry(top).or_insert_with(|| self.positions(locations, top));
+            let positions = decoded
+                .entry(top)
+                .or_insert_with(|| self.positions(locations, top));
             positions.get(&hash_path(path.iter().copied())).copied()
         };
-        let nearest = |path: &[i32], shortest| (shortest..=path.len()).rev().find_map(|n| exact(&path[..n]));
+        let nearest = |path: &[i32], shortest| {
+            (shortest..=path.len())
+                .rev()
+                .find_map(|n| exact(&path[..n]))
+        };
         let found = match &wanted.map_field {
-            Some((shortest, field)) => nearest(&wanted.path, *shortest).or_else(|| nearest(field, 1)),
+            Some((shortest, field)) => {
+                nearest(&wanted.path, *shortest).or_else(|| nearest(field, 1))
+            }
             None => nearest(&wanted.path, 1),
         };
         let [line, column, end_line, end_column] = found?.map(|n| n.saturating_add(1));
         let file = Origin::Path(wanted.file.to_string());
-        Some(Location { file, line, column, end_line, end_column, text: None })
+        Some(Location {
+            file,
+            line,
+            column,
+            end_line,
+            end_column,
+            text: None,
+        })
     }
 
     fn files(&self) -> HashMap<Box<str>, FileInfo> {
         let files = bytes_fields(&self.set, 1).map(|file| {
-            let name = bytes_fields(file, 1).last().map(String::from_utf8_lossy).unwrap_or_default();
-            (name.into(), FileInfo { range: self.range(file), ..FileInfo::default() })
+            let name = bytes_fields(file, 1)
+                .last()
+                .map(String::from_utf8_lossy)
+                .unwrap_or_default();
+            (
+                name.into(),
+                FileInfo {
+                    range: self.range(file),
+                    ..FileInfo::default()
+                },
+            )
         });
         files.collect()
     }
@@ -70,16 +99,24 @@ impl SourceInfo {
     /// The locations in an encoded file.
     fn locations(&self, file: &[u8]) -> Vec<(Top, Range<u32>)> {
         let all = bytes_fields(file, 9).flat_map(|info| bytes_fields(info, 1));
-        let mut all: Vec<_> = all.map(|location| (top(numbers(location, 1)), self.range(location))).collect();
+        let mut all: Vec<_> = all
+            .map(|location| (top(numbers(location, 1)), self.range(location)))
+            .collect();
         all.sort_by_key(|(top, _)| *top);
         all
     }
 
     /// Decodes the locations in a top-level declaration. If a path occurs twice, the first valid location counts.
     fn positions(&self, locations: &[(Top, Range<u32>)], top: Top) -> Positions {
-        let [start, end] = [Top::lt, Top::le].map(|is| locations.partition_point(|(it, _)| is(it, &top)));
-        let inside = locations[start..end].iter().rev().map(|(_, range)| self.bytes(range));
-        inside.filter_map(|location| Some((hash_path(numbers(location, 1)), position(location)?))).collect()
+        let [start, end] =
+            [Top::lt, Top::le].map(|is| locations.partition_point(|(it, _)| is(it, &top)));
+        let inside = locations[start..end]
+            .iter()
+            .rev()
+            .map(|(_, range)| self.bytes(range));
+        inside
+            .filter_map(|location| Some((hash_path(numbers(location, 1)), position(location)?)))
+            .collect()
     }
 
     /// Where a part of the set is.
@@ -110,6 +147,10 @@ fn position(location: &[u8]) -> Option<[u32; 4]> {
 
 /// The values of a repeated `int32` field. Malformed ones become −1, which no path or position contains.
 fn numbers(message: &[u8], wanted: u32) -> impl Iterator<Item = i32> {
-    let records = Fields::new(message).well_formed().filter(move |(number, _)| *number == wanted);
-    records.flat_map(|(_, value)| value.numbers()).map(|number| number.unwrap_or(-1))
+    let records = Fields::new(message)
+        .well_formed()
+        .filter(move |(number, _)| *number == wanted);
+    records
+        .flat_map(|(_, value)| value.numbers())
+        .map(|number| number.unwrap_or(-1))
 }

@@ -30,17 +30,31 @@ enum Bytes {
 impl SourceText {
     /// A text that stays in memory.
     pub fn new(origin: Origin, bytes: Vec<u8>) -> Self {
-        Self { origin, is_embedded: false, bytes: Bytes::Kept(bytes.into()), parsed: OnceLock::new() }
+        Self {
+            origin,
+            is_embedded: false,
+            bytes: Bytes::Kept(bytes.into()),
+            parsed: OnceLock::new(),
+        }
     }
 
     /// A text that is only a part of its file, and so cannot be fixed.
     pub fn embedded(origin: Origin, bytes: Vec<u8>) -> Self {
-        Self { is_embedded: true, ..Self::new(origin, bytes) }
+        Self {
+            is_embedded: true,
+            ..Self::new(origin, bytes)
+        }
     }
 
     /// A text that is read each time it is needed.
-    pub fn on_demand(origin: Origin, read: impl Fn() -> Result<Vec<u8>> + Send + Sync + 'static) -> Self {
-        Self { bytes: Bytes::OnDemand(Box::new(read)), ..Self::new(origin, Vec::new()) }
+    pub fn on_demand(
+        origin: Origin,
+        read: impl Fn() -> Result<Vec<u8>> + Send + Sync + 'static,
+    ) -> Self {
+        Self {
+            bytes: Bytes::OnDemand(Box::new(read)),
+            ..Self::new(origin, Vec::new())
+        }
     }
 
     pub fn read(&self) -> Result<Cow<'_, [u8]>> {
@@ -70,7 +84,10 @@ impl SourceText {
     /// The place for new statements in the declaration whose name has a path.
     pub(super) fn insertion(&self, path: &[i32]) -> Option<Insertion> {
         let (text, outline, _) = self.parsed();
-        Insertion::new(text, outline.nearest(text, path).filter(|_| !self.is_embedded)?)
+        Insertion::new(
+            text,
+            outline.nearest(text, path).filter(|_| !self.is_embedded)?,
+        )
     }
 
     /// The text that positions refer to.

@@ -54,8 +54,11 @@ impl<'p> Users<'p> {
     pub fn new(files: &'p FileSet) -> Self {
         let pool = &**files.pool();
         let counts: Vec<bool> = pool.files.iter().map(|file| !file.is_test()).collect();
-        let mut in_production: Vec<bool> =
-            pool.messages.iter().map(|it| counts[it.file.0 as usize]).collect();
+        let mut in_production: Vec<bool> = pool
+            .messages
+            .iter()
+            .map(|it| counts[it.file.0 as usize])
+            .collect();
         let mut methods: HashMap<MessageId, [Vec<_>; 2]> = HashMap::default();
         for (id, method) in pool.method_ids().zip(pool.methods()) {
             for (side, message) in [method.request, method.response].into_iter().enumerate() {
@@ -65,14 +68,27 @@ impl<'p> Users<'p> {
         }
         let mut direct: HashMap<Target, Vec<MessageId>> = HashMap::default();
         for id in pool.message_ids() {
-            for field in pool[id].fields.iter().filter(|field| field.target != Target::Scalar) {
+            for field in pool[id]
+                .fields
+                .iter()
+                .filter(|field| field.target != Target::Scalar)
+            {
                 let users = direct.entry(field.target).or_default();
                 users.extend((users.last() != Some(&id)).then_some(id));
             }
         }
         let has_production = files.own().iter().any(|file| counts[file.0 as usize]);
         let (seen, steps_left) = (vec![0; pool.messages.len()], MAX_STEPS);
-        Self { pool, direct, methods, in_production, has_production, seen, searches: 0, steps_left }
+        Self {
+            pool,
+            direct,
+            methods,
+            in_production,
+            has_production,
+            seen,
+            searches: 0,
+            steps_left,
+        }
     }
 
     /// The users of a changed declaration. `old` is the version that it changed from. `None` if its file is gone, or if too many
@@ -84,17 +100,25 @@ impl<'p> Users<'p> {
             other => (None, self.direct.get(&other).cloned().unwrap_or_default()),
         };
         let reaching = self.reaching(direct);
-        let is_in_production =
-            reaching.len() >= MAX_USERS || reaching.iter().any(|id| self.in_production[id.0 as usize]);
+        let is_in_production = reaching.len() >= MAX_USERS
+            || reaching.iter().any(|id| self.in_production[id.0 as usize]);
         // The file may have been moved among the tests only now.
-        let is_in_test =
-            pool[pool.file(declaration)].is_test() && site.old.is_none_or(|it| old[old.file(it)].is_test());
+        let is_in_test = pool[pool.file(declaration)].is_test()
+            && site.old.is_none_or(|it| old[old.file(it)].is_test());
         let methods = reaching.iter().filter_map(|id| self.methods.get(id));
-        let [requests, responses] =
-            [0, 1].map(|side| methods.clone().flat_map(|it| &it[side]).collect::<BTreeSet<_>>());
-        self.steps_left = self.steps_left.saturating_sub(requests.len() + responses.len());
+        let [requests, responses] = [0, 1].map(|side| {
+            methods
+                .clone()
+                .flat_map(|it| &it[side])
+                .collect::<BTreeSet<_>>()
+        });
+        self.steps_left = self
+            .steps_left
+            .saturating_sub(requests.len() + responses.len());
         let name = |id: &&ElementId| pool.full_name(**id);
-        let others = reaching.into_iter().filter(|id| Some(*id) != own && !pool[*id].map_entry);
+        let others = reaching
+            .into_iter()
+            .filter(|id| Some(*id) != own && !pool[*id].map_entry);
         Some(Usage {
             used_by: used_by(others, |id| pool[id].name.to_string()),
             methods: used_by(requests.union(&responses), name),
@@ -107,12 +131,21 @@ impl<'p> Users<'p> {
     /// Some messages, and those that use them, directly or indirectly.
     fn reaching(&mut self, mut found: Vec<MessageId>) -> Vec<MessageId> {
         self.searches += 1;
-        let Self { direct, seen, searches, steps_left, .. } = self;
-        let mut is_new = |id: &MessageId| std::mem::replace(&mut seen[id.0 as usize], *searches) != *searches;
+        let Self {
+            direct,
+            seen,
+            searches,
+            steps_left,
+            ..
+        } = self;
+        let mut is_new =
+            |id: &MessageId| std::mem::replace(&mut seen[id.0 as usize], *searches) != *searches;
         found.retain(&mut is_new);
         let mut next = 0;
         while let Some(id) = found.get(next).filter(|_| found.len() < MAX_USERS) {
-            let users = direct.get(&Target::Message(*id)).map_or(&[][..], Vec::as_slice);
+            let users = direct
+                .get(&Target::Message(*id))
+                .map_or(&[][..], Vec::as_slice);
             *steps_left = steps_left.saturating_sub(users.len() + 1);
             found.extend(users.iter().copied().filter(&mut is_new));
             next += 1;
@@ -122,5 +155,8 @@ impl<'p> Users<'p> {
 }
 
 fn used_by<T>(users: impl Iterator<Item = T> + Clone, name: impl Fn(T) -> String) -> UsedBy {
-    UsedBy { first: users.clone().take(FIRST_USERS).map(name).collect(), count: users.count() }
+    UsedBy {
+        first: users.clone().take(FIRST_USERS).map(name).collect(),
+        count: users.count(),
+    }
 }

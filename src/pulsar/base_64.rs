@@ -6,8 +6,10 @@ use base64::alphabet::STANDARD;
 use base64::engine::{GeneralPurpose, GeneralPurposeConfig};
 
 /// The standard alphabet with padding. Unused bits in the last character are ignored.
-const ENGINE: GeneralPurpose =
-    GeneralPurpose::new(&STANDARD, GeneralPurposeConfig::new().with_decode_allow_trailing_bits(true));
+const ENGINE: GeneralPurpose = GeneralPurpose::new(
+    &STANDARD,
+    GeneralPurposeConfig::new().with_decode_allow_trailing_bits(true),
+);
 
 /// Decodes base64. The error says which character is wrong, counted from 1.
 pub fn decode(text: &[u8]) -> Result<Vec<u8>, String> {
@@ -39,7 +41,11 @@ fn error(group: &[u8], at: usize) -> String {
         return "the padding `=` at the end is missing".to_owned();
     };
     let found = char::from(group[odd]).escape_default();
-    let why = if matches!(group[odd], b'-' | b'_') { " (the URL alphabet is not supported)" } else { "" };
+    let why = if matches!(group[odd], b'-' | b'_') {
+        " (the URL alphabet is not supported)"
+    } else {
+        ""
+    };
     format!("unexpected `{found}` at character {}{why}", at + odd + 1)
 }
 
@@ -68,7 +74,10 @@ mod tests {
             ("A", "the padding `=` at the end is missing"),
             ("AQIDAQ", "the padding `=` at the end is missing"),
             ("AQI", "the padding `=` at the end is missing"),
-            ("AQID-__-", "unexpected `-` at character 5 (the URL alphabet"),
+            (
+                "AQID-__-",
+                "unexpected `-` at character 5 (the URL alphabet",
+            ),
             ("AQ ID", "unexpected ` ` at character 3"),
             ("AQI =", "unexpected ` ` at character 4"),
             ("AQ=A", "unexpected `=` at character 3"),

@@ -50,9 +50,17 @@ pub(super) fn read(bytes: &[u8]) -> Result<Envelope, String> {
             _ => return,
         };
         if let (Ok(()), Err(why)) = (&checked, result) {
-            let offset = value.get().as_ptr().addr().saturating_sub(text.as_ptr().addr());
-            let Position { line, column } = position(&text, u32::try_from(offset).unwrap_or(u32::MAX));
-            checked = Err(format!("`{}` (line {line}, column {column}): {why}", wording::cut(key)));
+            let offset = value
+                .get()
+                .as_ptr()
+                .addr()
+                .saturating_sub(text.as_ptr().addr());
+            let Position { line, column } =
+                position(&text, u32::try_from(offset).unwrap_or(u32::MAX));
+            checked = Err(format!(
+                "`{}` (line {line}, column {column}): {why}",
+                wording::cut(key)
+            ));
         }
     })
     .map_err(|error| format!("not a valid JSON object: {error}"))?;
@@ -62,8 +70,15 @@ pub(super) fn read(bytes: &[u8]) -> Result<Envelope, String> {
     if root_message.is_empty() {
         return Err(format!("`{ROOT_MESSAGE}` is empty"));
     }
-    let (set, root_file) = (set.ok_or_else(|| missing(SET))?, root_file.ok_or_else(|| missing(ROOT_FILE))?);
-    Ok(Envelope { set, root_message, root_file })
+    let (set, root_file) = (
+        set.ok_or_else(|| missing(SET))?,
+        root_file.ok_or_else(|| missing(ROOT_FILE))?,
+    );
+    Ok(Envelope {
+        set,
+        root_message,
+        root_file,
+    })
 }
 
 /// How deep the arrays and objects of a valid JSON value nest.
@@ -99,16 +114,23 @@ pub fn to_utf8(bytes: &[u8]) -> Cow<'_, [u8]> {
 
 fn from_utf16(bytes: &[u8], decode: fn([u8; 2]) -> u16) -> String {
     let units = bytes.as_chunks().0.iter().map(|unit| decode(*unit));
-    char::decode_utf16(units).map(|c| c.unwrap_or(char::REPLACEMENT_CHARACTER)).collect()
+    char::decode_utf16(units)
+        .map(|c| c.unwrap_or(char::REPLACEMENT_CHARACTER))
+        .collect()
 }
 
 fn from_utf32(bytes: &[u8], decode: fn([u8; 4]) -> u32) -> String {
     let units = bytes.as_chunks().0.iter().map(|unit| decode(*unit));
-    units.map(|unit| char::from_u32(unit).unwrap_or(char::REPLACEMENT_CHARACTER)).collect()
+    units
+        .map(|unit| char::from_u32(unit).unwrap_or(char::REPLACEMENT_CHARACTER))
+        .collect()
 }
 
 /// Calls `visit` with each member of a JSON object, duplicate keys included. Text after the object is ignored.
-pub fn each_member<'a>(text: &'a [u8], visit: impl FnMut(&str, &'a RawValue)) -> serde_json::Result<()> {
+pub fn each_member<'a>(
+    text: &'a [u8],
+    visit: impl FnMut(&str, &'a RawValue),
+) -> serde_json::Result<()> {
     serde_json::Deserializer::from_slice(text).deserialize_map(Members(visit))
 }
 
@@ -132,7 +154,10 @@ impl<'de, F: FnMut(&str, &'de RawValue)> Visitor<'de> for Members<F> {
 
 /// The text of a JSON string. If it contains half a surrogate pair, the result is U+10FFFF, which matches no name.
 fn unquote(raw: &str) -> Cow<'_, str> {
-    match raw.strip_prefix('"').and_then(|rest| rest.strip_suffix('"')) {
+    match raw
+        .strip_prefix('"')
+        .and_then(|rest| rest.strip_suffix('"'))
+    {
         Some(text) if !text.contains('\\') => Cow::Borrowed(text),
         _ => serde_json::from_str(raw).map_or(Cow::Borrowed("\u{10ffff}"), Cow::Owned),
     }
@@ -152,16 +177,22 @@ pub fn text_of(raw: &str) -> Result<Option<String>, String> {
 /// The bytes of a base64 string or of an array of integers; `None` for null.
 fn bytes_of(raw: &str) -> Result<Option<Vec<u8>>, String> {
     match raw.as_bytes().first() {
-        Some(b'"') => {
-            base_64::decode(unquote(raw).as_bytes()).map(Some).map_err(|it| format!("base64: {it}"))
-        }
+        Some(b'"') => base_64::decode(unquote(raw).as_bytes())
+            .map(Some)
+            .map_err(|it| format!("base64: {it}")),
         Some(b'[') => {
-            let numbers: Vec<i16> =
-                serde_json::from_str(raw).map_err(|error| format!("not an array of bytes: {error}"))?;
+            let numbers: Vec<i16> = serde_json::from_str(raw)
+                .map_err(|error| format!("not an array of bytes: {error}"))?;
             // Java writes the bytes from 128 to 255 as negative numbers.
-            let byte = |number: i16| (-128..=255).contains(&number).then(|| number.to_le_bytes()[0]);
+            let byte = |number: i16| {
+                (-128..=255)
+                    .contains(&number)
+                    .then(|| number.to_le_bytes()[0])
+            };
             let bytes: Option<Vec<u8>> = numbers.into_iter().map(byte).collect();
-            bytes.map(Some).ok_or_else(|| "a number in the array is not from -128 to 255".to_owned())
+            bytes
+                .map(Some)
+                .ok_or_else(|| "a number in the array is not from -128 to 255".to_owned())
         }
         Some(b'n') | None => Ok(None),
         Some(_) => Err(format!("expected base64, found `{}`", wording::cut(raw))),
@@ -190,7 +221,11 @@ mod tests {
     }
 
     fn envelope() -> Envelope {
-        Envelope { set: vec![1, 2, 3], root_message: "a.B".to_owned(), root_file: "b.proto".to_owned() }
+        Envelope {
+            set: vec![1, 2, 3],
+            root_message: "a.B".to_owned(),
+            root_file: "b.proto".to_owned(),
+        }
     }
 
     #[test]
@@ -220,8 +255,7 @@ mod tests {
         assert_eq!(ok(plain("[-1, 255, -128, 127]")).set, [255, 255, 128, 127]);
         assert_eq!(ok(plain("[]")).set, Vec::<u8>::new());
         assert_eq!(ok(plain("\"\"")).set, Vec::<u8>::new());
-        let scalars =
-            r#"{"fileDescriptorSet":"","rootMessageTypeName":1.50e2,"rootFileDescriptorName":false}"#;
+        let scalars = r#"{"fileDescriptorSet":"","rootMessageTypeName":1.50e2,"rootFileDescriptorName":false}"#;
         assert_eq!(
             (ok(scalars).root_message, ok(scalars).root_file),
             ("1.50e2".to_owned(), "false".to_owned())
@@ -247,14 +281,22 @@ mod tests {
         fails(more(r#""a":NaN"#), "not a valid JSON object");
         fails(more(r#""a":01"#), "not a valid JSON object");
         fails(more("\"a\":\"\t\""), "control character");
-        fails([more("\"a\":\"").as_bytes(), b"\xff\"}"].concat(), "not a valid JSON object");
+        fails(
+            [more("\"a\":\"").as_bytes(), b"\xff\"}"].concat(),
+            "not a valid JSON object",
+        );
         let bad = more("\"a\":\"?\"").replace('?', "\u{1}").into_bytes();
         fails(
-            bad.iter().map(|b| if *b == 1 { 0xff } else { *b }).collect::<Vec<u8>>(),
+            bad.iter()
+                .map(|b| if *b == 1 { 0xff } else { *b })
+                .collect::<Vec<u8>>(),
             "not a valid JSON object",
         );
         fails(&text[..text.len() - 1], "not a valid JSON object: EOF");
-        fails(more(r#""fileDescriptorSet":"!""#), "`fileDescriptorSet` (line 1, column 22): base64");
+        fails(
+            more(r#""fileDescriptorSet":"!""#),
+            "`fileDescriptorSet` (line 1, column 22): base64",
+        );
         fails(plain("5"), "expected base64, found `5`");
         fails(plain("{}"), "expected base64, found `{}`");
         fails(plain("true"), "expected base64, found `true`");
@@ -265,11 +307,26 @@ mod tests {
         fails(plain("[[1]]"), "not an array of bytes");
         fails(plain(r#"["a,b"]"#), "not an array of bytes");
         fails(plain("[1,null]"), "not an array of bytes");
-        fails(text.replace("\"a.B\"", "null"), "`rootMessageTypeName` is missing");
-        fails(text.replace("\"a.B\"", "\"\""), "`rootMessageTypeName` is empty");
-        fails(text.replace("\"a.B\"", "{}"), "expected a name, found an object");
-        fails(text.replace("\"b.proto\"", "null"), "`rootFileDescriptorName` is missing");
-        fails(text.replace("\"b.proto\"", "[]"), "expected a name, found an array");
+        fails(
+            text.replace("\"a.B\"", "null"),
+            "`rootMessageTypeName` is missing",
+        );
+        fails(
+            text.replace("\"a.B\"", "\"\""),
+            "`rootMessageTypeName` is empty",
+        );
+        fails(
+            text.replace("\"a.B\"", "{}"),
+            "expected a name, found an object",
+        );
+        fails(
+            text.replace("\"b.proto\"", "null"),
+            "`rootFileDescriptorName` is missing",
+        );
+        fails(
+            text.replace("\"b.proto\"", "[]"),
+            "expected a name, found an array",
+        );
     }
 
     #[test]
@@ -279,14 +336,20 @@ mod tests {
             plain("\"AQID\"").replacen('{', &format!("{{\"x\":{value},"), 1)
         };
         assert_eq!(ok(nested(999)), envelope());
-        fails(nested(1_000), "`x` (line 1, column 6): more than 1000 nested arrays and objects");
+        fails(
+            nested(1_000),
+            "`x` (line 1, column 6): more than 1000 nested arrays and objects",
+        );
     }
 
     #[test]
     fn deep_nesting_needs_no_stack() {
         let deep = format!("{}{}", "[".repeat(1_000_000), "]".repeat(1_000_000));
         let text = plain("\"AQID\"");
-        fails(text.replacen('{', &format!("{{\"x\":{deep},"), 1), "more than 1000 nested");
+        fails(
+            text.replacen('{', &format!("{{\"x\":{deep},"), 1),
+            "more than 1000 nested",
+        );
         fails(plain(&deep), "`fileDescriptorSet`");
         fails(
             text.replacen('{', &format!("{{\"x\":{},", "[{\"a\":".repeat(500_000)), 1),
@@ -299,12 +362,19 @@ mod tests {
         let text = "{\"a\":\"é\"}";
         for text in [text, &format!("\u{feff}{text}")] {
             let expected = text.trim_start_matches('\u{feff}').as_bytes();
-            let utf16 = |bytes: fn(u16) -> [u8; 2]| text.encode_utf16().flat_map(bytes).collect::<Vec<u8>>();
-            let utf32 = |bytes: fn(u32) -> [u8; 4]| text.chars().map(u32::from).flat_map(bytes).collect();
+            let utf16 = |bytes: fn(u16) -> [u8; 2]| {
+                text.encode_utf16().flat_map(bytes).collect::<Vec<u8>>()
+            };
+            let utf32 =
+                |bytes: fn(u32) -> [u8; 4]| text.chars().map(u32::from).flat_map(bytes).collect();
             let [little, big]: [Vec<u8>; 2] = [utf32(u32::to_le_bytes), utf32(u32::to_be_bytes)];
-            for encoded in
-                [text.as_bytes(), &utf16(u16::to_le_bytes), &utf16(u16::to_be_bytes), &little, &big]
-            {
+            for encoded in [
+                text.as_bytes(),
+                &utf16(u16::to_le_bytes),
+                &utf16(u16::to_be_bytes),
+                &little,
+                &big,
+            ] {
                 assert_eq!(to_utf8(encoded), expected, "{encoded:?}");
             }
         }

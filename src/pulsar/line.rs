@@ -18,10 +18,20 @@ pub fn of_protobuf(difference: &Difference, strategy: Strategy, existing: Existi
     let (version, fingerprint) = existing;
     let start = [
         ("strategy", Some(strategy.to_string())),
-        ("direction", difference.direction.map(|direction| direction.to_string())),
-        ("existingSchemaSha256", fingerprint.map(|fingerprint| fingerprint.to_string())),
+        (
+            "direction",
+            difference.direction.map(|direction| direction.to_string()),
+        ),
+        (
+            "existingSchemaSha256",
+            fingerprint.map(|fingerprint| fingerprint.to_string()),
+        ),
     ];
-    with_rule(difference, version, pairs(start.into_iter().chain(facts(&difference.facts))))
+    with_rule(
+        difference,
+        version,
+        pairs(start.into_iter().chain(facts(&difference.facts))),
+    )
 }
 
 /// The first line of the message about Avro schemas, which gives no reason.
@@ -35,32 +45,63 @@ pub fn of_avro(strategy: Strategy) -> String {
 /// The line for a refusal. `version` is that of the existing schema, if it is about one.
 pub fn of_refusal(refusal: &Refusal, difference: &Difference, version: Option<u64>) -> String {
     match refusal {
-        Refusal::AlwaysIncompatible | Refusal::UnknownStrategy => {
-            with_rule(difference, None, [format!("strategy={}", difference.element)])
-        }
+        Refusal::AlwaysIncompatible | Refusal::UnknownStrategy => with_rule(
+            difference,
+            None,
+            [format!("strategy={}", difference.element)],
+        ),
         Refusal::Invalid(schema_type, _) if *schema_type != SchemaType::PROTOBUF_NATIVE => {
             format!("Invalid schema definition data for {schema_type} schema")
         }
         Refusal::Invalid(_, why) if why.unsupported => {
             with_rule(difference, version, pairs(facts(&difference.facts)))
         }
-        Refusal::Invalid(..) => with_rule(difference, version, ["invalid native descriptor".to_owned()]),
+        Refusal::Invalid(..) => with_rule(
+            difference,
+            version,
+            ["invalid native descriptor".to_owned()],
+        ),
         Refusal::Union => "Avro schema typed [UNION] is not supported".to_owned(),
         Refusal::Other(reason) => cut_utf16(&reason.line(), MAX_LINE),
     }
 }
 
-fn with_rule(found: &Difference, version: Option<u64>, rest: impl IntoIterator<Item = String>) -> String {
+fn with_rule(
+    found: &Difference,
+    version: Option<u64>,
+    rest: impl IntoIterator<Item = String>,
+) -> String {
     let version = version.map(|version| format!("existingSchemaVersion={version}"));
-    cut_utf16(&format!("{}: {}", found.rule.id, version.into_iter().chain(rest).join(", ")), MAX_LINE)
+    cut_utf16(
+        &format!(
+            "{}: {}",
+            found.rule.id,
+            version.into_iter().chain(rest).join(", ")
+        ),
+        MAX_LINE,
+    )
 }
 
-fn pairs(values: impl IntoIterator<Item = (&'static str, Option<String>)>) -> impl Iterator<Item = String> {
-    values.into_iter().filter_map(|(key, value)| Some(format!("{key}={}", value?)))
+fn pairs(
+    values: impl IntoIterator<Item = (&'static str, Option<String>)>,
+) -> impl Iterator<Item = String> {
+    values
+        .into_iter()
+        .filter_map(|(key, value)| Some(format!("{key}={}", value?)))
 }
 
 fn facts(facts: &Facts) -> [(&'static str, Option<String>); 9] {
-    let Facts { schema, path, field, writer, reader, side, detail, work, limit } = facts.clone();
+    let Facts {
+        schema,
+        path,
+        field,
+        writer,
+        reader,
+        side,
+        detail,
+        work,
+        limit,
+    } = facts.clone();
     [
         ("schema", schema.map(|schema| schema.to_string())),
         ("path", path),

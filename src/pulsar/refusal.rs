@@ -34,24 +34,43 @@ impl Refusal {
     /// The refusal as a difference. `existing` is the version that it is about, if any.
     pub fn difference(&self, existing: Option<&Version>, proposed: &Version) -> Difference {
         let input = existing.unwrap_or(proposed).origin.to_string();
-        let role = if existing.is_some() { Role::Existing } else { Role::Proposed };
+        let role = if existing.is_some() {
+            Role::Existing
+        } else {
+            Role::Proposed
+        };
         let (rule, element) = match self {
-            Self::AlwaysIncompatible => {
-                (&always_incompatible::RULE, Strategy::AlwaysIncompatible.to_string())
-            }
+            Self::AlwaysIncompatible => (
+                &always_incompatible::RULE,
+                Strategy::AlwaysIncompatible.to_string(),
+            ),
             Self::UnknownStrategy => (&unknown_strategy::RULE, Strategy::Undefined.to_string()),
-            Self::Invalid(_, Unreadable { unsupported: true, .. }) => {
-                (&unsupported_feature::RULE.rule, input)
-            }
+            Self::Invalid(
+                _,
+                Unreadable {
+                    unsupported: true, ..
+                },
+            ) => (&unsupported_feature::RULE.rule, input),
             Self::Invalid(..) | Self::Union => (&schema_reconstruction_failed::RULE, input),
             Self::Other(_) => (&registry_rejects::RULE, proposed.origin.to_string()),
         };
         let detail = (*rule == unsupported_feature::RULE.rule).then(|| UNSUPPORTED.to_owned());
         let schema = matches!(self, Self::Invalid(..) | Self::Union).then_some(role);
-        let edit =
-            if matches!(self, Self::Other(Reason::OtherRoot(_))) { Edit::Root } else { Edit::Other(rule.id) };
-        let facts = Facts { schema, detail, ..Facts::default() };
-        Difference { edit, facts, ..Difference::new(rule, element) }
+        let edit = if matches!(self, Self::Other(Reason::OtherRoot(_))) {
+            Edit::Root
+        } else {
+            Edit::Other(rule.id)
+        };
+        let facts = Facts {
+            schema,
+            detail,
+            ..Facts::default()
+        };
+        Difference {
+            edit,
+            facts,
+            ..Difference::new(rule, element)
+        }
     }
 
     /// Puts it into words. `version` is the existing version that it is about, or else the proposed one.
@@ -59,7 +78,9 @@ impl Refusal {
         match self {
             Self::AlwaysIncompatible => always_incompatible::describe(),
             Self::UnknownStrategy => unknown_strategy::describe(),
-            Self::Invalid(_, it) if it.unsupported => unsupported_feature::describe_schema(version, &it.why),
+            Self::Invalid(_, it) if it.unsupported => {
+                unsupported_feature::describe_schema(version, &it.why)
+            }
             Self::Invalid(_, it) => schema_reconstruction_failed::describe(version, &it.why),
             Self::Union => {
                 schema_reconstruction_failed::describe(version, "an AVRO schema cannot be a union")

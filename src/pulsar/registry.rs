@@ -69,7 +69,8 @@ pub enum Action {
 /// How many of the latest versions are compared: none, one, or all.
 pub fn compared(strategy: Strategy, operation: Option<Operation>) -> usize {
     match (strategy, operation) {
-        (Strategy::AlwaysCompatible | Strategy::Undefined, _) | (Strategy::AlwaysIncompatible, None) => 0,
+        (Strategy::AlwaysCompatible | Strategy::Undefined, _)
+        | (Strategy::AlwaysIncompatible, None) => 0,
         (Strategy::AlwaysIncompatible, Some(Operation::Consume)) => usize::MAX,
         (Strategy::ForwardTransitive, Some(Operation::Consume)) => 1,
         _ if strategy.is_transitive() => usize::MAX,
@@ -83,7 +84,10 @@ pub fn compared(strategy: Strategy, operation: Option<Operation>) -> usize {
 ///
 /// If the schema is not valid or, in `pulsar`, if the broker's runtime cannot build it.
 pub fn protobuf(schema: &StoredSchema, profile: Profile) -> Result<Schema, Unreadable> {
-    match schema.files().filter(|(it, root)| profile != Profile::Pulsar && !it.pool().is_incomplete(*root)) {
+    match schema
+        .files()
+        .filter(|(it, root)| profile != Profile::Pulsar && !it.pool().is_incomplete(*root))
+    {
         Some((files, root)) => Ok(Schema::new(Arc::clone(files.pool()), root)),
         None => schema.reconstruct(),
     }
@@ -100,7 +104,11 @@ pub fn parts(schema: &StoredSchema) -> Vec<Part<'_>> {
 impl Plan {
     /// Adds a step.
     pub fn add(&mut self, existing: Option<usize>, component: Option<Component>, action: Action) {
-        self.steps.push(Step { existing, component, action });
+        self.steps.push(Step {
+            existing,
+            component,
+            action,
+        });
     }
 
     /// Rejects the whole schema, whatever exists.
@@ -139,7 +147,11 @@ impl Request<'_> {
             return self.compare(self.strategy, plan);
         }
         // Consumers only ask whether they can read existing data.
-        let strategy = if operation == Operation::Consume { Strategy::Backward } else { self.strategy };
+        let strategy = if operation == Operation::Consume {
+            Strategy::Backward
+        } else {
+            self.strategy
+        };
         match self.compared.last() {
             Some((at, latest)) if !self.has_other_bytes && latest.is_identical(self.proposed) => {
                 for (component, _) in parts(latest) {
@@ -167,16 +179,20 @@ impl Request<'_> {
         for (component, part) in parts(self.proposed) {
             let schema_type = part.schema_type();
             let refusal = if *schema_type == SchemaType::PROTOBUF_NATIVE {
-                protobuf(part, self.profile).err().map(|why| Refusal::Invalid(schema_type.clone(), why))
+                protobuf(part, self.profile)
+                    .err()
+                    .map(|why| Refusal::Invalid(schema_type.clone(), why))
             } else if schema_type.is_avro() {
                 let stored = self.typed(part);
-                let is_avro_topic = stored.schema_type().name() == "AVRO" && stored.data().is_some();
+                let is_avro_topic =
+                    stored.schema_type().name() == "AVRO" && stored.data().is_some();
                 match part.avro() {
                     Ok(schema) => (schema.is_union() && is_avro_topic).then_some(Refusal::Union),
                     Err(why) => Some(Refusal::Invalid(schema_type.clone(), why)),
                 }
             } else {
-                let has_data = schema_type.is_primitive() && part.data().is_some_and(|data| !data.is_empty());
+                let has_data =
+                    schema_type.is_primitive() && part.data().is_some_and(|data| !data.is_empty());
                 has_data.then(|| Reason::PrimitiveWithData(schema_type.clone()).into())
             };
             if let Some(refusal) = refusal {
@@ -189,16 +205,22 @@ impl Request<'_> {
     /// The schema whose type a proposed one has. An `.avsc` file has no type of its own, and takes that of the topic.
     fn typed<'s>(&'s self, schema: &'s StoredSchema) -> &'s StoredSchema {
         let latest = self.registered.last().map(|(_, latest)| *latest);
-        latest.filter(|latest| schema.data().is_none() && latest.has_type_of(schema)).unwrap_or(schema)
+        latest
+            .filter(|latest| schema.data().is_none() && latest.has_type_of(schema))
+            .unwrap_or(schema)
     }
 
     /// Whether a registration is decided without comparing anything.
     fn is_decided(&self, plan: &mut Plan) -> bool {
-        let (proposed, registered, is_recognized) = (self.proposed, self.registered, !self.has_other_bytes);
+        let (proposed, registered, is_recognized) =
+            (self.proposed, self.registered, !self.has_other_bytes);
         if !proposed.schema_type().is_avro() {
-            let is_it = |known: &StoredSchema| known.is_stored_as(proposed) || proposed.is_source_of(known);
-            plan.reused =
-                registered.iter().find(|(_, known)| is_recognized && is_it(known)).map(|(at, _)| *at);
+            let is_it =
+                |known: &StoredSchema| known.is_stored_as(proposed) || proposed.is_source_of(known);
+            plan.reused = registered
+                .iter()
+                .find(|(_, known)| is_recognized && is_it(known))
+                .map(|(at, _)| *at);
         } else if !registered.is_empty() {
             match self.find_equal_avro() {
                 Ok(found) => plan.reused = found.filter(|_| is_recognized),
@@ -216,11 +238,19 @@ impl Request<'_> {
     fn find_equal_avro(&self) -> Result<Option<usize>, Step> {
         let parse = |existing, schema: &StoredSchema| {
             let refusal = |why| Refusal::Invalid(self.typed(schema).schema_type().clone(), why);
-            let step = |why| Step { existing, component: None, action: Action::Refuse(refusal(why)) };
+            let step = |why| Step {
+                existing,
+                component: None,
+                action: Action::Refuse(refusal(why)),
+            };
             schema.parse_avro(true).map_err(step)
         };
         let (new, typed) = (parse(None, self.proposed)?, self.typed(self.proposed));
-        for (at, known) in self.registered.iter().filter(|(_, known)| known.has_type_of(typed)) {
+        for (at, known) in self
+            .registered
+            .iter()
+            .filter(|(_, known)| known.has_type_of(typed))
+        {
             if parse(Some(*at), known)?.equals(&new) {
                 return Ok(Some(*at));
             }
@@ -231,11 +261,21 @@ impl Request<'_> {
     /// Compares the versions that have the type of the proposed schema. One of another type is refused.
     fn compare(&self, strategy: Strategy, plan: &mut Plan) {
         let typed = self.typed(self.proposed);
-        let (existing, others): (Vec<Existing<'_>>, Vec<_>) =
-            self.compared.iter().partition(|(_, it)| it.has_type_of(typed));
+        let (existing, others): (Vec<Existing<'_>>, Vec<_>) = self
+            .compared
+            .iter()
+            .partition(|(_, it)| it.has_type_of(typed));
         if let Some((at, other)) = others.first() {
-            let types = OldNew { old: *other, new: typed }.map(|it| it.schema_type().clone());
-            plan.add(Some(*at), None, Action::Refuse(Reason::OtherType(types).into()));
+            let types = OldNew {
+                old: *other,
+                new: typed,
+            }
+            .map(|it| it.schema_type().clone());
+            plan.add(
+                Some(*at),
+                None,
+                Action::Refuse(Reason::OtherType(types).into()),
+            );
             if existing.is_empty() {
                 return;
             }
@@ -244,31 +284,62 @@ impl Request<'_> {
             return self.compare_part(&existing, (None, self.proposed), strategy, plan);
         };
         // Of `KEY_VALUE` schemas, the newest comes first, and all keys come before all values.
-        let types = |parts: &[StoredSchema; 2]| parts.each_ref().map(|part| part.schema_type().clone());
-        let fits =
-            |parts: &[StoredSchema; 2]| parts.iter().zip(proposed).all(|(old, new)| old.has_type_of(new));
-        let (existing, others): (Vec<Existing<'_>>, Vec<_>) =
-            existing.iter().rev().partition(|(_, it)| it.components().is_some_and(fits));
+        let types =
+            |parts: &[StoredSchema; 2]| parts.each_ref().map(|part| part.schema_type().clone());
+        let fits = |parts: &[StoredSchema; 2]| {
+            parts
+                .iter()
+                .zip(proposed)
+                .all(|(old, new)| old.has_type_of(new))
+        };
+        let (existing, others): (Vec<Existing<'_>>, Vec<_>) = existing
+            .iter()
+            .rev()
+            .partition(|(_, it)| it.components().is_some_and(fits));
         if let Some((at, other)) = others.first() {
-            let types = OldNew { old: other.components(), new: Some(proposed) }.map(|it| it.map(types));
-            plan.add(Some(*at), None, Action::Refuse(Reason::OtherComponents(types).into()));
+            let types = OldNew {
+                old: other.components(),
+                new: Some(proposed),
+            }
+            .map(|it| it.map(types));
+            plan.add(
+                Some(*at),
+                None,
+                Action::Refuse(Reason::OtherComponents(types).into()),
+            );
         }
         let is_comparable = others.is_empty() || !existing.is_empty();
-        for (side, part) in parts(self.proposed).into_iter().enumerate().filter(|_| is_comparable) {
-            let existing = existing.iter().filter_map(|(at, it)| Some((*at, &it.components()?[side])));
+        for (side, part) in parts(self.proposed)
+            .into_iter()
+            .enumerate()
+            .filter(|_| is_comparable)
+        {
+            let existing = existing
+                .iter()
+                .filter_map(|(at, it)| Some((*at, &it.components()?[side])));
             self.compare_part(&existing.collect_vec(), part, strategy, plan);
         }
     }
 
     /// Compares schemas of one type. Types without a checker fail only if the strategy rejects everything.
-    fn compare_part(&self, old: &[Existing<'_>], proposed: Part<'_>, strategy: Strategy, plan: &mut Plan) {
+    fn compare_part(
+        &self,
+        old: &[Existing<'_>],
+        proposed: Part<'_>,
+        strategy: Strategy,
+        plan: &mut Plan,
+    ) {
         let schema_type = proposed.1.schema_type();
         let is_native = *schema_type == SchemaType::PROTOBUF_NATIVE;
         match strategy {
             _ if *schema_type == SchemaType::EXTERNAL => {}
             Strategy::AlwaysIncompatible if is_native => plan.refuse(Refusal::AlwaysIncompatible),
             Strategy::AlwaysIncompatible => {
-                plan.add(None, proposed.0, Action::Refuse(Reason::AlwaysIncompatible.into()));
+                plan.add(
+                    None,
+                    proposed.0,
+                    Action::Refuse(Reason::AlwaysIncompatible.into()),
+                );
             }
             _ if is_native => self.compare_native(old, proposed, strategy, plan),
             _ if schema_type.is_avro() => compare_avro(old, proposed, strategy, plan),
@@ -276,11 +347,19 @@ impl Request<'_> {
         }
     }
 
-    fn compare_native(&self, existing: &[Existing<'_>], part: Part<'_>, strategy: Strategy, plan: &mut Plan) {
+    fn compare_native(
+        &self,
+        existing: &[Existing<'_>],
+        part: Part<'_>,
+        strategy: Strategy,
+        plan: &mut Plan,
+    ) {
         let ((component, proposed), mut new) = (part, None);
         let build = |existing, schema: &StoredSchema, plan: &mut Plan| {
             let refusal = |why| Action::Refuse(Refusal::Invalid(SchemaType::PROTOBUF_NATIVE, why));
-            protobuf(schema, self.profile).map_err(|why| plan.add(existing, component, refusal(why))).ok()
+            protobuf(schema, self.profile)
+                .map_err(|why| plan.add(existing, component, refusal(why)))
+                .ok()
         };
         // The root-name checker looks at every version, changed or not.
         let skips_identical = self.broker.checker == Checker::Advanced && !self.has_other_bytes;
@@ -290,10 +369,20 @@ impl Request<'_> {
                 continue;
             }
             let new = new.get_or_insert_with(|| build(None, proposed, plan));
-            let (Some(old), Some(new)) = (build(Some(at), schema, plan), new) else { continue };
+            let (Some(old), Some(new)) = (build(Some(at), schema, plan), new) else {
+                continue;
+            };
             if self.broker.checker == Checker::RootName && old.root_name() != new.root_name() {
-                let names = OldNew { old: &old, new: &*new }.map(|it| it.root_name().to_owned());
-                plan.add(Some(at), component, Action::Refuse(Reason::OtherRoot(names).into()));
+                let names = OldNew {
+                    old: &old,
+                    new: &*new,
+                }
+                .map(|it| it.root_name().to_owned());
+                plan.add(
+                    Some(at),
+                    component,
+                    Action::Refuse(Reason::OtherRoot(names).into()),
+                );
             }
             plan.add(Some(at), component, Action::Compare(strategy));
         }
@@ -306,7 +395,11 @@ type Part<'a> = (Option<Component>, &'a StoredSchema);
 /// The broker parses all Avro schemas before it compares any, and then starts with the last one.
 fn compare_avro(existing: &[Existing<'_>], part: Part<'_>, strategy: Strategy, plan: &mut Plan) {
     let (component, proposed) = part;
-    for (at, schema) in existing.iter().map(|(at, schema)| (Some(*at), *schema)).chain([(None, proposed)]) {
+    for (at, schema) in existing
+        .iter()
+        .map(|(at, schema)| (Some(*at), *schema))
+        .chain([(None, proposed)])
+    {
         if let Err(why) = schema.avro() {
             let refusal = Refusal::Invalid(schema.schema_type().clone(), why);
             return plan.add(at, component, Action::Refuse(refusal));

@@ -31,8 +31,17 @@ impl SchemaType {
 
     /// The type of the broker with this name. The error lists them.
     pub fn known(name: &str) -> Result<Self, String> {
-        let error = || format!("unknown schema type `{}`; the types are {SCHEMA_TYPES}", wording::cut(name));
-        SCHEMA_TYPES.split(", ").find(|known| *known == name).map(Self::named).ok_or_else(error)
+        let error = || {
+            format!(
+                "unknown schema type `{}`; the types are {SCHEMA_TYPES}",
+                wording::cut(name)
+            )
+        };
+        SCHEMA_TYPES
+            .split(", ")
+            .find(|known| *known == name)
+            .map(Self::named)
+            .ok_or_else(error)
     }
 
     /// The name in the registry.

@@ -40,7 +40,11 @@ pub struct AvroFile {
 
 impl AvroFile {
     pub fn new(origin: Origin, bytes: Vec<u8>) -> Self {
-        Self { origin, bytes, lines: OnceLock::new() }
+        Self {
+            origin,
+            bytes,
+            lines: OnceLock::new(),
+        }
     }
 }
 
@@ -80,8 +84,8 @@ impl StoredSchema {
     /// A file with an Avro schema. It can be the schema of an AVRO, JSON or PROTOBUF topic. Fails if it is not valid.
     pub fn avro_file(version: Arc<Version>, files: Vec<AvroFile>) -> Result<Self, InputError> {
         let schema = Self::avro_text(version, files);
-        let parsed =
-            avro::Schema::parse_all(&schema.avro_texts(), false).map_err(|it| schema.input_error(&it))?;
+        let parsed = avro::Schema::parse_all(&schema.avro_texts(), false)
+            .map_err(|it| schema.input_error(&it))?;
         schema.stored.avro.get_or_init(|| Ok(Arc::new(parsed)));
         Ok(schema)
     }
@@ -92,7 +96,11 @@ impl StoredSchema {
         InputError {
             location: self.avro_location(error.at),
             help: lacks_type.then(|| help.to_owned()),
-            ..InputError::new(ErrorKind::InvalidSchema, &self.version.origin, &*error.message)
+            ..InputError::new(
+                ErrorKind::InvalidSchema,
+                &self.version.origin,
+                &*error.message,
+            )
         }
     }
 
@@ -112,17 +120,34 @@ impl StoredSchema {
         let length = |data: &[u8]| u32::try_from(data.len()).unwrap_or(u32::MAX).to_be_bytes();
         let both = key.data().zip(value.data());
         let bytes = both.map(|(key, value)| [&length(key), key, &length(value), value].concat());
-        Self::new(version, SchemaType::KEY_VALUE, Data::KeyValue(bytes, Box::new([key, value])))
+        Self::new(
+            version,
+            SchemaType::KEY_VALUE,
+            Data::KeyValue(bytes, Box::new([key, value])),
+        )
     }
 
     /// A root message of files that are not stored in a registry.
     pub fn of_files(version: Arc<Version>, files: &Arc<FileSet>, root: MessageId) -> Self {
-        Self::new(version, SchemaType::PROTOBUF_NATIVE, Data::Files(Arc::clone(files), root))
+        Self::new(
+            version,
+            SchemaType::PROTOBUF_NATIVE,
+            Data::Files(Arc::clone(files), root),
+        )
     }
 
     fn new(version: Arc<Version>, schema_type: SchemaType, data: Data) -> Self {
         let (schema, avro, source_info) = Default::default();
-        Self { version, stored: Arc::new(Stored { schema_type, data, schema, avro, source_info }) }
+        Self {
+            version,
+            stored: Arc::new(Stored {
+                schema_type,
+                data,
+                schema,
+                avro,
+                source_info,
+            }),
+        }
     }
 
     /// The type of the schema.
@@ -136,7 +161,11 @@ impl StoredSchema {
 
     /// Key and value of a `KEY_VALUE` schema, with its version.
     pub fn components(&self) -> Option<&[Self; 2]> {
-        if let Data::KeyValue(_, components) = &self.stored.data { Some(components) } else { None }
+        if let Data::KeyValue(_, components) = &self.stored.data {
+            Some(components)
+        } else {
+            None
+        }
     }
 
     /// The value of a `KEY_VALUE` schema, or any other schema itself.
@@ -146,13 +175,19 @@ impl StoredSchema {
 
     /// What a topic with this `latest` version would store for a file: on a `KEY_VALUE` topic, it is the value, and the key stays.
     pub fn on_topic(self, latest: &Self) -> Self {
-        let Some([key, _]) = latest.components().filter(|_| self.data().is_none()) else { return self };
+        let Some([key, _]) = latest.components().filter(|_| self.data().is_none()) else {
+            return self;
+        };
         Self::key_value(Arc::clone(&self.version), key.clone(), self)
     }
 
     /// The files and the root message, unless the schema is stored in a registry.
     pub fn files(&self) -> Option<(&Arc<FileSet>, MessageId)> {
-        if let Data::Files(files, root) = &self.stored.data { Some((files, *root)) } else { None }
+        if let Data::Files(files, root) = &self.stored.data {
+            Some((files, *root))
+        } else {
+            None
+        }
     }
 
     /// The stored bytes. `None` if the schema is not stored in a registry: only its client knows the bytes.
@@ -166,12 +201,15 @@ impl StoredSchema {
 
     /// The SHA-256 of the stored bytes, if there are any.
     pub fn fingerprint(&self) -> Option<Fingerprint> {
-        self.data().map(|bytes| Fingerprint(Sha256::digest(bytes).into()))
+        self.data()
+            .map(|bytes| Fingerprint(Sha256::digest(bytes).into()))
     }
 
     /// Whether both are the same schema for the registry: same type and same bytes.
     pub fn is_stored_as(&self, other: &Self) -> bool {
-        self.schema_type() == other.schema_type() && self.data().is_some() && self.data() == other.data()
+        self.schema_type() == other.schema_type()
+            && self.data().is_some()
+            && self.data() == other.data()
     }
 
     /// Whether a file declares exactly what a stored schema does. Each client sends other bytes for it, so it counts as that schema.
@@ -180,9 +218,9 @@ impl StoredSchema {
             (Data::KeyValue(None, own), Data::KeyValue(_, other)) => {
                 own[0].is_stored_as(&other[0]) && own[1].is_source_of(&other[1])
             }
-            (Data::Files(files, root), _) => {
-                stored.reconstruct().is_ok_and(|it| it.is_same(&Schema::new(Arc::clone(files.pool()), *root)))
-            }
+            (Data::Files(files, root), _) => stored
+                .reconstruct()
+                .is_ok_and(|it| it.is_same(&Schema::new(Arc::clone(files.pool()), *root))),
             (Data::AvroFiles(_), _) => {
                 matches!((stored.avro(), self.avro()), (Ok(it), Ok(own)) if it.equals(&own))
             }
@@ -195,7 +233,8 @@ impl StoredSchema {
         match (&self.stored.data, &other.stored.data) {
             (Data::Files(one, root), Data::Files(another, other_root)) => {
                 let (one, another) = (one.pool(), another.pool());
-                one[*root].name == another[*other_root].name && (Arc::ptr_eq(one, another) || one == another)
+                one[*root].name == another[*other_root].name
+                    && (Arc::ptr_eq(one, another) || one == another)
             }
             (Data::AvroFiles(_), Data::AvroFiles(_)) => self.avro_texts() == other.avro_texts(),
             _ => self.is_stored_as(other),
@@ -212,20 +251,29 @@ impl StoredSchema {
 
     /// The Avro schema, which is parsed once.
     pub fn avro(&self) -> Result<Arc<avro::Schema>, Unreadable> {
-        self.stored.avro.get_or_init(|| self.parse_avro(false).map(Arc::new)).clone()
+        self.stored
+            .avro
+            .get_or_init(|| self.parse_avro(false).map(Arc::new))
+            .clone()
     }
 
     /// Parses an Avro schema. Registration requires strict defaults, and what Pulsar stores cannot have hyphens.
     pub fn parse_avro(&self, strict_defaults: bool) -> Result<avro::Schema, Unreadable> {
         let texts = self.avro_texts();
-        let bytes = texts.first().ok_or_else(|| unreadable("not an Avro schema".to_owned(), None))?;
+        let bytes = texts
+            .first()
+            .ok_or_else(|| unreadable("not an Avro schema".to_owned(), None))?;
         let hyphen = |it: &avro::Schema| it.hyphen.clone().filter(|_| self.data().is_some());
-        let parsed =
-            avro::Schema::parse_all(&texts, strict_defaults).and_then(|it| hyphen(&it).map_or(Ok(it), Err));
+        let parsed = avro::Schema::parse_all(&texts, strict_defaults)
+            .and_then(|it| hyphen(&it).map_or(Ok(it), Err));
         parsed.map_err(|error| {
             let in_data = || Location::in_text(&self.version.origin, bytes, error.at..error.at);
-            let Location { line, column, .. } = self.avro_location(error.at).unwrap_or_else(in_data);
-            unreadable(format!("{} (line {line}, column {column})", error.message), None)
+            let Location { line, column, .. } =
+                self.avro_location(error.at).unwrap_or_else(in_data);
+            unreadable(
+                format!("{} (line {line}, column {column})", error.message),
+                None,
+            )
         })
     }
 
@@ -235,7 +283,11 @@ impl StoredSchema {
     }
 
     fn avro_files(&self) -> &[AvroFile] {
-        if let Data::AvroFiles(files) = &self.stored.data { files } else { &[] }
+        if let Data::AvroFiles(files) = &self.stored.data {
+            files
+        } else {
+            &[]
+        }
     }
 
     /// The text of an Avro schema, and then those whose types it uses.
@@ -252,9 +304,21 @@ impl StoredSchema {
         while let Some(rest) = at.checked_sub(files.first()?.bytes.len() + 1) {
             (at, files) = (rest, &files[1..]);
         }
-        let AvroFile { origin, bytes, lines } = &files[0];
-        let length = bytes.get(at..)?.iter().take_while(|byte| !b",:]}\n".contains(byte)).count();
-        Some(lines.get_or_init(|| Lines::new(bytes)).locate(origin, bytes, at..at + length))
+        let AvroFile {
+            origin,
+            bytes,
+            lines,
+        } = &files[0];
+        let length = bytes
+            .get(at..)?
+            .iter()
+            .take_while(|byte| !b",:]}\n".contains(byte))
+            .count();
+        Some(
+            lines
+                .get_or_init(|| Lines::new(bytes))
+                .locate(origin, bytes, at..at + length),
+        )
     }
 
     /// The root message's full name, if the schema can be built.
@@ -276,9 +340,15 @@ impl StoredSchema {
                     return Ok(Schema::new(Arc::clone(pool), *root));
                 };
                 let unsupported = pool.files.iter().any(|file| file.language.is_some());
-                Err(Unreadable { unsupported, why: wording::shorten(error.to_string()) })
+                Err(Unreadable {
+                    unsupported,
+                    why: wording::shorten(error.to_string()),
+                })
             }
-            _ => Err(unreadable(format!("a {} schema has no root message", self.schema_type()), None)),
+            _ => Err(unreadable(
+                format!("a {} schema has no root message", self.schema_type()),
+                None,
+            )),
         });
         built.clone()
     }
@@ -288,8 +358,15 @@ impl StoredSchema {
         match &self.stored.data {
             Data::Bytes(bytes) if self.is_native() => {
                 let place = self.reconstruct().ok()?.pool().descriptor_path(part);
-                let set = || envelope::read(bytes).map(|envelope| envelope.set).unwrap_or_default();
-                self.stored.source_info.get_or_init(|| SourceInfo::new(set())).locate(&place)
+                let set = || {
+                    envelope::read(bytes)
+                        .map(|envelope| envelope.set)
+                        .unwrap_or_default()
+                };
+                self.stored
+                    .source_info
+                    .get_or_init(|| SourceInfo::new(set()))
+                    .locate(&place)
             }
             Data::Files(files, _) => files.locate(part),
             _ => None,
@@ -300,28 +377,39 @@ impl StoredSchema {
 fn reconstruct_native(bytes: &[u8]) -> Result<Schema, Unreadable> {
     let invalid = |why| unreadable(why, None);
     let envelope = envelope::read(bytes).map_err(invalid)?;
-    let files = decode_set(&envelope.set)
-        .map_err(|error| invalid(format!("`fileDescriptorSet` is not a valid descriptor set: {error}")))?;
+    let files = decode_set(&envelope.set).map_err(|error| {
+        invalid(format!(
+            "`fileDescriptorSet` is not a valid descriptor set: {error}"
+        ))
+    })?;
     let files: Vec<Declarations> = files.iter().map(Declarations::of).collect();
     // Any file of the set counts, used or not.
     let unsupported = files.iter().find_map(Declarations::first_unsupported);
     let root_file = envelope.root_file.as_str();
     let (pool, _) = link(files, Some(root_file));
-    let root =
-        find_root(&pool, root_file, &envelope.root_message).map_err(|why| unreadable(why, unsupported))?;
+    let root = find_root(&pool, root_file, &envelope.root_message)
+        .map_err(|why| unreadable(why, unsupported))?;
     Ok(Schema::new(Arc::new(pool), root))
 }
 
 fn find_root(pool: &Pool, file: &str, message: &str) -> Result<MessageId, String> {
-    let id =
-        pool.file_named(file).ok_or_else(|| format!("the set has no root file `{}`", wording::cut(file)))?;
-    pool[id].error.as_ref().map_or(Ok(()), |error| Err(error.to_string()))?;
+    let id = pool
+        .file_named(file)
+        .ok_or_else(|| format!("the set has no root file `{}`", wording::cut(file)))?;
+    pool[id]
+        .error
+        .as_ref()
+        .map_or(Ok(()), |error| Err(error.to_string()))?;
     pool.find_root_in(id, message)
         .ok_or_else(|| format!("`{file}` has no message `{}`", wording::cut(message)))
 }
 
 /// `unsupported` is a feature that the data uses, and that the contract does not cover.
 fn unreadable(why: String, unsupported: Option<String>) -> Unreadable {
-    let note = unsupported.map(|what| format!("; the contract does not cover {}", wording::shorten(what)));
-    Unreadable { unsupported: note.is_some(), why: wording::shorten(why) + &note.unwrap_or_default() }
+    let note =
+        unsupported.map(|what| format!("; the contract does not cover {}", wording::shorten(what)));
+    Unreadable {
+        unsupported: note.is_some(),
+        why: wording::shorten(why) + &note.unwrap_or_default(),
+    }
 }

@@ -17,7 +17,11 @@ impl BufRule {
     pub fn all() -> impl Iterator<Item = Self> {
         include_str!("buf_rules.txt").lines().filter_map(|line| {
             let mut columns = line.split('|').map(str::trim);
-            Some(Self { id: columns.next()?, categories: columns.next()?, counterparts: columns.next()? })
+            Some(Self {
+                id: columns.next()?,
+                categories: columns.next()?,
+                counterparts: columns.next()?,
+            })
         })
     }
 
@@ -39,7 +43,10 @@ impl BufRule {
 
     /// Our rules for the same changes, the closest one first.
     pub fn counterparts(&self) -> impl Iterator<Item = &'static Rule> + use<> {
-        let ids = self.counterparts.trim_start_matches("part of ").split_whitespace();
+        let ids = self
+            .counterparts
+            .trim_start_matches("part of ")
+            .split_whitespace();
         ids.filter_map(|id| Rule::named(id).ok())
     }
 }
@@ -54,7 +61,10 @@ mod tests {
         for rule in BufRule::all() {
             assert_eq!(
                 rule.counterparts().count(),
-                rule.counterparts.trim_start_matches("part of ").split_whitespace().count(),
+                rule.counterparts
+                    .trim_start_matches("part of ")
+                    .split_whitespace()
+                    .count(),
                 "{}",
                 rule.id
             );

@@ -11,7 +11,11 @@ use crate::check::AcceptedBreak;
 use crate::model::position;
 
 /// The text with more entries, in a subject or else at the top, where they apply to all subjects.
-pub fn with_entries(text: &str, subject: Option<usize>, new: &[AcceptedBreak]) -> Result<String, TomlError> {
+pub fn with_entries(
+    text: &str,
+    subject: Option<usize>,
+    new: &[AcceptedBreak],
+) -> Result<String, TomlError> {
     let (mark, text) = text.split_at(if text.starts_with('\u{feff}') { 3 } else { 0 });
     let newline = if text.contains("\r\n") { "\r\n" } else { "\n" };
     let (mut document, tables) = (text.parse::<DocumentMut>()?, new.iter().map(table));
@@ -28,7 +32,9 @@ pub fn with_entries(text: &str, subject: Option<usize>, new: &[AcceptedBreak]) -
         // The document would put them before the comments at its end, which may contain keys that belong at the top.
         _ if subject.is_none() => {
             let old = text.lines().map(|line| format!("{line}\n"));
-            let all: String = old.chain(tables.map(|table| format!("\n[[allow]]\n{table}"))).collect();
+            let all: String = old
+                .chain(tables.map(|table| format!("\n[[allow]]\n{table}")))
+                .collect();
             all[usize::from(text.is_empty())..].to_owned()
         }
         list => {
@@ -43,10 +49,22 @@ pub fn with_entries(text: &str, subject: Option<usize>, new: &[AcceptedBreak]) -
     Ok(mark.to_owned() + &edited.replace("\r\n", "\n").replace('\n', newline))
 }
 
-fn table(AcceptedBreak { rule, element, from, to, details, reason, .. }: &AcceptedBreak) -> Table {
+fn table(
+    AcceptedBreak {
+        rule,
+        element,
+        from,
+        to,
+        details,
+        reason,
+        ..
+    }: &AcceptedBreak,
+) -> Table {
     let lines = |items: &Vec<String>| {
         let mut array = Array::from_iter(items);
-        array.iter_mut().for_each(|item| item.decor_mut().set_prefix("\n  "));
+        array
+            .iter_mut()
+            .for_each(|item| item.decor_mut().set_prefix("\n  "));
         array.set_trailing_comma(true);
         array.set_trailing("\n");
         value(array)
@@ -59,7 +77,9 @@ fn table(AcceptedBreak { rule, element, from, to, details, reason, .. }: &Accept
         ("details", details.as_ref().map(lines)),
         ("reason", Some(value(reason))),
     ];
-    keys.into_iter().filter_map(|(key, item)| Some((key, item?))).collect()
+    keys.into_iter()
+        .filter_map(|(key, item)| Some((key, item?)))
+        .collect()
 }
 
 type Entry = BTreeMap<String, Spanned<IgnoredAny>>;
@@ -80,21 +100,34 @@ pub fn without_entries(text: &str, entries: &[&AcceptedBreak]) -> Result<String,
         known.any(|it| (it.line as usize, it.column as usize) == (at.line, at.column))
     };
     let top: Spans = toml::from_str(text)?;
-    let all = top.subject.iter().chain([&top]).flat_map(|it| &it.allow).filter(|it| is_one(it.span().start));
+    let all = top
+        .subject
+        .iter()
+        .chain([&top])
+        .flat_map(|it| &it.allow)
+        .filter(|it| is_one(it.span().start));
     // The span of a table is only its header.
-    let end =
-        |it: &Spanned<Entry>| it.get_ref().values().map(|it| it.span().end).fold(it.span().end, usize::max);
+    let end = |it: &Spanned<Entry>| {
+        it.get_ref()
+            .values()
+            .map(|it| it.span().end)
+            .fold(it.span().end, usize::max)
+    };
     let ranges: BTreeMap<usize, usize> = all.map(|it| (it.span().start, end(it))).collect();
     let mut text = text.to_owned();
     for (start, end) in ranges.into_iter().rev() {
-        let (before, after) =
-            (text[..start].trim_end_matches([' ', '\t']), text[end..].trim_start_matches([' ', '\t', ',']));
+        let (before, after) = (
+            text[..start].trim_end_matches([' ', '\t']),
+            text[end..].trim_start_matches([' ', '\t', ',']),
+        );
         let (rest_of_line, next_line) = after.split_once('\n').unwrap_or((after, ""));
         let is_alone = before.ends_with('\n') || before.trim_start_matches('\u{feff}').is_empty();
         text = if is_alone && matches!(rest_of_line.trim_end().chars().next(), None | Some('#')) {
             // The empty line that separated it goes, too.
-            let without_empty =
-                before.strip_suffix("\r\n").or(before.strip_suffix('\n')).filter(|it| it.ends_with('\n'));
+            let without_empty = before
+                .strip_suffix("\r\n")
+                .or(before.strip_suffix('\n'))
+                .filter(|it| it.ends_with('\n'));
             [without_empty.unwrap_or(before), next_line].concat()
         } else {
             [&text[..start], after].concat()

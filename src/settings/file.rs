@@ -28,17 +28,30 @@ const MAX_BYTES: usize = 1 << 20;
 /// The first mistake, with its position.
 pub fn parse(bytes: &[u8], path: &Path) -> Result<Settings, InputError> {
     let bytes = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(bytes);
-    let file = File { origin: path.into(), bytes, base: path.parent().unwrap_or(Path::new("")) };
+    let file = File {
+        origin: path.into(),
+        bytes,
+        base: path.parent().unwrap_or(Path::new("")),
+    };
     if bytes.len() > MAX_BYTES {
-        return Err(file.error(None, format!("larger than the maximum of {} MiB", MAX_BYTES >> 20)));
+        return Err(file.error(
+            None,
+            format!("larger than the maximum of {} MiB", MAX_BYTES >> 20),
+        ));
     }
-    let text = str::from_utf8(bytes)
-        .map_err(|it| file.error(Some(it.valid_up_to()..it.valid_up_to() + 1), "not valid UTF-8"))?;
+    let text = str::from_utf8(bytes).map_err(|it| {
+        file.error(
+            Some(it.valid_up_to()..it.valid_up_to() + 1),
+            "not valid UTF-8",
+        )
+    })?;
     let mut top: Settings =
         toml::from_str(text).map_err(|error| file.error(error.span(), error.message()))?;
     file.check(&top)?;
     file.resolve(&mut top);
-    top.subject.iter_mut().for_each(|subject| file.resolve(subject.get_mut()));
+    top.subject
+        .iter_mut()
+        .for_each(|subject| file.resolve(subject.get_mut()));
     Ok(top)
 }
 
@@ -50,13 +63,24 @@ struct File<'a> {
 
 impl File<'_> {
     fn check(&self, top: &Settings) -> Result<(), InputError> {
-        let keys: BTreeMap<Spanned<String>, toml::Value> = toml::from_slice(self.bytes).unwrap_or_default();
-        let key = |names: &[&str]| keys.keys().find(|key| names.contains(&key.get_ref().as_str()));
+        let keys: BTreeMap<Spanned<String>, toml::Value> =
+            toml::from_slice(self.bytes).unwrap_or_default();
+        let key = |names: &[&str]| {
+            keys.keys()
+                .find(|key| names.contains(&key.get_ref().as_str()))
+        };
         if let Some(key) = key(&SUBJECT_KEYS) {
-            return Err(self.error(Some(key.span()), format!("`{key}` belongs in a `[[subject]]`")));
+            return Err(self.error(
+                Some(key.span()),
+                format!("`{key}` belongs in a `[[subject]]`"),
+            ));
         }
         let registers = |it: &Settings| {
-            let default = it.against.iter().any(Source::is_topic).then_some(Operation::Register);
+            let default = it
+                .against
+                .iter()
+                .any(Source::is_topic)
+                .then_some(Operation::Register);
             it.operation.or(top.operation).or(default) == Some(Operation::Register)
         };
         let mut layers = top.subject.iter().map(Spanned::get_ref).chain([top]);
@@ -65,12 +89,19 @@ impl File<'_> {
         }
         let mut names = HashSet::default();
         for (subject, span) in top.subject.iter().map(|it| (it.get_ref(), it.span())) {
-            let is_in_git = subject.against.iter().all(|it| it.bare_revision().is_some());
+            let is_in_git = subject
+                .against
+                .iter()
+                .all(|it| it.bare_revision().is_some());
             let mistake = match &subject.name {
                 None => "this subject needs a `name`".to_owned(),
-                Some(Text(name)) if !names.insert(name) => format!("there is already a subject `{name}`"),
+                Some(Text(name)) if !names.insert(name) => {
+                    format!("there is already a subject `{name}`")
+                }
                 _ if !subject.subject.is_empty() => "a subject cannot contain subjects".to_owned(),
-                _ if subject.auto_update == Some(false) && !registers(subject) => NEEDS_REGISTER.to_owned(),
+                _ if subject.auto_update == Some(false) && !registers(subject) => {
+                    NEEDS_REGISTER.to_owned()
+                }
                 _ if subject.proposed.is_empty() && !is_in_git => NEEDS_PROPOSED.to_owned(),
                 _ => continue,
             };
@@ -89,16 +120,33 @@ impl File<'_> {
         }
         let accepted = settings.allow.drain(..).map(|entry| {
             let location = Some(Location::in_text(&self.origin, self.bytes, entry.span()));
-            let Allow { rule, element: Text(element), from, to, details, reason: Text(reason) } =
-                entry.into_inner();
-            AcceptedBreak { rule: rule.map(|it| it.0), element, from, to, details, reason, location }
+            let Allow {
+                rule,
+                element: Text(element),
+                from,
+                to,
+                details,
+                reason: Text(reason),
+            } = entry.into_inner();
+            AcceptedBreak {
+                rule: rule.map(|it| it.0),
+                element,
+                from,
+                to,
+                details,
+                reason,
+                location,
+            }
         });
         settings.accepted = accepted.collect();
     }
 
     fn error(&self, span: Option<Range<usize>>, message: impl Into<String>) -> InputError {
         let location = span.map(|span| Location::in_text(&self.origin, self.bytes, span));
-        InputError { location, ..InputError::new(ErrorKind::Config, &self.origin, message) }
+        InputError {
+            location,
+            ..InputError::new(ErrorKind::Config, &self.origin, message)
+        }
     }
 }
 

@@ -17,7 +17,12 @@ use crate::wording;
 /// One layer of settings. What it does not set is left to the next one. The comments on keys are shown in editors.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
-#[serde(default, deny_unknown_fields, rename_all = "kebab-case", expecting = "a table")]
+#[serde(
+    default,
+    deny_unknown_fields,
+    rename_all = "kebab-case",
+    expecting = "a table"
+)]
 pub struct Settings {
     /// What fails the check. By default `standard`, and `pulsar` for topics.
     #[serde(deserialize_with = "named")]
@@ -99,7 +104,11 @@ impl TryFrom<String> for Text {
     type Error = &'static str;
 
     fn try_from(text: String) -> Result<Self, Self::Error> {
-        if text.trim().is_empty() { Err("this value cannot be empty") } else { Ok(Self(text)) }
+        if text.trim().is_empty() {
+            Err("this value cannot be empty")
+        } else {
+            Ok(Self(text))
+        }
     }
 }
 
@@ -109,7 +118,9 @@ pub struct RuleName(pub &'static Rule);
 
 impl<'de> Deserialize<'de> for RuleName {
     fn deserialize<D: Deserializer<'de>>(input: D) -> Result<Self, D::Error> {
-        Rule::named(&String::deserialize(input)?).map(Self).map_err(de::Error::custom)
+        Rule::named(&String::deserialize(input)?)
+            .map(Self)
+            .map_err(de::Error::custom)
     }
 }
 
@@ -119,10 +130,20 @@ impl<'de> Deserialize<'de> for RuleName {
 ///
 /// If there is none. The message lists the names.
 pub fn by_name<T: ValueEnum>(name: &str) -> Result<T, String> {
-    let values = || T::value_variants().iter().filter_map(|value| Some((value, value.to_possible_value()?)));
+    let values = || {
+        T::value_variants()
+            .iter()
+            .filter_map(|value| Some((value, value.to_possible_value()?)))
+    };
     let found = values().find(|(_, known)| wording::is_same_name(known.get_name(), name));
-    let names = || values().filter(|(_, it)| !it.is_hide_set()).map(|(_, it)| it.get_name().to_owned());
-    found.map(|(value, _)| value.clone()).ok_or_else(|| format!("expected one of {}", names().join(", ")))
+    let names = || {
+        values()
+            .filter(|(_, it)| !it.is_hide_set())
+            .map(|(_, it)| it.get_name().to_owned())
+    };
+    found
+        .map(|(value, _)| value.clone())
+        .ok_or_else(|| format!("expected one of {}", names().join(", ")))
 }
 
 /// A value of an enum, by its name.
@@ -130,7 +151,9 @@ struct Named<T>(T);
 
 impl<'de, T: ValueEnum> Deserialize<'de> for Named<T> {
     fn deserialize<D: Deserializer<'de>>(input: D) -> Result<Self, D::Error> {
-        by_name(&String::deserialize(input)?).map(Self).map_err(de::Error::custom)
+        by_name(&String::deserialize(input)?)
+            .map(Self)
+            .map_err(de::Error::custom)
     }
 }
 
@@ -142,17 +165,29 @@ fn levels<'de, D: Deserializer<'de>>(input: D) -> Result<Vec<(&'static Rule, Lev
     let levels = BTreeMap::<RuleName, Named<Level>>::deserialize(input)?.into_iter();
     // Settings cannot hide their own edit.
     let levels = levels.filter(|(RuleName(rule), _)| **rule != settings_changed::RULE);
-    let levels = levels.map(|(RuleName(rule), Named(level))| (rule, level)).collect_vec();
-    let why = "because it means that something was not compared; accept its findings with `[[allow]]`";
-    match levels.iter().find(|(rule, level)| rule.levels == Levels::Undecided && *level != Level::Error) {
-        Some((rule, _)) => Err(de::Error::custom(format!("{} cannot be lowered, {why}", rule.id))),
+    let levels = levels
+        .map(|(RuleName(rule), Named(level))| (rule, level))
+        .collect_vec();
+    let why =
+        "because it means that something was not compared; accept its findings with `[[allow]]`";
+    match levels
+        .iter()
+        .find(|(rule, level)| rule.levels == Levels::Undecided && *level != Level::Error)
+    {
+        Some((rule, _)) => Err(de::Error::custom(format!(
+            "{} cannot be lowered, {why}",
+            rule.id
+        ))),
         None => Ok(levels),
     }
 }
 
 #[derive(Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
-#[serde(untagged, expecting = "expected a string or an array of strings, none of them empty")]
+#[serde(
+    untagged,
+    expecting = "expected a string or an array of strings, none of them empty"
+)]
 enum OneOrMany {
     One(Text),
     Many(Vec<Text>),
@@ -161,13 +196,18 @@ enum OneOrMany {
 fn texts<'de, D: Deserializer<'de>>(input: D) -> Result<Vec<String>, D::Error> {
     match OneOrMany::deserialize(input)? {
         OneOrMany::One(Text(text)) => Ok(vec![text]),
-        OneOrMany::Many(texts) if texts.is_empty() => Err(de::Error::custom("this array cannot be empty")),
+        OneOrMany::Many(texts) if texts.is_empty() => {
+            Err(de::Error::custom("this array cannot be empty"))
+        }
         OneOrMany::Many(texts) => Ok(texts.into_iter().map(|Text(text)| text).collect()),
     }
 }
 
 fn sources<'de, D: Deserializer<'de>>(input: D) -> Result<Vec<Source>, D::Error> {
-    texts(input)?.iter().map(|text| text.parse().map_err(de::Error::custom)).collect()
+    texts(input)?
+        .iter()
+        .map(|text| text.parse().map_err(de::Error::custom))
+        .collect()
 }
 
 /// Generates `docs/protoward.schema.json`.

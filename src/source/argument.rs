@@ -52,7 +52,10 @@ pub enum Revision {
     /// The commit where a range starts, and those in it that changed the schema: `git:v1..main`.
     Range(String, String),
     /// The releases whose tags match a pattern for `git tag --list`, perhaps from a first one on: `git:v*`, `git:v1.4..v*`.
-    Tags { first: Option<String>, pattern: String },
+    Tags {
+        first: Option<String>,
+        pattern: String,
+    },
 }
 
 /// The path in `git:REF:PATH`.
@@ -67,27 +70,55 @@ pub enum GitPath {
 impl Source {
     /// A file in memory.
     pub fn text(name: impl Into<String>, bytes: impl Into<Vec<u8>>) -> Self {
-        Self::Text { name: name.into(), bytes: bytes.into().into() }
+        Self::Text {
+            name: name.into(),
+            bytes: bytes.into().into(),
+        }
     }
 
     /// The file or directory, if it is read from disk.
     pub fn path(&self) -> Option<&Path> {
-        if let Self::Path(path) | Self::Tree(path) = self { Some(path) } else { None }
+        if let Self::Path(path) | Self::Tree(path) = self {
+            Some(path)
+        } else {
+            None
+        }
     }
 
     /// The revision of `git:REF` without a path.
     pub fn bare_revision(&self) -> Option<&Revision> {
-        if let Self::Git { revision, path: None, .. } = self { Some(revision) } else { None }
+        if let Self::Git {
+            revision,
+            path: None,
+            ..
+        } = self
+        {
+            Some(revision)
+        } else {
+            None
+        }
     }
 
     /// The name of the branch, tag or commit, if it is read from one.
     pub fn commit(&self) -> Option<&str> {
-        if let Self::Git { revision: Revision::Commit(name), .. } = self { Some(name) } else { None }
+        if let Self::Git {
+            revision: Revision::Commit(name),
+            ..
+        } = self
+        {
+            Some(name)
+        } else {
+            None
+        }
     }
 
     /// The topic or subject, if it is read from a live registry.
     pub fn locator(&self) -> Option<&Locator> {
-        if let Self::Registry(locator) = self { Some(locator) } else { None }
+        if let Self::Registry(locator) = self {
+            Some(locator)
+        } else {
+            None
+        }
     }
 
     /// Whether it is a topic on a running broker.
@@ -98,20 +129,34 @@ impl Source {
     /// The same file or directory at a revision. Sources that are not on disk stay the same.
     #[must_use]
     pub fn at_revision(&self, revision: &Revision) -> Self {
-        let Some(path) = self.path() else { return self.clone() };
+        let Some(path) = self.path() else {
+            return self.clone();
+        };
         let path = Some(GitPath::OnDisk(path.to_owned()));
-        Self::Git { revision: revision.clone(), path, is_tree: matches!(self, Self::Tree(_)) }
+        Self::Git {
+            revision: revision.clone(),
+            path,
+            is_tree: matches!(self, Self::Tree(_)),
+        }
     }
 
     /// Turns a path that is relative to `base` into one that is relative to the working directory.
     #[must_use]
     pub fn under(&self, base: &Path) -> Self {
         let mut source = self.clone();
-        if let Self::Path(path) | Self::Tree(path) | Self::Git { path: Some(GitPath::OnDisk(path)), .. } =
-            &mut source
+        if let Self::Path(path)
+        | Self::Tree(path)
+        | Self::Git {
+            path: Some(GitPath::OnDisk(path)),
+            ..
+        } = &mut source
             && base.components().any(|part| part != Component::CurDir)
         {
-            *path = base.join(&path).components().filter(|part| *part != Component::CurDir).collect();
+            *path = base
+                .join(&path)
+                .components()
+                .filter(|part| *part != Component::CurDir)
+                .collect();
         }
         source
     }
@@ -130,7 +175,11 @@ impl Source {
 
 impl Locator {
     pub(super) fn origin(&self) -> Origin {
-        let registry = if matches!(self, Self::Topic(_)) { "pulsar" } else { "confluent" };
+        let registry = if matches!(self, Self::Topic(_)) {
+            "pulsar"
+        } else {
+            "confluent"
+        };
         Origin::Registry(format!("{registry}:{}", self.name()))
     }
 }
@@ -143,16 +192,26 @@ impl Revision {
 
     pub(super) fn origin(&self, path: String) -> Origin {
         let revision = self.to_string();
-        if *self == Self::Index { Origin::Staged(path) } else { Origin::Commit { revision, path } }
+        if *self == Self::Index {
+            Origin::Staged(path)
+        } else {
+            Origin::Commit { revision, path }
+        }
     }
 
     fn parse(text: &str) -> Self {
-        let split = |dots| text.split_once(dots).map(|(from, to)| (from.to_owned(), to.to_owned()));
+        let split = |dots| {
+            text.split_once(dots)
+                .map(|(from, to)| (from.to_owned(), to.to_owned()))
+        };
         if text.is_empty() {
             Self::Index
         } else if text.contains(['*', '?', '[']) {
             let (first, pattern) = split("..").unwrap_or_else(|| (String::new(), text.to_owned()));
-            Self::Tags { first: (!first.is_empty()).then_some(first), pattern }
+            Self::Tags {
+                first: (!first.is_empty()).then_some(first),
+                pattern,
+            }
         } else if let Some((one, other)) = split("...") {
             Self::MergeBase(one, other)
         } else if let Some((from, to)) = split("..") {
@@ -166,7 +225,11 @@ impl Revision {
 impl GitPath {
     fn parse(text: &str) -> Self {
         let path = Path::new(text);
-        if is_anchored(path) { Self::OnDisk(path.into()) } else { Self::FromTop(path.components().collect()) }
+        if is_anchored(path) {
+            Self::OnDisk(path.into())
+        } else {
+            Self::FromTop(path.components().collect())
+        }
     }
 }
 
@@ -180,16 +243,24 @@ impl FromStr for Source {
 
     fn from_str(argument: &str) -> Result<Self, String> {
         match argument.split_once(':') {
-            Some(("pulsar", topic)) => return topic.parse().map(Locator::Topic).map(Self::Registry),
+            Some(("pulsar", topic)) => {
+                return topic.parse().map(Locator::Topic).map(Self::Registry);
+            }
             Some(("confluent", subject)) => return Locator::subject(subject).map(Self::Registry),
             _ => {}
         }
-        let (is_tree, rest) = argument.strip_prefix("tree:").map_or((false, argument), |rest| (true, rest));
+        let (is_tree, rest) = argument
+            .strip_prefix("tree:")
+            .map_or((false, argument), |rest| (true, rest));
         Ok(match rest.strip_prefix("git:") {
             Some(rest) => {
                 let (revision, path) = rest.split_once(':').unzip();
                 let revision = Revision::parse(revision.unwrap_or(rest));
-                Self::Git { revision, path: path.map(GitPath::parse), is_tree }
+                Self::Git {
+                    revision,
+                    path: path.map(GitPath::parse),
+                    is_tree,
+                }
             }
             None if is_tree => Self::Tree(rest.into()),
             None if rest == "-" => Self::Stdin,
@@ -204,7 +275,11 @@ impl fmt::Display for Source {
             f.write_str("tree:")?;
         }
         match self {
-            Self::Git { revision, path: None, .. } => write!(f, "git:{revision}"),
+            Self::Git {
+                revision,
+                path: None,
+                ..
+            } => write!(f, "git:{revision}"),
             _ => f.write_str(&self.origin().argument()),
         }
     }
@@ -214,9 +289,17 @@ impl fmt::Display for Revision {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Index => Ok(()),
-            Self::Commit(name) | Self::Tags { first: None, pattern: name } => f.write_str(name),
+            Self::Commit(name)
+            | Self::Tags {
+                first: None,
+                pattern: name,
+            } => f.write_str(name),
             Self::MergeBase(one, other) => write!(f, "{one}...{other}"),
-            Self::Range(from, to) | Self::Tags { first: Some(from), pattern: to } => {
+            Self::Range(from, to)
+            | Self::Tags {
+                first: Some(from),
+                pattern: to,
+            } => {
                 write!(f, "{from}..{to}")
             }
         }
@@ -242,13 +325,21 @@ mod tests {
 
     #[test]
     fn revisions() {
-        let tags =
-            |first: Option<&str>| Revision::Tags { first: first.map(Into::into), pattern: "v*".into() };
+        let tags = |first: Option<&str>| Revision::Tags {
+            first: first.map(Into::into),
+            pattern: "v*".into(),
+        };
         for (argument, expected) in [
             ("git:", Some(Revision::Index)),
             ("git:main", Some(Revision::Commit("main".into()))),
-            ("git:main...", Some(Revision::MergeBase("main".into(), String::new()))),
-            ("tree:git:v1..v2", Some(Revision::Range("v1".into(), "v2".into()))),
+            (
+                "git:main...",
+                Some(Revision::MergeBase("main".into(), String::new())),
+            ),
+            (
+                "tree:git:v1..v2",
+                Some(Revision::Range("v1".into(), "v2".into())),
+            ),
             ("git:v*", Some(tags(None))),
             ("git:v1.4..v*", Some(tags(Some("v1.4")))),
             ("git:main:", None),
@@ -259,7 +350,11 @@ mod tests {
             ("pulsar:shop/prod/orders", None),
             ("confluent::.eu:shop/money.proto", None),
         ] {
-            assert_eq!(parse(argument).bare_revision(), expected.as_ref(), "{argument}");
+            assert_eq!(
+                parse(argument).bare_revision(),
+                expected.as_ref(),
+                "{argument}"
+            );
             assert_eq!(parse(argument).to_string(), argument);
         }
     }
@@ -274,7 +369,10 @@ mod tests {
             ("git:main:a.proto", "git:main:a.proto"),
             ("-", "-"),
         ] {
-            assert_eq!(parse(argument).at_revision(&Revision::Index).to_string(), expected);
+            assert_eq!(
+                parse(argument).at_revision(&Revision::Index).to_string(),
+                expected
+            );
         }
     }
 
@@ -292,7 +390,11 @@ mod tests {
             ("/x", "a.proto", "/x/a.proto"),
             ("..", "/abs/a.proto", "/abs/a.proto"),
         ] {
-            assert_eq!(parse(argument).under(Path::new(base)).to_string(), expected, "{base} {argument}");
+            assert_eq!(
+                parse(argument).under(Path::new(base)).to_string(),
+                expected,
+                "{base} {argument}"
+            );
         }
     }
 }

@@ -26,34 +26,59 @@ pub(super) struct AvroChanges {
 
 impl AvroChanges {
     /// Adds the changes since a commit. The latest one comes last.
-    pub(super) fn add(&mut self, context: &Context<'_>, old: &Snapshot, directory: &Tracked) -> Result<()> {
+    pub(super) fn add(
+        &mut self,
+        context: &Context<'_>,
+        old: &Snapshot,
+        directory: &Tracked,
+    ) -> Result<()> {
         let differing = directory.differing(old, context.inputs.max_size, |file| is_avro(file))?;
         self.deleted.clear();
         if differing.is_empty() {
             return Ok(());
         }
         let [was, is] = indexes(context, old, directory)?;
-        let is_inside =
-            |file: &&Path| file.starts_with(&directory.path) && !directory.is_excluded(file, context.inputs);
-        let (mut changed, deleted): (Vec<&Path>, Vec<_>) =
-            differing.iter().map(PathBuf::as_path).partition(|file| is.files.contains_key(*file));
+        let is_inside = |file: &&Path| {
+            file.starts_with(&directory.path) && !directory.is_excluded(file, context.inputs)
+        };
+        let (mut changed, deleted): (Vec<&Path>, Vec<_>) = differing
+            .iter()
+            .map(PathBuf::as_path)
+            .partition(|file| is.files.contains_key(*file));
         changed.retain(is_inside);
         // A type that is checked in its own file is not reported again for each schema that uses it.
-        let edited =
-            changed.iter().filter(|file| was.files.contains_key(**file)).flat_map(|file| is.defined_by(file));
-        let checked: HashSet<&String> =
-            edited.filter(|name| was.defining(name).eq(is.defining(name))).collect();
-        let others = differing.iter().flat_map(|file| [was.defined_by(file), is.defined_by(file)]).flatten();
-        let others = others.filter(|name| !checked.contains(name) && was.defining(name).next().is_some());
+        let edited = changed
+            .iter()
+            .filter(|file| was.files.contains_key(**file))
+            .flat_map(|file| is.defined_by(file));
+        let checked: HashSet<&String> = edited
+            .filter(|name| was.defining(name).eq(is.defining(name)))
+            .collect();
+        let others = differing
+            .iter()
+            .flat_map(|file| [was.defined_by(file), is.defined_by(file)])
+            .flatten();
+        let others =
+            others.filter(|name| !checked.contains(name) && was.defining(name).next().is_some());
         changed.extend(users(&is, others.collect()).into_iter().filter(is_inside));
-        let new = changed.iter().filter(|file| !was.files.contains_key(**file));
-        let moved: HashSet<&Path> = new.filter_map(|file| predecessor(file, &was, &is)).collect();
+        let new = changed
+            .iter()
+            .filter(|file| !was.files.contains_key(**file));
+        let moved: HashSet<&Path> = new
+            .filter_map(|file| predecessor(file, &was, &is))
+            .collect();
         self.changed.extend(changed.into_iter().map(Path::to_owned));
-        let is_gone =
-            |file: &&Path| is_inside(file) && was.files.contains_key(*file) && !moved.contains(file);
+        let is_gone = |file: &&Path| {
+            is_inside(file) && was.files.contains_key(*file) && !moved.contains(file)
+        };
         for file in deleted.into_iter().filter(is_gone) {
-            let name = was.defined_by(file).first().cloned().unwrap_or_else(|| with_slashes(file));
-            self.deleted.push(avro_sets::removed(&name, &old.origin(file)));
+            let name = was
+                .defined_by(file)
+                .first()
+                .cloned()
+                .unwrap_or_else(|| with_slashes(file));
+            self.deleted
+                .push(avro_sets::removed(&name, &old.origin(file)));
         }
         Ok(())
     }
@@ -61,18 +86,29 @@ impl AvroChanges {
 
 /// The files that use some types, directly or indirectly.
 fn users<'i>(index: &'i AvroIndex, mut types: Vec<&'i String>) -> BTreeSet<&'i Path> {
-    let uses = index.files.iter().flat_map(|(file, it)| it.missing.iter().map(move |name| (name, &**file)));
+    let uses = index
+        .files
+        .iter()
+        .flat_map(|(file, it)| it.missing.iter().map(move |name| (name, &**file)));
     let mut users = uses.into_group_map();
     let mut found = BTreeSet::new();
     while let Some(name) = types.pop() {
-        let new = users.remove(name).into_iter().flatten().filter(|file| found.insert(*file));
+        let new = users
+            .remove(name)
+            .into_iter()
+            .flatten()
+            .filter(|file| found.insert(*file));
         types.extend(new.flat_map(|file| index.defined_by(file)));
     }
     found
 }
 
 /// The deleted file that defined the same type as a new one. Git does not recognize a small file that was both moved and edited.
-pub(super) fn old_path(context: &Context<'_>, old: &Snapshot, new: &Tracked) -> Result<Option<PathBuf>> {
+pub(super) fn old_path(
+    context: &Context<'_>,
+    old: &Snapshot,
+    new: &Tracked,
+) -> Result<Option<PathBuf>> {
     let [was, is] = indexes(context, old, new)?;
     Ok(predecessor(&new.path, &was, &is).map(Path::to_owned))
 }
@@ -81,9 +117,12 @@ fn predecessor<'i>(path: &Path, was: &'i AvroIndex, is: &AvroIndex) -> Option<&'
     let types = is.defined_by(path);
     // If a file was split, none of its parts replaces it.
     let is_whole = |file: &Path| types.len() > 1 || was.defined_by(file).len() == 1;
-    let replaced =
-        was.defining(types.first()?).filter(|file| !is.files.contains_key(*file) && is_whole(file));
-    replaced.max_by_key(|file| shared_parts(file, path)).map(PathBuf::as_path)
+    let replaced = was
+        .defining(types.first()?)
+        .filter(|file| !is.files.contains_key(*file) && is_whole(file));
+    replaced
+        .max_by_key(|file| shared_parts(file, path))
+        .map(PathBuf::as_path)
 }
 
 fn indexes(context: &Context<'_>, old: &Snapshot, new: &Tracked) -> Result<[Rc<AvroIndex>; 2]> {

@@ -32,7 +32,12 @@ pub struct AvroIndex {
 }
 
 impl AvroIndex {
-    pub fn new(tree: FileTree, top: PathBuf, paths: Vec<PathBuf>, max_size: MaxSize) -> Result<Self> {
+    pub fn new(
+        tree: FileTree,
+        top: PathBuf,
+        paths: Vec<PathBuf>,
+        max_size: MaxSize,
+    ) -> Result<Self> {
         let (mut files, mut small_texts) = (BTreeMap::new(), HashMap::default());
         let mut by_name: HashMap<String, Vec<PathBuf>> = HashMap::default();
         for file in paths.into_iter().filter(|file| is_avro(file)) {
@@ -53,7 +58,14 @@ impl AvroIndex {
             }
             files.insert(file, names);
         }
-        Ok(Self { tree, top, files, by_name, small_texts, imports: Cell::new(0) })
+        Ok(Self {
+            tree,
+            top,
+            files,
+            by_name,
+            small_texts,
+            imports: Cell::new(0),
+        })
     }
 
     /// The files that define a type at their top level.
@@ -67,15 +79,27 @@ impl AvroIndex {
     }
 
     /// Reads a file for the schema `user`.
-    pub fn import(&self, file: &Path, user: &Origin, max_size: MaxSize) -> Result<(Origin, Vec<u8>)> {
+    pub fn import(
+        &self,
+        file: &Path,
+        user: &Origin,
+        max_size: MaxSize,
+    ) -> Result<(Origin, Vec<u8>)> {
         if self.imports.replace(self.imports.get() + 1) >= MAX_IMPORTS {
             let message = format!("the Avro schemas use other files more than {MAX_IMPORTS} times");
-            return Err(InputError::new(ErrorKind::TooLarge, user, message).help("check fewer at a time"));
+            return Err(
+                InputError::new(ErrorKind::TooLarge, user, message).help("check fewer at a time")
+            );
         }
-        let path =
-            self.tree.snapshot().map_or_else(|| relative_to_here(&self.top.join(file)), |_| file.to_owned());
-        let bytes =
-            self.small_texts.get(file).cloned().map_or_else(|| self.tree.read(&path, max_size), Ok)?;
+        let path = self.tree.snapshot().map_or_else(
+            || relative_to_here(&self.top.join(file)),
+            |_| file.to_owned(),
+        );
+        let bytes = self
+            .small_texts
+            .get(file)
+            .cloned()
+            .map_or_else(|| self.tree.read(&path, max_size), Ok)?;
         Ok((self.tree.editable(&path), bytes))
     }
 }

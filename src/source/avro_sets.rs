@@ -46,40 +46,68 @@ pub(super) fn split(mut history: History, is_audit: bool) -> Vec<History> {
     let is_only_avro = |it: &Input| !it.avro.is_empty() && it.fails_with(ErrorKind::NoSchema);
     let (is_one_file, members) = (history.versions[last].stored().is_some(), members(&history));
     // A directory with one schema is a version of it, whatever its name is.
-    if history.versions.iter().all(|it| it.avro.is_empty() || it.avro.len() == 1 && is_only_avro(it)) {
+    if history
+        .versions
+        .iter()
+        .all(|it| it.avro.is_empty() || it.avro.len() == 1 && is_only_avro(it))
+    {
         for version in &mut history.versions {
-            *version = version.avro.pop().map_or_else(|| version.clone(), |(_, only)| only);
+            *version = version
+                .avro
+                .pop()
+                .map_or_else(|| version.clone(), |(_, only)| only);
         }
         return vec![history];
     }
     let (mut all, latest) = (Vec::new(), members[last].clone());
-    for mut chain in chains(members).into_iter().filter(|chain| !is_one_file || chain[0].at == last) {
+    for mut chain in chains(members)
+        .into_iter()
+        .filter(|chain| !is_one_file || chain[0].at == last)
+    {
         if !is_audit && chain.len() == 1 && chain[0].at == last {
-            let lower =
-                version_name::lower_versions(chain[0].file(), latest.iter().map(|it| (it.file(), it)));
+            let lower = version_name::lower_versions(
+                chain[0].file(),
+                latest.iter().map(|it| (it.file(), it)),
+            );
             chain.extend(lower.into_iter().rev().cloned());
         }
         let (newest, oldest) = (&chain[0], &chain[chain.len() - 1]);
         let before = |at: usize| Some(Arc::clone(&history.versions[at.checked_sub(1)?].version));
         if newest.at < last && (is_audit || newest.at + 1 == last) {
             let change = removed(newest.element(), &newest.input.version.origin);
-            history.changes.push(FileChange { existing: before(newest.at + 1), ..change });
+            history.changes.push(FileChange {
+                existing: before(newest.at + 1),
+                ..change
+            });
         }
         if oldest.at > 0 && !is_one_file && (is_audit || oldest.at == last && chain.len() == 1) {
             let change = new(oldest.element(), &oldest.input.version.origin);
-            history.changes.push(FileChange { existing: before(oldest.at), ..change });
+            history.changes.push(FileChange {
+                existing: before(oldest.at),
+                ..change
+            });
         }
         let mut versions: Vec<Input> = chain.iter().rev().map(|it| it.input.clone()).collect();
         let is_changed = versions.windows(2).any(|it| !is_same(&it[0], &it[1]));
         let is_wrong = versions.len() == 1 && (is_one_file || newest.input.content.is_err());
-        if is_audit && versions.len() > 1 || newest.at == last && (is_changed || is_wrong || is_one_file) {
+        if is_audit && versions.len() > 1
+            || newest.at == last && (is_changed || is_wrong || is_one_file)
+        {
             // An old version cannot be corrected any more.
             let is_broken = |it: &mut Input| !is_audit && it.fails_with(ErrorKind::InvalidSchema);
             let broken = versions.extract_if(..versions.len() - 1, is_broken);
-            let changes =
-                broken.map(|it| file_skipped::had_errors(&newest.path, &it.errors()[0])).collect_vec();
-            let (may_be_first, compared_with) = (!changes.is_empty(), history.compared_with.clone());
-            all.push(History { versions, compared_with, may_be_first, changes, ..History::default() });
+            let changes = broken
+                .map(|it| file_skipped::had_errors(&newest.path, &it.errors()[0]))
+                .collect_vec();
+            let (may_be_first, compared_with) =
+                (!changes.is_empty(), history.compared_with.clone());
+            all.push(History {
+                versions,
+                compared_with,
+                may_be_first,
+                changes,
+                ..History::default()
+            });
         }
     }
     for input in &mut history.versions {
@@ -87,7 +115,10 @@ pub(super) fn split(mut history: History, is_audit: bool) -> Vec<History> {
             input.clear();
         }
     }
-    let has_more = |it: &Input| it.files().is_none_or(|files| !is_one_file && !files.own().is_empty());
+    let has_more = |it: &Input| {
+        it.files()
+            .is_none_or(|files| !is_one_file && !files.own().is_empty())
+    };
     let has_remarks = !history.changes.is_empty() || !history.errors.is_empty();
     if all.is_empty() || has_remarks || history.versions.iter().any(has_more) {
         all.insert(0, history);
@@ -109,7 +140,11 @@ pub(super) fn removed(name: &str, file: &Origin) -> FileChange {
 fn is_same(old: &Input, new: &Input) -> bool {
     match (old.stored(), new.stored()) {
         (Some(old), Some(new)) => old.is_identical(new),
-        _ => old.errors().iter().map(|it| &it.message).eq(new.errors().iter().map(|it| &it.message)),
+        _ => old
+            .errors()
+            .iter()
+            .map(|it| &it.message)
+            .eq(new.errors().iter().map(|it| &it.message)),
     }
 }
 
@@ -117,10 +152,26 @@ fn is_same(old: &Input, new: &Input) -> bool {
 fn members(history: &History) -> Vec<Vec<Member>> {
     let of_version = |(at, version): (usize, &Input)| {
         let itself = version.is_avro().then(|| (String::new(), version.clone()));
-        let member = |(path, input): (String, Input)| Member { at, path, name: input.roots().pop(), input };
-        version.avro.iter().cloned().chain(itself).map(member).collect()
+        let member = |(path, input): (String, Input)| Member {
+            at,
+            path,
+            name: input.roots().pop(),
+            input,
+        };
+        version
+            .avro
+            .iter()
+            .cloned()
+            .chain(itself)
+            .map(member)
+            .collect()
     };
-    history.versions.iter().enumerate().map(of_version).collect()
+    history
+        .versions
+        .iter()
+        .enumerate()
+        .map(of_version)
+        .collect()
 }
 
 /// The versions of each schema, newest first. They have the same full name, or else the same path or simple name.
@@ -134,16 +185,27 @@ fn chains(versions: Vec<Vec<Member>>) -> Vec<Vec<Member>> {
     ];
     let mut chains: Vec<Vec<Member>> = Vec::new();
     for mut members in versions.into_iter().rev() {
-        let Some(at) = members.first().map(|it| it.at) else { continue };
+        let Some(at) = members.first().map(|it| it.at) else {
+            continue;
+        };
         for key in KEYS {
             let mut open: HashMap<_, VecDeque<usize>> = HashMap::default();
-            let oldest = chains.iter().filter_map(|it| it.last()).enumerate().filter(|(_, it)| it.at > at);
+            let oldest = chains
+                .iter()
+                .filter_map(|it| it.last())
+                .enumerate()
+                .filter(|(_, it)| it.at > at);
             for (place, key) in oldest.filter_map(|(place, it)| Some((place, key(it)?))) {
                 open.entry(key).or_default().push_back(place);
             }
-            let places: Vec<_> = members.iter().map(|it| open.get_mut(&key(it)?)?.pop_front()).collect();
+            let places: Vec<_> = members
+                .iter()
+                .map(|it| open.get_mut(&key(it)?)?.pop_front())
+                .collect();
             for (member, place) in std::mem::take(&mut members).into_iter().zip(places) {
-                place.map_or(&mut members, |place| &mut chains[place]).push(member);
+                place
+                    .map_or(&mut members, |place| &mut chains[place])
+                    .push(member);
             }
         }
         chains.extend(members.into_iter().map(|member| vec![member]));

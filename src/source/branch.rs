@@ -35,7 +35,9 @@ impl<'a> Branch<'a> {
             return Ok(None);
         }
         match Self::open(inputs, directory) {
-            Err(error) if matches!(error.kind, ErrorKind::NoRepository | ErrorKind::NoRevision) => Ok(None),
+            Err(error) if matches!(error.kind, ErrorKind::NoRepository | ErrorKind::NoRevision) => {
+                Ok(None)
+            }
             found => found,
         }
     }
@@ -43,31 +45,63 @@ impl<'a> Branch<'a> {
     fn open(inputs: &'a Inputs, directory: PathBuf) -> Result<Option<Self>> {
         let context = Context::new(inputs);
         let mut new = Tracked::at(&GitPath::OnDisk(directory), None, &context.repositories)?;
-        new.snapshot = inputs.staged.then(|| Snapshot::of_index(&new.repository)).transpose()?;
+        new.snapshot = inputs
+            .staged
+            .then(|| Snapshot::of_index(&new.repository))
+            .transpose()?;
         // What has changed since a release is not the work of this branch.
         let revision = match inputs.against.last().and_then(Source::bare_revision) {
-            Some(it) if !it.is_list() && !new.repository.is_tag(&it.to_string())? => Some(it.clone()),
-            _ => Base::find(&new.repository, None, false)?.commit.map(Revision::Commit),
+            Some(it) if !it.is_list() && !new.repository.is_tag(&it.to_string())? => {
+                Some(it.clone())
+            }
+            _ => Base::find(&new.repository, None, false)?
+                .commit
+                .map(Revision::Commit),
         };
-        let old =
-            revision.map(|it| new.history(&it, &mut Vec::new())).transpose()?.and_then(|mut it| it.pop());
+        let old = revision
+            .map(|it| new.history(&it, &mut Vec::new()))
+            .transpose()?
+            .and_then(|mut it| it.pop());
         Ok(old.map(|old| Self { context, new, old }))
     }
 
     /// The changes to the settings. If they were searched for by a `name`, a nearer file with that name may have been deleted. A file
     /// that git does not track is not part of the branch.
-    pub fn settings(&self, file: Option<&SettingsFile>, name: Option<&str>) -> Result<Vec<FileChange>> {
-        let Self { new: Tracked { repository, .. }, old, context } = self;
+    pub fn settings(
+        &self,
+        file: Option<&SettingsFile>,
+        name: Option<&str>,
+    ) -> Result<Vec<FileChange>> {
+        let Self {
+            new: Tracked { repository, .. },
+            old,
+            context,
+        } = self;
         let own = file.and_then(|file| repository.inside(&file.path));
         let here = repository.inside(Path::new(".")).unwrap_or_default();
-        let searched = name.into_iter().flat_map(|name| here.ancestors().map(move |above| above.join(name)));
+        let searched = name
+            .into_iter()
+            .flat_map(|name| here.ancestors().map(move |above| above.join(name)));
         let mut changes = Vec::new();
-        for path in searched.take_while(|path| Some(path) != own.as_ref()).chain(own.clone()) {
-            let is = file.filter(|_| Some(&path) == own.as_ref()).map(|file| &*file.bytes);
-            let was = old.exists(&path)?.then(|| old.read(&path, context.inputs.max_size)).transpose()?;
+        for path in searched
+            .take_while(|path| Some(path) != own.as_ref())
+            .chain(own.clone())
+        {
+            let is = file
+                .filter(|_| Some(&path) == own.as_ref())
+                .map(|file| &*file.bytes);
+            let was = old
+                .exists(&path)?
+                .then(|| old.read(&path, context.inputs.max_size))
+                .transpose()?;
             if was.is_some() || is.is_some() && repository.is_tracked(&path)? {
                 let file = repository.origin_on_disk(&path);
-                changes.extend(settings_changed::compare(&file, &old.name, was.as_deref(), is));
+                changes.extend(settings_changed::compare(
+                    &file,
+                    &old.name,
+                    was.as_deref(),
+                    is,
+                ));
             }
         }
         Ok(changes)
@@ -78,37 +112,61 @@ impl<'a> Branch<'a> {
         let Self { new, old, context } = self;
         let inside = |path: &Path| new.repository.inside(path);
         let mut named = Vec::new();
-        for source in subjects.iter().flat_map(|it| it.proposed.iter().chain(&it.against)) {
+        for source in subjects
+            .iter()
+            .flat_map(|it| it.proposed.iter().chain(&it.against))
+        {
             named.extend(match source {
-                Source::Git { path: Some(path), .. } => Some(context.repositories.locate(path)?.1),
+                Source::Git {
+                    path: Some(path), ..
+                } => Some(context.repositories.locate(path)?.1),
                 _ => source.path().and_then(inside),
             });
         }
-        let is_open =
-            |file: &Path| file.starts_with(&new.path) && !named.iter().any(|it| file.starts_with(it));
-        let mut files =
-            new.differing(old, context.inputs.max_size, |file| is_schema(file) && is_open(file))?;
+        let is_open = |file: &Path| {
+            file.starts_with(&new.path) && !named.iter().any(|it| file.starts_with(it))
+        };
+        let mut files = new.differing(old, context.inputs.max_size, |file| {
+            is_schema(file) && is_open(file)
+        })?;
         files.retain(|file| !self.is_excluded(file, subjects));
         for (inputs, source) in subjects.iter().flat_map(|it| repeat(it).zip(&it.proposed)) {
             if !files.is_empty() {
                 let versions = proposed::read(&Context::new(inputs), source).versions;
-                files =
-                    &files - &versions.iter().flat_map(Input::paths).filter_map(|it| inside(&it)).collect();
+                files = &files
+                    - &versions
+                        .iter()
+                        .flat_map(Input::paths)
+                        .filter_map(|it| inside(&it))
+                        .collect();
             }
         }
         let origins = files.iter().map(|file| new.repository.origin_on_disk(file));
-        Ok(origins.map(|it| file_skipped::has_no_subject(&it)).collect())
+        Ok(origins
+            .map(|it| file_skipped::has_no_subject(&it))
+            .collect())
     }
 
     /// Only the text of a file tells its package.
     fn is_excluded(&self, file: &Path, subjects: &[&Inputs]) -> bool {
         let max_size = self.context.inputs.max_size;
         let package = std::cell::LazyCell::new(|| {
-            let text = self.new.read(file, max_size).or_else(|_| self.old.read(file, max_size));
-            syntax::parse("", &text.unwrap_or_default()).file.package.into_owned()
+            let text = self
+                .new
+                .read(file, max_size)
+                .or_else(|_| self.old.read(file, max_size));
+            syntax::parse("", &text.unwrap_or_default())
+                .file
+                .package
+                .into_owned()
         });
-        let mut packages = subjects.iter().flat_map(|it| &it.exclude).filter(|_| is_proto(file));
-        subjects.iter().any(|inputs| self.new.is_excluded(file, inputs))
+        let mut packages = subjects
+            .iter()
+            .flat_map(|it| &it.exclude)
+            .filter(|_| is_proto(file));
+        subjects
+            .iter()
+            .any(|inputs| self.new.is_excluded(file, inputs))
             || packages.any(|pattern| wording::exclusion(pattern)(&package))
     }
 }

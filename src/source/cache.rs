@@ -10,7 +10,11 @@ use crate::model::Result;
 pub(super) type Cache<K, V> = RefCell<HashMap<K, V>>;
 
 /// The value for a key. `make` runs if there is none yet, and may use the cache itself. Errors are not remembered.
-pub fn cached<K, V: Clone>(cache: &Cache<K::Owned, V>, key: &K, make: impl FnOnce() -> Result<V>) -> Result<V>
+pub fn cached<K, V: Clone>(
+    cache: &Cache<K::Owned, V>,
+    key: &K,
+    make: impl FnOnce() -> Result<V>,
+) -> Result<V>
 where
     K: ?Sized + Eq + Hash + ToOwned<Owned: Eq + Hash>,
 {

@@ -44,16 +44,30 @@ impl Commands {
     }
 
     fn slot(&self, command: &Command) -> Slot {
-        let key =
-            command.get_args().map(Into::into).chain(command.get_current_dir().map(Into::into)).collect();
-        Arc::clone(self.0.lock().unwrap_or_else(PoisonError::into_inner).entry(key).or_default())
+        let key = command
+            .get_args()
+            .map(Into::into)
+            .chain(command.get_current_dir().map(Into::into))
+            .collect();
+        Arc::clone(
+            self.0
+                .lock()
+                .unwrap_or_else(PoisonError::into_inner)
+                .entry(key)
+                .or_default(),
+        )
     }
 }
 
 /// No command outlives the check: this waits for those that run in the background, and keeps the others from starting.
 impl Drop for Commands {
     fn drop(&mut self) {
-        for slot in self.0.get_mut().unwrap_or_else(PoisonError::into_inner).values() {
+        for slot in self
+            .0
+            .get_mut()
+            .unwrap_or_else(PoisonError::into_inner)
+            .values()
+        {
             slot.get_or_init(|| Err(error(ErrorKind::Git, "no longer needed")));
         }
     }
@@ -73,21 +87,36 @@ fn run(mut command: Command) -> Result<Arc<Reply>> {
         return Err(error(ErrorKind::TooLarge, message));
     }
     let [stdout, stderr] = [&stdout, &stderr].map(|bytes| String::from_utf8_lossy(bytes));
-    Ok(Arc::new(Reply { status, stdout: stdout.into(), stderr: stderr.into() }))
+    Ok(Arc::new(Reply {
+        status,
+        stdout: stdout.into(),
+        stderr: stderr.into(),
+    }))
 }
 
 /// Like [`Command::output`], but stops at [`MAX_OUTPUT`]. Closing the pipe ends the command.
 fn capture(command: &mut Command) -> io::Result<(ExitStatus, [Vec<u8>; 2])> {
     fn read(pipe: Option<impl Read>) -> io::Result<Vec<u8>> {
         let mut bytes = Vec::new();
-        pipe.ok_or(io::ErrorKind::BrokenPipe)?.take(MAX_OUTPUT).read_to_end(&mut bytes)?;
+        pipe.ok_or(io::ErrorKind::BrokenPipe)?
+            .take(MAX_OUTPUT)
+            .read_to_end(&mut bytes)?;
         Ok(bytes)
     }
-    let mut child = command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn()?;
+    let mut child = command
+        .stdin(Stdio::null())
+        .stdout(Stdio::piped())
+        .stderr(Stdio::piped())
+        .spawn()?;
     // Git would block if nobody read its warnings in the meantime.
     let stderr = child.stderr.take();
-    let stderr = thread::Builder::new().stack_size(128 << 10).spawn(|| read(stderr));
+    let stderr = thread::Builder::new()
+        .stack_size(128 << 10)
+        .spawn(|| read(stderr));
     let stdout = read(child.stdout.take());
     let status = child.wait()?;
-    Ok((status, [stdout?, stderr?.join().map_err(|_| io::ErrorKind::Other)??]))
+    Ok((
+        status,
+        [stdout?, stderr?.join().map_err(|_| io::ErrorKind::Other)??],
+    ))
 }

@@ -25,25 +25,60 @@ pub(super) struct Context<'a> {
 impl<'a> Context<'a> {
     pub(super) fn new(inputs: &'a Inputs) -> Self {
         let repositories = Repositories::new(&inputs.environment);
-        Self { inputs, repositories, reads_avro: true, strategy: None, avro_indexes: Cache::default() }
+        Self {
+            inputs,
+            repositories,
+            reads_avro: true,
+            strategy: None,
+            avro_indexes: Cache::default(),
+        }
     }
 
     /// The Avro schemas that git knows in a snapshot, or else in the work tree.
-    pub fn avro_in_git(&self, repository: &Repository, snapshot: Option<&Snapshot>) -> Result<Rc<AvroIndex>> {
-        let top = repository.top.clone().filter(|_| snapshot.is_none()).unwrap_or_default();
+    pub fn avro_in_git(
+        &self,
+        repository: &Repository,
+        snapshot: Option<&Snapshot>,
+    ) -> Result<Rc<AvroIndex>> {
+        let top = repository
+            .top
+            .clone()
+            .filter(|_| snapshot.is_none())
+            .unwrap_or_default();
         let tree = FileTree(snapshot.cloned());
-        cached(&self.avro_indexes, &(repository.git_dir.clone(), tree.origin(&top)), || {
-            let files = repository.files(snapshot)?.paths().map(PathBuf::from).collect();
-            AvroIndex::new(tree, top, files, self.inputs.max_size).map(Rc::new)
-        })
+        cached(
+            &self.avro_indexes,
+            &(repository.git_dir.clone(), tree.origin(&top)),
+            || {
+                let files = repository
+                    .files(snapshot)?
+                    .paths()
+                    .map(PathBuf::from)
+                    .collect();
+                AvroIndex::new(tree, top, files, self.inputs.max_size).map(Rc::new)
+            },
+        )
     }
 
     /// The Avro schemas directly in a directory on disk.
     pub(super) fn avro_in_directory(&self, directory: &Path) -> Result<Rc<AvroIndex>> {
-        cached(&self.avro_indexes, &(PathBuf::new(), directory.into()), || {
-            let files = FileTree::DISK.list(directory)?.into_iter().filter(|it| !it.is_dir);
-            let files = files.map(|it| it.name.into()).collect();
-            AvroIndex::new(FileTree::DISK, directory.to_owned(), files, self.inputs.max_size).map(Rc::new)
-        })
+        cached(
+            &self.avro_indexes,
+            &(PathBuf::new(), directory.into()),
+            || {
+                let files = FileTree::DISK
+                    .list(directory)?
+                    .into_iter()
+                    .filter(|it| !it.is_dir);
+                let files = files.map(|it| it.name.into()).collect();
+                AvroIndex::new(
+                    FileTree::DISK,
+                    directory.to_owned(),
+                    files,
+                    self.inputs.max_size,
+                )
+                .map(Rc::new)
+            },
+        )
     }
 }

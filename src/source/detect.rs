@@ -10,8 +10,16 @@ use crate::pulsar::envelope;
 pub(super) const ALL_VERSIONS: &str = "getSchemaResponses";
 
 /// Members that only registry responses have.
-const RESPONSE_KEYS: [&str; 8] =
-    [ALL_VERSIONS, "schemaInfo", "data", "schema", "schemaType", "type", "properties", "version"];
+const RESPONSE_KEYS: [&str; 8] = [
+    ALL_VERSIONS,
+    "schemaInfo",
+    "data",
+    "schema",
+    "schemaType",
+    "type",
+    "properties",
+    "version",
+];
 
 /// What an input is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
@@ -45,22 +53,35 @@ impl InputType {
             return Ok(Self::DescriptorSet);
         }
         let path = Path::new(input.path());
-        if path.extension().is_some_and(|extension| extension == "avdl") {
-            return Err(unsupported(input, "Avro IDL is not supported: convert it to `.avsc` files"));
+        if path
+            .extension()
+            .is_some_and(|extension| extension == "avdl")
+        {
+            return Err(unsupported(
+                input,
+                "Avro IDL is not supported: convert it to `.avsc` files",
+            ));
         }
         let named = Self::of_name(path);
         if named == Some(Self::Avro) {
             return Ok(Self::Avro);
         }
         // Skips white space, byte order marks and the zero bytes of UTF-16.
-        let is_skipped = |byte: u8| byte.is_ascii_whitespace() || b"\0\xef\xbb\xbf\xfe\xff".contains(&byte);
+        let is_skipped =
+            |byte: u8| byte.is_ascii_whitespace() || b"\0\xef\xbb\xbf\xfe\xff".contains(&byte);
         let mut start = bytes.iter().filter(|byte| !is_skipped(**byte));
         let first = start.next();
         // A source with a syntax error can start with a brace, too, and a template with two.
-        let is_json = |second| second == b'"' || first == Some(&b'[') && matches!(second, b'{' | b'[');
-        let may_be_json = named != Some(Self::Proto) || start.clone().next().copied().is_some_and(is_json);
+        let is_json =
+            |second| second == b'"' || first == Some(&b'[') && matches!(second, b'{' | b'[');
+        let may_be_json =
+            named != Some(Self::Proto) || start.clone().next().copied().is_some_and(is_json);
         if matches!(first, Some(b'{' | b'[')) && may_be_json {
-            return if first == Some(&b'[') { Ok(Self::Registry) } else { detect_object(bytes, input) };
+            return if first == Some(&b'[') {
+                Ok(Self::Registry)
+            } else {
+                detect_object(bytes, input)
+            };
         }
         if is_truncated_set(bytes) {
             return Ok(Self::DescriptorSet);
@@ -71,8 +92,13 @@ impl InputType {
         match named {
             Some(Self::Native) => Err(no_schema(input)),
             Some(named) => Ok(named),
-            None if std::str::from_utf8(bytes).is_ok_and(|text| !text.contains('\0')) => Ok(Self::Proto),
-            None => Err(unsupported(input, "cannot detect what this file contains: set `--input-type`")),
+            None if std::str::from_utf8(bytes).is_ok_and(|text| !text.contains('\0')) => {
+                Ok(Self::Proto)
+            }
+            None => Err(unsupported(
+                input,
+                "cannot detect what this file contains: set `--input-type`",
+            )),
         }
     }
 }
@@ -88,16 +114,24 @@ fn detect_object(bytes: &[u8], input: &Origin) -> Result<InputType> {
     ];
     let (text, mut row) = (envelope::to_utf8(bytes), TYPES.len());
     let read = envelope::each_member(&text, |key, _| {
-        row = TYPES[..row].iter().position(|(keys, _)| keys.contains(&key)).unwrap_or(row);
+        row = TYPES[..row]
+            .iter()
+            .position(|(keys, _)| keys.contains(&key))
+            .unwrap_or(row);
     });
     if read.is_err() {
         // A list is always a response.
-        let is_list = text.windows(ALL_VERSIONS.len()).any(|part| part == ALL_VERSIONS.as_bytes());
-        return Ok(if is_list { InputType::Registry } else { InputType::Native });
+        let is_list = text
+            .windows(ALL_VERSIONS.len())
+            .any(|part| part == ALL_VERSIONS.as_bytes());
+        return Ok(if is_list {
+            InputType::Registry
+        } else {
+            InputType::Native
+        });
     }
     let (_, found) = TYPES.get(row).ok_or_else(|| no_schema(input))?;
-    let message =
-        "is a registry's error, JSON Schema or a descriptor set in JSON, none of which can be checked";
+    let message = "is a registry's error, JSON Schema or a descriptor set in JSON, none of which can be checked";
     found.ok_or_else(|| unsupported(input, message))
 }
 
@@ -131,10 +165,24 @@ mod tests {
     fn by_content_first() {
         use InputType::{DescriptorSet, Native, Proto};
         assert_eq!(kind(&set(60), "a.proto"), Ok(DescriptorSet));
-        assert_eq!(kind(&set(b'{'), "a.json"), Ok(DescriptorSet), "starts with a line feed and a brace");
+        assert_eq!(
+            kind(&set(b'{'), "a.json"),
+            Ok(DescriptorSet),
+            "starts with a line feed and a brace"
+        );
         assert_eq!(kind(&set(60)[..40], "-"), Ok(DescriptorSet), "truncated");
-        assert_eq!(kind(b"\n{\n  \"fileDescriptorSet\": \"Ci4KB2EucHJvdG8\"}", "a.proto"), Ok(Native));
-        assert_eq!(kind(b"{ message A {}", "a.proto"), Ok(Proto), "a broken source");
+        assert_eq!(
+            kind(
+                b"\n{\n  \"fileDescriptorSet\": \"Ci4KB2EucHJvdG8\"}",
+                "a.proto"
+            ),
+            Ok(Native)
+        );
+        assert_eq!(
+            kind(b"{ message A {}", "a.proto"),
+            Ok(Proto),
+            "a broken source"
+        );
         assert_eq!(kind(b"{{.Header}}", "a.proto"), Ok(Proto), "a template");
         assert_eq!(kind(b"{\0", "-"), Ok(Native));
         assert_eq!(kind(b"\xef\xbb\xbf{", "-"), Ok(Native));
@@ -142,7 +190,10 @@ mod tests {
         assert_eq!(kind(b"", "-"), Ok(Proto));
         assert_eq!(kind(b"", "a.binpb"), Ok(DescriptorSet));
         assert_eq!(kind(b"garbage", "a.json"), Err(ErrorKind::NoSchema));
-        assert_eq!(kind(b"<!DOCTYPE html><html>", "a.json"), Err(ErrorKind::InvalidInput));
+        assert_eq!(
+            kind(b"<!DOCTYPE html><html>", "a.json"),
+            Err(ErrorKind::InvalidInput)
+        );
         assert_eq!(kind(b"<html>", "-"), Err(ErrorKind::InvalidInput));
         assert_eq!(kind(b"<<<<<<< HEAD", "-"), Ok(Proto), "a merge conflict");
         assert_eq!(kind(b"garbage", "a.PB"), Ok(DescriptorSet));
@@ -153,24 +204,54 @@ mod tests {
     #[test]
     fn other_json_is_named() {
         assert_eq!(
-            kind(br#"{"version":1,"type":"PROTOBUF_NATIVE","data":"{}"}"#, "a.json"),
+            kind(
+                br#"{"version":1,"type":"PROTOBUF_NATIVE","data":"{}"}"#,
+                "a.json"
+            ),
             Ok(InputType::Registry)
         );
-        assert_eq!(kind(br#"[{"version":1}]"#, "a.json"), Ok(InputType::Registry));
-        assert_eq!(kind(br#"{"type":"record","name":"A","fields":[]}"#, "a.json"), Ok(InputType::Avro));
+        assert_eq!(
+            kind(br#"[{"version":1}]"#, "a.json"),
+            Ok(InputType::Registry)
+        );
+        assert_eq!(
+            kind(br#"{"type":"record","name":"A","fields":[]}"#, "a.json"),
+            Ok(InputType::Avro)
+        );
         assert_eq!(kind(br#"["null","string"]"#, "a.avsc"), Ok(InputType::Avro));
-        assert_eq!(kind(br#"{"getSchemaResponses":[]}"#, "-"), Ok(InputType::Registry));
-        assert_eq!(kind(br#"{"getSchemaResponses":[{"version":1"#, "a.json"), Ok(InputType::Registry));
-        assert_eq!(kind(br#"{"file":[]}"#, "a.json"), Err(ErrorKind::InvalidInput));
-        assert_eq!(kind(br#"{"reason":"Schema not found"}"#, "-"), Err(ErrorKind::InvalidInput));
-        assert_eq!(kind(br#"{"error_code":40401,"message":"not found"}"#, "-"), Err(ErrorKind::InvalidInput));
-        assert_eq!(kind(br#"{"type":1,"rootMessageTypeName":"x"}"#, "a.json"), Ok(InputType::Native));
+        assert_eq!(
+            kind(br#"{"getSchemaResponses":[]}"#, "-"),
+            Ok(InputType::Registry)
+        );
+        assert_eq!(
+            kind(br#"{"getSchemaResponses":[{"version":1"#, "a.json"),
+            Ok(InputType::Registry)
+        );
+        assert_eq!(
+            kind(br#"{"file":[]}"#, "a.json"),
+            Err(ErrorKind::InvalidInput)
+        );
+        assert_eq!(
+            kind(br#"{"reason":"Schema not found"}"#, "-"),
+            Err(ErrorKind::InvalidInput)
+        );
+        assert_eq!(
+            kind(br#"{"error_code":40401,"message":"not found"}"#, "-"),
+            Err(ErrorKind::InvalidInput)
+        );
+        assert_eq!(
+            kind(br#"{"type":1,"rootMessageTypeName":"x"}"#, "a.json"),
+            Ok(InputType::Native)
+        );
         assert_eq!(
             kind(br#"{"type":1"#, "a.json"),
             Ok(InputType::Native),
             "broken JSON shows when it is read"
         );
         assert_eq!(kind(b"{}", "a.json"), Err(ErrorKind::NoSchema));
-        assert_eq!(kind(br#"{"compatibilityLevel":"FULL"}"#, "-"), Err(ErrorKind::NoSchema));
+        assert_eq!(
+            kind(br#"{"compatibilityLevel":"FULL"}"#, "-"),
+            Err(ErrorKind::NoSchema)
+        );
     }
 }

@@ -14,14 +14,22 @@ use crate::model::{ErrorKind, InputError, Origin, Result};
 pub(super) fn read(path: &Path, max_size: MaxSize) -> Result<Vec<u8>> {
     let metadata = fs::metadata(path).map_err(|why| failure(&why, path))?;
     let origin = Origin::from(path);
-    let is_from_shell = matches!(path.parent().and_then(Path::to_str), Some("/dev/fd" | "/proc/self/fd"));
+    let is_from_shell = matches!(
+        path.parent().and_then(Path::to_str),
+        Some("/dev/fd" | "/proc/self/fd")
+    );
     if !metadata.is_file() && !is_from_shell {
-        return Err(InputError::new(ErrorKind::Unreadable, &origin, "is not a regular file"));
+        return Err(InputError::new(
+            ErrorKind::Unreadable,
+            &origin,
+            "is not a regular file",
+        ));
     }
     max_size.check(metadata.len(), &origin)?;
     // Allocates exactly the size of the file, because many texts stay in memory.
     let mut bytes = Vec::with_capacity(usize::try_from(metadata.len()).unwrap_or(0));
-    let read = fs::File::open(path).and_then(|file| file.take(max_size.bytes() + 1).read_to_end(&mut bytes));
+    let read = fs::File::open(path)
+        .and_then(|file| file.take(max_size.bytes() + 1).read_to_end(&mut bytes));
     max_size.check(read.map_err(|why| failure(&why, path))? as u64, &origin)?;
     Ok(bytes)
 }
@@ -34,10 +42,15 @@ pub(super) fn read_stdin(max_size: MaxSize) -> Result<Vec<u8>> {
         return error(ErrorKind::Usage, "`-` can be used for one input only");
     }
     let mut bytes = Vec::new();
-    match io::stdin().take(max_size.bytes() + 1).read_to_end(&mut bytes) {
+    match io::stdin()
+        .take(max_size.bytes() + 1)
+        .read_to_end(&mut bytes)
+    {
         Err(why) => error(ErrorKind::Unreadable, &format!("cannot be read: {why}")),
         Ok(size) if size as u64 > max_size.bytes() => Err(max_size.exceeded(&Origin::Stdin)),
-        Ok(_) if bytes.trim_ascii().is_empty() => error(ErrorKind::InvalidInput, "standard input is empty"),
+        Ok(_) if bytes.trim_ascii().is_empty() => {
+            error(ErrorKind::InvalidInput, "standard input is empty")
+        }
         Ok(_) => Ok(bytes),
     }
 }
@@ -80,7 +93,9 @@ fn found<T>(result: io::Result<T>, path: &Path) -> Result<Option<T>> {
         Ok(found) => Ok(Some(found)),
         Err(why) if matches!(why.kind(), NotFound | NotADirectory | InvalidFilename) => Ok(None),
         // Stable Rust has no name for a cycle of symbolic links.
-        Err(why) if why.kind() != PermissionDenied && path.ancestors().any(Path::is_symlink) => Ok(None),
+        Err(why) if why.kind() != PermissionDenied && path.ancestors().any(Path::is_symlink) => {
+            Ok(None)
+        }
         Err(why) => Err(failure(&why, path)),
     }
 }
@@ -88,14 +103,24 @@ fn found<T>(result: io::Result<T>, path: &Path) -> Result<Option<T>> {
 fn failure(why: &io::Error, path: &Path) -> InputError {
     let origin = Origin::from(path);
     match why.kind() {
-        io::ErrorKind::NotFound if origin.path().contains(char::REPLACEMENT_CHARACTER) => not_utf8(&origin),
+        io::ErrorKind::NotFound if origin.path().contains(char::REPLACEMENT_CHARACTER) => {
+            not_utf8(&origin)
+        }
         io::ErrorKind::NotFound => InputError::new(ErrorKind::NotFound, &origin, "no such file"),
-        _ => InputError::new(ErrorKind::Unreadable, &origin, format!("cannot be read: {why}")),
+        _ => InputError::new(
+            ErrorKind::Unreadable,
+            &origin,
+            format!("cannot be read: {why}"),
+        ),
     }
 }
 
 /// The error for a source that no other file could import.
 pub(super) fn not_utf8(file: &Origin) -> InputError {
-    InputError::new(ErrorKind::Unreadable, file, "cannot be imported, because its path is not UTF-8")
-        .help("rename it")
+    InputError::new(
+        ErrorKind::Unreadable,
+        file,
+        "cannot be imported, because its path is not UTF-8",
+    )
+    .help("rename it")
 }

@@ -33,21 +33,30 @@ impl Environment {
     /// A snapshot with these variables. It and its clones also remember what git answers, so that all subjects of a run see
     /// the same commits, and git is asked once. Make a new one after a repository has changed.
     pub fn new(variables: impl IntoIterator<Item = (OsString, OsString)>) -> Self {
-        Self { variables: Arc::new(variables.into_iter().collect()), commands: Some(Arc::default()) }
+        Self {
+            variables: Arc::new(variables.into_iter().collect()),
+            commands: Some(Arc::default()),
+        }
     }
 
     /// A variable that is not empty.
     pub fn get(&self, name: &str) -> Option<&str> {
-        self.get_os(name)?.to_str().filter(|value| !value.is_empty())
+        self.get_os(name)?
+            .to_str()
+            .filter(|value| !value.is_empty())
     }
 
     pub(super) fn get_os(&self, name: &str) -> Option<&OsStr> {
-        self.variables.get(OsStr::new(name)).map(OsString::as_os_str)
+        self.variables
+            .get(OsStr::new(name))
+            .map(OsString::as_os_str)
     }
 
     /// Whether a CI system runs the program.
     pub fn is_ci(&self) -> bool {
-        CI.iter().filter_map(|name| self.get(name)).any(|value| value != "false" && value != "0")
+        CI.iter()
+            .filter_map(|name| self.get(name))
+            .any(|value| value != "false" && value != "0")
     }
 
     /// Whether pre-commit runs the program.

@@ -33,28 +33,48 @@ pub(super) fn read(context: &Context<'_>, against: &[Source], proposed: Proposed
     let mut out = History::default();
     for source in against {
         let versions = read_source(context, source, proposed);
-        out.append(versions.unwrap_or_else(|error| Input::unreadable(source.origin(), error).into()));
+        out.append(
+            versions.unwrap_or_else(|error| Input::unreadable(source.origin(), error).into()),
+        );
     }
     out.notices.extend(directory::out_of_order(&out.versions));
-    let read = out.versions.iter().filter(|input| input.content.is_ok()).map(|input| &input.version);
-    out.log.extend(read.map(|version| format!("existing: {}", version.name())));
+    let read = out
+        .versions
+        .iter()
+        .filter(|input| input.content.is_ok())
+        .map(|input| &input.version);
+    out.log
+        .extend(read.map(|version| format!("existing: {}", version.name())));
     out
 }
 
 fn read_source(context: &Context<'_>, source: &Source, proposed: Proposed<'_>) -> Result<History> {
     let on_disk = Reader::new(context, None);
     match source {
-        Source::Path(it) if disk::is_dir(it)? => on_disk.history(it, &names_in(context, proposed.source)),
+        Source::Path(it) if disk::is_dir(it)? => {
+            on_disk.history(it, &names_in(context, proposed.source))
+        }
         Source::Path(path) if disk::exists(path)? => Ok(on_disk.schema(path, false)),
         Source::Path(path) => {
             // Users often forget `git:` before a revision.
-            let help = InputType::of_name(path).is_none().then(|| "for a revision, write `git:REF`".into());
-            Err(InputError { help, ..InputError::new(ErrorKind::NotFound, &source.origin(), "no such file") })
+            let help = InputType::of_name(path)
+                .is_none()
+                .then(|| "for a revision, write `git:REF`".into());
+            Err(InputError {
+                help,
+                ..InputError::new(ErrorKind::NotFound, &source.origin(), "no such file")
+            })
         }
         Source::Tree(path) => Ok(on_disk.schema(path, true)),
         Source::Stdin | Source::Text { .. } => Ok(proposed::read(context, source)),
-        Source::Registry(locator) => registry::fetch(context, locator, context.strategy, proposed.input),
-        Source::Git { revision, path, is_tree } => {
+        Source::Registry(locator) => {
+            registry::fetch(context, locator, context.strategy, proposed.input)
+        }
+        Source::Git {
+            revision,
+            path,
+            is_tree,
+        } => {
             let follows = path.is_none();
             let repositories = &context.repositories;
             let new = match (path, proposed.source) {
@@ -65,8 +85,19 @@ fn read_source(context: &Context<'_>, source: &Source, proposed: Proposed<'_>) -
             let mut out = History::default();
             let snapshots = new.history(revision, &mut out.notices)?;
             out.repository = Some(new.repository.directory().to_owned());
-            let commits = Commits { context, revision, new: &new, is_tree: *is_tree, follows, out };
-            if follows { commits.follow(&snapshots) } else { commits.read_path(&snapshots, proposed.source) }
+            let commits = Commits {
+                context,
+                revision,
+                new: &new,
+                is_tree: *is_tree,
+                follows,
+                out,
+            };
+            if follows {
+                commits.follow(&snapshots)
+            } else {
+                commits.read_path(&snapshots, proposed.source)
+            }
         }
     }
 }
@@ -74,11 +105,19 @@ fn read_source(context: &Context<'_>, source: &Source, proposed: Proposed<'_>) -
 /// The names in a proposed directory. If it cannot be listed, reading it reports why.
 fn names_in(context: &Context<'_>, proposed: Option<&Source>) -> Vec<String> {
     let in_git = |source| {
-        Tracked::find(source, &context.repositories).and_then(|it| FileTree(it.snapshot).list(&it.path))
+        Tracked::find(source, &context.repositories)
+            .and_then(|it| FileTree(it.snapshot).list(&it.path))
     };
-    let children =
-        proposed.and_then(|it| it.path().map_or_else(|| in_git(it), |path| FileTree::DISK.list(path)).ok());
-    children.into_iter().flatten().map(|child| child.name).collect()
+    let children = proposed.and_then(|it| {
+        it.path()
+            .map_or_else(|| in_git(it), |path| FileTree::DISK.list(path))
+            .ok()
+    });
+    children
+        .into_iter()
+        .flatten()
+        .map(|child| child.name)
+        .collect()
 }
 
 /// Reads one version from each commit of a revision.
@@ -100,7 +139,8 @@ impl Commits<'_> {
         if let ([only], false) = (snapshots, self.is_tree || self.revision.is_list())
             && only.is_dir(path)?
         {
-            return Reader::new(self.context, Some(only)).history(path, &names_in(self.context, proposed));
+            return Reader::new(self.context, Some(only))
+                .history(path, &names_in(self.context, proposed));
         }
         self.read_each(snapshots, &vec![path.clone(); snapshots.len()])
     }
@@ -116,10 +156,15 @@ impl Commits<'_> {
             }
         }
         if let Some(latest) = snapshots.last() {
-            self.out.notices.extend(new.self_comparison(self.revision, latest)?);
+            self.out
+                .notices
+                .extend(new.self_comparison(self.revision, latest)?);
             self.out.notices.extend(new.moved_into(latest)?);
         }
-        let exists = snapshots.iter().zip(&paths).map(|(old, path)| old.exists(path));
+        let exists = snapshots
+            .iter()
+            .zip(&paths)
+            .map(|(old, path)| old.exists(path));
         if is_avro(&new.path) && !exists.process_results(|mut all| all.any(|it| it))? {
             return self.read_lower_versions();
         }
@@ -128,19 +173,30 @@ impl Commits<'_> {
 
     /// Reads what comes before an Avro schema that no commit has.
     fn read_lower_versions(mut self) -> Result<History> {
-        let (new, reader) = (self.new, Reader::new(self.context, self.new.snapshot.as_ref()));
-        let index = self.context.avro_in_git(&new.repository, new.snapshot.as_ref())?;
+        let (new, reader) = (
+            self.new,
+            Reader::new(self.context, self.new.snapshot.as_ref()),
+        );
+        let index = self
+            .context
+            .avro_in_git(&new.repository, new.snapshot.as_ref())?;
         let name = |file: &Path| index.defined_by(file).first().map(String::as_str);
         let files = index.files.keys().map(|file| ((&**file, name(file)), file));
         let paths = version_name::lower_versions((&new.path, name(&new.path)), files);
-        let on_disk = |path: &Path| new.repository.shown(path).filter(|_| new.snapshot.is_none());
+        let on_disk = |path: &Path| {
+            new.repository
+                .shown(path)
+                .filter(|_| new.snapshot.is_none())
+        };
         let in_tree = |path: &Path| on_disk(path).unwrap_or_else(|| path.to_owned());
         for (at, path) in paths.iter().enumerate() {
             self.add(reader.schema(&in_tree(path), false), at + 1 == paths.len());
         }
         if paths.is_empty() {
             let file = reader.tree.editable(&in_tree(&new.path));
-            self.out.changes.extend(name(&new.path).map(|name| avro_sets::new(name, &file)));
+            self.out
+                .changes
+                .extend(name(&new.path).map(|name| avro_sets::new(name, &file)));
             self.out.may_be_first = true;
         }
         Ok(self.out)
@@ -161,8 +217,15 @@ impl Commits<'_> {
                 }
                 Ok(true) => {
                     // Before a schema was added, it is normal that it does not exist. But a path in an argument may be outdated.
-                    lacking.retain(|_| !self.follows && matches!(self.revision, Revision::Tags { .. }));
-                    let moved = || format!("`{shown}` was moved: comparing with `{}`", origin.argument());
+                    lacking.retain(|_| {
+                        !self.follows && matches!(self.revision, Revision::Tags { .. })
+                    });
+                    let moved = || {
+                        format!(
+                            "`{shown}` was moved: comparing with `{}`",
+                            origin.argument()
+                        )
+                    };
                     self.out.notices.extend((*path != new.path).then(moved));
                     let reader = Reader::new(self.context, Some(snapshot));
 
@@ -173,15 +236,24 @@ impl Commits<'_> {
                 }
             }
         }
-        let Some(last) = lacking.last() else { return Ok(self.out) };
+        let Some(last) = lacking.last() else {
+            return Ok(self.out);
+        };
         if !self.out.versions.is_empty() {
             let names = wording::list(lacking.iter().map(|snapshot| &snapshot.name));
-            self.out.notices.push(format!("not compared with {names}, where `{shown}` does not exist"));
+            self.out.notices.push(format!(
+                "not compared with {names}, where `{shown}` does not exist"
+            ));
         } else if self.follows {
             self.out.may_be_first = true;
-            let help =
-                format!("if it was moved, name its old path: `--against git:{}:OLD-PATH`", self.revision);
-            self.out.notices.push(format!("`{shown}` is new: it does not exist in {}; {help}", last.name));
+            let help = format!(
+                "if it was moved, name its old path: `--against git:{}:OLD-PATH`",
+                self.revision
+            );
+            self.out.notices.push(format!(
+                "`{shown}` is new: it does not exist in {}; {help}",
+                last.name
+            ));
         } else {
             return Err(last.missing(&new.path));
         }
@@ -197,7 +269,10 @@ impl Commits<'_> {
             (next.path, next.snapshot) = (path.to_owned(), Some(new.clone()));
             let files = last.files().cloned().unwrap_or_default();
             for change in next.changed_elsewhere(old, &files, self.context)? {
-                self.out.changes.push(FileChange { existing: Some(Arc::clone(&last.version)), ..change });
+                self.out.changes.push(FileChange {
+                    existing: Some(Arc::clone(&last.version)),
+                    ..change
+                });
             }
         }
         Ok(())
@@ -205,7 +280,14 @@ impl Commits<'_> {
 
     /// Adds the version of one commit. Old commits cannot be corrected, so some of their errors must not fail the check.
     fn add(&mut self, mut version: History, is_latest: bool) {
-        let [Input { version: only, content: Err(errors), avro }] = &version.versions[..] else {
+        let [
+            Input {
+                version: only,
+                content: Err(errors),
+                avro,
+            },
+        ] = &version.versions[..]
+        else {
             return self.out.append(version);
         };
         let (name, error) = (only.origin.argument(), &errors[0]);
@@ -217,15 +299,25 @@ impl Commits<'_> {
             }
             ErrorKind::NoSchema if self.follows => {
                 self.out.may_be_first = true;
-                let notice = format!("all schemas are new: there are none in `git:{}`", self.revision);
+                let notice = format!(
+                    "all schemas are new: there are none in `git:{}`",
+                    self.revision
+                );
                 self.out.notices.extend(is_latest.then_some(notice));
                 self.out.skip(name, "has no schemas");
             }
             ErrorKind::InvalidSchema if self.follows || !is_latest => {
                 self.out.may_be_first |= is_latest;
-                let file = error.location.as_ref().map_or(&only.origin, |at| &at.file).path();
+                let file = error
+                    .location
+                    .as_ref()
+                    .map_or(&only.origin, |at| &at.file)
+                    .path();
                 let existing = (!is_latest).then(|| Arc::clone(only));
-                self.out.changes.push(FileChange { existing, ..file_skipped::had_errors(file, error) });
+                self.out.changes.push(FileChange {
+                    existing,
+                    ..file_skipped::had_errors(file, error)
+                });
             }
             _ => self.out.append(version),
         }

@@ -25,14 +25,26 @@ type Link = (String, Option<String>);
 type Nearest = HashMap<String, Vec<usize>>;
 
 impl FileIndex {
-    pub(super) fn new(mut files: Vec<String>, mut links: Vec<Link>, left_out: HashSet<String>) -> Self {
+    pub(super) fn new(
+        mut files: Vec<String>,
+        mut links: Vec<Link>,
+        left_out: HashSet<String>,
+    ) -> Self {
         files.sort_unstable_by(|one, other| one.bytes().rev().cmp(other.bytes().rev()));
         links.sort_unstable();
-        Self { files, links, left_out, nearest: RefCell::default() }
+        Self {
+            files,
+            links,
+            left_out,
+            nearest: RefCell::default(),
+        }
     }
 
     fn get(&self, path: &str) -> Option<&str> {
-        let at = self.files.binary_search_by(|known| known.bytes().rev().cmp(path.bytes().rev())).ok()?;
+        let at = self
+            .files
+            .binary_search_by(|known| known.bytes().rev().cmp(path.bytes().rev()))
+            .ok()?;
         Some(&self.files[at])
     }
 
@@ -43,7 +55,11 @@ impl FileIndex {
 
     /// Whether a path is a source or a symbolic link to one.
     pub(super) fn contains(&self, path: &str) -> bool {
-        self.get(path).is_some() || self.links.binary_search_by(|(link, _)| (**link).cmp(path)).is_ok()
+        self.get(path).is_some()
+            || self
+                .links
+                .binary_search_by(|(link, _)| (**link).cmp(path))
+                .is_ok()
     }
 
     /// The files in a directory and below it. Each has its path from the directory, and the path where it really is. A file behind a
@@ -53,14 +69,28 @@ impl FileIndex {
             "" => Some(path.to_owned()),
             _ => Some(path.strip_prefix(directory)?.strip_prefix('/')?.to_owned()),
         };
-        let mut found = self.files.iter().filter_map(|path| Some((inside(path)?, &**path))).collect_vec();
-        let links: Vec<_> = self.links.iter().filter_map(|(link, to)| Some((inside(link)?, to))).collect();
+        let mut found = self
+            .files
+            .iter()
+            .filter_map(|path| Some((inside(path)?, &**path)))
+            .collect_vec();
+        let links: Vec<_> = self
+            .links
+            .iter()
+            .filter_map(|(link, to)| Some((inside(link)?, to)))
+            .collect();
         if found.is_empty() && links.is_empty() {
             return None;
         }
-        let links = links.into_iter().filter_map(|(link, to)| Some((link, to.as_deref()?)));
+        let links = links
+            .into_iter()
+            .filter_map(|(link, to)| Some((link, to.as_deref()?)));
         let is_listed = |file: &str| inside(file).is_some() && self.get(file).is_some();
-        found.extend(links.filter(|(_, to)| !is_listed(to)).unique_by(|(_, to)| *to));
+        found.extend(
+            links
+                .filter(|(_, to)| !is_listed(to))
+                .unique_by(|(_, to)| *to),
+        );
         found.sort_unstable();
         Some(found)
     }
@@ -74,20 +104,29 @@ impl FileIndex {
             known.insert(import.to_owned(), self.nearest(import));
         }
         let nearest = &known[import];
-        let best = directories(from).filter_map(|it| nearest.get(it)).flatten().map(|at| &*self.files[*at]);
-        let shorter = std::iter::successors(Some(import), |rest| Some(rest.split_once('/')?.1)).skip(1);
-        best.chain(shorter.filter_map(|path| self.get(path))).find(|path| *path != from)
+        let best = directories(from)
+            .filter_map(|it| nearest.get(it))
+            .flatten()
+            .map(|at| &*self.files[*at]);
+        let shorter =
+            std::iter::successors(Some(import), |rest| Some(rest.split_once('/')?.1)).skip(1);
+        best.chain(shorter.filter_map(|path| self.get(path)))
+            .find(|path| *path != from)
     }
 
     /// Many directories may have a file with the same name, so these are compared once, not for each file that imports them.
     fn nearest(&self, import: &str) -> Nearest {
-        let first = self.files.partition_point(|path| path.bytes().rev().lt(import.bytes().rev()));
-        let alike =
-            (first..self.files.len()).map_while(|at| Some((at, self.files[at].strip_suffix(import)?)));
+        let first = self
+            .files
+            .partition_point(|path| path.bytes().rev().lt(import.bytes().rev()));
+        let alike = (first..self.files.len())
+            .map_while(|at| Some((at, self.files[at].strip_suffix(import)?)));
         let is_it = |rest: &str| rest.is_empty() || rest.ends_with('/');
         let found = alike.filter(|(_, rest)| is_it(rest)).map(|(at, _)| at);
         let mut nearest = Nearest::default();
-        for at in found.sorted_by_key(|at| (directories(&self.files[*at]).count(), &self.files[*at])) {
+        for at in
+            found.sorted_by_key(|at| (directories(&self.files[*at]).count(), &self.files[*at]))
+        {
             for directory in directories(&self.files[at]) {
                 let best = nearest.entry(directory.to_owned()).or_default();
                 best.extend((best.len() < 2).then_some(at));
@@ -99,7 +138,9 @@ impl FileIndex {
 
 /// The directories around a file, from the innermost to the top.
 pub(super) fn directories(path: &str) -> impl Iterator<Item = &str> {
-    path.rmatch_indices('/').map(|(at, _)| &path[..at]).chain([""])
+    path.rmatch_indices('/')
+        .map(|(at, _)| &path[..at])
+        .chain([""])
 }
 
 #[cfg(test)]
@@ -123,19 +164,47 @@ mod tests {
             ("out/out.proto", None),
         ];
         let links = links.map(|(link, to)| (link.to_owned(), to.map(str::to_owned)));
-        FileIndex::new(paths.map(str::to_owned).to_vec(), links.to_vec(), foldhash::HashSet::default())
+        FileIndex::new(
+            paths.map(str::to_owned).to_vec(),
+            links.to_vec(),
+            foldhash::HashSet::default(),
+        )
     }
 
     #[test]
     fn an_import_means_the_nearest_file_that_ends_with_it() {
         for (import, from, expected) in [
-            ("common/money.proto", "api/shop/order.proto", Some("api/common/money.proto")),
-            ("common/money.proto", "old/v1/shop/order.proto", Some("old/v1/common/money.proto")),
-            ("common/money.proto", "old/v2/order.proto", Some("old/common/money.proto")),
-            ("common/money.proto", "top.proto", Some("api/common/money.proto")),
+            (
+                "common/money.proto",
+                "api/shop/order.proto",
+                Some("api/common/money.proto"),
+            ),
+            (
+                "common/money.proto",
+                "old/v1/shop/order.proto",
+                Some("old/v1/common/money.proto"),
+            ),
+            (
+                "common/money.proto",
+                "old/v2/order.proto",
+                Some("old/common/money.proto"),
+            ),
+            (
+                "common/money.proto",
+                "top.proto",
+                Some("api/common/money.proto"),
+            ),
             ("money.proto", "top.proto", Some("uncommon/money.proto")),
-            ("shop/order.proto", "api/shop/order.proto", Some("old/v1/shop/order.proto")),
-            ("example/repository/api/common/money.proto", "top.proto", Some("api/common/money.proto")),
+            (
+                "shop/order.proto",
+                "api/shop/order.proto",
+                Some("old/v1/shop/order.proto"),
+            ),
+            (
+                "example/repository/api/common/money.proto",
+                "top.proto",
+                Some("api/common/money.proto"),
+            ),
             ("example/money.proto", "top.proto", None),
             ("google/api/http.proto", "top.proto", None),
         ] {
@@ -150,7 +219,10 @@ mod tests {
             let files = index.below(directory)?;
             Some(files.into_iter().map(|(name, _)| name).collect::<Vec<_>>())
         };
-        assert_eq!(below("api").expect("files"), ["common/money.proto", "link.proto", "shop/order.proto"]);
+        assert_eq!(
+            below("api").expect("files"),
+            ["common/money.proto", "link.proto", "shop/order.proto"]
+        );
         assert_eq!(below("").expect("files").len(), 7);
         assert_eq!((below("ap"), below("out")), (None, Some(Vec::new())));
         assert!(index.contains("top.proto") && index.contains("api/link.proto"));

@@ -30,41 +30,56 @@ impl FileTree {
     }
 
     pub(super) fn exists(&self, path: &Path) -> Result<bool> {
-        self.snapshot().map_or_else(|| disk::exists(path), |snapshot| snapshot.exists(path))
+        self.snapshot()
+            .map_or_else(|| disk::exists(path), |snapshot| snapshot.exists(path))
     }
 
     pub(super) fn is_dir(&self, path: &Path) -> Result<bool> {
-        self.snapshot().map_or_else(|| disk::is_dir(path), |snapshot| snapshot.is_dir(path))
+        self.snapshot()
+            .map_or_else(|| disk::is_dir(path), |snapshot| snapshot.is_dir(path))
     }
 
     pub(super) fn is_link(&self, path: &Path) -> Result<bool> {
         let on_disk = || Ok(disk::file_type(path)?.is_some_and(|it| it.is_symlink()));
-        self.snapshot().map_or_else(on_disk, |snapshot| snapshot.is_link(path))
+        self.snapshot()
+            .map_or_else(on_disk, |snapshot| snapshot.is_link(path))
     }
 
     /// What a directory contains, sorted by name.
     pub(super) fn list(&self, directory: &Path) -> Result<Vec<Child>> {
-        let paths =
-            self.snapshot().map_or_else(|| disk::list(directory), |snapshot| snapshot.list(directory))?;
+        let paths = self.snapshot().map_or_else(
+            || disk::list(directory),
+            |snapshot| snapshot.list(directory),
+        )?;
         let child = |(path, is_dir): (PathBuf, bool)| {
-            let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
+            let name = path
+                .file_name()
+                .unwrap_or_default()
+                .to_string_lossy()
+                .into_owned();
             Child { name, path, is_dir }
         };
         Ok(paths.into_iter().map(child).sorted_unstable().collect())
     }
 
     pub(super) fn read(&self, path: &Path, max_size: MaxSize) -> Result<Vec<u8>> {
-        self.snapshot().map_or_else(|| disk::read(path, max_size), |snapshot| snapshot.read(path, max_size))
+        self.snapshot().map_or_else(
+            || disk::read(path, max_size),
+            |snapshot| snapshot.read(path, max_size),
+        )
     }
 
     pub(super) fn origin(&self, path: &Path) -> Origin {
-        self.snapshot().map_or_else(|| path.into(), |snapshot| snapshot.origin(path))
+        self.snapshot()
+            .map_or_else(|| path.into(), |snapshot| snapshot.origin(path))
     }
 
     /// The file that positions point to. For a staged file, this is the one in the work tree, which users can edit.
     pub(super) fn editable(&self, path: &Path) -> Origin {
-        let in_work_tree =
-            self.snapshot().filter(|it| it.is_index()).and_then(|it| it.repository.shown(path));
+        let in_work_tree = self
+            .snapshot()
+            .filter(|it| it.is_index())
+            .and_then(|it| it.repository.shown(path));
         in_work_tree.map_or_else(|| self.origin(path), |path| Origin::from(&*path))
     }
 }

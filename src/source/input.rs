@@ -30,22 +30,40 @@ pub enum Content {
 
 impl Input {
     pub(super) fn new(version: Arc<Version>, content: Result<Content, Vec<InputError>>) -> Self {
-        Self { version, content, avro: Vec::new() }
+        Self {
+            version,
+            content,
+            avro: Vec::new(),
+        }
     }
 
     /// A version without a number that cannot be read.
     pub(super) fn unreadable(origin: Origin, error: InputError) -> Self {
-        Self::new(Arc::new(Version { origin, number: None }), Err(vec![error]))
+        Self::new(
+            Arc::new(Version {
+                origin,
+                number: None,
+            }),
+            Err(vec![error]),
+        )
     }
 
     /// Stands for a place that has no schema.
     pub(super) fn empty(origin: Origin) -> Self {
-        Self::new(Arc::new(Version { origin, number: None }), Ok(Content::Files(Arc::default())))
+        Self::new(
+            Arc::new(Version {
+                origin,
+                number: None,
+            }),
+            Ok(Content::Files(Arc::default())),
+        )
     }
 
     /// Whether it cannot be read for this reason.
     pub(super) fn fails_with(&self, kind: ErrorKind) -> bool {
-        self.errors().first().is_some_and(|error| error.kind == kind)
+        self.errors()
+            .first()
+            .is_some_and(|error| error.kind == kind)
     }
 
     /// Makes it a schema whose files were deleted.
@@ -55,12 +73,20 @@ impl Input {
 
     /// The linked files, if it consists of sources or descriptors.
     pub fn files(&self) -> Option<&Arc<FileSet>> {
-        if let Ok(Content::Files(files)) = &self.content { Some(files) } else { None }
+        if let Ok(Content::Files(files)) = &self.content {
+            Some(files)
+        } else {
+            None
+        }
     }
 
     /// The schema, if it is registry data or an Avro schema.
     pub fn stored(&self) -> Option<&StoredSchema> {
-        if let Ok(Content::Stored(schema)) = &self.content { Some(schema) } else { None }
+        if let Ok(Content::Stored(schema)) = &self.content {
+            Some(schema)
+        } else {
+            None
+        }
     }
 
     /// Whether it is an Avro schema.
@@ -77,21 +103,34 @@ impl Input {
     /// other file imports.
     pub fn roots(&self) -> Vec<String> {
         match self.files() {
-            Some(files) => files.roots().into_iter().map(|id| files.pool()[id].name.to_string()).collect(),
-            None => self.stored().and_then(|it| it.value().root_name()).into_iter().collect(),
+            Some(files) => files
+                .roots()
+                .into_iter()
+                .map(|id| files.pool()[id].name.to_string())
+                .collect(),
+            None => self
+                .stored()
+                .and_then(|it| it.value().root_name())
+                .into_iter()
+                .collect(),
         }
     }
 
     /// The Protobuf declarations. A pair of a key and a value may have two sets, and an Avro schema has none.
     pub fn pools(&self) -> Vec<Arc<Pool>> {
         let parts = self.stored().into_iter().flat_map(pulsar::parts);
-        let stored = parts.filter_map(|(_, part)| Some(Arc::clone(part.reconstruct().ok()?.pool())));
-        stored.chain(self.files().map(|files| Arc::clone(files.pool()))).collect()
+        let stored =
+            parts.filter_map(|(_, part)| Some(Arc::clone(part.reconstruct().ok()?.pool())));
+        stored
+            .chain(self.files().map(|files| Arc::clone(files.pool())))
+            .collect()
     }
 
     /// The files, or those in the registry data of a message or a value.
     pub fn declarations(&self) -> Option<Arc<FileSet>> {
-        self.files().cloned().or_else(|| Some(Arc::new(FileSet::new(self.pools().pop()?, &[]))))
+        self.files()
+            .cloned()
+            .or_else(|| Some(Arc::new(FileSet::new(self.pools().pop()?, &[]))))
     }
 
     /// The schema of a topic with this root message. Registry data ignores `root`. Other inputs need it unless they have only
@@ -108,16 +147,30 @@ impl Input {
         if files.has_sources() && !files.broken().is_empty() {
             return Err(files.errors());
         }
-        Ok(StoredSchema::of_files(Arc::clone(&self.version), files, root))
+        Ok(StoredSchema::of_files(
+            Arc::clone(&self.version),
+            files,
+            root,
+        ))
     }
 
     /// All files on disk that were read or tried for it, including imports.
     pub fn paths(&self) -> impl Iterator<Item = PathBuf> {
         let sources = self.files().into_iter().flat_map(|files| files.origins());
-        let avro = self.stored().into_iter().flat_map(StoredSchema::avro_origins);
-        let tried = self.errors().iter().map(|it| it.location.as_ref().map_or(&it.input, |at| &at.file));
-        let all = sources.chain(avro).chain(tried).chain([&self.version.origin]);
-        all.filter(|origin| matches!(origin, Origin::Path(_))).map(|origin| origin.path().into())
+        let avro = self
+            .stored()
+            .into_iter()
+            .flat_map(StoredSchema::avro_origins);
+        let tried = self
+            .errors()
+            .iter()
+            .map(|it| it.location.as_ref().map_or(&it.input, |at| &at.file));
+        let all = sources
+            .chain(avro)
+            .chain(tried)
+            .chain([&self.version.origin]);
+        all.filter(|origin| matches!(origin, Origin::Path(_)))
+            .map(|origin| origin.path().into())
     }
 }
 
@@ -187,7 +240,11 @@ impl History {
         if let Ok([only]) = <[Input; 1]>::try_from(self.versions) {
             return only;
         }
-        let kind = if count == 0 { ErrorKind::NoSchema } else { ErrorKind::Usage };
+        let kind = if count == 0 {
+            ErrorKind::NoSchema
+        } else {
+            ErrorKind::Usage
+        };
         let message = format!("expected one schema, found a registry response with {count}");
         Input::unreadable(origin.clone(), InputError::new(kind, origin, message))
     }
@@ -195,6 +252,9 @@ impl History {
 
 impl From<Input> for History {
     fn from(only: Input) -> Self {
-        Self { versions: vec![only], ..Self::default() }
+        Self {
+            versions: vec![only],
+            ..Self::default()
+        }
     }
 }

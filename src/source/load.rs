@@ -44,19 +44,31 @@ pub struct Loaded {
 /// Loads the schemas of a check. Without a strategy, a live registry is asked for its own.
 pub fn load(inputs: &Inputs, extent: Extent, strategy: Option<Strategy>) -> Loaded {
     let mut out = Loaded::new(inputs);
-    let added = out.add_all(Context { strategy, ..Context::new(inputs) }, extent);
+    let added = out.add_all(
+        Context {
+            strategy,
+            ..Context::new(inputs)
+        },
+        extent,
+    );
     out.errors.extend(added.err());
     out
 }
 
 /// Loads the versions in [`Inputs::against`] for an audit. There, `git:REF` means the whole repository.
 pub fn load_history(inputs: &Inputs, strategy: Option<Strategy>) -> Loaded {
-    let context = Context { strategy, ..Context::new(inputs) };
+    let context = Context {
+        strategy,
+        ..Context::new(inputs)
+    };
     let mut history = existing::read(&context, &inputs.against, Proposed::default());
     if let ([], [only @ Source::Registry(_)]) = (&history.versions[..], &inputs.against[..]) {
         history.versions.push(Input::empty(only.origin()));
     }
-    let mut out = Loaded { log: std::mem::take(&mut history.log), ..Loaded::new(inputs) };
+    let mut out = Loaded {
+        log: std::mem::take(&mut history.log),
+        ..Loaded::new(inputs)
+    };
     out.record(inputs, history.versions.iter_mut().collect());
     match refuse_several_topics(&history.versions) {
         Ok(()) if history.versions.is_empty() => out.errors = no_versions(inputs, history),
@@ -69,26 +81,49 @@ pub fn load_history(inputs: &Inputs, strategy: Option<Strategy>) -> Loaded {
 /// Loads one schema, or all versions in a registry response. Returns at least one.
 pub fn load_all(source: &Source, inputs: &Inputs) -> Vec<Input> {
     let all = proposed::read(&Context::new(inputs), source);
-    if all.versions.is_empty() { vec![all.into_only(&source.origin())] } else { all.versions }
+    if all.versions.is_empty() {
+        vec![all.into_only(&source.origin())]
+    } else {
+        all.versions
+    }
 }
 
 impl Loaded {
     /// Nothing is read yet, but the named files already count as inputs.
     fn new(inputs: &Inputs) -> Self {
-        let named = inputs.proposed.iter().chain(&inputs.against).filter_map(Source::path);
-        Self { files: named.map(Path::to_owned).collect(), ..Self::default() }
+        let named = inputs
+            .proposed
+            .iter()
+            .chain(&inputs.against)
+            .filter_map(Source::path);
+        Self {
+            files: named.map(Path::to_owned).collect(),
+            ..Self::default()
+        }
     }
 
     fn add_all(&mut self, mut context: Context<'_>, extent: Extent) -> Result<()> {
-        let (inputs, plan) = (context.inputs, Plan::new(&context, extent == Extent::Roots)?);
+        let (inputs, plan) = (
+            context.inputs,
+            Plan::new(&context, extent == Extent::Roots)?,
+        );
         context.reads_avro = !plan.follows || inputs.input_type.is_some();
         let (mut existing, mut proposed) = read_all(&context, &plan, extent);
-        self.log.extend(existing.iter_mut().flat_map(|versions| std::mem::take(&mut versions.log)));
+        self.log.extend(
+            existing
+                .iter_mut()
+                .flat_map(|versions| std::mem::take(&mut versions.log)),
+        );
         let versions = existing.iter_mut().flat_map(|it| &mut it.versions);
         self.record(inputs, versions.chain(&mut proposed).collect());
         let mut changes = other_changes(&context, &plan, &proposed)?;
         // There is one history for all proposed schemas, or one for each.
-        for ((source, input), existing) in plan.proposed.iter().zip(proposed).zip(existing.iter().cycle()) {
+        for ((source, input), existing) in plan
+            .proposed
+            .iter()
+            .zip(proposed)
+            .zip(existing.iter().cycle())
+        {
             // A hook must not block the commits of a repository without schemas.
             let is_empty = input.fails_with(ErrorKind::NoSchema) && input.avro.is_empty();
             let is_in_hook = inputs.proposed.is_empty() && inputs.is_for_commit();
@@ -103,8 +138,9 @@ impl Loaded {
         }
         changes.extend(inputs.changes.iter().cloned());
         // Other changes are reported with the Protobuf files, or else with the directory. An Avro schema has its own summary.
-        let is_for_all =
-            |it: &History| extent == Extent::Roots || it.versions.last().and_then(Input::stored).is_none();
+        let is_for_all = |it: &History| {
+            extent == Extent::Roots || it.versions.last().and_then(Input::stored).is_none()
+        };
         if !changes.is_empty() && !self.histories.iter().any(is_for_all) {
             self.histories.insert(0, without_schemas(&plan));
         }
@@ -124,8 +160,13 @@ impl Loaded {
                 files.exclude(&inputs.exclude);
             }
         }
-        let all =
-            versions.iter().flat_map(|input| input.avro.iter().map(|(_, schema)| schema).chain([&**input]));
+        let all = versions.iter().flat_map(|input| {
+            input
+                .avro
+                .iter()
+                .map(|(_, schema)| schema)
+                .chain([&**input])
+        });
         self.files.extend(all.flat_map(Input::paths));
     }
 }
@@ -133,22 +174,42 @@ impl Loaded {
 /// Reads the proposed schemas, and one history for all of them or one for each.
 fn read_all(context: &Context<'_>, plan: &Plan, extent: Extent) -> (Vec<History>, Vec<Input>) {
     // `git:REF` means the path of the proposed schema, and a registry is asked about each one.
-    let is_shared = plan.against.iter().all(|it| it.bare_revision().is_none() && it.locator().is_none());
+    let is_shared = plan
+        .against
+        .iter()
+        .all(|it| it.bare_revision().is_none() && it.locator().is_none());
     let mut sources = plan.proposed.iter();
-    let with_history = sources.by_ref().take(if is_shared { 1 } else { usize::MAX });
-    let (existing, mut proposed): (_, Vec<_>) =
-        with_history.map(|it| read_both(context, plan, it, extent)).unzip();
+    let with_history = sources
+        .by_ref()
+        .take(if is_shared { 1 } else { usize::MAX });
+    let (existing, mut proposed): (_, Vec<_>) = with_history
+        .map(|it| read_both(context, plan, it, extent))
+        .unzip();
     proposed.extend(sources.map(|source| proposed::read_one(context, source)));
     (existing, proposed)
 }
 
 /// Reads a proposed schema and its existing versions, in the way that is fastest.
-fn read_both(context: &Context<'_>, plan: &Plan, source: &Source, extent: Extent) -> (History, Input) {
+fn read_both(
+    context: &Context<'_>,
+    plan: &Plan,
+    source: &Source,
+    extent: Extent,
+) -> (History, Input) {
     let read_existing = |context: &Context<'_>, input| {
-        existing::read(context, &plan.against, Proposed { source: Some(source), input })
+        existing::read(
+            context,
+            &plan.against,
+            Proposed {
+                source: Some(source),
+                input,
+            },
+        )
     };
-    let (read, found) =
-        (|| proposed::read_one(context, source), source.path().and_then(|it| it.metadata().ok()));
+    let (read, found) = (
+        || proposed::read_one(context, source),
+        source.path().and_then(|it| it.metadata().ok()),
+    );
     // If git fails, its answer stays the same, and is reported where it is needed.
     if extent == Extent::Changes
         && plan.follows
@@ -158,10 +219,21 @@ fn read_both(context: &Context<'_>, plan: &Plan, source: &Source, extent: Extent
         return both;
     }
     // Another thread needs a context of its own, which several proposed schemas could not share.
-    let is_large = plan.proposed.len() == 1 && found.is_some_and(|it| it.is_dir() || it.len() > 100_000);
+    let is_large =
+        plan.proposed.len() == 1 && found.is_some_and(|it| it.is_dir() || it.len() > 100_000);
     if is_large && context.inputs.live().is_none() {
-        let Context { inputs, reads_avro, .. } = *context;
-        let in_thread = || read_existing(&Context { reads_avro, ..Context::new(inputs) }, None);
+        let Context {
+            inputs, reads_avro, ..
+        } = *context;
+        let in_thread = || {
+            read_existing(
+                &Context {
+                    reads_avro,
+                    ..Context::new(inputs)
+                },
+                None,
+            )
+        };
         return parallel::join(true, in_thread, read);
     }
     let input = read();
@@ -169,18 +241,43 @@ fn read_both(context: &Context<'_>, plan: &Plan, source: &Source, extent: Extent
 }
 
 /// The Avro schemas that were deleted, and the submodules and links that changed since the latest commit.
-fn other_changes(context: &Context<'_>, plan: &Plan, proposed: &[Input]) -> Result<Vec<FileChange>> {
-    let mut changes: Vec<FileChange> = plan.changes.iter().flat_map(|(_, changes)| changes.clone()).collect();
-    let sources = plan.proposed.iter().zip(proposed).filter(|(_, it)| it.stored().is_none());
-    let only_avro =
-        plan.changes.iter().map(|(source, _)| (source, None)).filter(|(it, _)| !plan.proposed.contains(it));
-    for (source, files) in sources.map(|(source, input)| (source, input.files())).chain(only_avro) {
+fn other_changes(
+    context: &Context<'_>,
+    plan: &Plan,
+    proposed: &[Input],
+) -> Result<Vec<FileChange>> {
+    let mut changes: Vec<FileChange> = plan
+        .changes
+        .iter()
+        .flat_map(|(_, changes)| changes.clone())
+        .collect();
+    let sources = plan
+        .proposed
+        .iter()
+        .zip(proposed)
+        .filter(|(_, it)| it.stored().is_none());
+    let only_avro = plan
+        .changes
+        .iter()
+        .map(|(source, _)| (source, None))
+        .filter(|(it, _)| !plan.proposed.contains(it));
+    for (source, files) in sources
+        .map(|(source, input)| (source, input.files()))
+        .chain(only_avro)
+    {
         // Errors were reported when the source was read.
-        let found = plan.follows.then(|| in_git(context, source, &plan.against).ok()).flatten();
+        let found = plan
+            .follows
+            .then(|| in_git(context, source, &plan.against).ok())
+            .flatten();
         if let Some((new, snapshots)) = found
             && let Some(old) = snapshots.last()
         {
-            changes.extend(new.changed_elsewhere(old, &files.cloned().unwrap_or_default(), context)?);
+            changes.extend(new.changed_elsewhere(
+                old,
+                &files.cloned().unwrap_or_default(),
+                context,
+            )?);
         }
     }
     Ok(changes)
@@ -188,9 +285,17 @@ fn other_changes(context: &Context<'_>, plan: &Plan, proposed: &[Input]) -> Resu
 
 /// A history for changes that belong to no schema.
 fn without_schemas(plan: &Plan) -> History {
-    let source = plan.changes.first().map(|(directory, _)| directory).or(plan.proposed.first());
+    let source = plan
+        .changes
+        .first()
+        .map(|(directory, _)| directory)
+        .or(plan.proposed.first());
     let input = Input::empty(source.map_or(Origin::Stdin, Source::origin));
-    History { may_be_first: true, compared_with: plan.compared_with.clone(), ..input.into() }
+    History {
+        may_be_first: true,
+        compared_with: plan.compared_with.clone(),
+        ..input.into()
+    }
 }
 
 /// Puts a proposed schema after its existing versions.
@@ -202,8 +307,15 @@ fn history(
     extent: Extent,
 ) -> Result<History> {
     let is_gone = input.fails_with(ErrorKind::NotFound) || input.fails_with(ErrorKind::NoSchema);
-    let existed = existing.versions.last().is_some_and(|last| last.files().is_some());
-    if let Some(revision) = plan.against.last().filter(|_| is_gone && existed).and_then(Source::bare_revision)
+    let existed = existing
+        .versions
+        .last()
+        .is_some_and(|last| last.files().is_some());
+    if let Some(revision) = plan
+        .against
+        .last()
+        .filter(|_| is_gone && existed)
+        .and_then(Source::bare_revision)
     {
         match Tracked::find(source, &context.repositories)?.moved_away(revision)? {
             Some(help) => input.content = Err(vec![input.errors()[0].clone().help(help)]),
@@ -212,8 +324,10 @@ fn history(
         }
     }
     let mut history = existing.clone();
-    history.compared_with =
-        plan.compared_with.clone().or_else(|| merge_base(&plan.against, &history.versions));
+    history.compared_with = plan
+        .compared_with
+        .clone()
+        .or_else(|| merge_base(&plan.against, &history.versions));
     history.may_be_first |= plan.against.is_empty();
     if history.memory.is_none() {
         history.memory = Some(memory::recall(context, existing, &input)?);
@@ -224,22 +338,54 @@ fn history(
 
 /// Which commit `git:main...` means.
 fn merge_base(against: &[Source], existing: &[Input]) -> Option<String> {
-    let ([against], [base @ Input { content: Ok(_), .. }]) = (against, existing) else { return None };
-    let Revision::MergeBase(branch, other) = against.bare_revision()? else { return None };
-    other.is_empty().then(|| format!("{}, where this branch left {branch}", base.version.name()))
+    let ([against], [base @ Input { content: Ok(_), .. }]) = (against, existing) else {
+        return None;
+    };
+    let Revision::MergeBase(branch, other) = against.bare_revision()? else {
+        return None;
+    };
+    other
+        .is_empty()
+        .then(|| format!("{}, where this branch left {branch}", base.version.name()))
 }
 
 /// Why an audit has no version.
-fn no_versions(inputs: &Inputs, History { errors, notices, .. }: History) -> Vec<InputError> {
+fn no_versions(
+    inputs: &Inputs,
+    History {
+        errors, notices, ..
+    }: History,
+) -> Vec<InputError> {
     let origin = inputs.against.first().map_or(Origin::Stdin, Source::origin);
-    let error = InputError::new(ErrorKind::NothingToCompare, &origin, "there is no version to audit");
-    if errors.is_empty() { vec![InputError { help: notices.into_iter().next(), ..error }] } else { errors }
+    let error = InputError::new(
+        ErrorKind::NothingToCompare,
+        &origin,
+        "there is no version to audit",
+    );
+    if errors.is_empty() {
+        vec![InputError {
+            help: notices.into_iter().next(),
+            ..error
+        }]
+    } else {
+        errors
+    }
 }
 
 /// Each topic starts with version 0.
 fn refuse_several_topics(versions: &[Input]) -> Result<()> {
-    let mut firsts = versions.iter().filter(|it| it.stored().is_some() && it.version.number == Some(0));
-    let (Some(one), Some(other)) = (firsts.next(), firsts.next()) else { return Ok(()) };
-    let message = format!("`{}` and `{}` both contain a version 0", one.version.origin, other.version.origin);
-    Err(InputError::new(ErrorKind::Usage, &other.version.origin, message).help("name one topic at a time"))
+    let mut firsts = versions
+        .iter()
+        .filter(|it| it.stored().is_some() && it.version.number == Some(0));
+    let (Some(one), Some(other)) = (firsts.next(), firsts.next()) else {
+        return Ok(());
+    };
+    let message = format!(
+        "`{}` and `{}` both contain a version 0",
+        one.version.origin, other.version.origin
+    );
+    Err(
+        InputError::new(ErrorKind::Usage, &other.version.origin, message)
+            .help("name one topic at a time"),
+    )
 }

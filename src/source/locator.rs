@@ -40,7 +40,9 @@ impl Locator {
 
     pub(super) fn subject(name: &str) -> Result<Self, String> {
         let error = || "expected the name of a subject".to_owned();
-        is_name(name).then(|| Self::Subject(name.to_owned())).ok_or_else(error)
+        is_name(name)
+            .then(|| Self::Subject(name.to_owned()))
+            .ok_or_else(error)
     }
 }
 
@@ -49,7 +51,8 @@ pub(super) fn is_name(text: &str) -> bool {
     !matches!(text, "" | "." | "..")
 }
 
-const EXPECTED: &str = "expected a topic: `orders`, `shop/prod/orders` or `persistent://shop/prod/orders`";
+const EXPECTED: &str =
+    "expected a topic: `orders`, `shop/prod/orders` or `persistent://shop/prod/orders`";
 
 impl FromStr for Topic {
     type Err = String;
@@ -57,22 +60,44 @@ impl FromStr for Topic {
     fn from_str(text: &str) -> Result<Self, String> {
         let (domain, path) = text.split_once("://").unwrap_or(("persistent", text));
         let is_short = !text.contains('/');
-        let parts = path.split('/').collect_array().or(is_short.then_some(["public", "default", text]));
+        let parts = path
+            .split('/')
+            .collect_array()
+            .or(is_short.then_some(["public", "default", text]));
         let [tenant, namespace, name] = parts.unwrap_or_default();
-        let partitioned = name.rsplit_once("-partition-").filter(|(_, index)| index.parse::<u32>().is_ok());
-        let parts = [tenant, namespace, partitioned.map_or(name, |(topic, _)| topic)];
+        let partitioned = name
+            .rsplit_once("-partition-")
+            .filter(|(_, index)| index.parse::<u32>().is_ok());
+        let parts = [
+            tenant,
+            namespace,
+            partitioned.map_or(name, |(topic, _)| topic),
+        ];
         if !parts.into_iter().all(is_name) || !["persistent", "non-persistent"].contains(&domain) {
             return Err(EXPECTED.into());
         }
         let [tenant, namespace, name] = parts.map(str::to_owned);
-        Ok(Self { tenant, namespace, name, is_persistent: domain == "persistent" })
+        Ok(Self {
+            tenant,
+            namespace,
+            name,
+            is_persistent: domain == "persistent",
+        })
     }
 }
 
 impl fmt::Display for Topic {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let domain = if self.is_persistent { "" } else { "non-persistent://" };
-        write!(f, "{domain}{}/{}/{}", self.tenant, self.namespace, self.name)
+        let domain = if self.is_persistent {
+            ""
+        } else {
+            "non-persistent://"
+        };
+        write!(
+            f,
+            "{domain}{}/{}/{}",
+            self.tenant, self.namespace, self.name
+        )
     }
 }
 
@@ -84,8 +109,14 @@ mod tests {
     fn spellings_of_topics() {
         for (text, expected) in [
             ("orders", Some("public/default/orders")),
-            ("persistent://shop/prod/orders-partition-12", Some("shop/prod/orders")),
-            ("non-persistent://shop/prod/a-partition-b", Some("non-persistent://shop/prod/a-partition-b")),
+            (
+                "persistent://shop/prod/orders-partition-12",
+                Some("shop/prod/orders"),
+            ),
+            (
+                "non-persistent://shop/prod/a-partition-b",
+                Some("non-persistent://shop/prod/a-partition-b"),
+            ),
             ("shop/*/order*", Some("shop/*/order*")),
             ("", None),
             ("shop/orders", None),
@@ -95,7 +126,14 @@ mod tests {
             ("//localhost:6650", None),
             ("https://shop/prod/orders", None),
         ] {
-            assert_eq!(text.parse::<Topic>().ok().map(|it| it.to_string()).as_deref(), expected, "{text}");
+            assert_eq!(
+                text.parse::<Topic>()
+                    .ok()
+                    .map(|it| it.to_string())
+                    .as_deref(),
+                expected,
+                "{text}"
+            );
         }
     }
 }

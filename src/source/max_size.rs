@@ -24,14 +24,20 @@ impl MaxSize {
 
     /// Fails if an input is larger.
     pub(super) fn check(self, size: u64, input: &Origin) -> Result<(), InputError> {
-        if size > self.0 { Err(self.exceeded(input)) } else { Ok(()) }
+        if size > self.0 {
+            Err(self.exceeded(input))
+        } else {
+            Ok(())
+        }
     }
 
     /// The error for an input that is larger, alone or with its imports.
     pub(super) fn exceeded(self, input: &Origin) -> InputError {
         let message = format!("is larger than the limit of {self}, which includes imports");
-        InputError::new(ErrorKind::TooLarge, input, message)
-            .help(format!("raise the limit with `--max-input-size SIZE`, up to {}", Self::LARGEST))
+        InputError::new(ErrorKind::TooLarge, input, message).help(format!(
+            "raise the limit with `--max-input-size SIZE`, up to {}",
+            Self::LARGEST
+        ))
     }
 }
 
@@ -43,7 +49,10 @@ impl Default for MaxSize {
 
 impl fmt::Display for MaxSize {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match UNITS.iter().find(|(_, unit)| self.0 >= *unit && self.0.is_multiple_of(*unit)) {
+        match UNITS
+            .iter()
+            .find(|(_, unit)| self.0 >= *unit && self.0.is_multiple_of(*unit))
+        {
             Some((suffix, unit)) => write!(f, "{}{suffix}", self.0 / unit),
             None => self.0.fmt(f),
         }
@@ -58,10 +67,16 @@ impl FromStr for MaxSize {
         let suffix = text.chars().last().map(|last| last.to_ascii_uppercase());
         let unit = UNITS.iter().find(|(known, _)| suffix == Some(*known));
         let (digits, unit) = unit.map_or((text, 1), |(_, unit)| (&text[..text.len() - 1], *unit));
-        let number = digits.parse::<u64>().ok().filter(|_| digits.bytes().all(|b| b.is_ascii_digit()));
+        let number = digits
+            .parse::<u64>()
+            .ok()
+            .filter(|_| digits.bytes().all(|b| b.is_ascii_digit()));
         let size = number.map(|number| Self(number.saturating_mul(unit)));
         let size = size.filter(|size| size.0 > 0 && *size <= Self::LARGEST);
-        size.ok_or(format!("expected a number of bytes from 1 to {}, such as 65536 or 64K", Self::LARGEST))
+        size.ok_or(format!(
+            "expected a number of bytes from 1 to {}, such as 65536 or 64K",
+            Self::LARGEST
+        ))
     }
 }
 
@@ -88,11 +103,33 @@ mod tests {
 
     #[test]
     fn invalid_sizes() {
-        for text in ["", "K", "-1", "+1", "1.5M", "1MB", "M1", "1 M", "x", "é", "99999999999999999999"] {
-            assert!(text.parse::<MaxSize>().expect_err(text).contains("a number of bytes"), "{text}");
+        for text in [
+            "",
+            "K",
+            "-1",
+            "+1",
+            "1.5M",
+            "1MB",
+            "M1",
+            "1 M",
+            "x",
+            "é",
+            "99999999999999999999",
+        ] {
+            assert!(
+                text.parse::<MaxSize>()
+                    .expect_err(text)
+                    .contains("a number of bytes"),
+                "{text}"
+            );
         }
         for text in ["0", "0G", "3G", "2147483649", "9999999999999999999G"] {
-            assert!(text.parse::<MaxSize>().expect_err(text).contains("from 1 to 2G"), "{text}");
+            assert!(
+                text.parse::<MaxSize>()
+                    .expect_err(text)
+                    .contains("from 1 to 2G"),
+                "{text}"
+            );
         }
     }
 }

@@ -11,7 +11,11 @@ use crate::protobuf::link::{Declarations, link};
 use crate::protobuf::{self, Earlier, syntax};
 
 /// The files with new members, as they were before the latest existing version, if that is a commit.
-pub(super) fn recall(context: &Context<'_>, existing: &History, proposed: &Input) -> Result<Vec<Earlier>> {
+pub(super) fn recall(
+    context: &Context<'_>,
+    existing: &History,
+    proposed: &Input,
+) -> Result<Vec<Earlier>> {
     let (Some(directory), Some(latest)) = (&existing.repository, existing.versions.last()) else {
         return Ok(Vec::new());
     };
@@ -20,20 +24,41 @@ pub(super) fn recall(context: &Context<'_>, existing: &History, proposed: &Input
     else {
         return Ok(Vec::new());
     };
-    let files = protobuf::files_with_new_members(OldNew { old: old.pool(), new: new.pool() }).into_iter();
-    let in_git = files
-        .filter_map(|id| Some((old.origin(id).filter(|it| it.is_in_git())?.path(), &old.pool()[id].name)));
-    let (paths, names): (Vec<&str>, HashMap<_, _>) = in_git.map(|(path, name)| (path, (path, name))).unzip();
-    let versions = context.repositories.open(directory)?.earlier_versions(revision, &paths)?;
-    let texts: Vec<_> = versions.into_iter().map(|it| (names[&*it.file], it.commit, it.text)).collect();
+    let files = protobuf::files_with_new_members(OldNew {
+        old: old.pool(),
+        new: new.pool(),
+    })
+    .into_iter();
+    let in_git = files.filter_map(|id| {
+        Some((
+            old.origin(id).filter(|it| it.is_in_git())?.path(),
+            &old.pool()[id].name,
+        ))
+    });
+    let (paths, names): (Vec<&str>, HashMap<_, _>) =
+        in_git.map(|(path, name)| (path, (path, name))).unzip();
+    let versions = context
+        .repositories
+        .open(directory)?
+        .earlier_versions(revision, &paths)?;
+    let texts: Vec<_> = versions
+        .into_iter()
+        .map(|it| (names[&*it.file], it.commit, it.text))
+        .collect();
     let earlier = crate::parallel::map(texts, 16, |(name, commit, text)| {
         let parsed = syntax::parse(name, &text);
         // Nobody can have used a version with errors. One with huge names would need far more memory than its text.
         let is_usable = parsed.errors.is_empty() && parsed.declared <= text.len() / 4;
-        let mut file = is_usable.then(|| Declarations::named(&parsed.file, Arc::clone(name), true))?;
-        file.imports_mut().iter_mut().for_each(|import| import.resolve(None));
+        let mut file =
+            is_usable.then(|| Declarations::named(&parsed.file, Arc::clone(name), true))?;
+        file.imports_mut()
+            .iter_mut()
+            .for_each(|import| import.resolve(None));
         let (pool, _) = link(vec![file], None);
-        Some(Earlier { pool: pool.into(), when: format!("until commit {commit}").into() })
+        Some(Earlier {
+            pool: pool.into(),
+            when: format!("until commit {commit}").into(),
+        })
     });
     Ok(earlier.into_iter().flatten().collect())
 }

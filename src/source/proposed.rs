@@ -12,7 +12,8 @@ use crate::model::{Origin, Result, Strategy};
 
 /// Reads a source in which a directory is one schema. Only a registry or its response has several versions.
 pub(super) fn read(context: &Context<'_>, source: &Source) -> History {
-    try_read(context, source).unwrap_or_else(|error| Input::unreadable(source.origin(), error).into())
+    try_read(context, source)
+        .unwrap_or_else(|error| Input::unreadable(source.origin(), error).into())
 }
 
 /// The same, for a source that must have one version.
@@ -30,12 +31,15 @@ fn try_read(context: &Context<'_>, source: &Source) -> Result<History> {
         }
         Source::Path(path) => on_disk.schema(path, false),
         Source::Tree(path) => on_disk.schema(path, true),
-        Source::Registry(locator) => registry::fetch(context, locator, Some(Strategy::FullTransitive), None)?,
+        Source::Registry(locator) => {
+            registry::fetch(context, locator, Some(Strategy::FullTransitive), None)?
+        }
         Source::Git { is_tree, .. } => {
             let found = Tracked::find(source, &context.repositories)?;
             match &found.snapshot {
                 Some(snapshot) if !snapshot.contains(&found.path)? => {
-                    Input::unreadable(snapshot.origin(&found.path), snapshot.missing(&found.path)).into()
+                    Input::unreadable(snapshot.origin(&found.path), snapshot.missing(&found.path))
+                        .into()
                 }
                 _ => Reader::new(context, found.snapshot.as_ref()).schema(&found.path, *is_tree),
             }
@@ -45,7 +49,16 @@ fn try_read(context: &Context<'_>, source: &Source) -> Result<History> {
 
 /// Whether a file or directory is missing only because a sparse checkout leaves it out.
 fn is_left_out(path: &Path, repositories: &Repositories) -> Result<bool> {
-    let found = if disk::exists(path)? { None } else { repositories.around(path)? };
-    let Some((repository, path)) = found else { return Ok(false) };
-    Ok(repository.left_out()?.iter().any(|file| Path::new(file).starts_with(&path)))
+    let found = if disk::exists(path)? {
+        None
+    } else {
+        repositories.around(path)?
+    };
+    let Some((repository, path)) = found else {
+        return Ok(false);
+    };
+    Ok(repository
+        .left_out()?
+        .iter()
+        .any(|file| Path::new(file).starts_with(&path)))
 }

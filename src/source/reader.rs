@@ -35,39 +35,62 @@ pub(super) struct Reader<'a> {
 impl<'a> Reader<'a> {
     /// Reads from a snapshot, or else from disk.
     pub(super) fn new(context: &'a Context<'a>, snapshot: Option<&Snapshot>) -> Self {
-        Self { context, tree: FileTree(snapshot.cloned()), number: None, only: None }
+        Self {
+            context,
+            tree: FileTree(snapshot.cloned()),
+            number: None,
+            only: None,
+        }
     }
 
     /// Reads only some sources of a directory.
     pub(super) fn only(self, names: &'a [String]) -> Self {
-        Self { only: Some(names), ..self }
+        Self {
+            only: Some(names),
+            ..self
+        }
     }
 
     /// Reads a directory with one version per numbered name, or else as one version. `proposed` are the names in the proposed
     /// directory.
     pub(super) fn history(&self, directory: &Path, proposed: &[String]) -> Result<History> {
         directory::versions(&self.tree, directory, proposed, &|number, path, is_dir| {
-            Self { number, ..self.clone() }.schema(path, is_dir)
+            Self {
+                number,
+                ..self.clone()
+            }
+            .schema(path, is_dir)
         })
     }
 
     /// Reads a file, or a directory that is one version. With `is_tree`, it must be a directory.
     pub(super) fn schema(&self, path: &Path, is_tree: bool) -> History {
-        let version = Arc::new(Version { origin: self.tree.origin(path), number: self.number });
+        let version = Arc::new(Version {
+            origin: self.tree.origin(path),
+            number: self.number,
+        });
         let read = || match self.tree.is_dir(path)? {
             true => self.directory(path, &version),
             false if is_tree => {
                 Err(InputError::new(ErrorKind::Usage, &version.origin, "no such directory").into())
             }
-            false => self.file(self.tree.read(path, self.context.inputs.max_size)?, Some(path), &version),
+            false => self.file(
+                self.tree.read(path, self.context.inputs.max_size)?,
+                Some(path),
+                &version,
+            ),
         };
         read().unwrap_or_else(|errors| Input::new(version, Err(errors)).into())
     }
 
     /// Reads a file that has no path.
     pub(super) fn text(&self, origin: Origin, bytes: Vec<u8>) -> History {
-        let version = Arc::new(Version { origin, number: None });
-        self.file(bytes, None, &version).unwrap_or_else(|errors| Input::new(version, Err(errors)).into())
+        let version = Arc::new(Version {
+            origin,
+            number: None,
+        });
+        self.file(bytes, None, &version)
+            .unwrap_or_else(|errors| Input::new(version, Err(errors)).into())
     }
 
     fn file(&self, bytes: Vec<u8>, path: Option<&Path>, version: &Arc<Version>) -> Read {
@@ -79,9 +102,12 @@ impl<'a> Reader<'a> {
         let content = match input_type.map_or_else(|| InputType::detect(&bytes, origin), Ok)? {
             InputType::Registry => return Ok(registry::read(&bytes, version, resolver)?),
             InputType::Native => Content::Stored(StoredSchema::native(Arc::clone(version), bytes)),
-            InputType::DescriptorSet => Content::Files(Arc::new(descriptor_set::read(bytes, origin)?)),
+            InputType::DescriptorSet => {
+                Content::Files(Arc::new(descriptor_set::read(bytes, origin)?))
+            }
             InputType::Avro => {
-                let imports = path.map(|path| imports::avro_files(self.context, &self.tree, path, &bytes));
+                let imports =
+                    path.map(|path| imports::avro_files(self.context, &self.tree, path, &bytes));
                 let mut files = imports.transpose()?.unwrap_or_default();
                 files.insert(0, AvroFile::new(editable, bytes));
                 Content::Stored(StoredSchema::avro_file(Arc::clone(version), files)?)
@@ -89,10 +115,21 @@ impl<'a> Reader<'a> {
             InputType::Proto => {
                 let resolver = resolver()?;
                 let place = path.map(|path| resolver.place(path)).transpose()?;
-                let unplaced = if *origin == Origin::Stdin { "stdin.proto" } else { origin.path() };
-                let name = place.as_ref().map_or(unplaced, |place| resolver.name(place)).to_owned();
+                let unplaced = if *origin == Origin::Stdin {
+                    "stdin.proto"
+                } else {
+                    origin.path()
+                };
+                let name = place
+                    .as_ref()
+                    .map_or(unplaced, |place| resolver.name(place))
+                    .to_owned();
                 let texts = HashMap::from_iter([(name.clone(), SourceText::new(editable, bytes))]);
-                Content::Files(imports::load(Own::Text(name, place, texts), &resolver, origin)?)
+                Content::Files(imports::load(
+                    Own::Text(name, place, texts),
+                    &resolver,
+                    origin,
+                )?)
             }
         };
         Ok(Input::new(Arc::clone(version), Ok(content)).into())
@@ -103,15 +140,20 @@ impl<'a> Reader<'a> {
     fn directory(&self, directory: &Path, version: &Arc<Version>) -> Read {
         let resolver = Resolver::new(self.context, &self.tree, directory)?;
         let place = resolver.place(directory)?;
-        let with_places =
-            |names: Vec<String>| names.into_iter().map(|it| (it.clone(), place.join(&it))).collect();
+        let with_places = |names: Vec<String>| {
+            names
+                .into_iter()
+                .map(|it| (it.clone(), place.join(&it)))
+                .collect()
+        };
         let walk = || directory::schema_files(&self.tree, directory).map(with_places);
         let all = match self.only {
             Some([]) => return Ok(Input::empty(version.origin.clone()).into()),
             Some(names) => with_places(names.to_vec()),
             None => resolver.known_sources(&place)?.map_or_else(walk, Ok)?,
         };
-        let (files, mut others): (Vec<_>, Vec<_>) = all.into_iter().partition(|(name, _)| is_proto(name));
+        let (files, mut others): (Vec<_>, Vec<_>) =
+            all.into_iter().partition(|(name, _)| is_proto(name));
         others.retain(|(name, _)| self.context.reads_avro || !is_avro(name));
         let read = |name: &str| self.schema(&directory.join(name), false);
         let avro = others.iter().filter(|(name, _)| is_avro(name));
@@ -120,13 +162,23 @@ impl<'a> Reader<'a> {
             [_, ..] if files.is_empty() && avro.clone().next().is_none() => {
                 let names = wording::list(others.iter().map(|(name, _)| name));
                 let message = format!("name one of its schemas: {names}");
-                return Err(InputError::new(ErrorKind::InvalidInput, &version.origin, message).into());
+                return Err(
+                    InputError::new(ErrorKind::InvalidInput, &version.origin, message).into(),
+                );
             }
             _ => {}
         }
-        let avro = avro.map(|(name, _)| (name.clone(), read(name).into_only(&version.origin))).collect();
+        let avro = avro
+            .map(|(name, _)| (name.clone(), read(name).into_only(&version.origin)))
+            .collect();
         resolver.add_files(&files)?;
-        let content = imports::load(Own::Files(files), &resolver, &version.origin).map(Content::Files);
-        Ok(Input { version: Arc::clone(version), content, avro }.into())
+        let content =
+            imports::load(Own::Files(files), &resolver, &version.origin).map(Content::Files);
+        Ok(Input {
+            version: Arc::clone(version),
+            content,
+            avro,
+        }
+        .into())
     }
 }

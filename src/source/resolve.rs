@@ -33,8 +33,11 @@ impl Plan {
     /// `has_root` says whether only root messages are compared.
     pub(super) fn new(context: &Context<'_>, has_root: bool) -> Result<Self> {
         let inputs = context.inputs;
-        let mut plan =
-            Self { proposed: inputs.proposed.clone(), against: inputs.against.clone(), ..Self::default() };
+        let mut plan = Self {
+            proposed: inputs.proposed.clone(),
+            against: inputs.against.clone(),
+            ..Self::default()
+        };
         if plan.proposed.is_empty() {
             plan.proposed.push(whole_repository(context)?);
         }
@@ -44,11 +47,17 @@ impl Plan {
         if plan.against.is_empty() {
             plan.choose_base(context)?;
         }
-        plan.follows = plan.against.iter().all(|source| source.bare_revision().is_some());
+        plan.follows = plan
+            .against
+            .iter()
+            .all(|source| source.bare_revision().is_some());
         if plan.follows {
             for mut source in std::mem::take(&mut plan.proposed) {
                 // `git:REF` without a path means all schemas in that revision.
-                if let Source::Git { path: path @ None, .. } = &mut source {
+                if let Source::Git {
+                    path: path @ None, ..
+                } = &mut source
+                {
                     *path = Some(GitPath::FromTop(PathBuf::new()));
                 }
                 plan.add_schemas(context, source, has_root)?;
@@ -62,13 +71,17 @@ impl Plan {
     fn stage(&mut self, repositories: &Repositories) -> Result<()> {
         for source in &mut self.proposed {
             if source.path().is_none() {
-                return Err(usage(source, format!("--staged requires paths on disk, not `{source}`")));
+                return Err(usage(
+                    source,
+                    format!("--staged requires paths on disk, not `{source}`"),
+                ));
             }
             *source = source.at_revision(&Revision::Index);
         }
         for source in &mut self.against {
-            if let Some((repository, path)) =
-                source.path().map_or(Ok(None), |path| repositories.around(path))?
+            if let Some((repository, path)) = source
+                .path()
+                .map_or(Ok(None), |path| repositories.around(path))?
                 && Snapshot::of_index(&repository)?.exists(&path)?
             {
                 *source = source.at_revision(&Revision::Index);
@@ -78,24 +91,43 @@ impl Plan {
     }
 
     fn choose_base(&mut self, context: &Context<'_>) -> Result<()> {
-        let Context { inputs, repositories, .. } = context;
+        let Context {
+            inputs,
+            repositories,
+            ..
+        } = context;
         let named = self.proposed[0].commit();
         if let Some(other) = self.proposed.iter().find(|source| source.commit() != named) {
             let help = "put `--against` before the older one, or check one at a time";
             return Err(usage(other, "these schemas are from different revisions").help(help));
         }
         // The schemas may be in a submodule.
-        let path = inputs.proposed.iter().find_map(Source::path).map(|path| Path::new(".").join(path));
-        let around = path.iter().flat_map(|path| path.ancestors().take(2)).find(|path| path.is_dir());
+        let path = inputs
+            .proposed
+            .iter()
+            .find_map(Source::path)
+            .map(|path| Path::new(".").join(path));
+        let around = path
+            .iter()
+            .flat_map(|path| path.ancestors().take(2))
+            .find(|path| path.is_dir());
         let repository = repositories.open(around.unwrap_or(&home(context)))?;
         // With pre-commit, a branch that is not checked out can be pushed.
         let pushed = inputs.environment.get("PRE_COMMIT_TO_REF");
         let base = Base::find(&repository, named.or(pushed), named.is_some())?;
         if let Some(pushed) = pushed.map(|name| Revision::Commit(name.to_owned())) {
-            self.proposed = self.proposed.iter().map(|source| source.at_revision(&pushed)).collect();
+            self.proposed = self
+                .proposed
+                .iter()
+                .map(|source| source.at_revision(&pushed))
+                .collect();
         }
         if let Some(commit) = base.commit {
-            self.against.push(Source::Git { revision: Revision::Commit(commit), path: None, is_tree: false });
+            self.against.push(Source::Git {
+                revision: Revision::Commit(commit),
+                path: None,
+                is_tree: false,
+            });
         }
         self.compared_with = Some(base.description);
         Ok(())
@@ -116,31 +148,41 @@ impl Plan {
         }
         self.proposed.extend(has_sources.then(|| source.clone()));
         self.changes.push((source.clone(), changes.deleted));
-        self.proposed.extend(changes.changed.into_iter().map(|file| match &source {
-            Source::Git { revision, .. } => {
-                let path =
-                    directory.repository.on_disk(&file).map_or(GitPath::FromTop(file), GitPath::OnDisk);
-                Source::Git { revision: revision.clone(), path: Some(path), is_tree: false }
-            }
-            _ => Source::Path(directory.repository.shown(&file).unwrap_or(file)),
-        }));
+        self.proposed
+            .extend(changes.changed.into_iter().map(|file| match &source {
+                Source::Git { revision, .. } => {
+                    let path = directory
+                        .repository
+                        .on_disk(&file)
+                        .map_or(GitPath::FromTop(file), GitPath::OnDisk);
+                    Source::Git {
+                        revision: revision.clone(),
+                        path: Some(path),
+                        is_tree: false,
+                    }
+                }
+                _ => Source::Path(directory.repository.shown(&file).unwrap_or(file)),
+            }));
         Ok(())
     }
 
     /// Finds a source in git with its commits, if it is a directory that has Avro schemas, or had them.
     fn with_avro(&self, context: &Context<'_>, source: &Source) -> Result<Option<InGit>> {
-        let may_be_directory =
-            source.path().map_or(matches!(source, Source::Git { .. }), |path| !path.is_file());
+        let may_be_directory = source
+            .path()
+            .map_or(matches!(source, Source::Git { .. }), |path| !path.is_file());
         if !may_be_directory || context.inputs.input_type.is_some() {
             return Ok(None);
         }
         match in_git(context, source, &self.against) {
             Ok((directory, snapshots)) => {
                 let mut has_avro = directory.all_files()?.below(&directory.path).any(is_avro);
-                let is_inside =
-                    |it: &Changed| is_avro(&it.path) && Path::new(&it.path).starts_with(&directory.path);
+                let is_inside = |it: &Changed| {
+                    is_avro(&it.path) && Path::new(&it.path).starts_with(&directory.path)
+                };
                 for old in &snapshots {
-                    has_avro = has_avro || old.diff(directory.snapshot.as_ref())?.iter().any(is_inside);
+                    has_avro =
+                        has_avro || old.diff(directory.snapshot.as_ref())?.iter().any(is_inside);
                 }
                 Ok((has_avro && !is_avro(&directory.path)).then_some((directory, snapshots)))
             }
@@ -157,7 +199,10 @@ pub(super) fn in_git(context: &Context<'_>, source: &Source, against: &[Source])
     for revision in against.iter().filter_map(Source::bare_revision) {
         snapshots.extend(found.history(revision, &mut Vec::new())?);
     }
-    if let Some(latest) = snapshots.last().filter(|_| source.path().is_some_and(Path::is_dir)) {
+    if let Some(latest) = snapshots
+        .last()
+        .filter(|_| source.path().is_some_and(Path::is_dir))
+    {
         latest.prefetch();
     }
     Ok((found, snapshots))
@@ -165,8 +210,16 @@ pub(super) fn in_git(context: &Context<'_>, source: &Source, against: &[Source])
 
 /// Whether a directory has `.proto` files, or had them in any of the commits.
 fn has_sources(directory: &Tracked, snapshots: &[Snapshot]) -> Result<bool> {
-    for snapshot in [directory.snapshot.as_ref()].into_iter().chain(snapshots.iter().map(Some)) {
-        if directory.repository.files(snapshot)?.below(&directory.path).any(is_proto) {
+    for snapshot in [directory.snapshot.as_ref()]
+        .into_iter()
+        .chain(snapshots.iter().map(Some))
+    {
+        if directory
+            .repository
+            .files(snapshot)?
+            .below(&directory.path)
+            .any(is_proto)
+        {
             return Ok(true);
         }
     }
@@ -175,8 +228,14 @@ fn has_sources(directory: &Tracked, snapshots: &[Snapshot]) -> Result<bool> {
 
 /// The source for all schemas in the repository.
 fn whole_repository(context: &Context<'_>) -> Result<Source> {
-    if let Some(source) = context.inputs.against.iter().find(|source| source.bare_revision().is_none()) {
-        let help = "put PROPOSED before `--against`, or compare everything with a revision: `git:REF`";
+    if let Some(source) = context
+        .inputs
+        .against
+        .iter()
+        .find(|source| source.bare_revision().is_none())
+    {
+        let help =
+            "put PROPOSED before `--against`, or compare everything with a revision: `git:REF`";
         return Err(usage(source, "no schema to check").help(help));
     }
     let home = home(context);
@@ -190,7 +249,11 @@ fn whole_repository(context: &Context<'_>) -> Result<Source> {
 /// A directory in the repository to check. Several repositories may share settings, so the working directory comes first.
 fn home(context: &Context<'_>) -> PathBuf {
     let here = PathBuf::from(".");
-    if repository_top(&here).is_some() { here } else { here.join(&context.inputs.base) }
+    if repository_top(&here).is_some() {
+        here
+    } else {
+        here.join(&context.inputs.base)
+    }
 }
 
 fn usage(source: &Source, message: impl Into<String>) -> InputError {

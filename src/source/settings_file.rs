@@ -47,36 +47,64 @@ impl SettingsFile {
                 return Ok(vec![Self::read(&path, false, &Environment::default())?]);
             }
         }
-        let entries =
-            if depth == 0 { Vec::new() } else { FileTree::DISK.list(&Path::new(".").join(directory))? };
-        let is_foreign = |name: &str| {
-            name.starts_with('.') || name == "node_modules" || is_test_or_third_party(&format!("{name}/"), "")
+        let entries = if depth == 0 {
+            Vec::new()
+        } else {
+            FileTree::DISK.list(&Path::new(".").join(directory))?
         };
-        let own = entries.iter().filter(|it| it.is_dir && !it.path.is_symlink() && !is_foreign(&it.name));
-        own.map(|it| Self::below(&directory.join(&it.name), names, depth - 1)).flatten_ok().collect()
+        let is_foreign = |name: &str| {
+            name.starts_with('.')
+                || name == "node_modules"
+                || is_test_or_third_party(&format!("{name}/"), "")
+        };
+        let own = entries
+            .iter()
+            .filter(|it| it.is_dir && !it.path.is_symlink() && !is_foreign(&it.name));
+        own.map(|it| Self::below(&directory.join(&it.name), names, depth - 1))
+            .flatten_ok()
+            .collect()
     }
 
     /// Reads the file at this path.
     pub fn read(path: &Path, staged: bool, environment: &Environment) -> Result<Self> {
         let (on_disk, name) = (disk::read(path, MaxSize::default()), path.display());
         let is_in_repository = staged && repository_top(path).is_some();
-        let Some(bytes) = staged.then(|| read_staged(path, environment)).transpose()?.flatten() else {
-            let notice = is_in_repository
-                .then(|| format!("`{name}` is used, but will not be committed: run `git add {name}`"));
-            return Ok(Self { path: path.to_owned(), bytes: on_disk?, notice });
+        let Some(bytes) = staged
+            .then(|| read_staged(path, environment))
+            .transpose()?
+            .flatten()
+        else {
+            let notice = is_in_repository.then(|| {
+                format!("`{name}` is used, but will not be committed: run `git add {name}`")
+            });
+            return Ok(Self {
+                path: path.to_owned(),
+                bytes: on_disk?,
+                notice,
+            });
         };
         // Git may convert line endings.
         let staged = String::from_utf8_lossy(&bytes);
-        let is_same = on_disk.is_ok_and(|it| String::from_utf8_lossy(&it).lines().eq(staged.lines()));
-        let notice =
-            (!is_same).then(|| format!("the changes to `{name}` do not count yet: run `git add {name}`"));
-        Ok(Self { path: path.to_owned(), bytes, notice })
+        let is_same =
+            on_disk.is_ok_and(|it| String::from_utf8_lossy(&it).lines().eq(staged.lines()));
+        let notice = (!is_same)
+            .then(|| format!("the changes to `{name}` do not count yet: run `git add {name}`"));
+        Ok(Self {
+            path: path.to_owned(),
+            bytes,
+            notice,
+        })
     }
 }
 
 /// The content of a file in the index, if it is there.
 fn read_staged(path: &Path, environment: &Environment) -> Result<Option<Vec<u8>>> {
-    let Some((repository, inside)) = Repositories::new(environment).around(path)? else { return Ok(None) };
+    let Some((repository, inside)) = Repositories::new(environment).around(path)? else {
+        return Ok(None);
+    };
     let index = Snapshot::of_index(&repository)?;
-    index.exists(&inside)?.then(|| index.read(&inside, MaxSize::default())).transpose()
+    index
+        .exists(&inside)?
+        .then(|| index.read(&inside, MaxSize::default()))
+        .transpose()
 }

@@ -28,7 +28,11 @@ impl Shell {
             fs::copy(file, copy).expect("a copy");
         }
         scratch.commit(&[(".gitignore", "/target\n")]);
-        Self { scratch, directory, exit: 0 }
+        Self {
+            scratch,
+            directory,
+            exit: 0,
+        }
     }
 
     /// Runs a command, and returns both of its streams as a terminal shows them.
@@ -38,11 +42,19 @@ impl Shell {
             assert!(self.directory.is_dir(), "{line}");
             return String::new();
         }
-        let programs = Path::new(env!("CARGO_BIN_EXE_protoward")).parent().expect("its directory");
+        let programs = Path::new(env!("CARGO_BIN_EXE_protoward"))
+            .parent()
+            .expect("its directory");
         let path = env::var_os("PATH").unwrap_or_default();
-        let path = env::join_paths([programs.to_owned()].into_iter().chain(env::split_paths(&path)));
+        let path = env::join_paths(
+            [programs.to_owned()]
+                .into_iter()
+                .chain(env::split_paths(&path)),
+        );
         let mut shell = self.scratch.command("sh", ".");
-        shell.current_dir(&self.directory).env("PATH", path.expect("a path"));
+        shell
+            .current_dir(&self.directory)
+            .env("PATH", path.expect("a path"));
         // The ids of commits depend on their dates.
         for who in ["AUTHOR", "COMMITTER"] {
             shell.env(format!("GIT_{who}_DATE"), "2026-01-01T00:00:00Z");
@@ -52,14 +64,20 @@ impl Shell {
         let text = String::from_utf8(output.stdout).expect("text");
         self.exit = output.status.code().expect("an exit code");
         // A check may find something. Any other failure is a mistake, which an update must not write into the page.
-        assert!(self.exit == 0 || (self.exit == 1 && line.starts_with("protoward ")), "{line}\n{text}");
+        assert!(
+            self.exit == 0 || (self.exit == 1 && line.starts_with("protoward ")),
+            "{line}\n{text}"
+        );
         text
     }
 
     fn write(&self, name: &str, block: &Block) {
         let file = self.directory.join(name);
         let text = if block.language == "diff" {
-            patched(&fs::read_to_string(&file).expect("a file to edit"), &block.text)
+            patched(
+                &fs::read_to_string(&file).expect("a file to edit"),
+                &block.text,
+            )
         } else {
             block.text.clone()
         };
@@ -70,11 +88,17 @@ impl Shell {
 /// Applies one hunk that has no header.
 fn patched(text: &str, diff: &str) -> String {
     let without = |sign: char| -> String {
-        let lines = diff.split_inclusive('\n').filter(|line| !line.starts_with(sign));
+        let lines = diff
+            .split_inclusive('\n')
+            .filter(|line| !line.starts_with(sign));
         lines.map(|line| &line[1..]).collect()
     };
     let (old, new) = (without('+'), without('-'));
-    assert_eq!(text.matches(&old).count(), 1, "this diff:\n{diff}does not apply to:\n{text}");
+    assert_eq!(
+        text.matches(&old).count(),
+        1,
+        "this diff:\n{diff}does not apply to:\n{text}"
+    );
     text.replace(&old, &new)
 }
 
@@ -86,9 +110,18 @@ fn followed(page: &Page) -> String {
         if let Some(name) = &block.file {
             shell.write(name, &block);
         } else if block.language == "console" {
-            assert!(block.text.starts_with("$ "), "{}: no command in {}", page.path.display(), block.text);
+            assert!(
+                block.text.starts_with("$ "),
+                "{}: no command in {}",
+                page.path.display(),
+                block.text
+            );
             out.extend([&page.text[copied..block.range.start], "```console\n"]);
-            for command in block.text.lines().filter_map(|line| line.strip_prefix("$ ")) {
+            for command in block
+                .text
+                .lines()
+                .filter_map(|line| line.strip_prefix("$ "))
+            {
                 out.extend(["$ ", command, "\n", &shell.run(command)]);
             }
             out.push_str("```");
@@ -101,10 +134,15 @@ fn followed(page: &Page) -> String {
 #[test]
 fn commands_have_the_documented_output() {
     for page in pages() {
-        if page.blocks().iter().any(|block| block.language == "console") {
+        if page
+            .blocks()
+            .iter()
+            .any(|block| block.language == "console")
+        {
             snapshot(&format!("../{}", page.path.display()), &followed(&page));
         } else {
-            let is_guide = page.path.starts_with("docs/guides") || page.path.ends_with("tutorial.md");
+            let is_guide =
+                page.path.starts_with("docs/guides") || page.path.ends_with("tutorial.md");
             assert!(!is_guide, "{}: no command", page.path.display());
         }
     }
@@ -112,9 +150,18 @@ fn commands_have_the_documented_output() {
 
 #[test]
 fn each_guide_uses_its_example() {
-    for page in pages().iter().filter(|page| page.path.starts_with("docs/guides")) {
-        let example = format!("examples/{}", page.path.file_stem().expect("a name").display());
+    for page in pages()
+        .iter()
+        .filter(|page| page.path.starts_with("docs/guides"))
+    {
+        let example = format!(
+            "examples/{}",
+            page.path.file_stem().expect("a name").display()
+        );
         let uses_it = |block: &Block| block.language == "console" && block.text.contains(&example);
-        assert!(page.blocks().iter().any(uses_it), "no command uses {example}");
+        assert!(
+            page.blocks().iter().any(uses_it),
+            "no command uses {example}"
+        );
     }
 }

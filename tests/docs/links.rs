@@ -8,10 +8,15 @@ use super::{Page, pages, root};
 
 fn links(page: &Page) -> Vec<String> {
     let link = |event| match event {
-        Event::Start(Tag::Link { dest_url, .. } | Tag::Image { dest_url, .. }) => Some(dest_url.to_string()),
+        Event::Start(Tag::Link { dest_url, .. } | Tag::Image { dest_url, .. }) => {
+            Some(dest_url.to_string())
+        }
         _ => None,
     };
-    page.events().filter_map(link).filter(|link| !link.starts_with("https://")).collect()
+    page.events()
+        .filter_map(link)
+        .filter(|link| !link.starts_with("https://"))
+        .collect()
 }
 
 /// The anchors that GitHub and mdBook make of the headings.
@@ -34,9 +39,17 @@ fn anchors(page: &Page) -> Vec<String> {
 
 /// The file that a link leads to, from the top of the repository.
 fn target(page: &Page, file: &str) -> Option<PathBuf> {
-    let path = if file.is_empty() { page.path.clone() } else { page.path.with_file_name(file) };
+    let path = if file.is_empty() {
+        page.path.clone()
+    } else {
+        page.path.with_file_name(file)
+    };
     let path = root().join(path).canonicalize().ok()?;
-    Some(path.strip_prefix(root().canonicalize().ok()?).ok()?.to_owned())
+    Some(
+        path.strip_prefix(root().canonicalize().ok()?)
+            .ok()?
+            .to_owned(),
+    )
 }
 
 #[test]
@@ -47,9 +60,17 @@ fn links_are_valid() {
             let (file, anchor) = link.split_once('#').unwrap_or((&link, ""));
             let why = match target(&page, file) {
                 None => "does not exist",
-                Some(it) if page.path.starts_with("docs") && !it.starts_with("docs") => "is not in the book",
+                Some(it) if page.path.starts_with("docs") && !it.starts_with("docs") => {
+                    "is not in the book"
+                }
                 Some(_) if anchor.is_empty() => continue,
-                Some(it) if anchors(&Page::read(&it)).iter().any(|known| known == anchor) => continue,
+                Some(it)
+                    if anchors(&Page::read(&it))
+                        .iter()
+                        .any(|known| known == anchor) =>
+                {
+                    continue;
+                }
                 Some(_) => "has no such heading",
             };
             wrong.push(format!("{}: {link} {why}", page.path.display()));
@@ -61,8 +82,18 @@ fn links_are_valid() {
 #[test]
 fn the_book_has_every_page() {
     let summary = Page::read("docs/SUMMARY.md");
-    let chapters: Vec<_> = links(&summary).iter().filter_map(|link| target(&summary, link)).collect();
-    for page in pages().iter().filter(|page| page.path.starts_with("docs") && page.path != summary.path) {
-        assert!(chapters.contains(&page.path), "add {} to docs/SUMMARY.md", page.path.display());
+    let chapters: Vec<_> = links(&summary)
+        .iter()
+        .filter_map(|link| target(&summary, link))
+        .collect();
+    for page in pages()
+        .iter()
+        .filter(|page| page.path.starts_with("docs") && page.path != summary.path)
+    {
+        assert!(
+            chapters.contains(&page.path),
+            "add {} to docs/SUMMARY.md",
+            page.path.display()
+        );
     }
 }

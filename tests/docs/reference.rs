@@ -13,8 +13,14 @@ const GENERATED: &str = "<!-- The rest is generated: UPDATE=1 cargo test docs --
 
 fn generate(path: &str, text: &str) {
     let page = Page::read(path);
-    let (start, _) = page.text.split_once(GENERATED).expect("the line after which the page is generated");
-    snapshot(&format!("../{path}"), &format!("{start}{GENERATED}\n{}\n", text.trim_end()));
+    let (start, _) = page
+        .text
+        .split_once(GENERATED)
+        .expect("the line after which the page is generated");
+    snapshot(
+        &format!("../{path}"),
+        &format!("{start}{GENERATED}\n{}\n", text.trim_end()),
+    );
 }
 
 fn protoward(args: &[&str]) -> String {
@@ -30,25 +36,47 @@ fn the_page_of_rules_has_what_explain_says() {
     );
     let (mut exceptions, mut sections) = (Vec::new(), String::new());
     for line in protoward(&["explain"]).lines() {
-        let Some((id, summary)) = line.strip_prefix("  ").and_then(|it| it.split_once(' ')) else { continue };
+        let Some((id, summary)) = line.strip_prefix("  ").and_then(|it| it.split_once(' ')) else {
+            continue;
+        };
         let page = protoward(&["explain", id]);
-        let (page, levels) = page.split_once("## Level in each profile").expect("the levels");
-        write!(index, "| [`{id}`](#{})<br>{} |", id.to_lowercase(), summary.trim()).expect("memory");
+        let (page, levels) = page
+            .split_once("## Level in each profile")
+            .expect("the levels");
+        write!(
+            index,
+            "| [`{id}`](#{})<br>{} |",
+            id.to_lowercase(),
+            summary.trim()
+        )
+        .expect("memory");
         let mut all = Vec::new();
-        for (profile, level) in levels.lines().filter_map(|line| line.strip_prefix("- ")?.split_once(": ")) {
+        for (profile, level) in levels
+            .lines()
+            .filter_map(|line| line.strip_prefix("- ")?.split_once(": "))
+        {
             let (level, exception) = with_exception(level);
             write!(index, " {level}{} |", footnote(exception, &mut exceptions)).expect("memory");
             let exception = exception.map_or(String::new(), |it| format!(" (but {it})"));
             all.push((format!("{level}{exception}"), profile));
         }
         index.push('\n');
-        writeln!(sections, "## {id}\n\n**Level** {}.\n{}", by_level(&all), section(page)).expect("memory");
+        writeln!(
+            sections,
+            "## {id}\n\n**Level** {}.\n{}",
+            by_level(&all),
+            section(page)
+        )
+        .expect("memory");
     }
     let mut notes = String::new();
     for (number, exception) in (1..).zip(exceptions) {
         writeln!(notes, "{number}. But {exception}.").expect("memory");
     }
-    generate("docs/reference/rules.md", &format!("{index}\n{notes}\n{}", sections.replace("\n\n\n", "\n\n")));
+    generate(
+        "docs/reference/rules.md",
+        &format!("{index}\n{notes}\n{}", sections.replace("\n\n\n", "\n\n")),
+    );
 }
 
 /// Names each level once, with the profiles that have it.
@@ -60,22 +88,30 @@ fn by_level(levels: &[(String, &str)]) -> String {
             None => groups.push((level, vec![profile])),
         }
     }
-    let describe = |(level, profiles): &(&str, Vec<&str>)| format!("in {}: {level}", profiles.join(", "));
+    let describe =
+        |(level, profiles): &(&str, Vec<&str>)| format!("in {}: {level}", profiles.join(", "));
     groups.iter().map(describe).collect::<Vec<_>>().join("; ")
 }
 
 /// Splits `error, but info if …`.
 fn with_exception(level: &str) -> (&str, Option<&str>) {
-    level.split_once(", but ").map_or((level, None), |(level, but)| (level, Some(but)))
+    level
+        .split_once(", but ")
+        .map_or((level, None), |(level, but)| (level, Some(but)))
 }
 
 /// The mark of a footnote, which is added to the list if it is new.
 fn footnote(text: Option<&str>, footnotes: &mut Vec<String>) -> String {
-    let Some(text) = text else { return String::new() };
-    let at = footnotes.iter().position(|it| it == text).unwrap_or_else(|| {
-        footnotes.push(text.to_owned());
-        footnotes.len() - 1
-    });
+    let Some(text) = text else {
+        return String::new();
+    };
+    let at = footnotes
+        .iter()
+        .position(|it| it == text)
+        .unwrap_or_else(|| {
+            footnotes.push(text.to_owned());
+            footnotes.len() - 1
+        });
     format!("<sup>{}</sup>", at + 1)
 }
 
@@ -97,7 +133,11 @@ fn section(page: &str) -> String {
 }
 
 fn caption(role: &str) -> &str {
-    if role == "version" { "earlier version" } else { role }
+    if role == "version" {
+        "earlier version"
+    } else {
+        role
+    }
 }
 
 #[test]
@@ -114,7 +154,12 @@ fn the_page_about_json_has_what_its_schema_says() {
         for (key, value) in object["properties"].as_object().expect("keys") {
             let kind = kind(&schema, key, value, &mut waiting);
             let meaning = value["description"].as_str().expect("a description");
-            writeln!(out, "| `{key}` | {kind} | {} |", meaning.replace('[', "\\[")).expect("memory");
+            writeln!(
+                out,
+                "| `{key}` | {kind} | {} |",
+                meaning.replace('[', "\\[")
+            )
+            .expect("memory");
         }
         out.push('\n');
     }
@@ -128,17 +173,31 @@ fn kind<'s>(
     value: &'s Value,
     waiting: &mut VecDeque<(&'s str, &'s Value)>,
 ) -> String {
-    if let Some(name) = value["$ref"].as_str().and_then(|it| it.strip_prefix("#/$defs/")) {
+    if let Some(name) = value["$ref"]
+        .as_str()
+        .and_then(|it| it.strip_prefix("#/$defs/"))
+    {
         return kind(schema, name, &schema["$defs"][name], waiting);
     }
     let alternatives: Vec<String> = if let Some(values) = value["enum"].as_array() {
-        values.iter().map(|it| it.as_str().map_or_else(|| it.to_string(), |it| format!("`{it}`"))).collect()
+        values
+            .iter()
+            .map(|it| {
+                it.as_str()
+                    .map_or_else(|| it.to_string(), |it| format!("`{it}`"))
+            })
+            .collect()
     } else if let Some(kinds) = value["anyOf"].as_array().or(value["oneOf"].as_array()) {
-        kinds.iter().map(|it| kind(schema, name, it, waiting)).collect()
+        kinds
+            .iter()
+            .map(|it| kind(schema, name, it, waiting))
+            .collect()
     } else if let Some(constant) = value.get("const") {
         vec![format!("`{constant}`")]
     } else {
-        let types = value["type"].as_array().map_or(std::slice::from_ref(&value["type"]), Vec::as_slice);
+        let types = value["type"]
+            .as_array()
+            .map_or(std::slice::from_ref(&value["type"]), Vec::as_slice);
         let describe = |it: &Value| match it.as_str().expect("a type") {
             "array" => format!("list of {}", kind(schema, name, &value["items"], waiting)),
             "object" if value.get("properties").is_some() => {
@@ -154,19 +213,43 @@ fn kind<'s>(
 
 #[test]
 fn every_option_and_setting_is_in_the_reference() {
-    let reference = pages().into_iter().filter(|page| page.path.starts_with("docs/reference"));
-    let by_hand: String = reference.map(|page| page.text).filter(|text| !text.contains(GENERATED)).collect();
+    let reference = pages()
+        .into_iter()
+        .filter(|page| page.path.starts_with("docs/reference"));
+    let by_hand: String = reference
+        .map(|page| page.text)
+        .filter(|text| !text.contains(GENERATED))
+        .collect();
     let mut names = BTreeSet::new();
     for command in ["check", "accept", "audit", "inspect", "init", "explain"] {
         let help = protoward(&[command, "--help"]);
         let words = help.split(|it: char| !it.is_ascii_lowercase() && it != '-');
-        names.extend(words.filter(|word| word.starts_with("--") && *word != "--").map(str::to_owned));
+        names.extend(
+            words
+                .filter(|word| word.starts_with("--") && *word != "--")
+                .map(str::to_owned),
+        );
     }
-    let schema: Value = serde_json::from_str(include_str!("../../docs/protoward.schema.json")).expect("JSON");
-    for table in [&schema, &schema["properties"]["subject"]["items"], &schema["definitions"]["Allow"]] {
-        names.extend(table["properties"].as_object().expect("keys").keys().cloned());
+    let schema: Value =
+        serde_json::from_str(include_str!("../../docs/protoward.schema.json")).expect("JSON");
+    for table in [
+        &schema,
+        &schema["properties"]["subject"]["items"],
+        &schema["definitions"]["Allow"],
+    ] {
+        names.extend(
+            table["properties"]
+                .as_object()
+                .expect("keys")
+                .keys()
+                .cloned(),
+        );
     }
     assert!(names.len() > 40, "{names:?}");
-    names.retain(|name| ![format!("`{name}`"), format!("`{name} ")].iter().any(|it| by_hand.contains(it)));
+    names.retain(|name| {
+        ![format!("`{name}`"), format!("`{name} ")]
+            .iter()
+            .any(|it| by_hand.contains(it))
+    });
     assert!(names.is_empty(), "not in docs/reference: {names:?}");
 }

@@ -17,7 +17,14 @@ fn try_parse(text: &str, strict_defaults: bool) -> Result<Schema, ParseError> {
 
 /// All problems. `None` if the comparison is too complex.
 fn compare(writer: &Schema, reader: &Schema) -> Option<Vec<Problem>> {
-    let compared = avro::compare(OldNew { old: writer, new: reader }, Direction::Backward, false);
+    let compared = avro::compare(
+        OldNew {
+            old: writer,
+            new: reader,
+        },
+        Direction::Backward,
+        false,
+    );
     (!compared.is_too_complex).then_some(compared.problems)
 }
 
@@ -47,7 +54,12 @@ fn more_avro_agrees() {
 fn agree(vectors: &[Value], count: usize) {
     assert_eq!(vectors.len(), count);
     let differences: Vec<String> = vectors.iter().filter_map(difference).collect();
-    assert!(differences.is_empty(), "{} of {count} differ:\n{}", differences.len(), differences.join("\n"));
+    assert!(
+        differences.is_empty(),
+        "{} of {count} differ:\n{}",
+        differences.len(),
+        differences.join("\n")
+    );
 }
 
 fn difference(vector: &Value) -> Option<String> {
@@ -55,25 +67,45 @@ fn difference(vector: &Value) -> Option<String> {
     let expected = vector["verdict"].as_str().expect("a verdict");
     let is_same_failure = match &vector["entry"] {
         Value::Null => true,
-        entry => failed.is_some_and(|(at, direction)| *entry == at && vector["direction"] == direction),
+        entry => {
+            failed.is_some_and(|(at, direction)| *entry == at && vector["direction"] == direction)
+        }
     };
     let is_same = verdict == expected && is_same_failure;
-    (!is_same).then(|| format!("{}: expected {expected}, got {verdict} {failed:?}", vector["id"]))
+    (!is_same).then(|| {
+        format!(
+            "{}: expected {expected}, got {verdict} {failed:?}",
+            vector["id"]
+        )
+    })
 }
 
 /// The registry's decisions for the operation `test`. Also returns the entry and direction of the first failure.
 fn test(vector: &Value) -> (&'static str, Option<(usize, &'static str)>) {
     let text = |value: &Value| value.as_str().expect("text").to_owned();
     let (strategy, proposed) = (text(&vector["strategy"]), text(&vector["proposed"]));
-    let existing: Vec<String> = vector["existing"].as_array().expect("a history").iter().map(text).collect();
-    let parse = |text: &str| try_parse(text, false).ok().filter(|schema| schema.hyphen.is_none());
-    let Some(schema) = parse(&proposed) else { return ("unreadable", None) };
+    let existing: Vec<String> = vector["existing"]
+        .as_array()
+        .expect("a history")
+        .iter()
+        .map(text)
+        .collect();
+    let parse = |text: &str| {
+        try_parse(text, false)
+            .ok()
+            .filter(|schema| schema.hyphen.is_none())
+    };
+    let Some(schema) = parse(&proposed) else {
+        return ("unreadable", None);
+    };
     let schema_type = vector["type"].as_str().unwrap_or("AVRO");
     if schema_type == "AVRO" && schema.is_union() {
         return ("unreadable", None);
     }
     let is_transitive = strategy.ends_with("_TRANSITIVE");
-    if strategy == "ALWAYS_COMPATIBLE" || !is_transitive && existing.last().is_none_or(|it| *it == proposed) {
+    if strategy == "ALWAYS_COMPATIBLE"
+        || !is_transitive && existing.last().is_none_or(|it| *it == proposed)
+    {
         return ("compatible", None);
     }
     if strategy == "ALWAYS_INCOMPATIBLE" {
@@ -83,10 +115,15 @@ fn test(vector: &Value) -> (&'static str, Option<(usize, &'static str)>) {
     let is_compared = schema_type != "PROTOBUF";
     let first = if is_transitive { 0 } else { existing.len() - 1 };
     let entries: Option<Vec<Schema>> = existing[first..].iter().map(|entry| parse(entry)).collect();
-    let Some(entries) = entries else { return ("unreadable", None) };
+    let Some(entries) = entries else {
+        return ("unreadable", None);
+    };
     for (at, entry) in entries.iter().enumerate().rev() {
-        for (direction, writer, reader) in [("FORWARD", &schema, entry), ("BACKWARD", entry, &schema)] {
-            let is_checked = is_compared && (strategy.starts_with(direction) || strategy.starts_with("FULL"));
+        for (direction, writer, reader) in
+            [("FORWARD", &schema, entry), ("BACKWARD", entry, &schema)]
+        {
+            let is_checked =
+                is_compared && (strategy.starts_with(direction) || strategy.starts_with("FULL"));
             if is_checked && !can_read(writer, reader).is_empty() {
                 return ("incompatible", Some((first + at, direction)));
             }
@@ -98,9 +135,13 @@ fn test(vector: &Value) -> (&'static str, Option<(usize, &'static str)>) {
 #[test]
 fn schemas_can_read_themselves() {
     for vector in vectors("avro-core.jsonl") {
-        let Ok(schema) = try_parse(vector["proposed"].as_str().expect("text"), false) else { continue };
+        let Ok(schema) = try_parse(vector["proposed"].as_str().expect("text"), false) else {
+            continue;
+        };
         let mut problems = compare(&schema, &schema).expect("a comparison that ends");
-        problems.retain(|problem| !format!("{:?}", problem.kind).contains("a record always contains itself"));
+        problems.retain(|problem| {
+            !format!("{:?}", problem.kind).contains("a record always contains itself")
+        });
         assert_eq!(problems, [], "{}", vector["id"]);
     }
 }
@@ -111,26 +152,38 @@ fn parse(text: &str) -> Schema {
 
 /// A record with some fields.
 fn order(fields: &str) -> Schema {
-    parse(&format!(r#"{{"type": "record", "name": "shop.Order", "fields": [{fields}]}}"#))
+    parse(&format!(
+        r#"{{"type": "record", "name": "shop.Order", "fields": [{fields}]}}"#
+    ))
 }
 
 /// All problems, one per line.
 fn problems(writer: &str, reader: &str) -> String {
     let line = |it: Problem| format!("{:?} {}\n", it.kind, it.element);
-    can_read(&order(writer), &order(reader)).into_iter().map(line).collect()
+    can_read(&order(writer), &order(reader))
+        .into_iter()
+        .map(line)
+        .collect()
 }
 
 /// Records `R0`, `R1` and so on, each with some fields.
 fn records(range: Range<usize>, fields: impl Fn(usize) -> String) -> String {
-    let record = |at| format!(r#"{{"type": "record", "name": "R{at}", "fields": [{}]}}"#, fields(at));
+    let record = |at| {
+        format!(
+            r#"{{"type": "record", "name": "R{at}", "fields": [{}]}}"#,
+            fields(at)
+        )
+    };
     range.map(record).collect::<Vec<_>>().join(",")
 }
 
 #[test]
 fn deep_nesting_is_an_error() {
-    for start in
-        ["[", r#"{"type":"array","items":"#, r#"{"type":"record","name":"R","fields":[{"name":"a","type":"#]
-    {
+    for start in [
+        "[",
+        r#"{"type":"array","items":"#,
+        r#"{"type":"record","name":"R","fields":[{"name":"a","type":"#,
+    ] {
         let error = try_parse(&start.repeat(100_000), false).expect_err("too deep");
         assert_eq!(error.message, "more than 500 nested arrays and objects");
     }
@@ -141,7 +194,10 @@ fn deep_nesting_is_an_error() {
 fn cycles_of_different_lengths() {
     let cycle = |count: usize| {
         let define = |at| {
-            let field = format!(r#"{{"name": "next", "type": ["null", "n{}.R"]}}"#, (at + 1) % count);
+            let field = format!(
+                r#"{{"name": "next", "type": ["null", "n{}.R"]}}"#,
+                (at + 1) % count
+            );
             let record = format!(r#"{{"type": "record", "name": "n{at}.R", "fields": [{field}]}}"#);
             format!(r#"{{"name": "f{at}", "type": {record}}}"#)
         };
@@ -155,15 +211,26 @@ fn cycles_of_different_lengths() {
 #[test]
 fn long_chains_of_records() {
     let chain = |count: usize, last: &str| {
-        let next = |at| if at + 1 < count { format!("R{}", at + 1) } else { last.to_owned() };
+        let next = |at| {
+            if at + 1 < count {
+                format!("R{}", at + 1)
+            } else {
+                last.to_owned()
+            }
+        };
         let define = |at| {
-            let record = records(at..at + 1, |at| format!(r#"{{"name": "a", "type": "{}"}}"#, next(at)));
+            let record = records(at..at + 1, |at| {
+                format!(r#"{{"name": "a", "type": "{}"}}"#, next(at))
+            });
             format!(r#"{{"name": "f{at}", "type": {record}}}"#)
         };
         order(&(0..count).map(define).collect::<Vec<_>>().join(","))
     };
     let found = can_read(&chain(3_000, "int"), &chain(3_000, "string"));
-    assert_eq!(found.iter().map(|it| &*it.element).collect::<Vec<_>>(), ["shop.R2999.a"]);
+    assert_eq!(
+        found.iter().map(|it| &*it.element).collect::<Vec<_>>(),
+        ["shop.R2999.a"]
+    );
     assert!(compare(&chain(5_000, "int"), &chain(5_000, "string")).is_none());
 }
 
@@ -183,10 +250,19 @@ fn large_unions_of_renamed_records() {
 #[test]
 fn default_values_that_grow_or_never_end() {
     let tree = |last: &str| {
-        let field = |name: &str, at| format!(r#"{{"name": "{name}", "type": "R{at}", "default": {{}}}}"#);
-        let fields =
-            |at| if at < 100 { field("a", at + 1) + "," + &field("b", at + 1) } else { last.to_owned() };
-        format!(r#"{{"name": "tree", "type": [{}], "default": {{}}}}"#, records(0..101, fields))
+        let field =
+            |name: &str, at| format!(r#"{{"name": "{name}", "type": "R{at}", "default": {{}}}}"#);
+        let fields = |at| {
+            if at < 100 {
+                field("a", at + 1) + "," + &field("b", at + 1)
+            } else {
+                last.to_owned()
+            }
+        };
+        format!(
+            r#"{{"name": "tree", "type": [{}], "default": {{}}}}"#,
+            records(0..101, fields)
+        )
     };
     assert_eq!(problems("", &tree("")), "");
     let endless = tree(r#"{"name": "a", "type": ["R0", "null"], "default": null}"#);
@@ -204,5 +280,8 @@ fn long_inherited_names_are_an_error() {
         r#"{{"type": "record", "name": "{}.R", "fields": [{{"name": "a", "type": [{types}]}}]}}"#,
         "n".repeat(100_000)
     );
-    assert_eq!(try_parse(&text, false).expect_err("too long").message, "the names are too long");
+    assert_eq!(
+        try_parse(&text, false).expect_err("too long").message,
+        "the names are too long"
+    );
 }

@@ -11,7 +11,9 @@ use crate::protobuf::descriptor::{
 };
 
 /// Encodes files as a set, in the given order.
-pub(crate) fn encode_set<'f, 'a: 'f>(files: impl IntoIterator<Item = &'f FileDescriptor<'a>>) -> Vec<u8> {
+pub(crate) fn encode_set<'f, 'a: 'f>(
+    files: impl IntoIterator<Item = &'f FileDescriptor<'a>>,
+) -> Vec<u8> {
     let mut out = Writer::default();
     for file in files {
         out.message(1, |w| encode_file(file, w));
@@ -23,15 +25,25 @@ fn encode_file(file: &FileDescriptor<'_>, w: &mut Writer) {
     w.text(1, &file.name);
     w.text_unless_empty(2, &file.package);
     file.dependencies.iter().for_each(|d| w.text(3, d));
-    file.messages.iter().for_each(|m| w.message(4, |w| encode_message(m, w)));
-    file.enums.iter().for_each(|e| w.message(5, |w| encode_enum(e, w)));
-    file.services.iter().for_each(|s| w.message(6, |w| encode_service(s, w)));
-    file.extensions.iter().for_each(|e| w.message(7, |w| encode_field(e, w)));
+    file.messages
+        .iter()
+        .for_each(|m| w.message(4, |w| encode_message(m, w)));
+    file.enums
+        .iter()
+        .for_each(|e| w.message(5, |w| encode_enum(e, w)));
+    file.services
+        .iter()
+        .for_each(|s| w.message(6, |w| encode_service(s, w)));
+    file.extensions
+        .iter()
+        .for_each(|e| w.message(7, |w| encode_field(e, w)));
     w.options(8, |w| {
         w.flag(27, file.java_string_check_utf8);
         w.kept(&file.options, 50, &file.features);
     });
-    file.public_dependencies.iter().for_each(|at| w.int(10, *at));
+    file.public_dependencies
+        .iter()
+        .for_each(|at| w.int(10, *at));
     file.weak_dependencies.iter().for_each(|at| w.int(11, *at));
     w.text_unless_empty(12, &file.syntax);
     file.edition.iter().for_each(|edition| w.int(14, *edition));
@@ -40,19 +52,40 @@ fn encode_file(file: &FileDescriptor<'_>, w: &mut Writer) {
 
 fn encode_message(message: &MessageDescriptor<'_>, w: &mut Writer) {
     w.text(1, &message.name);
-    message.fields.iter().for_each(|f| w.message(2, |w| encode_field(f, w)));
-    message.messages.iter().for_each(|m| w.message(3, |w| encode_message(m, w)));
-    message.enums.iter().for_each(|e| w.message(4, |w| encode_enum(e, w)));
-    message.extension_ranges.iter().for_each(|r| w.message(5, |w| encode_range(*r, w)));
-    message.extensions.iter().for_each(|e| w.message(6, |w| encode_field(e, w)));
+    message
+        .fields
+        .iter()
+        .for_each(|f| w.message(2, |w| encode_field(f, w)));
+    message
+        .messages
+        .iter()
+        .for_each(|m| w.message(3, |w| encode_message(m, w)));
+    message
+        .enums
+        .iter()
+        .for_each(|e| w.message(4, |w| encode_enum(e, w)));
+    message
+        .extension_ranges
+        .iter()
+        .for_each(|r| w.message(5, |w| encode_range(*r, w)));
+    message
+        .extensions
+        .iter()
+        .for_each(|e| w.message(6, |w| encode_field(e, w)));
     w.options(7, |w| {
         w.flag(1, message.message_set_wire_format.then_some(true));
         w.flag(3, message.is_deprecated.then_some(true));
         w.flag(7, message.map_entry.then_some(true));
         w.kept(&message.options, 12, &message.features);
     });
-    message.oneofs.iter().for_each(|o| w.message(8, |w| encode_oneof(o, w)));
-    message.reserved_ranges.iter().for_each(|r| w.message(9, |w| encode_range(*r, w)));
+    message
+        .oneofs
+        .iter()
+        .for_each(|o| w.message(8, |w| encode_oneof(o, w)));
+    message
+        .reserved_ranges
+        .iter()
+        .for_each(|r| w.message(9, |w| encode_range(*r, w)));
     message.reserved_names.iter().for_each(|n| w.text(10, n));
 }
 
@@ -73,7 +106,10 @@ fn encode_field(field: &FieldDescriptor<'_>, w: &mut Writer) {
         w.flag(2, field.packed);
         w.flag(3, field.is_deprecated.then_some(true));
         w.kept(&field.options, 21, &field.features);
-        for behavior in Behavior::VARIANTS.iter().filter(|it| field.behaviors.has(**it)) {
+        for behavior in Behavior::VARIANTS
+            .iter()
+            .filter(|it| field.behaviors.has(**it))
+        {
             w.int(Behaviors::OPTION.1, *behavior as i32);
         }
     });
@@ -89,13 +125,19 @@ fn encode_oneof(oneof: &OneofDescriptor<'_>, w: &mut Writer) {
 
 fn encode_enum(found: &EnumDescriptor<'_>, w: &mut Writer) {
     w.text(1, &found.name);
-    found.values.iter().for_each(|v| w.message(2, |w| encode_enum_value(v, w)));
+    found
+        .values
+        .iter()
+        .for_each(|v| w.message(2, |w| encode_enum_value(v, w)));
     w.options(3, |w| {
         w.flag(2, found.allow_alias.then_some(true));
         w.flag(3, found.is_deprecated.then_some(true));
         w.bytes_unless_empty(7, found.features.as_bytes());
     });
-    found.reserved_ranges.iter().for_each(|r| w.message(4, |w| encode_range(*r, w)));
+    found
+        .reserved_ranges
+        .iter()
+        .for_each(|r| w.message(4, |w| encode_range(*r, w)));
     found.reserved_names.iter().for_each(|n| w.text(5, n));
 }
 
@@ -110,7 +152,10 @@ fn encode_enum_value(value: &EnumValueDescriptor<'_>, w: &mut Writer) {
 
 fn encode_service(service: &ServiceDescriptor<'_>, w: &mut Writer) {
     w.text(1, &service.name);
-    service.methods.iter().for_each(|m| w.message(2, |w| encode_method(m, w)));
+    service
+        .methods
+        .iter()
+        .for_each(|m| w.message(2, |w| encode_method(m, w)));
     w.options(3, |w| w.flag(33, service.is_deprecated.then_some(true)));
 }
 
@@ -195,7 +240,14 @@ impl Writer {
                 has_features |= name == "features";
             }
         }
-        self.bytes_unless_empty(number, if has_features { &[] } else { features.as_bytes() });
+        self.bytes_unless_empty(
+            number,
+            if has_features {
+                &[]
+            } else {
+                features.as_bytes()
+            },
+        );
     }
 
     /// Writes a message unless it is empty.

@@ -9,24 +9,35 @@ use crate::protobuf::schema::{MessageId, Pool};
 use crate::protobuf::{Evidence, Start, syntax};
 
 const TYPES: [&str; 19] = [
-    "int32", "int64", "uint32", "uint64", "sint32", "sint64", "bool", "fixed32", "fixed64", "sfixed32",
-    "sfixed64", "float", "double", "string", "bytes", "Open", "Closed", "Bits", "Inner",
+    "int32", "int64", "uint32", "uint64", "sint32", "sint64", "bool", "fixed32", "fixed64",
+    "sfixed32", "sfixed64", "float", "double", "string", "bytes", "Open", "Closed", "Bits",
+    "Inner",
 ];
 
 /// Each type as a single field and as a list, packed and not, and a few special fields.
 fn declarations() -> Vec<String> {
-    let unpacked =
-        |kind: &str| format!("repeated {kind} f = 1 [features.repeated_field_encoding = EXPANDED];");
-    let mut out: Vec<String> =
-        TYPES.iter().flat_map(|it| [format!("{it} f = 1;"), format!("repeated {it} f = 1;")]).collect();
+    let unpacked = |kind: &str| {
+        format!("repeated {kind} f = 1 [features.repeated_field_encoding = EXPANDED];")
+    };
+    let mut out: Vec<String> = TYPES
+        .iter()
+        .flat_map(|it| [format!("{it} f = 1;"), format!("repeated {it} f = 1;")])
+        .collect();
     out.extend(["int32", "fixed64", "float", "bool", "Closed"].map(unpacked));
     out.extend(
-        ["int32, string", "string, int32", "string, Closed", "string, Inner"]
-            .map(|it| format!("map<{it}> f = 1;")),
+        [
+            "int32, string",
+            "string, int32",
+            "string, Closed",
+            "string, Inner",
+        ]
+        .map(|it| format!("map<{it}> f = 1;")),
     );
     out.extend(
-        ["int32", "int64", "uint32", "bool", "string", "Open", "Closed", "Bits", "Inner"]
-            .map(|it| format!("{it} f = 1 [features.field_presence = LEGACY_REQUIRED];")),
+        [
+            "int32", "int64", "uint32", "bool", "string", "Open", "Closed", "Bits", "Inner",
+        ]
+        .map(|it| format!("{it} f = 1 [features.field_presence = LEGACY_REQUIRED];")),
     );
     out.push("string f = 1 [features.utf8_validation = NONE];".to_owned());
     out.push("Inner f = 1 [features.message_encoding = DELIMITED];".to_owned());
@@ -44,25 +55,46 @@ fn schema(declaration: &str) -> Arc<Pool> {
         enum Closed {{ option features.enum_type = CLOSED; C0 = 0; C1 = 1; C5 = 5; }}
         enum Bits {{ option features.enum_type = CLOSED; B0 = 0; B1 = 1; B2 = -1; }}"
     );
-    Arc::new(link_root(&[syntax::parse("a.proto", text.as_bytes()).file], "a.proto").expect("a valid source"))
+    Arc::new(
+        link_root(&[syntax::parse("a.proto", text.as_bytes()).file], "a.proto")
+            .expect("a valid source"),
+    )
 }
 
 #[test]
 fn no_message_shows_more_than_the_impact() {
-    let all: Vec<_> = declarations().into_iter().map(|text| (schema(&text), text)).collect();
+    let all: Vec<_> = declarations()
+        .into_iter()
+        .map(|text| (schema(&text), text))
+        .collect();
     let (mut wrong, mut shown, mut count) = (Vec::new(), 0, 0);
     for (writer, old) in &all {
         for (reader, new) in &all {
             let pair = [MessageId(0); 2];
-            let found =
-                can_read_files([writer, reader], &[Start { pair, replaced: None }], &[], Scope::Files, None);
+            let found = can_read_files(
+                [writer, reader],
+                &[Start {
+                    pair,
+                    replaced: None,
+                }],
+                &[],
+                Scope::Files,
+                None,
+            );
             let impacts = found.iter().filter_map(|it| it.impact);
             let impact = impacts.max().unwrap_or(Impact::None);
             let pools = [writer, reader].map(Arc::clone);
-            let evidence =
-                Evidence { pools, messages: pair, fields: [1; 2], values: Vec::new(), by_name: false };
+            let evidence = Evidence {
+                pools,
+                messages: pair,
+                fields: [1; 2],
+                values: Vec::new(),
+                by_name: false,
+            };
             let find = |wanted| Some((wanted, evidence.showing(wanted)?));
-            let worst = [Impact::Refused, Impact::Misread, Impact::Lost].into_iter().find_map(find);
+            let worst = [Impact::Refused, Impact::Misread, Impact::Lost]
+                .into_iter()
+                .find_map(find);
             let seen = worst.as_ref().map_or(Impact::None, |(impact, _)| *impact);
             if seen > impact {
                 wrong.push(format!("{old} -> {new}: {impact:?}, but {worst:?}"));
@@ -73,5 +105,8 @@ fn no_message_shows_more_than_the_impact() {
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
     // For some changes of maps, the few messages that are tried do not show the worst.
-    assert!(shown * 100 > count * 95, "only {shown} of {count} pairs show the impact");
+    assert!(
+        shown * 100 > count * 95,
+        "only {shown} of {count} pairs show the impact"
+    );
 }

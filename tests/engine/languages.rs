@@ -6,12 +6,19 @@ use crate::protobuf::descriptor::features::{COVERED, dialect, unsupported_langua
 #[test]
 fn covered_languages_are_those_of_the_contract() {
     let syntaxes = ["proto2", "proto3", "editions", "proto4"];
-    let editions =
-        [None].into_iter().chain([0, 1, 900, 998, 999, 1000, 1001, 1002, 9999, i32::MAX].map(Some));
+    let editions = [None]
+        .into_iter()
+        .chain([0, 1, 900, 998, 999, 1000, 1001, 1002, 9999, i32::MAX].map(Some));
     let files = editions.flat_map(|edition| {
-        syntaxes.map(|syntax| FileDescriptor { syntax: syntax.into(), edition, ..FileDescriptor::default() })
+        syntaxes.map(|syntax| FileDescriptor {
+            syntax: syntax.into(),
+            edition,
+            ..FileDescriptor::default()
+        })
     });
-    let covered: Vec<String> =
-        files.filter(|file| unsupported_language(file).is_none()).map(|file| dialect(&file)).collect();
+    let covered: Vec<String> = files
+        .filter(|file| unsupported_language(file).is_none())
+        .map(|file| dialect(&file))
+        .collect();
     assert_eq!(covered, COVERED);
 }

@@ -1,7 +1,14 @@
 //! The tests that need private items of the library, such as the parser, the linker and the walk. `src/lib.rs` includes them.
 
 #![expect(clippy::panic, reason = "tests fail by panicking")]
-#![cfg_attr(not(test), allow(dead_code, unfulfilled_lint_expectations, reason = "fuzzing needs only a part"))]
+#![cfg_attr(
+    not(test),
+    allow(
+        dead_code,
+        unfulfilled_lint_expectations,
+        reason = "fuzzing needs only a part"
+    )
+)]
 
 // The fuzz targets, and what they need.
 mod encode;
@@ -36,7 +43,10 @@ use crate::source::RepoPaths;
 ///
 /// If the input reveals a bug.
 pub fn fuzz(name: &str, bytes: &[u8]) {
-    let (_, target) = targets::TARGETS.into_iter().find(|(known, _)| *known == name).expect("a target");
+    let (_, target) = targets::TARGETS
+        .into_iter()
+        .find(|(known, _)| *known == name)
+        .expect("a target");
     target(bytes);
 }
 
@@ -53,7 +63,11 @@ fn written(format: Format, report: &crate::Report) -> [String; 2] {
 #[cfg(test)]
 fn temporary_folder() -> std::path::PathBuf {
     let program = std::env::current_exe().expect("the path of the tests");
-    let folder = program.ancestors().nth(3).expect("target/PROFILE/deps").join("tmp");
+    let folder = program
+        .ancestors()
+        .nth(3)
+        .expect("target/PROFILE/deps")
+        .join("tmp");
     std::fs::create_dir_all(&folder).expect("a folder");
     folder
 }

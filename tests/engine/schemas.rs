@@ -13,7 +13,10 @@ use crate::{Source, Strategy, Subject};
 
 /// Links a file and its imports. `None` if the reference runtime cannot build them.
 pub(crate) fn link_root(files: &[FileDescriptor<'_>], root_file: &str) -> Option<Pool> {
-    let (pool, _) = link(files.iter().map(Declarations::of).collect(), Some(root_file));
+    let (pool, _) = link(
+        files.iter().map(Declarations::of).collect(),
+        Some(root_file),
+    );
     let file = pool.file_named(root_file)?;
     pool[file].error.is_none().then_some(pool)
 }

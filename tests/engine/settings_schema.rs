@@ -47,14 +47,21 @@ schemas! {
 
 /// The usual spelling of each value. The program also takes other cases, and `-` for `_`.
 fn names<T: ValueEnum>() -> Schema {
-    let values = T::value_variants().iter().filter_map(T::to_possible_value).filter(|it| !it.is_hide_set());
+    let values = T::value_variants()
+        .iter()
+        .filter_map(T::to_possible_value)
+        .filter(|it| !it.is_hide_set());
     json_schema!({"enum": values.map(|it| it.get_name().to_owned()).collect::<Vec<_>>()})
 }
 
 fn levels() -> Schema {
     let key = |rule: &model::Rule| {
         let is_undecided = rule.levels == model::Levels::Undecided;
-        let mut levels = if is_undecided { json!({"enum": ["error"]}) } else { names::<Level>().to_value() };
+        let mut levels = if is_undecided {
+            json!({"enum": ["error"]})
+        } else {
+            names::<Level>().to_value()
+        };
         levels["description"] = rule.summary.into();
         (rule.id.to_owned(), levels)
     };
@@ -77,13 +84,19 @@ fn without_null(schema: &mut Schema) {
 fn the_published_schema_is_up_to_date() {
     // Editors know this draft best.
     let settings = SchemaSettings::draft07().with_transform(RecursiveTransform(without_null));
-    let mut top = settings.into_generator().into_root_schema_for::<Settings>().to_value();
+    let mut top = settings
+        .into_generator()
+        .into_root_schema_for::<Settings>()
+        .to_value();
     // One type stands for the top of the file and for a subject.
     let mut keys = top["properties"].as_object().expect("keys").clone();
     keys.remove("subject");
-    top["properties"]["subject"]["items"] =
-        json!({"type": "object", "properties": keys, "required": ["name"], "additionalProperties": false});
-    top["properties"].as_object_mut().expect("keys").retain(|key, _| !SUBJECT_KEYS.contains(&&**key));
-    (top["title"], top["description"]) = ("protoward.toml".into(), "The settings of protoward.".into());
+    top["properties"]["subject"]["items"] = json!({"type": "object", "properties": keys, "required": ["name"], "additionalProperties": false});
+    top["properties"]
+        .as_object_mut()
+        .expect("keys")
+        .retain(|key, _| !SUBJECT_KEYS.contains(&&**key));
+    (top["title"], top["description"]) =
+        ("protoward.toml".into(), "The settings of protoward.".into());
     snapshot("../docs/protoward.schema.json", &format!("{top:#}\n"));
 }

@@ -20,7 +20,9 @@ use crate::protobuf::objection;
 use crate::protobuf::schema::{ElementId, MessageId, Schema};
 use crate::protobuf::syntax::{self, Span};
 use crate::source::{self, Input, InputType};
-use crate::{Profile, Report, Source, Status, Strategy, Subject, Verdict, audit, avro, check, settings};
+use crate::{
+    Profile, Report, Source, Status, Strategy, Subject, Verdict, audit, avro, check, settings,
+};
 
 /// A target and its name.
 pub(crate) type Target = (&'static str, fn(&[u8]));
@@ -50,7 +52,11 @@ pub(crate) fn native(bytes: &[u8]) {
 /// An encoded descriptor set.
 pub(crate) fn descriptor_set(bytes: &[u8]) {
     if let Ok(files) = decode_set(bytes) {
-        assert_eq!(decode_set(&encode_set(&files)).as_ref(), Ok(&files), "encoded descriptors read back");
+        assert_eq!(
+            decode_set(&encode_set(&files)).as_ref(),
+            Ok(&files),
+            "encoded descriptors read back"
+        );
     }
     history(bytes, Some(InputType::DescriptorSet));
 }
@@ -74,13 +80,19 @@ pub(crate) fn registry(bytes: &[u8]) {
 
 /// Two `KEY_VALUE` schemas with a zero byte between them. The bits of the first byte choose the types of their components.
 pub(crate) fn key_value(bytes: &[u8]) {
-    let Some((bits, rest)) = bytes.split_first() else { return };
-    let mut texts = rest.splitn(2, |byte| *byte == 0).map(String::from_utf8_lossy);
-    let (old, new) = (texts.next().unwrap_or_default(), texts.next().unwrap_or_default());
+    let Some((bits, rest)) = bytes.split_first() else {
+        return;
+    };
+    let mut texts = rest
+        .splitn(2, |byte| *byte == 0)
+        .map(String::from_utf8_lossy);
+    let (old, new) = (
+        texts.next().unwrap_or_default(),
+        texts.next().unwrap_or_default(),
+    );
     let types = |bits: u8| ["PROTOBUF_NATIVE", "BYTES", "EXTERNAL", "AVRO"][usize::from(bits & 3)];
     let response = |version: u64, data: &str, bits: u8| {
-        let properties =
-            serde_json::json!({"key.schema.type": types(bits), "value.schema.type": types(bits >> 2)});
+        let properties = serde_json::json!({"key.schema.type": types(bits), "value.schema.type": types(bits >> 2)});
         serde_json::json!({"version": version, "type": "KEY_VALUE", "data": data, "properties": properties})
     };
     let responses = serde_json::json!([response(1, &old, *bits), response(2, &new, bits >> 4)]);
@@ -89,15 +101,18 @@ pub(crate) fn key_value(bytes: &[u8]) {
 
 /// Two Avro schemas with a zero byte between them.
 pub(crate) fn avro_schemas(bytes: &[u8]) {
-    let mut texts = bytes.splitn(2, |byte| *byte == 0).map(String::from_utf8_lossy);
+    let mut texts = bytes
+        .splitn(2, |byte| *byte == 0)
+        .map(String::from_utf8_lossy);
     let schemas = [texts.next(), texts.next()]
         .map(|text| avro::Schema::parse_all(&[text.unwrap_or_default().as_bytes()], false));
     for schema in schemas.iter().flatten() {
         assert!(schema.equals(schema), "{bytes:?}");
     }
     if let [Ok(old), Ok(new)] = &schemas {
-        for (direction, is_json) in
-            [Direction::Backward, Direction::Forward].into_iter().flat_map(|it| [(it, false), (it, true)])
+        for (direction, is_json) in [Direction::Backward, Direction::Forward]
+            .into_iter()
+            .flat_map(|it| [(it, false), (it, true)])
         {
             avro::compare(OldNew { old, new }, direction, is_json);
         }
@@ -114,8 +129,11 @@ pub(crate) fn differential(bytes: &[u8]) {
 pub(crate) fn settings(bytes: &[u8]) {
     match settings::parse(bytes, Path::new("protoward.toml")) {
         Ok(config) => {
-            let mut names: Vec<_> =
-                config.subject.iter().map(|it| it.get_ref().name.as_ref().map(|name| &name.0)).collect();
+            let mut names: Vec<_> = config
+                .subject
+                .iter()
+                .map(|it| it.get_ref().name.as_ref().map(|name| &name.0))
+                .collect();
             names.sort();
             names.dedup();
             assert_eq!(names.len(), config.subject.len(), "names are unique");
@@ -142,36 +160,52 @@ pub(crate) fn buf_yaml(bytes: &[u8]) -> bool {
 
 /// Two sources with a zero byte between them, of which the second is fixed. Returns whether there is anything to fix.
 pub(crate) fn fix(bytes: &[u8]) -> bool {
-    let [old, new] = bytes.splitn(2, |byte| *byte == 0).collect::<Vec<_>>()[..] else { return false };
+    let [old, new] = bytes.splitn(2, |byte| *byte == 0).collect::<Vec<_>>()[..] else {
+        return false;
+    };
     let report = check_texts(old, new);
-    let fixes: Vec<_> = report.findings().filter_map(|it| it.fix.as_deref()).collect();
+    let fixes: Vec<_> = report
+        .findings()
+        .filter_map(|it| it.fix.as_deref())
+        .collect();
     if fixes.is_empty() {
         return false;
     }
     let fixed = apply(new, fixes);
     let text = String::from_utf8_lossy(&fixed);
     let mut rest = fixed.iter();
-    assert!(new.iter().all(|byte| rest.any(|it| it == byte)), "a fix only inserts:\n{text}");
+    assert!(
+        new.iter().all(|byte| rest.any(|it| it == byte)),
+        "a fix only inserts:\n{text}"
+    );
     // protox rejects the large numbers of a MessageSet, so `--fix` leaves such a file alone.
     if !text.contains("message_set_wire_format") {
         assert_eq!(objection(new, &fixed), None, "{text}");
     }
 
     let edits = check_texts(new, &fixed);
-    assert!(edits.verdict() != Verdict::Invalid, "it no longer compiles:\n{text}\n{edits:#?}");
+    assert!(
+        edits.verdict() != Verdict::Invalid,
+        "it no longer compiles:\n{text}\n{edits:#?}"
+    );
     assert!(
         edits.findings().all(|it| it.status == Status::Undecided),
         "a fix only reserves:\n{text}\n{edits:#?}"
     );
     let again = check_texts(old, &fixed);
-    assert!(again.findings().all(|it| it.fix.is_none()), "there is more to fix:\n{text}\n{again:#?}");
+    assert!(
+        again.findings().all(|it| it.fix.is_none()),
+        "there is more to fix:\n{text}\n{again:#?}"
+    );
     true
 }
 
 /// Checks two sources with the profile that reports the most.
 fn check_texts(old: impl AsRef<[u8]>, new: impl AsRef<[u8]>) -> Report {
-    let mut subject =
-        Subject::new(Source::text("fuzz.proto", new.as_ref()), [Source::text("fuzz.proto", old.as_ref())]);
+    let mut subject = Subject::new(
+        Source::text("fuzz.proto", new.as_ref()),
+        [Source::text("fuzz.proto", old.as_ref())],
+    );
     subject.profile = Some(Profile::Api);
     subject.inputs.input_type = Some(InputType::Proto);
     check(&subject)
@@ -188,10 +222,24 @@ fn history(bytes: &[u8], input_type: Option<InputType>) {
     subject.inputs.input_type = input_type;
     let inputs = source::load_all(&source, &subject.inputs);
     inputs.iter().take(8).for_each(inspect);
-    let roots = inputs.last().into_iter().flat_map(Input::roots).take(1).collect();
-    let subjects = [Subject { profile: Some(Profile::Api), ..subject.clone() }, Subject { roots, ..subject }];
+    let roots = inputs
+        .last()
+        .into_iter()
+        .flat_map(Input::roots)
+        .take(1)
+        .collect();
+    let subjects = [
+        Subject {
+            profile: Some(Profile::Api),
+            ..subject.clone()
+        },
+        Subject { roots, ..subject },
+    ];
     // Only an audit compares the versions in a registry response with each other.
-    let report: Report = subjects.iter().map(if inputs.len() > 1 { audit } else { check }).collect();
+    let report: Report = subjects
+        .iter()
+        .map(if inputs.len() > 1 { audit } else { check })
+        .collect();
     if inputs.len() > 1 {
         write_audits(&report);
     }
@@ -200,7 +248,12 @@ fn history(bytes: &[u8], input_type: Option<InputType>) {
 
 fn write_audits(report: &Report) {
     for format in output::AuditFormat::value_variants() {
-        output::audit(report, *format, Style::default(), &source::RepoPaths::default());
+        output::audit(
+            report,
+            *format,
+            Style::default(),
+            &source::RepoPaths::default(),
+        );
     }
 }
 
@@ -229,6 +282,10 @@ fn inspect(input: &Input) {
 /// A schema reads itself, if the contract covers it and it is within the work limit.
 fn reads_itself(schema: &Schema) {
     for violation in can_read(schema, schema).violations {
-        assert_eq!(violation.rule.rule.levels, Levels::Undecided, "{violation:?}");
+        assert_eq!(
+            violation.rule.rule.levels,
+            Levels::Undecided,
+            "{violation:?}"
+        );
     }
 }

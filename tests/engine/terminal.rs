@@ -13,12 +13,22 @@ fn order(fields: &str) -> String {
 
 /// The report on two sources.
 fn report(old: String, new: String, color: bool, width: usize) -> String {
-    let subject = Subject::new(Source::text("new.proto", new), [Source::text("old.proto", old)]);
-    let report = check(&Subject { strategy: Some(Strategy::Backward), ..subject });
+    let subject = Subject::new(
+        Source::text("new.proto", new),
+        [Source::text("old.proto", old)],
+    );
+    let report = check(&Subject {
+        strategy: Some(Strategy::Backward),
+        ..subject
+    });
     output::check(
         &report,
         Format::Text,
-        Style { color, width: Some(width), ..Style::default() },
+        Style {
+            color,
+            width: Some(width),
+            ..Style::default()
+        },
         &RepoPaths::default(),
     )
 }
@@ -27,8 +37,16 @@ fn report(old: String, new: String, color: bool, width: usize) -> String {
 const LINES: [(&str, &str, &str); 8] = [
     ("tabs", "\t\tint32\tid = 1;", "\t\tstring\tid = 1;"),
     ("CR LF", "  int32 id = 1;\r", "  string id = 1;\r"),
-    ("wide characters", "  /* 注文番号 */ int32 id = 1;", "  /* 注文番号 */ string id = 1;"),
-    ("combining characters", "  /* e\u{301} */ int32 id = 1;", "  /* e\u{301} */ string id = 1;"),
+    (
+        "wide characters",
+        "  /* 注文番号 */ int32 id = 1;",
+        "  /* 注文番号 */ string id = 1;",
+    ),
+    (
+        "combining characters",
+        "  /* e\u{301} */ int32 id = 1;",
+        "  /* e\u{301} */ string id = 1;",
+    ),
     (
         "an emoji of several characters",
         "  /* 👩\u{200d}🔧 */ int32 id = 1;",
@@ -51,14 +69,29 @@ const LINES: [(&str, &str, &str); 8] = [
 fn unusual_source_lines() {
     let mut out = String::new();
     for (what, old, new) in LINES {
-        let mark = if what == "a byte order mark" { "\u{feff}" } else { "" };
+        let mark = if what == "a byte order mark" {
+            "\u{feff}"
+        } else {
+            ""
+        };
         let [old, new] = [old, new].map(|fields| format!("{mark}{}", order(fields)));
         writeln!(out, "## {what}\n\n{}", report(old, new, false, 80)).expect("memory");
     }
-    let fields = (2..170).map(|n| format!("int32 f{n} = {n};")).collect::<Vec<_>>().join(" ");
+    let fields = (2..170)
+        .map(|n| format!("int32 f{n} = {n};"))
+        .collect::<Vec<_>>()
+        .join(" ");
     let long = "very_".repeat(30);
-    for (what, fields) in [("a long line", fields), ("a long name", format!("int32 {long}long = 2;"))] {
-        let text = report(order(&fields), order(&fields.replacen("int32", "string", 1)), false, 60);
+    for (what, fields) in [
+        ("a long line", fields),
+        ("a long name", format!("int32 {long}long = 2;")),
+    ] {
+        let text = report(
+            order(&fields),
+            order(&fields.replacen("int32", "string", 1)),
+            false,
+            60,
+        );
         writeln!(out, "## {what}\n\n{text}").expect("memory");
     }
     snapshot("text/lines.txt", &out);
@@ -66,15 +99,37 @@ fn unusual_source_lines() {
 
 #[test]
 fn colors_do_not_change_how_a_report_is_wrapped() {
-    let shown = |color| report(order("int32 id = 1; int32 gone = 2;"), order("string id = 1;"), color, 50);
+    let shown = |color| {
+        report(
+            order("int32 id = 1; int32 gone = 2;"),
+            order("string id = 1;"),
+            color,
+            50,
+        )
+    };
     assert_ne!(shown(true), shown(false));
     assert_eq!(without_colors(&shown(true)), shown(false));
     // The summary is one line, so that scripts find it.
-    assert!(shown(false).lines().rev().skip(1).all(|line| line.chars().count() <= 50), "{}", shown(false));
+    assert!(
+        shown(false)
+            .lines()
+            .rev()
+            .skip(1)
+            .all(|line| line.chars().count() <= 50),
+        "{}",
+        shown(false)
+    );
 }
 
 fn shown(rule: &Rule, color: bool, width: Option<usize>) -> String {
-    output::explain::page(rule, Style { color, width, ..Style::default() })
+    output::explain::page(
+        rule,
+        Style {
+            color,
+            width,
+            ..Style::default()
+        },
+    )
 }
 
 #[test]
@@ -90,15 +145,24 @@ fn terminals_get_wrapped_text_without_markup() {
                     rule.id
                 );
                 // Tables and long words are not wrapped.
-                let is_prose =
-                    line.trim_start().contains(' ') && (!line.contains("  ") || line.starts_with(' '));
-                assert!(!is_prose || line.chars().count() <= width.min(100), "{}: {line}", rule.id);
+                let is_prose = line.trim_start().contains(' ')
+                    && (!line.contains("  ") || line.starts_with(' '));
+                assert!(
+                    !is_prose || line.chars().count() <= width.min(100),
+                    "{}: {line}",
+                    rule.id
+                );
             }
             assert_eq!(text.lines().next(), Some(rule.id));
         }
         let plain = shown(rule, false, Some(80));
         let colored = shown(rule, true, Some(80));
-        assert_eq!(without_colors(&colored), plain, "{}: colors do not change the layout", rule.id);
+        assert_eq!(
+            without_colors(&colored),
+            plain,
+            "{}: colors do not change the layout",
+            rule.id
+        );
         assert!(shown(rule, false, None).starts_with(rule.page));
     }
 }
@@ -107,5 +171,7 @@ fn terminals_get_wrapped_text_without_markup() {
 fn without_colors(text: &str) -> String {
     let mut parts = text.split("\u{1b}[");
     let first = parts.next().unwrap_or_default().to_owned();
-    parts.fold(first, |out, part| out + part.split_once('m').map_or("", |(_, rest)| rest))
+    parts.fold(first, |out, part| {
+        out + part.split_once('m').map_or("", |(_, rest)| rest)
+    })
 }

@@ -183,28 +183,41 @@ type Repository = (&'static str, &'static str, bool, &'static str);
 fn the_right_commit_is_compared() {
     let s = Scratch::new();
     let mut runs = Vec::new();
-    for line in CASES.lines().filter(|line| !line.is_empty() && !line.starts_with('#')) {
+    for line in CASES
+        .lines()
+        .filter(|line| !line.is_empty() && !line.starts_with('#'))
+    {
         let cells: Vec<&str> = line.splitn(5, '|').map(str::trim).collect();
-        let [name, head, base, setup, variables] = cells[..] else { panic!("not five cells: {line}") };
+        let [name, head, base, setup, variables] = cells[..] else {
+            panic!("not five cells: {line}")
+        };
         let exits = match base {
             "pass" => &[(false, 0)][..],
             "fail" => &[(false, 2)],
             _ => &[(true, 1), (false, 0)],
         };
         runs.extend(
-            exits.iter().map(|(changed, exit)| (name, (head, base, *changed, setup), variables, exit)),
+            exits
+                .iter()
+                .map(|(changed, exit)| (name, (head, base, *changed, setup), variables, exit)),
         );
     }
     let repositories: BTreeSet<Repository> = runs.iter().map(|run| run.1).collect();
     let repositories: Vec<Repository> = repositories.into_iter().collect();
-    repositories.par_iter().enumerate().for_each(|(at, repository)| create(&s, at, *repository));
-    let failures = runs.par_iter().filter_map(|(name, repository, variables, exit)| {
-        let at = repositories.binary_search(repository).expect("created");
-        let check = r#""$protoward" check "$@" && echo "exit code 0" || echo "exit code $?""#;
-        let text = run(&s, at, &format!(". ../commits\n{variables}\n{check}"));
-        let is_right = text.contains(&format!("exit code {exit}\n"));
-        (!is_right).then(|| format!("{name} {repository:?}: expected exit code {exit}:\n{text}"))
-    });
+    repositories
+        .par_iter()
+        .enumerate()
+        .for_each(|(at, repository)| create(&s, at, *repository));
+    let failures = runs
+        .par_iter()
+        .filter_map(|(name, repository, variables, exit)| {
+            let at = repositories.binary_search(repository).expect("created");
+            let check = r#""$protoward" check "$@" && echo "exit code 0" || echo "exit code $?""#;
+            let text = run(&s, at, &format!(". ../commits\n{variables}\n{check}"));
+            let is_right = text.contains(&format!("exit code {exit}\n"));
+            (!is_right)
+                .then(|| format!("{name} {repository:?}: expected exit code {exit}:\n{text}"))
+        });
     let failures: Vec<String> = failures.collect();
     assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
@@ -213,29 +226,45 @@ fn the_right_commit_is_compared() {
 fn create(s: &Scratch, at: usize, (head, base, changed, setup): Repository) {
     let mut lines = Vec::new();
     for (time, (name, parents)) in HISTORY.iter().enumerate() {
-        lines.push(format!("commit refs/commits/{name}\ncommitter a <a> {time} +0000\ndata 0"));
+        lines.push(format!(
+            "commit refs/commits/{name}\ncommitter a <a> {time} +0000\ndata 0"
+        ));
         let words = ["from", "merge"].iter().zip(*parents);
         lines.extend(words.map(|(word, parent)| format!("{word} refs/commits/{parent}")));
         let is_as_tested = *name == head || (*name == base) != changed;
-        let files = [("rec", rec(if is_as_tested { "int64" } else { "string" })), ("item", ITEM.to_owned())];
+        let files = [
+            ("rec", rec(if is_as_tested { "int64" } else { "string" })),
+            ("item", ITEM.to_owned()),
+        ];
         let files = files.iter().filter(|_| !name.starts_with('x'));
-        lines.extend(files.map(|(file, text)| format!("M 644 inline proto/{file}.proto\ndata <<.\n{text}.")));
+        lines.extend(
+            files.map(|(file, text)| format!("M 644 inline proto/{file}.proto\ndata <<.\n{text}.")),
+        );
     }
     let branches = [("main", "m5"), ("topic", "t3"), ("develop", "d1")];
     lines.extend(
-        branches.map(|(name, commit)| format!("reset refs/heads/{name}\nfrom refs/commits/{commit}")),
+        branches
+            .map(|(name, commit)| format!("reset refs/heads/{name}\nfrom refs/commits/{commit}")),
     );
     s.write(&format!("{at}/history"), &(lines.join("\n") + "\n"));
     fs::create_dir(s.0.join(format!("{at}/repo"))).expect("a directory");
-    let text =
-        run(s, at, &format!("{ORIGIN}echo 'head=${head}' >>../commits\n. ../commits\n{setup}\necho ready"));
+    let text = run(
+        s,
+        at,
+        &format!("{ORIGIN}echo 'head=${head}' >>../commits\n. ../commits\n{setup}\necho ready"),
+    );
     assert!(text.contains("ready"), "{setup}: {text}");
 }
 
 /// Runs commands in a clone. Returns their output.
 fn run(s: &Scratch, at: usize, commands: &str) -> String {
     let mut shell = s.command("sh", &format!("{at}/repo"));
-    shell.env("protoward", env!("CARGO_BIN_EXE_protoward")).env("schema", rec("int64"));
-    let output = shell.args(["-ec", &format!("{FUNCTIONS}{commands}")]).output().expect("a shell");
+    shell
+        .env("protoward", env!("CARGO_BIN_EXE_protoward"))
+        .env("schema", rec("int64"));
+    let output = shell
+        .args(["-ec", &format!("{FUNCTIONS}{commands}")])
+        .output()
+        .expect("a shell");
     String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned()
 }

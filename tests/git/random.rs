@@ -21,20 +21,52 @@ fn path(at: usize, choices: &Choices) -> String {
 
 /// Some files are copies of others.
 fn name(at: usize, choices: &Choices) -> usize {
-    if choices[1].is_multiple_of(5) { at / 2 } else { at }
+    if choices[1].is_multiple_of(5) {
+        at / 2
+    } else {
+        at
+    }
 }
 
 fn text(at: usize, choices: &Choices) -> String {
-    let [_, _, package, import, usage, scalar, value, extra, comment, _] = *choices;
+    let [
+        _,
+        _,
+        package,
+        import,
+        usage,
+        scalar,
+        value,
+        extra,
+        comment,
+        _,
+    ] = *choices;
     let own = name(at, choices);
-    let package = if package.is_multiple_of(12) { 9 } else { own % 4 };
+    let package = if package.is_multiple_of(12) {
+        9
+    } else {
+        own % 4
+    };
     let mut out = format!("syntax = 'proto2'; package p{package}; // {comment}\n");
     let mut field = String::new();
     if import % 3 > 0 {
-        let other = import / 3 % if import.is_multiple_of(11) { FILES } else { own.max(1) };
-        let public = if usage.is_multiple_of(7) { "public" } else { "" };
+        let other = import / 3
+            % if import.is_multiple_of(11) {
+                FILES
+            } else {
+                own.max(1)
+            };
+        let public = if usage.is_multiple_of(7) {
+            "public"
+        } else {
+            ""
+        };
         let _ = writeln!(out, "import {public} 'f{other}.proto';");
-        field = format!("optional p{}.{}{other} other = 2;", other % 4, ["M", "E"][usage % 2]);
+        field = format!(
+            "optional p{}.{}{other} other = 2;",
+            other % 4,
+            ["M", "E"][usage % 2]
+        );
         if usage.is_multiple_of(5) {
             let _ = writeln!(
                 out,
@@ -45,24 +77,37 @@ fn text(at: usize, choices: &Choices) -> String {
         }
     }
     let scalar = ["int32", "int64", "string"][scalar % 3];
-    let _ = writeln!(out, "message M{own} {{ optional {scalar} a = 1; {field} extensions 100; }}");
+    let _ = writeln!(
+        out,
+        "message M{own} {{ optional {scalar} a = 1; {field} extensions 100; }}"
+    );
     let _ = writeln!(out, "enum E{own} {{ A{own} = {}; B{own} = 5; }}", value % 2);
     let _ = match extra % 12 {
         0 => writeln!(out, "message {{"),
-        1..=3 => writeln!(out, "service S{own} {{ rpc Get(M{own}) returns (M{own}); }}"),
+        1..=3 => writeln!(
+            out,
+            "service S{own} {{ rpc Get(M{own}) returns (M{own}); }}"
+        ),
         4..=6 => writeln!(out, "message Shared {{ optional {scalar} a = 1; }}"),
         7 => writeln!(
             out,
             "import 'google/protobuf/any.proto'; message U{own} {{ optional google.protobuf.Any a = 1; }}"
         ),
-        8 => writeln!(out, "import 'missing.proto'; message U{own} {{ optional p1.M1 a = 1; }}"),
+        8 => writeln!(
+            out,
+            "import 'missing.proto'; message U{own} {{ optional p1.M1 a = 1; }}"
+        ),
         _ => Ok(()),
     };
     out
 }
 
 fn write(scratch: &Scratch, files: &[Choices]) {
-    for (at, choices) in files.iter().enumerate().filter(|(_, choices)| choices[9] % 6 > 0) {
+    for (at, choices) in files
+        .iter()
+        .enumerate()
+        .filter(|(_, choices)| choices[9] % 6 > 0)
+    {
         scratch.write(&path(at, choices), &text(at, choices));
     }
 }
@@ -70,7 +115,10 @@ fn write(scratch: &Scratch, files: &[Choices]) {
 fn large_repository() -> Scratch {
     let scratch = Scratch::with_repository();
     for at in 0..200 {
-        scratch.write(&format!("repo/a/more/{at}.proto"), &format!("message More{at} {{}}"));
+        scratch.write(
+            &format!("repo/a/more/{at}.proto"),
+            &format!("message More{at} {{}}"),
+        );
     }
     scratch
 }
@@ -79,20 +127,27 @@ fn large_repository() -> Scratch {
 fn extensions_affect_files_that_do_not_import_them() {
     let scratch = large_repository();
     scratch.commit(&[("broken.proto", "service S { rpc Get(X) returns (X); }")]);
-    scratch.check("repo", &[]).is(0, &["no declaration has changed"]);
+    scratch
+        .check("repo", &[])
+        .is(0, &["no declaration has changed"]);
     let import = "import 'google/protobuf/descriptor.proto';";
-    let extension =
-        |kind| format!("{import} extend google.protobuf.FileOptions {{ optional {kind} e = 5000; }}");
-    let user = format!("{import} message U {{ optional google.protobuf.FileDescriptorProto file = 1; }}");
+    let extension = |kind| {
+        format!("{import} extend google.protobuf.FileOptions {{ optional {kind} e = 5000; }}")
+    };
+    let user =
+        format!("{import} message U {{ optional google.protobuf.FileDescriptorProto file = 1; }}");
     scratch.commit(&[("e.proto", &extension("int32")), ("u.proto", &user)]);
     scratch.write("repo/e.proto", &extension("string"));
-    scratch.check("repo", &["--profile=wire"]).is(1, &["from int32 to string"]);
+    scratch
+        .check("repo", &["--profile=wire"])
+        .is(1, &["from int32 to string"]);
 }
 
 #[test]
 fn a_built_in_import_does_not_hide_a_repaired_file() {
     let scratch = large_repository();
-    let user = "import 'google/protobuf/any.proto'; message U { optional google.protobuf.Any a = 1; }";
+    let user =
+        "import 'google/protobuf/any.proto'; message U { optional google.protobuf.Any a = 1; }";
     scratch.commit(&[("u.proto", user), ("broken.proto", "message {")]);
     scratch.write("repo/broken.proto", "message Repaired {}");
     compare_with_reading_all(&scratch, &[".", "--format=json", "--against", "git:HEAD"]);
@@ -117,10 +172,19 @@ fn skipping_unaffected_files_changes_nothing() {
         scratch.commit(&[]);
         let count = 1 + random.below(4);
         change(random, count);
-        let options: [&[&str]; 5] =
-            [&["."], &["a"], &[".", "--staged"], &[".", "--exclude=p0"], &[".", "-Ia"]];
+        let options: [&[&str]; 5] = [
+            &["."],
+            &["a"],
+            &[".", "--staged"],
+            &[".", "--exclude=p0"],
+            &[".", "-Ia"],
+        ];
         let profile = random.pick(&["--profile=wire", "--profile=pulsar"]);
-        let args = [*random.pick(&options), &[profile, "--format=json", "--against", "git:HEAD"]].concat();
+        let args = [
+            *random.pick(&options),
+            &[profile, "--format=json", "--against", "git:HEAD"],
+        ]
+        .concat();
         compare_with_reading_all(&scratch, &args);
     });
 }
@@ -137,13 +201,22 @@ fn compare_with_reading_all(scratch: &Scratch, args: &[&str]) -> bool {
     // With two versions, all files are read. Only the latest one is compared.
     let (mut report, complete) = (run(&[]), run(&["git:HEAD"]));
     let (subject, all) = (&mut report["subjects"][0], &complete["subjects"][0]);
-    assert!(all["unread"] == 0 && complete.to_string().contains("\"existing\""), "{complete:#}");
+    assert!(
+        all["unread"] == 0 && complete.to_string().contains("\"existing\""),
+        "{complete:#}"
+    );
     let has_unread = subject["unread"] != 0;
     // What a file declares, and so whether it is excluded, is only known if it is read.
-    for count in ["unread", "files", "excluded", "messages", "services"].iter().filter(|_| has_unread) {
+    for count in ["unread", "files", "excluded", "messages", "services"]
+        .iter()
+        .filter(|_| has_unread)
+    {
         subject[count] = all[count].clone();
     }
-    assert!(report == complete, "{report:#}\nwith all files:\n{complete:#}");
+    assert!(
+        report == complete,
+        "{report:#}\nwith all files:\n{complete:#}"
+    );
     has_unread
 }
 
@@ -188,8 +261,12 @@ fn importing(at: usize, random: &mut Random) -> String {
 #[test]
 fn reading_only_files_with_additions_changes_nothing() {
     let scratch = large_repository();
-    let shared = |package, kind| format!("package {package}; message Shared {{ optional {kind} a = 1; }}");
-    scratch.commit(&[("shared.proto", &shared("p", "int32")), ("other.proto", &shared("p.q", "bytes"))]);
+    let shared =
+        |package, kind| format!("package {package}; message Shared {{ optional {kind} a = 1; }}");
+    scratch.commit(&[
+        ("shared.proto", &shared("p", "int32")),
+        ("other.proto", &shared("p.q", "bytes")),
+    ]);
     let (mut partial, mut complete) = (0, 0);
     repeat(60, |random| {
         let mut files: Vec<String> = (0..FILES).map(|at| importing(at, random)).collect();
@@ -206,9 +283,21 @@ fn reading_only_files_with_additions_changes_nothing() {
             files[at] = files[at].replace(place, &text.replace('#', &at.to_string()));
         }
         write(&files);
-        let option = random.pick(&["--staged", "--profile=wire", "--profile=api", "--strategy=BACKWARD"]);
+        let option = random.pick(&[
+            "--staged",
+            "--profile=wire",
+            "--profile=api",
+            "--strategy=BACKWARD",
+        ]);
         let args = [".", option, "--format=json", "--against", "git:HEAD"];
-        *if compare_with_reading_all(&scratch, &args) { &mut partial } else { &mut complete } += 1;
+        *if compare_with_reading_all(&scratch, &args) {
+            &mut partial
+        } else {
+            &mut complete
+        } += 1;
     });
-    assert!(partial >= 10 && complete >= 5, "{partial} partial and {complete} complete readings");
+    assert!(
+        partial >= 10 && complete >= 5,
+        "{partial} partial and {complete} complete readings"
+    );
 }

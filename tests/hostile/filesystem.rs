@@ -15,7 +15,13 @@ use crate::support::skipped;
 fn pipe(scratch: &Scratch, name: &str) {
     let path = scratch.0.join(name);
     fs::create_dir_all(path.parent().expect("a parent")).expect("a directory");
-    assert!(Command::new("mkfifo").arg(path).status().expect("mkfifo").success());
+    assert!(
+        Command::new("mkfifo")
+            .arg(path)
+            .status()
+            .expect("mkfifo")
+            .success()
+    );
 }
 
 #[test]
@@ -30,37 +36,60 @@ fn symbolic_links() {
     ] {
         symlink(target, scratch.0.join(name)).expect("a link");
     }
-    scratch.inspect("one.proto").refuses("Too many levels of symbolic links");
+    scratch
+        .inspect("one.proto")
+        .refuses("Too many levels of symbolic links");
     scratch.inspect("away.proto").refuses("away.proto");
     scratch.inspect("zero.proto").refuses("not a regular file");
 
     scratch.write("tree/a.proto", SMALL);
     scratch.write("tree/sub/b.proto", &SMALL.replace('M', "N"));
     symlink("..", scratch.0.join("tree/sub/up")).expect("a link");
-    scratch.inspect("tree:tree").is(0, &["message a.M", "message a.N"]);
+    scratch
+        .inspect("tree:tree")
+        .is(0, &["message a.M", "message a.N"]);
 
     scratch.write("history/1.proto", SMALL);
     symlink(".", scratch.0.join("history/v2")).expect("a link");
-    scratch.run_safely(&["check", "a.proto", "--against", "history"]).is(0, &[]);
+    scratch
+        .run_safely(&["check", "a.proto", "--against", "history"])
+        .is(0, &[]);
 }
 
 #[test]
 fn pipes_and_devices_are_not_read() {
     let scratch = Scratch::new();
     scratch.write("a.proto", SMALL);
-    scratch.write("b.proto", &SMALL.replace("package", "import \"tree/p.proto\"; package"));
+    scratch.write(
+        "b.proto",
+        &SMALL.replace("package", "import \"tree/p.proto\"; package"),
+    );
     pipe(&scratch, "tree/p.proto");
     pipe(&scratch, "history/1.proto");
     let error = "not a regular file";
-    for arg in ["tree/p.proto", "tree:tree", "b.proto", "/dev/zero", "/dev/tty"] {
+    for arg in [
+        "tree/p.proto",
+        "tree:tree",
+        "b.proto",
+        "/dev/zero",
+        "/dev/tty",
+    ] {
         scratch.inspect(arg).refuses(error);
     }
-    scratch.inspect("b.proto").refuses("cannot import `tree/p.proto`: is not a regular file");
+    scratch
+        .inspect("b.proto")
+        .refuses("cannot import `tree/p.proto`: is not a regular file");
     scratch.inspect("tree:tree").lacks("imports");
-    scratch.run_safely(&["check", "a.proto", "--against", "history"]).is(2, &[error]);
-    scratch.run_safely(&["check", "--config", "tree/p.proto"]).is(2, &[error]);
+    scratch
+        .run_safely(&["check", "a.proto", "--against", "history"])
+        .is(2, &[error]);
+    scratch
+        .run_safely(&["check", "--config", "tree/p.proto"])
+        .is(2, &[error]);
     pipe(&scratch, "protoward.toml");
-    scratch.run_safely(&["check"]).is(2, &[error, "--> protoward.toml"]);
+    scratch
+        .run_safely(&["check"])
+        .is(2, &[error, "--> protoward.toml"]);
 }
 
 #[test]
@@ -78,8 +107,13 @@ fn import_paths_cannot_leave_the_import_directory() {
         "x//y",
         "x\\\\y",
     ] {
-        scratch.write("in/a.proto", &SMALL.replace("package", &format!("import \"{path}\"; package")));
-        scratch.run_safely(&["inspect", "in/a.proto", "-I", "in"]).refuses("import path");
+        scratch.write(
+            "in/a.proto",
+            &SMALL.replace("package", &format!("import \"{path}\"; package")),
+        );
+        scratch
+            .run_safely(&["inspect", "in/a.proto", "-I", "in"])
+            .refuses("import path");
     }
 }
 
@@ -91,13 +125,27 @@ fn invalid_utf8_and_unusual_names() {
     fs::create_dir(&odd).expect("a directory");
     fs::write(odd.join(OsStr::from_bytes(b"1\xff.proto")), SMALL).expect("a file");
     fs::write(odd.join("2\n\x1b[31m.proto"), SMALL).expect("a file");
-    let output =
-        scratch.run_safely(&["check", "a.proto", "--against", "odd", "--strategy", "full-transitive", "-v"]);
-    output.is(2, &["cannot be imported, because its path is not UTF-8"]).lacks("\x1b[31m");
+    let output = scratch.run_safely(&[
+        "check",
+        "a.proto",
+        "--against",
+        "odd",
+        "--strategy",
+        "full-transitive",
+        "-v",
+    ]);
+    output
+        .is(2, &["cannot be imported, because its path is not UTF-8"])
+        .lacks("\x1b[31m");
     let error = "not UTF-8";
-    scratch.run_safely(&["inspect", "tree:odd"]).is(2, &[error, "rename it"]);
+    scratch
+        .run_safely(&["inspect", "tree:odd"])
+        .is(2, &[error, "rename it"]);
     for (bytes, error) in [
-        (&b"syntax = \"proto3\";\0\0message M {}"[..], "it contains binary data"),
+        (
+            &b"syntax = \"proto3\";\0\0message M {}"[..],
+            "it contains binary data",
+        ),
         (
             b"syntax = \"proto3\"; message M { int32 \xff\xfe = 1; }",
             "non-ASCII characters are only allowed in strings and comments",
@@ -108,7 +156,15 @@ fn invalid_utf8_and_unusual_names() {
         scratch.bytes("b.proto", bytes);
         scratch.inspect("b.proto").refuses(error);
     }
-    for arg in [&"a".repeat(5_000), &"a/".repeat(3_000), "", "tree:", "a.proto/b", "a\nb", "\x1b[2J"] {
+    for arg in [
+        &"a".repeat(5_000),
+        &"a/".repeat(3_000),
+        "",
+        "tree:",
+        "a.proto/b",
+        "a\nb",
+        "\x1b[2J",
+    ] {
         scratch.inspect(arg).is(2, &["error: "]).lacks("\x1b[2J");
     }
 }
@@ -122,14 +178,23 @@ fn large_directories() {
     for at in 0..40_001 {
         fs::write(scratch.0.join(format!("many/x{at}.txt")), "").expect("a file");
     }
-    scratch.run_safely(&["check", "a.proto", "--against", "many"]).refuses("there is no version");
+    scratch
+        .run_safely(&["check", "a.proto", "--against", "many"])
+        .refuses("there is no version");
     scratch.inspect("many/x0.proto").refuses("no such file");
-    scratch.inspect("tree:many").refuses("contains no `.proto` files");
+    scratch
+        .inspect("tree:many")
+        .refuses("contains no `.proto` files");
     for at in 0..40_001 {
-        fs::rename(scratch.0.join(format!("many/x{at}.txt")), scratch.0.join(format!("many/x{at}.proto")))
-            .expect("a name");
+        fs::rename(
+            scratch.0.join(format!("many/x{at}.txt")),
+            scratch.0.join(format!("many/x{at}.proto")),
+        )
+        .expect("a name");
     }
-    scratch.inspect("tree:many").refuses("has more than 40000 files with its imports");
+    scratch
+        .inspect("tree:many")
+        .refuses("has more than 40000 files with its imports");
 }
 
 #[test]
@@ -147,7 +212,8 @@ fn missing_permissions() {
     } else {
         skipped("missing permissions: this user can read all files");
     }
-    fs::set_permissions(scratch.0.join("tree/sub"), PermissionsExt::from_mode(0o755)).expect("a mode");
+    fs::set_permissions(scratch.0.join("tree/sub"), PermissionsExt::from_mode(0o755))
+        .expect("a mode");
 }
 
 /// Another thread writes, truncates and deletes a file while the program reads it.
@@ -163,7 +229,10 @@ fn files_that_change_while_they_are_read() {
             let long = format!("{SMALL}{}", "// more\n".repeat(20_000));
             while !stop.load(std::sync::atomic::Ordering::Relaxed) {
                 let _ = fs::write(&path, &long);
-                let _ = File::options().write(true).open(&path).and_then(|file| file.set_len(30));
+                let _ = File::options()
+                    .write(true)
+                    .open(&path)
+                    .and_then(|file| file.set_len(30));
                 let _ = fs::remove_file(&path);
                 let _ = fs::write(&path, SMALL);
             }
@@ -180,17 +249,35 @@ fn files_that_change_while_they_are_read() {
 fn endless_input_and_interrupts() {
     let scratch = Scratch::new();
     let mut command = scratch.command(env!("CARGO_BIN_EXE_protoward"), ".");
-    command.args(["inspect", "-", "--max-input-size", "1M"]).stdin(File::open("/dev/zero").expect("zeros"));
+    command
+        .args(["inspect", "-", "--max-input-size", "1M"])
+        .stdin(File::open("/dev/zero").expect("zeros"));
     let ended = command.output().expect("it ends");
     let text = String::from_utf8_lossy(&ended.stderr);
     assert!(text.contains("larger than the limit of 1M"), "{text}");
 
     let mut command = scratch.command(env!("CARGO_BIN_EXE_protoward"), ".");
-    command.args(["inspect", "-", "--output", "report.txt"]).stdin(Stdio::piped());
+    command
+        .args(["inspect", "-", "--output", "report.txt"])
+        .stdin(Stdio::piped());
     let mut child = command.spawn().expect("it runs");
-    child.stdin.as_mut().expect("a pipe").write_all(b"syntax").expect("it listens");
-    let interrupt = Command::new("kill").args(["-TERM", &child.id().to_string()]).status();
+    child
+        .stdin
+        .as_mut()
+        .expect("a pipe")
+        .write_all(b"syntax")
+        .expect("it listens");
+    let interrupt = Command::new("kill")
+        .args(["-TERM", &child.id().to_string()])
+        .status();
     assert!(interrupt.expect("kill").success());
-    assert_eq!(child.wait().expect("it ends").code(), None, "the signal ends it");
-    assert!(!scratch.0.join("report.txt").exists(), "no incomplete output is left");
+    assert_eq!(
+        child.wait().expect("it ends").code(),
+        None,
+        "the signal ends it"
+    );
+    assert!(
+        !scratch.0.join("report.txt").exists(),
+        "no incomplete output is left"
+    );
 }

@@ -15,17 +15,34 @@ fn object(scratch: &Scratch, bytes: &[u8]) -> String {
 
 fn store(scratch: &Scratch, args: &[&str], bytes: &[u8]) -> String {
     let mut command = scratch.command("git", "repo");
-    command.args(args).stdin(Stdio::piped()).stdout(Stdio::piped());
+    command
+        .args(args)
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped());
     let mut child = command.spawn().expect("git");
-    child.stdin.take().expect("a pipe").write_all(bytes).expect("git listens");
-    String::from_utf8(child.wait_with_output().expect("git ends").stdout).expect("an id").trim().to_owned()
+    child
+        .stdin
+        .take()
+        .expect("a pipe")
+        .write_all(bytes)
+        .expect("git listens");
+    String::from_utf8(child.wait_with_output().expect("git ends").stdout)
+        .expect("an id")
+        .trim()
+        .to_owned()
 }
 
 #[test]
 fn refs_that_look_like_options() {
     let scratch = Scratch::with_repository();
     scratch.commit(&[("o.proto", SMALL)]);
-    for name in ["heads/-b", "heads/--upload-pack=x", "tags/-t", "tags/v1", "heads/a'b`c$d"] {
+    for name in [
+        "heads/-b",
+        "heads/--upload-pack=x",
+        "tags/-t",
+        "tags/v1",
+        "heads/a'b`c$d",
+    ] {
         scratch.git("repo", &["update-ref", &format!("refs/{name}"), "HEAD"]);
     }
     scratch.git("repo", &["tag", "-a", "-m", "of a tag", "v2", "v1"]);
@@ -88,7 +105,12 @@ fn links_cannot_leave_the_repository() {
     check("git:main:d/self/self/self/1.proto").is(0, &[]);
     check("git:main:d/up/d/up/o.proto").is(0, &[]);
     check("tree:git:main:d").is(0, &[]);
-    for arg in ["git:main:one", "git:main:out/o.proto", "git:main:etc/passwd", "git:main:one/two"] {
+    for arg in [
+        "git:main:one",
+        "git:main:out/o.proto",
+        "git:main:etc/passwd",
+        "git:main:one/two",
+    ] {
         check(arg).is(2, &["error: "]);
     }
 }
@@ -98,7 +120,10 @@ fn imports_cannot_follow_links_out_of_the_repository() {
     let scratch = Scratch::with_repository();
     scratch.commit(&[("o.proto", SMALL), ("in/a.proto", SMALL)]);
     scratch.write("secret.txt", "password");
-    scratch.write("vendor/real.proto", &SMALL.replace("package a", "package v"));
+    scratch.write(
+        "vendor/real.proto",
+        &SMALL.replace("package a", "package v"),
+    );
     for (target, name) in [
         ("../secret.txt", "repo/x.proto"),
         ("..", "repo/up"),
@@ -110,15 +135,29 @@ fn imports_cannot_follow_links_out_of_the_repository() {
         symlink(target, scratch.0.join(name)).expect("a link");
     }
     for import in ["x.proto", "up/secret.txt"] {
-        scratch.write("repo/o.proto", &SMALL.replace("package", &format!("import '{import}'; package")));
-        for args in [&[][..], &["o.proto"], &["o.proto", "-I", "."], &["o.proto", "-I", "../vendor"]] {
-            scratch.check("repo", args).is(0, &["compatible"]).lacks("password");
+        scratch.write(
+            "repo/o.proto",
+            &SMALL.replace("package", &format!("import '{import}'; package")),
+        );
+        for args in [
+            &[][..],
+            &["o.proto"],
+            &["o.proto", "-I", "."],
+            &["o.proto", "-I", "../vendor"],
+        ] {
+            scratch
+                .check("repo", args)
+                .is(0, &["compatible"])
+                .lacks("password");
         }
     }
     // Without any other source, the link is none, either.
     std::fs::create_dir(scratch.0.join("repo/only")).expect("a directory");
     symlink("../../secret.txt", scratch.0.join("repo/only/x.proto")).expect("a link");
-    scratch.run_safely(&["inspect", "repo/only"]).refuses("repo/only").lacks("password");
+    scratch
+        .run_safely(&["inspect", "repo/only"])
+        .refuses("repo/only")
+        .lacks("password");
     // Links that stay inside the `-I` directories and the repository are followed, also if the directory is a link.
     let user = |import: &str, name: &str| {
         format!("syntax = 'proto3'; import '{import}'; message User {{ {name} m = 1; }}")
@@ -139,9 +178,16 @@ fn the_settings_of_git_are_not_read() {
     scratch.commit(&[("o.proto", SMALL)]);
     symlink(".git/config", scratch.0.join("repo/link.proto")).expect("a link");
     for import in [".git/config", "link.proto"] {
-        scratch.write("repo/o.proto", &SMALL.replace("package", &format!("import '{import}'; package")));
+        scratch.write(
+            "repo/o.proto",
+            &SMALL.replace("package", &format!("import '{import}'; package")),
+        );
         for args in [&["o.proto"][..], &["."], &["o.proto", "-I", "."]] {
-            scratch.check("repo", args).is(0, &["compatible"]).lacks("[core]").lacks("password");
+            scratch
+                .check("repo", args)
+                .is(0, &["compatible"])
+                .lacks("[core]")
+                .lacks("password");
         }
     }
 }
@@ -151,7 +197,10 @@ fn file_names_that_are_not_utf8() {
     use std::os::unix::ffi::OsStrExt;
     let scratch = Scratch::with_repository();
     scratch.commit(&[("o.proto", SMALL)]);
-    let odd = scratch.0.join("repo").join(std::ffi::OsStr::from_bytes(b"1\xff.proto"));
+    let odd = scratch
+        .0
+        .join("repo")
+        .join(std::ffi::OsStr::from_bytes(b"1\xff.proto"));
     std::fs::write(&odd, SMALL.replace("package a", "package b")).expect("a file");
     let error = "not UTF-8";
     scratch.check("repo", &["."]).is(2, &[error, "rename it"]);
@@ -170,10 +219,23 @@ fn large_objects() {
         ("120000", "link.proto", "./".repeat(2_000_000) + "o.proto"),
     ] {
         let id = object(&scratch, bytes.as_bytes());
-        scratch.git("repo", &["update-index", "--add", "--cacheinfo", &format!("{mode},{id},{name}")]);
+        scratch.git(
+            "repo",
+            &[
+                "update-index",
+                "--add",
+                "--cacheinfo",
+                &format!("{mode},{id},{name}"),
+            ],
+        );
     }
     scratch.git("repo", &["commit", "-q", "-m", "more"]);
-    let check = |arg: &str| scratch.check("repo", &["o.proto", "--max-input-size", "1K", "--against", arg]);
+    let check = |arg: &str| {
+        scratch.check(
+            "repo",
+            &["o.proto", "--max-input-size", "1K", "--against", arg],
+        )
+    };
     check("git:main:large.proto").is(2, &["limit of 1K"]);
     check("git:main:link.proto").is(2, &["error: "]);
     check("git:main:o.proto").is(0, &[]);
@@ -189,9 +251,20 @@ fn unusual_file_names() {
         (":(top)y.proto", SMALL),
     ]);
     for name in ["new\nline.proto", "-x.proto", ":(top)y.proto"] {
-        scratch.check("repo", &["--against", "git:main", "--", name]).is(0, &["compatible"]);
+        scratch
+            .check("repo", &["--against", "git:main", "--", name])
+            .is(0, &["compatible"]);
     }
-    scratch.check("repo", &["--against", "git:main~1..main", "--staged", "--", "-x.proto"]);
+    scratch.check(
+        "repo",
+        &[
+            "--against",
+            "git:main~1..main",
+            "--staged",
+            "--",
+            "-x.proto",
+        ],
+    );
 }
 
 #[test]
@@ -199,12 +272,20 @@ fn unusual_file_names() {
 fn trees_that_contain_each_other_billions_of_times() {
     let scratch = Scratch::with_repository();
     scratch.commit(&[("o.proto", SMALL)]);
-    let leaf = format!("100644 blob {}\t{}.txt\n", object(&scratch, b""), "a".repeat(200));
+    let leaf = format!(
+        "100644 blob {}\t{}.txt\n",
+        object(&scratch, b""),
+        "a".repeat(200)
+    );
     let mut tree = store(&scratch, &["mktree"], leaf.as_bytes());
     for _ in 0..8 {
-        let entries: Vec<String> = (0..20).map(|at| format!("040000 tree {tree}\t{at}\n")).collect();
+        let entries: Vec<String> = (0..20)
+            .map(|at| format!("040000 tree {tree}\t{at}\n"))
+            .collect();
         tree = store(&scratch, &["mktree"], entries.concat().as_bytes());
     }
     let commit = scratch.git("repo", &["commit-tree", "-m", "large", &tree]);
-    scratch.run_safely(&["check", "repo", "--against", &format!("git:{commit}")]).is(2, &["more than"]);
+    scratch
+        .run_safely(&["check", "repo", "--against", &format!("git:{commit}")])
+        .is(2, &["more than"]);
 }

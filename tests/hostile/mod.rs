@@ -38,7 +38,10 @@ impl Scratch {
             .stderr(Stdio::piped())
             .spawn()
             .expect("it runs");
-        let (mut out, mut err) = (child.stdout.take().expect("a pipe"), child.stderr.take().expect("a pipe"));
+        let (mut out, mut err) = (
+            child.stdout.take().expect("a pipe"),
+            child.stderr.take().expect("a pipe"),
+        );
         let read = |pipe: &mut dyn Read| {
             let mut bytes = Vec::new();
             pipe.read_to_end(&mut bytes).expect("its output");
@@ -51,8 +54,15 @@ impl Scratch {
             text + &errors.join().expect("its output")
         });
         let exit = child.wait().expect("it ends").code();
-        assert!(start.elapsed() < TIME_LIMIT, "{args:?} took {:?}", start.elapsed());
-        assert!(exit.is_some_and(|exit| exit < 4), "{args:?}: {exit:?} {text}");
+        assert!(
+            start.elapsed() < TIME_LIMIT,
+            "{args:?} took {:?}",
+            start.elapsed()
+        );
+        assert!(
+            exit.is_some_and(|exit| exit < 4),
+            "{args:?}: {exit:?} {text}"
+        );
         assert!(!text.contains("panicked"), "{text}");
         Output { exit, text }
     }
@@ -68,7 +78,12 @@ impl Output {
     /// Checks that there is a short error.
     #[track_caller]
     fn refuses(&self, part: &str) -> &Self {
-        assert!(self.text.len() < 20_000, "{} bytes: {}…", self.text.len(), &self.text[..500]);
+        assert!(
+            self.text.len() < 20_000,
+            "{} bytes: {}…",
+            self.text.len(),
+            &self.text[..500]
+        );
         self.is(2, &["error: ", part])
     }
 }
@@ -88,6 +103,11 @@ fn field(number: u8, bytes: &[u8]) -> Vec<u8> {
 
 /// A descriptor set with one file, which has message `M` and more bytes.
 fn set(more: &[u8]) -> Vec<u8> {
-    let head = [field(1, b"a.proto"), field(2, b"a"), field(4, &field(1, b"M"))].concat();
+    let head = [
+        field(1, b"a.proto"),
+        field(2, b"a"),
+        field(4, &field(1, b"M")),
+    ]
+    .concat();
     field(1, &[&head, more].concat())
 }

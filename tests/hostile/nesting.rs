@@ -10,13 +10,34 @@ fn sources() {
     let scratch = Scratch::new();
     for (text, error) in [
         ("message M{".repeat(DEEP), "nested more than 31 levels deep"),
-        ("message M{optional group G=1{".repeat(DEEP), "nested more than 31 levels deep"),
+        (
+            "message M{optional group G=1{".repeat(DEEP),
+            "nested more than 31 levels deep",
+        ),
         ("message M{oneof o{".repeat(DEEP), "error: "),
-        (format!("message M {{ option {}x = 1; }}", "(".repeat(DEEP)), "expected the name"),
-        (format!("message M {{ option (x) = {}1; }}", "-".repeat(DEEP)), "expected a value"),
-        (format!("message M {{ int32 a = 1 {}; }}", "[".repeat(DEEP)), "expected the name of an option"),
-        (format!("package a{};", ".a".repeat(DEEP)), "package names have at most"),
-        (format!("message M {{ map<int32,{} x = 1; }}", "map<int32,".repeat(DEEP)), "error: "),
+        (
+            format!("message M {{ option {}x = 1; }}", "(".repeat(DEEP)),
+            "expected the name",
+        ),
+        (
+            format!("message M {{ option (x) = {}1; }}", "-".repeat(DEEP)),
+            "expected a value",
+        ),
+        (
+            format!("message M {{ int32 a = 1 {}; }}", "[".repeat(DEEP)),
+            "expected the name of an option",
+        ),
+        (
+            format!("package a{};", ".a".repeat(DEEP)),
+            "package names have at most",
+        ),
+        (
+            format!(
+                "message M {{ map<int32,{} x = 1; }}",
+                "map<int32,".repeat(DEEP)
+            ),
+            "error: ",
+        ),
         ("/*".repeat(99), "inside a block comment"),
     ] {
         scratch.write("a.proto", &format!("syntax = \"proto2\";\n{text}"));
@@ -42,9 +63,15 @@ fn descriptors() {
         messages = [field(1, b"N"), field(3, &messages)].concat();
     }
     for (bytes, error) in [
-        (set(&field(4, &messages)), "messages nested more than 100 deep"),
+        (
+            set(&field(4, &messages)),
+            "messages nested more than 100 deep",
+        ),
         (set(&groups), "groups nested more than 100 deep"),
-        ([groups.clone(), set(b"")].concat(), "groups nested more than 100 deep"),
+        (
+            [groups.clone(), set(b"")].concat(),
+            "groups nested more than 100 deep",
+        ),
         (set(&field(8, &groups)), "groups nested more than 100 deep"),
     ] {
         scratch.bytes("a.binpb", &bytes);
@@ -56,16 +83,26 @@ fn descriptors() {
 fn json_and_settings() {
     let scratch = Scratch::new();
     let [open, close] = ["[", "]"].map(|brace| brace.repeat(DEEP));
-    scratch.write("a.json", &format!("{{\"x\":{open}{close},\"fileDescriptorSet\":\"\"}}"));
-    scratch.inspect("a.json").is(3, &["more than 1000 nested arrays and objects"]);
-    for text in
-        [open.clone(), format!("{open}{close}"), format!("{{\"type\":\"KEY_VALUE\",\"data\":{open}{close}}}")]
-    {
+    scratch.write(
+        "a.json",
+        &format!("{{\"x\":{open}{close},\"fileDescriptorSet\":\"\"}}"),
+    );
+    scratch
+        .inspect("a.json")
+        .is(3, &["more than 1000 nested arrays and objects"]);
+    for text in [
+        open.clone(),
+        format!("{open}{close}"),
+        format!("{{\"type\":\"KEY_VALUE\",\"data\":{open}{close}}}"),
+    ] {
         scratch.write("a.json", &text);
         scratch.inspect("a.json").refuses("error: ");
     }
     let object = format!("{}1{}", "{\"a\":".repeat(DEEP), "}".repeat(DEEP));
-    scratch.write("a.json", &format!("{{\"type\":\"PROTOBUF_NATIVE\",\"data\":{object}}}"));
+    scratch.write(
+        "a.json",
+        &format!("{{\"type\":\"PROTOBUF_NATIVE\",\"data\":{object}}}"),
+    );
     scratch.inspect("a.json").is(3, &["not a valid schema"]);
     for text in [
         format!("x = {open}{close}"),
@@ -87,16 +124,28 @@ fn imports() {
     for kind in ["", "public "] {
         let scratch = Scratch::new();
         for at in 0..LONG {
-            let import =
-                if at + 1 < LONG { format!("import {kind}\"f{}.proto\";", at + 1) } else { String::new() };
-            let text =
-                format!("syntax = \"proto3\"; package a; {import}\nmessage M{at} {{ int32 a = 1; }}\n");
+            let import = if at + 1 < LONG {
+                format!("import {kind}\"f{}.proto\";", at + 1)
+            } else {
+                String::new()
+            };
+            let text = format!(
+                "syntax = \"proto3\"; package a; {import}\nmessage M{at} {{ int32 a = 1; }}\n"
+            );
             scratch.write(&format!("f{at}.proto"), &text);
         }
         scratch.inspect("f0.proto").is(0, &["message a.M0"]);
     }
     let scratch = Scratch::new();
-    scratch.write("a.proto", &SMALL.replace("package", "import \"b.proto\"; package"));
-    scratch.write("b.proto", "syntax = \"proto3\"; import \"a.proto\"; import \"b.proto\";\n");
-    scratch.inspect("a.proto").refuses("imports `a.proto`, which imports it in turn");
+    scratch.write(
+        "a.proto",
+        &SMALL.replace("package", "import \"b.proto\"; package"),
+    );
+    scratch.write(
+        "b.proto",
+        "syntax = \"proto3\"; import \"a.proto\"; import \"b.proto\";\n",
+    );
+    scratch
+        .inspect("a.proto")
+        .refuses("imports `a.proto`, which imports it in turn");
 }

@@ -17,7 +17,10 @@ fn inspect_within(scratch: &Scratch, mib: u64, input: &str) -> Option<i32> {
 /// A message with many fields on one line.
 fn fields(count: usize, field: impl Fn(usize) -> String) -> String {
     let numbers = (1..=count).map(|at| if at < 19_000 { at } else { at + 1_000 });
-    format!("syntax = \"proto3\"; package a; message M {{{}}}\n", numbers.map(field).collect::<String>())
+    format!(
+        "syntax = \"proto3\"; package a; message M {{{}}}\n",
+        numbers.map(field).collect::<String>()
+    )
 }
 
 #[test]
@@ -26,9 +29,15 @@ fn max_input_size() {
     scratch.write("small.proto", SMALL);
     scratch.write("large.proto", &format!("{SMALL}{}", "\n".repeat(2_000)));
     for command in ["check", "audit", "inspect"] {
-        let more: &[&str] = if command == "check" { &["--against", "small.proto"] } else { &[] };
+        let more: &[&str] = if command == "check" {
+            &["--against", "small.proto"]
+        } else {
+            &[]
+        };
         let run = |size| {
-            scratch.run_safely(&[&[command, "large.proto"], more, &["--max-input-size", size]].concat())
+            scratch.run_safely(
+                &[&[command, "large.proto"], more, &["--max-input-size", size]].concat(),
+            )
         };
         run("1K").is(2, &["limit of 1K", "--max-input-size"]);
         run("2K").is(2, &["limit of 2K"]);
@@ -43,10 +52,16 @@ fn max_input_size() {
 fn max_input_size_includes_imports() {
     let scratch = Scratch::new();
     for name in ["a", "b", "c"] {
-        scratch.write(&format!("{name}.proto"), &format!("syntax = \"proto3\";{}\n", " ".repeat(700)));
+        scratch.write(
+            &format!("{name}.proto"),
+            &format!("syntax = \"proto3\";{}\n", " ".repeat(700)),
+        );
     }
     let imports = "import \"a.proto\";\nimport \"b.proto\";\nimport \"c.proto\";\n";
-    scratch.write("m.proto", &SMALL.replace("package", &format!("\n{imports}package")));
+    scratch.write(
+        "m.proto",
+        &SMALL.replace("package", &format!("\n{imports}package")),
+    );
     let run = |arg, size| scratch.run_safely(&["inspect", arg, "--max-input-size", size]);
     let error = "limit of 2K";
     run("m.proto", "2K").is(2, &[error, "m.proto"]);
@@ -59,10 +74,14 @@ fn declarations_are_counted_before_they_are_stored() {
     let scratch = Scratch::new();
     for tag in [0x1a, 0x22, 0x2a, 0x32, 0x3a] {
         scratch.bytes("a.binpb", set(&[tag, 0].repeat(2_000_000)));
-        scratch.inspect("a.binpb").refuses("more than 2000000 messages, fields and values");
+        scratch
+            .inspect("a.binpb")
+            .refuses("more than 2000000 messages, fields and values");
     }
     scratch.bytes("a.binpb", [0x0a, 0].repeat(2_000_001));
-    scratch.inspect("a.binpb").refuses("more than 2000000 messages, fields and values");
+    scratch
+        .inspect("a.binpb")
+        .refuses("more than 2000000 messages, fields and values");
     #[cfg(target_os = "linux")]
     assert_eq!(inspect_within(&scratch, 64, "a.binpb"), Some(2));
 }
@@ -72,16 +91,32 @@ fn long_names_of_packages_and_outer_messages() {
     let scratch = Scratch::new();
     let refused = "long names count several times";
     let package = "a.".repeat(250_000) + "a";
-    let file = [field(1, b"a.proto"), field(2, package.as_bytes()), field(4, &field(1, b"M"))].concat();
+    let file = [
+        field(1, b"a.proto"),
+        field(2, package.as_bytes()),
+        field(4, &field(1, b"M")),
+    ]
+    .concat();
     scratch.bytes("a.binpb", field(1, &file));
     scratch.inspect("a.binpb").refuses(refused);
-    let nested = (0..20_000).map(|at| format!("message N{at} {{}}\n")).collect::<Vec<_>>().concat();
-    let text = format!("syntax = \"proto3\"; message {} {{\n{nested}}}\n", "n".repeat(1_000_000));
+    let nested = (0..20_000)
+        .map(|at| format!("message N{at} {{}}\n"))
+        .collect::<Vec<_>>()
+        .concat();
+    let text = format!(
+        "syntax = \"proto3\"; message {} {{\n{nested}}}\n",
+        "n".repeat(1_000_000)
+    );
     scratch.write("a.proto", &text);
     scratch.inspect("a.proto").refuses(refused);
     scratch.write("b.proto", &text.replace(&nested, "int32 x = 1;"));
     scratch.inspect("b.proto").is(2, &[refused]);
-    scratch.write("c.proto", &text.replace(&nested, "int32 x = 1;").replace(&"n".repeat(900_000), ""));
+    scratch.write(
+        "c.proto",
+        &text
+            .replace(&nested, "int32 x = 1;")
+            .replace(&"n".repeat(900_000), ""),
+    );
     scratch.inspect("c.proto").is(0, &[]);
 }
 
@@ -90,20 +125,30 @@ fn the_program_works_without_threads() {
     let scratch = Scratch::new();
     let fields = fields(3_000, |at| format!("int32 field_{at} = {at};"));
     scratch.write("history/1.proto", &fields);
-    scratch.write("new.proto", &fields.replace("int32 field_7 ", "string field_7 "));
+    scratch.write(
+        "new.proto",
+        &fields.replace("int32 field_7 ", "string field_7 "),
+    );
     let subject = |name: &str| {
         format!("[[subject]]\nname = \"{name}\"\nproposed = \"new.proto\"\nagainst = \"history\"\n")
     };
     scratch.write("protoward.toml", &(subject("one") + &subject("two")));
     // No machine has enough memory for this stack size, so no thread can be started.
-    let without = |args: &[&str]| scratch.run(".", args, &[("RUST_MIN_STACK", "4611686018427387904")]);
+    let without =
+        |args: &[&str]| scratch.run(".", args, &[("RUST_MIN_STACK", "4611686018427387904")]);
     let args = ["check", "new.proto", "--against", "history", "--no-config"];
     without(&args).is(1, &["`a.M.field_7`"]);
     without(&["check"]).is(1, &["one: 1 breaking change", "two: 1 breaking change"]);
     for at in 2..=5 {
-        scratch.write(&format!("history/{at}.proto"), &fields.replace("field_9 ", &format!("field_9{at}x ")));
+        scratch.write(
+            &format!("history/{at}.proto"),
+            &fields.replace("field_9 ", &format!("field_9{at}x ")),
+        );
     }
-    for args in [&["audit", "history", "--strategy", "FULL_TRANSITIVE"][..], &["audit", "history"]] {
+    for args in [
+        &["audit", "history", "--strategy", "FULL_TRANSITIVE"][..],
+        &["audit", "history"],
+    ] {
         let output = without(args);
         assert!(!output.text.contains("Usage"), "{}", output.text);
         assert_eq!(output.text, scratch.run(".", args, &[]).text);
@@ -114,9 +159,16 @@ fn the_program_works_without_threads() {
 #[ignore = "long: run .ci/long-tests"]
 fn too_many_declarations_in_a_source() {
     let scratch = Scratch::new();
-    let values = |count| format!("syntax = \"proto3\"; enum E {{ A = 0; {} }}", "A=0;".repeat(count));
+    let values = |count| {
+        format!(
+            "syntax = \"proto3\"; enum E {{ A = 0; {} }}",
+            "A=0;".repeat(count)
+        )
+    };
     scratch.write("a.proto", &values(2_000_001));
-    scratch.inspect("a.proto").refuses("more than 2000000 messages, fields and values");
+    scratch
+        .inspect("a.proto")
+        .refuses("more than 2000000 messages, fields and values");
     #[cfg(target_os = "linux")]
     assert_eq!(inspect_within(&scratch, 2_000, "a.proto"), Some(2));
 }
@@ -148,7 +200,10 @@ fn check_declarations(many: usize) {
         format!("{SMALL}{messages}"),
         format!(
             "{SMALL} message R {{ reserved {}; }}",
-            (1..many).map(|at| format!("{}", at * 2)).collect::<Vec<_>>().join(",")
+            (1..many)
+                .map(|at| format!("{}", at * 2))
+                .collect::<Vec<_>>()
+                .join(",")
         ),
     ] {
         scratch.write("a.proto", &text);
@@ -161,12 +216,22 @@ fn check_declarations(many: usize) {
 #[test]
 fn many_findings_in_one_line() {
     let scratch = Scratch::new();
-    let of =
-        |kind: &'static str| fields(1_500, move |at| format!("{kind} {}{at} = {at};", "a".repeat(1_000)));
+    let of = |kind: &'static str| {
+        fields(1_500, move |at| {
+            format!("{kind} {}{at} = {at};", "a".repeat(1_000))
+        })
+    };
     scratch.write("1.proto", &of("int32"));
     scratch.write("2.proto", &of("string"));
     for format in ["text", "github", "sarif"] {
-        let output = scratch.run_safely(&["check", "2.proto", "--against", "1.proto", "--format", format]);
+        let output = scratch.run_safely(&[
+            "check",
+            "2.proto",
+            "--against",
+            "1.proto",
+            "--format",
+            format,
+        ]);
         assert_eq!(output.exit, Some(1));
         assert!(output.text.contains("TYPE_CHANGED"), "{format}");
     }
@@ -183,11 +248,17 @@ fn errors_about_long_names_are_short() {
     };
     for (file, text) in [
         ("a.proto", format!("{SMALL} message X {{ {long} a = 1; }}")),
-        ("a.proto", format!("{SMALL} message {long} {{}} message {long} {{}}")),
+        (
+            "a.proto",
+            format!("{SMALL} message {long} {{}} message {long} {{}}"),
+        ),
         ("a.proto", format!("{SMALL} {long}")),
         ("a.json", format!("[\"{long}\"]")),
         ("a.json", format!("{{\"type\":\"{long}\",\"data\":\"\"}}")),
-        ("a.json", format!("{{\"schemaType\":\"{long}\",\"schema\":\"\"}}")),
+        (
+            "a.json",
+            format!("{{\"schemaType\":\"{long}\",\"schema\":\"\"}}"),
+        ),
         ("a.json", native(&long)),
         ("a.json", format!("\"{long}\"")),
         ("a.binpb", format!("\n\u{3}{long}")),
@@ -195,7 +266,12 @@ fn errors_about_long_names_are_short() {
         scratch.write(file, &text);
         let output = scratch.inspect(file);
         assert!(matches!(output.exit, Some(2 | 3)), "{:?}", output.exit);
-        assert!(output.text.len() < 10_000, "{} bytes of {}…", output.text.len(), &output.text[..300]);
+        assert!(
+            output.text.len() < 10_000,
+            "{} bytes of {}…",
+            output.text.len(),
+            &output.text[..300]
+        );
         fs::remove_file(scratch.0.join(file)).expect("a file");
     }
 }
@@ -229,10 +305,16 @@ fn check_invalid_data(many: usize) {
     ] {
         scratch.write("a.json", &native(&set));
         let output = scratch.inspect("a.json");
-        assert!(matches!(output.exit, Some(2 | 3)) && output.text.len() < 2_000, "{}", output.text);
+        assert!(
+            matches!(output.exit, Some(2 | 3)) && output.text.len() < 2_000,
+            "{}",
+            output.text
+        );
     }
     scratch.write("a.json", &format!("[{}1]", "1,".repeat(200_000)));
-    scratch.inspect("a.json").refuses("more than 100000 versions");
+    scratch
+        .inspect("a.json")
+        .refuses("more than 100000 versions");
 }
 
 #[test]
@@ -245,16 +327,35 @@ fn invalid_locations_take_linear_time() {
         let all = (1..=3_000).map(|at: u16| {
             let [low, high] = [at % 128, at / 128].map(|digit| digit.to_le_bytes()[0]);
             let number = [0x18, low | 0x80, high];
-            field(2, &[&field(1, format!("f{at}").as_bytes())[..], &number, &[0x20, 1, 0x28, kind]].concat())
+            field(
+                2,
+                &[
+                    &field(1, format!("f{at}").as_bytes())[..],
+                    &number,
+                    &[0x20, 1, 0x28, kind],
+                ]
+                .concat(),
+            )
         });
         all.collect::<Vec<_>>().concat()
     };
     for (name, kind) in [("old.binpb", 5), ("new.binpb", 17)] {
         let info = field(9, &[&nowhere[..], &somewhere].concat());
-        let file = [field(1, b"a.proto"), field(4, &[field(1, b"M"), fields(kind)].concat()), info].concat();
+        let file = [
+            field(1, b"a.proto"),
+            field(4, &[field(1, b"M"), fields(kind)].concat()),
+            info,
+        ]
+        .concat();
         scratch.bytes(name, field(1, &file));
     }
-    let output =
-        scratch.run_safely(&["check", "new.binpb", "--against", "old.binpb", "--strategy", "BACKWARD"]);
+    let output = scratch.run_safely(&[
+        "check",
+        "new.binpb",
+        "--against",
+        "old.binpb",
+        "--strategy",
+        "BACKWARD",
+    ]);
     output.is(1, &["a.proto:7:1", "`M.f3000`", "3000 breaking changes"]);
 }

@@ -15,14 +15,21 @@ const CHECK: &str = include_str!("../../src/output/json.schema.json");
 const SCHEMAS: [(&str, &str); 3] = [
     ("check", CHECK),
     ("audit", CHECK),
-    ("inspect", include_str!("../../src/output/inspect/json.schema.json")),
+    (
+        "inspect",
+        include_str!("../../src/output/inspect/json.schema.json"),
+    ),
 ];
 
 /// The schema of a command's output. Some refer to the schema of `check`, which becomes one of their definitions.
 fn schema(command: &str) -> Value {
-    let (_, text) = SCHEMAS.iter().find(|(name, _)| *name == command).expect(command);
+    let (_, text) = SCHEMAS
+        .iter()
+        .find(|(name, _)| *name == command)
+        .expect(command);
     let mut schema: Value =
-        serde_json::from_str(&text.replace("urn:protoward:check:3#/", "#/$defs/check/")).expect("JSON");
+        serde_json::from_str(&text.replace("urn:protoward:check:3#/", "#/$defs/check/"))
+            .expect("JSON");
     schema["$defs"]["check"] =
         serde_json::from_str(&CHECK.replace("\"#/", "\"#/$defs/check/")).expect("JSON");
     schema
@@ -41,8 +48,9 @@ fn the_output_of_all_documented_commands_fits_the_schema() {
     let schemas = SCHEMAS.map(|(command, _)| schema(command));
     let mut seen = [0; SCHEMAS.len()];
     for (folder, words) in command_lines(root) {
-        let Some(at) =
-            SCHEMAS.iter().position(|(command, _)| words.first().is_some_and(|word| word == command))
+        let Some(at) = SCHEMAS
+            .iter()
+            .position(|(command, _)| words.first().is_some_and(|word| word == command))
         else {
             continue;
         };
@@ -58,13 +66,21 @@ fn the_output_of_all_documented_commands_fits_the_schema() {
             continue;
         }
         let Ok(json) = serde_json::from_slice(&ended.stdout) else {
-            assert!(words.iter().any(|word| word.ends_with("help") || word == "-h"), "{words:?}");
+            assert!(
+                words
+                    .iter()
+                    .any(|word| word.ends_with("help") || word == "-h"),
+                "{words:?}"
+            );
             continue;
         };
         assert_eq!(mistakes(&json, &schemas[at]), [""; 0], "{words:?}");
         seen[at] += 1;
     }
-    assert!(seen[0] > 30 && seen[1..].iter().all(|count| *count > 3), "{seen:?} command lines were seen");
+    assert!(
+        seen[0] > 30 && seen[1..].iter().all(|count| *count > 3),
+        "{seen:?} command lines were seen"
+    );
 }
 
 /// The command lines in `tests/cmd` and the README, without output options, and the directories to run them in.
@@ -78,7 +94,10 @@ fn command_lines(root: &Path) -> Vec<(PathBuf, Vec<String>)> {
         let own = file.with_extension("in");
         let folder = if own.is_dir() { own } else { root.to_owned() };
         let text = fs::read_to_string(&file).expect("a case");
-        for line in text.lines().filter_map(|line| line.strip_prefix("$ protoward ")) {
+        for line in text
+            .lines()
+            .filter_map(|line| line.strip_prefix("$ protoward "))
+        {
             out.push((folder.clone(), words(line)));
         }
     }
@@ -104,16 +123,33 @@ fn schemas_require_every_key() {
         let mut next = vec![(command.to_owned(), &schema)];
         while let Some((at, value)) = next.pop() {
             if let Value::Object(members) = value {
-                next.extend(members.iter().map(|(name, member)| (format!("{at}/{name}"), member)));
+                next.extend(
+                    members
+                        .iter()
+                        .map(|(name, member)| (format!("{at}/{name}"), member)),
+                );
             }
-            let Some(keys) = value["properties"].as_object().filter(|_| value["type"] == "object") else {
+            let Some(keys) = value["properties"]
+                .as_object()
+                .filter(|_| value["type"] == "object")
+            else {
                 continue;
             };
             let is_optional = |key: &Value| {
-                key["description"].as_str().expect("a description").starts_with("In audits only")
+                key["description"]
+                    .as_str()
+                    .expect("a description")
+                    .starts_with("In audits only")
             };
-            let names = keys.iter().filter(|(_, key)| !is_optional(key)).map(|(name, _)| &**name);
-            let required = value["required"].as_array().expect(&at).iter().filter_map(Value::as_str);
+            let names = keys
+                .iter()
+                .filter(|(_, key)| !is_optional(key))
+                .map(|(name, _)| &**name);
+            let required = value["required"]
+                .as_array()
+                .expect(&at)
+                .iter()
+                .filter_map(Value::as_str);
             assert_eq!(required.collect::<BTreeSet<_>>(), names.collect(), "{at}");
             assert_eq!(value["additionalProperties"], false, "{at}");
         }

@@ -5,7 +5,9 @@ use roxmltree::{Document, Node};
 use super::cases;
 
 fn count(node: Node<'_, '_>, tag: &str) -> usize {
-    node.descendants().filter(|node| node.has_tag_name(tag)).count()
+    node.descendants()
+        .filter(|node| node.has_tag_name(tag))
+        .count()
 }
 
 #[test]
@@ -15,18 +17,33 @@ fn counts_are_those_of_the_test_cases() {
         let document = Document::parse(text).unwrap_or_else(|why| panic!("{why}\n{text}"));
         let is_counted = |node: &Node<'_, '_>| node.attribute("tests").is_some();
         for node in document.descendants().filter(is_counted) {
-            let attribute = |name| node.attribute(name).and_then(|it| it.parse().ok()).unwrap_or(usize::MAX);
-            for (name, tag) in
-                [("tests", "testcase"), ("failures", "failure"), ("errors", "error"), ("skipped", "skipped")]
-            {
+            let attribute = |name| {
+                node.attribute(name)
+                    .and_then(|it| it.parse().ok())
+                    .unwrap_or(usize::MAX)
+            };
+            for (name, tag) in [
+                ("tests", "testcase"),
+                ("failures", "failure"),
+                ("errors", "error"),
+                ("skipped", "skipped"),
+            ] {
                 assert_eq!(attribute(name), count(node, tag), "{name}: {text}");
             }
         }
-        let errors = reports.all("findings").iter().filter(|it| it["level"] == "error").count();
-        let results: usize =
-            ["failure", "error", "skipped"].map(|tag| count(document.root(), tag)).iter().sum();
+        let errors = reports
+            .all("findings")
+            .iter()
+            .filter(|it| it["level"] == "error")
+            .count();
+        let results: usize = ["failure", "error", "skipped"]
+            .map(|tag| count(document.root(), tag))
+            .iter()
+            .sum();
         assert_eq!(results, errors + reports.all("errors").len(), "{text}");
-        let mut suites = document.descendants().filter(|node| node.has_tag_name("testsuite"));
+        let mut suites = document
+            .descendants()
+            .filter(|node| node.has_tag_name("testsuite"));
         assert!(
             suites.all(|suite| count(suite, "testcase") > 0),
             "a suite without findings has a case that passes"

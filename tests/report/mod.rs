@@ -17,8 +17,9 @@ use serde_json::Value;
 use crate::support::scratch::Scratch;
 
 /// The names of all formats.
-pub(crate) const FORMATS: [&str; 9] =
-    ["text", "short", "json", "markdown", "github", "gitlab", "sarif", "junit", "broker"];
+pub(crate) const FORMATS: [&str; 9] = [
+    "text", "short", "json", "markdown", "github", "gitlab", "sarif", "junit", "broker",
+];
 
 /// The results of one run in all formats but `broker`, which would change the profile.
 struct Reports {
@@ -29,9 +30,14 @@ struct Reports {
 impl Reports {
     fn of(folder: &Scratch, args: &str) -> Self {
         let formats = FORMATS.into_iter().filter(|format| *format != "broker");
-        let reports: Vec<_> =
-            formats.clone().map(|format| format!("--report={format}={format}.out")).collect();
-        let args: Vec<&str> = args.split_whitespace().chain(reports.iter().map(String::as_str)).collect();
+        let reports: Vec<_> = formats
+            .clone()
+            .map(|format| format!("--report={format}={format}.out"))
+            .collect();
+        let args: Vec<&str> = args
+            .split_whitespace()
+            .chain(reports.iter().map(String::as_str))
+            .collect();
         let output = folder.check(".", &args);
         let take = |format| {
             let path = folder.0.join(format!("{format}.out"));
@@ -39,7 +45,10 @@ impl Reports {
             fs::remove_file(path).expect("a file");
             (format, text)
         };
-        Self { exit: output.exit.expect("an exit code"), texts: formats.map(take).collect() }
+        Self {
+            exit: output.exit.expect("an exit code"),
+            texts: formats.map(take).collect(),
+        }
     }
 
     fn text(&self, format: &str) -> &str {
@@ -53,7 +62,12 @@ impl Reports {
     /// The findings, errors or notices in JSON, of all subjects and of none.
     fn all(&self, key: &str) -> Vec<Value> {
         let json = self.json("json");
-        list(&json["subjects"]).iter().chain([&json]).flat_map(|it| list(&it[key])).cloned().collect()
+        list(&json["subjects"])
+            .iter()
+            .chain([&json])
+            .flat_map(|it| list(&it[key]))
+            .cloned()
+            .collect()
     }
 }
 
@@ -66,10 +80,16 @@ fn list(value: &Value) -> &[Value] {
 fn example_folder() -> Scratch {
     let folder = Scratch::new();
     folder.git(".", &["init", "-q"]);
-    for file in
-        ["protoward.toml", "order, next.proto", "broken.proto", "history/v1.proto", "history/v2.proto"]
-    {
-        let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/report/example").join(file);
+    for file in [
+        "protoward.toml",
+        "order, next.proto",
+        "broken.proto",
+        "history/v1.proto",
+        "history/v2.proto",
+    ] {
+        let path = Path::new(env!("CARGO_MANIFEST_DIR"))
+            .join("tests/report/example")
+            .join(file);
         folder.write(file, &fs::read_to_string(path).expect("a file"));
     }
     folder

@@ -29,12 +29,26 @@ const PROTO: [&[&str]; 7] = [
     &["", "extensions 100;", "optional int32 c = 4;"],
     &["} enum E { X = 0;"],
     &["Y = 1; }", "Z = 1; }", "}"],
-    &["message Other {}", "", "service S { rpc Get(M) returns (M); }", "mistake"],
+    &[
+        "message Other {}",
+        "",
+        "service S { rpc Get(M) returns (M); }",
+        "mistake",
+    ],
 ];
 const AVRO: [&[&str]; 4] = [
     &[r#"{"type": "record", "name": "M", "fields": [{"name": "a", "type":"#],
-    &[r#""int"}"#, r#""long"}"#, r#""float"}"#, r#"["null", "int"]}"#],
-    &["", r#", {"name": "b", "type": "int"}"#, r#", {"name": "c", "type": "int", "default": 0}"#],
+    &[
+        r#""int"}"#,
+        r#""long"}"#,
+        r#""float"}"#,
+        r#"["null", "int"]}"#,
+    ],
+    &[
+        "",
+        r#", {"name": "b", "type": "int"}"#,
+        r#", {"name": "c", "type": "int", "default": 0}"#,
+    ],
     &["]}"],
 ];
 
@@ -50,7 +64,11 @@ const RULES: [&str; 7] = [
 
 /// Writes three versions and settings. Returns the arguments that check the last version.
 fn write_case(folder: &Scratch, random: &mut Random) -> String {
-    let (parts, end) = if random.below(5) == 0 { (&AVRO[..], "avsc") } else { (&PROTO[..], "proto") };
+    let (parts, end) = if random.below(5) == 0 {
+        (&AVRO[..], "avsc")
+    } else {
+        (&PROTO[..], "proto")
+    };
     let mut chosen: Vec<&str> = parts.iter().map(|part| part[0]).collect();
     for version in 1..=3 {
         for _ in 0..random.below(4) {
@@ -66,12 +84,29 @@ fn write_case(folder: &Scratch, random: &mut Random) -> String {
         }
     }
     if let Some(element) = ["*", "M.a", "M.*", "E*"].get(random.below(10)) {
-        writeln!(settings, "[[allow]]\nelement = '{element}'\nreason = 'intended'").expect("memory");
+        writeln!(
+            settings,
+            "[[allow]]\nelement = '{element}'\nreason = 'intended'"
+        )
+        .expect("memory");
     }
     folder.write("protoward.toml", &settings);
-    let profile = random.pick(&["wire", "standard", "json", "api", "pulsar", "pulsar --root M"]);
+    let profile = random.pick(&[
+        "wire",
+        "standard",
+        "json",
+        "api",
+        "pulsar",
+        "pulsar --root M",
+    ]);
     let strategy = random.pick(&["BACKWARD", "FORWARD", "FULL", "FULL_TRANSITIVE"]);
-    let deny = random.pick(&["", "", "--deny warnings", "--deny NOT_RESERVED", "--deny TYPE_CHANGED"]);
+    let deny = random.pick(&[
+        "",
+        "",
+        "--deny warnings",
+        "--deny NOT_RESERVED",
+        "--deny TYPE_CHANGED",
+    ]);
     format!("v3.{end} --against v1.{end} v2.{end} --profile {profile} --strategy {strategy} {deny}")
 }
 
@@ -86,10 +121,22 @@ fn all_formats_agree_with_the_exit_code() {
         let about = format!("{args}: exit {exit}\n{}", reports.text("text"));
 
         let fails = |it: &&Value| it["level"] == "error" && it["allowed"].is_null();
-        let has =
-            |is_undecided: bool| findings.iter().filter(fails).any(|it| it["undecided"] == is_undecided);
-        let reasons = [(has(false), 1), (!reports.all("errors").is_empty(), 2), (has(true), 3)];
-        assert_eq!(reasons.iter().find(|it| it.0).map_or(0, |it| it.1), exit, "{about}");
+        let has = |is_undecided: bool| {
+            findings
+                .iter()
+                .filter(fails)
+                .any(|it| it["undecided"] == is_undecided)
+        };
+        let reasons = [
+            (has(false), 1),
+            (!reports.all("errors").is_empty(), 2),
+            (has(true), 3),
+        ];
+        assert_eq!(
+            reasons.iter().find(|it| it.0).map_or(0, |it| it.1),
+            exit,
+            "{about}"
+        );
 
         let verdict = match exit {
             0 => "compatible",
@@ -98,7 +145,10 @@ fn all_formats_agree_with_the_exit_code() {
         };
         let (sarif, gitlab) = (&reports.json("sarif")["runs"][0], reports.json("gitlab"));
         assert_eq!(
-            [&reports.json("json")["verdict"], &sarif["properties"]["verdict"]],
+            [
+                &reports.json("json")["verdict"],
+                &sarif["properties"]["verdict"]
+            ],
             [verdict; 2],
             "{about}"
         );
@@ -106,15 +156,29 @@ fn all_formats_agree_with_the_exit_code() {
         let has_any = |name| junit.root_element().attribute(name) != Some("0");
         assert_eq!(has_any("failures"), exit == 1, "{about}");
 
-        let has_line = |format, is_error: fn(&str) -> bool| reports.text(format).lines().any(is_error);
+        let has_line =
+            |format, is_error: fn(&str) -> bool| reports.text(format).lines().any(is_error);
         let is_open = |it: &Value| it["level"] == "error" && it["suppressions"].is_null();
         for (format, shows_failure) in [
-            ("text", !has_line("text", |line| line.starts_with("compatible"))),
-            ("short", has_line("short", |line| line.contains(": error") || line.contains(": undecided["))),
-            ("github", has_line("github", |line| line.starts_with("::error "))),
+            (
+                "text",
+                !has_line("text", |line| line.starts_with("compatible")),
+            ),
+            (
+                "short",
+                has_line("short", |line| {
+                    line.contains(": error") || line.contains(": undecided[")
+                }),
+            ),
+            (
+                "github",
+                has_line("github", |line| line.starts_with("::error ")),
+            ),
             (
                 "gitlab",
-                list(&gitlab).iter().any(|it| it["severity"] == "critical" || it["severity"] == "blocker"),
+                list(&gitlab)
+                    .iter()
+                    .any(|it| it["severity"] == "critical" || it["severity"] == "blocker"),
             ),
             (
                 "sarif",
@@ -123,16 +187,31 @@ fn all_formats_agree_with_the_exit_code() {
             ),
             ("junit", has_any("failures") || has_any("errors")),
         ] {
-            assert_eq!(shows_failure, exit != 0, "{format} for {about}\n{}", reports.text(format));
+            assert_eq!(
+                shows_failure,
+                exit != 0,
+                "{format} for {about}\n{}",
+                reports.text(format)
+            );
         }
         // `broker` says what the broker does, which the settings do not change. They still decide the exit code.
         if args.contains("--root") && exit != 2 {
             let text = folder.transcript(&format!("{args} --format broker"));
-            assert!(exit == 0 || text.ends_with(&format!("exit {exit}\n")), "broker for {about}\n{text}");
-            assert_eq!(text.contains("exit "), exit != 0, "broker for {about}\n{text}");
+            assert!(
+                exit == 0 || text.ends_with(&format!("exit {exit}\n")),
+                "broker for {about}\n{text}"
+            );
+            assert_eq!(
+                text.contains("exit "),
+                exit != 0,
+                "broker for {about}\n{text}"
+            );
         }
         exits.insert(exit);
         accepted += usize::from(exit == 0 && findings.iter().any(|it| it["level"] == "error"));
     });
-    assert!(exits.len() == 4 && accepted > 10, "{exits:?}, {accepted} with accepted breaks");
+    assert!(
+        exits.len() == 4 && accepted > 10,
+        "{exits:?}, {accepted} with accepted breaks"
+    );
 }

@@ -5,7 +5,15 @@ use serde_json::Value;
 use super::{Reports, cases, list};
 
 fn texts(values: &[Value], pointer: &str) -> Vec<String> {
-    values.iter().map(|it| it.pointer(pointer).and_then(Value::as_str).expect(pointer).to_owned()).collect()
+    values
+        .iter()
+        .map(|it| {
+            it.pointer(pointer)
+                .and_then(Value::as_str)
+                .expect(pointer)
+                .to_owned()
+        })
+        .collect()
 }
 
 /// The rules and the kinds of errors in a format, sorted.
@@ -15,14 +23,22 @@ fn ids(reports: &Reports, format: &str) -> Vec<String> {
         reports.text(format).lines().filter_map(id).collect()
     };
     let mut ids: Vec<String> = match format {
-        "json" => [texts(&reports.all("findings"), "/rule"), texts(&reports.all("errors"), "/kind")].concat(),
+        "json" => [
+            texts(&reports.all("findings"), "/rule"),
+            texts(&reports.all("errors"), "/kind"),
+        ]
+        .concat(),
         "short" => [between("[", "]: "), texts(&reports.all("errors"), "/kind")].concat(),
         "github" => between("title=protoward ", "::"),
         "gitlab" => texts(list(&reports.json(format)), "/check_name"),
         _ => {
             let run = &reports.json(format)["runs"][0];
             let notifications = list(&run["invocations"][0]["toolExecutionNotifications"]);
-            [texts(list(&run["results"]), "/ruleId"), texts(notifications, "/descriptor/id")].concat()
+            [
+                texts(list(&run["results"]), "/ruleId"),
+                texts(notifications, "/descriptor/id"),
+            ]
+            .concat()
         }
     };
     ids.retain(|id| id != "note");

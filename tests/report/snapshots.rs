@@ -26,7 +26,10 @@ fn formats_match_their_snapshots() {
             "markdown" => "md",
             _ => "txt",
         };
-        let text = text.replace(&format!("\"{}\"", env!("CARGO_PKG_VERSION")), "\"[VERSION]\"");
+        let text = text.replace(
+            &format!("\"{}\"", env!("CARGO_PKG_VERSION")),
+            "\"[VERSION]\"",
+        );
         snapshot(&format!("report/snapshots/{format}.{extension}"), &text);
     }
 }

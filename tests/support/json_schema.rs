@@ -4,8 +4,17 @@ use regex_lite::Regex;
 use serde_json::Value;
 
 /// Keywords that restrict nothing. URIs have a test of their own.
-const ANNOTATIONS: [&str; 9] =
-    ["$schema", "$id", "id", "title", "description", "default", "format", "$defs", "definitions"];
+const ANNOTATIONS: [&str; 9] = [
+    "$schema",
+    "$id",
+    "id",
+    "title",
+    "description",
+    "default",
+    "format",
+    "$defs",
+    "definitions",
+];
 
 /// The mistakes in a document that should fit a schema.
 pub(crate) fn mistakes(document: &Value, schema: &Value) -> Vec<String> {
@@ -15,7 +24,11 @@ pub(crate) fn mistakes(document: &Value, schema: &Value) -> Vec<String> {
 /// Validates a value of the document, whose path is `at`. References in schemas start at `root`.
 fn validate(value: &Value, schema: &Value, root: &Value, at: &str) -> Vec<String> {
     let Value::Object(keywords) = schema else {
-        return if schema == true { Vec::new() } else { vec![format!("{at} is not allowed")] };
+        return if schema == true {
+            Vec::new()
+        } else {
+            vec![format!("{at} is not allowed")]
+        };
     };
     let mut out = Vec::new();
     for (keyword, rule) in keywords {
@@ -25,7 +38,10 @@ fn validate(value: &Value, schema: &Value, root: &Value, at: &str) -> Vec<String
         match &**keyword {
             "properties" => {
                 for (name, schema) in rule.as_object().expect("properties") {
-                    value.get(name).iter().for_each(|member| add(name, member, schema));
+                    value
+                        .get(name)
+                        .iter()
+                        .for_each(|member| add(name, member, schema));
                 }
             }
             "additionalProperties" => {
@@ -35,8 +51,16 @@ fn validate(value: &Value, schema: &Value, root: &Value, at: &str) -> Vec<String
             }
             "items" => list(value).iter().for_each(|item| add("[]", item, rule)),
             "$ref" => {
-                let pointer = rule.as_str().and_then(|uri| uri.strip_prefix('#')).expect("a reference");
-                out.extend(validate(value, root.pointer(pointer).expect(pointer), root, at));
+                let pointer = rule
+                    .as_str()
+                    .and_then(|uri| uri.strip_prefix('#'))
+                    .expect("a reference");
+                out.extend(validate(
+                    value,
+                    root.pointer(pointer).expect(pointer),
+                    root,
+                    at,
+                ));
             }
             _ if ANNOTATIONS.contains(&&**keyword) || is_met(keyword, rule, value, root) => {}
             _ => out.push(format!("{at}: {value} does not meet `{keyword}`: {rule}")),
@@ -49,7 +73,9 @@ fn validate(value: &Value, schema: &Value, root: &Value, at: &str) -> Vec<String
 fn is_met(keyword: &str, rule: &Value, value: &Value, root: &Value) -> bool {
     let is_valid = |schema: &&Value| validate(value, schema, root, "").is_empty();
     match keyword {
-        "type" if rule.is_array() => list(rule).iter().any(|name| is_met("type", name, value, root)),
+        "type" if rule.is_array() => list(rule)
+            .iter()
+            .any(|name| is_met("type", name, value, root)),
         "type" => match rule.as_str().expect("a type") {
             "null" => value.is_null(),
             "boolean" => value.is_boolean(),
@@ -62,16 +88,26 @@ fn is_met(keyword: &str, rule: &Value, value: &Value, root: &Value) -> bool {
         },
         "const" => value == rule,
         "enum" => list(rule).contains(value),
-        "minimum" => value.as_f64().is_none_or(|number| Some(number) >= rule.as_f64()),
-        "maximum" => value.as_f64().is_none_or(|number| Some(number) <= rule.as_f64()),
+        "minimum" => value
+            .as_f64()
+            .is_none_or(|number| Some(number) >= rule.as_f64()),
+        "maximum" => value
+            .as_f64()
+            .is_none_or(|number| Some(number) <= rule.as_f64()),
         "pattern" => {
             let pattern = Regex::new(rule.as_str().expect("a pattern")).expect("a valid pattern");
             value.as_str().is_none_or(|text| pattern.is_match(text))
         }
-        "minItems" => value.as_array().is_none_or(|items| Some(items.len() as u64) >= rule.as_u64()),
+        "minItems" => value
+            .as_array()
+            .is_none_or(|items| Some(items.len() as u64) >= rule.as_u64()),
         "uniqueItems" => {
             let items = list(value);
-            rule == false || items.iter().enumerate().all(|(at, item)| !items[..at].contains(item))
+            rule == false
+                || items
+                    .iter()
+                    .enumerate()
+                    .all(|(at, item)| !items[..at].contains(item))
         }
         "required" => {
             let has = |name: &Value| value.get(name.as_str().expect("a name")).is_some();

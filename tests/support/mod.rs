@@ -11,12 +11,25 @@ use std::process::Command;
 
 /// The variables that programs need. The others would change results: CI systems and git hooks set some that choose what to
 /// compare with.
-const KEPT_VARIABLES: [&str; 9] =
-    ["PATH", "HOME", "TMPDIR", "TMP", "TEMP", "SystemRoot", "USERPROFILE", "PATHEXT", "LLVM_PROFILE_FILE"];
+const KEPT_VARIABLES: [&str; 9] = [
+    "PATH",
+    "HOME",
+    "TMPDIR",
+    "TMP",
+    "TEMP",
+    "SystemRoot",
+    "USERPROFILE",
+    "PATHEXT",
+    "LLVM_PROFILE_FILE",
+];
 
 /// A command with an environment that is the same everywhere.
 pub(crate) fn command(program: &str) -> Command {
-    let is_kept = |name: &str| KEPT_VARIABLES.iter().any(|kept| kept.eq_ignore_ascii_case(name));
+    let is_kept = |name: &str| {
+        KEPT_VARIABLES
+            .iter()
+            .any(|kept| kept.eq_ignore_ascii_case(name))
+    };
     let mut command = Command::new(program);
     command.env_clear();
     command.envs(std::env::vars_os().filter(|(name, _)| name.to_str().is_some_and(is_kept)));

@@ -32,7 +32,10 @@ impl Random {
 /// The time at which random tests end in a long run (`.ci/long-tests`).
 static DEADLINE: LazyLock<Option<Instant>> = LazyLock::new(|| {
     let seconds = std::env::var("PROTOWARD_TEST_SECONDS").ok()?;
-    Some(Instant::now() + Duration::from_secs(seconds.parse().expect("PROTOWARD_TEST_SECONDS is a number")))
+    Some(
+        Instant::now()
+            + Duration::from_secs(seconds.parse().expect("PROTOWARD_TEST_SECONDS is a number")),
+    )
 });
 
 /// Runs a check on random cases: `count` of them, or more in a long run. The first cases are the same in every run.

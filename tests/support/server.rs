@@ -44,8 +44,11 @@ impl Server {
                 let (tls, handler) = (tls.clone(), Arc::clone(&handler));
                 thread::spawn(move || match tls.map(ServerConnection::new) {
                     Some(tls) => {
-                        let served =
-                            serve(StreamOwned::new(tls.expect("valid settings"), &stream), number, &*handler);
+                        let served = serve(
+                            StreamOwned::new(tls.expect("valid settings"), &stream),
+                            number,
+                            &*handler,
+                        );
                         // Closing a socket with unread data could discard the alert.
                         io::copy(&mut &stream, &mut io::sink()).and(served)
                     }
@@ -66,11 +69,21 @@ impl Server {
 fn serve(stream: impl Read + Write, connection: usize, handler: &Handler) -> io::Result<()> {
     let mut stream = BufReader::new(stream);
     loop {
-        let lines = stream.by_ref().lines().take_while(|line| !matches!(line.as_deref(), Ok("")));
+        let lines = stream
+            .by_ref()
+            .lines()
+            .take_while(|line| !matches!(line.as_deref(), Ok("")));
         let head: Vec<String> = lines.collect::<io::Result<_>>()?;
-        let Some(line) = head.first() else { return Ok(()) };
-        let header = |name: &str| head.iter().find_map(|it| it.strip_prefix(name)?.strip_prefix(": "));
-        let length = header("content-length").and_then(|it| it.parse().ok()).unwrap_or(0);
+        let Some(line) = head.first() else {
+            return Ok(());
+        };
+        let header = |name: &str| {
+            head.iter()
+                .find_map(|it| it.strip_prefix(name)?.strip_prefix(": "))
+        };
+        let length = header("content-length")
+            .and_then(|it| it.parse().ok())
+            .unwrap_or(0);
         let request = Request {
             line: line.trim_end_matches(" HTTP/1.1").to_owned(),
             authorization: header("authorization").map(str::to_owned),
@@ -83,9 +96,17 @@ fn serve(stream: impl Read + Write, connection: usize, handler: &Handler) -> io:
 }
 
 /// Writes a complete answer. Each of the `headers` ends with `\r\n`.
-pub(crate) fn answer(out: &mut dyn Write, status: u16, headers: &str, body: &str) -> io::Result<()> {
+pub(crate) fn answer(
+    out: &mut dyn Write,
+    status: u16,
+    headers: &str,
+    body: &str,
+) -> io::Result<()> {
     out.write_all(
-        format!("HTTP/1.1 {status} Status\r\n{headers}Content-Length: {}\r\n\r\n{body}", body.len())
-            .as_bytes(),
+        format!(
+            "HTTP/1.1 {status} Status\r\n{headers}Content-Length: {}\r\n\r\n{body}",
+            body.len()
+        )
+        .as_bytes(),
     )
 }

@@ -6,13 +6,23 @@ use std::path::Path;
 /// Compares a text with a file in `tests/`. Escape characters are shown as `␛`.
 #[track_caller]
 pub(crate) fn snapshot(name: &str, text: &str) {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests").join(name);
+    let path = Path::new(env!("CARGO_MANIFEST_DIR"))
+        .join("tests")
+        .join(name);
     let text = text.replace('\u{1b}', "␛");
     // Other tests may be reading the file, so it is only written if it changes.
-    if std::env::var_os("UPDATE").is_some() && fs::read_to_string(&path).ok().as_ref() != Some(&text) {
+    if std::env::var_os("UPDATE").is_some()
+        && fs::read_to_string(&path).ok().as_ref() != Some(&text)
+    {
         fs::write(&path, &text).expect("a snapshot");
     }
     let committed = fs::read_to_string(&path).unwrap_or_default();
-    let differs = text.lines().zip(committed.lines()).find(|(now, then)| now != then);
-    assert!(committed == text, "tests/{name} is out of date: {differs:?}; run `UPDATE=1 cargo test`");
+    let differs = text
+        .lines()
+        .zip(committed.lines())
+        .find(|(now, then)| now != then);
+    assert!(
+        committed == text,
+        "tests/{name} is out of date: {differs:?}; run `UPDATE=1 cargo test`"
+    );
 }

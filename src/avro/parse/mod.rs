@@ -17,8 +17,18 @@ use super::schema::{Field, Kind, Name, Order, Primitive, Schema, Type, TypeId, s
 use crate::wording;
 
 /// Keys with a meaning. All others are properties.
-const TYPE_KEYS: [&str; 10] =
-    ["aliases", "doc", "fields", "items", "name", "namespace", "size", "symbols", "type", "values"];
+const TYPE_KEYS: [&str; 10] = [
+    "aliases",
+    "doc",
+    "fields",
+    "items",
+    "name",
+    "namespace",
+    "size",
+    "symbols",
+    "type",
+    "values",
+];
 const FIELD_KEYS: [&str; 6] = ["aliases", "default", "doc", "name", "order", "type"];
 
 /// The largest `fixed`: the largest array in Java.
@@ -43,10 +53,17 @@ impl Schema {
     /// The members of a union need different labels.
     fn check_unions(&self) -> Result<()> {
         for found in &self.types {
-            let members = found.kind.members().iter().map(|member| &self.types[*member]);
+            let members = found
+                .kind
+                .members()
+                .iter()
+                .map(|member| &self.types[*member]);
             let labels = members.map(|it| it.full_name().unwrap_or(it.kind.label()));
             if let Some(label) = labels.duplicates().next() {
-                return error(found.at, format!("the union contains `{}` twice", wording::cut(label)));
+                return error(
+                    found.at,
+                    format!("the union contains `{}` twice", wording::cut(label)),
+                );
             }
         }
         Ok(())
@@ -55,9 +72,19 @@ impl Schema {
     fn check_defaults(&self) -> Result<()> {
         let mut defaults = Defaults::new(self, Rule::Strict);
         for field in self.types.iter().flat_map(|found| found.kind.fields()) {
-            if let Some(default) = field.default.as_ref().filter(|it| !defaults.check(it, field.target)) {
-                let (name, target) = (wording::cut(&field.name), wording::cut(&self.describe(field.target)));
-                return error(default.at, format!("the default value of `{name}` is not a valid {target}"));
+            if let Some(default) = field
+                .default
+                .as_ref()
+                .filter(|it| !defaults.check(it, field.target))
+            {
+                let (name, target) = (
+                    wording::cut(&field.name),
+                    wording::cut(&self.describe(field.target)),
+                );
+                return error(
+                    default.at,
+                    format!("the default value of `{name}` is not a valid {target}"),
+                );
             }
         }
         Ok(())
@@ -76,14 +103,28 @@ pub struct Names {
 impl Names {
     /// `None` if the text is not a schema.
     pub fn of(text: &[u8]) -> Option<Self> {
-        let Parser { schema: Schema { types, root, .. }, complete, .. } = Parser::of(&[text]).ok()?;
-        let top = if let Kind::Union(members) = &types[root].kind { &**members } else { &[root] };
-        let defined = top.iter().filter_map(|id| types[*id].full_name()).map(str::to_owned);
+        let Parser {
+            schema: Schema { types, root, .. },
+            complete,
+            ..
+        } = Parser::of(&[text]).ok()?;
+        let top = if let Kind::Union(members) = &types[root].kind {
+            &**members
+        } else {
+            &[root]
+        };
+        let defined = top
+            .iter()
+            .filter_map(|id| types[*id].full_name())
+            .map(str::to_owned);
         let missing = types.iter().filter_map(|found| match &found.kind {
             Kind::Reference(name) if !complete.contains_key(&**name) => Some(name.to_string()),
             _ => None,
         });
-        Some(Self { defined: defined.collect(), missing: missing.collect() })
+        Some(Self {
+            defined: defined.collect(),
+            missing: missing.collect(),
+        })
     }
 }
 
@@ -98,15 +139,25 @@ struct Parser {
 impl Parser {
     /// Parses a schema, but leaves references to types that are not yet defined.
     fn of(texts: &[&[u8]]) -> Result<Self> {
-        let schema = Schema { types: Vec::new(), root: 0, is_json: false, hyphen: None };
-        let mut parser = Self { schema, complete: HashMap::new(), names: 0 };
+        let schema = Schema {
+            types: Vec::new(),
+            root: 0,
+            is_json: false,
+            hyphen: None,
+        };
+        let mut parser = Self {
+            schema,
+            complete: HashMap::new(),
+            names: 0,
+        };
         // The id of a primitive type is its number.
         for primitive in Primitive::VARIANTS {
             parser.add(0, Members::default(), None, Kind::Primitive(*primitive));
         }
         let mut start = 0;
         for text in texts {
-            let text = str::from_utf8(text).or_else(|why| error(start + why.valid_up_to(), "not UTF-8"))?;
+            let text = str::from_utf8(text)
+                .or_else(|why| error(start + why.valid_up_to(), "not UTF-8"))?;
             let root = parser.parse(json::parse(text, start)?, "")?;
             if start == 0 {
                 parser.schema.root = root;
@@ -140,7 +191,9 @@ impl Parser {
     fn object(&mut self, mut object: Object, namespace: &str) -> Result<TypeId> {
         let (at, (name, _)) = (object.at, object.string("type")?);
         let kind = match (&*name, name.parse()) {
-            ("record" | "error" | "enum" | "fixed", _) => return self.named(&name, object, namespace),
+            ("record" | "error" | "enum" | "fixed", _) => {
+                return self.named(&name, object, namespace);
+            }
             ("array", _) => Kind::Array(self.parse(object.require("items")?, namespace)?),
             ("map", _) => Kind::Map(self.parse(object.require("values")?, namespace)?),
             (_, Ok(primitive)) => Kind::Primitive(primitive),
@@ -151,7 +204,11 @@ impl Parser {
 
     fn named(&mut self, kind: &str, mut object: Object, namespace: &str) -> Result<TypeId> {
         let (name, at) = self.name(&mut object, namespace)?;
-        let keys = [&TYPE_KEYS[..], if kind == "enum" { &["default"] } else { &[] }].concat();
+        let keys = [
+            &TYPE_KEYS[..],
+            if kind == "enum" { &["default"] } else { &[] },
+        ]
+        .concat();
         let kind = match kind {
             "enum" => enumeration(self, &mut object)?,
             "fixed" => fixed(&mut object)?,
@@ -161,7 +218,10 @@ impl Parser {
         let id = self.add(at, object.properties(&keys), Some(name), kind);
         let first = *self.complete.entry(full.clone()).or_insert(id);
         if first != id && !self.schema.equals_type(first, id) {
-            return error(at, format!("`{}` is already defined, and differs", wording::cut(&full)));
+            return error(
+                at,
+                format!("`{}` is already defined, and differs", wording::cut(&full)),
+            );
         }
         Ok(id)
     }
@@ -170,8 +230,14 @@ impl Parser {
     fn name(&mut self, object: &mut Object, outer: &str) -> Result<(Name, usize)> {
         let (name, at) = object.string("name")?;
         let namespace = object.take("namespace");
-        let full =
-            self.full_name(&name, namespace.as_ref().and_then(|it| it.value.text()).unwrap_or(outer), at)?;
+        let full = self.full_name(
+            &name,
+            namespace
+                .as_ref()
+                .and_then(|it| it.value.text())
+                .unwrap_or(outer),
+            at,
+        )?;
         self.check_name(is_namespace(&full), &full, "name", at)?;
         if full.parse::<Primitive>().is_ok() {
             return error(at, format!("`{full}` is the name of a primitive type"));
@@ -182,12 +248,23 @@ impl Parser {
             self.check_name(is_name(name), name, "alias", at)?;
             *alias = self.full_name(alias, split_name(&full).0, at)?;
         }
-        Ok((Name { full: full.into(), aliases }, at))
+        Ok((
+            Name {
+                full: full.into(),
+                aliases,
+            },
+            at,
+        ))
     }
 
     /// Fails if a name is not valid, and remembers the first one with a hyphen.
     fn check_name(&mut self, is_valid: bool, name: &str, kind: &str, at: usize) -> Result<()> {
-        let invalid = || error(at, format!("`{}` is not a valid {kind}", wording::cut(name)));
+        let invalid = || {
+            error(
+                at,
+                format!("`{}` is not a valid {kind}", wording::cut(name)),
+            )
+        };
         if self.schema.hyphen.is_none() && name.contains('-') {
             self.schema.hyphen = invalid().err();
         }
@@ -207,7 +284,11 @@ impl Parser {
 
     fn count_name(&mut self, length: usize, at: usize) -> Result<()> {
         self.names += length;
-        if self.names > MAX_NAMES { error(at, "the names are too long") } else { Ok(()) }
+        if self.names > MAX_NAMES {
+            error(at, "the names are too long")
+        } else {
+            Ok(())
+        }
     }
 
     fn record(&mut self, object: &mut Object, name: &str) -> Result<Kind> {
@@ -216,7 +297,10 @@ impl Parser {
             let field = self.field(json, split_name(name).0)?;
             self.count_name(name.len(), field.at)?;
             if !names.insert(field.name.clone()) {
-                return error(field.at, format!("field `{}` is defined twice", wording::cut(&field.name)));
+                return error(
+                    field.at,
+                    format!("field `{}` is defined twice", wording::cut(&field.name)),
+                );
             }
             fields.push(field);
         }
@@ -224,24 +308,43 @@ impl Parser {
     }
 
     fn field(&mut self, json: Json, namespace: &str) -> Result<Field> {
-        let Value::Object(members) = json.value else { return error(json.at, "a field is an object") };
-        let mut object = Object { at: json.at, members };
+        let Value::Object(members) = json.value else {
+            return error(json.at, "a field is an object");
+        };
+        let mut object = Object {
+            at: json.at,
+            members,
+        };
         let (name, at) = object.string("name")?;
         self.check_name(is_name(&name), &name, "name", at)?;
         let target = self.parse(object.require("type")?, namespace)?;
         let mut default = object.take("default");
-        let is_float =
-            matches!(self.schema.types[target].kind, Kind::Primitive(Primitive::Float | Primitive::Double));
+        let is_float = matches!(
+            self.schema.types[target].kind,
+            Kind::Primitive(Primitive::Float | Primitive::Double)
+        );
         if let Some(Json { at, value }) = default.as_mut().filter(|_| is_float)
             && let Some(text) = value.text()
         {
             let invalid = || error(*at, format!("`{}` is not a number", wording::cut(text)));
             *value = Value::float(java_float(text).map_or_else(invalid, Ok)?);
         }
-        let order = if object.has("order") { order(&mut object)? } else { Order::Ascending };
+        let order = if object.has("order") {
+            order(&mut object)?
+        } else {
+            Order::Ascending
+        };
         let aliases = object.aliases()?;
         let properties = object.properties(&FIELD_KEYS);
-        Ok(Field { at, name: name.into(), aliases, target, default, order, properties })
+        Ok(Field {
+            at,
+            name: name.into(),
+            aliases,
+            target,
+            default,
+            order,
+            properties,
+        })
     }
 
     fn refer(&mut self, name: &str, namespace: &str, at: usize) -> Result<TypeId> {
@@ -249,13 +352,26 @@ impl Parser {
             return Ok(primitive as TypeId);
         }
         // A name that starts with a dot is never found.
-        let full = if name.contains('.') { name.into() } else { self.full_name(name, namespace, at)? };
-        let known = self.complete.get(&*full).or_else(|| self.complete.get(name)).copied();
+        let full = if name.contains('.') {
+            name.into()
+        } else {
+            self.full_name(name, namespace, at)?
+        };
+        let known = self
+            .complete
+            .get(&*full)
+            .or_else(|| self.complete.get(name))
+            .copied();
         Ok(known.unwrap_or_else(|| self.add(at, Members::default(), None, Kind::Reference(full))))
     }
 
     fn add(&mut self, at: usize, properties: Members, name: Option<Name>, kind: Kind) -> TypeId {
-        self.schema.types.push(Type { at, properties, name, kind });
+        self.schema.types.push(Type {
+            at,
+            properties,
+            name,
+            kind,
+        });
         self.schema.types.len() - 1
     }
 
@@ -263,15 +379,24 @@ impl Parser {
     fn link(&mut self) -> Result<()> {
         let mut targets: Vec<TypeId> = (0..self.schema.types.len()).collect();
         for (id, found) in self.schema.types.iter().enumerate() {
-            let Kind::Reference(name) = &found.kind else { continue };
-            targets[id] = *self.complete.get(&**name).ok_or_else(|| self.not_defined(name, found.at))?;
+            let Kind::Reference(name) = &found.kind else {
+                continue;
+            };
+            targets[id] = *self
+                .complete
+                .get(&**name)
+                .ok_or_else(|| self.not_defined(name, found.at))?;
         }
         self.schema.root = targets[self.schema.root];
         for found in &mut self.schema.types {
             match &mut found.kind {
                 Kind::Array(part) | Kind::Map(part) => *part = targets[*part],
-                Kind::Union(members) => members.iter_mut().for_each(|member| *member = targets[*member]),
-                Kind::Record(fields) => fields.iter_mut().for_each(|it| it.target = targets[it.target]),
+                Kind::Union(members) => members
+                    .iter_mut()
+                    .for_each(|member| *member = targets[*member]),
+                Kind::Record(fields) => fields
+                    .iter_mut()
+                    .for_each(|it| it.target = targets[it.target]),
                 _ => {}
             }
         }
@@ -281,45 +406,88 @@ impl Parser {
     fn not_defined(&self, name: &str, at: usize) -> ParseError {
         if let kind @ ("record" | "enum" | "fixed" | "array" | "map") = split_name(name).1 {
             let nested = format!(r#""type": {{"type": "{kind}", …}}"#);
-            let message = format!("`{kind}` is not a type by itself: nest the definition, as in `{nested}`");
-            return ParseError { message, at, lacks_type: false };
+            let message =
+                format!("`{kind}` is not a type by itself: nest the definition, as in `{nested}`");
+            return ParseError {
+                message,
+                at,
+                lacks_type: false,
+            };
         }
         // A long namespace would make all names look similar.
         let names = || self.complete.keys().map(|name| &**name);
         let short = wording::nearest(split_name(name).1, names().map(|name| split_name(name).1));
-        let nearest = names().filter(|name| Some(split_name(name).1) == short).min();
+        let nearest = names()
+            .filter(|name| Some(split_name(name).1) == short)
+            .min();
         let hint = nearest.map(|name| format!("; did you mean `{}`?", wording::cut(name)));
-        let message = format!("type `{}` is not defined{}", wording::cut(name), hint.unwrap_or_default());
-        ParseError { message, at, lacks_type: true }
+        let message = format!(
+            "type `{}` is not defined{}",
+            wording::cut(name),
+            hint.unwrap_or_default()
+        );
+        ParseError {
+            message,
+            at,
+            lacks_type: true,
+        }
     }
 }
 
 fn enumeration(parser: &mut Parser, object: &mut Object) -> Result<Kind> {
     let (mut symbols, mut known) = (Vec::new(), HashSet::new());
     for json in object.array("symbols")? {
-        let Value::String(symbol) = json.value else { return error(json.at, "a symbol is a string") };
+        let Value::String(symbol) = json.value else {
+            return error(json.at, "a symbol is a string");
+        };
         parser.check_name(is_name(&symbol), &symbol, "symbol", json.at)?;
         if !known.insert(symbol.clone()) {
-            return error(json.at, format!("symbol `{}` is defined twice", wording::cut(&symbol)));
+            return error(
+                json.at,
+                format!("symbol `{}` is defined twice", wording::cut(&symbol)),
+            );
         }
         symbols.push(symbol);
     }
     let default = object.take("default");
     let symbol = default.as_ref().and_then(|it| it.value.text());
-    match default.as_ref().zip(symbol).filter(|(_, symbol)| !known.contains(*symbol)) {
-        Some((json, it)) => error(json.at, format!("the default `{}` is not a symbol", wording::cut(it))),
-        None => Ok(Kind::Enum { symbols: symbols.into(), default: symbol.map(Box::from) }),
+    match default
+        .as_ref()
+        .zip(symbol)
+        .filter(|(_, symbol)| !known.contains(*symbol))
+    {
+        Some((json, it)) => error(
+            json.at,
+            format!("the default `{}` is not a symbol", wording::cut(it)),
+        ),
+        None => Ok(Kind::Enum {
+            symbols: symbols.into(),
+            default: symbol.map(Box::from),
+        }),
     }
 }
 
 fn fixed(object: &mut Object) -> Result<Kind> {
     let size = object.require("size")?;
-    let number = if let Value::Integer(text) = &size.value { text.parse().ok() } else { None };
-    let invalid = || error(size.at, format!("`size` is not an integer from 0 to {MAX_SIZE}"));
-    number.filter(|size| *size <= MAX_SIZE).map(Kind::Fixed).map_or_else(invalid, Ok)
+    let number = if let Value::Integer(text) = &size.value {
+        text.parse().ok()
+    } else {
+        None
+    };
+    let invalid = || {
+        error(
+            size.at,
+            format!("`size` is not an integer from 0 to {MAX_SIZE}"),
+        )
+    };
+    number
+        .filter(|size| *size <= MAX_SIZE)
+        .map(Kind::Fixed)
+        .map_or_else(invalid, Ok)
 }
 
 fn order(object: &mut Object) -> Result<Order> {
     let (text, at) = object.string("order")?;
-    text.parse().or_else(|_| error(at, "`order` is not `ascending`, `descending` or `ignore`"))
+    text.parse()
+        .or_else(|_| error(at, "`order` is not `ascending`, `descending` or `ignore`"))
 }

@@ -2,9 +2,9 @@
 
 /// The first of ten digits, up to U+FFFF, in all scripts except Latin.
 const DIGITS: [u32; 36] = [
-    0x0660, 0x06F0, 0x07C0, 0x0966, 0x09E6, 0x0A66, 0x0AE6, 0x0B66, 0x0BE6, 0x0C66, 0x0CE6, 0x0D66, 0x0DE6,
-    0x0E50, 0x0ED0, 0x0F20, 0x1040, 0x1090, 0x17E0, 0x1810, 0x1946, 0x19D0, 0x1A80, 0x1A90, 0x1B50, 0x1BB0,
-    0x1C40, 0x1C50, 0xA620, 0xA8D0, 0xA900, 0xA9D0, 0xA9F0, 0xAA50, 0xABF0, 0xFF10,
+    0x0660, 0x06F0, 0x07C0, 0x0966, 0x09E6, 0x0A66, 0x0AE6, 0x0B66, 0x0BE6, 0x0C66, 0x0CE6, 0x0D66,
+    0x0DE6, 0x0E50, 0x0ED0, 0x0F20, 0x1040, 0x1090, 0x17E0, 0x1810, 0x1946, 0x19D0, 0x1A80, 0x1A90,
+    0x1B50, 0x1BB0, 0x1C40, 0x1C50, 0xA620, 0xA8D0, 0xA900, 0xA9D0, 0xA9F0, 0xAA50, 0xABF0, 0xFF10,
 ];
 
 /// The name of a type, field or symbol, without a namespace. Unlike in Java, it may contain hyphens.
@@ -30,12 +30,19 @@ fn is_digit(c: char) -> bool {
 /// `Double.valueOf`, except for hexadecimal numbers.
 pub(super) fn java_float(text: &str) -> Option<f64> {
     let text = text.trim_matches(|c| c <= ' ');
-    if matches!(text.strip_prefix(['+', '-']).unwrap_or(text), "NaN" | "Infinity") {
+    if matches!(
+        text.strip_prefix(['+', '-']).unwrap_or(text),
+        "NaN" | "Infinity"
+    ) {
         return text.parse().ok();
     }
     let number = text.strip_suffix(['d', 'D', 'f', 'F']).unwrap_or(text);
     // Rust also accepts words such as `inf`.
-    number.parse().ok().filter(|_| number.chars().all(|c| c.is_ascii_digit() || "+-.eE".contains(c)))
+    number.parse().ok().filter(|_| {
+        number
+            .chars()
+            .all(|c| c.is_ascii_digit() || "+-.eE".contains(c))
+    })
 }
 
 #[cfg(test)]
@@ -55,9 +62,12 @@ mod tests {
 
     #[test]
     fn numbers() {
-        for (text, number) in
-            [(" 1.5 ", 1.5), ("1e3f", 1000.0), (".5D", 0.5), ("-Infinity", f64::NEG_INFINITY)]
-        {
+        for (text, number) in [
+            (" 1.5 ", 1.5),
+            ("1e3f", 1000.0),
+            (".5D", 0.5),
+            ("-Infinity", f64::NEG_INFINITY),
+        ] {
             assert_eq!(java_float(text), Some(number), "{text}");
         }
         assert!(java_float("NaN").is_some_and(f64::is_nan));

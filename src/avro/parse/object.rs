@@ -11,24 +11,34 @@ pub(super) struct Object {
 impl Object {
     pub(super) fn take(&mut self, key: &str) -> Option<Json> {
         let found = &mut self.members[find(&self.members, key)?].1;
-        Some(Json { at: found.at, value: std::mem::replace(&mut found.value, Value::Null) })
+        Some(Json {
+            at: found.at,
+            value: std::mem::replace(&mut found.value, Value::Null),
+        })
     }
 
     pub(super) fn require(&mut self, key: &str) -> Result<Json> {
-        self.take(key).map_or_else(|| error(self.at, format!("`{key}` is missing")), Ok)
+        self.take(key)
+            .map_or_else(|| error(self.at, format!("`{key}` is missing")), Ok)
     }
 
     /// A string, and where it is.
     pub(super) fn string(&mut self, key: &str) -> Result<(Box<str>, usize)> {
         match self.require(key)? {
-            Json { value: Value::String(text), at } => Ok((text, at)),
+            Json {
+                value: Value::String(text),
+                at,
+            } => Ok((text, at)),
             Json { at, .. } => error(at, format!("`{key}` is not a string")),
         }
     }
 
     pub(super) fn array(&mut self, key: &str) -> Result<Box<[Json]>> {
         match self.require(key)? {
-            Json { value: Value::Array(items), .. } => Ok(items),
+            Json {
+                value: Value::Array(items),
+                ..
+            } => Ok(items),
             Json { at, .. } => error(at, format!("`{key}` is not an array")),
         }
     }
@@ -42,11 +52,18 @@ impl Object {
             Value::String(text) => Ok(text),
             _ => error(json.at, "an alias is a string"),
         };
-        let aliases = if self.has("aliases") { self.array("aliases")? } else { Box::default() };
+        let aliases = if self.has("aliases") {
+            self.array("aliases")?
+        } else {
+            Box::default()
+        };
         aliases.into_iter().map(text).collect()
     }
 
     pub(super) fn properties(self, known: &[&str]) -> Members {
-        self.members.into_iter().filter(|(key, _)| !known.contains(&&**key)).collect()
+        self.members
+            .into_iter()
+            .filter(|(key, _)| !known.contains(&&**key))
+            .collect()
     }
 }

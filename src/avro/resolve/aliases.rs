@@ -33,13 +33,27 @@ pub(super) fn apply(writer: &Schema, reader: &Schema) -> Result<Option<Schema>, 
     for id in 0..renamed.types.len() {
         aliases.rename(&mut renamed, id)?;
     }
-    let has_twins =
-        |it: &Type| !it.kind.members().iter().filter_map(|id| renamed.types[*id].full_name()).all_unique();
+    let has_twins = |it: &Type| {
+        !it.kind
+            .members()
+            .iter()
+            .filter_map(|id| renamed.types[*id].full_name())
+            .all_unique()
+    };
     if let Some(id) = renamed.types.iter().position(has_twins) {
-        return Err(Refusal::Invalid(id, None, "aliases give two members of the union the same name"));
+        return Err(Refusal::Invalid(
+            id,
+            None,
+            "aliases give two members of the union the same name",
+        ));
     }
     let defaults = Defaults::new(&renamed, Rule::Strict);
-    Rebuild { schema: &renamed, defaults, seen: HashSet::new() }.visit(renamed.root, 0)?;
+    Rebuild {
+        schema: &renamed,
+        defaults,
+        seen: HashSet::new(),
+    }
+    .visit(renamed.root, 0)?;
     Ok(Some(renamed))
 }
 
@@ -66,7 +80,8 @@ impl<'a> Aliases<'a> {
         let found = &reader.types[id];
         if let Some(name) = &found.name {
             self.claims += name.aliases.len();
-            self.types.extend(name.aliases.iter().map(|alias| (&**alias, &name.full)));
+            self.types
+                .extend(name.aliases.iter().map(|alias| (&**alias, &name.full)));
         }
         if depth == MAX_DEPTH || self.claims > MAX_CLAIMS {
             return Err(Refusal::TooDeep);
@@ -76,11 +91,14 @@ impl<'a> Aliases<'a> {
             return Ok(());
         }
         for (at, part) in found.kind.parts().enumerate() {
-            if let Some((name, field)) =
-                found.name.as_ref().zip(fields.get(at).filter(|it| !it.aliases.is_empty()))
+            if let Some((name, field)) = found
+                .name
+                .as_ref()
+                .zip(fields.get(at).filter(|it| !it.aliases.is_empty()))
             {
                 let map = *self.fields.entry(&name.full).or_insert(self.maps.len());
-                self.maps.resize_with(self.maps.len().max(map + 1), HashMap::new);
+                self.maps
+                    .resize_with(self.maps.len().max(map + 1), HashMap::new);
                 self.maps[map].extend(field.aliases.iter().map(|alias| (&**alias, &field.name)));
             }
             self.collect(reader, part, depth + 1)?;
@@ -89,7 +107,8 @@ impl<'a> Aliases<'a> {
         if let Some(name) = &found.name
             && let Some(map) = self.fields.get(&*name.full).copied()
         {
-            self.fields.extend(name.aliases.iter().map(|alias| (&**alias, map)));
+            self.fields
+                .extend(name.aliases.iter().map(|alias| (&**alias, map)));
         }
         Ok(())
     }
@@ -97,7 +116,9 @@ impl<'a> Aliases<'a> {
     fn rename(&self, schema: &mut Schema, id: TypeId) -> Result<(), Refusal> {
         let refuse = |field, reason| Err(Refusal::Invalid(id, field, reason));
         let found = &mut schema.types[id];
-        let Some(name) = &mut found.name else { return Ok(()) };
+        let Some(name) = &mut found.name else {
+            return Ok(());
+        };
         let new_name = self.types.get(&*name.full).copied();
         name.full = new_name.unwrap_or(&name.full).clone();
         let map = self.fields.get(&*name.full).map(|map| &self.maps[*map]);
@@ -107,11 +128,15 @@ impl<'a> Aliases<'a> {
         if is_rebuilt && symbols.chain(found.short_name()).any(has_dollar) {
             return refuse(None, DOLLAR);
         }
-        let Kind::Record(fields) = &mut found.kind else { return Ok(()) };
+        let Kind::Record(fields) = &mut found.kind else {
+            return Ok(());
+        };
         let mut names = HashSet::new();
         for (at, field) in fields.iter_mut().enumerate() {
-            field.name =
-                Arc::clone(map.and_then(|map| map.get(&*field.name).copied()).unwrap_or(&field.name));
+            field.name = Arc::clone(
+                map.and_then(|map| map.get(&*field.name).copied())
+                    .unwrap_or(&field.name),
+            );
             if has_dollar(&field.name) {
                 return refuse(Some(at), DOLLAR);
             }
@@ -143,8 +168,12 @@ impl Rebuild<'_> {
         self.defaults.rebuilding.extend(is_record.then_some(id));
         for (at, part) in kind.parts().enumerate() {
             self.visit(part, depth + 1)?;
-            let default = kind.fields().get(at).and_then(|field| field.default.as_ref());
-            if default.is_some_and(|it| !self.defaults.check(it, part) || self.defaults.is_refused) {
+            let default = kind
+                .fields()
+                .get(at)
+                .and_then(|field| field.default.as_ref());
+            if default.is_some_and(|it| !self.defaults.check(it, part) || self.defaults.is_refused)
+            {
                 let why = "aliases need a valid default value in the writer";
                 return Err(Refusal::Invalid(id, Some(at), why));
             }

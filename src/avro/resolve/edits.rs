@@ -17,13 +17,23 @@ pub(super) fn problems(
     direction: Direction,
 ) -> Vec<Problem> {
     let renamed = found.iter().filter(|it| it.kind == Kind::RenamedField);
-    let places = |side: usize| renamed.clone().map(|it| direction.writer_reader(it.places)[side]).collect();
-    let (renamed, unusable): ([HashSet<_>; 2], _) = ([0, 1].map(places), schemas.map(unusable_defaults));
+    let places = |side: usize| {
+        renamed
+            .clone()
+            .map(|it| direction.writer_reader(it.places)[side])
+            .collect()
+    };
+    let (renamed, unusable): ([HashSet<_>; 2], _) =
+        ([0, 1].map(places), schemas.map(unusable_defaults));
     let mut out = Vec::new();
     // How many fields and symbols only the writer has, and only the reader. Harmless ones must not crowd out the others.
     let mut counts = [0; 2];
     for (types, side) in pairs.iter().flat_map(|types| [(types, 0), (types, 1)]) {
-        let owner = direction.old_new(*types).new.full_name().unwrap_or_default();
+        let owner = direction
+            .old_new(*types)
+            .new
+            .full_name()
+            .unwrap_or_default();
         let others: HashSet<&str> = members(types[1 - side]).map(|(name, ..)| name).collect();
         for (name, member, at) in members(types[side]).filter(|(name, ..)| !others.contains(name)) {
             let (mut values, mut places) = (["absent"; 2], types.map(|it| it.at));
@@ -40,22 +50,44 @@ pub(super) fn problems(
         }
     }
     let OldNew { old, new } = direction.old_new(unusable);
-    let simple =
-        |(record, field): &Key<'_>| format!("{}.{field}", schema::split_name(record.unwrap_or_default()).1);
+    let simple = |(record, field): &Key<'_>| {
+        format!(
+            "{}.{field}",
+            schema::split_name(record.unwrap_or_default()).1
+        )
+    };
     let known: HashSet<_> = old.keys().map(simple).collect();
-    let new = new.into_iter().filter(|(key, _)| !known.contains(&simple(key)));
+    let new = new
+        .into_iter()
+        .filter(|(key, _)| !known.contains(&simple(key)));
     for ((record, name), at) in new.take(MAX_PROBLEMS) {
         let element = format!("{}.{name}", record.unwrap_or_default());
         let problem = Kind::UnneededDefault.at(element, [""; 2], [0; 2], direction);
-        out.push(Problem { places: OldNew { old: None, new: Some(at) }, ..problem });
+        out.push(Problem {
+            places: OldNew {
+                old: None,
+                new: Some(at),
+            },
+            ..problem
+        });
     }
     out
 }
 
 /// The name and the position of each field or symbol.
 fn members(owner: &Type) -> impl Iterator<Item = (&str, Member, usize)> {
-    let fields = owner.kind.fields().iter().map(|field| (&*field.name, Member::Field, field.at));
-    fields.chain(owner.kind.symbols().iter().map(|symbol| (&**symbol, Member::Symbol, owner.at)))
+    let fields = owner
+        .kind
+        .fields()
+        .iter()
+        .map(|field| (&*field.name, Member::Field, field.at));
+    fields.chain(
+        owner
+            .kind
+            .symbols()
+            .iter()
+            .map(|symbol| (&**symbol, Member::Symbol, owner.at)),
+    )
 }
 
 /// The full name of a record, and the name of its field.
@@ -64,10 +96,25 @@ type Key<'s> = (Option<&'s str>, &'s str);
 /// The positions of the defaults that do not fit their type, or the first member of their union.
 fn unusable_defaults(schema: &Schema) -> BTreeMap<Key<'_>, usize> {
     let mut defaults = Defaults::new(schema, Rule::Portable);
-    let fields = schema.types.iter().flat_map(|it| it.kind.fields().iter().map(move |field| (it, field)));
-    let unusable = fields.filter_map(|(record, Field { name, default, target, .. })| {
-        let default = default.as_ref().filter(|default| !defaults.check(default, *target))?;
-        Some(((record.full_name(), &**name), default.at))
-    });
+    let fields = schema
+        .types
+        .iter()
+        .flat_map(|it| it.kind.fields().iter().map(move |field| (it, field)));
+    let unusable = fields.filter_map(
+        |(
+            record,
+            Field {
+                name,
+                default,
+                target,
+                ..
+            },
+        )| {
+            let default = default
+                .as_ref()
+                .filter(|default| !defaults.check(default, *target))?;
+            Some(((record.full_name(), &**name), default.at))
+        },
+    );
     unusable.collect()
 }

@@ -9,14 +9,31 @@ use crate::avro::schema::{Kind, Schema};
 /// For each type of a schema, whether it is such a record, or contains one.
 pub(super) fn types(schema: &Schema) -> Vec<bool> {
     let is_record = |id: &usize| matches!(schema.types[*id].kind, Kind::Record(_));
-    let records =
-        schema.types.iter().map(|it| it.kind.fields().iter().map(|it| it.target).filter(is_record).collect());
+    let records = schema.types.iter().map(|it| {
+        it.kind
+            .fields()
+            .iter()
+            .map(|it| it.target)
+            .filter(is_record)
+            .collect()
+    });
     let mut endless = nodes(&records.collect_vec());
     let mut open = endless.iter().positions(|it| *it).collect_vec();
-    let users =
-        LazyCell::new(|| reverse(&schema.types.iter().map(|it| it.kind.parts().collect()).collect_vec()));
+    let users = LazyCell::new(|| {
+        reverse(
+            &schema
+                .types
+                .iter()
+                .map(|it| it.kind.parts().collect())
+                .collect_vec(),
+        )
+    });
     while let Some(id) = open.pop() {
-        open.extend(users[id].iter().filter(|user| !std::mem::replace(&mut endless[**user], true)));
+        open.extend(
+            users[id]
+                .iter()
+                .filter(|user| !std::mem::replace(&mut endless[**user], true)),
+        );
     }
     endless
 }

@@ -73,13 +73,31 @@ pub enum Member {
 
 impl Kind {
     /// A problem with the writer's and the reader's value and place.
-    pub(super) fn at(self, element: String, values: [&str; 2], at: [usize; 2], reads: Direction) -> Problem {
-        let (values, places) = (reads.old_new(values).map(str::to_owned), reads.old_new(at).map(Some));
-        Problem { kind: self, element, values, places, direction: reads }
+    pub(super) fn at(
+        self,
+        element: String,
+        values: [&str; 2],
+        at: [usize; 2],
+        reads: Direction,
+    ) -> Problem {
+        let (values, places) = (
+            reads.old_new(values).map(str::to_owned),
+            reads.old_new(at).map(Some),
+        );
+        Problem {
+            kind: self,
+            element,
+            values,
+            places,
+            direction: reads,
+        }
     }
     /// Whether it is the same whichever version reads.
     pub fn is_edit(self) -> bool {
-        matches!(self, Self::UnneededDefault | Self::Added(_) | Self::Removed(_))
+        matches!(
+            self,
+            Self::UnneededDefault | Self::Added(_) | Self::Removed(_)
+        )
     }
 
     /// Whether it only looks like an edit. Across several versions, both fields may have existed side by side.
@@ -90,6 +108,9 @@ impl Kind {
     /// Whether Avro's own check finds it.
     pub fn is_rejected(self) -> bool {
         use Kind::{InvalidDefault, MissingDefault, Root, Type, UnionMember, Unresolvable};
-        matches!(self, Type | Root | UnionMember | Unresolvable(_) | MissingDefault | InvalidDefault)
+        matches!(
+            self,
+            Type | Root | UnionMember | Unresolvable(_) | MissingDefault | InvalidDefault
+        )
     }
 }

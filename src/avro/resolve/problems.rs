@@ -31,43 +31,88 @@ pub fn compare(schemas: OldNew<&Schema>, direction: Direction, is_json: bool) ->
     // Types can refer to each other in long chains, which the usual stack is too small for.
     let compared = std::thread::scope(|scope| {
         let thread = std::thread::Builder::new().stack_size(STACK);
-        thread.spawn_scoped(scope, || resolve(schemas, direction, is_json)).ok()?.join().ok()
+        thread
+            .spawn_scoped(scope, || resolve(schemas, direction, is_json))
+            .ok()?
+            .join()
+            .ok()
     });
-    compared.unwrap_or(Compared { problems: Vec::new(), is_too_complex: true })
+    compared.unwrap_or(Compared {
+        problems: Vec::new(),
+        is_too_complex: true,
+    })
 }
 
 fn resolve(schemas: OldNew<&Schema>, direction: Direction, is_json: bool) -> Compared {
     let [writer, reader] = direction.writer_reader(schemas);
     let renamed = match aliases::apply(writer, reader) {
         Ok(renamed) => renamed,
-        Err(Refusal::TooDeep) => return Compared { problems: Vec::new(), is_too_complex: true },
+        Err(Refusal::TooDeep) => {
+            return Compared {
+                problems: Vec::new(),
+                is_too_complex: true,
+            };
+        }
         Err(Refusal::Invalid(id, field, reason)) => {
             let problem = refused(writer, id, field, Why::Unresolvable(reason), direction);
-            return Compared { problems: vec![problem], is_too_complex: false };
+            return Compared {
+                problems: vec![problem],
+                is_too_complex: false,
+            };
         }
     };
     let renamed = renamed.as_ref().unwrap_or(writer);
     let walk = Walk::new(renamed, reader);
     // People know the names before renaming.
-    let faults = walk.faults.iter().unique_by(|fault| element([writer, reader], &walk, fault, direction).0);
+    let faults = walk
+        .faults
+        .iter()
+        .unique_by(|fault| element([writer, reader], &walk, fault, direction).0);
     let problems = faults.map(|fault| problem([writer, reader], &walk, fault, direction));
-    let mut problems = problems.sorted_by_key(|problem| problem.places.new).collect_vec();
+    let mut problems = problems
+        .sorted_by_key(|problem| problem.places.new)
+        .collect_vec();
     let in_json = is_json.then(|| reader.for_json());
     let in_json = in_json.as_ref().map(|reader| Walk::new(writer, reader));
-    problems.extend(silent::problems(in_json.as_ref().unwrap_or(&walk), direction));
-    Compared { problems, is_too_complex: walk.is_exceeded }
+    problems.extend(silent::problems(
+        in_json.as_ref().unwrap_or(&walk),
+        direction,
+    ));
+    Compared {
+        problems,
+        is_too_complex: walk.is_exceeded,
+    }
 }
 
 /// Aliases could not be applied to the writer.
-fn refused(writer: &Schema, id: TypeId, field: Option<usize>, kind: Why, direction: Direction) -> Problem {
+fn refused(
+    writer: &Schema,
+    id: TypeId,
+    field: Option<usize>,
+    kind: Why,
+    direction: Direction,
+) -> Problem {
     let found = &writer.types[id];
     let name = shorten(writer.describe(id));
     let (element, target, at) = match field.map(|field| &found.kind.fields()[field]) {
-        Some(field) => (format!("{name}.{}", field.name), shorten(writer.describe(field.target)), field.at),
+        Some(field) => (
+            format!("{name}.{}", field.name),
+            shorten(writer.describe(field.target)),
+            field.at,
+        ),
         None => (name.clone(), name, found.at),
     };
-    let (values, places) = ([target.clone(), target].into(), direction.old_new([Some(at), None]));
-    Problem { kind, element, values, places, direction }
+    let (values, places) = (
+        [target.clone(), target].into(),
+        direction.old_new([Some(at), None]),
+    );
+    Problem {
+        kind,
+        element,
+        values,
+        places,
+        direction,
+    }
 }
 
 /// The name of the declaration that people have to edit, which is the same in both directions, and where it is.
@@ -76,14 +121,26 @@ fn element(schemas: [&Schema; 2], walk: &Walk<'_>, fault: &Fault, direction: Dir
     let types = fault.resized.unwrap_or(walk.pairs[place.pair].types);
     let found = [0, 1].map(|side| &schemas[side].types[types[side]]);
     if types != walk.pairs[place.pair].types || place.fields == [None; 2] {
-        let is_union = found.iter().any(|found| matches!(found.kind, Kind::Union(_)));
-        let name = if is_union { "top-level union".to_owned() } else { schemas[new].describe(types[new]) };
+        let is_union = found
+            .iter()
+            .any(|found| matches!(found.kind, Kind::Union(_)));
+        let name = if is_union {
+            "top-level union".to_owned()
+        } else {
+            schemas[new].describe(types[new])
+        };
         return (name, found.map(|found| Some(found.at)));
     }
-    let fields = [0, 1].map(|side| place.fields[side].map(|field| &found[side].kind.fields()[field]));
-    let name = fields[new].or(fields[1 - new]).map_or("", |field| &*field.name);
+    let fields =
+        [0, 1].map(|side| place.fields[side].map(|field| &found[side].kind.fields()[field]));
+    let name = fields[new]
+        .or(fields[1 - new])
+        .map_or("", |field| &*field.name);
     let record = schemas[new].describe(types[new]);
-    (format!("{record}.{name}"), fields.map(|field| field.map(|field| field.at)))
+    (
+        format!("{record}.{name}"),
+        fields.map(|field| field.map(|field| field.at)),
+    )
 }
 
 fn problem(schemas: [&Schema; 2], walk: &Walk<'_>, fault: &Fault, direction: Direction) -> Problem {
@@ -91,17 +148,31 @@ fn problem(schemas: [&Schema; 2], walk: &Walk<'_>, fault: &Fault, direction: Dir
     let types = walk.pairs[fault.place.pair].types;
     let texts = [0, 1].map(|side| {
         let schema = schemas[side];
-        let size = fault.resized.and_then(|types| schema.types[types[side]].kind.fixed_size());
+        let size = fault
+            .resized
+            .and_then(|types| schema.types[types[side]].kind.fixed_size());
         match (size, fault.place.fields, fault.place.fields[side]) {
             (Some(size), ..) => format!("fixed({size})"),
             (_, [None, None], _) => schema.describe(types[side]),
-            (.., Some(field)) => schema.describe(schema.types[types[side]].kind.fields()[field].target),
+            (.., Some(field)) => {
+                schema.describe(schema.types[types[side]].kind.fields()[field].target)
+            }
             (.., None) => "absent".to_owned(),
         }
     });
-    let is_root = fault.place.fields == [None; 2] && element == *direction.old_new(texts.each_ref()).new;
-    let kind =
-        if fault.kind == Why::Type && is_root && fault.resized.is_none() { Why::Root } else { fault.kind };
+    let is_root =
+        fault.place.fields == [None; 2] && element == *direction.old_new(texts.each_ref()).new;
+    let kind = if fault.kind == Why::Type && is_root && fault.resized.is_none() {
+        Why::Root
+    } else {
+        fault.kind
+    };
     let values = direction.old_new(texts.map(shorten));
-    Problem { kind, element: shorten(element), values, places: direction.old_new(places), direction }
+    Problem {
+        kind,
+        element: shorten(element),
+        values,
+        places: direction.old_new(places),
+        direction,
+    }
 }

@@ -75,7 +75,11 @@ const ENDLESS: Why = Why::Unresolvable("a record always contains itself");
 
 impl Place {
     fn fault(self, kind: Why) -> Fault {
-        Fault { place: self, kind, resized: None }
+        Fault {
+            place: self,
+            kind,
+            resized: None,
+        }
     }
 }
 
@@ -85,7 +89,11 @@ impl<'a> Walk<'a> {
         let types = schemas.map(|schema| schema.root);
         let mut walk = Self {
             schemas,
-            pairs: vec![Pair { types, is_unfit: false, lacks_default: false }],
+            pairs: vec![Pair {
+                types,
+                is_unfit: false,
+                lacks_default: false,
+            }],
             reached: Vec::new(),
             known: HashMap::new(),
             enums: HashSet::new(),
@@ -99,7 +107,15 @@ impl<'a> Walk<'a> {
             steps: 0,
             depth: 0,
         };
-        walk.visit(types, Place { pair: 0, fields: [None; 2], is_direct: true, union: None });
+        walk.visit(
+            types,
+            Place {
+                pair: 0,
+                fields: [None; 2],
+                is_direct: true,
+                union: None,
+            },
+        );
         walk.keep_reached();
         walk
     }
@@ -118,10 +134,18 @@ impl<'a> Walk<'a> {
     }
 
     fn visit_kinds(&mut self, types: [TypeId; 2], place: Place) -> bool {
-        let [w, r] = [&self.schemas[0].types[types[0]], &self.schemas[1].types[types[1]]];
-        let inside = Place { is_direct: false, ..place };
+        let [w, r] = [
+            &self.schemas[0].types[types[0]],
+            &self.schemas[1].types[types[1]],
+        ];
+        let inside = Place {
+            is_direct: false,
+            ..place
+        };
         match (&w.kind, &r.kind) {
-            (Kind::Union(members), Kind::Union(others)) if self.alike.holds(self.schemas, types) => {
+            (Kind::Union(members), Kind::Union(others))
+                if self.alike.holds(self.schemas, types) =>
+            {
                 for (member, other) in members.iter().zip(others) {
                     self.visit([*member, *other], inside);
                 }
@@ -129,7 +153,13 @@ impl<'a> Walk<'a> {
             }
             (Kind::Union(members), _) => {
                 for member in members {
-                    self.visit([*member, types[1]], Place { union: Some(types[0]), ..inside });
+                    self.visit(
+                        [*member, types[1]],
+                        Place {
+                            union: Some(types[0]),
+                            ..inside
+                        },
+                    );
                 }
                 return true;
             }
@@ -148,12 +178,18 @@ impl<'a> Walk<'a> {
                     return true;
                 }
             }
-            (Kind::Fixed(size), Kind::Fixed(other)) if size != other && w.full_name() == r.full_name() => {
-                self.faults.push(Fault { resized: Some(types), ..place.fault(Why::Type) });
+            (Kind::Fixed(size), Kind::Fixed(other))
+                if size != other && w.full_name() == r.full_name() =>
+            {
+                self.faults.push(Fault {
+                    resized: Some(types),
+                    ..place.fault(Why::Type)
+                });
                 return false;
             }
             (Kind::Fixed(_), Kind::Fixed(_)) | (Kind::Enum { .. }, Kind::Enum { .. })
-                if w.short_name() == r.short_name() && w.kind.fixed_size() == r.kind.fixed_size() =>
+                if w.short_name() == r.short_name()
+                    && w.kind.fixed_size() == r.kind.fixed_size() =>
             {
                 if self.enums.insert(types) {
                     self.steps += w.kind.symbols().len() + r.kind.symbols().len();
@@ -168,7 +204,11 @@ impl<'a> Walk<'a> {
             }
             _ => {}
         }
-        self.faults.push(place.fault(if place.union.is_some() { Why::UnionMember } else { Why::Type }));
+        self.faults.push(place.fault(if place.union.is_some() {
+            Why::UnionMember
+        } else {
+            Why::Type
+        }));
         false
     }
 
@@ -176,7 +216,10 @@ impl<'a> Walk<'a> {
     fn choose(&mut self, writer: TypeId, members: &[TypeId]) -> Option<TypeId> {
         let (schemas, mut similar) = (self.schemas, None);
         let w = &schemas[0].types[writer];
-        for member in members.iter().filter(|it| schemas[1].types[**it].kind.label() == w.kind.label()) {
+        for member in members
+            .iter()
+            .filter(|it| schemas[1].types[**it].kind.label() == w.kind.label())
+        {
             let r = &schemas[1].types[*member];
             self.is_exceeded |= self.steps > MAX_STEPS;
             if self.steps > MAX_STEPS || w.full_name() == r.full_name() {
@@ -203,15 +246,28 @@ impl<'a> Walk<'a> {
             return *known;
         }
         let pair = self.pairs.len();
-        self.pairs.push(Pair { types, is_unfit: false, lacks_default: false });
+        self.pairs.push(Pair {
+            types,
+            is_unfit: false,
+            lacks_default: false,
+        });
         self.known.insert(types, pair);
         let schemas = self.schemas;
         let [written, read] = [0, 1].map(|side| schemas[side].types[types[side]].kind.fields());
         self.steps += written.len() + read.len() + COST_OF_PAIR;
-        let mut new: HashMap<&str, usize> = read.iter().enumerate().map(|(at, it)| (&*it.name, at)).collect();
+        let mut new: HashMap<&str, usize> = read
+            .iter()
+            .enumerate()
+            .map(|(at, it)| (&*it.name, at))
+            .collect();
         for (at, field) in written.iter().enumerate() {
             let other = new.remove(&*field.name);
-            let place = Place { pair, fields: [Some(at), other], is_direct: true, union: None };
+            let place = Place {
+                pair,
+                fields: [Some(at), other],
+                is_direct: true,
+                union: None,
+            };
             if let Some(other) = other {
                 let fits = self.visit([field.target, read[other].target], place);
                 self.pairs[pair].is_unfit |= !fits;
@@ -219,10 +275,21 @@ impl<'a> Walk<'a> {
                 self.faults.push(place.fault(ENDLESS));
             }
         }
-        for (at, field) in read.iter().enumerate().filter(|(_, field)| new.contains_key(&*field.name)) {
-            let place = Place { pair, fields: [None, Some(at)], is_direct: true, union: None };
-            let is_invalid =
-                field.default.as_ref().map(|default| !self.defaults.check(default, field.target));
+        for (at, field) in read
+            .iter()
+            .enumerate()
+            .filter(|(_, field)| new.contains_key(&*field.name))
+        {
+            let place = Place {
+                pair,
+                fields: [None, Some(at)],
+                is_direct: true,
+                union: None,
+            };
+            let is_invalid = field
+                .default
+                .as_ref()
+                .map(|default| !self.defaults.check(default, field.target));
             let kind = match is_invalid {
                 // Avro stops at the first field without a default.
                 Some(true) if !self.pairs[pair].lacks_default => Why::InvalidDefault,
@@ -254,11 +321,15 @@ impl<'a> Walk<'a> {
             }
         }
         let endless = endless::nodes(&direct);
-        let uses =
-            self.uses.iter().filter(|(place, pair)| place.is_direct && place.pair > 0 && endless[*pair]);
-        self.faults.extend(uses.map(|(place, _)| place.fault(ENDLESS)));
+        let uses = self
+            .uses
+            .iter()
+            .filter(|(place, pair)| place.is_direct && place.pair > 0 && endless[*pair]);
+        self.faults
+            .extend(uses.map(|(place, _)| place.fault(ENDLESS)));
         // Avro refuses a default that cannot be written even if nothing uses its field.
-        self.faults.retain(|fault| is_reached[fault.place.pair] || fault.kind == Why::InvalidDefault);
+        self.faults
+            .retain(|fault| is_reached[fault.place.pair] || fault.kind == Why::InvalidDefault);
         self.uses.retain(|(place, _)| is_reached[place.pair]);
         self.leaves.retain(|(place, _)| is_reached[place.pair]);
     }

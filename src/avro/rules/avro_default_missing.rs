@@ -4,10 +4,20 @@ use crate::avro::resolve::{Kind, Problem};
 use crate::model::{Description, Direction, Rule, rule};
 
 /// The rule.
-pub static RULE: Rule =
-    rule!(AVRO_DEFAULT_MISSING, Break, "an Avro field is missing from the data, and has no default");
+pub static RULE: Rule = rule!(
+    AVRO_DEFAULT_MISSING,
+    Break,
+    "an Avro field is missing from the data, and has no default"
+);
 
-pub(super) fn describe(Problem { kind, element, direction, .. }: &Problem) -> Description {
+pub(super) fn describe(
+    Problem {
+        kind,
+        element,
+        direction,
+        ..
+    }: &Problem,
+) -> Description {
     match (direction, kind) {
         (Direction::Backward, Kind::InvalidDefault) => Description::new(
             format!("the default of the new field `{element}` does not fit its type"),

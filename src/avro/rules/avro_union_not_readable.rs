@@ -4,14 +4,27 @@ use crate::avro::resolve::Problem;
 use crate::model::{Description, Direction, Rule, rule};
 
 /// The rule.
-pub static RULE: Rule =
-    rule!(AVRO_UNION_NOT_READABLE, Break, "readers do not accept all members of an Avro union");
+pub static RULE: Rule = rule!(
+    AVRO_UNION_NOT_READABLE,
+    Break,
+    "readers do not accept all members of an Avro union"
+);
 
-pub(super) fn describe(Problem { element, values, direction, .. }: &Problem) -> Description {
+pub(super) fn describe(
+    Problem {
+        element,
+        values,
+        direction,
+        ..
+    }: &Problem,
+) -> Description {
     let help = match direction {
         Direction::Backward => "keep all members of the union; a renamed type needs `aliases`",
         Direction::Forward => "keep the type, and add a new field with a default",
     };
-    Description::new(format!("`{element}` changed from {} to {}", values.old, values.new), help)
-        .compare(values.as_ref())
+    Description::new(
+        format!("`{element}` changed from {} to {}", values.old, values.new),
+        help,
+    )
+    .compare(values.as_ref())
 }

@@ -4,9 +4,21 @@ use crate::avro::resolve::{Kind, Problem};
 use crate::model::{Description, Direction, OldNew, Rule, rule};
 
 /// The rule.
-pub static RULE: Rule = rule!(AVRO_VALUE_NOT_READABLE, Loss, "an Avro value is not read as it was written");
+pub static RULE: Rule = rule!(
+    AVRO_VALUE_NOT_READABLE,
+    Loss,
+    "an Avro value is not read as it was written"
+);
 
-pub(super) fn describe(Problem { kind, element, values, direction, .. }: &Problem) -> Description {
+pub(super) fn describe(
+    Problem {
+        kind,
+        element,
+        values,
+        direction,
+        ..
+    }: &Problem,
+) -> Description {
     let OldNew { old, new } = values;
     match (kind, direction) {
         (Kind::UnknownSymbol, Direction::Backward) => Description::new(
@@ -36,7 +48,9 @@ pub(super) fn describe(Problem { kind, element, values, direction, .. }: &Proble
             "correct the `default`, or put its type first: `[\"null\", …]`",
         ),
         (Kind::UnusableDefault, Direction::Forward) => Description::new(
-            format!("field `{element}` was removed, but common libraries cannot use its old default"),
+            format!(
+                "field `{element}` was removed, but common libraries cannot use its old default"
+            ),
             "keep the field until all readers have a default that fits the first member of its union",
         ),
         _ => Description::new(

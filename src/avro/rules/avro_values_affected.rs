@@ -4,11 +4,22 @@ use crate::avro::resolve::{Kind, Problem};
 use crate::model::{Description, OldNew, Rule, rule};
 
 /// The rule.
-pub static RULE: Rule =
-    rule!(AVRO_VALUES_AFFECTED, Risk, "readers accept a change to an Avro schema, but get other values");
+pub static RULE: Rule = rule!(
+    AVRO_VALUES_AFFECTED,
+    Risk,
+    "readers accept a change to an Avro schema, but get other values"
+);
 
-pub(super) fn describe(Problem { kind, element, values: OldNew { old, new }, .. }: &Problem) -> Description {
-    let keep_name = "if it was renamed, keep the old name; only new readers of binary data follow `aliases`";
+pub(super) fn describe(
+    Problem {
+        kind,
+        element,
+        values: OldNew { old, new },
+        ..
+    }: &Problem,
+) -> Description {
+    let keep_name =
+        "if it was renamed, keep the old name; only new readers of binary data follow `aliases`";
     match kind {
         Kind::ReplacedSymbol => Description::new(
             format!("symbol `{element}` was removed, so it is read as `{new}`"),
@@ -19,11 +30,15 @@ pub(super) fn describe(Problem { kind, element, values: OldNew { old, new }, .. 
             keep_name,
         ),
         Kind::UnneededDefault => Description::new(
-            format!("the default of `{element}` does not fit its type, or the first member of its union"),
+            format!(
+                "the default of `{element}` does not fit its type, or the first member of its union"
+            ),
             "correct it before a reader needs it: a registry may also refuse the schema",
         ),
         _ => Description::new(
-            format!("`{element}` changed from {old} to {new}, so readers cannot hold every value exactly"),
+            format!(
+                "`{element}` changed from {old} to {new}, so readers cannot hold every value exactly"
+            ),
             "keep the type unless you know that all values fit",
         ),
     }

@@ -41,25 +41,57 @@ pub(super) fn render(report: &Report) -> String {
         Some(table) => table.rows.iter().map(|(outcome, _)| *outcome).collect(),
         None => report.outcomes.iter().collect(),
     };
-    let sections = outcomes.into_iter().map(|it| (it, History::of(it).map(Grid::new))).collect();
-    let remarks = entry::errors(report).chain(entry::notices(report)).collect();
-    Page { report, table, sections, remarks }.to_string() + "\n"
+    let sections = outcomes
+        .into_iter()
+        .map(|it| (it, History::of(it).map(Grid::new)))
+        .collect();
+    let remarks = entry::errors(report)
+        .chain(entry::notices(report))
+        .collect();
+    Page {
+        report,
+        table,
+        sections,
+        remarks,
+    }
+    .to_string()
+        + "\n"
 }
 
 impl<'a> Grid<'a> {
     fn new(history: History<'a>) -> Self {
-        let cells = history.matrix.obstacles.iter().sorted_unstable_by_key(|(cell, _)| **cell);
-        let obstacles = cells.flat_map(|(_, obstacles)| obstacles).unique().collect_vec();
+        let cells = history
+            .matrix
+            .obstacles
+            .iter()
+            .sorted_unstable_by_key(|(cell, _)| **cell);
+        let obstacles = cells
+            .flat_map(|(_, obstacles)| obstacles)
+            .unique()
+            .collect_vec();
         let ids = obstacles.iter().copied().zip(0..).collect();
-        Self { first: history.steps.len().saturating_sub(MAX_VERSIONS), history, obstacles, ids }
+        Self {
+            first: history.steps.len().saturating_sub(MAX_VERSIONS),
+            history,
+            obstacles,
+            ids,
+        }
     }
 
     /// The cells of a writer, each with the indices of its obstacles.
     fn row(&self, writer: usize) -> impl Iterator<Item = (Sign, Vec<usize>)> {
         let matrix = self.history.matrix;
-        matrix.cells[writer].iter().enumerate().skip(self.first).map(move |(reader, cell)| {
-            let obstacles = matrix.obstacles.get(&[writer, reader]).into_iter().flatten();
-            (Sign::of(cell), obstacles.map(|it| self.ids[it]).collect())
-        })
+        matrix.cells[writer]
+            .iter()
+            .enumerate()
+            .skip(self.first)
+            .map(move |(reader, cell)| {
+                let obstacles = matrix
+                    .obstacles
+                    .get(&[writer, reader])
+                    .into_iter()
+                    .flatten();
+                (Sign::of(cell), obstacles.map(|it| self.ids[it]).collect())
+            })
     }
 }

@@ -30,15 +30,31 @@ pub struct Inspection {
 impl Inspection {
     /// Inspects the root messages of an input. Without `roots`, these are its only candidate or else its whole files.
     pub fn new(input: &Input, roots: &[String]) -> Self {
-        let (origin, candidates, (schemas, unsupported, errors)) =
-            (input.version.origin.clone(), input.roots(), Default::default());
-        let mut inspection =
-            Self { input: origin, candidates, schemas, unsupported, errors, verdict: Verdict::Compatible };
+        let (origin, candidates, (schemas, unsupported, errors)) = (
+            input.version.origin.clone(),
+            input.roots(),
+            Default::default(),
+        );
+        let mut inspection = Self {
+            input: origin,
+            candidates,
+            schemas,
+            unsupported,
+            errors,
+            verdict: Verdict::Compatible,
+        };
         match input.files() {
-            Some(_) if !roots.is_empty() => roots.iter().for_each(|it| inspection.add_root(input, Some(it))),
+            Some(_) if !roots.is_empty() => roots
+                .iter()
+                .for_each(|it| inspection.add_root(input, Some(it))),
             Some(files) if inspection.candidates.len() != 1 => {
                 inspection.add_errors(files.errors());
-                inspection.schemas.extend(files.top().into_iter().map(|file| Schema::of_file(files, file)));
+                inspection.schemas.extend(
+                    files
+                        .top()
+                        .into_iter()
+                        .map(|file| Schema::of_file(files, file)),
+                );
             }
             _ => inspection.add_root(input, None),
         }
@@ -47,7 +63,9 @@ impl Inspection {
 
     fn add_root(&mut self, input: &Input, root: Option<&str>) {
         match input.topic(root) {
-            Ok(stored) => pulsar::parts(&stored).into_iter().for_each(|(_, part)| self.add_stored(part)),
+            Ok(stored) => pulsar::parts(&stored)
+                .into_iter()
+                .for_each(|(_, part)| self.add_stored(part)),
             Err(errors) => self.add_errors(errors),
         }
     }
@@ -55,15 +73,28 @@ impl Inspection {
     fn add_stored(&mut self, stored: &StoredSchema) {
         let found = stored.schema_type();
         if *found != SchemaType::PROTOBUF_NATIVE {
-            let what = if found.is_avro() { "an Avro schema" } else { &format!("a schema of type {found}") };
-            return self.unsupported.push(format!("this is {what}, and only Protobuf schemas can be shown"));
+            let what = if found.is_avro() {
+                "an Avro schema"
+            } else {
+                &format!("a schema of type {found}")
+            };
+            return self.unsupported.push(format!(
+                "this is {what}, and only Protobuf schemas can be shown"
+            ));
         }
         match Schema::of_topic(stored) {
             Ok(schema) => self.schemas.push(schema),
-            Err(Unreadable { unsupported: true, why }) => self.unsupported.push(why),
+            Err(Unreadable {
+                unsupported: true,
+                why,
+            }) => self.unsupported.push(why),
             Err(Unreadable { why, .. }) => {
                 let message = format!("not a valid schema: {why}");
-                self.errors.push(InputError::new(ErrorKind::InvalidSchema, &self.input, message));
+                self.errors.push(InputError::new(
+                    ErrorKind::InvalidSchema,
+                    &self.input,
+                    message,
+                ));
                 self.verdict = self.verdict.max(Verdict::Undecided);
             }
         }
@@ -79,8 +110,15 @@ impl Inspection {
     /// The files of all schemas, each once. Imported files come first.
     pub(super) fn files(&self) -> Vec<&File> {
         // All files of a directory share a pool.
-        let pools = self.schemas.iter().map(|it| &it.pool).dedup_by(|one, other| Arc::ptr_eq(one, other));
-        pools.flat_map(|pool| &pool.files).unique_by(|file| &*file.name).collect()
+        let pools = self
+            .schemas
+            .iter()
+            .map(|it| &it.pool)
+            .dedup_by(|one, other| Arc::ptr_eq(one, other));
+        pools
+            .flat_map(|pool| &pool.files)
+            .unique_by(|file| &*file.name)
+            .collect()
     }
 }
 
@@ -112,7 +150,11 @@ impl Schema {
         let built = stored.reconstruct()?;
         let (pool, root) = (built.pool(), built.root());
         let schema = Self::new(pool, pool[root].file, &[root], &[], |id| stored.locate(id));
-        Ok(Self { root: Some(root), fingerprint: stored.fingerprint(), ..schema })
+        Ok(Self {
+            root: Some(root),
+            fingerprint: stored.fingerprint(),
+            ..schema
+        })
     }
 
     fn of_file(files: &FileSet, file: FileId) -> Self {
@@ -133,15 +175,43 @@ impl Schema {
     ) -> Self {
         let scan = Scan::of(pool, messages);
         let fields = scan.messages.iter().flat_map(|id| &pool[*id].fields);
-        let used = fields.filter_map(|it| if let Target::Enum(id) = it.target { Some(id) } else { None });
+        let used = fields.filter_map(|it| {
+            if let Target::Enum(id) = it.target {
+                Some(id)
+            } else {
+                None
+            }
+        });
         let enums = used.chain(enums.iter().copied()).unique().collect();
-        let unsupported =
-            scan.violations.iter().filter_map(|Violation { path, field, facts, declarations, .. }| {
-                let Facts::Unsupported { detail, .. } = facts else { return None };
+        let unsupported = scan.violations.iter().filter_map(
+            |Violation {
+                 path,
+                 field,
+                 facts,
+                 declarations,
+                 ..
+             }| {
+                let Facts::Unsupported { detail, .. } = facts else {
+                    return None;
+                };
                 let (path, location) = (path.clone(), declarations[0].and_then(&locate));
-                Some(Unsupported { path, field: *field, detail: detail.to_string(), location })
-            });
+                Some(Unsupported {
+                    path,
+                    field: *field,
+                    detail: detail.to_string(),
+                    location,
+                })
+            },
+        );
         let unsupported = unsupported.collect();
-        Self { pool: Arc::clone(pool), file, root: None, fingerprint: None, scan, enums, unsupported }
+        Self {
+            pool: Arc::clone(pool),
+            file,
+            root: None,
+            fingerprint: None,
+            scan,
+            enums,
+            unsupported,
+        }
     }
 }

@@ -9,7 +9,9 @@ use crate::protobuf::schema::{Enum, Field, File, Kind, Message};
 
 /// All inspections in one document. Within a `format_version`, keys are added, but never renamed or removed.
 pub fn json(inspections: &[Inspection]) -> String {
-    document::to_string(&object! { format_version: 1, tool: tool(), inputs: each(inspections, input) })
+    document::to_string(
+        &object! { format_version: 1, tool: tool(), inputs: each(inspections, input) },
+    )
 }
 
 fn input(inspection: &Inspection) -> impl Serialize {
@@ -45,7 +47,14 @@ fn schema(schema: &Schema) -> impl Serialize {
     }
 }
 
-fn unsupported(Unsupported { path, field, detail, location: at }: &Unsupported) -> impl Serialize {
+fn unsupported(
+    Unsupported {
+        path,
+        field,
+        detail,
+        location: at,
+    }: &Unsupported,
+) -> impl Serialize {
     object! { path: path, field: field, detail: detail, location: at.as_ref().map(location) }
 }
 
@@ -65,7 +74,11 @@ fn message(message: &Message, schema: &Schema) -> impl Serialize {
 }
 
 fn field(field: &Field, message: &Message, schema: &Schema) -> impl Serialize {
-    let presence = if field.has_presence { "explicit" } else { "implicit" };
+    let presence = if field.has_presence {
+        "explicit"
+    } else {
+        "implicit"
+    };
     object! {
         number: field.number,
         name: &*field.name,

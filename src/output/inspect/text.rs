@@ -10,9 +10,17 @@ use crate::protobuf::schema::{DefaultValue, Enum, Field, File, FileId, ImportKin
 
 /// All schemas, for people. A quiet style shows only what cannot be compared.
 pub fn text(inspections: &[Inspection], style: Style) -> String {
-    let text = Style { width: Some(80), ..style }.print(|out| {
+    let text = Style {
+        width: Some(80),
+        ..style
+    }
+    .print(|out| {
         for inspection in inspections {
-            let print = if style.is_quiet() { print_problems } else { print_schemas };
+            let print = if style.is_quiet() {
+                print_problems
+            } else {
+                print_schemas
+            };
             print(out, inspection);
             for reason in &inspection.unsupported {
                 out.put(format!("{}: ", inspection.input));
@@ -31,24 +39,43 @@ pub fn details(inspections: &[Inspection], style: Style) -> String {
             let schemas = &inspection.schemas;
             if style.is_verbose() && !schemas.is_empty() {
                 let files = words::count(inspection.files().len(), "file");
-                let messages = words::count(schemas.iter().map(|it| it.scan.messages.len()).sum(), "message");
+                let messages = words::count(
+                    schemas.iter().map(|it| it.scan.messages.len()).sum(),
+                    "message",
+                );
                 let enums = words::count(schemas.iter().map(|it| it.enums.len()).sum(), "enum");
-                out.line(format!("read: {}: {files}, {messages}, {enums}", inspection.input));
+                out.line(format!(
+                    "read: {}: {files}, {messages}, {enums}",
+                    inspection.input
+                ));
             }
-            inspection.errors.iter().for_each(|error| diagnostic::print(out, &Entry::of_error(error)));
+            inspection
+                .errors
+                .iter()
+                .for_each(|error| diagnostic::print(out, &Entry::of_error(error)));
         }
     })
 }
 
 fn print_problems(out: &mut Printer, inspection: &Inspection) {
-    for found in inspection.schemas.iter().flat_map(|schema| &schema.unsupported) {
-        let place = found.location.as_ref().map_or_else(|| inspection.input.to_string(), words::position);
+    for found in inspection
+        .schemas
+        .iter()
+        .flat_map(|schema| &schema.unsupported)
+    {
+        let place = found
+            .location
+            .as_ref()
+            .map_or_else(|| inspection.input.to_string(), words::position);
         out.line(format!("{place}: {}: {}", path(found), found.detail));
     }
 }
 
 fn path(found: &Unsupported) -> String {
-    found.field.map_or_else(|| found.path.clone(), |number| format!("{}, field {number}", found.path))
+    found.field.map_or_else(
+        || found.path.clone(),
+        |number| format!("{}, field {number}", found.path),
+    )
 }
 
 fn print_schemas(out: &mut Printer, inspection: &Inspection) {
@@ -57,11 +84,17 @@ fn print_schemas(out: &mut Printer, inspection: &Inspection) {
         let Schema { pool, .. } = schema;
         let title = match schema.root {
             Some(root) => format!("{}: {}", inspection.input, pool[root].name),
-            None => format!("{}: all messages of {}", inspection.input, pool[schema.file].name),
+            None => format!(
+                "{}: all messages of {}",
+                inspection.input, pool[schema.file].name
+            ),
         };
         section(out).paint(BOLD, title).end();
         // All files of a directory have the same candidates and the same list of files.
-        if !last_pool.replace(pool).is_some_and(|last| Arc::ptr_eq(last, pool)) {
+        if !last_pool
+            .replace(pool)
+            .is_some_and(|last| Arc::ptr_eq(last, pool))
+        {
             match schema.root {
                 Some(_) => print_size(out, schema),
                 None => print_candidates(out, inspection),
@@ -69,8 +102,15 @@ fn print_schemas(out: &mut Printer, inspection: &Inspection) {
             print_files(out, &pool.files);
         }
         print_unsupported(out, &schema.unsupported);
-        schema.scan.messages.iter().for_each(|id| print_message(out, &pool[*id], schema));
-        schema.enums.iter().for_each(|id| print_enum(out, &pool[*id], schema));
+        schema
+            .scan
+            .messages
+            .iter()
+            .for_each(|id| print_message(out, &pool[*id], schema));
+        schema
+            .enums
+            .iter()
+            .for_each(|id| print_enum(out, &pool[*id], schema));
     }
 }
 
@@ -88,7 +128,9 @@ fn print_candidates(out: &mut Printer, Inspection { candidates, .. }: &Inspectio
     let Some(first) = candidates.first() else {
         return key(out, "candidates").line("none: the schema has no messages");
     };
-    key(out, "candidates").put(candidates.join(", ")).wrap_list(15);
+    key(out, "candidates")
+        .put(candidates.join(", "))
+        .wrap_list(15);
     key(out, "help").line(format!("choose a root message: --root {first}"));
 }
 
@@ -98,7 +140,9 @@ fn print_size(out: &mut Printer, schema: &Schema) {
     }
     let (graph, limit) = (schema.scan.graph, schema.scan.limit());
     key(out, "size").line(format!("{graph} work units"));
-    key(out, "limit").line(format!("{limit} work units for a comparison with a schema of this size"));
+    key(out, "limit").line(format!(
+        "{limit} work units for a comparison with a schema of this size"
+    ));
     if graph.saturating_mul(2) >= limit {
         key(out, "").line("too large: reading both schemas already exceeds the limit");
     }
@@ -107,10 +151,19 @@ fn print_size(out: &mut Printer, schema: &Schema) {
 fn print_files(out: &mut Printer, files: &[File]) {
     let name = widest(files.iter().map(|file| &file.name), 34);
     let dialect = widest(files.iter().map(|file| &file.dialect), 14);
-    section(out).paint(BOLD, if files.len() == 1 { "file" } else { "files" }).end();
+    section(out)
+        .paint(BOLD, if files.len() == 1 { "file" } else { "files" })
+        .end();
     for file in files {
-        let package = if file.package.is_empty() { "no package" } else { &file.package };
-        out.line(format!("  {:name$}  {:dialect$}  {package}", &*file.name, &*file.dialect));
+        let package = if file.package.is_empty() {
+            "no package"
+        } else {
+            &file.package
+        };
+        out.line(format!(
+            "  {:name$}  {:dialect$}  {package}",
+            &*file.name, &*file.dialect
+        ));
         for (at, import) in file.imports.iter().enumerate() {
             let kind = match import.kind {
                 ImportKind::Plain => "",
@@ -118,7 +171,11 @@ fn print_files(out: &mut Printer, files: &[File]) {
                 ImportKind::Weak => " (weak)",
                 ImportKind::Option => " (only for options)",
             };
-            out.line(format!("    {:7} {}{kind}", if at == 0 { "imports" } else { "" }, import.path));
+            out.line(format!(
+                "    {:7} {}{kind}",
+                if at == 0 { "imports" } else { "" },
+                import.path
+            ));
         }
     }
 }
@@ -131,13 +188,21 @@ fn print_unsupported(out: &mut Printer, unsupported: &[Unsupported]) {
         out.put("  ").line(path(found));
         out.put("    ").line(&found.detail);
         if let Some(at) = &found.location {
-            out.put("    ").paint(BLUE, "--> ").line(words::position(at));
+            out.put("    ")
+                .paint(BLUE, "--> ")
+                .line(words::position(at));
         }
     }
 }
 
 /// Prints the line above a message or an enum. It names the file if there are several.
-fn print_heading(out: &mut Printer, what: &str, name: &str, file: FileId, Schema { pool, .. }: &Schema) {
+fn print_heading(
+    out: &mut Printer,
+    what: &str,
+    name: &str,
+    file: FileId,
+    Schema { pool, .. }: &Schema,
+) {
     section(out).paint(BLUE, what).put(" ").paint(BOLD, name);
     if pool.files.len() > 1 {
         out.put(" in ").put(&pool[file].name);
@@ -146,32 +211,58 @@ fn print_heading(out: &mut Printer, what: &str, name: &str, file: FileId, Schema
 }
 
 fn print_message(out: &mut Printer, message: &Message, schema: &Schema) {
-    let what = if message.map_entry { "map entry" } else { "message" };
+    let what = if message.map_entry {
+        "map entry"
+    } else {
+        "message"
+    };
     print_heading(out, what, &message.name, message.file, schema);
     if message.fields.is_empty() {
         return out.line("  no fields");
     }
-    let types: Vec<_> = message.fields.iter().map(|field| type_of(field, message, schema)).collect();
-    let number = widest(message.fields.iter().map(|field| field.number.to_string()), 10).max(2);
+    let types: Vec<_> = message
+        .fields
+        .iter()
+        .map(|field| type_of(field, message, schema))
+        .collect();
+    let number = widest(
+        message.fields.iter().map(|field| field.number.to_string()),
+        10,
+    )
+    .max(2);
     let name = widest(message.fields.iter().map(|field| &field.name), 24);
     let kind = widest(&types, 16);
     for (field, type_name) in message.fields.iter().zip(&types) {
-        out.put(format!("  {:number$}  {:name$}  {type_name:kind$}  ", field.number, &*field.name));
-        out.put(facts(field, message).join(", ")).wrap_list(number + name + kind + 8);
+        out.put(format!(
+            "  {:number$}  {:name$}  {type_name:kind$}  ",
+            field.number, &*field.name
+        ));
+        out.put(facts(field, message).join(", "))
+            .wrap_list(number + name + kind + 8);
     }
 }
 
 fn print_enum(out: &mut Printer, found: &Enum, schema: &Schema) {
-    let what = if found.closed { "closed enum" } else { "open enum" };
+    let what = if found.closed {
+        "closed enum"
+    } else {
+        "open enum"
+    };
     print_heading(out, what, &found.name, found.file, schema);
-    let values = found.values.iter().map(|value| format!("{} = {}", value.name, value.number));
+    let values = found
+        .values
+        .iter()
+        .map(|value| format!("{} = {}", value.name, value.number));
     out.put("  ").put(words::commas(values)).wrap_list(2);
 }
 
 /// The type of a field. Names in the same package are shown without it.
 fn type_of(field: &Field, message: &Message, schema: &Schema) -> String {
     let package = format!("{}.", schema.pool[message.file].package);
-    let name = schema.pool.target_name(field.target).map(|name| name.strip_prefix(&package).unwrap_or(name));
+    let name = schema
+        .pool
+        .target_name(field.target)
+        .map(|name| name.strip_prefix(&package).unwrap_or(name));
     let kind = field.kind.name();
     match name {
         Some(entry) if field.map => format!("map of {entry}"),
@@ -185,10 +276,16 @@ fn type_of(field: &Field, message: &Message, schema: &Schema) -> String {
 fn facts(field: &Field, message: &Message) -> Vec<String> {
     let presence = match field {
         Field { required: true, .. } => "required",
-        Field { repeated: true, packed: true, .. } => "packed",
+        Field {
+            repeated: true,
+            packed: true,
+            ..
+        } => "packed",
         _ if field.is_packable() => "expanded",
         Field { repeated: true, .. } => "",
-        Field { has_presence: true, .. } => "explicit",
+        Field {
+            has_presence: true, ..
+        } => "explicit",
         _ => "implicit",
     };
     let utf8 = match field.kind {

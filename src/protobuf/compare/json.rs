@@ -18,14 +18,26 @@ type Walked = ([MessageId; 2], Option<[ElementId; 2]>);
 
 /// Finds fields and enum values whose names in JSON are unknown to readers. Each pair of messages comes with the fields or methods
 /// that use them, if they are not versions of each other. `enums` are compared even if no field uses them.
-pub(super) fn changed_names(pools: [&Pool; 2], pairs: Vec<Walked>, enums: &[[EnumId; 2]]) -> Vec<Violation> {
+pub(super) fn changed_names(
+    pools: [&Pool; 2],
+    pairs: Vec<Walked>,
+    enums: &[[EnumId; 2]],
+) -> Vec<Violation> {
     let [writer, reader] = pools;
     let (mut out, mut seen) = (Vec::new(), HashSet::new());
     for (pair, replaced) in pairs {
         let messages = Some(pair);
         if let Some(facts) = json_form_changed::check(&writer[pair[0]], &reader[pair[1]]) {
-            let violation = violation(&json_form_changed::RULE, facts, pair.map(ElementId::Message));
-            out.push(Violation { messages, replaced, ..violation });
+            let violation = violation(
+                &json_form_changed::RULE,
+                facts,
+                pair.map(ElementId::Message),
+            );
+            out.push(Violation {
+                messages,
+                replaced,
+                ..violation
+            });
             continue;
         }
         if replaced.is_none() {
@@ -33,28 +45,45 @@ pub(super) fn changed_names(pools: [&Pool; 2], pairs: Vec<Walked>, enums: &[[Enu
         }
         let names = OnceCell::new();
         for (at, field) in (0..).zip(&reader[pair[1]].fields) {
-            let Some(written_at) = writer[pair[0]].position(field.number) else { continue };
+            let Some(written_at) = writer[pair[0]].position(field.number) else {
+                continue;
+            };
             let written = &writer[pair[0]].fields[written_at];
             // If fields swapped their numbers, the names in JSON are still the same.
             let is_known = || {
                 let fields = reader[pair[1]].fields.iter();
-                let names: &HashMap<_, _> = names.get_or_init(|| fields.map(|it| (&it.name, it)).collect());
-                names.get(&written.name).is_some_and(|it| json_name_changed::check(written, it).is_none())
+                let names: &HashMap<_, _> =
+                    names.get_or_init(|| fields.map(|it| (&it.name, it)).collect());
+                names
+                    .get(&written.name)
+                    .is_some_and(|it| json_name_changed::check(written, it).is_none())
             };
             if let Some(facts) = json_name_changed::check(written, field).filter(|_| !is_known()) {
                 let whole = |(id, at)| ElementId::Field(id, at, Aspect::Whole);
                 let fields = [(pair[0], to_u32(written_at)), (pair[1], at)].map(whole);
                 let violation = violation(&json_name_changed::RULE, facts, fields);
-                out.push(Violation { field: Some(field.number), messages, replaced, ..violation });
+                out.push(Violation {
+                    field: Some(field.number),
+                    messages,
+                    replaced,
+                    ..violation
+                });
             }
             if let (Target::Enum(old), Target::Enum(new)) = (written.target, field.target)
                 && seen.insert([old, new])
             {
-                out.extend(renamed_values(pools, [old, new]).map(|it| Violation { messages, ..it }));
+                out.extend(
+                    renamed_values(pools, [old, new]).map(|it| Violation { messages, ..it }),
+                );
             }
         }
     }
-    out.extend(enums.iter().filter(|it| seen.insert(**it)).flat_map(|it| renamed_values(pools, *it)));
+    out.extend(
+        enums
+            .iter()
+            .filter(|it| seen.insert(**it))
+            .flat_map(|it| renamed_values(pools, *it)),
+    );
     out
 }
 
@@ -85,21 +114,30 @@ fn reused_names(pools: [&Pool; 2], pair: [MessageId; 2]) -> impl Iterator<Item =
         let fields = fields.filter(move |(_, field)| other.field(field.number).is_none());
         fields.map(move |(at, field)| (ElementId::Field(pair[side], at, Aspect::Whole), field))
     });
-    let written: HashMap<_, _> = written.map(|(id, field)| (field.json_name(), (id, field))).collect();
+    let written: HashMap<_, _> = written
+        .map(|(id, field)| (field.json_name(), (id, field)))
+        .collect();
     read.filter_map(move |(id, field)| {
         let (written_id, written) = written.get(&field.json_name())?;
         let facts = json_form_changed::check_fields(written, field)?;
         let violation = violation(&json_form_changed::RULE, facts, [*written_id, id]);
-        Some(Violation { messages: Some(pair), ..violation })
+        Some(Violation {
+            messages: Some(pair),
+            ..violation
+        })
     })
 }
 
 /// Adds the impact of changes that affect no value in binary, but its form in JSON: `"PAID"` is no number, and a list needs brackets.
-pub(super) fn add_impacts<'v>(impacts: &Impacts<'_>, violations: impl Iterator<Item = &'v mut Violation>) {
+pub(super) fn add_impacts<'v>(
+    impacts: &Impacts<'_>,
+    violations: impl Iterator<Item = &'v mut Violation>,
+) {
     for violation in violations {
         let fields = impacts.fields(violation.declarations);
-        let has_other_form =
-            fields.is_some_and(|[writer, reader]| json_form_changed::check_fields(writer, reader).is_some());
+        let has_other_form = fields.is_some_and(|[writer, reader]| {
+            json_form_changed::check_fields(writer, reader).is_some()
+        });
         if has_other_form || violation.is_json() {
             violation.impact = Some(Impact::Refused);
         }
@@ -115,5 +153,8 @@ fn renamed_values(pools: [&Pool; 2], enums: [EnumId; 2]) -> impl Iterator<Item =
 }
 
 fn violation(rule: &'static ReadRule, facts: Facts, at: [ElementId; 2]) -> Violation {
-    Violation { impact: Some(Impact::Refused), ..Violation::new(rule, String::new(), facts).at(at.map(Some)) }
+    Violation {
+        impact: Some(Impact::Refused),
+        ..Violation::new(rule, String::new(), facts).at(at.map(Some))
+    }
 }

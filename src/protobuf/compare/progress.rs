@@ -27,7 +27,15 @@ pub(super) struct Progress {
 
 impl Progress {
     pub(super) fn with_limit(limit: u64) -> Self {
-        Self { violations: Vec::new(), work: Work { graph: 0, total: 0, limit }, is_exceeded: false }
+        Self {
+            violations: Vec::new(),
+            work: Work {
+                graph: 0,
+                total: 0,
+                limit,
+            },
+            is_exceeded: false,
+        }
     }
 
     /// Ends the support scans. Their work counts, and limits the rest.
@@ -45,7 +53,11 @@ impl Progress {
         let Work { total, limit, .. } = self.work;
         if total > limit && !self.is_exceeded {
             let facts = Facts::Limit { work: total, limit };
-            self.violations.push(Violation::new(&comparison_limit_exceeded::RULE, path(), facts));
+            self.violations.push(Violation::new(
+                &comparison_limit_exceeded::RULE,
+                path(),
+                facts,
+            ));
             self.is_exceeded = true;
             self.work.limit = HOSTILE_LIMIT;
         }

@@ -43,21 +43,37 @@ pub fn can_read(writer: &Schema, reader: &Schema) -> Reading {
     }
     progress.start_walk();
     let is_reached = progress.violations.is_empty();
-    let start = Start { pair: roots, replaced: None };
+    let start = Start {
+        pair: roots,
+        replaced: None,
+    };
     let pools: [&Pool; 2] = [writer.pool(), reader.pool()];
     let Compared { required_enums, .. } = walk(pools, &[start], Scope::Topic, &mut progress);
     // The broker reports only the first problem, so its impact includes everything inside.
-    let compared = Compared { required_enums, ..Compared::default() };
+    let compared = Compared {
+        required_enums,
+        ..Compared::default()
+    };
     add_impacts(&mut progress.violations, &mut Impacts::new(pools, compared));
     let work = (is_reached && !progress.is_exceeded).then_some(progress.work);
-    Reading { violations: progress.violations, work }
+    Reading {
+        violations: progress.violations,
+        work,
+    }
 }
 
 /// The violation if the full names of the root messages differ.
 pub fn renamed_root(writer: &Schema, reader: &Schema) -> Option<Violation> {
     let facts = root_message_changed::check(writer, reader)?;
     let declarations = [writer, reader].map(|schema| Some(ElementId::Message(schema.root())));
-    Some(Violation::new(&root_message_changed::RULE, writer.root_name().to_owned(), facts).at(declarations))
+    Some(
+        Violation::new(
+            &root_message_changed::RULE,
+            writer.root_name().to_owned(),
+            facts,
+        )
+        .at(declarations),
+    )
 }
 
 /// Compares messages and enums of two sets of files, in binary and perhaps in JSON. Unsupported
@@ -73,29 +89,57 @@ pub fn can_read_files(
     let (compared, unsupported) = parallel::join(
         starts.len() > 1_000,
         || walk(pools, starts, scope, &mut progress),
-        || if scope == Scope::Specification { Vec::new() } else { support::scan_changes(pools, starts) },
+        || {
+            if scope == Scope::Specification {
+                Vec::new()
+            } else {
+                support::scan_changes(pools, starts)
+            }
+        },
     );
     let in_json = in_json.filter(|_| !progress.is_stopped());
     let mut violations = progress.violations;
     for pair in enums.iter().filter(|pair| !compared.enums.contains(*pair)) {
         let (rule, name) = (&enum_value_not_readable::RULE, &pools[1][pair[1]].name);
         let found = enum_value_not_readable::check(pools, *pair);
-        violations.extend(found.map(|(facts, at)| Violation::new(rule, name.to_string(), facts).at(at)));
+        violations
+            .extend(found.map(|(facts, at)| Violation::new(rule, name.to_string(), facts).at(at)));
     }
-    if let Some(InJson { matters, with_names: true }) = in_json {
+    if let Some(InJson {
+        matters,
+        with_names: true,
+    }) = in_json
+    {
         let pairs = compared.messages.iter().map(|pair| (*pair, None));
-        let replaced = compared.replaced.iter().map(|(pair, users)| (*pair, Some(*users)));
-        let pairs =
-            pairs.filter(|(pair, _)| json::may_differ(pools, *pair)).chain(replaced).sorted().collect();
-        violations.extend(json::changed_names(pools, pairs, enums).into_iter().filter(matters));
+        let replaced = compared
+            .replaced
+            .iter()
+            .map(|(pair, users)| (*pair, Some(*users)));
+        let pairs = pairs
+            .filter(|(pair, _)| json::may_differ(pools, *pair))
+            .chain(replaced)
+            .sorted()
+            .collect();
+        violations.extend(
+            json::changed_names(pools, pairs, enums)
+                .into_iter()
+                .filter(matters),
+        );
     }
     let mut impacts = Impacts::new(pools, compared);
     // Of the differences between two types, the first one is shown. Those that affect only JSON come last.
-    let mut rank = |it: &Violation| Reverse((!it.is_json(), (it.rule.impact)(it.declarations, &mut impacts)));
+    let mut rank = |it: &Violation| {
+        Reverse((
+            !it.is_json(),
+            (it.rule.impact)(it.declarations, &mut impacts),
+        ))
+    };
     violations.sort_by_cached_key(|it| it.replaced.map(|_| rank(it)));
     add_impacts(&mut violations, &mut impacts);
     if let Some(InJson { matters, .. }) = in_json {
-        let harmless = violations.iter_mut().filter(|it| it.impact == Some(Impact::None));
+        let harmless = violations
+            .iter_mut()
+            .filter(|it| it.impact == Some(Impact::None));
         json::add_impacts(&impacts, harmless.filter(|it| matters(it)));
     }
     violations.extend(unsupported);
@@ -105,19 +149,30 @@ pub fn can_read_files(
 /// Finds out what each violation does to values.
 fn add_impacts(violations: &mut [Violation], impacts: &mut Impacts<'_>) {
     let pools = impacts.pools;
-    for violation in violations.iter_mut().filter(|it| it.rule.rule.levels != Levels::Undecided) {
+    for violation in violations
+        .iter_mut()
+        .filter(|it| it.rule.rule.levels != Levels::Undecided)
+    {
         let impact = match violation.replaced {
             // All differences between the types of two fields or methods are one finding.
-            Some(fields @ [ElementId::Field(..), _]) => {
-                impacts.fields(fields.map(Some)).map_or(Impact::Lost, |fields| impacts.of_field(fields))
-            }
+            Some(fields @ [ElementId::Field(..), _]) => impacts
+                .fields(fields.map(Some))
+                .map_or(Impact::Lost, |fields| impacts.of_field(fields)),
             Some(users) => {
-                let methods = pools[0].method(users[0]).zip(pools[1].method(users[1])).into_iter();
-                let pairs =
-                    methods.flat_map(|(old, new)| [[old.request, new.request], [old.response, new.response]]);
-                let walked =
-                    pairs.filter(|it| impacts.compared.replaced.contains(&(*it, users))).collect_vec();
-                walked.into_iter().map(|it| impacts.of_message(it)).fold(Impact::None, Impact::max)
+                let methods = pools[0]
+                    .method(users[0])
+                    .zip(pools[1].method(users[1]))
+                    .into_iter();
+                let pairs = methods.flat_map(|(old, new)| {
+                    [[old.request, new.request], [old.response, new.response]]
+                });
+                let walked = pairs
+                    .filter(|it| impacts.compared.replaced.contains(&(*it, users)))
+                    .collect_vec();
+                walked
+                    .into_iter()
+                    .map(|it| impacts.of_message(it))
+                    .fold(Impact::None, Impact::max)
             }
             None => (violation.rule.impact)(violation.declarations, impacts),
         };

@@ -8,7 +8,9 @@ use crate::model::Side;
 use crate::protobuf::matching::Start;
 use crate::protobuf::rules::{Facts, unsupported_feature};
 use crate::protobuf::schema::element::Aspect;
-use crate::protobuf::schema::{ElementId, EnumId, Field, FileId, MessageId, Pool, Target, Unsupported};
+use crate::protobuf::schema::{
+    ElementId, EnumId, Field, FileId, MessageId, Pool, Target, Unsupported,
+};
 
 /// What the support scan finds in one schema.
 #[derive(Clone, Debug)]
@@ -26,7 +28,11 @@ impl Scan {
     pub fn of(pool: &Pool, roots: &[MessageId]) -> Self {
         let mut progress = Progress::with_limit(HOSTILE_LIMIT);
         let messages = scan(pool, roots, Side::Writer, &mut progress);
-        Self { violations: progress.violations, messages, graph: progress.work.total }
+        Self {
+            violations: progress.violations,
+            messages,
+            graph: progress.work.total,
+        }
     }
 
     /// The work limit of a comparison of the schema with itself.
@@ -36,13 +42,22 @@ impl Scan {
 }
 
 /// Scans the root messages and everything that they reach, breadth first. Returns the messages in this order.
-pub(super) fn scan(pool: &Pool, roots: &[MessageId], side: Side, progress: &mut Progress) -> Vec<MessageId> {
+pub(super) fn scan(
+    pool: &Pool,
+    roots: &[MessageId],
+    side: Side,
+    progress: &mut Progress,
+) -> Vec<MessageId> {
     let mut scanner = Scanner::new(pool, side, progress);
     for root in roots {
         scanner.queue(*root);
     }
     let mut next = 0;
-    while let Some(&id) = scanner.messages.get(next).filter(|_| !scanner.progress.is_stopped()) {
+    while let Some(&id) = scanner
+        .messages
+        .get(next)
+        .filter(|_| !scanner.progress.is_stopped())
+    {
         scanner.message(id);
         next += 1;
     }
@@ -58,7 +73,9 @@ pub(super) fn scan_changes(pools: [&Pool; 2], starts: &[Start]) -> Vec<Violation
             let known = progress.violations.len();
             Scanner::new(pools[0], Side::Writer, &mut progress).message(pair[0]);
             Scanner::new(pools[1], Side::Reader, &mut progress).message(pair[1]);
-            progress.violations[known..].iter_mut().for_each(|it| it.messages = Some(*pair));
+            progress.violations[known..]
+                .iter_mut()
+                .for_each(|it| it.messages = Some(*pair));
         }
     }
     progress.violations
@@ -67,20 +84,44 @@ pub(super) fn scan_changes(pools: [&Pool; 2], starts: &[Start]) -> Vec<Violation
 type Equal = HashMap<[EnumId; 2], bool>;
 
 /// Whether a message changed, or an enum that it uses. Many fields may use one large enum, so `equal_enums` keeps those results.
-fn is_changed([writer, reader]: [&Pool; 2], [old, new]: [MessageId; 2], equal_enums: &mut Equal) -> bool {
+fn is_changed(
+    [writer, reader]: [&Pool; 2],
+    [old, new]: [MessageId; 2],
+    equal_enums: &mut Equal,
+) -> bool {
     let mut has_same_type = |was: &Field, is: &Field| match (was.target, is.target) {
-        (Target::Enum(was), Target::Enum(is)) => *equal_enums.entry([was, is]).or_insert_with(|| {
-            let (was, is) = (&writer[was], &reader[is]);
-            was.closed == is.closed && was.values == is.values && was.features == is.features
-        }),
+        (Target::Enum(was), Target::Enum(is)) => {
+            *equal_enums.entry([was, is]).or_insert_with(|| {
+                let (was, is) = (&writer[was], &reader[is]);
+                was.closed == is.closed && was.values == is.values && was.features == is.features
+            })
+        }
         (Target::Message(was), Target::Message(is)) => writer[was].name == reader[is].name,
         (Target::Scalar, Target::Scalar) => true,
         _ => false,
     };
     let mut is_same = |was: &Field, is: &Field| {
         let facts = |field: &Field| {
-            let Field { number, kind, repeated, required, map, utf8_validated, oneof, .. } = *field;
-            (number, kind, repeated, required, map, utf8_validated, oneof, field.legacy_closed_enum)
+            let Field {
+                number,
+                kind,
+                repeated,
+                required,
+                map,
+                utf8_validated,
+                oneof,
+                ..
+            } = *field;
+            (
+                number,
+                kind,
+                repeated,
+                required,
+                map,
+                utf8_validated,
+                oneof,
+                field.legacy_closed_enum,
+            )
         };
         facts(was) == facts(is)
             && (was.default_value(), was.features()) == (is.default_value(), is.features())
@@ -91,12 +132,23 @@ fn is_changed([writer, reader]: [&Pool; 2], [old, new]: [MessageId; 2], equal_en
     // Extension fields may be added and removed, and the package in their names may change.
     let extended = &writer[writer.with_extensions(old)];
     let new_fields = &reader[reader.with_extensions(new)].fields;
-    let mut both = new_fields.iter().filter_map(|it| Some((extended.field(it.number)?, it)));
+    let mut both = new_fields
+        .iter()
+        .filter_map(|it| Some((extended.field(it.number)?, it)));
     was.fields.len() != is.fields.len()
-        || (was.extensible, was.message_set, &was.features) != (is.extensible, is.message_set, &is.features)
+        || (was.extensible, was.message_set, &was.features)
+            != (is.extensible, is.message_set, &is.features)
         || (&old_file.language, &old_file.features) != (&new_file.language, &new_file.features)
-        || !was.oneofs.iter().map(|oneof| &oneof.features).eq(is.oneofs.iter().map(|oneof| &oneof.features))
-        || !was.fields.iter().zip(&is.fields).all(|(was, is)| was.name == is.name && is_same(was, is))
+        || !was
+            .oneofs
+            .iter()
+            .map(|oneof| &oneof.features)
+            .eq(is.oneofs.iter().map(|oneof| &oneof.features))
+        || !was
+            .fields
+            .iter()
+            .zip(&is.fields)
+            .all(|(was, is)| was.name == is.name && is_same(was, is))
         || !both.all(|(was, is)| is_same(was, is))
 }
 
@@ -117,7 +169,17 @@ struct Scanner<'s> {
 impl<'s> Scanner<'s> {
     fn new(pool: &'s Pool, side: Side, progress: &'s mut Progress) -> Self {
         let (path, files, scopes, enums, queued, messages) = Default::default();
-        Self { pool, side, progress, path, files, scopes, enums, queued, messages }
+        Self {
+            pool,
+            side,
+            progress,
+            path,
+            files,
+            scopes,
+            enums,
+            queued,
+            messages,
+        }
     }
 
     fn queue(&mut self, id: MessageId) {
@@ -131,7 +193,10 @@ impl<'s> Scanner<'s> {
         self.path = [&message.name, ""];
         self.charge(1);
         self.file(message.file, ElementId::Message(id));
-        self.add(message.extensible.then_some(&Unsupported::Extensible), ElementId::Message(id));
+        self.add(
+            message.extensible.then_some(&Unsupported::Extensible),
+            ElementId::Message(id),
+        );
         self.scopes(Some(id));
         self.charge(message.fields.len());
         for (at, field) in (0..).zip(&message.fields) {
@@ -162,8 +227,12 @@ impl<'s> Scanner<'s> {
                 self.enumeration(target, element(Aspect::Type));
                 if field.legacy_closed_enum && !self.pool[target].closed {
                     // This is the only such construct for which the broker prints the field number (contract, section 3).
-                    let violation = self.violation(&Unsupported::LegacyClosedEnum, element(Aspect::Type));
-                    self.progress.violations.push(Violation { field: Some(field.number), ..violation });
+                    let violation =
+                        self.violation(&Unsupported::LegacyClosedEnum, element(Aspect::Type));
+                    self.progress.violations.push(Violation {
+                        field: Some(field.number),
+                        ..violation
+                    });
                 }
             }
         }
@@ -216,12 +285,20 @@ impl<'s> Scanner<'s> {
     }
 
     fn violation(&self, detail: &Unsupported, element: ElementId) -> Violation {
-        let declarations = [Side::Writer, Side::Reader].map(|side| (side == self.side).then_some(element));
-        let facts = Facts::Unsupported { side: self.side, detail: detail.clone() };
+        let declarations =
+            [Side::Writer, Side::Reader].map(|side| (side == self.side).then_some(element));
+        let facts = Facts::Unsupported {
+            side: self.side,
+            detail: detail.clone(),
+        };
         Violation::new(&unsupported_feature::RULE, join(self.path), facts).at(declarations)
     }
 }
 
 fn join([message, member]: [&str; 2]) -> String {
-    if member.is_empty() { message.to_owned() } else { format!("{message}.{member}") }
+    if member.is_empty() {
+        message.to_owned()
+    } else {
+        format!("{message}.{member}")
+    }
 }

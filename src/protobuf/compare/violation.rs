@@ -30,12 +30,25 @@ pub struct Violation {
 impl Violation {
     pub(super) fn new(rule: &'static ReadRule, path: String, facts: Facts) -> Self {
         let (field, messages, replaced, omitted, impact) = Default::default();
-        Self { rule, path, field, facts, declarations: [None; 2], messages, replaced, omitted, impact }
+        Self {
+            rule,
+            path,
+            field,
+            facts,
+            declarations: [None; 2],
+            messages,
+            replaced,
+            omitted,
+            impact,
+        }
     }
 
     /// Points at the declarations that differ.
     pub(super) fn at(self, declarations: [Option<ElementId>; 2]) -> Self {
-        Self { declarations, ..self }
+        Self {
+            declarations,
+            ..self
+        }
     }
 
     /// Whether its rule is about JSON.
@@ -45,8 +58,12 @@ impl Violation {
 
     /// Adds a difference to those that are not listed. The hash is FNV-1a, because it is stored in `protoward.toml`.
     pub(super) fn omit(&mut self, name: &str, facts: &Facts) {
-        let Facts::Change { writer, reader } = facts else { return };
-        let bytes = [name, writer, reader].into_iter().flat_map(|text| text.bytes().chain([0]));
+        let Facts::Change { writer, reader } = facts else {
+            return;
+        };
+        let bytes = [name, writer, reader]
+            .into_iter()
+            .flat_map(|text| text.bytes().chain([0]));
         let step = |hash: u32, byte| (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193);
         self.omitted = Some(bytes.fold(self.omitted.unwrap_or(0x811c_9dc5), step));
     }

@@ -9,8 +9,8 @@ use super::violation::Violation;
 use crate::protobuf::impact::{Compared, uncertain_types};
 use crate::protobuf::matching::Start;
 use crate::protobuf::rules::{
-    Facts, READ_RULES, ReadRule, enum_value_not_readable, field_number_changed, not_compared, oneof_conflict,
-    required_field_not_guaranteed, type_changed,
+    Facts, READ_RULES, ReadRule, enum_value_not_readable, field_number_changed, not_compared,
+    oneof_conflict, required_field_not_guaranteed, type_changed,
 };
 use crate::protobuf::schema::element::Aspect;
 use crate::protobuf::schema::{
@@ -29,15 +29,35 @@ pub enum Scope {
 }
 
 /// Compares all pairs of messages that the starts reach. A topic has one start, two sets of files have many.
-pub(super) fn walk(pools: [&Pool; 2], starts: &[Start], scope: Scope, progress: &mut Progress) -> Compared {
+pub(super) fn walk(
+    pools: [&Pool; 2],
+    starts: &[Start],
+    scope: Scope,
+    progress: &mut Progress,
+) -> Compared {
     let [writer, reader] = pools;
     let (steps, compared, differences, names) = Default::default();
-    let mut walk = Walk { writer, reader, scope, progress, steps, compared, differences, names };
+    let mut walk = Walk {
+        writer,
+        reader,
+        scope,
+        progress,
+        steps,
+        compared,
+        differences,
+        names,
+    };
     walk.steps.reserve(starts.len());
     for Start { pair, replaced } in starts {
         if walk.is_new(*pair, *replaced) {
             let (pair, from) = (walk.with_extensions(*pair), to_u32(walk.steps.len()));
-            walk.steps.push(Step { pair, from, field: 0, depth: 0, replaced: *replaced });
+            walk.steps.push(Step {
+                pair,
+                from,
+                field: 0,
+                depth: 0,
+                replaced: *replaced,
+            });
         }
     }
     walk.charge(starts.len(), 0, None);
@@ -106,17 +126,27 @@ impl<'s> Walk<'s> {
             if written.is_some_and(|(_, written)| written.name == field.name) {
                 continue;
             }
-            let number =
-                numbers.get_or_init(|| numbers_by_name(writer, self.scope)).get(&*field.name).copied();
+            let number = numbers
+                .get_or_init(|| numbers_by_name(writer, self.scope))
+                .get(&*field.name)
+                .copied();
             if let Some(facts) = field_number_changed::check(number, field) {
-                let written = number.and_then(|number| writer.position(number)).map(to_u32);
+                let written = number
+                    .and_then(|number| writer.position(number))
+                    .map(to_u32);
                 self.add_field(&field_number_changed::RULE, facts, (written, index), at);
             }
         }
         for ((index, field), written) in fields().filter(|((_, field), _)| field.required) {
-            if let Some(facts) = required_field_not_guaranteed::check(written.map(|it| it.1), field) {
+            if let Some(facts) = required_field_not_guaranteed::check(written.map(|it| it.1), field)
+            {
                 let written = written.map(|it| it.0);
-                self.add_field(&required_field_not_guaranteed::RULE, facts, (written, index), at);
+                self.add_field(
+                    &required_field_not_guaranteed::RULE,
+                    facts,
+                    (written, index),
+                    at,
+                );
             }
         }
         self.compare_oneofs(at, writer, reader);
@@ -132,12 +162,23 @@ impl<'s> Walk<'s> {
 
     /// Compares only the names of two messages, because one of them is incomplete.
     fn compare_names(&mut self, at: usize, pair: [&Message; 2]) {
-        let Step { pair: ids, replaced, .. } = self.steps[at];
+        let Step {
+            pair: ids,
+            replaced,
+            ..
+        } = self.steps[at];
         if replaced.is_some() {
             let [writer, reader] = pair.map(|message| &*message.name);
             let declarations = ids.map(|id| Some(ElementId::Message(id)));
             let facts = Facts::change(writer, reader);
-            self.add(at, replaced, &not_compared::RULE, facts, (reader, 0), declarations);
+            self.add(
+                at,
+                replaced,
+                &not_compared::RULE,
+                facts,
+                (reader, 0),
+                declarations,
+            );
         }
     }
 
@@ -154,7 +195,14 @@ impl<'s> Walk<'s> {
                 let field = ElementId::Field(pair[0], written, Aspect::Whole);
                 let declarations = [field, ElementId::Oneof(pair[1], index)].map(Some);
                 let number = writer.fields[written as usize].number;
-                self.add(at, replaced, &oneof_conflict::RULE, facts, (&oneof.name, number), declarations);
+                self.add(
+                    at,
+                    replaced,
+                    &oneof_conflict::RULE,
+                    facts,
+                    (&oneof.name, number),
+                    declarations,
+                );
             }
         }
     }
@@ -166,14 +214,17 @@ impl<'s> Walk<'s> {
             return;
         }
         let mut has_other_type = false;
-        let applying = READ_RULES.iter().filter_map(|it| Some((*it, (it.check?)(written, read)?)));
+        let applying = READ_RULES
+            .iter()
+            .filter_map(|it| Some((*it, (it.check?)(written, read)?)));
         for (mut rule, mut facts) in applying {
             // Except for a default, whatever else differs follows from another type.
             if has_other_type && rule.aspect != Aspect::Default {
                 break;
             }
             if *rule == type_changed::RULE
-                && let Some([writer, reader]) = uncertain_types([self.writer, self.reader], [written, read])
+                && let Some([writer, reader]) =
+                    uncertain_types([self.writer, self.reader], [written, read])
             {
                 (rule, facts) = (&not_compared::RULE, Facts::change(writer, reader));
             }
@@ -181,8 +232,12 @@ impl<'s> Walk<'s> {
             has_other_type |= matches!(rule.aspect, Aspect::Whole | Aspect::Type);
         }
         match (written.target, read.target) {
-            (Target::Enum(writer), Target::Enum(reader)) => self.compare_enums(at, indices, [writer, reader]),
-            (Target::Message(old), Target::Message(new)) if !has_other_type || self.is_same([old, new]) => {
+            (Target::Enum(writer), Target::Enum(reader)) => {
+                self.compare_enums(at, indices, [writer, reader])
+            }
+            (Target::Message(old), Target::Message(new))
+                if !has_other_type || self.is_same([old, new]) =>
+            {
                 self.queue_messages(at, indices, [old, new]);
             }
             _ => {}
@@ -194,10 +249,12 @@ impl<'s> Walk<'s> {
         let [writer, reader] = [self.writer, self.reader];
         match fields.map(|field| field.target) {
             [Target::Message(message), Target::Enum(id)] => {
-                writer.is_incomplete(message) && self.is_version(&writer[message].name, &reader[id].name)
+                writer.is_incomplete(message)
+                    && self.is_version(&writer[message].name, &reader[id].name)
             }
             [Target::Enum(id), Target::Message(message)] => {
-                reader.is_incomplete(message) && self.is_version(&writer[id].name, &reader[message].name)
+                reader.is_incomplete(message)
+                    && self.is_version(&writer[id].name, &reader[message].name)
             }
             _ => false,
         }
@@ -215,7 +272,11 @@ impl<'s> Walk<'s> {
         let (writer, reader) = (&self.writer[pair[0]], &self.reader[pair[1]]);
         let are_entries = writer.map_entry && reader.map_entry;
         let names = [&*writer.name, &reader.name];
-        let replaced = if are_entries { from.replaced } else { self.replaced_type(from, indices, names) };
+        let replaced = if are_entries {
+            from.replaced
+        } else {
+            self.replaced_type(from, indices, names)
+        };
         if !self.is_new(pair, replaced) {
             return;
         }
@@ -223,11 +284,29 @@ impl<'s> Walk<'s> {
         let pair = self.with_extensions(pair);
         // Cycles of messages can lead to very many pairs. Other pairs are mostly among those that the walk started with.
         let is_limited_by_broker = self.scope == Scope::Topic && !self.progress.is_exceeded;
-        self.charge(if is_limited_by_broker || is_entry { 1 } else { 100 }, at, Some(indices[1]));
+        self.charge(
+            if is_limited_by_broker || is_entry {
+                1
+            } else {
+                100
+            },
+            at,
+            Some(indices[1]),
+        );
         self.steps.push(if from.depth < MAX_DEPTH {
-            Step { pair, from: to_u32(at), field: indices[1], depth: from.depth + 1, replaced }
+            Step {
+                pair,
+                from: to_u32(at),
+                field: indices[1],
+                depth: from.depth + 1,
+                replaced,
+            }
         } else {
-            Step { pair, replaced, ..from }
+            Step {
+                pair,
+                replaced,
+                ..from
+            }
         });
     }
 
@@ -244,28 +323,51 @@ impl<'s> Walk<'s> {
             return;
         }
         let values = writer.values.len().saturating_add(reader.values.len());
-        self.charge(values.saturating_mul(2).saturating_add(1), at, Some(indices[1]));
+        self.charge(
+            values.saturating_mul(2).saturating_add(1),
+            at,
+            Some(indices[1]),
+        );
         if self.progress.is_stopped() {
             return;
         }
         let replaced = self.replaced_type(from, indices, [&writer.name, &reader.name]);
-        for (facts, declarations) in enum_value_not_readable::check([self.writer, self.reader], pair) {
+        for (facts, declarations) in
+            enum_value_not_readable::check([self.writer, self.reader], pair)
+        {
             let rule = &enum_value_not_readable::RULE;
-            self.add(at, replaced, rule, facts, (&field.name, field.number), declarations);
+            self.add(
+                at,
+                replaced,
+                rule,
+                facts,
+                (&field.name, field.number),
+                declarations,
+            );
         }
     }
 
     /// Adds extension fields to messages if they count.
     fn with_extensions(&self, [writer, reader]: [MessageId; 2]) -> [MessageId; 2] {
-        let extended = || [self.writer.with_extensions(writer), self.reader.with_extensions(reader)];
-        if self.scope == Scope::Specification { extended() } else { [writer, reader] }
+        let extended = || {
+            [
+                self.writer.with_extensions(writer),
+                self.reader.with_extensions(reader),
+            ]
+        };
+        if self.scope == Scope::Specification {
+            extended()
+        } else {
+            [writer, reader]
+        }
     }
 
     /// Whether a pair still has to be compared.
     fn is_new(&mut self, pair: [MessageId; 2], replaced: Option<[ElementId; 2]>) -> bool {
         match replaced {
             Some(replaced) if self.scope != Scope::Topic => {
-                !self.compared.messages.contains(&pair) && self.compared.replaced.insert((pair, replaced))
+                !self.compared.messages.contains(&pair)
+                    && self.compared.replaced.insert((pair, replaced))
             }
             _ => self.compared.messages.insert(pair),
         }
@@ -273,7 +375,12 @@ impl<'s> Walk<'s> {
 
     /// If two fields use types that are not versions of each other, returns these fields, or those that already did so on the way
     /// here.
-    fn replaced_type(&self, from: Step, indices: [u32; 2], names: [&str; 2]) -> Option<[ElementId; 2]> {
+    fn replaced_type(
+        &self,
+        from: Step,
+        indices: [u32; 2],
+        names: [&str; 2],
+    ) -> Option<[ElementId; 2]> {
         if self.is_version(names[0], names[1]) {
             return None;
         }
@@ -288,9 +395,14 @@ impl<'s> Walk<'s> {
             return writer == reader;
         }
         let names = |pool: &'s Pool| {
-            pool.type_names().map(|it| (it, true)).chain(pool.unknown_types().map(|it| (it, false))).collect()
+            pool.type_names()
+                .map(|it| (it, true))
+                .chain(pool.unknown_types().map(|it| (it, false)))
+                .collect()
         };
-        let [written, read] = self.names.get_or_init(|| [names(self.writer), names(self.reader)]);
+        let [written, read] = self
+            .names
+            .get_or_init(|| [names(self.writer), names(self.reader)]);
         if written.get(writer) == Some(&false) || read.get(reader) == Some(&false) {
             // The name is all that can be compared.
             return is_short_for(writer, reader) || is_short_for(reader, writer);
@@ -299,12 +411,29 @@ impl<'s> Walk<'s> {
     }
 
     /// Adds a violation at a field of the reader's message, and at a field of the writer's if there is one.
-    fn add_field(&mut self, rule: &'static ReadRule, facts: Facts, (written, index): Indices, at: usize) {
-        let Step { pair: [writer, reader], replaced, .. } = self.steps[at];
+    fn add_field(
+        &mut self,
+        rule: &'static ReadRule,
+        facts: Facts,
+        (written, index): Indices,
+        at: usize,
+    ) {
+        let Step {
+            pair: [writer, reader],
+            replaced,
+            ..
+        } = self.steps[at];
         let field = &self.reader[reader].fields[index as usize];
         let written = written.map(|written| ElementId::Field(writer, written, rule.aspect));
         let read = ElementId::Field(reader, index, rule.aspect);
-        self.add(at, replaced, rule, facts, (&field.name, field.number), [written, Some(read)]);
+        self.add(
+            at,
+            replaced,
+            rule,
+            facts,
+            (&field.name, field.number),
+            [written, Some(read)],
+        );
     }
 
     fn add(
@@ -323,15 +452,25 @@ impl<'s> Walk<'s> {
             }
             (*count, *last) = (*count + 1, self.progress.violations.len());
         }
-        let violation =
-            Violation::new(rule, path(&self.steps, self.reader, at, Some(name)), facts).at(declarations);
+        let violation = Violation::new(rule, path(&self.steps, self.reader, at, Some(name)), facts)
+            .at(declarations);
         let messages = Some(self.steps[at].pair);
-        self.progress.violations.push(Violation { field: Some(number), messages, replaced, ..violation });
+        self.progress.violations.push(Violation {
+            field: Some(number),
+            messages,
+            replaced,
+            ..violation
+        });
     }
 
     /// Charges work at a step, or at a field of its reader's message.
     fn charge(&mut self, amount: usize, at: usize, field: Option<u32>) {
-        let Self { steps, reader, progress, .. } = self;
+        let Self {
+            steps,
+            reader,
+            progress,
+            ..
+        } = self;
         progress.charge(amount, || {
             let name = field.map(|field| &*reader[steps[at].pair[1]].fields[field as usize].name);
             path(steps, reader, at, name)
@@ -356,7 +495,10 @@ fn path(steps: &[Step], reader: &Pool, mut at: usize, member: Option<&str>) -> S
 fn match_by_number<'m>(writer: &'m Message, reader: &Message) -> Vec<Option<(u32, &'m Field)>> {
     let mut written = (0..).zip(&writer.fields).peekable();
     let matched = reader.fields.iter().map(|field| {
-        while written.next_if(|(_, it)| it.number < field.number).is_some() {}
+        while written
+            .next_if(|(_, it)| it.number < field.number)
+            .is_some()
+        {}
         written.next_if(|(_, it)| it.number == field.number)
     });
     matched.collect()
@@ -364,7 +506,17 @@ fn match_by_number<'m>(writer: &'m Message, reader: &Message) -> Vec<Option<(u32
 
 /// The numbers of the writer's fields by name. The broker also counts extensions that are declared inside the message.
 fn numbers_by_name(writer: &Message, scope: Scope) -> HashMap<&str, i32> {
-    let extensions = writer.extensions.iter().filter(|_| scope != Scope::Specification);
+    let extensions = writer
+        .extensions
+        .iter()
+        .filter(|_| scope != Scope::Specification);
     let extensions = extensions.map(|(name, number)| (&**name, *number));
-    extensions.chain(writer.fields.iter().map(|field| (&*field.name, field.number))).collect()
+    extensions
+        .chain(
+            writer
+                .fields
+                .iter()
+                .map(|field| (&*field.name, field.number)),
+        )
+        .collect()
 }

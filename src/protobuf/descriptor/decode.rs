@@ -10,8 +10,8 @@ use itertools::Itertools;
 use super::features::{EDITIONS, JAVA};
 use super::options::{Behavior, Behaviors, KEPT, Options, Place, Written};
 use super::types::{
-    EnumDescriptor, EnumValueDescriptor, FieldDescriptor, FileDescriptor, Kind, Label, MessageDescriptor,
-    MethodDescriptor, OneofDescriptor, Raw, ServiceDescriptor,
+    EnumDescriptor, EnumValueDescriptor, FieldDescriptor, FileDescriptor, Kind, Label,
+    MessageDescriptor, MethodDescriptor, OneofDescriptor, Raw, ServiceDescriptor,
 };
 use super::wire::{Fields, Value, WireError, int};
 
@@ -21,7 +21,8 @@ type Result<T> = std::result::Result<T, WireError>;
 pub const MAX_DECLARED: usize = 2_000_000;
 
 /// The error for schemas that declare more.
-pub const TOO_MANY: &str = "more than 2000000 messages, fields and values (long names count several times)";
+pub const TOO_MANY: &str =
+    "more than 2000000 messages, fields and values (long names count several times)";
 
 /// Reads all files of an encoded `FileDescriptorSet`, in order.
 ///
@@ -31,7 +32,10 @@ pub const TOO_MANY: &str = "more than 2000000 messages, fields and values (long 
 /// error counts from the start of the message that contains it.
 pub fn decode_set(bytes: &[u8]) -> Result<Vec<FileDescriptor<'_>>> {
     let (mut files, mut left) = (Vec::new(), MAX_DECLARED);
-    let mut reader = Reader { fields: Fields::new(bytes), left: &mut left };
+    let mut reader = Reader {
+        fields: Fields::new(bytes),
+        left: &mut left,
+    };
     while let Some((number, value)) = reader.fields.next()? {
         if let (1, Value::Bytes(b)) = (number, value) {
             let file = file(reader.nested(b)?)?;
@@ -49,7 +53,10 @@ pub fn decode_set(bytes: &[u8]) -> Result<Vec<FileDescriptor<'_>>> {
 /// As for [`decode_set`].
 pub fn decode_file(bytes: &[u8]) -> Result<(FileDescriptor<'_>, usize)> {
     let mut left = MAX_DECLARED;
-    let file = file(Reader { fields: Fields::new(bytes), left: &mut left })?;
+    let file = file(Reader {
+        fields: Fields::new(bytes),
+        left: &mut left,
+    })?;
     let declared = (MAX_DECLARED - left).saturating_add(file.cost_of_long_names());
     Ok((file, declared))
 }
@@ -69,11 +76,17 @@ type Flags<'f> = [(u32, &'f mut Option<bool>)];
 
 impl<'a> Reader<'a, '_> {
     fn nested(&mut self, bytes: &'a [u8]) -> Result<Reader<'a, '_>> {
-        Ok(Reader { fields: self.fields.nested(bytes)?, left: self.left })
+        Ok(Reader {
+            fields: self.fields.nested(bytes)?,
+            left: self.left,
+        })
     }
 
     fn declare(&mut self, count: usize) -> Result<()> {
-        let too_many = WireError { what: TOO_MANY, at: self.fields.position() };
+        let too_many = WireError {
+            what: TOO_MANY,
+            at: self.fields.position(),
+        };
         *self.left = self.left.checked_sub(count).ok_or(too_many)?;
         Ok(())
     }
@@ -82,7 +95,12 @@ impl<'a> Reader<'a, '_> {
     /// memory only if they are within the limit: two bytes of input can take up hundreds of bytes in memory.
     fn push<T>(&mut self, list: &mut Vec<T>, number: u32, element: T) -> Result<()> {
         if list.is_empty() {
-            let count = 1 + self.fields.clone().well_formed().filter(|(other, _)| *other == number).count();
+            let count = 1 + self
+                .fields
+                .clone()
+                .well_formed()
+                .filter(|(other, _)| *other == number)
+                .count();
             self.declare(count)?;
             list.reserve_exact(count);
         }
@@ -91,13 +109,25 @@ impl<'a> Reader<'a, '_> {
     }
 
     /// Like [`Self::push`], for an encoded message.
-    fn add<T>(&mut self, list: &mut Vec<T>, number: u32, b: &'a [u8], decode: Decode<'a, T>) -> Result<()> {
+    fn add<T>(
+        &mut self,
+        list: &mut Vec<T>,
+        number: u32,
+        b: &'a [u8],
+        decode: Decode<'a, T>,
+    ) -> Result<()> {
         let element = decode(self.nested(b)?)?;
         self.push(list, number, element)
     }
 
     /// Reads an options message. Its feature set is in the field `wanted`.
-    fn options(&self, b: &'a [u8], wanted: u32, features: &mut Raw, flags: &mut Flags<'_>) -> Result<()> {
+    fn options(
+        &self,
+        b: &'a [u8],
+        wanted: u32,
+        features: &mut Raw,
+        flags: &mut Flags<'_>,
+    ) -> Result<()> {
         let mut options = self.fields.nested(b)?;
         while let Some((number, value)) = options.next()? {
             if let (true, Value::Bytes(b)) = (number == wanted, value) {
@@ -135,13 +165,20 @@ fn file<'a>(mut reader: Reader<'a, '_>) -> Result<FileDescriptor<'a>> {
             (6, Value::Bytes(b)) => reader.add(&mut file.services, number, b, service)?,
             (7, Value::Bytes(b)) => reader.add(&mut file.extensions, number, b, field)?,
             (8, Value::Bytes(b)) => {
-                reader.options(b, 50, &mut file.features, &mut [(27, &mut file.java_string_check_utf8)])?;
+                reader.options(
+                    b,
+                    50,
+                    &mut file.features,
+                    &mut [(27, &mut file.java_string_check_utf8)],
+                )?;
                 keep(b, Place::File, &mut file.options);
             }
             (10, value) => add_numbers(&mut file.public_dependencies, value)?,
             (11, value) => add_numbers(&mut file.weak_dependencies, value)?,
             (12, Value::Bytes(b)) => file.syntax = text(b),
-            (14, Value::Varint(v)) if EDITIONS.iter().any(|it| it.0 == int(v)) => file.edition = Some(int(v)),
+            (14, Value::Varint(v)) if EDITIONS.iter().any(|it| it.0 == int(v)) => {
+                file.edition = Some(int(v))
+            }
             (15, Value::Bytes(b)) => reader.push(&mut file.option_dependencies, number, text(b))?,
             _ => {}
         }
@@ -161,7 +198,12 @@ fn message<'a>(mut reader: Reader<'a, '_>) -> Result<MessageDescriptor<'a>> {
             5 => reader.add(&mut out.extension_ranges, number, b, range)?,
             6 => reader.add(&mut out.extensions, number, b, field)?,
             7 => {
-                reader.options(b, 12, &mut out.features, &mut [(1, &mut is_set), (7, &mut is_entry)])?;
+                reader.options(
+                    b,
+                    12,
+                    &mut out.features,
+                    &mut [(1, &mut is_set), (7, &mut is_entry)],
+                )?;
                 keep(b, Place::Message, &mut out.options);
                 out.is_deprecated |= is_deprecated(b, 3);
             }
@@ -174,7 +216,10 @@ fn message<'a>(mut reader: Reader<'a, '_>) -> Result<MessageDescriptor<'a>> {
     out.message_set_wire_format = is_set == Some(true);
     out.map_entry = is_entry == Some(true);
     // Compilers repeat the features of a map field on its key and value.
-    out.fields.iter_mut().filter(|_| out.map_entry).for_each(|it| it.options = Options::NONE);
+    out.fields
+        .iter_mut()
+        .filter(|_| out.map_entry)
+        .for_each(|it| it.options = Options::NONE);
     Ok(out)
 }
 
@@ -247,7 +292,10 @@ fn enumeration<'a>(mut reader: Reader<'a, '_>) -> Result<EnumDescriptor<'a>> {
             _ => {}
         }
     }
-    Ok(EnumDescriptor { allow_alias: allow_alias == Some(true), ..out })
+    Ok(EnumDescriptor {
+        allow_alias: allow_alias == Some(true),
+        ..out
+    })
 }
 
 fn enum_value<'a>(mut reader: Reader<'a, '_>) -> Result<EnumValueDescriptor<'a>> {
@@ -302,7 +350,10 @@ fn method<'a>(mut reader: Reader<'a, '_>) -> Result<MethodDescriptor<'a>> {
 fn keep(encoded: &[u8], place: Place, options: &mut Options) {
     let (mut fields, mut start) = (Fields::new(encoded), 0);
     while let Ok(Some((number, _))) = fields.next() {
-        if let Some((index, _)) = (0..).zip(&KEPT).find(|(_, it)| (it.0, it.2) == (place, number)) {
+        if let Some((index, _)) = (0..)
+            .zip(&KEPT)
+            .find(|(_, it)| (it.0, it.2) == (place, number))
+        {
             options.add(index, Written::Encoded(&encoded[start..fields.position()]));
         }
         start = fields.position();
@@ -310,7 +361,9 @@ fn keep(encoded: &[u8], place: Place, options: &mut Options) {
 }
 
 fn add_behaviors(options: &[u8], behaviors: &mut Behaviors) {
-    let records = Fields::new(options).well_formed().filter(|(number, _)| *number == Behaviors::OPTION.1);
+    let records = Fields::new(options)
+        .well_formed()
+        .filter(|(number, _)| *number == Behaviors::OPTION.1);
     for number in records.flat_map(|(_, value)| value.numbers().map_while(Result::ok)) {
         behaviors.add(Behavior::from_repr(number.cast_unsigned() as usize));
     }
@@ -318,7 +371,9 @@ fn add_behaviors(options: &[u8], behaviors: &mut Behaviors) {
 
 /// Whether encoded options set `deprecated`, which has this number in them.
 fn is_deprecated(options: &[u8], number: u32) -> bool {
-    Fields::new(options).well_formed().any(|option| option == (number, Value::Varint(1)))
+    Fields::new(options)
+        .well_formed()
+        .any(|option| option == (number, Value::Varint(1)))
 }
 
 fn text(bytes: &[u8]) -> Cow<'_, str> {
@@ -326,5 +381,7 @@ fn text(bytes: &[u8]) -> Cow<'_, str> {
 }
 
 fn add_numbers(list: &mut Vec<i32>, value: Value<'_>) -> Result<()> {
-    value.numbers().process_results(|numbers| list.extend(numbers))
+    value
+        .numbers()
+        .process_results(|numbers| list.extend(numbers))
 }

@@ -34,8 +34,12 @@ impl PartialEq for DefaultValue {
         match (self, other) {
             (Self::Int32(a), Self::Int32(b)) | (Self::Enum(a), Self::Enum(b)) => a == b,
             (Self::Int64(a), Self::Int64(b)) => a == b,
-            (Self::Float(a), Self::Float(b)) => a.to_bits() == b.to_bits() || a.is_nan() && b.is_nan(),
-            (Self::Double(a), Self::Double(b)) => a.to_bits() == b.to_bits() || a.is_nan() && b.is_nan(),
+            (Self::Float(a), Self::Float(b)) => {
+                a.to_bits() == b.to_bits() || a.is_nan() && b.is_nan()
+            }
+            (Self::Double(a), Self::Double(b)) => {
+                a.to_bits() == b.to_bits() || a.is_nan() && b.is_nan()
+            }
             (Self::Bool(a), Self::Bool(b)) => a == b,
             (Self::String(a), Self::String(b)) => a == b,
             (Self::Bytes(a), Self::Bytes(b)) => a == b,
@@ -62,8 +66,12 @@ impl DefaultValue {
     /// The zero or empty value of a type. Messages have none.
     pub fn zero(kind: Kind) -> Option<&'static Self> {
         Some(match kind {
-            Kind::Int32 | Kind::Sint32 | Kind::Sfixed32 | Kind::Uint32 | Kind::Fixed32 => &Self::Int32(0),
-            Kind::Int64 | Kind::Sint64 | Kind::Sfixed64 | Kind::Uint64 | Kind::Fixed64 => &Self::Int64(0),
+            Kind::Int32 | Kind::Sint32 | Kind::Sfixed32 | Kind::Uint32 | Kind::Fixed32 => {
+                &Self::Int32(0)
+            }
+            Kind::Int64 | Kind::Sint64 | Kind::Sfixed64 | Kind::Uint64 | Kind::Fixed64 => {
+                &Self::Int64(0)
+            }
             Kind::Float => &Self::Float(0.0),
             Kind::Double => &Self::Double(0.0),
             Kind::Bool => &Self::Bool(false),
@@ -78,7 +86,9 @@ impl DefaultValue {
     pub fn parse(kind: Kind, text: &str) -> Option<Self> {
         let long = |signed, bits| integer(text, signed, bits).map(u64::cast_signed);
         Some(match kind {
-            Kind::Int32 | Kind::Sint32 | Kind::Sfixed32 => Self::Int32(int(integer(text, true, 31)?)),
+            Kind::Int32 | Kind::Sint32 | Kind::Sfixed32 => {
+                Self::Int32(int(integer(text, true, 31)?))
+            }
             Kind::Uint32 | Kind::Fixed32 => Self::Int32(int(integer(text, false, 32)?)),
             Kind::Int64 | Kind::Sint64 | Kind::Sfixed64 => Self::Int64(long(true, 63)?),
             Kind::Uint64 | Kind::Fixed64 => Self::Int64(long(false, 64)?),
@@ -94,8 +104,10 @@ impl DefaultValue {
 
 /// Reads an integer of at most `bits` bits: decimal, hexadecimal after `0x`, or octal after `0`. Returns its two's complement.
 fn integer(text: &str, signed: bool, bits: u32) -> Option<u64> {
-    let (negative, rest) =
-        text.strip_prefix('-').filter(|_| signed).map_or((false, text), |rest| (true, rest));
+    let (negative, rest) = text
+        .strip_prefix('-')
+        .filter(|_| signed)
+        .map_or((false, text), |rest| (true, rest));
     let (radix, digits) = match rest.strip_prefix("0x") {
         Some(digits) => (16, digits),
         None if rest.starts_with('0') => (8, rest),
@@ -105,8 +117,12 @@ fn integer(text: &str, signed: bool, bits: u32) -> Option<u64> {
     let value = if negative { -value } else { value };
     let length = i128::BITS - if value < 0 { !value } else { value }.leading_zeros();
     // Java accepts a second minus sign, but not in unsigned integers of 32 bits.
-    let refused = length > bits || !signed && text.starts_with('-') || !signed && bits == 32 && value < 0;
-    #[expect(clippy::cast_possible_truncation, reason = "at most 64 bits are left, and they do not change")]
+    let refused =
+        length > bits || !signed && text.starts_with('-') || !signed && bits == 32 && value < 0;
+    #[expect(
+        clippy::cast_possible_truncation,
+        reason = "at most 64 bits are left, and they do not change"
+    )]
     (!refused).then_some(value.cast_unsigned() as u64)
 }
 
@@ -120,9 +136,14 @@ fn float(text: &str) -> Option<(f64, f32)> {
         _ => text.trim_matches(|c| c <= ' '),
     };
     let unsigned = text.strip_prefix(['-', '+']).unwrap_or(text);
-    let digits = unsigned.strip_suffix(['f', 'F', 'd', 'D']).unwrap_or(unsigned);
+    let digits = unsigned
+        .strip_suffix(['f', 'F', 'd', 'D'])
+        .unwrap_or(unsigned);
     let is_start = |c: char| c.is_ascii_digit() || c == '.';
-    let (double, float) = match digits.strip_prefix("0x").or_else(|| digits.strip_prefix("0X")) {
+    let (double, float) = match digits
+        .strip_prefix("0x")
+        .or_else(|| digits.strip_prefix("0X"))
+    {
         _ if unsigned == "NaN" => (f64::NAN, f32::NAN),
         _ if unsigned == "Infinity" => (f64::INFINITY, f32::INFINITY),
         Some(digits) => hexadecimal(digits)?,
@@ -130,16 +151,26 @@ fn float(text: &str) -> Option<(f64, f32)> {
         None if digits.starts_with(is_start) => (digits.parse().ok()?, digits.parse().ok()?),
         None => return None,
     };
-    Some(if text.starts_with('-') { (-double, -float) } else { (double, float) })
+    Some(if text.starts_with('-') {
+        (-double, -float)
+    } else {
+        (double, float)
+    })
 }
 
 /// Reads a hexadecimal float after its `0x`. If it has more than 53 bits, it may be rounded twice, which does not matter:
 /// no compiler writes such defaults.
-#[expect(clippy::cast_possible_truncation, reason = "a `float` is rounded to 32 bits")]
+#[expect(
+    clippy::cast_possible_truncation,
+    reason = "a `float` is rounded to 32 bits"
+)]
 fn hexadecimal(text: &str) -> Option<(f64, f32)> {
     let (mantissa, exponent) = text.split_once(['p', 'P'])?;
     let (whole, fraction) = mantissa.split_once('.').unwrap_or((mantissa, ""));
-    let mut digits = whole.chars().chain(fraction.chars()).map(|it| it.to_digit(16).map(f64::from));
+    let mut digits = whole
+        .chars()
+        .chain(fraction.chars())
+        .map(|it| it.to_digit(16).map(f64::from));
     let first = digits.next()??;
     let mut value = digits.try_fold(first, |value, digit| Some(value * 16.0 + digit?))?;
     let exponent = exponent.parse::<i32>().ok()?.clamp(-9_999, 9_999);
@@ -157,13 +188,22 @@ fn hexadecimal(text: &str) -> Option<(f64, f32)> {
 fn java_float(value: impl Copy + Into<f64> + fmt::Debug + fmt::UpperExp) -> String {
     let size = value.into().abs();
     if size.is_infinite() {
-        return if value.into() > 0.0 { "Infinity" } else { "-Infinity" }.to_owned();
+        return if value.into() > 0.0 {
+            "Infinity"
+        } else {
+            "-Infinity"
+        }
+        .to_owned();
     }
     if size.is_nan() || size == 0.0 || (1e-3..1e7).contains(&size) {
         return format!("{value:?}");
     }
     let shortest = format!("{value:E}");
-    if shortest.contains('.') { shortest } else { format!("{value:.1E}") }
+    if shortest.contains('.') {
+        shortest
+    } else {
+        format!("{value:.1E}")
+    }
 }
 
 /// Replaces C escape sequences. Returns `None` if one is invalid. Sources may also contain `\X41` and surrogates.
@@ -189,7 +229,12 @@ pub fn unescape(text: &[u8], is_source: bool) -> Option<Vec<u8>> {
 }
 
 /// Reads a character that is written as `length` hexadecimal digits.
-fn unicode_escape(rest: &mut &[u8], length: usize, is_source: bool, out: &mut Vec<u8>) -> Option<()> {
+fn unicode_escape(
+    rest: &mut &[u8],
+    length: usize,
+    is_source: bool,
+    out: &mut Vec<u8>,
+) -> Option<()> {
     let (mut value, _) = digits(rest, 16, length).filter(|(_, found)| *found == length)?;
     if is_source
         && (0xd800..0xdc00).contains(&value)
@@ -211,7 +256,11 @@ fn unicode_escape(rest: &mut &[u8], length: usize, is_source: bool, out: &mut Ve
 
 /// Reads from one to `most` digits. Returns their value and how many there were.
 fn digits(rest: &mut &[u8], radix: u32, most: usize) -> Option<(u32, usize)> {
-    let length = rest.iter().take(most).take_while(|byte| char::from(**byte).is_digit(radix)).count();
+    let length = rest
+        .iter()
+        .take(most)
+        .take_while(|byte| char::from(**byte).is_digit(radix))
+        .count();
     let digits = str::from_utf8(rest.split_off(..length)?).ok()?;
     Some((u32::from_str_radix(digits, radix).ok()?, length))
 }
@@ -266,7 +315,10 @@ mod tests {
         assert_eq!(shown(Kind::Uint32, "-1"), "refused");
         assert_eq!(shown(Kind::Uint64, "18446744073709551615"), "-1");
         assert_eq!(shown(Kind::Uint64, "18446744073709551616"), "refused");
-        assert_eq!(shown(Kind::Int64, "-9223372036854775808"), "-9223372036854775808");
+        assert_eq!(
+            shown(Kind::Int64, "-9223372036854775808"),
+            "-9223372036854775808"
+        );
         assert_eq!(shown(Kind::Int64, "9223372036854775808"), "refused");
     }
 
@@ -314,8 +366,14 @@ mod tests {
         assert_eq!(shown(Kind::Float, "0.1"), "0.1");
         assert_eq!(shown(Kind::Float, "123456789"), "1.2345679E8");
         assert_eq!(shown(Kind::Float, "0x1p-149"), "1.4E-45");
-        assert_ne!(DefaultValue::parse(Kind::Float, "0"), DefaultValue::parse(Kind::Float, "-0"));
-        assert_eq!(DefaultValue::parse(Kind::Float, "nan"), DefaultValue::parse(Kind::Float, "-NaN"));
+        assert_ne!(
+            DefaultValue::parse(Kind::Float, "0"),
+            DefaultValue::parse(Kind::Float, "-0")
+        );
+        assert_eq!(
+            DefaultValue::parse(Kind::Float, "nan"),
+            DefaultValue::parse(Kind::Float, "-NaN")
+        );
     }
 
     #[test]
@@ -338,7 +396,11 @@ mod tests {
             ("\\18", Some(b"\x018")),
             ("\\x414", Some(b"A4")),
         ] {
-            assert_eq!(unescape(text.as_bytes(), false).as_deref(), value, "{text:?}");
+            assert_eq!(
+                unescape(text.as_bytes(), false).as_deref(),
+                value,
+                "{text:?}"
+            );
         }
     }
 }

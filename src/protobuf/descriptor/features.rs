@@ -55,7 +55,10 @@ pub const EDITIONS: [(i32, &str); 14] = [
 
 /// The name of a `google.protobuf.Edition`.
 fn edition_name(number: i32) -> &'static str {
-    EDITIONS.iter().find(|(known, _)| *known == number).map_or("EDITION_UNKNOWN", |(_, name)| name)
+    EDITIONS
+        .iter()
+        .find(|(known, _)| *known == number)
+        .map_or("EDITION_UNKNOWN", |(_, name)| name)
 }
 
 /// The edition whose defaults apply to a file: [`PROTO2`], [`PROTO3`] or [`EDITION_2023`]. For every feature that
@@ -80,7 +83,10 @@ pub fn refused_edition(file: &FileDescriptor<'_>) -> Option<&'static str> {
 pub fn unsupported_language(file: &FileDescriptor<'_>) -> Option<Unsupported> {
     match (&*file.syntax, file.edition) {
         ("" | "proto2" | "proto3", None) | ("editions", Some(EDITION_2023 | EDITION_2024)) => None,
-        (syntax, it) => Some(Unsupported::Language { syntax: syntax.into(), edition: it.unwrap_or(0) }),
+        (syntax, it) => Some(Unsupported::Language {
+            syntax: syntax.into(),
+            edition: it.unwrap_or(0),
+        }),
     }
 }
 
@@ -96,27 +102,74 @@ pub fn dialect(file: &FileDescriptor<'_>) -> String {
 /// The features of `google.protobuf.FeatureSet`, starting with number 1, and the names of their values, starting with
 /// 0. The reference runtime does not know the values with an empty name.
 pub static FEATURES: [(&str, &[&str]); 9] = [
-    ("field_presence", &["FIELD_PRESENCE_UNKNOWN", "EXPLICIT", "IMPLICIT", "LEGACY_REQUIRED"]),
+    (
+        "field_presence",
+        &[
+            "FIELD_PRESENCE_UNKNOWN",
+            "EXPLICIT",
+            "IMPLICIT",
+            "LEGACY_REQUIRED",
+        ],
+    ),
     ("enum_type", &["ENUM_TYPE_UNKNOWN", "OPEN", "CLOSED"]),
-    ("repeated_field_encoding", &["REPEATED_FIELD_ENCODING_UNKNOWN", "PACKED", "EXPANDED"]),
-    ("utf8_validation", &["UTF8_VALIDATION_UNKNOWN", "", "VERIFY", "NONE"]),
-    ("message_encoding", &["MESSAGE_ENCODING_UNKNOWN", "LENGTH_PREFIXED", "DELIMITED"]),
-    ("json_format", &["JSON_FORMAT_UNKNOWN", "ALLOW", "LEGACY_BEST_EFFORT"]),
-    ("enforce_naming_style", &["ENFORCE_NAMING_STYLE_UNKNOWN", "STYLE2024", "STYLE_LEGACY", "STYLE2026"]),
+    (
+        "repeated_field_encoding",
+        &["REPEATED_FIELD_ENCODING_UNKNOWN", "PACKED", "EXPANDED"],
+    ),
+    (
+        "utf8_validation",
+        &["UTF8_VALIDATION_UNKNOWN", "", "VERIFY", "NONE"],
+    ),
+    (
+        "message_encoding",
+        &["MESSAGE_ENCODING_UNKNOWN", "LENGTH_PREFIXED", "DELIMITED"],
+    ),
+    (
+        "json_format",
+        &["JSON_FORMAT_UNKNOWN", "ALLOW", "LEGACY_BEST_EFFORT"],
+    ),
+    (
+        "enforce_naming_style",
+        &[
+            "ENFORCE_NAMING_STYLE_UNKNOWN",
+            "STYLE2024",
+            "STYLE_LEGACY",
+            "STYLE2026",
+        ],
+    ),
     (
         "default_symbol_visibility",
-        &["DEFAULT_SYMBOL_VISIBILITY_UNKNOWN", "EXPORT_ALL", "EXPORT_TOP_LEVEL", "LOCAL_ALL", "STRICT"],
+        &[
+            "DEFAULT_SYMBOL_VISIBILITY_UNKNOWN",
+            "EXPORT_ALL",
+            "EXPORT_TOP_LEVEL",
+            "LOCAL_ALL",
+            "STRICT",
+        ],
     ),
-    ("enforce_proto_limits", &["PROTO_LIMITS_UNKNOWN", "LEGACY_NO_EXPLICIT_LIMITS", "PROTO_LIMITS2026"]),
+    (
+        "enforce_proto_limits",
+        &[
+            "PROTO_LIMITS_UNKNOWN",
+            "LEGACY_NO_EXPLICIT_LIMITS",
+            "PROTO_LIMITS2026",
+        ],
+    ),
 ];
 
 /// The same for `pb.JavaFeatures`.
 pub static JAVA_FEATURES: [(&str, &[&str]); 5] = [
     ("legacy_closed_enum", &["false", "true"]),
-    ("utf8_validation", &["UTF8_VALIDATION_UNKNOWN", "DEFAULT", "VERIFY"]),
+    (
+        "utf8_validation",
+        &["UTF8_VALIDATION_UNKNOWN", "DEFAULT", "VERIFY"],
+    ),
     ("large_enum", &["false", "true"]),
     ("use_old_outer_classname_default", &["false", "true"]),
-    ("nest_in_file_class", &["NEST_IN_FILE_CLASS_UNKNOWN", "NO", "YES", "LEGACY"]),
+    (
+        "nest_in_file_class",
+        &["NEST_IN_FILE_CLASS_UNKNOWN", "NO", "YES", "LEGACY"],
+    ),
 ];
 
 /// The field of `google.protobuf.FeatureSet` that contains the Java features.
@@ -129,7 +182,9 @@ fn settings(features: &[u8], is_java: bool) -> Vec<(bool, u32, Option<usize>)> {
     let mut out = Vec::new();
     // Reading stops at malformed bytes, which no compiler writes.
     for (number, value) in Fields::new(features).well_formed() {
-        let names = known.get(number as usize - 1).map_or(&[][..], |feature| feature.1);
+        let names = known
+            .get(number as usize - 1)
+            .map_or(&[][..], |feature| feature.1);
         let value = match value {
             Value::Bytes(java) if number == JAVA && !is_java => {
                 out.extend(settings(java, true));
@@ -149,11 +204,16 @@ fn settings(features: &[u8], is_java: bool) -> Vec<(bool, u32, Option<usize>)> {
 pub fn unsupported(features: &[u8]) -> Option<Box<Unsupported>> {
     let settings = Some(settings(features, false)).filter(|it| !it.is_empty())?;
     let unknown = |java: bool| {
-        let unknown = settings.iter().filter(|(is_java, _, value)| *is_java == java && value.is_none());
+        let unknown = settings
+            .iter()
+            .filter(|(is_java, _, value)| *is_java == java && value.is_none());
         unknown.map(|(_, number, _)| *number).min()
     };
     let has_unknown_value = |java: bool, number: u32| {
-        let mut values = settings.iter().filter(|it| (it.0, it.1) == (java, number)).filter_map(|it| it.2);
+        let mut values = settings
+            .iter()
+            .filter(|it| (it.0, it.1) == (java, number))
+            .filter_map(|it| it.2);
         values.next_back() == Some(0)
     };
     let found = if let Some(number) = unknown(false) {
@@ -164,7 +224,8 @@ pub fn unsupported(features: &[u8]) -> Option<Box<Unsupported>> {
     } else if let Some(number) = unknown(true) {
         format!("unknown Java feature field {number}")
     } else {
-        has_unknown_value(true, 2).then(|| "java.utf8_validation=UTF8_VALIDATION_UNKNOWN".to_owned())?
+        has_unknown_value(true, 2)
+            .then(|| "java.utf8_validation=UTF8_VALIDATION_UNKNOWN".to_owned())?
     };
     Some(Box::new(Unsupported::Feature(found)))
 }

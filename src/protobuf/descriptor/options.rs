@@ -85,7 +85,9 @@ impl Options {
         match written {
             // Strings do not span lines, so indentation means nothing.
             Written::Text(_) => {
-                bytes.split_inclusive(|it| *it == b'\n').for_each(|it| all.extend(it.trim_ascii_start()));
+                bytes
+                    .split_inclusive(|it| *it == b'\n')
+                    .for_each(|it| all.extend(it.trim_ascii_start()));
             }
             Written::Encoded(_) => all.extend(bytes),
         }
@@ -100,7 +102,11 @@ impl Options {
             let (&[kind, length @ ..], after) = rest.split_first_chunk::<5>()?;
             let bytes;
             (bytes, rest) = after.split_at_checked(u32::from_le_bytes(length) as usize)?;
-            let written = if kind % 2 == 1 { Written::Text(bytes) } else { Written::Encoded(bytes) };
+            let written = if kind % 2 == 1 {
+                Written::Text(bytes)
+            } else {
+                Written::Encoded(bytes)
+            };
             Some((KEPT[usize::from(kind / 2)].1, written))
         })
     }
@@ -160,7 +166,11 @@ impl Behaviors {
 /// `REQUIRED, IMMUTABLE`.
 impl fmt::Display for Behaviors {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let names = Behavior::VARIANTS.iter().filter(|it| self.has(**it)).map(<&str>::from).join(", ");
+        let names = Behavior::VARIANTS
+            .iter()
+            .filter(|it| self.has(**it))
+            .map(<&str>::from)
+            .join(", ");
         f.write_str(if names.is_empty() { "OPTIONAL" } else { &names })
     }
 }

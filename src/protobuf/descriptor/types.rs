@@ -129,7 +129,11 @@ pub fn default_json_name(name: &str) -> impl Iterator<Item = char> {
     let mut is_start = false;
     name.chars().filter_map(move |letter| {
         let starts_word = std::mem::replace(&mut is_start, letter == '_');
-        let letter = if starts_word { letter.to_ascii_uppercase() } else { letter };
+        let letter = if starts_word {
+            letter.to_ascii_uppercase()
+        } else {
+            letter
+        };
         (letter != '_').then_some(letter)
     })
 }
@@ -219,7 +223,9 @@ pub enum Label {
 }
 
 /// `google.protobuf.FieldDescriptorProto.Type`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, EnumString, FromRepr, IntoStaticStr, VariantArray)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, Hash, EnumString, FromRepr, IntoStaticStr, VariantArray,
+)]
 #[strum(serialize_all = "UPPERCASE", ascii_case_insensitive)]
 pub enum Kind {
     Double = 1,
@@ -266,7 +272,10 @@ impl Kind {
 
     /// Whether repeated values may be packed.
     pub fn is_packable(self) -> bool {
-        !matches!(self, Self::String | Self::Bytes | Self::Message | Self::Group)
+        !matches!(
+            self,
+            Self::String | Self::Bytes | Self::Message | Self::Group
+        )
     }
 }
 
@@ -313,7 +322,9 @@ impl FileDescriptor<'_> {
         let prefixes = (package / 32).saturating_pow(2);
         let others = self.services.len() + self.extensions.len();
         let types = cost_of_types(&self.messages, &self.enums, package);
-        prefixes.saturating_add(types).saturating_add(cost(package).saturating_mul(others))
+        prefixes
+            .saturating_add(types)
+            .saturating_add(cost(package).saturating_mul(others))
     }
 }
 
@@ -322,12 +333,20 @@ fn cost(scope: usize) -> usize {
     (scope / 128).saturating_pow(2)
 }
 
-fn cost_of_types(messages: &[MessageDescriptor<'_>], enums: &[EnumDescriptor<'_>], scope: usize) -> usize {
-    let enums = enums.iter().map(|it| cost(scope + 1 + it.name.len()).saturating_mul(1 + it.values.len()));
+fn cost_of_types(
+    messages: &[MessageDescriptor<'_>],
+    enums: &[EnumDescriptor<'_>],
+    scope: usize,
+) -> usize {
+    let enums = enums
+        .iter()
+        .map(|it| cost(scope + 1 + it.name.len()).saturating_mul(1 + it.values.len()));
     let messages = messages.iter().map(|it| {
         let scope = scope + 1 + it.name.len();
         let members = 1 + it.fields.len() + it.extensions.len();
-        cost(scope).saturating_mul(members).saturating_add(cost_of_types(&it.messages, &it.enums, scope))
+        cost(scope)
+            .saturating_mul(members)
+            .saturating_add(cost_of_types(&it.messages, &it.enums, scope))
     });
     enums.chain(messages).fold(0, usize::saturating_add)
 }

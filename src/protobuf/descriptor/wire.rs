@@ -23,25 +23,41 @@ pub enum Value<'a> {
 impl Value<'_> {
     /// The values in one record of a repeated `int32` field, packed or not.
     pub fn numbers(self) -> impl Iterator<Item = Result<i32, WireError>> {
-        let single = if let Self::Varint(number) = self { Some(Ok(number)) } else { None };
-        let mut rest = Fields::new(if let Self::Bytes(packed) = self { packed } else { &[] });
+        let single = if let Self::Varint(number) = self {
+            Some(Ok(number))
+        } else {
+            None
+        };
+        let mut rest = Fields::new(if let Self::Bytes(packed) = self {
+            packed
+        } else {
+            &[]
+        });
         let packed = std::iter::from_fn(move || (!rest.is_at_end()).then(|| rest.varint()));
-        single.into_iter().chain(packed).map(|number| number.map(int))
+        single
+            .into_iter()
+            .chain(packed)
+            .map(|number| number.map(int))
     }
 }
 
 /// The value of an `int32` or enum.
-#[expect(clippy::cast_possible_truncation, reason = "an int32 is the low 32 bits of its varint")]
+#[expect(
+    clippy::cast_possible_truncation,
+    reason = "an int32 is the low 32 bits of its varint"
+)]
 pub fn int(varint: u64) -> i32 {
     varint as i32
 }
 
 /// The values of a repeated field with strings or messages, up to the first malformed byte.
 pub fn bytes_fields(message: &[u8], wanted: u32) -> impl Iterator<Item = &[u8]> {
-    Fields::new(message).well_formed().filter_map(move |(number, value)| match value {
-        Value::Bytes(bytes) if number == wanted => Some(bytes),
-        _ => None,
-    })
+    Fields::new(message)
+        .well_formed()
+        .filter_map(move |(number, value)| match value {
+            Value::Bytes(bytes) if number == wanted => Some(bytes),
+            _ => None,
+        })
 }
 
 /// Why bytes are not an encoded message.
@@ -65,7 +81,11 @@ pub struct Fields<'a> {
 impl<'a> Fields<'a> {
     /// The fields of a top-level message.
     pub fn new(bytes: &'a [u8]) -> Self {
-        Self { bytes, at: 0, depth: 0 }
+        Self {
+            bytes,
+            at: 0,
+            depth: 0,
+        }
     }
 
     /// The fields of a message that is nested in this one.
@@ -73,11 +93,18 @@ impl<'a> Fields<'a> {
         if self.depth >= MAX_DEPTH {
             return Err(self.error("messages nested more than 100 deep"));
         }
-        Ok(Self { bytes, at: 0, depth: self.depth + 1 })
+        Ok(Self {
+            bytes,
+            at: 0,
+            depth: self.depth + 1,
+        })
     }
 
     /// The number and value of the next field.
-    #[expect(clippy::inline_always, reason = "returning its large result for millions of fields is slow")]
+    #[expect(
+        clippy::inline_always,
+        reason = "returning its large result for millions of fields is slow"
+    )]
     #[inline(always)]
     pub fn next(&mut self) -> Result<Option<(u32, Value<'a>)>, WireError> {
         if self.is_at_end() {
@@ -117,9 +144,16 @@ impl<'a> Fields<'a> {
 
     #[inline]
     fn tag(&mut self) -> Result<(u32, u32), WireError> {
-        #[expect(clippy::cast_possible_truncation, reason = "the reference runtime truncates tags")]
+        #[expect(
+            clippy::cast_possible_truncation,
+            reason = "the reference runtime truncates tags"
+        )]
         let tag = self.varint()? as u32;
-        if tag >> 3 == 0 { Err(self.error("a field has the number 0")) } else { Ok((tag >> 3, tag & 7)) }
+        if tag >> 3 == 0 {
+            Err(self.error("a field has the number 0"))
+        } else {
+            Ok((tag >> 3, tag & 7))
+        }
     }
 
     /// Reads a number without a tag.
@@ -148,13 +182,18 @@ impl<'a> Fields<'a> {
     }
 
     fn fixed(&mut self, length: u64) -> Result<u64, WireError> {
-        Ok(self.take(length, TRUNCATED_NUMBER)?.iter().rfold(0, |value, byte| value << 8 | u64::from(*byte)))
+        Ok(self
+            .take(length, TRUNCATED_NUMBER)?
+            .iter()
+            .rfold(0, |value, byte| value << 8 | u64::from(*byte)))
     }
 
     /// Reads some bytes. `what` is the error if there are fewer.
     #[inline]
     fn take(&mut self, length: u64, what: &'static str) -> Result<&'a [u8], WireError> {
-        let bytes = usize::try_from(length).ok().and_then(|length| self.bytes[self.at..].get(..length));
+        let bytes = usize::try_from(length)
+            .ok()
+            .and_then(|length| self.bytes[self.at..].get(..length));
         let bytes = bytes.ok_or(self.error(what))?;
         self.at += bytes.len();
         Ok(bytes)
@@ -226,7 +265,9 @@ mod tests {
         for (bytes, what) in [
             (&[0x08][..], "the bytes end inside a number"),
             (
-                &[0x08, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff],
+                &[
+                    0x08, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff,
+                ],
                 "a number has more than ten bytes",
             ),
             (&[0x12, 0x05, b'h'], "a length goes past the end"),

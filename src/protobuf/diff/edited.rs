@@ -27,14 +27,27 @@ pub struct Edited<'p> {
 impl<'p> Edited<'p> {
     /// `None` if nothing was edited.
     pub(super) fn new(pools: OldNew<&'p Pool>, types: OldNew<Target>) -> Option<Self> {
-        let OldNew { old, new } = pools.zip(types).map(|(pool, target)| Type::new(pool, target)).both()?;
+        let OldNew { old, new } = pools
+            .zip(types)
+            .map(|(pool, target)| Type::new(pool, target))
+            .both()?;
         // Most edits only append.
-        let same = old.members().zip(new.members()).take_while(|(was, is)| was.is_same(is)).count();
+        let same = old
+            .members()
+            .zip(new.members())
+            .take_while(|(was, is)| was.is_same(is))
+            .count();
         let [removed, added] = [&old, &new].map(|it| it.members().skip(same).collect::<Vec<_>>());
         if removed.is_empty() && added.is_empty() && old.reserved == new.reserved {
             return None;
         }
-        let mut edited = Self { old: old.indexed(), new: new.indexed(), added, removed, changed: Vec::new() };
+        let mut edited = Self {
+            old: old.indexed(),
+            new: new.indexed(),
+            added,
+            removed,
+            changed: Vec::new(),
+        };
         if !edited.removed.is_empty() {
             edited.pair_members(pools);
         }
@@ -42,14 +55,23 @@ impl<'p> Edited<'p> {
     }
 
     fn pair_members(&mut self, pools: OldNew<&Pool>) {
-        let named =
-            self.removed.iter().filter(|was| !self.passes_name_on(was, pools)).map(|was| (was.id, was.name));
+        let named = self
+            .removed
+            .iter()
+            .filter(|was| !self.passes_name_on(was, pools))
+            .map(|was| (was.id, was.name));
         let named: HashMap<ElementId, &str> = named.collect();
         self.pair(|was| named.get(&was.id).copied(), |is| Some(is.name));
         if self.new.is_enum() && !self.removed.is_empty() && !self.added.is_empty() {
-            let (old, new) = (Prefixes::of(&self.old, &self.removed), Prefixes::of(&self.new, &self.added));
+            let (old, new) = (
+                Prefixes::of(&self.old, &self.removed),
+                Prefixes::of(&self.new, &self.added),
+            );
             let numbered = |prefixes: &Prefixes<'_>, Member { name, number, .. }| {
-                prefixes.meanings(name).into_iter().map(move |meaning| (meaning, number))
+                prefixes
+                    .meanings(name)
+                    .into_iter()
+                    .map(move |meaning| (meaning, number))
             };
             self.pair(|was| numbered(&old, was), |is| numbered(&new, is));
             self.pair(|was| old.meanings(was.name), |is| new.meanings(is.name));
@@ -59,10 +81,13 @@ impl<'p> Edited<'p> {
 
     /// Whether a field keeps its number and type under a new name, while a field with a new number takes its old name.
     fn passes_name_on(&self, was: &Member<'_>, pools: OldNew<&Pool>) -> bool {
-        let has_type =
-            |is: &Member<'_>| is.field.is_some() && is.simple_type(pools.new) == was.simple_type(pools.old);
+        let has_type = |is: &Member<'_>| {
+            is.field.is_some() && is.simple_type(pools.new) == was.simple_type(pools.old)
+        };
         let is_renamed = |is: Member<'_>| has_type(&is) && self.old.named(is.name).is_none();
-        self.new.named(was.name).is_some_and(|heir| self.old.numbered(heir.number).is_none())
+        self.new
+            .named(was.name)
+            .is_some_and(|heir| self.old.numbered(heir.number).is_none())
             && self.new.numbered(was.number).is_some_and(is_renamed)
     }
 
@@ -73,12 +98,18 @@ impl<'p> Edited<'p> {
         new_keys: impl Fn(Member<'p>) -> J,
     ) {
         let keys = self.added.iter().enumerate().rev();
-        let places: HashMap<K, usize> =
-            keys.flat_map(|(at, is)| new_keys(*is).into_iter().map(move |key| (key, at))).collect();
+        let places: HashMap<K, usize> = keys
+            .flat_map(|(at, is)| new_keys(*is).into_iter().map(move |key| (key, at)))
+            .collect();
         let mut added: Vec<_> = self.added.drain(..).map(Some).collect();
         self.removed.retain(|old| {
-            let new = old_keys(*old).into_iter().find_map(|key| added[*places.get(&key)?].take());
-            self.changed.extend(new.filter(|new| !old.is_same(new)).map(|new| OldNew { old: *old, new }));
+            let new = old_keys(*old)
+                .into_iter()
+                .find_map(|key| added[*places.get(&key)?].take());
+            self.changed.extend(
+                new.filter(|new| !old.is_same(new))
+                    .map(|new| OldNew { old: *old, new }),
+            );
             new.is_none()
         });
         self.added.extend(added.into_iter().flatten());
@@ -92,13 +123,18 @@ impl<'p> Edited<'p> {
 
     /// The members that kept their number, but not their name.
     pub fn renamed(&self) -> impl Iterator<Item = OldNew<Member<'p>>> {
-        self.changed.iter().copied().filter(|it| it.old.number == it.new.number && it.old.name != it.new.name)
+        self.changed
+            .iter()
+            .copied()
+            .filter(|it| it.old.number == it.new.number && it.old.name != it.new.name)
     }
 
     /// The new members whose name did not have their number before.
     pub fn newcomers(&self) -> impl Iterator<Item = Member<'p>> {
-        let changed =
-            self.changed.iter().filter(|it| (it.old.number, it.old.name) != (it.new.number, it.new.name));
+        let changed = self
+            .changed
+            .iter()
+            .filter(|it| (it.old.number, it.old.name) != (it.new.number, it.new.name));
         self.added.iter().copied().chain(changed.map(|it| it.new))
     }
 }

@@ -13,7 +13,13 @@ type Both = OldNew<ElementId>;
 pub(super) fn pair(files: OldNew<&FileSet>, kept: &[Both]) -> (Vec<OldNew<FileId>>, Vec<Both>) {
     let (mut same, mut moved, mut seen) = (Vec::new(), Vec::new(), HashSet::default());
     let pools = files.map(|it| &**it.pool());
-    let is_top_level = |it: &&Both| pools.old.parent(it.old).or(pools.new.parent(it.new)).is_none();
+    let is_top_level = |it: &&Both| {
+        pools
+            .old
+            .parent(it.old)
+            .or(pools.new.parent(it.new))
+            .is_none()
+    };
     for pair in kept.iter().filter(is_top_level) {
         let ids = pools.zip(*pair).map(|(pool, at)| pool.file(at));
         if same.last() == Some(&ids) {

@@ -37,11 +37,28 @@ impl<'p> Member<'p> {
 
     /// The type of a field without packages, which are not known if a file is read alone. Empty for an enum value.
     pub(super) fn simple_type(&self, pool: &Pool) -> String {
-        let Some(field) = self.field else { return String::new() };
+        let Some(field) = self.field else {
+            return String::new();
+        };
         let name = pool.type_name(pool.file(self.id), field);
-        let parts: Vec<&str> = name.split_inclusive(',').map(|part| simple_name(part.trim())).collect();
-        let label = if field.repeated && !field.map { "repeated " } else { "" };
-        format!("{label}{}{}", if field.kind == Kind::Group { "group " } else { "" }, parts.join(" "))
+        let parts: Vec<&str> = name
+            .split_inclusive(',')
+            .map(|part| simple_name(part.trim()))
+            .collect();
+        let label = if field.repeated && !field.map {
+            "repeated "
+        } else {
+            ""
+        };
+        format!(
+            "{label}{}{}",
+            if field.kind == Kind::Group {
+                "group "
+            } else {
+                ""
+            },
+            parts.join(" ")
+        )
     }
 }
 
@@ -67,38 +84,67 @@ impl<'p> Type<'p> {
         let message = target.message().map(|id| &pool[pool.with_extensions(id)]);
         let (id, reserved, values) = match target {
             Target::Scalar => return None,
-            Target::Message(id) => {
-                (ElementId::Message(pool.with_extensions(id)), &message?.reserved, &[][..])
-            }
+            Target::Message(id) => (
+                ElementId::Message(pool.with_extensions(id)),
+                &message?.reserved,
+                &[][..],
+            ),
             Target::Enum(id) => (ElementId::Enum(id), &pool[id].reserved, &*pool[id].values),
         };
         let (name, file) = (pool.target_name(target)?, &pool[pool.file(id)]);
         let (by_number, by_name) = Default::default();
-        Some(Self { id, reserved, message, name, file, values, by_number, by_name })
+        Some(Self {
+            id,
+            reserved,
+            message,
+            name,
+            file,
+            values,
+            by_number,
+            by_name,
+        })
     }
 
     pub(super) fn indexed(self) -> Self {
         if self.members().nth(50).is_none() {
             return self;
         }
-        let by_number = self.members().map(|member| (member.number, member)).collect();
-        Self { by_number, by_name: self.members().map(|member| (member.name, member)).collect(), ..self }
+        let by_number = self
+            .members()
+            .map(|member| (member.number, member))
+            .collect();
+        Self {
+            by_number,
+            by_name: self.members().map(|member| (member.name, member)).collect(),
+            ..self
+        }
     }
 
     pub(super) fn members(&self) -> impl Iterator<Item = Member<'p>> + use<'p> {
         let fields = self.message.map_or(&[][..], |it| &it.fields).iter();
         let fields = fields.map(|it| (it.number, &*it.name, Some(it), it.is_deprecated));
-        let members =
-            fields.chain(self.values.iter().map(|it| (it.number, &*it.name, None, it.is_deprecated)));
+        let members = fields.chain(
+            self.values
+                .iter()
+                .map(|it| (it.number, &*it.name, None, it.is_deprecated)),
+        );
         let owner = self.id;
-        members.zip(0..).map(move |((number, name, field, is_deprecated), at)| {
-            let id = match owner {
-                ElementId::Message(id) => ElementId::Field(id, at, Aspect::Whole),
-                ElementId::Enum(id) => ElementId::EnumValue(id, at),
-                other => other,
-            };
-            Member { id, number, name, field, is_deprecated }
-        })
+        members
+            .zip(0..)
+            .map(move |((number, name, field, is_deprecated), at)| {
+                let id = match owner {
+                    ElementId::Message(id) => ElementId::Field(id, at, Aspect::Whole),
+                    ElementId::Enum(id) => ElementId::EnumValue(id, at),
+                    other => other,
+                };
+                Member {
+                    id,
+                    number,
+                    name,
+                    field,
+                    is_deprecated,
+                }
+            })
     }
 
     /// Whether it is an enum.
@@ -109,13 +155,21 @@ impl<'p> Type<'p> {
     /// A member with this number.
     pub fn numbered(&self, number: i32) -> Option<Member<'p>> {
         let search = || self.members().filter(|it| it.number == number).last();
-        if self.by_number.is_empty() { search() } else { self.by_number.get(&number).copied() }
+        if self.by_number.is_empty() {
+            search()
+        } else {
+            self.by_number.get(&number).copied()
+        }
     }
 
     /// The member with this name.
     pub fn named(&self, name: &str) -> Option<Member<'p>> {
         let search = || self.members().find(|it| it.name == name);
-        if self.by_name.is_empty() { search() } else { self.by_name.get(name).copied() }
+        if self.by_name.is_empty() {
+            search()
+        } else {
+            self.by_name.get(name).copied()
+        }
     }
 
     /// Whether a new member could have a number.
@@ -130,8 +184,15 @@ impl<'p> Type<'p> {
 
     /// All numbers that cannot be reserved: those of members and extensions, those that already are, and too large ones.
     pub fn taken(&self) -> Reserved {
-        let ranges = self.extension_ranges().into_iter().chain([self.reserved]).flat_map(Reserved::numbers);
-        let too_large = self.message.filter(|it| !it.message_set).map(|_| (1 << 29, i32::MAX));
+        let ranges = self
+            .extension_ranges()
+            .into_iter()
+            .chain([self.reserved])
+            .flat_map(Reserved::numbers);
+        let too_large = self
+            .message
+            .filter(|it| !it.message_set)
+            .map(|_| (1 << 29, i32::MAX));
         let members = self.members().map(|it| (it.number, it.number));
         Reserved::new(members.chain(ranges.copied()).chain(too_large), &[])
     }
@@ -145,8 +206,17 @@ impl<'p> Type<'p> {
     pub fn reserving(&self, numbers: &[(i32, i32)], names: &[&str]) -> Vec<String> {
         let range = |&(first, last): &(i32, i32)| [first, last].into_iter().dedup().join(" to ");
         // Editions reserve identifiers.
-        let quote = if matches!(&*self.file.dialect, "proto2" | "proto3") { "\"" } else { "" };
+        let quote = if matches!(&*self.file.dialect, "proto2" | "proto3") {
+            "\""
+        } else {
+            ""
+        };
         let names = names.iter().map(|name| format!("{quote}{name}{quote}"));
-        numbers.iter().map(range).chain(names).map(|it| format!("reserved {it};")).collect()
+        numbers
+            .iter()
+            .map(range)
+            .chain(names)
+            .map(|it| format!("reserved {it};"))
+            .collect()
     }
 }

@@ -46,16 +46,27 @@ impl Memory {
         edited: impl Iterator<Item = &'e Edited<'p>>,
         earlier: impl FnOnce() -> Vec<Earlier>,
     ) -> Self {
-        let mut edited = edited.filter(|it| it.newcomers().next().is_some()).peekable();
+        let mut edited = edited
+            .filter(|it| it.newcomers().next().is_some())
+            .peekable();
         let earlier = edited.peek().map(|_| earlier()).unwrap_or_default();
-        let wanted = edited.take_while(|_| !earlier.is_empty()).into_group_map_by(|it| it.old.name);
+        let wanted = edited
+            .take_while(|_| !earlier.is_empty())
+            .into_group_map_by(|it| it.old.name);
         let mut memory = Self::default();
         for Earlier { pool, when } in earlier {
-            let types =
-                pool.types().filter(|it| pool.target_name(*it).is_some_and(|it| wanted.contains_key(it)));
-            let types: Vec<_> = types.filter_map(|it| Some(Type::new(&pool, it)?.indexed())).collect();
+            let types = pool.types().filter(|it| {
+                pool.target_name(*it)
+                    .is_some_and(|it| wanted.contains_key(it))
+            });
+            let types: Vec<_> = types
+                .filter_map(|it| Some(Type::new(&pool, it)?.indexed()))
+                .collect();
             // Other files may have unrelated copies.
-            let by_file: HashMap<_, _> = types.iter().map(|it| ((it.name, &it.file.name), it)).collect();
+            let by_file: HashMap<_, _> = types
+                .iter()
+                .map(|it| ((it.name, &it.file.name), it))
+                .collect();
             let by_name: HashMap<_, _> = types.iter().map(|it| (it.name, it)).collect();
             let former = |it: Member<'_>| Former {
                 number: it.number,
@@ -64,15 +75,23 @@ impl Memory {
                 when: Arc::clone(&when),
             };
             for (name, any) in by_name {
-                for edited in wanted[name].iter().filter(|it| it.old.is_enum() == any.is_enum()) {
+                for edited in wanted[name]
+                    .iter()
+                    .filter(|it| it.old.is_enum() == any.is_enum())
+                {
                     let own = by_file.get(&(name, &edited.old.file.name)).copied();
-                    let Some(found) = own.or((wanted[name].len() == 1).then_some(any)) else { continue };
+                    let Some(found) = own.or((wanted[name].len() == 1).then_some(any)) else {
+                        continue;
+                    };
                     for new in edited.newcomers() {
                         // With aliases, one number has several names.
                         let named = found.named(new.name);
-                        let numbered =
-                            named.filter(|it| it.number == new.number).or(found.numbered(new.number));
-                        for (known, old) in [(&mut memory.numbers, numbered), (&mut memory.names, named)] {
+                        let numbered = named
+                            .filter(|it| it.number == new.number)
+                            .or(found.numbered(new.number));
+                        for (known, old) in
+                            [(&mut memory.numbers, numbered), (&mut memory.names, named)]
+                        {
                             if let Some(old) = old {
                                 known.entry(new.id).or_insert_with(|| former(old));
                             }
@@ -107,13 +126,26 @@ pub fn files_with_new_members(pools: OldNew<&Pool>) -> BTreeSet<FileId> {
     let key = |pool, it| Some((Pool::target_name(pool, it)?, pool.file(ElementId::of(it)?)));
     let mut by_name: HashMap<_, _> = HashMap::default();
     for (target, (name, file)) in old.types().filter_map(|it| Some((it, key(old, it)?))) {
-        by_name.extend([((name, Some(&old[file].name)), (target, file)), ((name, None), (target, file))]);
+        by_name.extend([
+            ((name, Some(&old[file].name)), (target, file)),
+            ((name, None), (target, file)),
+        ]);
     }
     let with_new_members = new.types().filter_map(|target| {
         let (name, file) = key(new, target)?;
-        let (was, file) =
-            by_name.get(&(name, Some(&new[file].name))).or_else(|| by_name.get(&(name, None)))?;
-        Edited::new(pools, OldNew { old: *was, new: target })?.newcomers().next().and(Some(*file))
+        let (was, file) = by_name
+            .get(&(name, Some(&new[file].name)))
+            .or_else(|| by_name.get(&(name, None)))?;
+        Edited::new(
+            pools,
+            OldNew {
+                old: *was,
+                new: target,
+            },
+        )?
+        .newcomers()
+        .next()
+        .and(Some(*file))
     });
     with_new_members.collect()
 }

@@ -21,47 +21,80 @@ pub(super) fn added(files: OldNew<&FileSet>, kept: &[OldNew<ElementId>]) -> Vec<
     }
     let services = (0..to_u32(pool.services.len())).map(|id| ElementId::Service(ServiceId(id)));
     let kept: HashSet<ElementId> = kept.iter().map(|pair| pair.new).collect();
-    let all = pool.types().filter_map(ElementId::of).chain(pool.method_ids()).chain(services);
-    outermost(pool, all.filter(|it| is_compared[pool.file(*it).0 as usize] && !kept.contains(it)).collect())
+    let all = pool
+        .types()
+        .filter_map(ElementId::of)
+        .chain(pool.method_ids())
+        .chain(services);
+    outermost(
+        pool,
+        all.filter(|it| is_compared[pool.file(*it).0 as usize] && !kept.contains(it))
+            .collect(),
+    )
 }
 
 /// The removed messages and enums, except those inside other ones. Each comes with an added message in its file that has the same
 /// fields, or else with the file, if that still exists.
-pub(super) fn removed(files: OldNew<&FileSet>, matches: &Matches, added: &[ElementId]) -> Vec<Removed> {
+pub(super) fn removed(
+    files: OldNew<&FileSet>,
+    matches: &Matches,
+    added: &[ElementId],
+) -> Vec<Removed> {
     if matches.removed.is_empty() {
         return Vec::new();
     }
     let OldNew { old, new } = files.map(|files| &**files.pool());
-    let file_ids: HashMap<&str, FileId> =
-        new.files.iter().map(|file| &*file.name).zip(new.file_ids()).collect();
-    let successors: HashMap<_, _> =
-        added.iter().rev().filter_map(|it| Some(((new.file(*it), shape(new, *it)?), *it))).collect();
+    let file_ids: HashMap<&str, FileId> = new
+        .files
+        .iter()
+        .map(|file| &*file.name)
+        .zip(new.file_ids())
+        .collect();
+    let successors: HashMap<_, _> = added
+        .iter()
+        .rev()
+        .filter_map(|it| Some(((new.file(*it), shape(new, *it)?), *it)))
+        .collect();
     let with_successor = |element: ElementId| {
         let file = match (files.old.own(), files.new.own()) {
             // Two single files may have different names.
             ([_], [only]) => Some(*only),
             _ => file_ids.get(&*old[old.file(element)].name).copied(),
         };
-        let renamed = matches.renamed.map(|it| it.pair.map(ElementId::Message)).filter(|it| it[0] == element);
-        let successor =
-            renamed.map(|it| it[1]).or_else(|| successors.get(&(file?, shape(old, element)?)).copied());
+        let renamed = matches
+            .renamed
+            .map(|it| it.pair.map(ElementId::Message))
+            .filter(|it| it[0] == element);
+        let successor = renamed
+            .map(|it| it[1])
+            .or_else(|| successors.get(&(file?, shape(old, element)?)).copied());
         (element, successor.or(file.map(ElementId::File)))
     };
-    outermost(old, matches.removed.clone()).into_iter().map(with_successor).collect()
+    outermost(old, matches.removed.clone())
+        .into_iter()
+        .map(with_successor)
+        .collect()
 }
 
 fn outermost(pool: &Pool, mut elements: Vec<ElementId>) -> Vec<ElementId> {
     let all: HashSet<ElementId> = elements.iter().copied().collect();
     elements.retain(|element| match *element {
         ElementId::Method(service, _) => !all.contains(&ElementId::Service(service)),
-        _ => pool.parent(*element).is_none_or(|parent| !all.contains(&ElementId::Message(parent))),
+        _ => pool
+            .parent(*element)
+            .is_none_or(|parent| !all.contains(&ElementId::Message(parent))),
     });
     elements
 }
 
 /// The number, name and type of each field, and whether it is repeated. `None` unless it is a message with fields.
 fn shape(pool: &Pool, element: ElementId) -> Option<Vec<(i32, &str, Kind, bool)>> {
-    let ElementId::Message(id) = element else { return None };
-    let fields = pool[id].fields.iter().map(|it| (it.number, &*it.name, it.kind, it.repeated));
+    let ElementId::Message(id) = element else {
+        return None;
+    };
+    let fields = pool[id]
+        .fields
+        .iter()
+        .map(|it| (it.number, &*it.name, it.kind, it.repeated));
     Some(fields.collect_vec()).filter(|it| !it.is_empty())
 }

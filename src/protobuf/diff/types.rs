@@ -61,10 +61,15 @@ impl<'p> Diff<'p> {
     pub fn of_files(files: OldNew<&'p FileSet>, matches: &Matches) -> Self {
         let pools = files.map(|files| &**files.pool());
         let messages: Vec<_> = matches.versions().collect();
-        let enums: Vec<_> = matches.enums.iter().map(|pair| OldNew::from(pair.map(Target::Enum))).collect();
+        let enums: Vec<_> = matches
+            .enums
+            .iter()
+            .map(|pair| OldNew::from(pair.map(Target::Enum)))
+            .collect();
 
         let mut replaced = replaced_by_fields(pools, &messages, &enums);
-        let of_method = |it: &Start| Some((it.replaced?.into(), it.pair.map(Target::Message).into()));
+        let of_method =
+            |it: &Start| Some((it.replaced?.into(), it.pair.map(Target::Message).into()));
         replaced.extend(matches.starts.iter().filter_map(of_method));
 
         let is_own = |pair: &&OldNew<MessageId>| {
@@ -74,23 +79,41 @@ impl<'p> Diff<'p> {
             let OldNew { old, new } = files.zip(**pair).map(counts);
             (old || new) && pools.old.is_incomplete(pair.old) == pools.new.is_incomplete(pair.new)
         };
-        let own = messages.iter().filter(is_own).map(|pair| pair.map(Target::Message));
-        let types: Vec<_> = own.chain(enums).chain(imported_types(files, matches)).collect();
+        let own = messages
+            .iter()
+            .filter(is_own)
+            .map(|pair| pair.map(Target::Message));
+        let types: Vec<_> = own
+            .chain(enums)
+            .chain(imported_types(files, matches))
+            .collect();
         let mut diff = Self::of_types(pools, messages, &types, replaced);
         diff.edited.retain(Edited::has_same_name);
-        diff.renamed
-            .extend(matches.renamed.and_then(|it| Edited::new(pools, it.pair.map(Target::Message).into())));
-        for (old, new) in matches.services.iter().filter_map(|(old, new)| Some((*old, (*new)?))) {
+        diff.renamed.extend(
+            matches
+                .renamed
+                .and_then(|it| Edited::new(pools, it.pair.map(Target::Message).into())),
+        );
+        for (old, new) in matches
+            .services
+            .iter()
+            .filter_map(|(old, new)| Some((*old, (*new)?)))
+        {
             diff.kept.push(OldNew { old, new }.map(ElementId::Service));
         }
         (diff.files, diff.moved) = files::pair(files, &diff.kept);
         let methods = matches.methods.iter().copied().map(OldNew::from);
         diff.kept.extend(methods.clone());
-        diff.altered.extend(methods.filter(|at| is_altered(pools, *at)));
+        diff.altered
+            .extend(methods.filter(|at| is_altered(pools, *at)));
 
         diff.added = successors::added(files, &diff.kept);
         diff.removed = successors::removed(files, matches, &diff.added);
-        let successors: HashSet<_> = diff.removed.iter().filter_map(|(_, instead)| *instead).collect();
+        let successors: HashSet<_> = diff
+            .removed
+            .iter()
+            .filter_map(|(_, instead)| *instead)
+            .collect();
         diff.added.retain(|it| !successors.contains(it));
         diff
     }
@@ -101,21 +124,37 @@ impl<'p> Diff<'p> {
         let mut types = reached_types(pools, roots.map(|root| vec![root]));
         types.retain(|pair| pair.new != Target::Message(roots.new));
         types.insert(0, roots.map(Target::Message));
-        let messages: Vec<_> = types.iter().filter_map(|pair| pair.map(Target::message).both()).collect();
+        let messages: Vec<_> = types
+            .iter()
+            .filter_map(|pair| pair.map(Target::message).both())
+            .collect();
         types.retain(|pair| {
-            pair.map(Target::message).both().is_none_or(|it| !pools.new.is_incomplete(it.new))
+            pair.map(Target::message)
+                .both()
+                .is_none_or(|it| !pools.new.is_incomplete(it.new))
         });
 
         let replaced = replaced_by_fields(pools, &messages, &types);
         let OldNew { old, new } = roots.map(ElementId::Message);
-        let removed =
-            Vec::from_iter((schemas.old.root_name() != schemas.new.root_name()).then_some((old, Some(new))));
-        Self { has_root: true, removed, ..Self::of_types(pools, messages, &types, replaced) }
+        let removed = Vec::from_iter(
+            (schemas.old.root_name() != schemas.new.root_name()).then_some((old, Some(new))),
+        );
+        Self {
+            has_root: true,
+            removed,
+            ..Self::of_types(pools, messages, &types, replaced)
+        }
     }
 
-    fn of_types(pools: Pools<'p>, messages: Messages, types: &[Types], replaced: Vec<Replaced>) -> Self {
+    fn of_types(
+        pools: Pools<'p>,
+        messages: Messages,
+        types: &[Types],
+        replaced: Vec<Replaced>,
+    ) -> Self {
         let edit = |pair: &OldNew<Target>| Edited::new(pools, *pair);
-        let (mut kept, mut altered, mut edited) = (Vec::with_capacity(types.len()), Vec::new(), Vec::new());
+        let (mut kept, mut altered, mut edited) =
+            (Vec::with_capacity(types.len()), Vec::new(), Vec::new());
         for pair in types {
             let at = pair.map(ElementId::of).both();
             kept.extend(at);
@@ -129,8 +168,14 @@ impl<'p> Diff<'p> {
             kept,
             altered,
             edited,
-            renamed: renamed_types(pools, &replaced).iter().filter_map(edit).collect(),
-            substitutes: substitutes(pools, &replaced).iter().filter_map(edit).collect(),
+            renamed: renamed_types(pools, &replaced)
+                .iter()
+                .filter_map(edit)
+                .collect(),
+            substitutes: substitutes(pools, &replaced)
+                .iter()
+                .filter_map(edit)
+                .collect(),
             replaced,
             files: Vec::new(),
             moved: Vec::new(),
@@ -142,37 +187,60 @@ impl<'p> Diff<'p> {
 
     /// The messages among [`Self::altered`].
     pub fn altered_messages(&self) -> impl Iterator<Item = OldNew<MessageId>> {
-        let message = |at| if let ElementId::Message(id) = at { Some(id) } else { None };
-        self.altered.iter().filter_map(move |pair| pair.map(message).both())
+        let message = |at| {
+            if let ElementId::Message(id) = at {
+                Some(id)
+            } else {
+                None
+            }
+        };
+        self.altered
+            .iter()
+            .filter_map(move |pair| pair.map(message).both())
     }
 
     /// All pairs of types in which the rules for fields may differ.
     pub fn with_substitutes(&self) -> impl Iterator<Item = &Edited<'p>> {
-        self.edited.iter().chain(&self.renamed).chain(&self.substitutes)
+        self.edited
+            .iter()
+            .chain(&self.renamed)
+            .chain(&self.substitutes)
     }
 
     /// All new declarations, including members.
     pub fn additions(&self) -> impl Iterator<Item = ElementId> {
-        let members = self.edited.iter().flat_map(|it| &it.added).map(|member| member.id);
+        let members = self
+            .edited
+            .iter()
+            .flat_map(|it| &it.added)
+            .map(|member| member.id);
         self.added.iter().copied().chain(members)
     }
 
     /// Adds what earlier versions say about the new members.
     #[must_use]
     pub fn with_memory(self, earlier: impl FnOnce() -> Vec<Earlier>) -> Self {
-        Self { memory: Memory::new(self.edited.iter().chain(&self.renamed), earlier), ..self }
+        Self {
+            memory: Memory::new(self.edited.iter().chain(&self.renamed), earlier),
+            ..self
+        }
     }
 }
 
 fn is_altered(pools: OldNew<&Pool>, at: OldNew<ElementId>) -> bool {
-    let options = pools.zip(at).map(|(pool, at)| pool.options(at).as_written());
+    let options = pools
+        .zip(at)
+        .map(|(pool, at)| pool.options(at).as_written());
     options.old != options.new
         || match (at.old, at.new) {
-            (ElementId::Enum(old), ElementId::Enum(new)) => pools.old[old].name != pools.new[new].name,
+            (ElementId::Enum(old), ElementId::Enum(new)) => {
+                pools.old[old].name != pools.new[new].name
+            }
             (ElementId::Message(old), ElementId::Message(new)) => {
                 let OldNew { old, new } = pools.get(OldNew { old, new });
-                let has_oneofs =
-                    [old, new].iter().any(|it| it.oneofs.first().is_some_and(|it| !it.synthetic));
+                let has_oneofs = [old, new]
+                    .iter()
+                    .any(|it| it.oneofs.first().is_some_and(|it| !it.synthetic));
                 old.name != new.name || old.extension_ranges != new.extension_ranges || has_oneofs
             }
             _ => false,
@@ -180,7 +248,11 @@ fn is_altered(pools: OldNew<&Pool>, at: OldNew<ElementId>) -> bool {
 }
 
 /// The fields of paired messages whose types are not paired. `types` has at least the pairs of enums.
-fn replaced_by_fields(pools: Pools<'_>, messages: &[OldNew<MessageId>], types: &[Types]) -> Vec<Replaced> {
+fn replaced_by_fields(
+    pools: Pools<'_>,
+    messages: &[OldNew<MessageId>],
+    types: &[Types],
+) -> Vec<Replaced> {
     let mut predecessors = vec![None; pools.new.messages.len()];
     for pair in messages {
         predecessors[pair.new.0 as usize] = Some(pair.old);
@@ -194,9 +266,18 @@ fn replaced_by_fields(pools: Pools<'_>, messages: &[OldNew<MessageId>], types: &
     let mut replaced = Vec::new();
     for pair in messages {
         let OldNew { old, new } = pools.get(*pair);
-        for (at, field) in new.fields.iter().enumerate().filter(|(_, field)| field.target != Target::Scalar) {
-            let Some(was) = old.position(field.number) else { continue };
-            let types = pools.zip([&old.fields[was], field].into()).map(|(pool, it)| pool.used_type(it));
+        for (at, field) in new
+            .fields
+            .iter()
+            .enumerate()
+            .filter(|(_, field)| field.target != Target::Scalar)
+        {
+            let Some(was) = old.position(field.number) else {
+                continue;
+            };
+            let types = pools
+                .zip([&old.fields[was], field].into())
+                .map(|(pool, it)| pool.used_type(it));
             if is_replaced(&types) {
                 let field = |(id, at)| ElementId::Field(id, to_u32(at), Aspect::Type);
                 replaced.push((pair.zip(OldNew { old: was, new: at }).map(field), types));
@@ -210,14 +291,20 @@ fn replaced_by_fields(pools: Pools<'_>, messages: &[OldNew<MessageId>], types: &
 fn substitutes(pools: Pools<'_>, replaced: &[Replaced]) -> Vec<Types> {
     let mut total = 0;
     let has_rules = |types: &Types| {
-        let Some(OldNew { old, new }) = types.map(Target::message).both().map(|it| pools.get(it)) else {
+        let Some(OldNew { old, new }) = types.map(Target::message).both().map(|it| pools.get(it))
+        else {
             return false;
         };
         total += old.fields.len() + new.fields.len();
         let is_other = old.name != new.name && !pools.old[old.file].is_broken;
         total < MAX_SUBSTITUTED && is_other && new.fields.iter().any(Field::has_rules)
     };
-    replaced.iter().map(|(_, types)| *types).unique().filter(has_rules).collect()
+    replaced
+        .iter()
+        .map(|(_, types)| *types)
+        .unique()
+        .filter(has_rules)
+        .collect()
 }
 
 /// The replaced types that no longer exist, with replacements that did not exist before. Each type is in one pair at most.
@@ -229,21 +316,35 @@ fn renamed_types(pools: Pools<'_>, replaced: &[Replaced]) -> Vec<Types> {
     let is_renamed = |types: &Types| {
         taken.new.insert(pools.names(*types).old) && taken.old.insert(pools.names(*types).new)
     };
-    replaced.iter().map(|(_, types)| *types).filter(is_renamed).collect()
+    replaced
+        .iter()
+        .map(|(_, types)| *types)
+        .filter(is_renamed)
+        .collect()
 }
 
 /// The types that the files use from other files of the project.
 fn imported_types(files: OldNew<&FileSet>, matches: &Matches) -> Vec<OldNew<Target>> {
     let is_imported = |files: &FileSet, id: FileId| {
         let file = &files.pool()[id];
-        let is_project = || files.path(id).is_some_and(|path| !is_test_or_third_party(path, &file.package));
+        let is_project = || {
+            files
+                .path(id)
+                .is_some_and(|path| !is_test_or_third_party(path, &file.package))
+        };
         !files.is_own(id) && !file.is_broken && !file.is_well_known() && is_project()
     };
     let pools = files.map(|files| &**files.pool());
     if !pools.old.file_ids().any(|id| is_imported(files.old, id)) {
         return Vec::new();
     }
-    let starts = [0, 1].map(|side| matches.starts.iter().map(|start| start.pair[side]).collect());
+    let starts = [0, 1].map(|side| {
+        matches
+            .starts
+            .iter()
+            .map(|start| start.pair[side])
+            .collect()
+    });
     let mut types = reached_types(pools, starts.into());
     let file = |(pool, it): (&Pool, Target)| Some(pool.file(ElementId::of(it)?));
     // Other files may have unrelated copies.
@@ -259,7 +360,19 @@ fn imported_types(files: OldNew<&FileSet>, matches: &Matches) -> Vec<OldNew<Targ
 /// The messages and enums that some messages reach in both versions, paired by their full names.
 fn reached_types(pools: OldNew<&Pool>, starts: OldNew<Vec<MessageId>>) -> Vec<OldNew<Target>> {
     let OldNew { old, new } = pools.zip(starts).map(|(pool, starts)| pool.reached(starts));
-    let key = |pool, target| (Pool::target_name(pool, target), matches!(target, Target::Enum(_)));
+    let key = |pool, target| {
+        (
+            Pool::target_name(pool, target),
+            matches!(target, Target::Enum(_)),
+        )
+    };
     let by_name: HashMap<_, Target> = old.into_iter().map(|it| (key(pools.old, it), it)).collect();
-    new.into_iter().filter_map(|new| Some(OldNew { old: *by_name.get(&key(pools.new, new))?, new })).collect()
+    new.into_iter()
+        .filter_map(|new| {
+            Some(OldNew {
+                old: *by_name.get(&key(pools.new, new))?,
+                new,
+            })
+        })
+        .collect()
 }

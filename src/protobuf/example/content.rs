@@ -7,12 +7,16 @@ pub(super) fn observed(written: &Content, read: &Content) -> Impact {
     match (written, read) {
         _ if written == read => Impact::None,
         (Content::Message(written), Content::Message(read)) => {
-            let find = |fields: &[(String, _)], key: &String| fields.iter().position(|(it, _)| it == key);
+            let find =
+                |fields: &[(String, _)], key: &String| fields.iter().position(|(it, _)| it == key);
             let added = read.iter().any(|(key, _)| find(written, key).is_none());
             let fields = written.iter().map(|(key, values)| {
                 find(read, key).map_or(Impact::Lost, |at| observed_list(values, &read[at].1))
             });
-            fields.chain(added.then_some(Impact::Misread)).max().unwrap_or(Impact::None)
+            fields
+                .chain(added.then_some(Impact::Misread))
+                .max()
+                .unwrap_or(Impact::None)
         }
         _ => Impact::Misread,
     }
@@ -20,7 +24,12 @@ pub(super) fn observed(written: &Content, read: &Content) -> Impact {
 
 fn observed_list(written: &[Content], read: &[Content]) -> Impact {
     if written.len() == read.len() {
-        written.iter().zip(read).map(|(written, read)| observed(written, read)).max().unwrap_or(Impact::None)
+        written
+            .iter()
+            .zip(read)
+            .map(|(written, read)| observed(written, read))
+            .max()
+            .unwrap_or(Impact::None)
     } else if read.iter().all(|value| written.contains(value)) && read.len() < written.len() {
         Impact::Lost
     } else {

@@ -29,7 +29,9 @@ impl Evidence {
             return None;
         }
         let [mut writer, mut reader] = violation.declarations;
-        if let Some(fields @ [ElementId::Field(old, ..), ElementId::Field(new, at, _)]) = violation.replaced {
+        if let Some(fields @ [ElementId::Field(old, ..), ElementId::Field(new, at, _)]) =
+            violation.replaced
+        {
             messages = [old, new];
             number = pools[1][new].fields[at as usize].number;
             [writer, reader] = fields.map(Some);
@@ -40,7 +42,10 @@ impl Evidence {
                 let (written, read) = (&pools[0][id], &pools[1][reader]);
                 let offender = written.fields[at as usize].number;
                 let mut members = read.numbers_in(&read.oneofs[oneof as usize]);
-                fields = [members.find(|it| *it != offender && written.position(*it).is_some())?, offender];
+                fields = [
+                    members.find(|it| *it != offender && written.position(*it).is_some())?,
+                    offender,
+                ];
             }
             (Some(ElementId::Field(id, at, _)), _) => {
                 let written = pools[0][id].fields[at as usize].number;
@@ -56,11 +61,22 @@ impl Evidence {
             _ => {}
         }
         // Entries are shown in their map.
-        if let [Some(ElementId::Field(writer, at, _)), Some(ElementId::Field(reader, ..))] =
-            [0, 1].map(|side| pools[side].field_of_entry(messages[side]))
+        if let [
+            Some(ElementId::Field(writer, at, _)),
+            Some(ElementId::Field(reader, ..)),
+        ] = [0, 1].map(|side| pools[side].field_of_entry(messages[side]))
         {
-            (messages, fields) = ([writer, reader], [pools[0][writer].fields[at as usize].number; 2]);
+            (messages, fields) = (
+                [writer, reader],
+                [pools[0][writer].fields[at as usize].number; 2],
+            );
         }
-        Some(Self { pools: pools.map(Arc::clone), messages, fields, values, by_name })
+        Some(Self {
+            pools: pools.map(Arc::clone),
+            messages,
+            fields,
+            values,
+            by_name,
+        })
     }
 }

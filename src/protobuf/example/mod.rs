@@ -18,17 +18,28 @@ use crate::model::{self, Example, Impact};
 impl Evidence {
     /// The first of a few simple messages that shows the impact.
     pub(crate) fn showing(&self, impact: Impact) -> Option<Example> {
-        let (writer, reader) =
-            (Codec::new(self, 0).filter(|_| impact != Impact::None)?, Codec::new(self, 1)?);
-        let keys = if self.by_name { Keys::Names } else { Keys::Numbers };
+        let (writer, reader) = (
+            Codec::new(self, 0).filter(|_| impact != Impact::None)?,
+            Codec::new(self, 1)?,
+        );
+        let keys = if self.by_name {
+            Keys::Names
+        } else {
+            Keys::Numbers
+        };
         writer.messages(self).into_iter().find_map(|message| {
-            let (written, read) =
-                (writer.content(&message, writer.root, keys), reader.read(&message.encode_to_vec()));
-            let seen = read
-                .as_ref()
-                .map_or(Impact::Refused, |it| observed(&written, &reader.content(it, reader.root, keys)));
+            let (written, read) = (
+                writer.content(&message, writer.root, keys),
+                reader.read(&message.encode_to_vec()),
+            );
+            let seen = read.as_ref().map_or(Impact::Refused, |it| {
+                observed(&written, &reader.content(it, reader.root, keys))
+            });
             let read = read.map(|it| reader.json(&it, reader.root));
-            (seen == impact).then(|| Example { written: writer.json(&message, writer.root), read })
+            (seen == impact).then(|| Example {
+                written: writer.json(&message, writer.root),
+                read,
+            })
         })
     }
 }
@@ -36,6 +47,7 @@ impl Evidence {
 impl model::Evidence for Evidence {
     fn example(&self, impact: Impact) -> Option<Example> {
         // A field that reads the value of another one may need that one to show it.
-        self.showing(impact).or_else(|| (impact == Impact::Misread).then(|| self.showing(Impact::Lost))?)
+        self.showing(impact)
+            .or_else(|| (impact == Impact::Misread).then(|| self.showing(Impact::Lost))?)
     }
 }

@@ -43,24 +43,41 @@ impl FileFacts {
         features: Features,
     ) -> Result<(Field, Option<FieldType>)> {
         if field.number <= 0 {
-            return Err((3, format!("has number {}, but numbers start at 1", field.number)));
+            return Err((
+                3,
+                format!("has number {}, but numbers start at 1", field.number),
+            ));
         }
         if field.extendee.is_some() {
-            return Err((2, "is not an extension, but names a message that it extends".to_owned()));
+            return Err((
+                2,
+                "is not an extension, but names a message that it extends".to_owned(),
+            ));
         }
         let oneofs = message.oneofs.len();
         let oneof = field.oneof_index.map(i32::cast_unsigned);
-        if let Some(at) = field.oneof_index.filter(|at| at.cast_unsigned() as usize >= oneofs) {
-            return Err((9, format!("is in oneof number {at}, but the message has {oneofs}")));
+        if let Some(at) = field
+            .oneof_index
+            .filter(|at| at.cast_unsigned() as usize >= oneofs)
+        {
+            return Err((
+                9,
+                format!("is in oneof number {at}, but the message has {oneofs}"),
+            ));
         }
-        let of_oneof = oneof.map_or(&[][..], |at| message.oneofs[at as usize].features.as_bytes());
+        let of_oneof = oneof.map_or(&[][..], |at| {
+            message.oneofs[at as usize].features.as_bytes()
+        });
         let features = self.features_of(field, features.merge(of_oneof));
         let repeated = field.label == Some(Label::Repeated);
         let is_rare = field.json_name.is_some()
             || !field.features.as_bytes().is_empty()
             || field.options.place().is_some();
         let rare = is_rare.then(|| RareFacts {
-            json_name: field.json_name.as_ref().map(|name| name.as_ref().as_ref().into()),
+            json_name: field
+                .json_name
+                .as_ref()
+                .map(|name| name.as_ref().as_ref().into()),
             default: None,
             features: features::unsupported(field.features.as_bytes()),
             options: field.options.clone(),
@@ -84,7 +101,9 @@ impl FileFacts {
             index: at,
             is_deprecated: field.is_deprecated,
             behaviors: field.behaviors,
-            rare: rare.filter(|it| it.options.place().is_some() || *it != RareFacts::default()).map(Box::new),
+            rare: rare
+                .filter(|it| it.options.place().is_some() || *it != RareFacts::default())
+                .map(Box::new),
         };
         let field_type = FieldType::of(field, features, message.map_entry);
         if field_type.name.is_some() {
@@ -111,7 +130,10 @@ impl FieldType {
             name: field.type_name.as_ref().map(|name| name.as_ref().into()),
             kind: field.kind,
             packed_option: field.packed,
-            default: field.default.as_ref().map(|text| Box::new(text.as_ref().as_ref().into())),
+            default: field
+                .default
+                .as_ref()
+                .map(|text| Box::new(text.as_ref().as_ref().into())),
             features,
             in_map_entry,
         }
@@ -128,7 +150,10 @@ impl FieldType {
     ) -> Result<()> {
         let kind = self.kind(target)?;
         if self.packed_option == Some(true) && !(field.repeated && kind.is_packable()) {
-            return Err((8, "is packed, but only repeated numbers, bools and enums can be".to_owned()));
+            return Err((
+                8,
+                "is packed, but only repeated numbers, bools and enums can be".to_owned(),
+            ));
         }
         let default = self.default(kind, field.repeated, enumeration)?;
         if let Some(default) = default.filter(|it| Some(it) != DefaultValue::zero(kind)) {
@@ -160,24 +185,44 @@ impl FieldType {
             (Some(kind), _) if kind.is_message() => {
                 Err((6, format!("has type `{name}`, which is not a message")))
             }
-            (Some(kind), _) => Err((6, format!("has type {}, but also type name `{name}`", kind.name()))),
+            (Some(kind), _) => Err((
+                6,
+                format!("has type {}, but also type name `{name}`", kind.name()),
+            )),
         }
     }
 
     /// The default value that the field declares, or else the first value of its enum.
-    fn default(&self, kind: Kind, repeated: bool, target: Option<&Enum>) -> Result<Option<DefaultValue>> {
+    fn default(
+        &self,
+        kind: Kind,
+        repeated: bool,
+        target: Option<&Enum>,
+    ) -> Result<Option<DefaultValue>> {
         let of_value = |value: &EnumValue| DefaultValue::Enum(value.number);
         let Some(text) = &self.default else {
-            return Ok(target.filter(|_| !repeated).and_then(|it| it.values.first()).map(of_value));
+            return Ok(target
+                .filter(|_| !repeated)
+                .and_then(|it| it.values.first())
+                .map(of_value));
         };
         let value = match target {
             _ if repeated => Err("is repeated and cannot have a default value".to_owned()),
-            _ if kind.is_message() => Err("is a message and cannot have a default value".to_owned()),
+            _ if kind.is_message() => {
+                Err("is a message and cannot have a default value".to_owned())
+            }
             Some(target) => target.value_named(text).map(of_value).ok_or_else(|| {
-                format!("has default value `{text}`, which `{}` does not declare", target.name)
+                format!(
+                    "has default value `{text}`, which `{}` does not declare",
+                    target.name
+                )
             }),
-            None => DefaultValue::parse(kind, text)
-                .ok_or_else(|| format!("has default value {text:?}, which is not a valid {}", kind.name())),
+            None => DefaultValue::parse(kind, text).ok_or_else(|| {
+                format!(
+                    "has default value {text:?}, which is not a valid {}",
+                    kind.name()
+                )
+            }),
         };
         value.map(Some).map_err(|why| (7, why))
     }

@@ -16,7 +16,9 @@ pub(super) fn sort(mut files: Vec<Declarations>, root: Option<&str>) -> Vec<Decl
     let by_name: HashMap<&str, usize> = files.iter().map(Declarations::name).zip(0..).collect();
     let roots: Vec<usize> = match root {
         Some(root) => by_name.get(root).copied().into_iter().collect(),
-        None => (0..files.len()).filter(|at| by_name[files[*at].name()] == *at).collect(),
+        None => (0..files.len())
+            .filter(|at| by_name[files[*at].name()] == *at)
+            .collect(),
     };
     // A topic's schema does not contain files from `import option`, which come last in the list of imports.
     let is_used = |import: &&Import| import.kind != ImportKind::Option || root.is_none();
@@ -35,14 +37,24 @@ pub(super) fn sort(mut files: Vec<Declarations>, root: Option<&str>) -> Vec<Decl
             let (file, at) = (*file, *next);
             *next += 1;
             let import = files[file].file.imports.get(at).filter(is_used);
-            let Some(Import { path: import, kind, is_missing, .. }) = import else {
+            let Some(Import {
+                path: import,
+                kind,
+                is_missing,
+                ..
+            }) = import
+            else {
                 is_sorted[file] = Some(true);
                 order.push(file);
                 open.pop();
                 continue;
             };
-            let error = |message| LinkError::new(files[file].name(), vec![3, index(to_u32(at))], message);
-            let error = match by_name.get(&**import).map(|import| (*import, is_sorted[*import])) {
+            let error =
+                |message| LinkError::new(files[file].name(), vec![3, index(to_u32(at))], message);
+            let error = match by_name
+                .get(&**import)
+                .map(|import| (*import, is_sorted[*import]))
+            {
                 _ if *is_missing => continue,
                 Some((_, Some(true))) => continue,
                 Some((import, None)) => {
@@ -63,14 +75,20 @@ pub(super) fn sort(mut files: Vec<Declarations>, root: Option<&str>) -> Vec<Decl
         files[file].errors.push(error);
     }
     let mut files = files.into_iter().map(Some).collect_vec();
-    order.into_iter().filter_map(|at| files[at].take()).collect()
+    order
+        .into_iter()
+        .filter_map(|at| files[at].take())
+        .collect()
 }
 
 /// Returns two lists for each of the sorted files: its imports, and the files whose names it can use, in ascending
 /// order. These are its imports and everything that they import publicly.
 pub(super) fn visible_files(files: &mut [Declarations]) -> (Vec<Vec<u32>>, Vec<Vec<u32>>) {
     let by_name: HashMap<&str, u32> = files.iter().map(Declarations::name).zip(0..).collect();
-    let (mut imports, mut visible) = (Vec::with_capacity(files.len()), Vec::with_capacity(files.len()));
+    let (mut imports, mut visible) = (
+        Vec::with_capacity(files.len()),
+        Vec::with_capacity(files.len()),
+    );
     let mut public: Vec<Vec<u32>> = Vec::with_capacity(files.len());
     let mut last_seen_by = vec![u32::MAX; files.len()];
     let (mut steps, mut too_many) = (0, Vec::new());
@@ -78,7 +96,9 @@ pub(super) fn visible_files(files: &mut [Declarations]) -> (Vec<Vec<u32>>, Vec<V
         let (mut all, mut public_imports) = (Vec::new(), Vec::new());
         for import in file.file.imports.iter().filter(|import| !import.is_missing) {
             // In a cycle, some imports come later. Such files are not linked.
-            let at = by_name.get(&*import.path).filter(|at| **at < own && import.kind != ImportKind::Option);
+            let at = by_name
+                .get(&*import.path)
+                .filter(|at| **at < own && import.kind != ImportKind::Option);
             all.extend(at);
             public_imports.extend(at.filter(|_| import.kind == ImportKind::Public));
         }
@@ -102,7 +122,11 @@ pub(super) fn visible_files(files: &mut [Declarations]) -> (Vec<Vec<u32>>, Vec<V
     }
     for at in too_many {
         let Declarations { file, errors, .. } = &mut files[at as usize];
-        let error = LinkError::new(&file.name, vec![3, 0], "the chains of `import public` are too long");
+        let error = LinkError::new(
+            &file.name,
+            vec![3, 0],
+            "the chains of `import public` are too long",
+        );
         errors.push(error.help("import the files directly"));
     }
     (imports, visible)

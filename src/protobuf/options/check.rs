@@ -53,12 +53,20 @@ impl Sample {
 
     /// A number or a size.
     pub fn of(measure: Measure, number: i128) -> Self {
-        if number == 0 { Self::Zero } else { Self::Of(measure, number) }
+        if number == 0 {
+            Self::Zero
+        } else {
+            Self::Of(measure, number)
+        }
     }
 
     /// The string or bytes, if they are known.
     fn text(&self) -> Option<&[u8]> {
-        if let Self::Text(text) = self { Some(text) } else { (*self == Self::Zero).then_some(&[]) }
+        if let Self::Text(text) = self {
+            Some(text)
+        } else {
+            (*self == Self::Zero).then_some(&[])
+        }
     }
 
     /// The least and the greatest measure that it may have. A character has one to four bytes.
@@ -69,7 +77,9 @@ impl Sample {
             (Self::Of(Measure::Length, it), Measure::Bytes) => Some([*it, it * 4]),
             (Self::Of(Measure::Bytes, it), Measure::Length) => Some([(it + 3) / 4, *it]),
             (Self::Text(text), Measure::Bytes) => Some([text.len() as i128; 2]),
-            (Self::Text(it), Measure::Length) => Some([str::from_utf8(it).ok()?.chars().count() as i128; 2]),
+            (Self::Text(it), Measure::Length) => {
+                Some([str::from_utf8(it).ok()?.chars().count() as i128; 2])
+            }
             _ => None,
         }
     }
@@ -81,7 +91,9 @@ pub fn number(value: &Value) -> Option<i128> {
     let Value::Word(word) = value else {
         return (value.text().is_none()).then_some(part("seconds")? + part("nanos")? / ONE);
     };
-    let word = word.parse::<bool>().map_or(&**word, |it| if it { "1" } else { "0" });
+    let word = word
+        .parse::<bool>()
+        .map_or(&**word, |it| if it { "1" } else { "0" });
     let (whole, fraction) = word.split_once('.').unwrap_or((word, ""));
     let number = format!("{whole}{fraction:0<9}").parse().ok()?;
     (fraction.len() <= 9 && (-HUGE / 1000..HUGE / 1000).contains(&number)).then_some(number)
@@ -122,7 +134,14 @@ pub enum Check {
 }
 
 /// The flags that an empty value passes.
-const ALLOW_EMPTY: [&str; 6] = ["unique", "no_sparse", "uri_ref", "lt_now", "header", "header value"];
+const ALLOW_EMPTY: [&str; 6] = [
+    "unique",
+    "no_sparse",
+    "uri_ref",
+    "lt_now",
+    "header",
+    "header value",
+];
 /// Formats, each with one that includes it.
 const WIDER: [[&str; 2]; 5] = [
     ["ip", "address"],
@@ -142,15 +161,22 @@ impl Check {
             Self::Set => Some(true),
             Self::Between(measure, low, high) => {
                 let [least, most] = sample.measure(*measure)?;
-                let passes =
-                    |it| if low > high { it >= *low || it <= *high } else { (*low..=*high).contains(&it) };
+                let passes = |it| {
+                    if low > high {
+                        it >= *low || it <= *high
+                    } else {
+                        (*low..=*high).contains(&it)
+                    }
+                };
                 let answers = [least, most, (*low).clamp(least, most)].map(passes);
                 (answers == [answers[0]; 3]).then_some(answers[0])
             }
             Self::In(values) => Some(values.contains(sample)),
             Self::NotIn(values) => Some(!values.contains(sample)),
             Self::Prefix(part) | Self::Suffix(part) | Self::Contains(part) if text.is_none() => {
-                let Sample::Of(measure, size) = sample else { return None };
+                let Sample::Of(measure, size) = sample else {
+                    return None;
+                };
                 (*size < Sample::Text(part.clone()).measure(*measure)?[0]).then_some(false)
             }
             Self::Prefix(start) => Some(text?.starts_with(start)),
@@ -160,7 +186,8 @@ impl Check {
             Self::Flag(name) => match (&**name, sample) {
                 (name, Sample::Zero) if ALLOW_EMPTY.contains(&name) => Some(true),
                 ("uuid", Sample::Of(_, size)) if ![16, 36].contains(size) => Some(false),
-                _ => (text?.is_empty() || text? == INVALID && !name.starts_with("header")).then_some(false),
+                _ => (text?.is_empty() || text? == INVALID && !name.starts_with("header"))
+                    .then_some(false),
             },
             Self::Pattern(pattern) => Some(pattern.is_match(str::from_utf8(text?).ok()?)),
             Self::Opaque => None,
@@ -172,7 +199,10 @@ impl Check {
         match (self, other) {
             (Self::Prefix(own), Self::Prefix(other)) => own.starts_with(other),
             (Self::Suffix(own), Self::Suffix(other)) => own.ends_with(other),
-            (Self::Prefix(long) | Self::Suffix(long) | Self::Contains(long), Self::Contains(short))
+            (
+                Self::Prefix(long) | Self::Suffix(long) | Self::Contains(long),
+                Self::Contains(short),
+            )
             | (Self::NotContains(short), Self::NotContains(long)) => contains(long, short),
             (Self::Flag(own), Self::Flag(other)) => {
                 // The formats for both versions of IP have names without the version.
@@ -189,7 +219,11 @@ fn contains(text: &[u8], part: &[u8]) -> bool {
 }
 
 /// The values that are worth trying with some old checks and a new one, for the type with this name. Simple ones come first.
-pub fn samples<'c>(old: impl Iterator<Item = &'c Check>, new: &'c Check, kind: &str) -> Vec<Sample> {
+pub fn samples<'c>(
+    old: impl Iterator<Item = &'c Check>,
+    new: &'c Check,
+    kind: &str,
+) -> Vec<Sample> {
     let (mut named, mut limits) = (Vec::new(), BTreeSet::from([0]));
     for check in old.chain([new]) {
         match check {
@@ -197,7 +231,10 @@ pub fn samples<'c>(old: impl Iterator<Item = &'c Check>, new: &'c Check, kind: &
             Check::Between(_, low, high) => {
                 limits.extend([low, high].into_iter().filter(|it| it.abs() <= HUGE));
             }
-            Check::Prefix(it) | Check::Suffix(it) | Check::Contains(it) | Check::NotContains(it) => {
+            Check::Prefix(it)
+            | Check::Suffix(it)
+            | Check::Contains(it)
+            | Check::NotContains(it) => {
                 named.extend((!it.is_empty()).then(|| Sample::Text(it.clone())));
                 limits.insert(it.len() as i128);
             }
@@ -206,28 +243,49 @@ pub fn samples<'c>(old: impl Iterator<Item = &'c Check>, new: &'c Check, kind: &
     }
     let mut all = vec![Sample::Unset, Sample::Zero];
     if let Some((range, step)) = numbers(kind) {
-        limits.extend(named.iter().filter_map(|it| Some(it.measure(Measure::Number)?[0])));
-        let whole = limits.iter().flat_map(|it| [0, -1, 1].map(|by| (it.div_euclid(ONE) + by) * ONE));
-        let between = limits.iter().tuple_windows().map(|(low, high)| low.midpoint(*high));
+        limits.extend(
+            named
+                .iter()
+                .filter_map(|it| Some(it.measure(Measure::Number)?[0])),
+        );
+        let whole = limits
+            .iter()
+            .flat_map(|it| [0, -1, 1].map(|by| (it.div_euclid(ONE) + by) * ONE));
+        let between = limits
+            .iter()
+            .tuple_windows()
+            .map(|(low, high)| low.midpoint(*high));
         let numbers = whole.chain(between).chain(limits.iter().copied());
         // A `float` cannot tell a limit from the number next to it.
-        let numbers =
-            numbers.filter(|it| range.contains(it) && it % step == 0).sorted_by_key(|it| it % 1000 != 0);
+        let numbers = numbers
+            .filter(|it| range.contains(it) && it % step == 0)
+            .sorted_by_key(|it| it % 1000 != 0);
         all.extend(numbers.map(|it| Sample::of(Measure::Number, it)));
         return all;
     }
-    let sizes: BTreeSet<i128> =
-        limits.iter().flat_map(|it| [it - 1, *it, it + 1]).filter(|it| *it > 0).collect();
+    let sizes: BTreeSet<i128> = limits
+        .iter()
+        .flat_map(|it| [it - 1, *it, it + 1])
+        .filter(|it| *it > 0)
+        .collect();
     if kind == "string" || kind == "bytes" {
-        let short = sizes.range(..=24).filter_map(|it| usize::try_from(*it).ok());
+        let short = sizes
+            .range(..=24)
+            .filter_map(|it| usize::try_from(*it).ok());
         named.extend([b"abc".to_vec(), INVALID.to_vec()].map(Sample::Text));
-        named.extend(short.flat_map(|it| ["a", "€"].map(|letter| Sample::Text(letter.repeat(it).into()))));
+        named.extend(
+            short.flat_map(|it| ["a", "€"].map(|letter| Sample::Text(letter.repeat(it).into()))),
+        );
     }
     let measure = match new {
         Check::Between(measure, ..) => *measure,
         _ if kind == "bytes" => Measure::Bytes,
         _ => Measure::Length,
     };
-    all.extend(named.into_iter().chain(sizes.into_iter().map(|it| Sample::Of(measure, it))));
+    all.extend(
+        named
+            .into_iter()
+            .chain(sizes.into_iter().map(|it| Sample::Of(measure, it))),
+    );
     all
 }

@@ -13,12 +13,19 @@ use crate::protobuf::syntax;
 static SCHEMA: LazyLock<Pool> = LazyLock::new(|| {
     let bundled = ["descriptor", "cpp_features", "go_features", "java_features"];
     let bundled = bundled.map(|name| format!("google/protobuf/{name}.proto"));
-    let files = bundled.iter().filter_map(|path| Some((&**path, syntax::bundled(path)?))).chain([
-        ("google_api.proto", include_str!("google_api.proto")),
-        ("protovalidate.proto", include_str!("protovalidate.proto")),
-        ("protoc_gen_validate.proto", include_str!("protoc_gen_validate.proto")),
-    ]);
-    let files = files.map(|(name, text)| Declarations::of(&syntax::parse(name, text.as_bytes()).file));
+    let files = bundled
+        .iter()
+        .filter_map(|path| Some((&**path, syntax::bundled(path)?)))
+        .chain([
+            ("google_api.proto", include_str!("google_api.proto")),
+            ("protovalidate.proto", include_str!("protovalidate.proto")),
+            (
+                "protoc_gen_validate.proto",
+                include_str!("protoc_gen_validate.proto"),
+            ),
+        ]);
+    let files =
+        files.map(|(name, text)| Declarations::of(&syntax::parse(name, text.as_bytes()).file));
     link(files.collect(), None).0
 });
 
@@ -26,7 +33,9 @@ impl Options {
     /// A message with the options by name, except those that have their default value. Of the features, it has those of languages:
     /// `features.(pb.go).api_level`. An option that cannot be read is a message with the field `malformed`.
     pub fn read(&self) -> Value {
-        let Some(place) = self.place() else { return Value::Message(Vec::new()) };
+        let Some(place) = self.place() else {
+            return Value::Message(Vec::new());
+        };
         let name = format!("google.protobuf.{}Options", <&str>::from(place));
         let message = SCHEMA.message_ids().find(|id| *SCHEMA[*id].name == name);
         let all = self.iter().flat_map(|(name, written)| {
@@ -37,12 +46,22 @@ impl Options {
             read.unwrap_or_else(|| vec![(name.to_owned(), malformed(Value::Text(bytes.to_vec())))])
         });
         let mut all = normalize(all.collect(), message);
-        let features = all.iter().position(|(name, _)| name == "features").map(|at| all.remove(at).1);
+        let features = all
+            .iter()
+            .position(|(name, _)| name == "features")
+            .map(|at| all.remove(at).1);
         all.retain(|(name, it)| {
             it.is_set() && !named(message, name).is_some_and(|field| is_default(it, field))
         });
-        for (language, own) in features.iter().flat_map(Value::fields).filter(|it| it.0.starts_with("(pb.")) {
-            all.extend(own.fields().map(|(name, it)| (format!("features.{language}.{name}"), it.clone())));
+        for (language, own) in features
+            .iter()
+            .flat_map(Value::fields)
+            .filter(|it| it.0.starts_with("(pb."))
+        {
+            all.extend(
+                own.fields()
+                    .map(|(name, it)| (format!("features.{language}.{name}"), it.clone())),
+            );
         }
         all.sort_by(|one, other| one.0.cmp(&other.0));
         Value::Message(all)
@@ -63,7 +82,9 @@ fn malformed(value: Value) -> Value {
 
 /// The fields of a message, if it is known, with their names in a [`Value`].
 fn fields(message: Option<MessageId>) -> impl Iterator<Item = &'static Field> {
-    message.into_iter().flat_map(|id| &SCHEMA[SCHEMA.with_extensions(id)].fields)
+    message
+        .into_iter()
+        .flat_map(|id| &SCHEMA[SCHEMA.with_extensions(id)].fields)
 }
 
 fn named(message: Option<MessageId>, name: &str) -> Option<&'static Field> {
@@ -71,7 +92,9 @@ fn named(message: Option<MessageId>, name: &str) -> Option<&'static Field> {
 }
 
 fn is_default(value: &Value, field: &Field) -> bool {
-    let Some(default) = field.default_value().map(ToString::to_string) else { return false };
+    let Some(default) = field.default_value().map(ToString::to_string) else {
+        return false;
+    };
     value.text() == Some(&default)
         || field.kind != Kind::String && spell(&default, field).unwrap_or(default) == value.word()
 }
@@ -95,8 +118,9 @@ fn decode(mut encoded: Fields<'_>, message: Option<MessageId>) -> Option<Vec<(St
                 _ => bits.to_string(),
             }),
         };
-        let name =
-            field.map_or(format!("({number})"), |it| it.name.as_str().replace('[', "(").replace(']', ")"));
+        let name = field.map_or(format!("({number})"), |it| {
+            it.name.as_str().replace('[', "(").replace(']', ")")
+        });
         all.push((name, value));
     }
     Some(all)
@@ -124,7 +148,11 @@ fn normalize(mut all: Vec<(String, Value)>, message: Option<MessageId>) -> Vec<(
         match value {
             Value::Message(fields) => *fields = normalize(std::mem::take(fields), inner),
             _ if inner.is_some() => *value = malformed(value.clone()),
-            Value::Word(word) => *word = field.and_then(|it| spell(word, it)).unwrap_or_else(|| word.clone()),
+            Value::Word(word) => {
+                *word = field
+                    .and_then(|it| spell(word, it))
+                    .unwrap_or_else(|| word.clone())
+            }
             Value::Text(_) => {}
         }
     }
@@ -138,9 +166,14 @@ fn spell(word: &str, field: &Field) -> Option<String> {
         (Kind::Bool, _) if matches!(word, "0" | "f" | "False") => Some(false.to_string()),
         (Kind::Float, _) => word.parse::<f32>().ok().map(|it| it.to_string()),
         (Kind::Double, _) => word.parse::<f64>().ok().map(|it| it.to_string()),
-        (_, Target::Enum(id)) => {
-            Some(SCHEMA[id].values.iter().find(|it| word.parse() == Ok(it.number))?.name.to_string())
-        }
+        (_, Target::Enum(id)) => Some(
+            SCHEMA[id]
+                .values
+                .iter()
+                .find(|it| word.parse() == Ok(it.number))?
+                .name
+                .to_string(),
+        ),
         _ => None,
     }
 }

@@ -52,7 +52,12 @@ pub fn has_route(method: &Method) -> bool {
 pub fn bindings(options: &Value) -> Vec<Binding<'_>> {
     let (mut all, mut open) = (Vec::new(), options.all(HTTP).collect::<Vec<_>>());
     while let Some(rule) = open.pop() {
-        open.extend(rule.all("additional_bindings").collect::<Vec<_>>().into_iter().rev());
+        open.extend(
+            rule.all("additional_bindings")
+                .collect::<Vec<_>>()
+                .into_iter()
+                .rev(),
+        );
         let route = Route::parse(rule).filter(|_| all.len() < MAX);
         all.push(route.map_or_else(|| Binding::Malformed(rule.to_string()), Binding::Valid));
     }
@@ -72,16 +77,25 @@ impl<'v> Route<'v> {
                 _ => return None,
             }
         }
-        let [(method, path)] = patterns[..] else { return None };
+        let [(method, path)] = patterns[..] else {
+            return None;
+        };
         (route.method, route.path) = (method.to_uppercase(), path.text()?);
         let last = route.path.rfind(['/', '}'])?;
         let mut rest;
-        (rest, route.verb) =
-            route.path.split_at(route.path[last..].find(':').map_or(route.path.len(), |at| last + at));
+        (rest, route.verb) = route.path.split_at(
+            route.path[last..]
+                .find(':')
+                .map_or(route.path.len(), |at| last + at),
+        );
         while !rest.is_empty() {
             rest = route.add_segments(rest.strip_prefix('/')?)?;
         }
-        let has_braces = route.segments.iter().chain([&route.verb]).any(|it| it.contains(['{', '}']));
+        let has_braces = route
+            .segments
+            .iter()
+            .chain([&route.verb])
+            .any(|it| it.contains(['{', '}']));
         let is_clear = route.segments.iter().filter(|it| **it == "**").count() <= 1;
         (!has_braces && is_clear && (1..=MAX).contains(&route.segments.len())).then_some(route)
     }
@@ -98,15 +112,28 @@ impl<'v> Route<'v> {
         let start = self.segments.len();
         self.segments.extend(pattern.split('/'));
         self.variables.push((field, start..self.segments.len()));
-        let is_name = field.split('.').all(|name| !name.is_empty() && name.bytes().all(is_word));
+        let is_name = field
+            .split('.')
+            .all(|name| !name.is_empty() && name.bytes().all(is_word));
         is_name.then_some(rest)
     }
 
     /// Says what happens to the first request that no new binding treats as this route does. `name` is that of the method.
-    pub fn first_break(&self, new: &[Binding<'_>], methods: Methods<'_>, name: &str) -> Option<String> {
+    pub fn first_break(
+        &self,
+        new: &[Binding<'_>],
+        methods: Methods<'_>,
+        name: &str,
+    ) -> Option<String> {
         // In a request, `*` stands for a text that no path has as a literal.
         [1, 2, 0, MAX + 1].into_iter().find_map(|many| {
-            let expand = |it: &&'v str| if *it == "**" { vec!["*"; many] } else { vec![*it] };
+            let expand = |it: &&'v str| {
+                if *it == "**" {
+                    vec!["*"; many]
+                } else {
+                    vec![*it]
+                }
+            };
             let request: Vec<&str> = self.segments.iter().flat_map(expand).collect();
             let mut fate = format!("no longer reaches {name}");
             for binding in new.iter().take(MAX) {
@@ -115,12 +142,20 @@ impl<'v> Route<'v> {
                     && route.verb == self.verb
                     && route.matches(&request)
                 {
-                    fate = difference(OldNew { old: self, new: route }, request.len(), methods)?;
+                    fate = difference(
+                        OldNew {
+                            old: self,
+                            new: route,
+                        },
+                        request.len(),
+                        methods,
+                    )?;
                 }
             }
             let mut texts = ["abc", "def", "ghi", "jkl"].into_iter().cycle();
-            let mut path =
-                request.into_iter().filter_map(|it| if it == "*" { texts.next() } else { Some(it) });
+            let mut path = request
+                .into_iter()
+                .filter_map(|it| if it == "*" { texts.next() } else { Some(it) });
             let request = format!("{} /{}{}", self.method, path.join("/"), self.verb);
             Some(format!("{} {fate}", wording::cut(&request)))
         })
@@ -129,26 +164,43 @@ impl<'v> Route<'v> {
     fn matches(&self, request: &[&str]) -> bool {
         let fits = |(own, given): (&&str, &&str)| *own == "*" || own == given;
         let Some(at) = self.segments.iter().position(|it| *it == "**") else {
-            return self.segments.len() == request.len() && self.segments.iter().zip(request).all(fits);
+            return self.segments.len() == request.len()
+                && self.segments.iter().zip(request).all(fits);
         };
         let before = self.segments[..at].iter().zip(request);
-        let after = self.segments[at + 1..].iter().rev().zip(request.iter().rev());
+        let after = self.segments[at + 1..]
+            .iter()
+            .rev()
+            .zip(request.iter().rev());
         self.segments.len() <= request.len() + 1 && before.chain(after).all(fits)
     }
 
     /// The segments that each variable takes of a matching path with this many.
     fn captures(&self, length: usize) -> impl Iterator<Item = Range<usize>> {
-        let many = self.segments.iter().position(|it| *it == "**").unwrap_or(usize::MAX);
-        let place = move |at: usize| if at > many { at + length - self.segments.len() } else { at };
-        self.variables.iter().map(move |(_, range)| place(range.start)..place(range.end))
+        let many = self
+            .segments
+            .iter()
+            .position(|it| *it == "**")
+            .unwrap_or(usize::MAX);
+        let place = move |at: usize| {
+            if at > many {
+                at + length - self.segments.len()
+            } else {
+                at
+            }
+        };
+        self.variables
+            .iter()
+            .map(move |(_, range)| place(range.start)..place(range.end))
     }
 }
 
 /// How the new route treats a request that both accept, whose path has this many segments. `None` if it does the same.
 fn difference(routes: OldNew<&Route<'_>>, length: usize, methods: Methods<'_>) -> Option<String> {
     let is_same = |names: OldNew<&str>, message: fn(&Method) -> MessageId| {
-        let OldNew { old, new } =
-            methods.zip(names).map(|((pool, it), name)| numbers(pool, message(it), name));
+        let OldNew { old, new } = methods
+            .zip(names)
+            .map(|((pool, it), name)| numbers(pool, message(it), name));
         // If a field only got another number, requests still fill it.
         old.is_some() && old == new || names.old == names.new && (new.is_some() || old.is_none())
     };
@@ -158,18 +210,37 @@ fn difference(routes: OldNew<&Route<'_>>, length: usize, methods: Methods<'_>) -
             "*" => "the whole message".to_owned(),
             name => format!("`{}`", wording::cut(name)),
         });
-        if old == new { format!("{new}, which is gone") } else { format!("{new} instead of {old}") }
+        if old == new {
+            format!("{new}, which is gone")
+        } else {
+            format!("{new} instead of {old}")
+        }
     };
-    let fields = routes.map(|it| it.variables.iter().map(|(name, _)| *name).collect::<Vec<_>>());
+    let fields = routes.map(|it| {
+        it.variables
+            .iter()
+            .map(|(name, _)| *name)
+            .collect::<Vec<_>>()
+    });
     let (bodies, responses) = (routes.map(|it| it.body), routes.map(|it| it.response_body));
     let list = fields.as_ref().map(|it| it.join("`, `"));
     let has_same_segments = routes.old.captures(length).eq(routes.new.captures(length));
     if !has_same_segments && list.old == list.new {
-        Some(format!("fills `{}` with other values", wording::cut(&list.new)))
+        Some(format!(
+            "fills `{}` with other values",
+            wording::cut(&list.new)
+        ))
     } else if !has_same_segments
-        || fields.old.iter().zip(&fields.new).any(|(was, is)| !is_same([*was, *is].into(), |it| it.request))
+        || fields
+            .old
+            .iter()
+            .zip(&fields.new)
+            .any(|(was, is)| !is_same([*was, *is].into(), |it| it.request))
     {
-        Some(format!("fills {}", instead(list.as_ref().map(|it| &**it), "no field")))
+        Some(format!(
+            "fills {}",
+            instead(list.as_ref().map(|it| &**it), "no field")
+        ))
     } else if !is_same(bodies, |it| it.request) {
         Some(format!("has a body for {}", instead(bodies, "no field")))
     } else {
@@ -182,7 +253,10 @@ fn difference(routes: OldNew<&Route<'_>>, length: usize, methods: Methods<'_>) -
 fn numbers(pool: &Pool, message: MessageId, path: &str) -> Option<Vec<i32>> {
     let mut target = Target::Message(message);
     let number = |name: &str| {
-        let field = pool[target.message()?].fields.iter().find(|it| it.name == name)?;
+        let field = pool[target.message()?]
+            .fields
+            .iter()
+            .find(|it| it.name == name)?;
         target = field.target;
         Some(field.number)
     };
@@ -192,12 +266,23 @@ fn numbers(pool: &Pool, message: MessageId, path: &str) -> Option<Vec<i32>> {
 /// `POST /v1/orders/{id}, body: order`.
 impl fmt::Display for Binding<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Route { method, path, body, response_body, .. } = match self {
+        let Route {
+            method,
+            path,
+            body,
+            response_body,
+            ..
+        } = match self {
             Self::Malformed(text) => return f.write_str(text),
             Self::Valid(route) => route,
         };
-        let bodies =
-            [("body", body), ("response_body", response_body)].into_iter().filter(|it| !it.1.is_empty());
-        write!(f, "{method} {path}{}", bodies.map(|(name, it)| format!(", {name}: {it}")).join(""))
+        let bodies = [("body", body), ("response_body", response_body)]
+            .into_iter()
+            .filter(|it| !it.1.is_empty());
+        write!(
+            f,
+            "{method} {path}{}",
+            bodies.map(|(name, it)| format!(", {name}: {it}")).join("")
+        )
     }
 }

@@ -46,28 +46,49 @@ impl<'p> Validation<'p> {
     pub fn of(pool: &'p Pool, message: &Message) -> Self {
         let options = message.options.read();
         let all = options.get("(buf.validate.message)");
-        let is_ignored = options.is_on("(validate.disabled)") || options.is_on("(validate.ignored)");
+        let is_ignored =
+            options.is_on("(validate.disabled)") || options.is_on("(validate.ignored)");
         let is_off = [all.is_on("disabled"), is_ignored];
         let mut rules = BTreeSet::new();
-        for (name, value) in all.fields().filter(|(name, _)| !is_off[0] && *name != "disabled") {
+        for (name, value) in all
+            .fields()
+            .filter(|(name, _)| !is_off[0] && *name != "disabled")
+        {
             let fields: BTreeSet<_> = value.all("fields").collect();
-            let own =
-                if name == "oneof" { text(name, &Vec::from_iter(fields)) } else { text(name, &[value]) };
+            let own = if name == "oneof" {
+                text(name, &Vec::from_iter(fields))
+            } else {
+                text(name, &[value])
+            };
             // A required choice is a choice, too.
             rules.extend(value.is_on("required").then(|| format!("{own}, required")));
             rules.insert(own);
         }
-        let choices = all.all("oneof").flat_map(|it| it.all("fields")).filter_map(Value::text);
-        Self { pool, is_off, rules, choices: choices.map(str::to_owned).collect() }
+        let choices = all
+            .all("oneof")
+            .flat_map(|it| it.all("fields"))
+            .filter_map(Value::text);
+        Self {
+            pool,
+            is_off,
+            rules,
+            choices: choices.map(str::to_owned).collect(),
+        }
     }
 
     /// What is tighter for the message as a whole.
     pub fn tighter_than(&self, old: &Self) -> Option<Tighter> {
-        let mut rules = OldNew { old: &old.rules - &self.rules, new: &self.rules - &old.rules };
+        let mut rules = OldNew {
+            old: &old.rules - &self.rules,
+            new: &self.rules - &old.rules,
+        };
         if (0..2).any(|at| old.is_off[at] && !self.is_off[at]) {
             rules.new.insert("disabled = false".to_owned());
         }
-        (!rules.new.is_empty()).then_some(Tighter { rules, example: None })
+        (!rules.new.is_empty()).then_some(Tighter {
+            rules,
+            example: None,
+        })
     }
 
     /// Whether a field is only validated if it is set, because of a rule of its message.
@@ -84,29 +105,54 @@ impl<'p> Validation<'p> {
 
     /// What is tighter for a field. For a new one, that is what refuses a message without it.
     pub fn compare(messages: OldNew<&Self>, old: Option<&Field>, new: &Field) -> Option<Tighter> {
-        let (was, is) = (old.map(|it| messages.old.field(it)).unwrap_or_default(), messages.new.field(new));
+        let (was, is) = (
+            old.map(|it| messages.old.field(it)).unwrap_or_default(),
+            messages.new.field(new),
+        );
         let mut tighter = Tighter::default();
         // The older family only looks at the member of a oneof that is set.
-        let has_effect =
-            |it: &&Rule| !(it.base.is_old_family && new.oneof.is_some() && matches!(it.check, Check::Set));
-        for rule in is.all.iter().filter(|it| old.is_some() || it.base.part.is_empty()).filter(has_effect) {
-            let others: Vec<&Rule> = was.all.iter().filter(|it| it.base.part == rule.base.part).collect();
+        let has_effect = |it: &&Rule| {
+            !(it.base.is_old_family && new.oneof.is_some() && matches!(it.check, Check::Set))
+        };
+        for rule in is
+            .all
+            .iter()
+            .filter(|it| old.is_some() || it.base.part.is_empty())
+            .filter(has_effect)
+        {
+            let others: Vec<&Rule> = was
+                .all
+                .iter()
+                .filter(|it| it.base.part == rule.base.part)
+                .collect();
             let mut samples = samples(others.iter().map(|it| &it.check), &rule.check, &rule.kind);
             samples.retain(|it| can_have(old, it, rule.base.part) && rule.may_refuse(it, &others));
             let is_proof = |it: &&Sample| {
-                rule.allows(it) == Some(false) && others.iter().all(|old| old.allows(it) == Some(true))
+                rule.allows(it) == Some(false)
+                    && others.iter().all(|old| old.allows(it) == Some(true))
             };
             if tighter.example.is_none() && !matches!(rule.check, Check::Pattern(_)) {
-                tighter.example = samples.iter().find(is_proof).map(|it| rule.write(it, &new.name));
+                tighter.example = samples
+                    .iter()
+                    .find(is_proof)
+                    .map(|it| rule.write(it, &new.name));
             }
             if !samples.is_empty() {
                 tighter.rules.new.insert(rule.text.clone());
             }
         }
-        if was.is_skipped && !is.is_skipped && messages.new.pool.used_type(new).message().is_some() {
+        if was.is_skipped && !is.is_skipped && messages.new.pool.used_type(new).message().is_some()
+        {
             tighter.rules.new.insert("skip = false".to_owned());
         }
-        let text = |it: &Rule| it.text.clone() + if it.base.skips_zero { " unless empty" } else { "" };
+        let text = |it: &Rule| {
+            it.text.clone()
+                + if it.base.skips_zero {
+                    " unless empty"
+                } else {
+                    ""
+                }
+        };
         let [was, is]: [BTreeSet<_>; 2] = [was, is].map(|it| it.all.iter().map(text).collect());
         tighter.rules.old = &was - &is;
         (!tighter.rules.new.is_empty()).then_some(tighter)
@@ -114,19 +160,49 @@ impl<'p> Validation<'p> {
 
     fn field(&self, field: &Field) -> Rules {
         let (options, target) = (field.options().read(), self.pool.used_type(field));
-        let defined = if let Target::Enum(id) = target { &self.pool[id].values[..] } else { &[] };
-        let defined = if defined.len() > MAX_DEFINED { &[] } else { defined };
-        let defined =
-            defined.iter().map(|it| Sample::of(Measure::Number, i128::from(it.number) * ONE)).collect();
-        let mut rules = Rules { defined, ..Rules::default() };
+        let defined = if let Target::Enum(id) = target {
+            &self.pool[id].values[..]
+        } else {
+            &[]
+        };
+        let defined = if defined.len() > MAX_DEFINED {
+            &[]
+        } else {
+            defined
+        };
+        let defined = defined
+            .iter()
+            .map(|it| Sample::of(Measure::Number, i128::from(it.number) * ONE))
+            .collect();
+        let mut rules = Rules {
+            defined,
+            ..Rules::default()
+        };
         let (has_presence, skips_zero) = (field.has_presence, self.is_choice(field));
         let families = ["(buf.validate.field)", "(validate.rules)"].map(|name| options.get(name));
-        for (at, own) in families.into_iter().enumerate().filter(|(at, _)| !self.is_off[*at]) {
-            let base = Base { part: "", has_presence, skips_zero, is_old_family: at == 1 };
+        for (at, own) in families
+            .into_iter()
+            .enumerate()
+            .filter(|(at, _)| !self.is_off[*at])
+        {
+            let base = Base {
+                part: "",
+                has_presence,
+                skips_zero,
+                is_old_family: at == 1,
+            };
             let is_checked = rules.add(own, base);
             for (kind, part) in PARTS.into_iter().filter(|_| is_checked) {
                 let has_presence = part != "keys" && target.message().is_some();
-                rules.add(own.get(kind).get(part), Base { part, has_presence, skips_zero: false, ..base });
+                rules.add(
+                    own.get(kind).get(part),
+                    Base {
+                        part,
+                        has_presence,
+                        skips_zero: false,
+                        ..base
+                    },
+                );
             }
         }
         if rules.all.len() > MAX_RULES {
@@ -138,7 +214,9 @@ impl<'p> Validation<'p> {
 
 /// Whether an old message can have a value in a part of a field. Without presence, zero is not written.
 fn can_have(field: Option<&Field>, sample: &Sample, part: &str) -> bool {
-    let Some(field) = field else { return *sample == Sample::Unset };
+    let Some(field) = field else {
+        return *sample == Sample::Unset;
+    };
     match sample {
         Sample::Zero => field.has_presence || !part.is_empty(),
         Sample::Of(Measure::Number, it) => {
@@ -150,10 +228,22 @@ fn can_have(field: Option<&Field>, sample: &Sample, part: &str) -> bool {
 
 /// `max_len = 10`. Only the expression of a CEL rule matters.
 fn text(name: &str, values: &[&Value]) -> String {
-    let shown = |it: &&Value| Some(it.get("expression")).filter(|it| it.is_set()).unwrap_or(it).to_string();
-    let (name, all) = (name.trim_end_matches("_expression"), values.iter().map(shown).join(", "));
+    let shown = |it: &&Value| {
+        Some(it.get("expression"))
+            .filter(|it| it.is_set())
+            .unwrap_or(it)
+            .to_string()
+    };
+    let (name, all) = (
+        name.trim_end_matches("_expression"),
+        values.iter().map(shown).join(", "),
+    );
     let is_list = values.len() > 1 || ["in", "not_in"].contains(&name);
-    if is_list { format!("{name} = [{all}]") } else { format!("{name} = {all}") }
+    if is_list {
+        format!("{name} = [{all}]")
+    } else {
+        format!("{name} = {all}")
+    }
 }
 
 /// The rules for a field.
@@ -187,8 +277,17 @@ struct Rule {
 
 impl Base {
     fn rule(self, kind: &str, text: String, check: Check) -> Rule {
-        let text = if self.part.is_empty() { text } else { format!("{}.{text}", self.part) };
-        Rule { base: self, kind: kind.to_owned(), text, check }
+        let text = if self.part.is_empty() {
+            text
+        } else {
+            format!("{}.{text}", self.part)
+        };
+        Rule {
+            base: self,
+            kind: kind.to_owned(),
+            text,
+            check,
+        }
     }
 }
 
@@ -197,19 +296,29 @@ impl Rules {
     fn add(&mut self, rules: &Value, mut base: Base) -> bool {
         let ignore = rules.get("ignore").word();
         let is_ignored = ignore == "IGNORE_ALWAYS" || rules.is_on("skipped");
-        self.is_skipped |= base.part != "keys" && (is_ignored || rules.get("message").is_on("skip"));
+        self.is_skipped |=
+            base.part != "keys" && (is_ignored || rules.get("message").is_on("skip"));
         let is_type = |name: &str| numbers(name).is_some() || OTHER_TYPES.contains(&name);
-        let groups = rules.fields().filter(|(name, _)| is_type(name)).chain([("", rules)]);
+        let groups = rules
+            .fields()
+            .filter(|(name, _)| is_type(name))
+            .chain([("", rules)]);
         let groups: Vec<_> = groups.filter(|_| !is_ignored).collect();
-        let ignores_unset =
-            ["IGNORE_IF_ZERO_VALUE", "IGNORE_IF_UNPOPULATED", "IGNORE_EMPTY"].contains(&ignore);
+        let ignores_unset = [
+            "IGNORE_IF_ZERO_VALUE",
+            "IGNORE_IF_UNPOPULATED",
+            "IGNORE_EMPTY",
+        ]
+        .contains(&ignore);
         let ignores_empty = groups.iter().any(|(_, it)| it.is_on("ignore_empty"));
-        base.skips_zero |=
-            ignore == "IGNORE_IF_DEFAULT_VALUE" || ignores_empty || ignores_unset && !base.has_presence;
+        base.skips_zero |= ignore == "IGNORE_IF_DEFAULT_VALUE"
+            || ignores_empty
+            || ignores_unset && !base.has_presence;
         for (kind, group) in groups {
             for name in group.fields().map(|it| it.0).collect::<BTreeSet<_>>() {
                 let values: Vec<&Value> = group.all(name).collect();
-                let is_off = values[0].word() == "false" && name != "const" && !name.starts_with('(');
+                let is_off =
+                    values[0].word() == "false" && name != "const" && !name.starts_with('(');
                 let is_inner = kind.is_empty() && is_type(name)
                     || base.part.is_empty() && ["items", "keys", "values"].contains(&name);
                 let rule = |base: Base, values, check| base.rule(kind, text(name, values), check);
@@ -218,12 +327,23 @@ impl Rules {
                     "prefix" | "suffix" | "contains" if values[0].text() == Some("") => {}
                     _ if is_off || is_inner || self.all.len() > MAX_RULES => {}
                     "cel" | "cel_expression" => {
-                        self.all.extend(values.chunks(1).map(|it| rule(base, it, Check::Opaque)));
+                        self.all
+                            .extend(values.chunks(1).map(|it| rule(base, it, Check::Opaque)));
                     }
                     "required" => {
-                        let check =
-                            if base.has_presence { Check::Set } else { Check::NotIn([Sample::Zero].into()) };
-                        self.all.push(rule(Base { skips_zero: false, ..base }, &values, check));
+                        let check = if base.has_presence {
+                            Check::Set
+                        } else {
+                            Check::NotIn([Sample::Zero].into())
+                        };
+                        self.all.push(rule(
+                            Base {
+                                skips_zero: false,
+                                ..base
+                            },
+                            &values,
+                            check,
+                        ));
                     }
                     _ => {
                         let check = self.check(kind, name, group).unwrap_or(Check::Opaque);
@@ -238,16 +358,27 @@ impl Rules {
     /// What the rule with this name demands, among the rules for a type. `None` if it is not understood.
     fn check(&self, kind: &str, name: &str, group: &Value) -> Option<Check> {
         let value = group.get(name);
-        let measure =
-            if kind == "bytes" || name.ends_with("bytes") { Measure::Bytes } else { Measure::Length };
+        let measure = if kind == "bytes" || name.ends_with("bytes") {
+            Measure::Bytes
+        } else {
+            Measure::Length
+        };
         let size = || value.word().parse::<u64>().ok().map(i128::from);
-        let bytes = || if let Value::Text(bytes) = value { Some(bytes.clone()) } else { None };
+        let bytes = || {
+            if let Value::Text(bytes) = value {
+                Some(bytes.clone())
+            } else {
+                None
+            }
+        };
         let listed = || group.all(name).map(Sample::read).collect::<Option<_>>();
         Some(match name {
             "min_len" | "min_bytes" | "min_items" | "min_pairs" => {
                 Check::Between(measure, size()?, i128::MAX)
             }
-            "max_len" | "max_bytes" | "max_items" | "max_pairs" => Check::Between(measure, 0, size()?),
+            "max_len" | "max_bytes" | "max_items" | "max_pairs" => {
+                Check::Between(measure, 0, size()?)
+            }
             "len" | "len_bytes" => Check::Between(measure, size()?, size()?),
             "gt" | "gte" | "lt" | "lte" => range(name, group)?,
             "finite" => Check::Between(Measure::Number, -HUGE, HUGE),
@@ -258,12 +389,25 @@ impl Rules {
             "suffix" => Check::Suffix(bytes()?),
             "contains" => Check::Contains(bytes()?),
             "not_contains" => Check::NotContains(bytes()?),
-            "pattern" => Check::Pattern(RegexBuilder::new(value.text()?).size_limit(1 << 18).build().ok()?),
-            "well_known_regex" if group.get("strict").word() == "false" => Check::Flag("header".to_owned()),
-            "well_known_regex" => {
-                Check::Flag(value.word().split_once("HTTP_")?.1.to_lowercase().replace('_', " "))
+            "pattern" => Check::Pattern(
+                RegexBuilder::new(value.text()?)
+                    .size_limit(1 << 18)
+                    .build()
+                    .ok()?,
+            ),
+            "well_known_regex" if group.get("strict").word() == "false" => {
+                Check::Flag("header".to_owned())
             }
-            _ => (value.word() == "true" && !name.starts_with('(')).then(|| Check::Flag(name.to_owned()))?,
+            "well_known_regex" => Check::Flag(
+                value
+                    .word()
+                    .split_once("HTTP_")?
+                    .1
+                    .to_lowercase()
+                    .replace('_', " "),
+            ),
+            _ => (value.word() == "true" && !name.starts_with('('))
+                .then(|| Check::Flag(name.to_owned()))?,
         })
     }
 }
@@ -273,10 +417,21 @@ fn range(name: &str, group: &Value) -> Option<Check> {
     let limit = |name: &str| group.all(name).last().and_then(number);
     let (low, high) = (limit("gt").or(limit("gte")), limit("lt").or(limit("lte")));
     let is_outside = high.is_some() && low > high;
-    let first = limit("gt").map(|it| it + 1).or(low).filter(|_| is_outside || name.starts_with('g'));
-    let last = limit("lt").map(|it| it - 1).or(high).filter(|_| is_outside || name.starts_with('l'));
-    limit(name)
-        .map(|_| Check::Between(Measure::Number, first.unwrap_or(-i128::MAX), last.unwrap_or(i128::MAX)))
+    let first = limit("gt")
+        .map(|it| it + 1)
+        .or(low)
+        .filter(|_| is_outside || name.starts_with('g'));
+    let last = limit("lt")
+        .map(|it| it - 1)
+        .or(high)
+        .filter(|_| is_outside || name.starts_with('l'));
+    limit(name).map(|_| {
+        Check::Between(
+            Measure::Number,
+            first.unwrap_or(-i128::MAX),
+            last.unwrap_or(i128::MAX),
+        )
+    })
 }
 
 impl Rule {
@@ -294,17 +449,29 @@ impl Rule {
     fn may_refuse(&self, sample: &Sample, old: &[&Self]) -> bool {
         let implies = |old: &Self| old.text == self.text || old.check.implies(&self.check);
         self.allows(sample) != Some(true)
-            && !old.iter().any(|it| it.allows(sample).map_or_else(|| implies(it), |it| !it))
+            && !old
+                .iter()
+                .any(|it| it.allows(sample).map_or_else(|| implies(it), |it| !it))
     }
 
     /// A value of a field in words.
     fn write(&self, sample: &Sample, field: &str) -> String {
-        let number = if let Sample::Of(_, number) = sample { *number } else { 0 };
-        let decimal =
-            format!("{}{}.{:09}", if number < 0 { "-" } else { "" }, number.abs() / ONE, number.abs() % ONE);
+        let number = if let Sample::Of(_, number) = sample {
+            *number
+        } else {
+            0
+        };
+        let decimal = format!(
+            "{}{}.{:09}",
+            if number < 0 { "-" } else { "" },
+            number.abs() / ONE,
+            number.abs() % ONE
+        );
         let decimal = decimal.trim_end_matches('0').trim_end_matches('.');
         let value = match (sample, &*self.kind) {
-            (Sample::Unset, _) if self.base.part.is_empty() => return format!("a message without `{field}`"),
+            (Sample::Unset, _) if self.base.part.is_empty() => {
+                return format!("a message without `{field}`");
+            }
             (Sample::Text(text), _) => Value::Text(text.clone()).to_string(),
             (Sample::Of(Measure::Length, _), "repeated" | "map") => format!("a size of {number}"),
             (Sample::Of(Measure::Length, _), _) => format!("a string of {number} characters"),
@@ -316,6 +483,10 @@ impl Rule {
             (_, "string" | "bytes") => "\"\"".to_owned(),
             _ => "a zero or empty value".to_owned(),
         };
-        if self.base.part.is_empty() { value } else { format!("{value} among its {}", self.base.part) }
+        if self.base.part.is_empty() {
+            value
+        } else {
+            format!("{value} among its {}", self.base.part)
+        }
     }
 }

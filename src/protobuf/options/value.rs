@@ -12,15 +12,26 @@ static UNSET: Value = Value::Message(Vec::new());
 impl Value {
     /// The fields, if it is a message.
     pub fn fields(&self) -> impl Iterator<Item = (&str, &Self)> {
-        let fields = if let Self::Message(fields) = self { &fields[..] } else { &[] };
+        let fields = if let Self::Message(fields) = self {
+            &fields[..]
+        } else {
+            &[]
+        };
         fields.iter().map(|(name, value)| (&**name, value))
     }
 
     /// The items of a repeated field. The fields must be sorted, as those of `Options::read` are.
     pub fn all(&self, name: &str) -> impl Iterator<Item = &Self> {
-        let fields = if let Self::Message(fields) = self { &fields[..] } else { &[] };
+        let fields = if let Self::Message(fields) = self {
+            &fields[..]
+        } else {
+            &[]
+        };
         let first = fields.partition_point(|it| *it.0 < *name);
-        fields[first..].iter().take_while(move |it| it.0 == name).map(|it| &it.1)
+        fields[first..]
+            .iter()
+            .take_while(move |it| it.0 == name)
+            .map(|it| &it.1)
     }
 
     /// The value of a field, or else an empty message.
@@ -35,7 +46,11 @@ impl Value {
 
     /// The word, or else an empty string.
     pub fn word(&self) -> &str {
-        if let Self::Word(word) = self { word } else { "" }
+        if let Self::Word(word) = self {
+            word
+        } else {
+            ""
+        }
     }
 
     /// Whether a field is `true`.
@@ -45,7 +60,11 @@ impl Value {
 
     /// The string, if it is one.
     pub fn text(&self) -> Option<&str> {
-        if let Self::Text(bytes) = self { str::from_utf8(bytes).ok() } else { None }
+        if let Self::Text(bytes) = self {
+            str::from_utf8(bytes).ok()
+        } else {
+            None
+        }
     }
 }
 
@@ -57,7 +76,13 @@ impl fmt::Display for Value {
             (_, Some(text)) => write!(f, "{text:?}"),
             (Self::Text(bytes), _) => write!(f, "\"{}\"", bytes.escape_ascii()),
             (Self::Message(all), _) => {
-                write!(f, "{{{}}}", all.iter().map(|(name, it)| format!("{name}: {it}")).join(", "))
+                write!(
+                    f,
+                    "{{{}}}",
+                    all.iter()
+                        .map(|(name, it)| format!("{name}: {it}"))
+                        .join(", ")
+                )
             }
         }
     }

@@ -3,12 +3,21 @@
 use super::prelude::*;
 
 /// The rule.
-pub static RULE: DiffRule = DiffRule { rule: rule!(ADDED, Info, "a declaration was added"), find };
+pub static RULE: DiffRule = DiffRule {
+    rule: rule!(ADDED, Info, "a declaration was added"),
+    find,
+};
 
 fn find(diff: &Diff<'_>) -> Vec<Hit> {
     let hits = diff.additions().map(|id| {
-        let at = OldNew { old: None, new: Some(id) };
-        Hit::new(diff, at, move |change, _| describe(id.noun(), &change.element())).edit(Edit::Identity)
+        let at = OldNew {
+            old: None,
+            new: Some(id),
+        };
+        Hit::new(diff, at, move |change, _| {
+            describe(id.noun(), &change.element())
+        })
+        .edit(Edit::Identity)
     });
     hits.collect()
 }

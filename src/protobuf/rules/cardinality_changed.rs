@@ -4,7 +4,11 @@ use super::prelude::*;
 
 /// The rule.
 pub static RULE: ReadRule = ReadRule {
-    rule: rule!(CARDINALITY_CHANGED, Break, "a field became repeated, or stopped being repeated"),
+    rule: rule!(
+        CARDINALITY_CHANGED,
+        Break,
+        "a field became repeated, or stopped being repeated"
+    ),
     check: Some(check),
     aspect: Aspect::Label,
     describe,
@@ -12,16 +16,33 @@ pub static RULE: ReadRule = ReadRule {
 };
 
 fn check(writer: &Field, reader: &Field) -> Option<Facts> {
-    (writer.repeated != reader.repeated).then(|| Facts::change(cardinality(writer), cardinality(reader)))
+    (writer.repeated != reader.repeated)
+        .then(|| Facts::change(cardinality(writer), cardinality(reader)))
 }
 
 fn cardinality(field: &Field) -> &'static str {
-    if field.repeated { "repeated" } else { "singular" }
+    if field.repeated {
+        "repeated"
+    } else {
+        "singular"
+    }
 }
 
-fn describe(change: &Change<'_>, values: OldNew<&str>, context: &mut Context<'_, '_>) -> Description {
-    let message = format!("{} changed from {} to {}", change.subject(), values.old, values.new);
-    let suffix =
-        if change.each_field().new.is_some_and(|field| field.repeated) { "_list" } else { "_single" };
+fn describe(
+    change: &Change<'_>,
+    values: OldNew<&str>,
+    context: &mut Context<'_, '_>,
+) -> Description {
+    let message = format!(
+        "{} changed from {} to {}",
+        change.subject(),
+        values.old,
+        values.new
+    );
+    let suffix = if change.each_field().new.is_some_and(|field| field.repeated) {
+        "_list"
+    } else {
+        "_single"
+    };
     Description::new(message, change.add_field_instead(suffix, context)).compare(values)
 }

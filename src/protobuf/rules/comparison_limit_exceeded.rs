@@ -4,7 +4,11 @@ use super::prelude::*;
 
 /// The rule.
 pub static RULE: ReadRule = ReadRule {
-    rule: rule!(COMPARISON_LIMIT_EXCEEDED, Undecided, "a comparison takes too much work"),
+    rule: rule!(
+        COMPARISON_LIMIT_EXCEEDED,
+        Undecided,
+        "a comparison takes too much work"
+    ),
 
     ..ReadRule::DEFAULT
 };
@@ -12,5 +16,8 @@ pub static RULE: ReadRule = ReadRule {
 /// Says where the work ran out.
 pub fn describe(element: &str) -> Description {
     let help = "use a root that reaches fewer types and fields, or check one directory at a time";
-    Description::new(format!("the comparison exceeds the work limit at `{element}`"), help)
+    Description::new(
+        format!("the comparison exceeds the work limit at `{element}`"),
+        help,
+    )
 }

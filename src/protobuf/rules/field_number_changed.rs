@@ -20,17 +20,30 @@ pub fn check(written: Option<i32>, reader: &Field) -> Option<Facts> {
 
 fn impact(declarations: [Option<ElementId>; 2], impacts: &mut Impacts<'_>) -> Impact {
     match (declarations, impacts.fields(declarations)) {
-        ([Some(ElementId::Field(writer, ..)), Some(ElementId::Field(reader, ..))], Some(fields)) => {
-            impacts.of_moved_field([&impacts.pools[0][writer], &impacts.pools[1][reader]], fields)
-        }
+        (
+            [
+                Some(ElementId::Field(writer, ..)),
+                Some(ElementId::Field(reader, ..)),
+            ],
+            Some(fields),
+        ) => impacts.of_moved_field(
+            [&impacts.pools[0][writer], &impacts.pools[1][reader]],
+            fields,
+        ),
         _ => Impact::Lost,
     }
 }
 
 fn describe(change: &Change<'_>, values: OldNew<&str>, _: &mut Context<'_, '_>) -> Description {
     let OldNew { old, new } = values;
-    let message = format!("the number of {} changed from {old} to {new}", change.subject());
+    let message = format!(
+        "the number of {} changed from {old} to {new}",
+        change.subject()
+    );
     let otherwise = "if it is a new field, give it a new name and an unused number";
-    let help = format!("change `{}` back to number {old}; {otherwise}", change.name());
+    let help = format!(
+        "change `{}` back to number {old}; {otherwise}",
+        change.name()
+    );
     Description::new(message, help).compare(values.map(|number| format!("number {number}")))
 }

@@ -11,10 +11,17 @@ pub static RULE: DiffRule = DiffRule {
 /// The removed values of enums, or else the removed fields of messages.
 pub(super) fn removed_members(diff: &Diff<'_>, of_enums: bool) -> Vec<Hit> {
     let edited = diff.edited.iter().filter(|it| it.new.is_enum() == of_enums);
-    let removed =
-        edited.flat_map(|it| it.removed.iter().map(|member| OldNew { old: member.id, new: it.new.id }));
-    let hits =
-        removed.map(|at| Hit::new(diff, at, move |change, _| describe(at.old.noun(), &change.element())));
+    let removed = edited.flat_map(|it| {
+        it.removed.iter().map(|member| OldNew {
+            old: member.id,
+            new: it.new.id,
+        })
+    });
+    let hits = removed.map(|at| {
+        Hit::new(diff, at, move |change, _| {
+            describe(at.old.noun(), &change.element())
+        })
+    });
     hits.map(|hit| hit.edit(Edit::Identity)).collect()
 }
 

@@ -8,51 +8,107 @@ use crate::protobuf::options::route::{Binding, bindings};
 use crate::wording;
 
 /// The rule.
-pub static RULE: DiffRule =
-    DiffRule { rule: rule!(HTTP_ROUTE_CHANGED, Loss, "an HTTP request no longer works as it did"), find };
+pub static RULE: DiffRule = DiffRule {
+    rule: rule!(
+        HTTP_ROUTE_CHANGED,
+        Loss,
+        "an HTTP request no longer works as it did"
+    ),
+    find,
+};
 
 /// Looks at the methods with other options, and at those whose routes may name a field that is gone.
 fn find(diff: &Diff<'_>) -> Vec<Hit> {
     let old = diff.pools.old;
-    let has_lost =
-        |it: &&Edited<'_>| !it.new.is_enum() && (!it.removed.is_empty() || it.renamed().next().is_some());
-    let lossy: HashSet<Target> = diff.edited.iter().filter(has_lost).map(|it| old.owner(it.old.id)).collect();
+    let has_lost = |it: &&Edited<'_>| {
+        !it.new.is_enum() && (!it.removed.is_empty() || it.renamed().next().is_some())
+    };
+    let lossy: HashSet<Target> = diff
+        .edited
+        .iter()
+        .filter(has_lost)
+        .map(|it| old.owner(it.old.id))
+        .collect();
     let is_lossy = |id| {
-        lossy.contains(&Target::Message(id)) || old[id].fields.iter().any(|it| lossy.contains(&it.target))
+        lossy.contains(&Target::Message(id))
+            || old[id].fields.iter().any(|it| lossy.contains(&it.target))
     };
     let is_stale = |at: &&OldNew<ElementId>| {
-        old.method(at.old).is_some_and(|it| is_lossy(it.request) || is_lossy(it.response))
+        old.method(at.old)
+            .is_some_and(|it| is_lossy(it.request) || is_lossy(it.response))
     };
-    let stale = diff.kept.iter().take_while(|_| !lossy.is_empty()).filter(is_stale);
-    diff.altered.iter().chain(stale).unique().filter_map(|at| of_method(diff, *at)).collect()
+    let stale = diff
+        .kept
+        .iter()
+        .take_while(|_| !lossy.is_empty())
+        .filter(is_stale);
+    diff.altered
+        .iter()
+        .chain(stale)
+        .unique()
+        .filter_map(|at| of_method(diff, *at))
+        .collect()
 }
 
 fn of_method(diff: &Diff<'_>, at: OldNew<ElementId>) -> Option<Hit> {
-    let methods = diff.pools.zip(at).map(|(pool, at)| Some((pool, pool.method(at)?))).both()?;
+    let methods = diff
+        .pools
+        .zip(at)
+        .map(|(pool, at)| Some((pool, pool.method(at)?)))
+        .both()?;
     let options = methods.map(|(_, method)| method.options.read());
-    let (all, name) = (options.as_ref().map(bindings), diff.pools.old.full_name(at.old));
-    let texts = all.as_ref().map(|it| it.iter().map(Binding::to_string).collect::<HashSet<_>>());
+    let (all, name) = (
+        options.as_ref().map(bindings),
+        diff.pools.old.full_name(at.old),
+    );
+    let texts = all
+        .as_ref()
+        .map(|it| it.iter().map(Binding::to_string).collect::<HashSet<_>>());
     let mut consequence = None;
     let lost = all.old.iter().filter(|binding| match binding {
-        Binding::Valid(it) => {
-            it.first_break(&all.new, methods, &name).map(|it| consequence.get_or_insert(it)).is_some()
-        }
+        Binding::Valid(it) => it
+            .first_break(&all.new, methods, &name)
+            .map(|it| consequence.get_or_insert(it))
+            .is_some(),
         Binding::Malformed(text) => !texts.new.contains(text),
     });
     let lost = Some(lost.collect::<Vec<_>>()).filter(|it| !it.is_empty())?;
     // A route is still there if only its field is gone.
     let kept = &texts.old - &lost.iter().map(ToString::to_string).collect();
-    let now: Vec<_> = all.new.iter().filter(|it| !kept.contains(&it.to_string())).collect();
-    let keep =
-        "keep the old route, as one of `additional_bindings` if you like, and the fields that it names";
-    let (what, help) = if now.iter().chain(&lost).any(|it| matches!(it, Binding::Malformed(_))) {
-        ("changed, but is malformed", "correct the route; if that is what this change does, accept it")
+    let now: Vec<_> = all
+        .new
+        .iter()
+        .filter(|it| !kept.contains(&it.to_string()))
+        .collect();
+    let keep = "keep the old route, as one of `additional_bindings` if you like, and the fields that it names";
+    let (what, help) = if now
+        .iter()
+        .chain(&lost)
+        .any(|it| matches!(it, Binding::Malformed(_)))
+    {
+        (
+            "changed, but is malformed",
+            "correct the route; if that is what this change does, accept it",
+        )
     } else {
-        (if now.is_empty() { "was removed" } else { "changed" }, keep)
+        (
+            if now.is_empty() {
+                "was removed"
+            } else {
+                "changed"
+            },
+            keep,
+        )
     };
-    let values = OldNew { old: lost, new: now }.map(|it| wording::or_none(it, "; "));
+    let values = OldNew {
+        old: lost,
+        new: now,
+    }
+    .map(|it| wording::or_none(it, "; "));
     let description = Description::new(format!("an HTTP route of `{name}` {what}"), help);
-    let description =
-        Description { consequence, ..description.compare(values.as_ref().map(|it| wording::cut(it))) };
+    let description = Description {
+        consequence,
+        ..description.compare(values.as_ref().map(|it| wording::cut(it)))
+    };
     Some(Hit::new(diff, at, move |_, _| description.clone()).values(values))
 }

@@ -4,7 +4,11 @@ use super::prelude::*;
 
 /// The rule.
 pub static RULE: ReadRule = ReadRule {
-    rule: rule!(JSON_FORM_CHANGED, Json, "a new type is written differently in JSON"),
+    rule: rule!(
+        JSON_FORM_CHANGED,
+        Json,
+        "a new type is written differently in JSON"
+    ),
     impact: |_, _| Impact::Refused,
     describe,
     ..ReadRule::DEFAULT
@@ -17,7 +21,8 @@ const ANY_VALUE: &str = "a free-form value";
 /// Two messages look different in JSON, even if they have the same fields.
 pub fn check(writer: &Message, reader: &Message) -> Option<Facts> {
     let [written, read] = [writer, reader].map(form);
-    let is_readable = written == read || read == ANY_VALUE || [written, read] == [OBJECT, ANY_OBJECT];
+    let is_readable =
+        written == read || read == ANY_VALUE || [written, read] == [OBJECT, ANY_OBJECT];
     (!is_readable).then(|| Facts::change(written, read))
 }
 
@@ -38,14 +43,21 @@ pub fn check_fields(writer: &Field, reader: &Field) -> Option<Facts> {
             _ => format!("a {value}"),
         }
     };
-    let accepted =
-        if (writer.kind, reader.kind) == (Kind::Int32, Kind::Enum) { Kind::Int32 } else { reader.kind };
+    let accepted = if (writer.kind, reader.kind) == (Kind::Int32, Kind::Enum) {
+        Kind::Int32
+    } else {
+        reader.kind
+    };
     let (written, read) = (form(writer, writer.kind), form(reader, accepted));
     (written != read).then(|| Facts::change(written, read))
 }
 
 fn form(message: &Message) -> &'static str {
-    match message.name.strip_prefix("google.protobuf.").unwrap_or_default() {
+    match message
+        .name
+        .strip_prefix("google.protobuf.")
+        .unwrap_or_default()
+    {
         "Timestamp" => "a timestamp",
         "Duration" => "a duration",
         "FieldMask" => "a string of paths",
@@ -53,14 +65,22 @@ fn form(message: &Message) -> &'static str {
         "Struct" => ANY_OBJECT,
         "Value" => ANY_VALUE,
         "ListValue" => "an array",
-        "BoolValue" | "BytesValue" | "StringValue" | "FloatValue" | "DoubleValue" | "Int32Value"
-        | "Int64Value" | "UInt32Value" | "UInt64Value" => "a plain value",
+        "BoolValue" | "BytesValue" | "StringValue" | "FloatValue" | "DoubleValue"
+        | "Int32Value" | "Int64Value" | "UInt32Value" | "UInt64Value" => "a plain value",
         _ => OBJECT,
     }
 }
 
 fn describe(change: &Change<'_>, values: OldNew<&str>, _: &mut Context<'_, '_>) -> Description {
-    let message = format!("in JSON, {} is {} instead of {}", change.subject(), values.new, values.old);
-    Description::new(message, "give the new field a JSON name that was never used")
-        .consequence("JSON that one version writes cannot be parsed by the other")
+    let message = format!(
+        "in JSON, {} is {} instead of {}",
+        change.subject(),
+        values.new,
+        values.old
+    );
+    Description::new(
+        message,
+        "give the new field a JSON name that was never used",
+    )
+    .consequence("JSON that one version writes cannot be parsed by the other")
 }

@@ -4,8 +4,14 @@ use super::prelude::*;
 
 /// The rule.
 pub static RULE: ReadRule = ReadRule {
-    rule: rule!(MAP_CHANGED, Break, "a field became a map, or stopped being a map"),
-    check: Some(|writer, reader| (writer.map != reader.map).then(|| Facts::change(writer.map, reader.map))),
+    rule: rule!(
+        MAP_CHANGED,
+        Break,
+        "a field became a map, or stopped being a map"
+    ),
+    check: Some(|writer, reader| {
+        (writer.map != reader.map).then(|| Facts::change(writer.map, reader.map))
+    }),
     describe,
     ..ReadRule::DEFAULT
 };
@@ -13,10 +19,16 @@ pub static RULE: ReadRule = ReadRule {
 fn describe(change: &Change<'_>, _: OldNew<&str>, context: &mut Context<'_, '_>) -> Description {
     let subject = change.subject();
     if change.each_field().new.is_some_and(|field| field.map) {
-        Description::new(format!("{subject} became a map"), change.add_field_instead("_map", context))
-            .labels("not a map", "a map now")
+        Description::new(
+            format!("{subject} became a map"),
+            change.add_field_instead("_map", context),
+        )
+        .labels("not a map", "a map now")
     } else {
-        Description::new(format!("{subject} is no longer a map"), change.add_field_instead("_v2", context))
-            .labels("a map", "not a map now")
+        Description::new(
+            format!("{subject} is no longer a map"),
+            change.add_field_instead("_v2", context),
+        )
+        .labels("a map", "not a map now")
     }
 }

@@ -5,7 +5,11 @@ use crate::protobuf::schema::Method;
 
 /// The rule.
 pub static RULE: ReadRule = ReadRule {
-    rule: rule!(METHOD_STREAMING_CHANGED, Break, "a method started or stopped streaming"),
+    rule: rule!(
+        METHOD_STREAMING_CHANGED,
+        Break,
+        "a method started or stopped streaming"
+    ),
     describe,
     ..ReadRule::DEFAULT
 };
@@ -22,9 +26,19 @@ pub fn check(existing: &Method, proposed: &Method) -> Option<Facts> {
 }
 
 fn describe(change: &Change<'_>, values: OldNew<&str>, _: &mut Context<'_, '_>) -> Description {
-    let message = format!("method {} changed from {} to {}", change.subject(), values.old, values.new);
-    let help = format!("keep `{}`, and add a new method for {} calls", change.name(), values.new);
-    let consequence =
-        "calls fail if one side streams zero or several messages, and the other expects exactly one";
-    Description::new(message, help).compare(values).consequence(consequence)
+    let message = format!(
+        "method {} changed from {} to {}",
+        change.subject(),
+        values.old,
+        values.new
+    );
+    let help = format!(
+        "keep `{}`, and add a new method for {} calls",
+        change.name(),
+        values.new
+    );
+    let consequence = "calls fail if one side streams zero or several messages, and the other expects exactly one";
+    Description::new(message, help)
+        .compare(values)
+        .consequence(consequence)
 }

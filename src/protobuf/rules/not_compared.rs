@@ -5,7 +5,11 @@ use crate::model::FileChange;
 
 /// The rule.
 pub static RULE: ReadRule = ReadRule {
-    rule: rule!(NOT_COMPARED, Undecided, "something changed, but cannot be compared"),
+    rule: rule!(
+        NOT_COMPARED,
+        Undecided,
+        "something changed, but cannot be compared"
+    ),
     aspect: Aspect::Type,
     edit: |_| Some(Edit::Type),
     values,

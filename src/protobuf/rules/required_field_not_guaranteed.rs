@@ -4,7 +4,11 @@ use super::prelude::*;
 
 /// The rule.
 pub static RULE: ReadRule = ReadRule {
-    rule: rule!(REQUIRED_FIELD_NOT_GUARANTEED, Break, "a reader requires a field that writers may leave out"),
+    rule: rule!(
+        REQUIRED_FIELD_NOT_GUARANTEED,
+        Break,
+        "a reader requires a field that writers may leave out"
+    ),
     aspect: Aspect::Label,
     impact,
     edit: |change| change.fields().is_none().then_some(Edit::Identity),
@@ -24,28 +28,47 @@ pub fn check(writer: Option<&Field>, reader: &Field) -> Option<Facts> {
 
 /// Lists may be empty, and maps have entries without a value.
 fn impact(declarations: [Option<ElementId>; 2], impacts: &mut Impacts<'_>) -> Impact {
-    let Some(ElementId::Field(owner, at, _)) = declarations[1] else { return Impact::Refused };
+    let Some(ElementId::Field(owner, at, _)) = declarations[1] else {
+        return Impact::Refused;
+    };
     let owner = &impacts.pools[1][owner];
-    if owner.map_entry || owner.fields[at as usize].repeated { Impact::None } else { Impact::Refused }
+    if owner.map_entry || owner.fields[at as usize].repeated {
+        Impact::None
+    } else {
+        Impact::Refused
+    }
 }
 
-fn describe(change: &Change<'_>, values: OldNew<&str>, context: &mut Context<'_, '_>) -> Description {
+fn describe(
+    change: &Change<'_>,
+    values: OldNew<&str>,
+    context: &mut Context<'_, '_>,
+) -> Description {
     let (subject, name, fields) = (change.subject(), change.name(), change.each_field());
     let is_required = fields.new.is_some_and(|field| field.required);
     let help = match fields.new {
         _ if is_required => format!("make `{name}` optional: existing data may not contain it"),
-        Some(_) => format!("have writers set `{name}` until all readers are updated, and accept this change"),
-        None => format!("make `{name}` optional, and have writers set it until all readers are updated"),
+        Some(_) => format!(
+            "have writers set `{name}` until all readers are updated, and accept this change"
+        ),
+        None => {
+            format!("make `{name}` optional, and have writers set it until all readers are updated")
+        }
     };
     let description = match (fields.old, fields.new) {
         (None, _) => Description::new(format!("{subject} is new and required"), help)
             .labels(format!("without `{name}`"), "new and required"),
         (_, None) => Description::new(format!("required field {subject} was removed"), help)
             .labels("required", format!("without `{name}` now")),
-        _ => Description::new(format!("{subject} changed from {} to {}", values.old, values.new), help)
-            .compare(values),
+        _ => Description::new(
+            format!("{subject} changed from {} to {}", values.old, values.new),
+            help,
+        )
+        .compare(values),
     };
     let OldNew { old, new } = &context.places;
     let (written, read) = if is_required { (old, new) } else { (new, old) };
-    description.consequence(format!("a message written {written} without `{name}` cannot be parsed {read}"))
+    description.consequence(format!(
+        "a message written {written} without `{name}` cannot be parsed {read}"
+    ))
 }

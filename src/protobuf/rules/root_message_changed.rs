@@ -5,11 +5,18 @@ use crate::protobuf::schema::Schema;
 
 /// The rule.
 pub static RULE: ReadRule = ReadRule {
-    rule: rule!(ROOT_MESSAGE_CHANGED, Break, "the root message's full name changed"),
+    rule: rule!(
+        ROOT_MESSAGE_CHANGED,
+        Break,
+        "the root message's full name changed"
+    ),
     impact,
     edit: |_| Some(Edit::Root),
     describe: |_, names, _| {
-        let message = format!("the root message changed from `{}` to `{}`", names.old, names.new);
+        let message = format!(
+            "the root message changed from `{}` to `{}`",
+            names.old, names.new
+        );
         let help = "keep the full name of the root message, or use a new topic for the new message";
         Description::new(message, help).labels("root message", "root message now")
     },
@@ -25,9 +32,10 @@ pub fn check(writer: &Schema, reader: &Schema) -> Option<Facts> {
 /// The name is not part of a value, but the fields may differ, too.
 fn impact(declarations: [Option<ElementId>; 2], impacts: &mut Impacts<'_>) -> Impact {
     match declarations {
-        [Some(ElementId::Message(writer)), Some(ElementId::Message(reader))] => {
-            impacts.of_message([writer, reader])
-        }
+        [
+            Some(ElementId::Message(writer)),
+            Some(ElementId::Message(reader)),
+        ] => impacts.of_message([writer, reader]),
         _ => Impact::None,
     }
 }

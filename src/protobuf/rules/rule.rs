@@ -31,7 +31,12 @@ pub struct ReadRule {
 impl ReadRule {
     /// What most rules have in common.
     pub const DEFAULT: Self = Self {
-        rule: Rule { id: "", summary: "", page: "", levels: Levels::Break },
+        rule: Rule {
+            id: "",
+            summary: "",
+            page: "",
+            levels: Levels::Break,
+        },
         check: None,
         aspect: Aspect::Whole,
         impact: |declarations, impacts| impacts.of_declarations(declarations),
@@ -66,7 +71,10 @@ impl Facts {
     /// A change from the writer's value to the reader's.
     pub fn change<V: std::fmt::Display>(writer: V, reader: V) -> Self {
         let value = |value: V| crate::wording::cut_utf16(&value.to_string(), MAX_VALUE);
-        Self::Change { writer: value(writer), reader: value(reader) }
+        Self::Change {
+            writer: value(writer),
+            reader: value(reader),
+        }
     }
 }
 
@@ -105,8 +113,20 @@ impl Hit {
         describe: impl Fn(&Change<'_>, &mut Context<'_, '_>) -> Description + Send + Sync + 'static,
     ) -> Self {
         let (at, describe) = (at.into(), Box::new(describe));
-        let element = Change { pools: diff.pools, at }.element();
-        Self { element, edit: None, at, describe, values: None, details: Vec::new(), fix: Vec::new() }
+        let element = Change {
+            pools: diff.pools,
+            at,
+        }
+        .element();
+        Self {
+            element,
+            edit: None,
+            at,
+            describe,
+            values: None,
+            details: Vec::new(),
+            fix: Vec::new(),
+        }
     }
 
     /// Gives the element another name than its declaration has.
@@ -116,11 +136,17 @@ impl Hit {
 
     /// Says what was done.
     pub fn edit(self, edit: Edit) -> Self {
-        Self { edit: Some(edit), ..self }
+        Self {
+            edit: Some(edit),
+            ..self
+        }
     }
 
     /// Says what both versions have.
     pub fn values(self, values: OldNew<impl ToString>) -> Self {
-        Self { values: Some(values.map(|it| it.to_string())), ..self }
+        Self {
+            values: Some(values.map(|it| it.to_string())),
+            ..self
+        }
     }
 }

@@ -22,7 +22,9 @@ fn check(writer: &Field, reader: &Field) -> Option<Facts> {
 fn cause(change: &Change<'_>) -> Option<OldNew<ElementId>> {
     let OldNew { old, new } = change.pools.get(change.field_owners()?);
     let mut parts = old.fields.iter().zip(&new.fields);
-    change.map().filter(|_| parts.all(|(was, is)| was.kind != is.kind))
+    change
+        .map()
+        .filter(|_| parts.all(|(was, is)| was.kind != is.kind))
 }
 
 /// The types as in a source. Messages and enums are only named if their kinds do not tell what changed.
@@ -30,17 +32,39 @@ fn values(change: &Change<'_>) -> Option<OldNew<String>> {
     let (fields, declarations) = (change.fields()?, change.at.both()?);
     let is_named = fields.old.kind == fields.new.kind;
     let name = |((pool, at), field): ((&Pool, ElementId), &Field)| {
-        if is_named { pool.type_name(pool.file(at), field) } else { field.kind.name().to_lowercase() }
+        if is_named {
+            pool.type_name(pool.file(at), field)
+        } else {
+            field.kind.name().to_lowercase()
+        }
     };
     Some(change.pools.zip(declarations).zip(fields).map(name))
 }
 
-fn describe(change: &Change<'_>, values: OldNew<&str>, context: &mut Context<'_, '_>) -> Description {
-    let message = format!("{} changed from {} to {}", change.subject(), values.old, values.new);
+fn describe(
+    change: &Change<'_>,
+    values: OldNew<&str>,
+    context: &mut Context<'_, '_>,
+) -> Description {
+    let message = format!(
+        "{} changed from {} to {}",
+        change.subject(),
+        values.old,
+        values.new
+    );
     let suffix = match change.each_field().new {
-        Some(Field { kind: Kind::String, .. }) => "text",
-        Some(Field { target: Target::Scalar, .. }) => values.new,
+        Some(Field {
+            kind: Kind::String, ..
+        }) => "text",
+        Some(Field {
+            target: Target::Scalar,
+            ..
+        }) => values.new,
         _ => "v2",
     };
-    Description::new(message, change.add_field_instead(&format!("_{suffix}"), context)).compare(values)
+    Description::new(
+        message,
+        change.add_field_instead(&format!("_{suffix}"), context),
+    )
+    .compare(values)
 }

@@ -8,18 +8,34 @@ use crate::protobuf::diff::without_name_of;
 use crate::wording;
 
 /// The rule.
-pub static RULE: DiffRule =
-    DiffRule { rule: rule!(TYPE_REPLACED, Risk, "a new type lacks members of the old one"), find };
+pub static RULE: DiffRule = DiffRule {
+    rule: rule!(
+        TYPE_REPLACED,
+        Risk,
+        "a new type lacks members of the old one"
+    ),
+    find,
+};
 
 fn find(diff: &Diff<'_>) -> Vec<Hit> {
     // Many fields may use the same large types.
     let mut known = HashMap::default();
     let hits = diff.replaced.iter().filter_map(|(users, types)| {
-        let lacking = known.entry(*types).or_insert_with(|| lacking(diff.pools, *types)).clone()?;
+        let lacking = known
+            .entry(*types)
+            .or_insert_with(|| lacking(diff.pools, *types))
+            .clone()?;
         let (types, sizes) = (*types, diff.pools.zip(*types).map(size));
-        let others = (lacking.len() == MAX_NAMES).then(|| format!("{} members to {}", sizes.old, sizes.new));
-        let details = lacking.iter().map(|name| format!("without {name}")).chain(others).collect();
-        let hit = Hit::new(diff, *users, move |change, _| describe(change, types, &lacking));
+        let others =
+            (lacking.len() == MAX_NAMES).then(|| format!("{} members to {}", sizes.old, sizes.new));
+        let details = lacking
+            .iter()
+            .map(|name| format!("without {name}"))
+            .chain(others)
+            .collect();
+        let hit = Hit::new(diff, *users, move |change, _| {
+            describe(change, types, &lacking)
+        });
         let hit = Hit { details, ..hit }.named(diff.pools.new.full_name(users.new));
         Some(hit.edit(Edit::Type).values(diff.pools.names(types)))
     });
@@ -54,21 +70,33 @@ const MAX_NAMES: usize = 5;
 
 fn lacking_fields(was: &Message, is: &Message) -> Vec<String> {
     let is_kept = |field: &Field| {
-        is.reserved.has_number(field.number) || is.field(field.number).is_some_and(|it| it.name == field.name)
+        is.reserved.has_number(field.number)
+            || is
+                .field(field.number)
+                .is_some_and(|it| it.name == field.name)
     };
     let lacking = was.fields.iter().filter(|field| !is_kept(field));
-    lacking.take(MAX_NAMES).map(|field| field.name.to_string()).collect()
+    lacking
+        .take(MAX_NAMES)
+        .map(|field| field.name.to_string())
+        .collect()
 }
 
 fn lacking_values(was: &Enum, is: &Enum) -> Vec<String> {
-    let values: HashSet<_> =
-        is.values.iter().map(|it| (it.number, without_name_of(&is.name, &it.name))).collect();
+    let values: HashSet<_> = is
+        .values
+        .iter()
+        .map(|it| (it.number, without_name_of(&is.name, &it.name)))
+        .collect();
     let lacking = was.values.iter().filter(|it| {
         is.value_named(&it.name).is_none()
             && !is.reserved.has_number(it.number)
             && !values.contains(&(it.number, without_name_of(&was.name, &it.name)))
     });
-    lacking.take(MAX_NAMES).map(|value| value.name.to_string()).collect()
+    lacking
+        .take(MAX_NAMES)
+        .map(|value| value.name.to_string())
+        .collect()
 }
 
 fn describe(change: &Change<'_>, types: OldNew<Target>, lacking: &[String]) -> Description {
@@ -80,7 +108,10 @@ fn describe(change: &Change<'_>, types: OldNew<Target>, lacking: &[String]) -> D
     };
     let help = "keep the old type while other programs rely on it; if it was only renamed, binary data is not affected";
     Description::new(
-        format!("{} changed from `{old}` to `{new}`, which {difference}", change.subject()),
+        format!(
+            "{} changed from `{old}` to `{new}`, which {difference}",
+            change.subject()
+        ),
         help,
     )
 }

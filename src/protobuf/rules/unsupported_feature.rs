@@ -6,7 +6,11 @@ use crate::protobuf::schema::Unsupported;
 
 /// The rule.
 pub static RULE: ReadRule = ReadRule {
-    rule: rule!(UNSUPPORTED_FEATURE, Undecided, "the broker does not cover something that a schema uses"),
+    rule: rule!(
+        UNSUPPORTED_FEATURE,
+        Undecided,
+        "the broker does not cover something that a schema uses"
+    ),
 
     ..ReadRule::DEFAULT
 };
@@ -26,6 +30,10 @@ pub fn describe(element: &str, construct: &Unsupported) -> Description {
 
 /// Says why the broker cannot build a whole schema.
 pub fn describe_schema(version: &Version, why: &str) -> Description {
-    let help = "use proto2, proto3, or Edition 2023 or 2024, with the features that the broker knows";
-    Description::new(format!("`{}` cannot be compared: {why}", version.name()), help)
+    let help =
+        "use proto2, proto3, or Edition 2023 or 2024, with the features that the broker knows";
+    Description::new(
+        format!("`{}` cannot be compared: {why}", version.name()),
+        help,
+    )
 }

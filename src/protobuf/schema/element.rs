@@ -47,7 +47,11 @@ impl ElementId {
 
     /// The whole declaration, if this is a part of a field.
     pub fn whole(self) -> Self {
-        if let Self::Field(id, at, _) = self { Self::Field(id, at, Aspect::Whole) } else { self }
+        if let Self::Field(id, at, _) = self {
+            Self::Field(id, at, Aspect::Whole)
+        } else {
+            self
+        }
     }
 
     /// What sentences call it.
@@ -105,10 +109,18 @@ impl Pool {
         if let Some(entry) = field.target.message().filter(|_| field.map) {
             // Handwritten entries may contain themselves.
             let parts = self[entry].fields.iter().take(2).filter(|field| !field.map);
-            return format!("map<{}>", parts.map(|field| self.type_name(file, field)).join(", "));
+            return format!(
+                "map<{}>",
+                parts.map(|field| self.type_name(file, field)).join(", ")
+            );
         }
-        let Some(name) = self.target_name(field.target) else { return field.kind.name().to_lowercase() };
-        name.strip_prefix(&*self[file].package).and_then(|it| it.strip_prefix('.')).unwrap_or(name).to_owned()
+        let Some(name) = self.target_name(field.target) else {
+            return field.kind.name().to_lowercase();
+        };
+        name.strip_prefix(&*self[file].package)
+            .and_then(|it| it.strip_prefix('.'))
+            .unwrap_or(name)
+            .to_owned()
     }
 
     /// The full name of a declaration, or the import path of a file. Unlike in Protobuf, that of an enum value includes its enum.
@@ -162,7 +174,9 @@ impl Pool {
             ElementId::File(id) => &self[id].options,
             ElementId::Message(id) => &self[id].options,
             ElementId::Field(id, at, _) => self[id].fields[at as usize].options(),
-            _ => self.method(element).map_or(&Options::NONE, |it| &it.options),
+            _ => self
+                .method(element)
+                .map_or(&Options::NONE, |it| &it.options),
         }
     }
 
@@ -200,13 +214,19 @@ impl Pool {
     pub fn descriptor_path(&self, element: ElementId) -> DescriptorPath {
         let path = match element {
             // The numbers of `syntax` and `edition` in a file descriptor.
-            ElementId::File(file) => vec![if self[file].dialect.starts_with("proto") { 12 } else { 14 }],
+            ElementId::File(file) => vec![if self[file].dialect.starts_with("proto") {
+                12
+            } else {
+                14
+            }],
             ElementId::FileOption(_, number) => vec![8, number],
             ElementId::Message(id) => with(self.path(id), &[1]),
             ElementId::Field(id, at, aspect) => {
                 let field = &self[id].fields[at as usize];
                 let own = || with(self.path(id), &[2, index(field.index)]);
-                let mut path = self.extension(id, at).map_or_else(own, |(_, path)| path.clone());
+                let mut path = self
+                    .extension(id, at)
+                    .map_or_else(own, |(_, path)| path.clone());
                 path.extend(match aspect {
                     Aspect::Whole => None,
                     Aspect::Number => Some(3),
@@ -219,12 +239,18 @@ impl Pool {
             }
             ElementId::Oneof(id, at) => with(self.path(id), &[8, index(at), 1]),
             ElementId::Enum(id) => with(enum_path(&self.messages, &self[id]), &[1]),
-            ElementId::EnumValue(id, at) => with(enum_path(&self.messages, &self[id]), &[2, index(at)]),
+            ElementId::EnumValue(id, at) => {
+                with(enum_path(&self.messages, &self[id]), &[2, index(at)])
+            }
             ElementId::Service(id) => vec![6, index(self[id].index), 1],
             ElementId::Method(id, at) => vec![6, index(self[id].index), 2, index(at)],
         };
         let file = self[self.file(element)].name.clone();
-        DescriptorPath { file, path, map_field: self.map_field(element) }
+        DescriptorPath {
+            file,
+            path,
+            map_field: self.map_field(element),
+        }
     }
 
     /// The file that declares an element.
@@ -240,11 +266,14 @@ impl Pool {
 
     /// The file and the path of an extension field. `None` for other fields.
     fn extension(&self, id: MessageId, at: u32) -> Option<&(FileId, Vec<i32>)> {
-        self.extended(id)?.paths.get(&self[id].fields[at as usize].number)
+        self.extended(id)?
+            .paths
+            .get(&self[id].fields[at as usize].number)
     }
 
     fn map_field(&self, element: ElementId) -> Option<(usize, Vec<i32>)> {
-        let (ElementId::Message(id) | ElementId::Field(id, ..) | ElementId::Oneof(id, _)) = element else {
+        let (ElementId::Message(id) | ElementId::Field(id, ..) | ElementId::Oneof(id, _)) = element
+        else {
             return None;
         };
         let field = self.field_of_entry(id)?;
@@ -258,19 +287,25 @@ impl Pool {
 
     /// The field that an id refers to, if it refers to one.
     pub fn field(&self, element: ElementId) -> Option<&Field> {
-        let ElementId::Field(message, at, _) = element else { return None };
+        let ElementId::Field(message, at, _) = element else {
+            return None;
+        };
         self[message].fields.get(at as usize)
     }
 
     /// The ids of all methods.
     pub fn method_ids(&self) -> impl Iterator<Item = ElementId> {
         let services = (0..).map(ServiceId).zip(&self.services);
-        services.flat_map(|(id, it)| (0..to_u32(it.methods.len())).map(move |at| ElementId::Method(id, at)))
+        services.flat_map(|(id, it)| {
+            (0..to_u32(it.methods.len())).map(move |at| ElementId::Method(id, at))
+        })
     }
 
     /// The method that an id refers to, if it refers to one.
     pub fn method(&self, element: ElementId) -> Option<&Method> {
-        let ElementId::Method(service, at) = element else { return None };
+        let ElementId::Method(service, at) = element else {
+            return None;
+        };
         self[service].methods.get(at as usize)
     }
 
@@ -286,13 +321,17 @@ impl Pool {
 /// The path of a message in its file. `messages` contains all messages of the file or of the whole pool.
 pub fn message_path(messages: &[Box<Message>], id: MessageId) -> Vec<i32> {
     let message = &messages[id.0 as usize];
-    let list = message.parent.map_or(vec![4], |parent| with(message_path(messages, parent), &[3]));
+    let list = message
+        .parent
+        .map_or(vec![4], |parent| with(message_path(messages, parent), &[3]));
     with(list, &[index(message.index)])
 }
 
 /// The path of an enum in its file.
 pub fn enum_path(messages: &[Box<Message>], enumeration: &Enum) -> Vec<i32> {
-    let list = enumeration.parent.map_or(vec![5], |parent| with(message_path(messages, parent), &[4]));
+    let list = enumeration
+        .parent
+        .map_or(vec![5], |parent| with(message_path(messages, parent), &[4]));
     with(list, &[index(enumeration.index)])
 }
 

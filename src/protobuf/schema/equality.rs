@@ -13,12 +13,20 @@ impl Schema {
         let mut open = vec![[one[self.root()].file, another[other.root()].file]];
         let mut seen = HashSet::default();
         while let Some([file, same]) = open.pop() {
-            if one[file].is_well_known() && another[same].is_well_known() || !seen.insert([file, same]) {
+            if one[file].is_well_known() && another[same].is_well_known()
+                || !seen.insert([file, same])
+            {
                 continue;
             }
             let [own, others] = [&one[file], &another[same]];
-            let facts =
-                [own, others].map(|it| (&it.dialect, &it.features, it.has_extensions, it.imports.len()));
+            let facts = [own, others].map(|it| {
+                (
+                    &it.dialect,
+                    &it.features,
+                    it.has_extensions,
+                    it.imports.len(),
+                )
+            });
             if facts[0] != facts[1] || !one.has_same_declarations(file, another, same) {
                 return false;
             }
@@ -28,13 +36,21 @@ impl Schema {
             }
         }
         self.root_name() == other.root_name()
-            && one.unknown_types().chain(another.unknown_types()).next().is_none()
+            && one
+                .unknown_types()
+                .chain(another.unknown_types())
+                .next()
+                .is_none()
     }
 }
 
 impl Pool {
     fn file_ids_by_name(&self) -> HashMap<&str, FileId> {
-        self.files.iter().map(|file| &*file.name).zip((0..).map(FileId)).collect()
+        self.files
+            .iter()
+            .map(|file| &*file.name)
+            .zip((0..).map(FileId))
+            .collect()
     }
 
     fn has_same_declarations(&self, file: FileId, other: &Self, same: FileId) -> bool {
@@ -45,23 +61,53 @@ impl Pool {
 
     fn message_facts(&self, file: FileId) -> impl Iterator<Item = impl PartialEq> {
         self.messages_of(file).map(|id| {
-            let mut message =
-                Message { file: FileId(0), parent: None, ..self[self.with_extensions(id)].clone() };
-            let take_type =
-                |field: &mut Field| self.target_name(std::mem::replace(&mut field.target, Target::Scalar));
-            (message.fields.iter_mut().map(take_type).collect::<Vec<_>>(), message)
+            let mut message = Message {
+                file: FileId(0),
+                parent: None,
+                ..self[self.with_extensions(id)].clone()
+            };
+            let take_type = |field: &mut Field| {
+                self.target_name(std::mem::replace(&mut field.target, Target::Scalar))
+            };
+            (
+                message.fields.iter_mut().map(take_type).collect::<Vec<_>>(),
+                message,
+            )
         })
     }
 
     fn enum_facts(&self, file: FileId) -> impl Iterator<Item = impl PartialEq> {
         let enums = self.enums_of(file).iter();
-        enums.map(|it| (&it.name, &it.values, it.closed, &it.reserved, &it.features, it.is_deprecated))
+        enums.map(|it| {
+            (
+                &it.name,
+                &it.values,
+                it.closed,
+                &it.reserved,
+                &it.features,
+                it.is_deprecated,
+            )
+        })
     }
 
     fn service_facts<'p>(&'p self, file: FileId) -> impl Iterator<Item = impl PartialEq> {
         let types = |it: &Method| [it.request, it.response].map(|id| &self[id].name);
-        let facts = move |it: &'p Method| (&it.name, types(it), it.streams, it.is_deprecated, &it.options);
+        let facts = move |it: &'p Method| {
+            (
+                &it.name,
+                types(it),
+                it.streams,
+                it.is_deprecated,
+                &it.options,
+            )
+        };
         let services = self.services_of(file).iter();
-        services.map(move |it| (&it.name, it.methods.iter().map(facts).collect_vec(), it.is_deprecated))
+        services.map(move |it| {
+            (
+                &it.name,
+                it.methods.iter().map(facts).collect_vec(),
+                it.is_deprecated,
+            )
+        })
     }
 }

@@ -19,15 +19,27 @@ pub struct LinkError {
 impl LinkError {
     /// An error without help.
     pub fn new(file: &str, path: Vec<i32>, message: impl Into<String>) -> Self {
-        Self { file: file.into(), path, message: message.into(), help: None }
+        Self {
+            file: file.into(),
+            path,
+            message: message.into(),
+            help: None,
+        }
     }
 
     /// Adds what to do.
     pub fn help(self, help: &str) -> Self {
-        Self { help: Some(help.to_owned()), ..self }
+        Self {
+            help: Some(help.to_owned()),
+            ..self
+        }
     }
     /// Adds the name and the path of the enclosing element.
     pub fn inside(self, element: &str, path: &[i32]) -> Self {
-        Self { path: [path, &self.path].concat(), message: format!("{element} {}", self.message), ..self }
+        Self {
+            path: [path, &self.path].concat(),
+            message: format!("{element} {}", self.message),
+            ..self
+        }
     }
 }

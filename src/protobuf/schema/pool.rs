@@ -73,7 +73,11 @@ pub struct ExtendedMessage {
 
 impl ExtendedMessage {
     /// Adds extension fields. Of several fields with the same number, the first one counts.
-    pub fn new(original: MessageId, message: &Message, extensions: Vec<(Field, FileId, Vec<i32>)>) -> Self {
+    pub fn new(
+        original: MessageId,
+        message: &Message,
+        extensions: Vec<(Field, FileId, Vec<i32>)>,
+    ) -> Self {
         let (mut extended, mut paths) = (message.clone(), BTreeMap::new());
         for (field, file, path) in extensions {
             if message.position(field.number).is_none() && !paths.contains_key(&field.number) {
@@ -83,24 +87,37 @@ impl ExtendedMessage {
         }
         extended.fields.sort_by_key(|field| field.number);
         for (at, oneof) in message.oneofs.iter().enumerate() {
-            extended.oneofs[at].members =
-                message.numbers_in(oneof).filter_map(|it| extended.position(it)).map(to_u32).collect();
+            extended.oneofs[at].members = message
+                .numbers_in(oneof)
+                .filter_map(|it| extended.position(it))
+                .map(to_u32)
+                .collect();
         }
-        Self { message: extended, original, paths }
+        Self {
+            message: extended,
+            original,
+            paths,
+        }
     }
 }
 
 impl Pool {
     /// The file with this import path.
     pub fn file_named(&self, name: &str) -> Option<FileId> {
-        (0..).zip(&self.files).find(|(_, file)| *file.name == *name).map(|(at, _)| FileId(at))
+        (0..)
+            .zip(&self.files)
+            .find(|(_, file)| *file.name == *name)
+            .map(|(at, _)| FileId(at))
     }
 
     /// The number of messages, fields, enum values and methods.
     pub fn declarations(&self) -> usize {
         let messages = self.messages.iter().map(|it| 1 + it.fields.len());
         let values = self.enums.iter().map(|it| it.values.len());
-        messages.chain(values).chain(self.services.iter().map(|it| it.methods.len())).sum()
+        messages
+            .chain(values)
+            .chain(self.services.iter().map(|it| it.methods.len()))
+            .sum()
     }
 
     /// The ids of all messages.
@@ -121,7 +138,8 @@ impl Pool {
 
     /// Finds a message that [`Self::with_extensions`] returned.
     pub(super) fn extended(&self, id: MessageId) -> Option<&ExtendedMessage> {
-        self.extended.get((id.0 as usize).checked_sub(self.messages.len())?)
+        self.extended
+            .get((id.0 as usize).checked_sub(self.messages.len())?)
     }
 
     /// Whether only the name of a message is known, because its file is missing or has errors.
@@ -135,19 +153,28 @@ impl Pool {
     }
 
     /// The messages that have extension fields, each with the files that declare these.
-    pub fn extended_messages(&self) -> impl Iterator<Item = (MessageId, impl Iterator<Item = FileId>)> {
-        self.extended.iter().map(|it| (it.original, it.paths.values().map(|(file, _)| *file)))
+    pub fn extended_messages(
+        &self,
+    ) -> impl Iterator<Item = (MessageId, impl Iterator<Item = FileId>)> {
+        self.extended
+            .iter()
+            .map(|it| (it.original, it.paths.values().map(|(file, _)| *file)))
     }
 
     /// The names of types that no available file declares.
     pub fn unknown_types(&self) -> impl Iterator<Item = &str> {
-        let unknown = self.messages.iter().rev().take_while(|message| self[message.file].name.is_empty());
+        let unknown = self
+            .messages
+            .iter()
+            .rev()
+            .take_while(|message| self[message.file].name.is_empty());
         unknown.map(|message| &*message.name)
     }
 
     /// The top-level messages of a file in declaration order.
     pub fn top_level(&self, file: FileId) -> impl Iterator<Item = MessageId> + '_ {
-        self.messages_of(file).filter(|id| self[*id].parent.is_none())
+        self.messages_of(file)
+            .filter(|id| self[*id].parent.is_none())
     }
 
     /// The messages of a file, including nested ones.
@@ -178,17 +205,30 @@ impl Pool {
     /// The message or enum that a field uses. For a map, that of its values.
     pub fn used_type(&self, field: &Field) -> Target {
         let entry = field.target.message().filter(|_| field.map);
-        entry.map_or(field.target, |id| self[id].field(2).map_or(Target::Scalar, |value| value.target))
+        entry.map_or(field.target, |id| {
+            self[id]
+                .field(2)
+                .map_or(Target::Scalar, |value| value.target)
+        })
     }
 
     /// The types that some messages reach, including themselves, but without the entries of maps.
     pub fn reached(&self, starts: impl IntoIterator<Item = MessageId>) -> Vec<Target> {
         let mut seen = HashSet::from_iter([Target::Scalar]);
-        let mut found = starts.into_iter().map(Target::Message).filter(|it| seen.insert(*it)).collect_vec();
+        let mut found = starts
+            .into_iter()
+            .map(Target::Message)
+            .filter(|it| seen.insert(*it))
+            .collect_vec();
         let mut next = 0;
         while let Some(current) = found.get(next) {
             let fields = current.message().map_or(&[][..], |id| &self[id].fields);
-            found.extend(fields.iter().map(|it| self.used_type(it)).filter(|it| seen.insert(*it)));
+            found.extend(
+                fields
+                    .iter()
+                    .map(|it| self.used_type(it))
+                    .filter(|it| seen.insert(*it)),
+            );
             next += 1;
         }
         found
@@ -196,12 +236,18 @@ impl Pool {
 
     /// The full names of all messages and enums.
     pub fn type_names(&self) -> impl Iterator<Item = &str> {
-        self.messages.iter().map(|it| &*it.name).chain(self.enums.iter().map(|it| &*it.name))
+        self.messages
+            .iter()
+            .map(|it| &*it.name)
+            .chain(self.enums.iter().map(|it| &*it.name))
     }
 
     /// All messages and enums, except the entries of maps.
     pub fn types(&self) -> impl Iterator<Item = Target> {
-        let messages = self.message_ids().filter(|id| !self[*id].map_entry).map(Target::Message);
+        let messages = self
+            .message_ids()
+            .filter(|id| !self[*id].map_entry)
+            .map(Target::Message);
         messages.chain((0..to_u32(self.enums.len())).map(|id| Target::Enum(EnumId(id))))
     }
 }
@@ -287,7 +333,10 @@ pub struct Message {
     /// Whether it declares extension ranges or uses the MessageSet wire format.
     pub extensible: bool,
     /// Whether it uses the MessageSet wire format.
-    #[expect(clippy::struct_field_names, reason = "MessageSet is the name of the format")]
+    #[expect(
+        clippy::struct_field_names,
+        reason = "MessageSet is the name of the format"
+    )]
     pub message_set: bool,
     /// Whether it is the entry of a map field.
     pub map_entry: bool,
@@ -320,12 +369,21 @@ impl Message {
 
     /// The numbers of the fields in one of its oneofs.
     pub fn numbers_in(&self, oneof: &Oneof) -> impl Iterator<Item = i32> {
-        oneof.members.iter().map(|at| self.fields[*at as usize].number)
+        oneof
+            .members
+            .iter()
+            .map(|at| self.fields[*at as usize].number)
     }
 
     /// Indices in `oneofs`, ordered by the smallest field number. Empty oneofs come last.
     pub fn oneofs_by_member(&self) -> Vec<u32> {
-        let first = |at: &u32| self.oneofs[*at as usize].members.first().copied().unwrap_or(u32::MAX);
+        let first = |at: &u32| {
+            self.oneofs[*at as usize]
+                .members
+                .first()
+                .copied()
+                .unwrap_or(u32::MAX)
+        };
         (0..).take(self.oneofs.len()).sorted_by_key(first).collect()
     }
 }
@@ -393,7 +451,9 @@ impl Field {
 
     /// The options that rules look at.
     pub fn options(&self) -> &Options {
-        self.rare.as_ref().map_or(&Options::NONE, |rare| &rare.options)
+        self.rare
+            .as_ref()
+            .map_or(&Options::NONE, |rare| &rare.options)
     }
 
     /// Whether it has options or behaviors that rules look at.
@@ -408,7 +468,10 @@ impl Field {
 
     /// The name in JSON. Readers also accept [`Self::name`].
     pub fn json_name(&self) -> Cow<'_, str> {
-        let own = self.rare.as_ref().and_then(|rare| rare.json_name.as_deref());
+        let own = self
+            .rare
+            .as_ref()
+            .and_then(|rare| rare.json_name.as_deref());
         own.map_or_else(|| default_json_name(&self.name).collect(), Cow::Borrowed)
     }
 
@@ -438,7 +501,11 @@ pub enum Target {
 impl Target {
     /// The message, if it is one.
     pub fn message(self) -> Option<MessageId> {
-        if let Self::Message(id) = self { Some(id) } else { None }
+        if let Self::Message(id) = self {
+            Some(id)
+        } else {
+            None
+        }
     }
 }
 
@@ -487,7 +554,10 @@ impl Enum {
     pub fn value_named(&self, name: &str) -> Option<&EnumValue> {
         let value = |at: &u32| &self.values[*at as usize];
         let first = self.by_name.partition_point(|at| *value(at).name < *name);
-        self.by_name.get(first).map(value).filter(|value| *value.name == *name)
+        self.by_name
+            .get(first)
+            .map(value)
+            .filter(|value| *value.name == *name)
     }
 }
 
@@ -556,11 +626,31 @@ macro_rules! define_id {
     };
 }
 
-define_id!(FileId, File, files, "The index of a file in [`Pool::files`].");
+define_id!(
+    FileId,
+    File,
+    files,
+    "The index of a file in [`Pool::files`]."
+);
 // Ids past the end of the list are those of messages with their extension fields.
-define_id!(MessageId, Message, messages + extended, "The index of a message in [`Pool::messages`].");
-define_id!(EnumId, Enum, enums, "The index of an enum in [`Pool::enums`].");
-define_id!(ServiceId, Service, services, "The index of a service in [`Pool::services`].");
+define_id!(
+    MessageId,
+    Message,
+    messages + extended,
+    "The index of a message in [`Pool::messages`]."
+);
+define_id!(
+    EnumId,
+    Enum,
+    enums,
+    "The index of an enum in [`Pool::enums`]."
+);
+define_id!(
+    ServiceId,
+    Service,
+    services,
+    "The index of a service in [`Pool::services`]."
+);
 
 /// The indices of the declarations of a file.
 fn in_file<T>(all: &[T], file: FileId, file_of: fn(&T) -> FileId) -> std::ops::Range<usize> {
@@ -569,12 +659,16 @@ fn in_file<T>(all: &[T], file: FileId, file_of: fn(&T) -> FileId) -> std::ops::R
 
 /// The last part of a full name.
 pub fn simple_name(name: &str) -> &str {
-    name.bytes().rposition(|byte| byte == b'.').map_or(name, |dot| &name[dot + 1..])
+    name.bytes()
+        .rposition(|byte| byte == b'.')
+        .map_or(name, |dot| &name[dot + 1..])
 }
 
 /// Whether a name is the end of a full name, or all of it: `type.Date` may mean `google.type.Date`.
 pub fn is_short_for(name: &str, full_name: &str) -> bool {
-    full_name.strip_suffix(name).is_some_and(|rest| rest.is_empty() || rest.ends_with('.'))
+    full_name
+        .strip_suffix(name)
+        .is_some_and(|rest| rest.is_empty() || rest.ends_with('.'))
 }
 
 /// Whether a byte may be part of a name. A table is faster than comparisons, whose results are hard to predict.

@@ -13,28 +13,42 @@ impl Pool {
         let pattern = || Regex::new(package).ok();
         let without_package = match package {
             "" => Some(name),
-            _ => name.strip_prefix(package).and_then(|rest| rest.strip_prefix('.')),
+            _ => name
+                .strip_prefix(package)
+                .and_then(|rest| rest.strip_prefix('.')),
         };
         match without_package {
-            Some(rest) => {
-                self.find_relative(file, rest).or_else(|| self.find_legacy(file, name, &pattern()?))
-            }
-            None => self.find_legacy(file, name, &pattern()?).or_else(|| self.find_relative(file, name)),
+            Some(rest) => self
+                .find_relative(file, rest)
+                .or_else(|| self.find_legacy(file, name, &pattern()?)),
+            None => self
+                .find_legacy(file, name, &pattern()?)
+                .or_else(|| self.find_relative(file, name)),
         }
     }
 
     /// Finds a message by the name that older clients stored: the full name without the first match of the package,
     /// and without the first dot of the rest.
     fn find_legacy(&self, file: FileId, name: &str, package: &Regex) -> Option<MessageId> {
-        self.find_relative(file, &package.replace(name, regex_lite::NoExpand("")).replacen('.', "", 1))
+        self.find_relative(
+            file,
+            &package
+                .replace(name, regex_lite::NoExpand(""))
+                .replacen('.', "", 1),
+        )
     }
 
     /// Finds a message by its name within the file's package.
     fn find_relative(&self, file: FileId, name: &str) -> Option<MessageId> {
         let name = name.trim_end_matches('.');
         let package = &*self[file].package;
-        let full = if package.is_empty() { name.to_owned() } else { format!("{package}.{name}") };
-        self.message_ids().find(|id| self[*id].file == file && *self[*id].name == *full)
+        let full = if package.is_empty() {
+            name.to_owned()
+        } else {
+            format!("{package}.{name}")
+        };
+        self.message_ids()
+            .find(|id| self[*id].file == file && *self[*id].name == *full)
     }
 }
 
@@ -48,7 +62,10 @@ mod tests {
         let file = FileDescriptor {
             name: "a.proto".into(),
             package: "p(q".into(),
-            messages: vec![MessageDescriptor { name: "Order".into(), ..MessageDescriptor::default() }],
+            messages: vec![MessageDescriptor {
+                name: "Order".into(),
+                ..MessageDescriptor::default()
+            }],
             ..FileDescriptor::default()
         };
         let (pool, _) = link(vec![Declarations::of(&file)], Some("a.proto"));

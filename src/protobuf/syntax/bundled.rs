@@ -11,7 +11,9 @@ pub fn bundled(path: &str) -> Option<&'static str> {
 /// The import paths of all bundled files.
 #[cfg(test)]
 pub fn bundled_paths() -> impl Iterator<Item = String> {
-    FILES.iter().map(|file| format!("google/protobuf/{}", file.0))
+    FILES
+        .iter()
+        .map(|file| format!("google/protobuf/{}", file.0))
 }
 
 /// Pairs the names of files with their texts.
@@ -27,8 +29,16 @@ static FILES: &[(&str, &str)] = files! {
 
 /// The import path of the file that declares a top-level message or enum, such as `google.protobuf.Any`.
 pub fn bundled_with(name: &str) -> Option<String> {
-    let name = name.trim_start_matches('.').strip_prefix("google.protobuf.")?;
-    let declares =
-        |text: &str| ["message", "enum"].iter().any(|it| text.contains(&format!("\n{it} {name} {{")));
-    FILES.iter().find(|file| declares(file.1)).map(|file| format!("google/protobuf/{}", file.0))
+    let name = name
+        .trim_start_matches('.')
+        .strip_prefix("google.protobuf.")?;
+    let declares = |text: &str| {
+        ["message", "enum"]
+            .iter()
+            .any(|it| text.contains(&format!("\n{it} {name} {{")))
+    };
+    FILES
+        .iter()
+        .find(|file| declares(file.1))
+        .map(|file| format!("google/protobuf/{}", file.0))
 }

@@ -12,17 +12,33 @@ use super::lexer::MAX_ERRORS;
 use super::parser::{Parser, index};
 use super::span::{Diagnostic, Span};
 use crate::protobuf::descriptor::features::Features;
-use crate::protobuf::descriptor::{EnumDescriptor, FieldDescriptor, FileDescriptor, MessageDescriptor};
+use crate::protobuf::descriptor::{
+    EnumDescriptor, FieldDescriptor, FileDescriptor, MessageDescriptor,
+};
 
 impl Parser<'_> {
     pub(super) fn check_file(&mut self, file: &FileDescriptor<'_>) {
         let features = Features::defaults(self.edition).merge(file.features.as_bytes());
         let services = (0..).zip(&file.services);
-        let names = services.clone().map(|(at, service)| (&*service.name, [6, at, 1, 0, 0])).collect();
-        self.check_scope(names, &file.messages, &file.enums, &file.extensions, [4, 5, 7], features);
+        let names = services
+            .clone()
+            .map(|(at, service)| (&*service.name, [6, at, 1, 0, 0]))
+            .collect();
+        self.check_scope(
+            names,
+            &file.messages,
+            &file.enums,
+            &file.extensions,
+            [4, 5, 7],
+            features,
+        );
         for (at, service) in services {
             let methods = (0..).zip(&service.methods);
-            self.check_names(methods.map(|(method, it)| (&*it.name, [6, at, 2, method, 1])).collect());
+            self.check_names(
+                methods
+                    .map(|(method, it)| (&*it.name, [6, at, 2, method, 1]))
+                    .collect(),
+            );
         }
     }
 
@@ -37,8 +53,16 @@ impl Parser<'_> {
         lists: [i32; 3],
         features: Features,
     ) {
-        names.extend((0..).zip(messages).map(|(at, it)| (&*it.name, [lists[0], at, 1, 0, 0])));
-        names.extend((0..).zip(extensions).map(|(at, it)| (&*it.name, [lists[2], at, 1, 0, 0])));
+        names.extend(
+            (0..)
+                .zip(messages)
+                .map(|(at, it)| (&*it.name, [lists[0], at, 1, 0, 0])),
+        );
+        names.extend(
+            (0..)
+                .zip(extensions)
+                .map(|(at, it)| (&*it.name, [lists[2], at, 1, 0, 0])),
+        );
         for (at, declared) in (0..).zip(enums) {
             names.push((&declared.name, [lists[1], at, 1, 0, 0]));
             // As in C++, enum values are in the same scope as their enum.
@@ -61,33 +85,79 @@ impl Parser<'_> {
         if !message.message_set_wire_format
             && let Some(at) = message.extension_ranges.iter().position(is_too_large)
         {
-            self.report_at(&[5, index(at)], "extension numbers go up to 536870911", "write `to max`");
+            self.report_at(
+                &[5, index(at)],
+                "extension numbers go up to 536870911",
+                "write `to max`",
+            );
         }
         // These ranges do not include their ends.
-        let reserved = message.reserved_ranges.iter().map(|range| (range.0, range.1 - 1, "reserved"));
+        let reserved = message
+            .reserved_ranges
+            .iter()
+            .map(|range| (range.0, range.1 - 1, "reserved"));
         let extensions = message.extension_ranges.iter();
         let extensions = extensions.map(|range| (range.0, range.1 - 1, "reserved for extensions"));
-        let fields = message.fields.iter().map(|field| (&*field.name, field.number));
+        let fields = message
+            .fields
+            .iter()
+            .map(|field| (&*field.name, field.number));
         let help = Some("choose another number");
-        self.check_members(fields, 3, reserved.chain(extensions), &message.reserved_names, help);
-        let fields = (0..).zip(&message.fields).map(|(at, it)| (&*it.name, [2, at, 1, 0, 0]));
-        let oneofs = (0..).zip(&message.oneofs).map(|(at, it)| (&*it.name, [8, at, 1, 0, 0]));
-        let (names, features) = (fields.chain(oneofs).collect(), features.merge(message.features.as_bytes()));
-        self.check_scope(names, &message.messages, &message.enums, &message.extensions, [3, 4, 6], features);
+        self.check_members(
+            fields,
+            3,
+            reserved.chain(extensions),
+            &message.reserved_names,
+            help,
+        );
+        let fields = (0..)
+            .zip(&message.fields)
+            .map(|(at, it)| (&*it.name, [2, at, 1, 0, 0]));
+        let oneofs = (0..)
+            .zip(&message.oneofs)
+            .map(|(at, it)| (&*it.name, [8, at, 1, 0, 0]));
+        let (names, features) = (
+            fields.chain(oneofs).collect(),
+            features.merge(message.features.as_bytes()),
+        );
+        self.check_scope(
+            names,
+            &message.messages,
+            &message.enums,
+            &message.extensions,
+            [3, 4, 6],
+            features,
+        );
     }
 
     fn check_enum(&mut self, declared: &EnumDescriptor<'_>, features: Features) {
         match declared.values.first() {
-            None => self.report_at(&[1], "the enum has no values", "add a value such as `UNSPECIFIED = 0;`"),
-            Some(first) if first.number != 0 && !features.merge(declared.features.as_bytes()).closed => {
+            None => self.report_at(
+                &[1],
+                "the enum has no values",
+                "add a value such as `UNSPECIFIED = 0;`",
+            ),
+            Some(first)
+                if first.number != 0 && !features.merge(declared.features.as_bytes()).closed =>
+            {
                 // This is the value of fields that are not set.
                 let message = "the first value of an open enum must be 0";
-                self.report_at(&[2, 0, 2], message, "start with a value such as `UNSPECIFIED = 0;`");
+                self.report_at(
+                    &[2, 0, 2],
+                    message,
+                    "start with a value such as `UNSPECIFIED = 0;`",
+                );
             }
             Some(_) => {}
         }
-        let reserved = declared.reserved_ranges.iter().map(|range| (range.0, range.1, "reserved"));
-        let values = declared.values.iter().map(|value| (&*value.name, value.number));
+        let reserved = declared
+            .reserved_ranges
+            .iter()
+            .map(|range| (range.0, range.1, "reserved"));
+        let values = declared
+            .values
+            .iter()
+            .map(|value| (&*value.name, value.number));
         let help = "choose another number, or add `option allow_alias = true;`";
         let help = (!declared.allow_alias).then_some(help);
         self.check_members(values, 2, reserved, &declared.reserved_names, help);
@@ -109,8 +179,10 @@ impl Parser<'_> {
         if ranges.is_empty() && names.is_empty() && members.clone().is_sorted_by(|a, b| a.1 < b.1) {
             return;
         }
-        let mut members: Vec<(i32, i32, &str)> =
-            (0..).zip(members).map(|(at, (name, number))| (number, at, name)).collect();
+        let mut members: Vec<(i32, i32, &str)> = (0..)
+            .zip(members)
+            .map(|(at, (name, number))| (number, at, name))
+            .collect();
         members.sort_unstable();
         if let Some(help) = help {
             for pair in members.windows(2).filter(|pair| pair[0].0 == pair[1].0) {
@@ -130,7 +202,11 @@ impl Parser<'_> {
             }
             if let Some((_, what)) = longest.filter(|(end, _)| value <= *end) {
                 let message = format!("number {value} is {what}");
-                self.report_at(&[2, at, number], message, "choose a number that was never used");
+                self.report_at(
+                    &[2, at, number],
+                    message,
+                    "choose a number that was never used",
+                );
             }
             if names.binary_search(&name).is_ok() {
                 let message = format!("the name `{name}` is reserved");
@@ -154,7 +230,11 @@ impl Parser<'_> {
             } else {
                 "choose another name"
             };
-            self.report_at_last_of([&first, &second], format!("`{name}` is already declared here"), help);
+            self.report_at_last_of(
+                [&first, &second],
+                format!("`{name}` is already declared here"),
+                help,
+            );
         }
     }
 
@@ -167,7 +247,8 @@ impl Parser<'_> {
     fn report_at_last_of(&mut self, parts: [&[i32]; 2], message: impl Into<String>, help: &str) {
         if self.errors_by_path.len() < MAX_ERRORS {
             let paths = parts.map(|part| [&self.path, part].concat());
-            self.errors_by_path.push((paths, Diagnostic::new(Span::default(), message, help)));
+            self.errors_by_path
+                .push((paths, Diagnostic::new(Span::default(), message, help)));
         }
     }
 }
@@ -191,21 +272,61 @@ mod tests {
     #[test]
     fn errors_point_at_the_later_element() {
         for (text, message, at) in [
-            ("message M { int32 a = 1; int32 b = 1; }", "number 1 is already used by `a`", "1"),
-            ("message M { reserved 2 to 4, 9; int32 a = 3; }", "number 3 is reserved", "3"),
-            ("message M { reserved 1 to 9, 2; int32 a = 3; }", "number 3 is reserved", "3"),
-            ("message M { reserved \"a\"; int32 a = 3; }", "the name `a` is reserved", "a"),
-            ("message M { int32 a = 1; int32 a = 2; }", "`a` is already declared here", "a"),
-            ("message M {} service M {}", "`M` is already declared here", "M"),
-            ("enum E { A = 0; } enum F { A = 0; }", "`A` is already declared here", "A"),
-            ("enum E { A = 0; B = 0; }", "number 0 is already used by `A`", "0"),
-            ("enum E { A = 1; }", "the first value of an open enum must be 0", "1"),
+            (
+                "message M { int32 a = 1; int32 b = 1; }",
+                "number 1 is already used by `a`",
+                "1",
+            ),
+            (
+                "message M { reserved 2 to 4, 9; int32 a = 3; }",
+                "number 3 is reserved",
+                "3",
+            ),
+            (
+                "message M { reserved 1 to 9, 2; int32 a = 3; }",
+                "number 3 is reserved",
+                "3",
+            ),
+            (
+                "message M { reserved \"a\"; int32 a = 3; }",
+                "the name `a` is reserved",
+                "a",
+            ),
+            (
+                "message M { int32 a = 1; int32 a = 2; }",
+                "`a` is already declared here",
+                "a",
+            ),
+            (
+                "message M {} service M {}",
+                "`M` is already declared here",
+                "M",
+            ),
+            (
+                "enum E { A = 0; } enum F { A = 0; }",
+                "`A` is already declared here",
+                "A",
+            ),
+            (
+                "enum E { A = 0; B = 0; }",
+                "number 0 is already used by `A`",
+                "0",
+            ),
+            (
+                "enum E { A = 1; }",
+                "the first value of an open enum must be 0",
+                "1",
+            ),
         ] {
             let text = format!("syntax = \"proto3\"; {text}");
             let errors = parse("m.proto", text.as_bytes()).errors;
             assert_eq!(errors.len(), 1, "{text}: {errors:?}");
             assert_eq!(errors[0].message, message);
-            assert_eq!(text.rfind(at), Some(errors[0].span.start as usize), "{text}: {message}");
+            assert_eq!(
+                text.rfind(at),
+                Some(errors[0].span.start as usize),
+                "{text}: {message}"
+            );
         }
     }
 

@@ -8,7 +8,9 @@ use super::parser::{Parser, lossy};
 use super::span::Span;
 use crate::protobuf::descriptor::features::{EDITION_2023, PROTO2, PROTO3};
 use crate::protobuf::descriptor::options::Place;
-use crate::protobuf::descriptor::{FieldDescriptor, Kind, Label, MessageDescriptor, Raw, default_json_name};
+use crate::protobuf::descriptor::{
+    FieldDescriptor, Kind, Label, MessageDescriptor, Raw, default_json_name,
+};
 use crate::protobuf::schema::DefaultValue;
 
 /// The largest field number.
@@ -45,7 +47,11 @@ fn keyword(word: &[u8]) -> Option<Kind> {
 
 impl<'a> Parser<'a> {
     /// Reads a field. Groups and maps add a message to `list`.
-    pub(super) fn field(&mut self, parent: Parent, list: Messages<'_, 'a>) -> Option<FieldDescriptor<'a>> {
+    pub(super) fn field(
+        &mut self,
+        parent: Parent,
+        list: Messages<'_, 'a>,
+    ) -> Option<FieldDescriptor<'a>> {
         let start = self.token.span;
         let label = self.label(parent);
         if self.word() == b"map" && self.lexer.peek_token() == b'<' {
@@ -66,7 +72,13 @@ impl<'a> Parser<'a> {
         self.mark(&[if name.is_some() || is_group { 6 } else { 5 }], span);
         let proto3_optional = self.edition == PROTO3 && label == Some(Label::Optional);
         let (label, type_name) = (label.or(Some(Label::Optional)), name);
-        let mut field = FieldDescriptor { label, kind, type_name, proto3_optional, ..Default::default() };
+        let mut field = FieldDescriptor {
+            label,
+            kind,
+            type_name,
+            proto3_optional,
+            ..Default::default()
+        };
         self.name_and_number(&mut field, parent)?;
         self.field_options(&mut field)?;
         if is_group {
@@ -109,21 +121,37 @@ impl<'a> Parser<'a> {
         let span = self.token.span;
         let Some(kind) = keyword(self.word()) else {
             let (name, span) = self.full_name("a type")?;
-            return Some(Type { kind: None, name: Some(name), span });
+            return Some(Type {
+                kind: None,
+                name: Some(name),
+                span,
+            });
         };
         self.next();
         if kind == Kind::Group && self.edition == PROTO3 {
-            self.report(span, "proto3 has no groups", "declare a message and a field of that type");
+            self.report(
+                span,
+                "proto3 has no groups",
+                "declare a message and a field of that type",
+            );
         } else if kind == Kind::Group && self.edition != PROTO2 {
             let help = "declare a message, and write `[features.message_encoding = DELIMITED]` after the field's number";
             self.report(span, "editions have no groups", help);
         }
-        Some(Type { kind: Some(kind), name: None, span })
+        Some(Type {
+            kind: Some(kind),
+            name: None,
+            span,
+        })
     }
 
     /// Reads the name of a message, which cannot be a scalar type.
     pub(super) fn message_name(&mut self) -> Option<(Cow<'a, str>, Span)> {
-        if keyword(self.word()).is_some() { self.expected("a message") } else { self.full_name("a message") }
+        if keyword(self.word()).is_some() {
+            self.expected("a message")
+        } else {
+            self.full_name("a message")
+        }
     }
 
     /// Reads `name = 1`.
@@ -137,13 +165,15 @@ impl<'a> Parser<'a> {
         self.mark(&[3], span);
         let (message, help) = match field.number {
             ..=0 => ("field numbers start at 1", "choose a larger number"),
-            19_000..20_000 => {
-                ("field numbers 19000 to 19999 are reserved for Protobuf", "choose another one")
-            }
+            19_000..20_000 => (
+                "field numbers 19000 to 19999 are reserved for Protobuf",
+                "choose another one",
+            ),
             // The extensions of a MessageSet may have larger numbers.
-            MAX_NUMBER.. if field.number > MAX_NUMBER && parent != Parent::Extend => {
-                ("field numbers go up to 536870911", "choose a smaller number")
-            }
+            MAX_NUMBER.. if field.number > MAX_NUMBER && parent != Parent::Extend => (
+                "field numbers go up to 536870911",
+                "choose a smaller number",
+            ),
             _ => return Some(()),
         };
         self.report(span, message, help);
@@ -151,11 +181,19 @@ impl<'a> Parser<'a> {
     }
 
     /// Reads the body of a group, which declares a message and a field with the same name in lower case.
-    fn group(&mut self, field: &mut FieldDescriptor<'a>, start: Span, list: Messages<'_, 'a>) -> Option<()> {
+    fn group(
+        &mut self,
+        field: &mut FieldDescriptor<'a>,
+        start: Span,
+        list: Messages<'_, 'a>,
+    ) -> Option<()> {
         let name = field.name.clone();
         field.name = Cow::Owned(name.to_ascii_lowercase());
         field.type_name = Some(name.clone());
-        let message = MessageDescriptor { name, ..MessageDescriptor::default() };
+        let message = MessageDescriptor {
+            name,
+            ..MessageDescriptor::default()
+        };
         self.beside_field(start, list, |parser| parser.body(message))
     }
 
@@ -175,17 +213,34 @@ impl<'a> Parser<'a> {
     }
 
     /// Reads `map<Key, Value> name = 1;`, which declares a repeated field and a message with a key and a value.
-    fn map(&mut self, parent: Parent, start: Span, list: Messages<'_, 'a>) -> Option<FieldDescriptor<'a>> {
+    fn map(
+        &mut self,
+        parent: Parent,
+        start: Span,
+        list: Messages<'_, 'a>,
+    ) -> Option<FieldDescriptor<'a>> {
         let map = self.token.span;
         if parent != Parent::Message {
-            let what = if parent == Parent::Oneof { "in a oneof" } else { "an extension" };
-            self.report(map, format!("a map cannot be {what}"), "declare a message with the map in it");
+            let what = if parent == Parent::Oneof {
+                "in a oneof"
+            } else {
+                "an extension"
+            };
+            self.report(
+                map,
+                format!("a map cannot be {what}"),
+                "declare a message with the map in it",
+            );
         } else if map != start {
             self.report(map, "map fields have no label", "remove the label");
         }
         let types = self.map_type()?;
         let (kind, label) = (Some(Kind::Message), Some(Label::Repeated));
-        let mut field = FieldDescriptor { label, kind, ..FieldDescriptor::default() };
+        let mut field = FieldDescriptor {
+            label,
+            kind,
+            ..FieldDescriptor::default()
+        };
         self.name_and_number(&mut field, parent)?;
         self.field_options(&mut field)?;
         self.semicolon()?;
@@ -214,10 +269,21 @@ impl<'a> Parser<'a> {
         self.symbol(b'>', "`>`")?;
         let span = start.to(self.last);
         self.mark(&[6], span);
-        if matches!(key.kind, None | Some(Kind::Float | Kind::Double | Kind::Bytes | Kind::Group)) {
-            self.report(span, "invalid type of map keys", "use an integer type, `bool` or `string`");
+        if matches!(
+            key.kind,
+            None | Some(Kind::Float | Kind::Double | Kind::Bytes | Kind::Group)
+        ) {
+            self.report(
+                span,
+                "invalid type of map keys",
+                "use an integer type, `bool` or `string`",
+            );
         } else if value.kind == Some(Kind::Group) {
-            self.report(span, "map values cannot be groups", "declare a message and use its name");
+            self.report(
+                span,
+                "map values cannot be groups",
+                "declare a message and use its name",
+            );
         }
         Some([key, value])
     }
@@ -232,11 +298,14 @@ impl<'a> Parser<'a> {
             b"default" => parser.default_option(field),
             b"json_name" => {
                 parser.assignment()?;
-                parser.string("a string").map(|(name, _)| field.set_json_name(Some(lossy(name))))
+                parser
+                    .string("a string")
+                    .map(|(name, _)| field.set_json_name(Some(lossy(name))))
             }
             _ => parser.option(b"packed", &mut options),
         })?;
-        (field.packed, field.options, field.behaviors) = (options.flag, options.kept, options.behaviors);
+        (field.packed, field.options, field.behaviors) =
+            (options.flag, options.kept, options.behaviors);
         (field.features, field.is_deprecated) = (options.features, options.is_deprecated);
         self.symbol(b']', "`,` or `]`")
     }
@@ -279,12 +348,18 @@ impl<'a> Parser<'a> {
 
     fn default_number(&mut self, kind: Kind) -> Option<Cow<'a, str>> {
         let start = self.token.span;
-        let sign = if self.take(b'-') && self.word() != b"nan" { "-" } else { "" };
+        let sign = if self.take(b'-') && self.word() != b"nan" {
+            "-"
+        } else {
+            ""
+        };
         let is_float = matches!(kind, Kind::Float | Kind::Double);
         let text = String::from_utf8_lossy(self.bytes()).to_ascii_lowercase();
         let mut number = match self.token.kind {
             // Floats may be written as octal or hexadecimal integers.
-            TokenKind::Integer if is_float => lexer::integer(self.bytes()).map_or(text, |it| it.to_string()),
+            TokenKind::Integer if is_float => {
+                lexer::integer(self.bytes()).map_or(text, |it| it.to_string())
+            }
             TokenKind::Integer => text,
             TokenKind::Float if is_float => text,
             TokenKind::Word if is_float && matches!(self.word(), b"inf" | b"nan") => text,
@@ -299,8 +374,15 @@ impl<'a> Parser<'a> {
         }
         let value = format!("{sign}{number}");
         if DefaultValue::parse(kind, &value).is_none() {
-            let message = format!("`{value}` is not a valid {}", kind.name().to_ascii_lowercase());
-            self.report(start.to(self.last), message, "choose a value that fits the type");
+            let message = format!(
+                "`{value}` is not a valid {}",
+                kind.name().to_ascii_lowercase()
+            );
+            self.report(
+                start.to(self.last),
+                message,
+                "choose a value that fits the type",
+            );
         }
         Some(value.into())
     }
@@ -310,11 +392,19 @@ impl<'a> Parser<'a> {
 #[expect(clippy::cast_possible_truncation, reason = "the field is a `float`")]
 fn to_float(value: f64) -> f32 {
     const MIDDLE: f64 = 3.402_823_567_797_336_6e38;
-    if value.to_bits() == MIDDLE.to_bits() { f32::MAX } else { value as f32 }
+    if value.to_bits() == MIDDLE.to_bits() {
+        f32::MAX
+    } else {
+        value as f32
+    }
 }
 
 /// Creates the message for the entries of a map field. Its fields have the features of the map field.
-fn map_entry<'a>(name: Cow<'a, str>, types: [Type<'a>; 2], features: &Raw) -> MessageDescriptor<'a> {
+fn map_entry<'a>(
+    name: Cow<'a, str>,
+    types: [Type<'a>; 2],
+    features: &Raw,
+) -> MessageDescriptor<'a> {
     let fields = [("key", 1), ("value", 2)].into_iter().zip(types);
     let fields = fields.map(|((name, number), part)| FieldDescriptor {
         name: name.into(),
@@ -325,10 +415,17 @@ fn map_entry<'a>(name: Cow<'a, str>, types: [Type<'a>; 2], features: &Raw) -> Me
         features: features.clone(),
         ..FieldDescriptor::default()
     });
-    MessageDescriptor { name, fields: fields.collect(), map_entry: true, ..MessageDescriptor::default() }
+    MessageDescriptor {
+        name,
+        fields: fields.collect(),
+        map_entry: true,
+        ..MessageDescriptor::default()
+    }
 }
 
 /// The name of the message for a map field's entries: `FooBarEntry` for `foo_bar`.
 fn entry_name(field: &str) -> String {
-    default_json_name(&format!("_{field}")).chain("Entry".chars()).collect()
+    default_json_name(&format!("_{field}"))
+        .chain("Entry".chars())
+        .collect()
 }

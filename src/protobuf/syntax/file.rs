@@ -8,12 +8,15 @@ use super::options::Options;
 use super::parser::{Parser, index, lossy};
 use super::span::{Diagnostic, Span, Spans};
 use crate::protobuf::descriptor::FileDescriptor;
-use crate::protobuf::descriptor::features::{EDITION_2023, EDITION_2024, EDITION_2026, PROTO2, PROTO3};
+use crate::protobuf::descriptor::features::{
+    EDITION_2023, EDITION_2024, EDITION_2026, PROTO2, PROTO3,
+};
 use crate::protobuf::descriptor::options::Place;
 use crate::wording;
 
-const KEYWORDS: [&str; 9] =
-    ["message", "enum", "service", "extend", "import", "package", "option", "syntax", "edition"];
+const KEYWORDS: [&str; 9] = [
+    "message", "enum", "service", "extend", "import", "package", "option", "syntax", "edition",
+];
 
 /// The longest package name that `protoc` accepts, in bytes.
 const MAX_PACKAGE: usize = 511;
@@ -34,7 +37,10 @@ pub struct Parsed<'a> {
 impl<'a> Parser<'a> {
     /// Reads the whole source.
     pub(super) fn file(mut self, name: &'a str) -> (Parsed<'a>, Option<Spans>) {
-        let mut file = FileDescriptor { name: name.into(), ..FileDescriptor::default() };
+        let mut file = FileDescriptor {
+            name: name.into(),
+            ..FileDescriptor::default()
+        };
         let mut options = Options::of(Place::File);
         let mut read = self.syntax(&mut file);
         while read.is_some() && self.token.kind != TokenKind::End {
@@ -48,7 +54,15 @@ impl<'a> Parser<'a> {
             self.check_file(&file);
         }
         let errors = self.errors();
-        (Parsed { file, imports: self.imports.concat(), errors, declared: self.declared }, self.spans)
+        (
+            Parsed {
+                file,
+                imports: self.imports.concat(),
+                errors,
+                declared: self.declared,
+            },
+            self.spans,
+        )
     }
 
     /// All errors in source order.
@@ -56,7 +70,11 @@ impl<'a> Parser<'a> {
         let mut errors = std::mem::take(&mut self.lexer.errors);
         let spans = LazyCell::new(|| spans(self.lexer.text));
         for (paths, error) in self.errors_by_path.drain(..) {
-            let span = paths.iter().filter_map(|path| spans.nearest(path)).max().unwrap_or_default();
+            let span = paths
+                .iter()
+                .filter_map(|path| spans.nearest(path))
+                .max()
+                .unwrap_or_default();
             errors.push(Diagnostic { span, ..error });
         }
         errors.sort_by_key(|error| error.span.start);
@@ -79,7 +97,10 @@ impl<'a> Parser<'a> {
             edition => (file.syntax, file.edition) = (Cow::Borrowed("editions"), Some(edition)),
         }
         self.semicolon()?;
-        self.mark(&[if file.edition.is_some() { 14 } else { 12 }], start.to(self.last));
+        self.mark(
+            &[if file.edition.is_some() { 14 } else { 12 }],
+            start.to(self.last),
+        );
         Some(())
     }
 
@@ -95,7 +116,8 @@ impl<'a> Parser<'a> {
             ("edition", "2024") => Some(EDITION_2024),
             ("edition", "2026") => Some(EDITION_2026),
             (_, value) => {
-                let help = "write `syntax = \"proto2\";`, `syntax = \"proto3\";` or `edition = \"2024\";`";
+                let help =
+                    "write `syntax = \"proto2\";`, `syntax = \"proto3\";` or `edition = \"2024\";`";
                 self.error(span, format!("unknown {keyword} \"{value}\""), help)
             }
         }
@@ -117,12 +139,17 @@ impl<'a> Parser<'a> {
                 self.error(span, "unexpected `}`", "remove it, or add the missing `{`")
             }
             word @ (b"syntax" | b"edition") => {
-                let message = format!("`{}` has to be the first statement", String::from_utf8_lossy(word));
+                let message = format!(
+                    "`{}` has to be the first statement",
+                    String::from_utf8_lossy(word)
+                );
                 self.error(span, message, "move it to the start of the file")
             }
             word => {
-                let keyword = wording::nearest(&String::from_utf8_lossy(word), KEYWORDS.into_iter());
-                let others = "files contain `message`, `enum`, `service`, `import` and `option`".to_owned();
+                let keyword =
+                    wording::nearest(&String::from_utf8_lossy(word), KEYWORDS.into_iter());
+                let others =
+                    "files contain `message`, `enum`, `service`, `import` and `option`".to_owned();
                 let help = keyword.map_or(others, |it| format!("did you mean `{it}`?"));
                 self.error(span, "expected a top-level statement", &help)
             }
@@ -133,7 +160,11 @@ impl<'a> Parser<'a> {
         let start = self.token.span;
         self.next();
         if self.token.is(b'.') {
-            return self.error(self.token.span, "package names do not start with a dot", "remove the dot");
+            return self.error(
+                self.token.span,
+                "package names do not start with a dot",
+                "remove the dot",
+            );
         }
         let (name, span) = self.full_name("a package name")?;
         self.semicolon()?;
@@ -154,7 +185,11 @@ impl<'a> Parser<'a> {
         self.next();
         let kind = self.word();
         if kind == b"option" && self.edition < EDITION_2024 {
-            self.report(self.token.span, "`import option` needs edition 2024", "write `import`");
+            self.report(
+                self.token.span,
+                "`import option` needs edition 2024",
+                "write `import`",
+            );
         }
         if matches!(kind, b"public" | b"weak" | b"option") {
             self.next();
@@ -199,5 +234,8 @@ impl<'a> Parser<'a> {
 
 /// Finds the spans of all elements. If the file has errors, some are missing.
 pub fn spans(text: &[u8]) -> Spans {
-    Parser::new(text, Some(Spans::default())).file("").1.unwrap_or_default()
+    Parser::new(text, Some(Spans::default()))
+        .file("")
+        .1
+        .unwrap_or_default()
 }

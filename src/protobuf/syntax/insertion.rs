@@ -17,21 +17,54 @@ impl Insertion {
     /// The place in a declaration, given its span or that of its name: below its last `reserved` statement, or else at its end. Neither separates a
     /// comment from its statement.
     pub fn new(text: &[u8], span: Span) -> Option<Self> {
-        let Body { first, reserved, close } = Body::after(text, span.start)?;
+        let Body {
+            first,
+            reserved,
+            close,
+        } = Body::after(text, span.start)?;
         let next_line = |end: u32| {
             let rest = &text[end as usize..];
-            let length = rest.iter().position(|it| !b" \t\r".contains(it)).filter(|at| rest[*at] == b'\n')?;
+            let length = rest
+                .iter()
+                .position(|it| !b" \t\r".contains(it))
+                .filter(|at| rest[*at] == b'\n')?;
             u32::try_from(end as usize + length + 1).ok()
         };
         let last_line = || u32::try_from(close as usize - indentation(text, close)?.len()).ok();
         let Some(at) = reserved.and_then(next_line).or_else(last_line) else {
-            let gap = if text[close as usize - 1].is_ascii_whitespace() { "" } else { " " };
-            return Some(Self { at: close, gap, before: String::new(), after: " " });
+            let gap = if text[close as usize - 1].is_ascii_whitespace() {
+                ""
+            } else {
+                " "
+            };
+            return Some(Self {
+                at: close,
+                gap,
+                before: String::new(),
+                after: " ",
+            });
         };
-        let deeper = || [indentation(text, close).unwrap_or_default(), one_level(text)].concat();
-        let before = first.and_then(|it| indentation(text, it)).map_or_else(deeper, <[u8]>::to_vec);
-        let after = if text[..at as usize].ends_with(b"\r\n") { "\r\n" } else { "\n" };
-        Some(Self { at, gap: "", before: String::from_utf8(before).ok()?, after })
+        let deeper = || {
+            [
+                indentation(text, close).unwrap_or_default(),
+                one_level(text),
+            ]
+            .concat()
+        };
+        let before = first
+            .and_then(|it| indentation(text, it))
+            .map_or_else(deeper, <[u8]>::to_vec);
+        let after = if text[..at as usize].ends_with(b"\r\n") {
+            "\r\n"
+        } else {
+            "\n"
+        };
+        Some(Self {
+            at,
+            gap: "",
+            before: String::from_utf8(before).ok()?,
+            after,
+        })
     }
 }
 
@@ -55,7 +88,11 @@ impl Body {
             match token.kind {
                 TokenKind::End => return None,
                 TokenKind::Symbol(b'}') if is_open && depth == 1 => {
-                    return Some(Self { first, reserved, close: token.span.start });
+                    return Some(Self {
+                        first,
+                        reserved,
+                        close: token.span.start,
+                    });
                 }
                 TokenKind::Symbol(b';') if std::mem::take(&mut is_reserved) => {
                     reserved = Some(token.span.end);
@@ -64,7 +101,9 @@ impl Body {
                 TokenKind::Symbol(b'[' | b']') if depth == 0 => in_options = token.is(b'['),
                 TokenKind::Symbol(b'{') => depth += 1,
                 TokenKind::Symbol(b'}') => depth -= 1,
-                _ => is_reserved |= is_open && depth == 1 && &text[token.span.range()] == b"reserved",
+                _ => {
+                    is_reserved |= is_open && depth == 1 && &text[token.span.range()] == b"reserved"
+                }
             }
             first = first.or(is_open.then_some(token.span.start));
             is_open |= !in_options && token.is(b'{');
@@ -83,6 +122,7 @@ fn indentation(text: &[u8], at: u32) -> Option<&[u8]> {
 fn one_level(text: &[u8]) -> &[u8] {
     let lines = text[..text.len().min(1 << 14)].split_inclusive(|it| *it == b'\n');
     let mut parts = lines.map(|line| line.split_at(line.len() - line.trim_ascii_start().len()));
-    let found = parts.find(|(space, rest)| !space.is_empty() && rest.trim_ascii_end().ends_with(b";"));
+    let found =
+        parts.find(|(space, rest)| !space.is_empty() && rest.trim_ascii_end().ends_with(b";"));
     found.map_or(b"  ", |(space, _)| space)
 }

@@ -58,22 +58,40 @@ pub(super) struct Lexer<'a> {
 impl<'a> Lexer<'a> {
     /// Starts after the byte order mark, if there is one.
     pub(super) fn new(text: &'a [u8]) -> Self {
-        let at = if text.starts_with(b"\xef\xbb\xbf") { 3 } else { 0 };
-        let mut lexer = Self { text, at, errors: Vec::new(), is_closed: false };
+        let at = if text.starts_with(b"\xef\xbb\xbf") {
+            3
+        } else {
+            0
+        };
+        let mut lexer = Self {
+            text,
+            at,
+            errors: Vec::new(),
+            is_closed: false,
+        };
         if u32::try_from(text.len()).is_err() {
             (lexer.text, lexer.at) = (&[], 0);
             lexer.error(0, "the file is larger than 4 GiB", "");
         } else if let Some(nul) = memchr(0, text) {
             // `protoc` rejects this byte even in strings and comments.
             let help = "if this is text in UTF-16, save it as UTF-8";
-            lexer.last_error(nul, nul + 1, "not a Protobuf source: it contains binary data", help);
+            lexer.last_error(
+                nul,
+                nul + 1,
+                "not a Protobuf source: it contains binary data",
+                help,
+            );
         }
         lexer
     }
 
     /// Starts in the middle of a source without errors.
     pub(super) fn at(text: &'a [u8], at: usize) -> Self {
-        Self { text, at, ..Self::default() }
+        Self {
+            text,
+            at,
+            ..Self::default()
+        }
     }
 
     /// Skips the rest of the source.
@@ -87,7 +105,9 @@ impl<'a> Lexer<'a> {
         loop {
             self.skip(|byte| matches!(byte, b' ' | b'\n' | b'\t' | b'\r' | 0x0b | 0x0c));
             let start = self.at;
-            let Some(&byte) = self.text.get(start) else { return self.token(TokenKind::End, start) };
+            let Some(&byte) = self.text.get(start) else {
+                return self.token(TokenKind::End, start);
+            };
             self.at += 1;
             let kind = match byte {
                 b'0'..=b'9' => self.number(start, byte),
@@ -103,8 +123,13 @@ impl<'a> Lexer<'a> {
                 b'.' if self.peek().is_ascii_digit() => self.fraction(start),
                 _ if is_foreign(byte) => {
                     self.skip(is_foreign);
-                    let kind = if byte.is_ascii() { "control" } else { "non-ASCII" };
-                    let message = format!("{kind} characters are only allowed in strings and comments");
+                    let kind = if byte.is_ascii() {
+                        "control"
+                    } else {
+                        "non-ASCII"
+                    };
+                    let message =
+                        format!("{kind} characters are only allowed in strings and comments");
                     self.error(start, &message, "");
                     TokenKind::Symbol(byte)
                 }
@@ -127,13 +152,29 @@ impl<'a> Lexer<'a> {
 
     /// Returns the first byte of the next token without reading it, or 0 at the end.
     pub(super) fn peek_token(&self) -> u8 {
-        let token = Lexer { errors: Vec::new(), ..*self }.next();
-        self.text.get(token.span.start as usize).copied().unwrap_or(0)
+        let token = Lexer {
+            errors: Vec::new(),
+            ..*self
+        }
+        .next();
+        self.text
+            .get(token.span.start as usize)
+            .copied()
+            .unwrap_or(0)
     }
 
     fn token(&self, kind: TokenKind, start: usize) -> Token {
-        #[expect(clippy::cast_possible_truncation, reason = "`new` refuses larger sources")]
-        Token { kind, span: Span { start: start as u32, end: self.at as u32 } }
+        #[expect(
+            clippy::cast_possible_truncation,
+            reason = "`new` refuses larger sources"
+        )]
+        Token {
+            kind,
+            span: Span {
+                start: start as u32,
+                end: self.at as u32,
+            },
+        }
     }
 
     fn peek(&self) -> u8 {
@@ -142,7 +183,10 @@ impl<'a> Lexer<'a> {
 
     fn skip(&mut self, skips: impl Fn(u8) -> bool) {
         let rest = &self.text[self.at..];
-        self.at += rest.iter().position(|&byte| !skips(byte)).unwrap_or(rest.len());
+        self.at += rest
+            .iter()
+            .position(|&byte| !skips(byte))
+            .unwrap_or(rest.len());
     }
 
     /// Skips a comment after its first slash.
@@ -153,14 +197,22 @@ impl<'a> Lexer<'a> {
             return;
         }
         let is_mark = |at: &usize| matches!(self.text[*at..], [b'*', b'/', ..] | [b'/', b'*', ..]);
-        match memchr2_iter(b'*', b'/', &rest[1..]).map(|at| start + 2 + at).find(is_mark) {
+        match memchr2_iter(b'*', b'/', &rest[1..])
+            .map(|at| start + 2 + at)
+            .find(is_mark)
+        {
             Some(end) if self.text[end] == b'*' => self.at = end + 2,
             Some(inner) => {
                 let help = "block comments do not nest: end the first one before it, or use `//`";
                 // What follows may not be meant as a comment.
                 self.last_error(inner, inner + 2, "`/*` inside a block comment", help);
             }
-            None => self.last_error(start, start + 2, "the comment is not closed", "add `*/` at its end"),
+            None => self.last_error(
+                start,
+                start + 2,
+                "the comment is not closed",
+                "add `*/` at its end",
+            ),
         }
     }
 
@@ -247,16 +299,28 @@ impl<'a> Lexer<'a> {
         self.at += 1;
         let letter = self.peek();
         if simple_escape(letter).is_none() && !b"01234567xXuU".contains(&letter) {
-            return self.error(start, "unknown escape sequence", "write `\\\\` for a backslash");
+            return self.error(
+                start,
+                "unknown escape sequence",
+                "write `\\\\` for a backslash",
+            );
         }
         self.at += 1;
         let rest = &self.text[self.at..];
-        let digits = rest.iter().take(8).take_while(|byte| byte.is_ascii_hexdigit()).count();
+        let digits = rest
+            .iter()
+            .take(8)
+            .take_while(|byte| byte.is_ascii_hexdigit())
+            .count();
         match letter {
             b'x' | b'X' if digits == 0 => self.error(start, "`\\x` needs hexadecimal digits", ""),
             b'u' if digits < 4 => self.error(start, "`\\u` needs four hexadecimal digits", ""),
             b'U' if digits < 8 || !matches!(&rest[..3], b"000" | b"001") => {
-                self.error(start, "`\\U` needs eight hexadecimal digits, at most 0010ffff", "");
+                self.error(
+                    start,
+                    "`\\U` needs eight hexadecimal digits, at most 0010ffff",
+                    "",
+                );
             }
             _ => {}
         }
@@ -266,7 +330,11 @@ impl<'a> Lexer<'a> {
     #[cold]
     fn error(&mut self, start: usize, message: &str, help: &str) {
         if self.errors.len() < MAX_ERRORS {
-            self.errors.push(Diagnostic::new(self.token(TokenKind::End, start).span, message, help));
+            self.errors.push(Diagnostic::new(
+                self.token(TokenKind::End, start).span,
+                message,
+                help,
+            ));
         }
     }
 
@@ -291,13 +359,19 @@ pub(super) fn integer(text: &[u8]) -> Option<u64> {
         digits => (digits, 10),
     };
     // The lexer has already reported digits that are not allowed.
-    let mut digits = digits.iter().map(|digit| char::from(*digit).to_digit(radix).unwrap_or(0));
-    digits.try_fold(0u64, |value, digit| value.checked_mul(radix.into())?.checked_add(digit.into()))
+    let mut digits = digits
+        .iter()
+        .map(|digit| char::from(*digit).to_digit(radix).unwrap_or(0));
+    digits.try_fold(0u64, |value, digit| {
+        value.checked_mul(radix.into())?.checked_add(digit.into())
+    })
 }
 
 /// The bytes of a string without its quotes and escape sequences.
 pub(super) fn string(text: &[u8]) -> Cow<'_, [u8]> {
-    let Some((quote, inner)) = text.split_first() else { return Cow::Borrowed(text) };
+    let Some((quote, inner)) = text.split_first() else {
+        return Cow::Borrowed(text);
+    };
     let inner = inner.strip_suffix(&[*quote]).unwrap_or(inner);
     if !inner.contains(&b'\\') {
         return Cow::Borrowed(inner);
@@ -311,9 +385,13 @@ mod tests {
 
     #[test]
     fn integers_of_every_base() {
-        for (text, value) in
-            [("0", Some(0)), ("017", Some(15)), ("0x1F", Some(31)), ("0X1f", Some(31)), ("42", Some(42))]
-        {
+        for (text, value) in [
+            ("0", Some(0)),
+            ("017", Some(15)),
+            ("0x1F", Some(31)),
+            ("0X1f", Some(31)),
+            ("42", Some(42)),
+        ] {
             assert_eq!(integer(text.as_bytes()), value, "{text}");
         }
         assert_eq!(integer(b"18446744073709551615"), Some(u64::MAX));

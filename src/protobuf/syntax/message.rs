@@ -26,29 +26,49 @@ type Ranges = Vec<(i32, i32)>;
 
 impl<'a> Parser<'a> {
     /// Reads `message Name { … }`.
-    pub(super) fn message(&mut self, messages: &mut Vec<MessageDescriptor<'a>>, list: i32) -> Option<()> {
+    pub(super) fn message(
+        &mut self,
+        messages: &mut Vec<MessageDescriptor<'a>>,
+        list: i32,
+    ) -> Option<()> {
         let (name, start) = self.begin("a message name", list, messages.len())?;
         let is_local = std::mem::take(&mut self.is_local);
-        let message = MessageDescriptor { name, is_local, ..MessageDescriptor::default() };
+        let message = MessageDescriptor {
+            name,
+            is_local,
+            ..MessageDescriptor::default()
+        };
         if self.skips_messages {
             self.skip_block();
         }
-        messages.push(if self.skips_messages { message } else { self.body(message)? });
+        messages.push(if self.skips_messages {
+            message
+        } else {
+            self.body(message)?
+        });
         self.end(start);
         Some(())
     }
 
     /// Reads `{ … }` of a message or group.
-    pub(super) fn body(&mut self, mut message: MessageDescriptor<'a>) -> Option<MessageDescriptor<'a>> {
+    pub(super) fn body(
+        &mut self,
+        mut message: MessageDescriptor<'a>,
+    ) -> Option<MessageDescriptor<'a>> {
         if self.depth >= MAX_DEPTH {
             let help = "move the inner messages out";
-            return self.error(self.token.span, "messages are nested more than 31 levels deep", help);
+            return self.error(
+                self.token.span,
+                "messages are nested more than 31 levels deep",
+                help,
+            );
         }
         self.depth += 1;
         let mut options = Options::of(Place::Message);
         self.block(|parser| parser.statement(&mut message, &mut options))?;
         self.depth -= 1;
-        (message.message_set_wire_format, message.options) = (options.flag == Some(true), options.kept);
+        (message.message_set_wire_format, message.options) =
+            (options.flag == Some(true), options.kept);
         (message.features, message.is_deprecated) = (options.features, options.is_deprecated);
         message.fields.shrink_to_fit();
         exclude_range_ends(&mut message);
@@ -58,13 +78,21 @@ impl<'a> Parser<'a> {
         Some(message)
     }
 
-    fn statement(&mut self, message: &mut MessageDescriptor<'a>, options: &mut Options) -> Option<()> {
+    fn statement(
+        &mut self,
+        message: &mut MessageDescriptor<'a>,
+        options: &mut Options,
+    ) -> Option<()> {
         self.visibility()?;
         match self.word() {
             b"message" => self.message(&mut message.messages, 3),
             b"enum" => self.enumeration(&mut message.enums, 4),
             b"extensions" => self.extensions(message),
-            b"reserved" => self.reserved(&mut message.reserved_ranges, &mut message.reserved_names, [9, 10]),
+            b"reserved" => self.reserved(
+                &mut message.reserved_ranges,
+                &mut message.reserved_names,
+                [9, 10],
+            ),
             b"extend" => self.extend((&mut message.extensions, 6), (&mut message.messages, 3)),
             b"option" => {
                 self.next();
@@ -83,11 +111,22 @@ impl<'a> Parser<'a> {
         }
     }
 
-    fn message_field(&mut self, message: &mut MessageDescriptor<'a>, oneof_index: Option<i32>) -> Option<()> {
+    fn message_field(
+        &mut self,
+        message: &mut MessageDescriptor<'a>,
+        oneof_index: Option<i32>,
+    ) -> Option<()> {
         self.enter(2, message.fields.len());
-        let parent = if oneof_index.is_some() { Parent::Oneof } else { Parent::Message };
+        let parent = if oneof_index.is_some() {
+            Parent::Oneof
+        } else {
+            Parent::Message
+        };
         let field = self.field(parent, (&mut message.messages, 3))?;
-        message.fields.push(FieldDescriptor { oneof_index, ..field });
+        message.fields.push(FieldDescriptor {
+            oneof_index,
+            ..field
+        });
         self.leave();
         Some(())
     }
@@ -103,12 +142,20 @@ impl<'a> Parser<'a> {
             _ => parser.message_field(message, Some(index(at))),
         })?;
         self.mark(&[8, index(at)], start.to(self.last));
-        message.oneofs.push(OneofDescriptor { name, features: options.features, options: options.kept });
+        message.oneofs.push(OneofDescriptor {
+            name,
+            features: options.features,
+            options: options.kept,
+        });
         Some(())
     }
 
     /// Reads `extend Name { … }`. Groups add a message to `messages`.
-    pub(super) fn extend(&mut self, extensions: Fields<'_, 'a>, messages: Messages<'_, 'a>) -> Option<()> {
+    pub(super) fn extend(
+        &mut self,
+        extensions: Fields<'_, 'a>,
+        messages: Messages<'_, 'a>,
+    ) -> Option<()> {
         let ((extensions, list), (messages, nested)) = (extensions, messages);
         self.next();
         let (name, span) = self.message_name()?;
@@ -117,7 +164,10 @@ impl<'a> Parser<'a> {
             parser.mark(&[2], span);
             let field = parser.field(Parent::Extend, (messages, nested))?;
             parser.leave();
-            extensions.push(FieldDescriptor { extendee: Some(Box::new(name.clone())), ..field });
+            extensions.push(FieldDescriptor {
+                extendee: Some(Box::new(name.clone())),
+                ..field
+            });
             Some(())
         })
     }
@@ -160,7 +210,11 @@ impl<'a> Parser<'a> {
         if first < smallest {
             self.report(span, "field numbers start at 1", "choose a larger number");
         } else if last < first {
-            self.report(span, "the range ends before it starts", "write the smaller number first");
+            self.report(
+                span,
+                "the range ends before it starts",
+                "write the smaller number first",
+            );
         }
         self.mark(&[list, index(ranges.len())], span);
         ranges.push((first, last));
@@ -185,17 +239,32 @@ impl<'a> Parser<'a> {
     }
 
     /// Reads `enum Name { … }`.
-    pub(super) fn enumeration(&mut self, enums: &mut Vec<EnumDescriptor<'a>>, list: i32) -> Option<()> {
+    pub(super) fn enumeration(
+        &mut self,
+        enums: &mut Vec<EnumDescriptor<'a>>,
+        list: i32,
+    ) -> Option<()> {
         let (name, start) = self.begin("an enum name", list, enums.len())?;
         let is_local = std::mem::take(&mut self.is_local);
-        let mut declared = EnumDescriptor { name, is_local, ..EnumDescriptor::default() };
+        let mut declared = EnumDescriptor {
+            name,
+            is_local,
+            ..EnumDescriptor::default()
+        };
         let mut options = Options::default();
-        let EnumDescriptor { values, reserved_ranges, reserved_names, .. } = &mut declared;
+        let EnumDescriptor {
+            values,
+            reserved_ranges,
+            reserved_names,
+            ..
+        } = &mut declared;
         self.block(|parser| match parser.word() {
             b"option" => parser.option_statement(b"allow_alias", &mut options),
             b"reserved" => parser.reserved(reserved_ranges, reserved_names, [4, 5]),
             _ if parser.take(b';') => Some(()),
-            _ => parser.enum_value(values.len()).map(|value| values.push(value)),
+            _ => parser
+                .enum_value(values.len())
+                .map(|value| values.push(value)),
         })?;
         declared.allow_alias = options.flag == Some(true);
         (declared.features, declared.is_deprecated) = (options.features, options.is_deprecated);
@@ -212,10 +281,19 @@ impl<'a> Parser<'a> {
         self.symbol(b'=', "`=` and a number")?;
         let (sign, number) = (self.token.span, self.integer("a number")?);
         self.mark(&[2], sign.to(self.last));
-        let Options { features, is_deprecated, .. } = self.option_list()?;
+        let Options {
+            features,
+            is_deprecated,
+            ..
+        } = self.option_list()?;
         self.semicolon()?;
         self.end(start);
-        Some(EnumValueDescriptor { name, number, features, is_deprecated })
+        Some(EnumValueDescriptor {
+            name,
+            number,
+            features,
+            is_deprecated,
+        })
     }
 
     /// Reads `service Name { … }`.
@@ -224,12 +302,18 @@ impl<'a> Parser<'a> {
         let (mut methods, mut options) = (Vec::new(), Options::default());
         self.block(|parser| match parser.word() {
             b"option" => parser.option_statement(b"", &mut options),
-            b"rpc" => parser.method(methods.len()).map(|method| methods.push(method)),
+            b"rpc" => parser
+                .method(methods.len())
+                .map(|method| methods.push(method)),
             _ if parser.take(b';') => Some(()),
             _ => parser.expected("`rpc` or `option`"),
         })?;
         self.end(start);
-        file.services.push(ServiceDescriptor { name, methods, is_deprecated: options.is_deprecated });
+        file.services.push(ServiceDescriptor {
+            name,
+            methods,
+            is_deprecated: options.is_deprecated,
+        });
         Some(())
     }
 
@@ -254,7 +338,14 @@ impl<'a> Parser<'a> {
         }
         self.end(start);
         let (streams, is_deprecated) = ([sends_stream, receives_stream], options.is_deprecated);
-        Some(MethodDescriptor { name, input, output, streams, is_deprecated, options: options.kept })
+        Some(MethodDescriptor {
+            name,
+            input,
+            output,
+            streams,
+            is_deprecated,
+            options: options.kept,
+        })
     }
 
     /// Reads `(Name)` or `(stream Name)`. Also returns whether this is a stream.
@@ -271,9 +362,21 @@ impl<'a> Parser<'a> {
 /// Makes ranges exclude their ends, as in descriptors. This has to wait for the end of the message: `max` is larger in a
 /// MessageSet, and only then is it known whether this is one.
 fn exclude_range_ends(message: &mut MessageDescriptor<'_>) {
-    let max = if message.message_set_wire_format { i32::MAX } else { MAX_NUMBER + 1 };
-    for range in message.extension_ranges.iter_mut().chain(&mut message.reserved_ranges) {
-        range.1 = if range.1 == i32::MAX { max } else { range.1 + 1 };
+    let max = if message.message_set_wire_format {
+        i32::MAX
+    } else {
+        MAX_NUMBER + 1
+    };
+    for range in message
+        .extension_ranges
+        .iter_mut()
+        .chain(&mut message.reserved_ranges)
+    {
+        range.1 = if range.1 == i32::MAX {
+            max
+        } else {
+            range.1 + 1
+        };
     }
 }
 
@@ -285,9 +388,15 @@ fn add_synthetic_oneofs(message: &mut MessageDescriptor<'_>) {
     let names = message.fields.iter().map(|field| &field.name);
     let names = names.chain(message.oneofs.iter().map(|oneof| &oneof.name));
     // Only these names can clash with a generated one.
-    let mut used: HashSet<Cow<'_, str>> =
-        names.filter(|name| name.starts_with(['_', 'X'])).cloned().collect();
-    for field in message.fields.iter_mut().filter(|field| field.proto3_optional) {
+    let mut used: HashSet<Cow<'_, str>> = names
+        .filter(|name| name.starts_with(['_', 'X']))
+        .cloned()
+        .collect();
+    for field in message
+        .fields
+        .iter_mut()
+        .filter(|field| field.proto3_optional)
+    {
         let underscore = if field.name.starts_with('_') { "" } else { "_" };
         let mut name = [underscore, &field.name].concat();
         while used.contains(&*name) {
@@ -295,6 +404,9 @@ fn add_synthetic_oneofs(message: &mut MessageDescriptor<'_>) {
         }
         used.insert(name.clone().into());
         field.oneof_index = Some(index(message.oneofs.len()));
-        message.oneofs.push(OneofDescriptor { name: name.into(), ..OneofDescriptor::default() });
+        message.oneofs.push(OneofDescriptor {
+            name: name.into(),
+            ..OneofDescriptor::default()
+        });
     }
 }

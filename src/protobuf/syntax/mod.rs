@@ -49,5 +49,10 @@ pub fn parse<'a>(name: &'a str, text: &'a [u8]) -> Parsed<'a> {
 
 /// Like [`parse`], for a text that a registry printed from a descriptor. It may spell out the entries of maps.
 pub fn parse_generated<'a>(name: &'a str, text: &'a [u8]) -> Parsed<'a> {
-    Parser { allows_entries: true, ..Parser::new(text, None) }.file(name).0
+    Parser {
+        allows_entries: true,
+        ..Parser::new(text, None)
+    }
+    .file(name)
+    .0
 }

@@ -29,7 +29,10 @@ pub(super) struct Options {
 
 impl Options {
     pub(super) fn of(place: Place) -> Self {
-        Self { place: Some(place), ..Self::default() }
+        Self {
+            place: Some(place),
+            ..Self::default()
+        }
     }
 }
 
@@ -55,7 +58,10 @@ impl<'a> Parser<'a> {
     pub(super) fn option(&mut self, flag: &[u8], options: &mut Options) -> Option<()> {
         let name = self.word();
         if name != b"deprecated" && (name != flag || name.is_empty()) {
-            if let Some((_, message)) = MISPLACED.iter().find(|(option, _)| option.as_bytes() == name) {
+            if let Some((_, message)) = MISPLACED
+                .iter()
+                .find(|(option, _)| option.as_bytes() == name)
+            {
                 self.report(self.token.span, *message, "remove it");
             }
             return self.other_option(options);
@@ -81,15 +87,18 @@ impl<'a> Parser<'a> {
         let (start, is_custom) = (self.token.span, self.token.is(b'('));
         let (name, after_name) = (self.option_name()?, self.last.end as usize);
         let package = self.package.clone();
-        let is_named = |known: &str| match known.strip_prefix('(').and_then(|it| it.strip_suffix(')')) {
-            // A name may leave out what it has in common with the package.
-            Some(known) if is_custom => {
-                known.strip_suffix(&*name).map_or(name.strip_prefix('.') == Some(known), |start| {
-                    start.is_empty() || start.ends_with('.') && format!("{package}.").starts_with(start)
-                })
-            }
-            _ => !is_custom && name == known,
-        };
+        let is_named =
+            |known: &str| match known.strip_prefix('(').and_then(|it| it.strip_suffix(')')) {
+                // A name may leave out what it has in common with the package.
+                Some(known) if is_custom => known.strip_suffix(&*name).map_or(
+                    name.strip_prefix('.') == Some(known),
+                    |start| {
+                        start.is_empty()
+                            || start.ends_with('.') && format!("{package}.").starts_with(start)
+                    },
+                ),
+                _ => !is_custom && name == known,
+            };
         self.skip_option()?;
         let text = &self.lexer.text[after_name..self.last.end as usize];
         if is_named("features") {
@@ -97,8 +106,9 @@ impl<'a> Parser<'a> {
         }
         if is_named(Behaviors::OPTION.0) {
             options.behaviors.add(self.text(self.last).parse().ok());
-        } else if let Some((at, (place, _, number))) =
-            (0..).zip(&KEPT).find(|(_, it)| Some(it.0) == options.place && is_named(it.1))
+        } else if let Some((at, (place, _, number))) = (0..)
+            .zip(&KEPT)
+            .find(|(_, it)| Some(it.0) == options.place && is_named(it.1))
         {
             options.kept.add(at, Written::Text(text));
             if *place == Place::File {
@@ -111,7 +121,11 @@ impl<'a> Parser<'a> {
     /// Reads `true` or `false`.
     pub(super) fn boolean(&mut self) -> Option<Cow<'a, str>> {
         const EXPECTED: &str = "`true` or `false`";
-        if matches!(self.word(), b"true" | b"false") { self.name(EXPECTED) } else { self.expected(EXPECTED) }
+        if matches!(self.word(), b"true" | b"false") {
+            self.name(EXPECTED)
+        } else {
+            self.expected(EXPECTED)
+        }
     }
 
     /// Reads a part of the name of an option: `go_package`, or `(google.api.http)` without its parentheses.
@@ -134,7 +148,9 @@ impl<'a> Parser<'a> {
             TokenKind::Symbol(b'{') if !is_negative => return self.skip_aggregate(),
             TokenKind::Text if !is_negative => return self.string("a value").map(drop),
             TokenKind::Integer | TokenKind::Float => self.next(),
-            TokenKind::Word if !is_negative || matches!(self.word(), b"inf" | b"nan") => self.next(),
+            TokenKind::Word if !is_negative || matches!(self.word(), b"inf" | b"nan") => {
+                self.next()
+            }
             _ => return self.expected("a value"),
         }
         Some(())
@@ -149,7 +165,9 @@ impl<'a> Parser<'a> {
                 TokenKind::Symbol(b'{') => depth += 1,
                 TokenKind::Symbol(b'}') if depth == 1 => return self.symbol(b'}', "`}`"),
                 TokenKind::Symbol(b'}') => depth -= 1,
-                TokenKind::Symbol(b'<') if rest.starts_with(b"<<<<<<<") => return self.expected("a value"),
+                TokenKind::Symbol(b'<') if rest.starts_with(b"<<<<<<<") => {
+                    return self.expected("a value");
+                }
                 TokenKind::End => return self.unclosed(start),
                 _ => {}
             }
@@ -164,7 +182,11 @@ impl<'a> Parser<'a> {
             return self.report(option, "only editions have features", help);
         }
         let Some(values) = option_value("features", text) else {
-            return self.report(option, "cannot read these features", "write `features.name = VALUE`");
+            return self.report(
+                option,
+                "cannot read these features",
+                "write `features.name = VALUE`",
+            );
         };
         for (_, value) in values {
             match encode(&value, false) {
@@ -181,16 +203,35 @@ fn encode(features: &Value, is_java: bool) -> Result<Vec<u8>, [String; 2]> {
     let Value::Message(fields) = features else {
         return Err(["expected `{`", "write `features.name = VALUE`"].map(str::to_owned));
     };
-    let (known, mut out) = (if is_java { &JAVA_FEATURES[..] } else { &FEATURES }, Vec::new());
+    let (known, mut out) = (
+        if is_java {
+            &JAVA_FEATURES[..]
+        } else {
+            &FEATURES
+        },
+        Vec::new(),
+    );
     for (name, value) in fields {
         let feature = (1..).zip(known).find(|(_, it)| it.0 == name);
-        let values = (0..).zip(feature.map_or(&[][..], |(_, it)| it.1)).filter(|(_, it)| !it.is_empty());
-        let word = if let Value::Word(word) = value { &**word } else { "" };
-        let named = values.clone().find(|(_, it)| **it == word).map(|(number, _)| number);
+        let values = (0..)
+            .zip(feature.map_or(&[][..], |(_, it)| it.1))
+            .filter(|(_, it)| !it.is_empty());
+        let word = if let Value::Word(word) = value {
+            &**word
+        } else {
+            ""
+        };
+        let named = values
+            .clone()
+            .find(|(_, it)| **it == word)
+            .map(|(number, _)| number);
         match (&**name, feature, named.or(word.parse().ok())) {
             ("(pb.java)", ..) => bytes::encode(JAVA, &encode(value, true)?, &mut out),
             _ if name.starts_with('(') => {
-                let language = LANGUAGES.iter().find(|it| it.0 == name).map_or(UNKNOWN, |it| it.1);
+                let language = LANGUAGES
+                    .iter()
+                    .find(|it| it.0 == name)
+                    .map_or(UNKNOWN, |it| it.1);
                 bytes::encode(language, &Vec::new(), &mut out);
             }
             // The remaining features only matter to compilers, and are not part of descriptors.
@@ -202,7 +243,10 @@ fn encode(features: &Value, is_java: bool) -> Result<Vec<u8>, [String; 2]> {
                 return Err([format!("unknown value of `{name}`"), help]);
             }
             (_, None, _) => {
-                let help = format!("the features are {}", known[..6].iter().map(|it| it.0).join(", "));
+                let help = format!(
+                    "the features are {}",
+                    known[..6].iter().map(|it| it.0).join(", ")
+                );
                 return Err([format!("unknown feature `{name}`"), help]);
             }
         }
@@ -216,9 +260,18 @@ const LANGUAGES: [(&str, u32); 3] = [("(pb.cpp)", 1000), ("(pb.go)", 1002), ("(p
 /// Options that affect how values are read, and what is wrong if they are set on another element.
 const MISPLACED: [(&str, &str); 5] = [
     ("allow_alias", "`allow_alias` is an option of enums"),
-    ("java_string_check_utf8", "`java_string_check_utf8` is an option of files"),
-    ("map_entry", "`map_entry` cannot be set: declare a map field instead"),
-    ("message_set_wire_format", "`message_set_wire_format` is an option of messages"),
+    (
+        "java_string_check_utf8",
+        "`java_string_check_utf8` is an option of files",
+    ),
+    (
+        "map_entry",
+        "`map_entry` cannot be set: declare a map field instead",
+    ),
+    (
+        "message_set_wire_format",
+        "`message_set_wire_format` is an option of messages",
+    ),
     ("packed", "`packed` is an option of fields"),
 ];
 
@@ -245,7 +298,13 @@ mod tests {
             let expected = [0xca, 0x3e, 2, 0x10, 2];
             assert_eq!(parsed.file.features.as_bytes(), expected, "{option}");
             let entry = &parsed.file.messages[0].messages[0];
-            assert!(entry.fields.iter().all(|part| part.features.as_bytes() == expected), "{option}");
+            assert!(
+                entry
+                    .fields
+                    .iter()
+                    .all(|part| part.features.as_bytes() == expected),
+                "{option}"
+            );
         }
     }
 
@@ -267,7 +326,13 @@ mod tests {
         ] {
             assert!(errors(option).is_empty(), "{option}: {:?}", errors(option));
         }
-        assert_eq!(errors("features.presence = IMPLICIT"), ["unknown feature `presence`"]);
-        assert_eq!(errors("features.utf8_validation = MAYBE"), ["unknown value of `utf8_validation`"]);
+        assert_eq!(
+            errors("features.presence = IMPLICIT"),
+            ["unknown feature `presence`"]
+        );
+        assert_eq!(
+            errors("features.utf8_validation = MAYBE"),
+            ["unknown value of `utf8_validation`"]
+        );
     }
 }

@@ -55,7 +55,14 @@ impl<'a> Parser<'a> {
     pub(super) fn new(text: &'a [u8], spans: Option<Spans>) -> Self {
         let mut lexer = Lexer::new(text);
         let (token, utf8) = (lexer.next(), str::from_utf8(lexer.text).ok());
-        Self { lexer, utf8, token, edition: PROTO2, spans, ..Self::default() }
+        Self {
+            lexer,
+            utf8,
+            token,
+            edition: PROTO2,
+            spans,
+            ..Self::default()
+        }
     }
 
     /// Advances to the next token.
@@ -71,12 +78,19 @@ impl<'a> Parser<'a> {
 
     pub(super) fn text(&self, span: Span) -> Cow<'a, str> {
         let text = self.utf8.and_then(|text| text.get(span.range()));
-        text.map_or_else(|| String::from_utf8_lossy(&self.lexer.text[span.range()]), Cow::Borrowed)
+        text.map_or_else(
+            || String::from_utf8_lossy(&self.lexer.text[span.range()]),
+            Cow::Borrowed,
+        )
     }
 
     /// The text of the current token if it is a word, or else an empty text.
     pub(super) fn word(&self) -> &'a [u8] {
-        if self.token.kind == TokenKind::Word { self.bytes() } else { b"" }
+        if self.token.kind == TokenKind::Word {
+            self.bytes()
+        } else {
+            b""
+        }
     }
 
     /// Reads a symbol if it comes next, and says whether it did.
@@ -86,7 +100,11 @@ impl<'a> Parser<'a> {
 
     /// Reads a symbol. `expected` describes what may come next.
     pub(super) fn symbol(&mut self, symbol: u8, expected: &str) -> Option<()> {
-        if self.take(symbol) { Some(()) } else { self.expected(expected) }
+        if self.take(symbol) {
+            Some(())
+        } else {
+            self.expected(expected)
+        }
     }
 
     /// Reads the semicolon that ends a statement.
@@ -96,7 +114,11 @@ impl<'a> Parser<'a> {
         }
         let help = format!("add `;` after `{}`", wording::cut(&self.text(self.last)));
         let help = if self.starts_line() { &help } else { "" };
-        self.error(self.token.span, format!("expected `;`, found {}", self.found()), help)
+        self.error(
+            self.token.span,
+            format!("expected `;`, found {}", self.found()),
+            help,
+        )
     }
 
     /// Whether the current token is on another line than the previous one.
@@ -132,7 +154,14 @@ impl<'a> Parser<'a> {
             self.add_to_name(start, &mut copy);
             if !self.token.is(b'.') {
                 let span = start.to(self.last);
-                return Some((if copy.is_empty() { self.text(span) } else { Cow::Owned(copy) }, span));
+                return Some((
+                    if copy.is_empty() {
+                        self.text(span)
+                    } else {
+                        Cow::Owned(copy)
+                    },
+                    span,
+                ));
             }
             self.add_to_name(start, &mut copy);
             expected = "a name after the dot";
@@ -160,7 +189,9 @@ impl<'a> Parser<'a> {
         let mut value = lexer::string(self.bytes());
         self.next();
         while self.token.kind == TokenKind::Text {
-            value.to_mut().extend_from_slice(&lexer::string(self.bytes()));
+            value
+                .to_mut()
+                .extend_from_slice(&lexer::string(self.bytes()));
             self.next();
         }
         Some((value, start.to(self.last)))
@@ -173,7 +204,8 @@ impl<'a> Parser<'a> {
             return self.expected(expected);
         }
         let value = lexer::integer(self.bytes()).and_then(|value| i64::try_from(value).ok());
-        let value = value.and_then(|value| i32::try_from(if is_negative { -value } else { value }).ok());
+        let value =
+            value.and_then(|value| i32::try_from(if is_negative { -value } else { value }).ok());
         self.next();
         let message = "the number does not fit into 32 bits";
         value.or_else(|| self.error(self.last, message, "choose a smaller number"))
@@ -189,19 +221,33 @@ impl<'a> Parser<'a> {
     }
 
     /// Reads `{ … }`.
-    pub(super) fn block(&mut self, mut statement: impl FnMut(&mut Self) -> Option<()>) -> Option<()> {
+    pub(super) fn block(
+        &mut self,
+        mut statement: impl FnMut(&mut Self) -> Option<()>,
+    ) -> Option<()> {
         let open = self.token.span;
         self.symbol(b'{', "`{`")?;
         while !self.take(b'}') {
-            if self.token.kind == TokenKind::End { self.unclosed(open) } else { statement(self) }?;
+            if self.token.kind == TokenKind::End {
+                self.unclosed(open)
+            } else {
+                statement(self)
+            }?;
         }
         Some(())
     }
 
     /// Reports that a block is open at the end of the file.
     pub(super) fn unclosed<T>(&mut self, open: Span) -> Option<T> {
-        let help = format!("close the `{{` on line {}", position(self.lexer.text, open.start).line);
-        self.error(self.token.span, "expected `}`, found the end of the file", &help)
+        let help = format!(
+            "close the `{{` on line {}",
+            position(self.lexer.text, open.start).line
+        );
+        self.error(
+            self.token.span,
+            "expected `}`, found the end of the file",
+            &help,
+        )
     }
 
     /// Skips `{ … }` without splitting it into tokens.
@@ -209,7 +255,11 @@ impl<'a> Parser<'a> {
         let mut depth = 1usize;
         while depth > 0 && self.token.kind != TokenKind::End {
             self.token = self.lexer.next_brace();
-            depth = if self.token.is(b'{') { depth + 1 } else { depth - 1 };
+            depth = if self.token.is(b'{') {
+                depth + 1
+            } else {
+                depth - 1
+            };
         }
         self.next();
     }
@@ -217,7 +267,11 @@ impl<'a> Parser<'a> {
     /// Reports that the current token is not what should come here.
     #[cold]
     pub(super) fn expected<T>(&mut self, what: &str) -> Option<T> {
-        self.error(self.token.span, format!("expected {what}, found {}", self.found()), "")
+        self.error(
+            self.token.span,
+            format!("expected {what}, found {}", self.found()),
+            "",
+        )
     }
 
     /// The current token, as error messages describe it.
@@ -230,7 +284,12 @@ impl<'a> Parser<'a> {
     }
 
     /// Reports an error after which the rest of the file cannot be read.
-    pub(super) fn error<T>(&mut self, span: Span, message: impl Into<String>, help: &str) -> Option<T> {
+    pub(super) fn error<T>(
+        &mut self,
+        span: Span,
+        message: impl Into<String>,
+        help: &str,
+    ) -> Option<T> {
         self.report(span, message, help);
         None
     }
@@ -246,7 +305,10 @@ impl<'a> Parser<'a> {
         }
         let text = &self.lexer.text[span.start as usize..];
         let (message, help) = if MARKERS.iter().any(|marker| text.starts_with(marker)) {
-            ("unresolved merge conflict".into(), "keep one of the two sides and delete the marker lines")
+            (
+                "unresolved merge conflict".into(),
+                "keep one of the two sides and delete the marker lines",
+            )
         } else if text.starts_with(b"{{") {
             let help = "check what the template generates, or leave it out: `--exclude ./PATH`";
             ("unexpected `{{`".into(), help)
@@ -269,7 +331,12 @@ impl<'a> Parser<'a> {
     }
 
     /// Reads a keyword and a name, and starts the element that they declare. Returns the name and the span of the keyword.
-    pub(super) fn begin(&mut self, expected: &str, list: i32, at: usize) -> Option<(Cow<'a, str>, Span)> {
+    pub(super) fn begin(
+        &mut self,
+        expected: &str,
+        list: i32,
+        at: usize,
+    ) -> Option<(Cow<'a, str>, Span)> {
         let start = self.token.span;
         self.next();
         let name = self.name(expected)?;

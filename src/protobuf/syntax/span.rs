@@ -20,7 +20,10 @@ impl Span {
     /// From the start of this span to the end of another.
     #[must_use]
     pub fn to(self, end: Span) -> Span {
-        Span { start: self.start, end: end.end.max(self.start) }
+        Span {
+            start: self.start,
+            end: end.end.max(self.start),
+        }
     }
 
     /// The span as a range, for slicing.
@@ -43,7 +46,11 @@ pub struct Diagnostic {
 impl Diagnostic {
     /// The help text may be empty.
     pub(super) fn new(span: Span, message: impl Into<String>, help: &str) -> Self {
-        Self { span, message: message.into(), help: (!help.is_empty()).then(|| help.to_owned()) }
+        Self {
+            span,
+            message: message.into(),
+            help: (!help.is_empty()).then(|| help.to_owned()),
+        }
     }
 }
 
@@ -71,7 +78,8 @@ impl Spans {
     /// Adds the span of a path that is given in two parts. It replaces an earlier span: an element that could not be read
     /// has the same path as the next one.
     pub(super) fn insert(&mut self, element: &[i32], part: &[i32], span: Span) {
-        self.by_path.insert(hash_path(element.iter().chain(part).copied()), span);
+        self.by_path
+            .insert(hash_path(element.iter().chain(part).copied()), span);
     }
 
     /// The span of an element or a part of it.
@@ -81,7 +89,9 @@ impl Spans {
 
     /// The span of a path, or of the innermost element around it that has one.
     pub fn nearest(&self, path: &[i32]) -> Option<Span> {
-        (1..=path.len()).rev().find_map(|length| self.get(&path[..length]))
+        (1..=path.len())
+            .rev()
+            .find_map(|length| self.get(&path[..length]))
     }
 
     /// All spans, in no particular order.

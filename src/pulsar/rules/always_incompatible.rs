@@ -3,7 +3,11 @@
 use crate::model::{Description, Rule, rule};
 
 /// The rule.
-pub static RULE: Rule = rule!(ALWAYS_INCOMPATIBLE, Break, "the strategy rejects every schema");
+pub static RULE: Rule = rule!(
+    ALWAYS_INCOMPATIBLE,
+    Break,
+    "the strategy rejects every schema"
+);
 
 /// Puts the refusal into words.
 pub fn describe() -> Description {

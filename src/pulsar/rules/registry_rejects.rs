@@ -4,8 +4,11 @@ use crate::model::{Description, FileChange, OldNew, Rule, rule};
 use crate::pulsar::SchemaType;
 
 /// The rule.
-pub static RULE: Rule =
-    rule!(REGISTRY_REJECTS, Break, "a registry rejects the schema for a reason that is no other rule");
+pub static RULE: Rule = rule!(
+    REGISTRY_REJECTS,
+    Break,
+    "a registry rejects the schema for a reason that is no other rule"
+);
 
 /// Why the registry rejects a schema (contract, section 8).
 #[derive(Clone, Debug)]
@@ -35,7 +38,9 @@ impl Reason {
                 "keep the schema type, or use a new topic",
             ),
             Self::OtherComponents(types) => {
-                let OldNew { old, new } = types.as_ref().map(|types| names(types.as_ref()).join(" / "));
+                let OldNew { old, new } = types
+                    .as_ref()
+                    .map(|types| names(types.as_ref()).join(" / "));
                 Description::new(
                     format!("the types of key and value changed from {old} to {new}"),
                     "keep the types in `key.schema.type` and `value.schema.type`, or use a new topic",
@@ -68,8 +73,10 @@ impl Reason {
                 format!("Incompatible schema: exists schema type {old}, new schema type {new}")
             }
             Self::OtherComponents(types) => {
-                let OldNew { old: [old_key, old_value], new: [key, value] } =
-                    types.as_ref().map(|it| names(it.as_ref()));
+                let OldNew {
+                    old: [old_key, old_value],
+                    new: [key, value],
+                } = types.as_ref().map(|it| names(it.as_ref()));
                 format!(
                     "Key schemas or Value schemas are different schema type, from key schema type is {old_key} and to key \
                      schema is {key}, from value schema is {old_value} and to value schema is {value}"
@@ -79,9 +86,13 @@ impl Reason {
             Self::PrimitiveWithData(schema_type) => {
                 format!("Invalid schema definition data: a {schema_type} schema has none")
             }
-            Self::AlwaysIncompatible => "Schema compatibility strategy is ALWAYS_INCOMPATIBLE".to_owned(),
+            Self::AlwaysIncompatible => {
+                "Schema compatibility strategy is ALWAYS_INCOMPATIBLE".to_owned()
+            }
             Self::NoSchema => "Topic does not have schema to check".to_owned(),
-            Self::NoAutoUpdate => "Schema not found and schema auto updating is disabled.".to_owned(),
+            Self::NoAutoUpdate => {
+                "Schema not found and schema auto updating is disabled.".to_owned()
+            }
         }
     }
 }
@@ -89,13 +100,18 @@ impl Reason {
 /// The refusal of a registry with Confluent's interface. Its `reasons` may be empty.
 pub fn of_subject(subject: &str, reasons: &str) -> FileChange {
     let message = format!("the registry would refuse this schema for `{subject}`");
-    let help =
-        "undo what the registry objects to, change the subject's compatibility level, or use a new subject";
+    let help = "undo what the registry objects to, change the subject's compatibility level, or use a new subject";
     let usual = "it gives no reason; removed fields and messages are common ones";
     let reasons = if reasons.is_empty() { usual } else { reasons };
-    FileChange::new(&RULE, subject, Description::new(format!("{message}: {reasons}"), help))
+    FileChange::new(
+        &RULE,
+        subject,
+        Description::new(format!("{message}: {reasons}"), help),
+    )
 }
 
 fn names(types: Option<&[SchemaType; 2]>) -> [&str; 2] {
-    types.map_or(["nothing"; 2], |types| types.each_ref().map(SchemaType::name))
+    types.map_or(["nothing"; 2], |types| {
+        types.each_ref().map(SchemaType::name)
+    })
 }

@@ -3,7 +3,11 @@
 use crate::model::{Description, Rule, Version, rule};
 
 /// The rule.
-pub static RULE: Rule = rule!(SCHEMA_RECONSTRUCTION_FAILED, Undecided, "stored data is not a valid schema");
+pub static RULE: Rule = rule!(
+    SCHEMA_RECONSTRUCTION_FAILED,
+    Undecided,
+    "stored data is not a valid schema"
+);
 
 /// Says why a version cannot be read.
 pub fn describe(version: &Version, why: &str) -> Description {

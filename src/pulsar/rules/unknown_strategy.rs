@@ -3,7 +3,11 @@
 use crate::model::{Description, Rule, rule};
 
 /// The rule.
-pub static RULE: Rule = rule!(UNKNOWN_STRATEGY, Break, "the broker's checker does not know the strategy");
+pub static RULE: Rule = rule!(
+    UNKNOWN_STRATEGY,
+    Break,
+    "the broker's checker does not know the strategy"
+);
 
 /// Puts the refusal into words.
 pub fn describe() -> Description {

@@ -30,61 +30,102 @@ impl Base {
         let head = repository.require_commit(checked.unwrap_or("HEAD"), false)?;
         let build = Build::new(&repository.environment);
         if build.wrong_checkout.as_ref() == Some(&head) {
-            let help = "check out the pull request: `ref: ${{ github.event.pull_request.head.sha }}`";
-            return Err(repository.no_revision("this is the target branch, not the pull request").help(help));
+            let help =
+                "check out the pull request: `ref: ${{ github.event.pull_request.head.sha }}`";
+            return Err(repository
+                .no_revision("this is the target branch, not the pull request")
+                .help(help));
         }
         if let Some(tag) = CheckedTag::find(repository, checked.unwrap_or("HEAD"))? {
             return previous_release(repository, &tag.name, &head);
         }
-        Branch { remote: remote_with_commits(repository)?, repository, build, head }.base(checked, is_named)
+        Branch {
+            remote: remote_with_commits(repository)?,
+            repository,
+            build,
+            head,
+        }
+        .base(checked, is_named)
     }
 
     fn at(commit: &str, why: &str) -> Self {
-        Self { commit: Some(commit.to_owned()), description: format!("{commit}, {why}") }
+        Self {
+            commit: Some(commit.to_owned()),
+            description: format!("{commit}, {why}"),
+        }
     }
 
     fn nothing(why: &str) -> Self {
-        Self { commit: None, description: format!("nothing, because {why}") }
+        Self {
+            commit: None,
+            description: format!("nothing, because {why}"),
+        }
     }
 }
 
 /// The base of a tag, which is usually a release. The previous one may be on another branch.
 fn previous_release(repository: &Repository, tag: &str, head: &str) -> Result<Base> {
     // Some projects publish each release as a commit without a parent.
-    if is_first(repository, head)? && repository.output(&["tag", "--no-contains", head])?.is_empty() {
+    if is_first(repository, head)?
+        && repository
+            .output(&["tag", "--no-contains", head])?
+            .is_empty()
+    {
         return Ok(Base::nothing("this is the first commit"));
     }
     let Some(current) = Release::parse(tag) else {
-        let message = format!("the tag `{tag}` has no version number, so the previous release is unknown");
-        return Err(repository.no_revision(message).help("name it: `--against git:TAG`"));
+        let message =
+            format!("the tag `{tag}` has no version number, so the previous release is unknown");
+        return Err(repository
+            .no_revision(message)
+            .help("name it: `--against git:TAG`"));
     };
     let tags = repository.output(&["for-each-ref", "--format=%(refname:strip=2)", "refs/tags"])?;
     // Some projects also tag v2.1.0 as `v2` and `v2.1`.
-    let tagged = repository.commit(&format!("refs/tags/{tag}"))?.unwrap_or_else(|| head.to_owned());
-    let later = repository.output(&["tag", "--format=%(refname:strip=2)", "--contains", &tagged])?;
+    let tagged = repository
+        .commit(&format!("refs/tags/{tag}"))?
+        .unwrap_or_else(|| head.to_owned());
+    let later =
+        repository.output(&["tag", "--format=%(refname:strip=2)", "--contains", &tagged])?;
     let is_alias = |other: &str| tag.starts_with(other) && later.lines().any(|it| it == other);
     if let Some(previous) = current.previous(tags.lines().filter(|it| !is_alias(it))) {
         return Ok(Base::at(previous.tag, "the previous release"));
     }
-    let name_it = "or name it with `--against git:TAG`; for the first release, use `--against git:HEAD`";
+    let name_it =
+        "or name it with `--against git:TAG`; for the first release, use `--against git:HEAD`";
     let help = format!("{}, {name_it}", repository.find_tags()?);
-    Err(repository.no_revision(format!("cannot find the release before `{tag}`")).help(help))
+    Err(repository
+        .no_revision(format!("cannot find the release before `{tag}`"))
+        .help(help))
 }
 
 /// Whether there is no earlier commit, not even one that a shallow clone lacks.
 fn is_first(repository: &Repository, commit: &str) -> Result<bool> {
     let commit = repository.output(&["cat-file", "commit", commit])?;
-    Ok(!commit.lines().take_while(|line| !line.is_empty()).any(|line| line.starts_with("parent ")))
+    Ok(!commit
+        .lines()
+        .take_while(|line| !line.is_empty())
+        .any(|line| line.starts_with("parent ")))
 }
 
 /// The remote, unless nothing was ever pushed to it or fetched from it.
 fn remote_with_commits(repository: &Repository) -> Result<Option<String>> {
-    let is_fetched = repository.git_dir.join("FETCH_HEAD").metadata().is_ok_and(|file| file.len() > 0);
+    let is_fetched = repository
+        .git_dir
+        .join("FETCH_HEAD")
+        .metadata()
+        .is_ok_and(|file| file.len() > 0);
     let is_new = !repository.environment.is_ci()
         && !is_fetched
-        && repository.output(&["for-each-ref", "--count=1", "refs/remotes"])?.is_empty()
+        && repository
+            .output(&["for-each-ref", "--count=1", "refs/remotes"])?
+            .is_empty()
         && !repository.is_shallow()?;
-    if is_new { Ok(None) } else { repository.main_remote() }
+    if is_new {
+        Ok(None)
+    } else {
+        repository.main_remote()
+    }
 }
 
 /// The branch that is checked.
@@ -98,7 +139,9 @@ struct Branch<'r> {
 
 impl Branch<'_> {
     fn base(&self, checked: Option<&str>, is_named: bool) -> Result<Base> {
-        let Self { repository, head, .. } = self;
+        let Self {
+            repository, head, ..
+        } = self;
         let target = self.target()?;
         let (from, tip) = self.tip(target.as_deref())?;
         let mut args = vec!["merge-base", "--end-of-options", &tip, head];
@@ -108,41 +151,68 @@ impl Branch<'_> {
         }
         // A shallow clone may lack a later common commit.
         let is_shallow = repository.is_shallow()?;
-        let base = repository.query(&args)?.filter(|base| !is_shallow || [head, &tip].contains(&base));
+        let base = repository
+            .query(&args)?
+            .filter(|base| !is_shallow || [head, &tip].contains(&base));
         let Some(base) = base else {
-            return Err(repository.no_history(format!("cannot find where this branch left `{from}`"))?);
+            return Err(
+                repository.no_history(format!("cannot find where this branch left `{from}`"))?
+            );
         };
         if base != *head {
-            return Ok(Base::at(&repository.short(&base)?, &format!("where this branch left {from}")));
+            return Ok(Base::at(
+                &repository.short(&base)?,
+                &format!("where this branch left {from}"),
+            ));
         }
         if let Some(name) = checked.filter(|_| is_named)
-            && !(repository.environment.is_ci() && repository.commit("HEAD")?.as_ref() == Some(head))
+            && !(repository.environment.is_ci()
+                && repository.commit("HEAD")?.as_ref() == Some(head))
         {
             let help = format!("compare it with an earlier commit: `--against git:{name}~1`");
-            return Err(repository.no_revision(format!("`{from}` already contains `{name}`")).help(help));
+            return Err(repository
+                .no_revision(format!("`{from}` already contains `{name}`"))
+                .help(help));
         }
         self.without_commits(target.as_deref())
     }
 
     /// The base if the branch has no commits of its own. The default branch never has any in CI, where it has just been pushed.
     fn without_commits(&self, target: Option<&str>) -> Result<Base> {
-        let Self { repository, head, build, .. } = self;
+        let Self {
+            repository,
+            head,
+            build,
+            ..
+        } = self;
         if !repository.environment.is_ci() {
             return Ok(Base::at(&repository.short(head)?, "the last commit"));
         }
-        if build.branch.as_deref().is_some_and(|branch| Some(branch) != target) {
-            return Ok(Base::at(&repository.short(head)?, "because this branch has no commit of its own"));
+        if build
+            .branch
+            .as_deref()
+            .is_some_and(|branch| Some(branch) != target)
+        {
+            return Ok(Base::at(
+                &repository.short(head)?,
+                "because this branch has no commit of its own",
+            ));
         }
         let Some(before) = &build.commit_before else {
             if is_first(repository, head)? {
                 return Ok(Base::nothing("this is the first commit"));
             }
             let help = "if each push is one commit, use `--against git:HEAD~1`; for a release, name the previous tag";
-            return Err(repository.no_revision("cannot tell which commits are new in this build").help(help));
+            return Err(repository
+                .no_revision("cannot tell which commits are new in this build")
+                .help(help));
         };
         if repository.commit(before)?.is_none() {
             let message = format!("this clone lacks {before:.12}, the commit before this push");
-            let help = format!("fetch it with `{}`", repository.fetch_command(&quote(before), false)?);
+            let help = format!(
+                "fetch it with `{}`",
+                repository.fetch_command(&quote(before), false)?
+            );
             return Err(repository.no_revision(message).help(help));
         }
         let why = format!("{} before this push", target.unwrap_or("the branch"));
@@ -156,7 +226,13 @@ impl Branch<'_> {
         }
         if let Some(remote) = &self.remote {
             let prefix = format!("refs/remotes/{remote}/");
-            let args = ["rev-parse", "--verify", "--quiet", "--symbolic-full-name", &format!("{prefix}HEAD")];
+            let args = [
+                "rev-parse",
+                "--verify",
+                "--quiet",
+                "--symbolic-full-name",
+                &format!("{prefix}HEAD"),
+            ];
             let default = self.repository.query(&args)?.unwrap_or_default();
             if let Some(default) = default.strip_prefix(&prefix).filter(|name| *name != "HEAD") {
                 return Ok(Some(default.to_owned()));
@@ -174,43 +250,64 @@ impl Branch<'_> {
             return Ok(None);
         }
         let branches =
-            self.repository.output(&["for-each-ref", "--format=%(refname:short)", "refs/heads"])?;
+            self.repository
+                .output(&["for-each-ref", "--format=%(refname:short)", "refs/heads"])?;
         Ok(branches.lines().exactly_one().ok().map(str::to_owned))
     }
 
     /// The name and the id of the commit that this branch will be merged with.
     fn tip(&self, target: Option<&str>) -> Result<(String, String)> {
-        let Self { repository, remote, .. } = self;
+        let Self {
+            repository, remote, ..
+        } = self;
         let environment = &repository.environment;
         // An explicit range. For `git push`, pre-commit also sets the name of the remote branch.
         let is_push = environment.get("PRE_COMMIT_REMOTE_BRANCH").is_some();
         let range = environment.get("PRE_COMMIT_FROM_REF").filter(|_| !is_push);
-        let from = range.map(str::to_owned).or(target.map(|target| self.on_remote(target)));
+        let from = range
+            .map(str::to_owned)
+            .or(target.map(|target| self.on_remote(target)));
         let from = from.ok_or_else(|| self.no_default_branch())?;
         // Tags and branches may have the same name.
-        let branches = if remote.is_some() { "refs/remotes" } else { "refs/heads" };
+        let branches = if remote.is_some() {
+            "refs/remotes"
+        } else {
+            "refs/heads"
+        };
         for name in [format!("{branches}/{from}"), from.clone()] {
             if let Some(tip) = repository.commit(&name)? {
                 return Ok((from, tip));
             }
         }
         let help = match (remote, target, range) {
-            (Some(remote), Some(target), None) => format!("fetch it with `{}`", fetch_branch(remote, target)),
+            (Some(remote), Some(target), None) => {
+                format!("fetch it with `{}`", fetch_branch(remote, target))
+            }
             _ => "fetch it, or name another commit with `--against git:REF`".to_owned(),
         };
-        Err(repository.no_revision(format!("this clone has no `{from}` to compare with")).help(help))
+        Err(repository
+            .no_revision(format!("this clone has no `{from}` to compare with"))
+            .help(help))
     }
 
     fn on_remote(&self, branch: &str) -> String {
-        self.remote.as_ref().map_or_else(|| branch.to_owned(), |remote| format!("{remote}/{branch}"))
+        self.remote
+            .as_ref()
+            .map_or_else(|| branch.to_owned(), |remote| format!("{remote}/{branch}"))
     }
 
     fn no_default_branch(&self) -> InputError {
         let find = |it: &str| {
-            format!("find it with `{} && git remote set-head {} --auto`", fetch_branch(it, "*"), quote(it))
+            format!(
+                "find it with `{} && git remote set-head {} --auto`",
+                fetch_branch(it, "*"),
+                quote(it)
+            )
         };
         let name = "name the branch to compare with: `--against git:BRANCH...`";
         let help = self.remote.as_deref().map_or(name.into(), find);
-        self.repository.no_revision("cannot find the default branch").help(help)
+        self.repository
+            .no_revision("cannot find the default branch")
+            .help(help)
     }
 }

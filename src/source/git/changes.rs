@@ -23,16 +23,29 @@ pub struct Changed {
 impl Changed {
     /// Decodes what `--raw --no-renames -z` prints: `:MODE MODE ID ID STATUS`, and then the path.
     pub(super) fn parse(facts: &str, path: &str) -> Option<Self> {
-        let [old_mode, new_mode, old, new, _] =
-            facts.trim_start().strip_prefix(':')?.split(' ').collect_array()?;
+        let [old_mode, new_mode, old, new, _] = facts
+            .trim_start()
+            .strip_prefix(':')?
+            .split(' ')
+            .collect_array()?;
         let kind = |mode: &str| (mode != "000000").then(|| EntryKind::from_mode(mode.as_bytes()));
-        let kinds = OldNew { old: kind(old_mode), new: kind(new_mode) };
-        Some(Self { path: path.to_owned(), kinds, ids: OldNew { old, new }.map(str::to_owned) })
+        let kinds = OldNew {
+            old: kind(old_mode),
+            new: kind(new_mode),
+        };
+        Some(Self {
+            path: path.to_owned(),
+            kinds,
+            ids: OldNew { old, new }.map(str::to_owned),
+        })
     }
 
     /// Whether it is a link or a submodule, or was one.
     pub fn leads_elsewhere(&self) -> bool {
-        [self.kinds.old, self.kinds.new].into_iter().flatten().any(|kind| kind != EntryKind::File)
+        [self.kinds.old, self.kinds.new]
+            .into_iter()
+            .flatten()
+            .any(|kind| kind != EntryKind::File)
     }
 }
 
@@ -48,7 +61,8 @@ impl Snapshot {
 
     /// Starts listing these files and those of the work tree, which [`Self::diff`] needs.
     pub fn prefetch(&self) {
-        self.repository.start(&self.repository.files_command(Some(self)));
+        self.repository
+            .start(&self.repository.files_command(Some(self)));
         self.repository.prefetch();
     }
 
@@ -58,8 +72,14 @@ impl Snapshot {
         for snapshot in std::iter::once(self).chain(new) {
             self.repository.files(Some(snapshot))?;
         }
-        let mut args =
-            vec!["diff", "--raw", "--no-abbrev", "--no-renames", "--ignore-submodules=untracked", "-z"];
+        let mut args = vec![
+            "diff",
+            "--raw",
+            "--no-abbrev",
+            "--no-renames",
+            "--ignore-submodules=untracked",
+            "-z",
+        ];
         args.extend(self.tree());
         if let Some(new) = new {
             args.extend(new.tree());
@@ -67,16 +87,34 @@ impl Snapshot {
         }
         args.push("--");
         let output = self.repository.output(&args)?;
-        Ok(output.split('\0').tuples().filter_map(|(facts, path)| Changed::parse(facts, path)).collect())
+        Ok(output
+            .split('\0')
+            .tuples()
+            .filter_map(|(facts, path)| Changed::parse(facts, path))
+            .collect())
     }
 
     /// The old and the new path of each renamed file. In the work tree, git only knows staged renames.
     pub(super) fn renames(&self, new: Option<&Self>) -> Result<Vec<[PathBuf; 2]>> {
-        let Some(old) = self.tree() else { return Ok(Vec::new()) };
+        let Some(old) = self.tree() else {
+            return Ok(Vec::new());
+        };
         let new = new.and_then(Self::tree).unwrap_or("--cached");
-        let args = ["diff", "--find-renames", "--diff-filter=R", "--name-status", "-z", old, new];
+        let args = [
+            "diff",
+            "--find-renames",
+            "--diff-filter=R",
+            "--name-status",
+            "-z",
+            old,
+            new,
+        ];
         let output = self.repository.output(&args)?;
         // `RSIMILARITY NUL OLD NUL NEW NUL`
-        Ok(output.split('\0').tuples().map(|(_, from, to)| [from.into(), to.into()]).collect())
+        Ok(output
+            .split('\0')
+            .tuples()
+            .map(|(_, from, to)| [from.into(), to.into()])
+            .collect())
     }
 }

@@ -22,7 +22,11 @@ impl Repository {
 
     /// The command that fetches refs. In a shallow clone it fetches one commit, unless earlier ones are needed too.
     pub(super) fn fetch_command(&self, refs: &str, needs_history: bool) -> Result<String> {
-        let depth = if needs_history { "--unshallow " } else { "--depth=1 " };
+        let depth = if needs_history {
+            "--unshallow "
+        } else {
+            "--depth=1 "
+        };
         let depth = if self.is_shallow()? { depth } else { "" };
         Ok(format!("git fetch {depth}{} {refs}", self.quoted_remote()?))
     }
@@ -33,9 +37,15 @@ impl Repository {
 
     /// The help for a tag that cannot be found.
     pub(super) fn find_tags(&self) -> Result<String> {
-        let fetch =
-            format!("fetch all tags with `{}`", self.fetch_command("'refs/tags/*:refs/tags/*'", false)?);
-        Ok(if self.main_remote()?.is_some() { fetch } else { "list the tags with `git tag`".to_owned() })
+        let fetch = format!(
+            "fetch all tags with `{}`",
+            self.fetch_command("'refs/tags/*:refs/tags/*'", false)?
+        );
+        Ok(if self.main_remote()?.is_some() {
+            fetch
+        } else {
+            "list the tags with `git tag`".to_owned()
+        })
     }
 
     /// The error for a commit that cannot be found.
@@ -46,14 +56,19 @@ impl Repository {
     /// Like [`Self::no_revision`], for a commit that a shallow clone may have cut off.
     pub(super) fn no_history(&self, message: String) -> Result<InputError> {
         let command = format!("git fetch --unshallow --tags {}", self.quoted_remote()?);
-        let help =
-            self.is_shallow()?.then(|| format!("this clone is shallow: fetch the history with `{command}`"));
-        Ok(InputError { help, ..self.no_revision(message) })
+        let help = self
+            .is_shallow()?
+            .then(|| format!("this clone is shallow: fetch the history with `{command}`"));
+        Ok(InputError {
+            help,
+            ..self.no_revision(message)
+        })
     }
 
     /// The id of a commit that the user named. `needs_history` says whether its ancestors are needed, too.
     pub(super) fn require_commit(&self, revision: &str, needs_history: bool) -> Result<String> {
-        self.commit(revision)?.map_or_else(|| Err(self.unknown(revision, needs_history)?), Ok)
+        self.commit(revision)?
+            .map_or_else(|| Err(self.unknown(revision, needs_history)?), Ok)
     }
 
     /// The files of a commit that the user named. `name` is what messages call it.
@@ -62,7 +77,9 @@ impl Repository {
             return Ok(Snapshot::of_tree(self, name, &tree));
         }
         self.require_commit(commit, false)?;
-        Err(self.no_revision(format!("this clone lacks the files of `{name}`")).help(REFETCH))
+        Err(self
+            .no_revision(format!("this clone lacks the files of `{name}`"))
+            .help(REFETCH))
     }
 
     fn unknown(&self, revision: &str, needs_history: bool) -> Result<InputError> {
@@ -74,20 +91,35 @@ impl Repository {
         let name = revision.split(['~', '^']).next().unwrap_or_default();
         let name = name.strip_prefix("refs/remotes/").unwrap_or(name);
         // `HEAD` in `HEAD~99` exists, and so may the commit of an abbreviated id, which cannot be fetched.
-        let lacks_history = if is_id(name) { name.len() < 40 } else { self.object_id(name)?.is_some() };
+        let lacks_history = if is_id(name) {
+            name.len() < 40
+        } else {
+            self.object_id(name)?.is_some()
+        };
         if lacks_history {
             return self.no_history(message);
         }
-        let fetch = |refs: &str| self.fetch_command(refs, needs_history || revision.contains(['~', '^']));
+        let fetch =
+            |refs: &str| self.fetch_command(refs, needs_history || revision.contains(['~', '^']));
         let help = if self.object_id(&format!("{remote}/{name}"))?.is_some() {
             format!("did you mean `{remote}/{name}`?")
         } else if is_id(name) {
             format!("fetch it with `{}`", fetch(name)?)
         } else if let Some(branch) = name.strip_prefix(&format!("{remote}/")) {
-            format!("fetch it with `{}`", fetch(&quote(&format!("{branch}:refs/remotes/{name}")))?)
+            format!(
+                "fetch it with `{}`",
+                fetch(&quote(&format!("{branch}:refs/remotes/{name}")))?
+            )
         } else {
-            let [branch, tag] = [quote(&format!("{name}:{name}")), format!("tag {}", quote(name))];
-            format!("fetch the branch with `{}`, or the tag with `{}`", fetch(&branch)?, fetch(&tag)?)
+            let [branch, tag] = [
+                quote(&format!("{name}:{name}")),
+                format!("tag {}", quote(name)),
+            ];
+            format!(
+                "fetch the branch with `{}`, or the tag with `{}`",
+                fetch(&branch)?,
+                fetch(&tag)?
+            )
         };
         Ok(self.no_revision(message).help(help))
     }
@@ -108,7 +140,11 @@ pub(super) fn is_id(name: &str) -> bool {
 pub(super) fn quote(argument: &str) -> String {
     let is_plain = |c: char| c.is_ascii_alphanumeric() || "_./:@%+=,-".contains(c);
     let quoted = || format!("'{}'", argument.replace('\'', r"'\''"));
-    if argument.chars().all(is_plain) { argument.to_owned() } else { quoted() }
+    if argument.chars().all(is_plain) {
+        argument.to_owned()
+    } else {
+        quoted()
+    }
 }
 
 #[cfg(test)]
@@ -118,7 +154,10 @@ mod tests {
     #[test]
     fn shell_arguments() {
         for (argument, expected) in [
-            ("main:refs/remotes/origin/main", "main:refs/remotes/origin/main"),
+            (
+                "main:refs/remotes/origin/main",
+                "main:refs/remotes/origin/main",
+            ),
             ("refs/tags/*", "'refs/tags/*'"),
             ("a'b;c", r"'a'\''b;c'"),
         ] {

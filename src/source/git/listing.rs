@@ -32,18 +32,27 @@ impl Listing {
     /// The paths at or below a path.
     pub fn below<'l>(&'l self, above: &'l Path) -> impl Iterator<Item = &'l str> {
         // Comparing the text first is much faster. With other separators, that can only be done for the first part.
-        let first = above.iter().next().and_then(|first| first.to_str()).unwrap_or_default();
-        self.paths().filter(move |path| path.starts_with(first) && Path::new(path).starts_with(above))
+        let first = above
+            .iter()
+            .next()
+            .and_then(|first| first.to_str())
+            .unwrap_or_default();
+        self.paths()
+            .filter(move |path| path.starts_with(first) && Path::new(path).starts_with(above))
     }
 
     /// The files of the work tree that `git diff` does not look at: those that are new, or marked with `--assume-unchanged` or
     /// `--skip-worktree`.
     pub(super) fn unwatched(&self) -> impl Iterator<Item = &str> {
-        self.entries().filter(|(letter, _)| *letter != "H").map(|(_, path)| path)
+        self.entries()
+            .filter(|(letter, _)| *letter != "H")
+            .map(|(_, path)| path)
     }
 
     fn entries(&self) -> impl Iterator<Item = (&str, &str)> {
-        self.text.split_terminator('\0').filter_map(|line| line.split_once(self.separator))
+        self.text
+            .split_terminator('\0')
+            .filter_map(|line| line.split_once(self.separator))
     }
 }
 
@@ -51,7 +60,10 @@ impl Repository {
     /// All files in a snapshot, or else in the work tree.
     pub fn files(&self, snapshot: Option<&Snapshot>) -> Result<Listing> {
         let separator = if snapshot.is_some() { '\t' } else { ' ' };
-        Ok(Listing { text: self.output(&self.files_command(snapshot))?, separator })
+        Ok(Listing {
+            text: self.output(&self.files_command(snapshot))?,
+            separator,
+        })
     }
 
     /// Starts listing the files of the work tree.
@@ -65,7 +77,14 @@ impl Repository {
             Some(None) => LIST_INDEX.to_vec(),
             // New files do not belong to the commit that a hook checks.
             None if self.environment.is_hook() => vec!["ls-files", "-z", "-v", "--cached"],
-            None => vec!["ls-files", "-z", "-v", "--cached", "--others", "--exclude-standard"],
+            None => vec![
+                "ls-files",
+                "-z",
+                "-v",
+                "--cached",
+                "--others",
+                "--exclude-standard",
+            ],
         }
     }
 
@@ -75,7 +94,11 @@ impl Repository {
             return Ok(HashSet::default());
         }
         let files = self.files(None)?;
-        Ok(files.entries().filter(|(letter, _)| *letter == "S").map(|(_, path)| path.to_owned()).collect())
+        Ok(files
+            .entries()
+            .filter(|(letter, _)| *letter == "S")
+            .map(|(_, path)| path.to_owned())
+            .collect())
     }
 
     /// The `.proto` and `.avsc` files in the work tree: those that git tracks, and new ones that it does not ignore.
@@ -96,9 +119,13 @@ impl Repository {
             }
             match file_type {
                 Some(found) if found.is_file() => files.push(path.to_owned()),
-                Some(found) if found.is_symlink() => links.push((path.to_owned(), link_target(top, path)?)),
+                Some(found) if found.is_symlink() => {
+                    links.push((path.to_owned(), link_target(top, path)?))
+                }
                 None if left_out.contains(path) => files.push(path.to_owned()),
-                None if path.contains(char::REPLACEMENT_CHARACTER) => not_utf8.push(path.to_owned()),
+                None if path.contains(char::REPLACEMENT_CHARACTER) => {
+                    not_utf8.push(path.to_owned())
+                }
                 // Deleted files are still in the index.
                 _ => {}
             }
@@ -107,7 +134,11 @@ impl Repository {
         if !not_utf8.is_empty() {
             let deleted = self.output(&["ls-files", "-z", "--deleted"])?;
             let deleted: HashSet<&str> = deleted.split('\0').collect();
-            files.extend(not_utf8.into_iter().filter(|path| !deleted.contains(&**path)));
+            files.extend(
+                not_utf8
+                    .into_iter()
+                    .filter(|path| !deleted.contains(&**path)),
+            );
         }
         Ok(FileIndex::new(files, links, left_out))
     }
@@ -117,31 +148,43 @@ impl Repository {
 fn link_target(top: &Path, link: &str) -> Result<Option<String>> {
     let real = disk::real(&top.join(link))?.filter(|real| real.is_file());
     let inside = real.as_deref().and_then(|real| real.strip_prefix(top).ok());
-    Ok(inside.filter(|inside| !is_in_git_directory(inside)).and_then(Path::to_str).map(str::to_owned))
+    Ok(inside
+        .filter(|inside| !is_in_git_directory(inside))
+        .and_then(Path::to_str)
+        .map(str::to_owned))
 }
 
 impl Snapshot {
     /// All `.proto` and `.avsc` files.
     pub fn sources(&self) -> Result<Rc<FileIndex>> {
-        cached(&self.repository.sources, self.tree().unwrap_or(INDEX), || {
-            let (mut files, mut links) = (Vec::new(), Vec::new());
-            let listed = self.repository.files(Some(self))?;
-            for (mode, path) in listed.entries().filter(|(_, path)| is_schema(path)) {
-                if mode.starts_with("100") {
-                    files.push(path.to_owned());
-                } else if mode.starts_with("120") {
-                    let real = self.real_file(Path::new(path))?;
-                    links.push((path.to_owned(), real.and_then(|real| Some(real.to_str()?.to_owned()))));
+        cached(
+            &self.repository.sources,
+            self.tree().unwrap_or(INDEX),
+            || {
+                let (mut files, mut links) = (Vec::new(), Vec::new());
+                let listed = self.repository.files(Some(self))?;
+                for (mode, path) in listed.entries().filter(|(_, path)| is_schema(path)) {
+                    if mode.starts_with("100") {
+                        files.push(path.to_owned());
+                    } else if mode.starts_with("120") {
+                        let real = self.real_file(Path::new(path))?;
+                        links.push((
+                            path.to_owned(),
+                            real.and_then(|real| Some(real.to_str()?.to_owned())),
+                        ));
+                    }
                 }
-            }
-            Ok(Rc::new(FileIndex::new(files, links, HashSet::default())))
-        })
+                Ok(Rc::new(FileIndex::new(files, links, HashSet::default())))
+            },
+        )
     }
 
     /// The path in the repository for a directory on disk. `None` if only the disk has its files: if it is outside, in a submodule,
     /// or ignored, as downloaded dependencies are.
     pub fn tracked_directory(&self, on_disk: &Path) -> Result<Option<PathBuf>> {
-        let Some(path) = self.repository.inside(on_disk) else { return Ok(None) };
+        let Some(path) = self.repository.inside(on_disk) else {
+            return Ok(None);
+        };
         let is_ignored = !self.exists(&path)?
             && disk::is_dir(on_disk)?
             && self.repository.files(None)?.below(&path).next().is_none();

@@ -16,14 +16,21 @@ pub(super) struct ObjectReader {
 
 impl ObjectReader {
     pub(super) fn start(mut command: Command) -> io::Result<Self> {
-        let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::null()).spawn()?;
+        let mut child = command
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped())
+            .stderr(Stdio::null())
+            .spawn()?;
         let output = BufReader::new(child.stdout.take().ok_or(io::ErrorKind::BrokenPipe)?);
         Ok(Self { child, output })
     }
 
     /// The content of an object. `None` if it has more than `limit` bytes.
     pub(super) fn read(&mut self, id: &str, limit: u64) -> io::Result<Option<Vec<u8>>> {
-        writeln!(self.child.stdin.as_mut().ok_or(io::ErrorKind::BrokenPipe)?, "{id}")?;
+        writeln!(
+            self.child.stdin.as_mut().ok_or(io::ErrorKind::BrokenPipe)?,
+            "{id}"
+        )?;
         // `ID TYPE SIZE` or `ID missing`
         let mut header = String::new();
         self.output.read_line(&mut header)?;
@@ -94,9 +101,17 @@ pub(super) fn read_tree(mut bytes: &[u8], id_length: usize) -> Option<Folder> {
         let end = space + bytes[space..].iter().position(|byte| *byte == 0)?;
         let id = bytes.get(end + 1..=end + id_length)?;
         let digits = id.iter().flat_map(|byte| [byte >> 4, byte & 15]);
-        let id: String = digits.filter_map(|digit| char::from_digit(digit.into(), 16)).collect();
+        let id: String = digits
+            .filter_map(|digit| char::from_digit(digit.into(), 16))
+            .collect();
         let name = String::from_utf8_lossy(&bytes[space + 1..end]).into_owned();
-        folder.insert(name, Entry { kind: EntryKind::from_mode(&bytes[..space]), id: id.into() });
+        folder.insert(
+            name,
+            Entry {
+                kind: EntryKind::from_mode(&bytes[..space]),
+                id: id.into(),
+            },
+        );
         bytes = &bytes[end + id_length + 1..];
     }
     Some(folder)
@@ -107,23 +122,43 @@ pub(super) fn read_tree(mut bytes: &[u8], id_length: usize) -> Option<Folder> {
 pub(super) fn read_index(output: &str) -> HashMap<Rc<str>, Rc<Folder>> {
     let mut folders = HashMap::from([(String::new(), Folder::new())]);
     for record in output.split('\0') {
-        let Some((file, mut path)) = record.split_once('\t') else { continue };
-        let Some([mode, id, stage]) = file.split(' ').next_array() else { continue };
-        let kind = if stage == "0" { EntryKind::from_mode(mode.as_bytes()) } else { EntryKind::Unmerged };
-        let mut entry = Entry { kind, id: id.into() };
+        let Some((file, mut path)) = record.split_once('\t') else {
+            continue;
+        };
+        let Some([mode, id, stage]) = file.split(' ').next_array() else {
+            continue;
+        };
+        let kind = if stage == "0" {
+            EntryKind::from_mode(mode.as_bytes())
+        } else {
+            EntryKind::Unmerged
+        };
+        let mut entry = Entry {
+            kind,
+            id: id.into(),
+        };
         // Add the file to its folder, and each new folder to the one above.
         loop {
             let (parent, name) = path.rsplit_once('/').unwrap_or(("", path));
             let is_known = folders.contains_key(parent);
-            folders.entry(parent.to_owned()).or_default().insert(name.to_owned(), entry);
+            folders
+                .entry(parent.to_owned())
+                .or_default()
+                .insert(name.to_owned(), entry);
             if is_known {
                 break;
             }
-            entry = Entry { kind: EntryKind::Folder, id: format!(":{parent}").into() };
+            entry = Entry {
+                kind: EntryKind::Folder,
+                id: format!(":{parent}").into(),
+            };
             path = parent;
         }
     }
-    folders.into_iter().map(|(path, folder)| (format!(":{path}").into(), Rc::new(folder))).collect()
+    folders
+        .into_iter()
+        .map(|(path, folder)| (format!(":{path}").into(), Rc::new(folder)))
+        .collect()
 }
 
 #[cfg(test)]
@@ -134,9 +169,14 @@ mod tests {
     fn trees() {
         let bytes = b"100644 a b.proto\0\x01\x02\x03\x0440000 sub\0\x05\x06\x07\x08";
         let folder = read_tree(bytes, 4).expect("a tree");
-        let entries: Vec<_> =
-            folder.iter().map(|(name, entry)| (name.as_str(), entry.kind, &*entry.id)).collect();
-        let expected = [("a b.proto", EntryKind::File, "01020304"), ("sub", EntryKind::Folder, "05060708")];
+        let entries: Vec<_> = folder
+            .iter()
+            .map(|(name, entry)| (name.as_str(), entry.kind, &*entry.id))
+            .collect();
+        let expected = [
+            ("a b.proto", EntryKind::File, "01020304"),
+            ("sub", EntryKind::Folder, "05060708"),
+        ];
         assert_eq!(entries, expected);
         for end in 1..bytes.len() {
             let is_whole = end == 21;
@@ -146,8 +186,7 @@ mod tests {
 
     #[test]
     fn the_index() {
-        let output =
-            "100644 aa 0\ttop.proto\x00100644 bb 0\ta/b/c.proto\x00120000 cc 0\ta/link\x00100644 dd 2\ta/x\0";
+        let output = "100644 aa 0\ttop.proto\x00100644 bb 0\ta/b/c.proto\x00120000 cc 0\ta/link\x00100644 dd 2\ta/x\0";
         let folders = read_index(output);
         let names = |path: &str| folders[path].keys().cloned().collect::<Vec<_>>();
         assert_eq!(names(":"), ["a", "top.proto"]);

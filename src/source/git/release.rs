@@ -13,9 +13,16 @@ pub(super) struct Release<'t> {
 impl<'t> Release<'t> {
     /// `None` if the tag contains no number.
     pub(super) fn parse(tag: &'t str) -> Option<Self> {
-        let digits = || tag.match_indices(|c: char| c.is_ascii_digit()).map(|(at, _)| at);
+        let digits = || {
+            tag.match_indices(|c: char| c.is_ascii_digit())
+                .map(|(at, _)| at)
+        };
         // The number in `k8s-v1` is 1, not 8.
-        let is_start = |at: &usize| !tag[..*at].trim_end_matches('v').ends_with(char::is_alphanumeric);
+        let is_start = |at: &usize| {
+            !tag[..*at]
+                .trim_end_matches('v')
+                .ends_with(char::is_alphanumeric)
+        };
         let (prefix, mut rest) = tag.split_at(digits().find(is_start).or_else(|| digits().next())?);
         let mut parts = Vec::new();
         while !rest.is_empty() {
@@ -30,19 +37,33 @@ impl<'t> Release<'t> {
     }
 
     pub(super) fn is_prerelease(&self) -> bool {
-        let mut before_build = self.parts.iter().take_while(|(.., text)| !text.starts_with('+'));
+        let mut before_build = self
+            .parts
+            .iter()
+            .take_while(|(.., text)| !text.starts_with('+'));
         before_build.any(|(_, is_release, _)| !is_release)
     }
 
     /// Whether the version is a date, such as `v20250211`.
     fn is_date(&self) -> bool {
-        self.parts.first().is_some_and(|(number, ..)| *number >= 10_000_000)
+        self.parts
+            .first()
+            .is_some_and(|(number, ..)| *number >= 10_000_000)
     }
 
     /// The numbers of the final release, without zeros at the end: `[2]` for `v2.0.0-rc1`.
     pub(super) fn numbers(&self) -> Vec<u64> {
-        let dots = self.parts.iter().take_while(|(.., text)| *text == ".").count();
-        let mut numbers: Vec<u64> = self.parts.iter().take(dots + 1).map(|(number, ..)| *number).collect();
+        let dots = self
+            .parts
+            .iter()
+            .take_while(|(.., text)| *text == ".")
+            .count();
+        let mut numbers: Vec<u64> = self
+            .parts
+            .iter()
+            .take(dots + 1)
+            .map(|(number, ..)| *number)
+            .collect();
         numbers.truncate(numbers.iter().rposition(|number| *number != 0).unwrap_or(0) + 1);
         numbers
     }
@@ -56,7 +77,9 @@ impl<'t> Release<'t> {
     pub(super) fn previous(&self, tags: impl Iterator<Item = &'t str>) -> Option<Self> {
         let is_alike = |it: &Self| (it.prefix, it.is_date()) == (self.prefix, self.is_date());
         let alike = tags.filter_map(Self::parse).filter(is_alike);
-        alike.filter(|it| it.parts < self.parts && (self.is_prerelease() || !it.is_prerelease())).max()
+        alike
+            .filter(|it| it.parts < self.parts && (self.is_prerelease() || !it.is_prerelease()))
+            .max()
     }
 }
 
@@ -88,7 +111,8 @@ mod tests {
             ("latest", None),
             ("v20250211", None),
         ] {
-            let previous = Release::parse(tag).and_then(|current| Some(current.previous(tags.lines())?.tag));
+            let previous =
+                Release::parse(tag).and_then(|current| Some(current.previous(tags.lines())?.tag));
             assert_eq!(previous, expected, "{tag}");
         }
     }

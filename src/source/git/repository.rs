@@ -22,12 +22,20 @@ use crate::source::max_size::MaxSize;
 use crate::source::paths::{absolute_path, path_below, relative_to_here};
 
 /// Environment variables that select a repository.
-const REPOSITORY_VARIABLES: [&str; 5] =
-    ["GIT_DIR", "GIT_WORK_TREE", "GIT_COMMON_DIR", "GIT_IMPLICIT_WORK_TREE", "GIT_PREFIX"];
+const REPOSITORY_VARIABLES: [&str; 5] = [
+    "GIT_DIR",
+    "GIT_WORK_TREE",
+    "GIT_COMMON_DIR",
+    "GIT_IMPLICIT_WORK_TREE",
+    "GIT_PREFIX",
+];
 
 /// Environment variables that point a hook to the index and to new objects.
-const HOOK_VARIABLES: [&str; 3] =
-    ["GIT_INDEX_FILE", "GIT_OBJECT_DIRECTORY", "GIT_ALTERNATE_OBJECT_DIRECTORIES"];
+const HOOK_VARIABLES: [&str; 3] = [
+    "GIT_INDEX_FILE",
+    "GIT_OBJECT_DIRECTORY",
+    "GIT_ALTERNATE_OBJECT_DIRECTORIES",
+];
 
 /// Lists the files of the index, each with its mode and id.
 pub(super) const LIST_INDEX: &[&str] = &["ls-files", "--stage", "-z"];
@@ -45,14 +53,20 @@ pub struct Repositories {
 
 impl Repositories {
     pub fn new(environment: &Environment) -> Self {
-        Self { environment: environment.clone(), commands: environment.commands(), open: Cache::default() }
+        Self {
+            environment: environment.clone(),
+            commands: environment.commands(),
+            open: Cache::default(),
+        }
     }
 
     /// The repository that contains a directory.
     pub fn open(&self, directory: &Path) -> Result<Rc<Repository>> {
         cached(&self.open, directory, || {
             let (found, open) = (self.find(directory)?, self.open.borrow());
-            let known = open.values().find(|known| known.git_dir == found.git_dir && known.top == found.top);
+            let known = open
+                .values()
+                .find(|known| known.git_dir == found.git_dir && known.top == found.top);
             Ok(known.map_or_else(|| Rc::new(found), Rc::clone))
         })
     }
@@ -64,11 +78,19 @@ impl Repositories {
             GitPath::OnDisk(path) => path,
         };
         let absolute = absolute_path(path).unwrap_or_else(|| path.clone());
-        let repository =
-            self.open(absolute.ancestors().find(|above| above.is_dir()).unwrap_or(Path::new(".")))?;
+        let repository = self.open(
+            absolute
+                .ancestors()
+                .find(|above| above.is_dir())
+                .unwrap_or(Path::new(".")),
+        )?;
         let inside = repository.inside(&absolute).ok_or_else(|| {
-            InputError::new(ErrorKind::NoRepository, &Origin::from(&**path), "is not in a working tree")
-                .help("name the path from the top of the repository: `git:REF:PATH`")
+            InputError::new(
+                ErrorKind::NoRepository,
+                &Origin::from(&**path),
+                "is not in a working tree",
+            )
+            .help("name the path from the top of the repository: `git:REF:PATH`")
         })?;
         Ok((repository, inside))
     }
@@ -83,8 +105,14 @@ impl Repositories {
 
     /// The repository whose work tree starts at a directory.
     pub fn with_top(&self, top: &Path) -> Result<Option<Rc<Repository>>> {
-        let found = if disk::exists(&top.join(".git"))? { self.around(top)? } else { None };
-        Ok(found.filter(|(_, inside)| inside.as_os_str().is_empty()).map(|(repository, _)| repository))
+        let found = if disk::exists(&top.join(".git"))? {
+            self.around(top)?
+        } else {
+            None
+        };
+        Ok(found
+            .filter(|(_, inside)| inside.as_os_str().is_empty())
+            .map(|(repository, _)| repository))
     }
 
     /// Hooks inherit `GIT_DIR`, and git would then treat any directory as the top of the work tree. So it is ignored,
@@ -92,18 +120,28 @@ impl Repositories {
     fn find(&self, directory: &Path) -> Result<Repository> {
         let variable = |name| self.environment.get_os(name).map(Path::new);
         let directory = canonical(directory);
-        let mut command = git(&directory, &["rev-parse", "--absolute-git-dir", "--show-toplevel"]);
-        if let (Some(top), Some(git_dir)) = (variable("GIT_WORK_TREE").map(canonical), variable("GIT_DIR"))
-            && directory.starts_with(&top)
+        let mut command = git(
+            &directory,
+            &["rev-parse", "--absolute-git-dir", "--show-toplevel"],
+        );
+        if let (Some(top), Some(git_dir)) = (
+            variable("GIT_WORK_TREE").map(canonical),
+            variable("GIT_DIR"),
+        ) && directory.starts_with(&top)
         {
-            command.env("GIT_DIR", canonical(git_dir)).env("GIT_WORK_TREE", top);
+            command
+                .env("GIT_DIR", canonical(git_dir))
+                .env("GIT_WORK_TREE", top);
         }
         let reply = self.commands.run(command)?;
         // A bare repository has no top: git fails, but only after it printed the first line.
-        let is_complete = reply.status.success() || reply.stderr.contains("must be run in a work tree");
+        let is_complete =
+            reply.status.success() || reply.stderr.contains("must be run in a work tree");
         let mut paths = reply.stdout.lines().map(|line| canonical(Path::new(line)));
-        let git_dir =
-            paths.next().filter(|_| is_complete).ok_or_else(|| no_repository(&directory, &reply))?;
+        let git_dir = paths
+            .next()
+            .filter(|_| is_complete)
+            .ok_or_else(|| no_repository(&directory, &reply))?;
         let top = paths.next();
         let root = top.as_ref().unwrap_or(&git_dir);
         let is_current = match variable("GIT_DIR") {
@@ -112,7 +150,16 @@ impl Repositories {
         };
         let (environment, commands) = (self.environment.clone(), Arc::clone(&self.commands));
         let (objects, folders, sources) = Default::default();
-        Ok(Repository { top, git_dir, environment, is_current, commands, objects, folders, sources })
+        Ok(Repository {
+            top,
+            git_dir,
+            environment,
+            is_current,
+            commands,
+            objects,
+            folders,
+            sources,
+        })
     }
 }
 
@@ -161,7 +208,8 @@ impl Repository {
 
     /// Whether there is a work tree, and a path does not exist in it.
     pub fn lacks(&self, path: &Path) -> Result<bool> {
-        self.on_disk(path).map_or(Ok(false), |path| Ok(!disk::exists(&path)?))
+        self.on_disk(path)
+            .map_or(Ok(false), |path| Ok(!disk::exists(&path)?))
     }
 
     /// Runs git in the background, because its output will be needed later.
@@ -173,13 +221,20 @@ impl Repository {
     pub(super) fn output(&self, args: &[&str]) -> Result<Arc<str>> {
         let reply = self.commands.run(self.command(args))?;
         if let Some(warning) = reply.stderr.lines().find(|line| is_omission(line)) {
-            return Err(self.error(format!("the list from `git {}` is incomplete: {warning}", args[0])));
+            return Err(self.error(format!(
+                "the list from `git {}` is incomplete: {warning}",
+                args[0]
+            )));
         }
         if reply.status.success() {
             return Ok(Arc::clone(&reply.stdout));
         }
         let error = self.error(format!("`git {}` failed: {}", args[0], reason(&reply)));
-        Err(if was_not_fetched(&reply) { error.help(REFETCH) } else { error })
+        Err(if was_not_fetched(&reply) {
+            error.help(REFETCH)
+        } else {
+            error
+        })
     }
 
     /// The first line from a command that exits with 1 if it finds nothing. A partial clone also has nothing if it would have to
@@ -191,7 +246,11 @@ impl Repository {
             Some(128) => was_not_fetched(&reply),
             _ => false,
         };
-        if is_nothing { Ok(None) } else { Ok(self.output(args)?.lines().next().map(str::to_owned)) }
+        if is_nothing {
+            Ok(None)
+        } else {
+            Ok(self.output(args)?.lines().next().map(str::to_owned))
+        }
     }
 
     /// The id of the object with a name such as `main^{tree}`.
@@ -211,31 +270,49 @@ impl Repository {
 
     /// Whether the index has a file.
     pub fn is_tracked(&self, path: &Path) -> Result<bool> {
-        Ok(!self.output(&["ls-files", "-z", "--", &path.to_string_lossy()])?.is_empty())
+        Ok(!self
+            .output(&["ls-files", "-z", "--", &path.to_string_lossy()])?
+            .is_empty())
     }
 
     /// Whether the clone left out objects on purpose.
     pub(super) fn is_partial(&self) -> Result<bool> {
-        Ok(self.query(&["config", "--get-regexp", r"^remote\..*\.promisor$"])?.is_some())
+        Ok(self
+            .query(&["config", "--get-regexp", r"^remote\..*\.promisor$"])?
+            .is_some())
     }
 
     /// Whether the current branch has no commit yet. Fails if `HEAD` is damaged, which looks the same to `git rev-parse`.
     pub(super) fn is_unborn(&self) -> Result<bool> {
-        Ok(self.object_id("HEAD")?.is_none() && !self.output(&["symbolic-ref", "HEAD"])?.is_empty())
+        Ok(
+            self.object_id("HEAD")?.is_none()
+                && !self.output(&["symbolic-ref", "HEAD"])?.is_empty(),
+        )
     }
 
     /// The abbreviated id of a commit.
     pub(super) fn short(&self, commit: &str) -> Result<String> {
-        Ok(self.output(&["rev-parse", "--short", commit])?.trim().to_owned())
+        Ok(self
+            .output(&["rev-parse", "--short", commit])?
+            .trim()
+            .to_owned())
     }
 
     /// Whether the clone lacks older commits.
     pub(super) fn is_shallow(&self) -> Result<bool> {
-        Ok(self.output(&["rev-parse", "--is-shallow-repository"])?.trim() == "true")
+        Ok(self
+            .output(&["rev-parse", "--is-shallow-repository"])?
+            .trim()
+            == "true")
     }
 
     /// Reads an object by its id. Errors name `origin`.
-    pub(super) fn object(&self, id: &str, origin: impl Fn() -> Origin, max_size: MaxSize) -> Result<Vec<u8>> {
+    pub(super) fn object(
+        &self,
+        id: &str,
+        origin: impl Fn() -> Origin,
+        max_size: MaxSize,
+    ) -> Result<Vec<u8>> {
         let error = |message| InputError::new(ErrorKind::Git, &origin(), message).help(REFETCH);
         let failed = |why| error(format!("cannot read the object {id}: {why}"));
         let mut objects = self.objects.borrow_mut();
@@ -251,14 +328,18 @@ impl Repository {
     pub(super) fn folder(&self, id: &Rc<str>, origin: impl Fn() -> Origin) -> Result<Rc<Folder>> {
         cached(&self.folders, id, || {
             let folder = read_tree(&self.object(id, origin, MaxSize::default())?, id.len() / 2);
-            folder.map(Rc::new).ok_or_else(|| self.error(format!("the tree {id} is corrupt")))
+            folder
+                .map(Rc::new)
+                .ok_or_else(|| self.error(format!("the tree {id} is corrupt")))
         })
     }
 
     /// Adds the folders of the index to those that [`Self::folder`] finds.
     pub(super) fn load_index(&self) -> Result<()> {
         if !self.folders.borrow().contains_key(INDEX) {
-            self.folders.borrow_mut().extend(read_index(&self.output(LIST_INDEX)?));
+            self.folders
+                .borrow_mut()
+                .extend(read_index(&self.output(LIST_INDEX)?));
         }
         Ok(())
     }
@@ -274,7 +355,9 @@ impl Repository {
 
     fn command(&self, args: &[&str]) -> Command {
         let mut command = git(self.directory(), args);
-        command.env("GIT_DIR", &self.git_dir).envs(self.top.as_ref().map(|top| ("GIT_WORK_TREE", top)));
+        command
+            .env("GIT_DIR", &self.git_dir)
+            .envs(self.top.as_ref().map(|top| ("GIT_WORK_TREE", top)));
         let inherited = HOOK_VARIABLES.iter().filter(|_| self.is_current);
         command.envs(inherited.filter_map(|name| Some((name, self.environment.get_os(name)?))));
         command
@@ -284,9 +367,20 @@ impl Repository {
 /// A `git` command for a directory, without the environment of a hook.
 fn git(directory: &Path, args: &[&str]) -> Command {
     let mut command = Command::new("git");
-    command.current_dir(directory).args(["--no-pager", "--literal-pathspecs"]);
-    command.args(["-c", "core.fsmonitor=false", "-c", "diff.autoRefreshIndex=false"]).args(args);
-    command.env("GIT_OPTIONAL_LOCKS", "0").env("GIT_NO_LAZY_FETCH", "1");
+    command
+        .current_dir(directory)
+        .args(["--no-pager", "--literal-pathspecs"]);
+    command
+        .args([
+            "-c",
+            "core.fsmonitor=false",
+            "-c",
+            "diff.autoRefreshIndex=false",
+        ])
+        .args(args);
+    command
+        .env("GIT_OPTIONAL_LOCKS", "0")
+        .env("GIT_NO_LAZY_FETCH", "1");
     command.env("GIT_TERMINAL_PROMPT", "0").env("LC_ALL", "C");
     for name in REPOSITORY_VARIABLES.iter().chain(&HOOK_VARIABLES) {
         command.env_remove(name);
@@ -296,18 +390,23 @@ fn git(directory: &Path, args: &[&str]) -> Command {
 
 /// Git's error message, or else how it ended.
 fn reason(reply: &Reply) -> String {
-    let message =
-        reply.stderr.lines().find_map(|line| line.strip_prefix("fatal: ").or(line.strip_prefix("error: ")));
+    let message = reply.stderr.lines().find_map(|line| {
+        line.strip_prefix("fatal: ")
+            .or(line.strip_prefix("error: "))
+    });
     message.map_or_else(|| reply.status.to_string(), str::to_owned)
 }
 
 /// With these warnings, git succeeds although its list is incomplete.
 fn is_omission(line: &str) -> bool {
     // Not `refs/remotes/`: the default branch of a remote often dangles.
-    let is_broken_ref = ["tags", "heads"].iter().any(|it| line.contains(&format!("broken ref refs/{it}/")));
+    let is_broken_ref = ["tags", "heads"]
+        .iter()
+        .any(|it| line.contains(&format!("broken ref refs/{it}/")));
     let warnings = ["could not open directory", "not point to a valid object"];
     // Git also warns about its own settings, which containers often cannot read.
-    let is_unreadable_file = line.ends_with(": Permission denied") && !line.starts_with("warning: ");
+    let is_unreadable_file =
+        line.ends_with(": Permission denied") && !line.starts_with("warning: ");
     is_broken_ref || is_unreadable_file || warnings.iter().any(|warning| line.contains(warning))
 }
 
@@ -319,10 +418,19 @@ fn was_not_fetched(reply: &Reply) -> bool {
 fn no_repository(directory: &Path, reply: &Reply) -> InputError {
     let why = reason(reply);
     // Git refuses the repositories of other users, but their files can still be read from disk.
-    let is_unusable = why.starts_with("not a git repository") || reply.stderr.contains("safe.directory");
-    let kind = if is_unusable { ErrorKind::NoRepository } else { ErrorKind::Git };
-    InputError::new(kind, &Origin::from(&*relative_to_here(directory)), format!("git failed: {why}"))
-        .help("run protoward inside the repository, or name the older version: `--against OLD.proto`")
+    let is_unusable =
+        why.starts_with("not a git repository") || reply.stderr.contains("safe.directory");
+    let kind = if is_unusable {
+        ErrorKind::NoRepository
+    } else {
+        ErrorKind::Git
+    };
+    InputError::new(
+        kind,
+        &Origin::from(&*relative_to_here(directory)),
+        format!("git failed: {why}"),
+    )
+    .help("run protoward inside the repository, or name the older version: `--against OLD.proto`")
 }
 
 fn canonical(path: &Path) -> PathBuf {

@@ -48,7 +48,11 @@ pub(super) fn find(
     };
     if found.len() > MAX_VERSIONS {
         let message = format!("matches more than {MAX_VERSIONS} versions");
-        return Err(InputError::new(ErrorKind::TooLarge, &revision.origin(String::new()), message));
+        return Err(InputError::new(
+            ErrorKind::TooLarge,
+            &revision.origin(String::new()),
+            message,
+        ));
     }
     Ok(found)
 }
@@ -61,7 +65,9 @@ pub(super) fn or_head(name: &str) -> &str {
 fn merge_base(repository: &Repository, [one, other]: [&str; 2]) -> Result<String> {
     match repository.query(&["merge-base", "--end-of-options", one, other]) {
         Ok(Some(base)) => Ok(base),
-        Ok(None) => Err(repository.no_history(format!("`{one}` and `{other}` have no common ancestor"))?),
+        Ok(None) => {
+            Err(repository.no_history(format!("`{one}` and `{other}` have no common ancestor"))?)
+        }
         Err(error) => {
             repository.require_commit(one, true)?;
             repository.require_commit(other, true)?;
@@ -75,16 +81,34 @@ fn merge_base(repository: &Repository, [one, other]: [&str; 2]) -> Result<String
 fn range(repository: &Rc<Repository>, [from, to]: [&str; 2], path: &Path) -> Result<Vec<Snapshot>> {
     let start = merge_base(repository, [from, to])?;
     let start = repository.snapshot(&format!("{start:.12}"), &start)?;
-    let range =
-        format!("{}..{}", repository.require_commit(from, true)?, repository.require_commit(to, true)?);
+    let range = format!(
+        "{}..{}",
+        repository.require_commit(from, true)?,
+        repository.require_commit(to, true)?
+    );
     let limit = format!("--max-count={}", MAX_VERSIONS + 1);
-    let pathspec = if path.as_os_str().is_empty() { ".".into() } else { path.to_string_lossy() };
-    let command = ["rev-list", "--full-history", "--topo-order", "--reverse", "--format=%T", &limit];
-    let commits =
-        repository.output(&[&command[..], &["--end-of-options", &range, "--", &pathspec]].concat())?;
+    let pathspec = if path.as_os_str().is_empty() {
+        ".".into()
+    } else {
+        path.to_string_lossy()
+    };
+    let command = [
+        "rev-list",
+        "--full-history",
+        "--topo-order",
+        "--reverse",
+        "--format=%T",
+        &limit,
+    ];
+    let commits = repository
+        .output(&[&command[..], &["--end-of-options", &range, "--", &pathspec]].concat())?;
     // Git prints two lines for each commit: `commit ID`, and the id of its tree.
     let snapshots = commits.lines().tuples().map(|(commit, tree)| {
-        Snapshot::of_tree(repository, &format!("{:.12}", commit.trim_start_matches("commit ")), tree)
+        Snapshot::of_tree(
+            repository,
+            &format!("{:.12}", commit.trim_start_matches("commit ")),
+            tree,
+        )
     });
     Ok(iter::once(start).chain(snapshots).collect())
 }

@@ -30,7 +30,11 @@ pub struct Snapshot {
 impl Snapshot {
     /// The files of a tree object.
     pub(super) fn of_tree(repository: &Rc<Repository>, name: &str, tree: &str) -> Self {
-        Self { repository: Rc::clone(repository), name: name.into(), root: tree.into() }
+        Self {
+            repository: Rc::clone(repository),
+            name: name.into(),
+            root: tree.into(),
+        }
     }
 
     /// The files of the index.
@@ -50,7 +54,11 @@ impl Snapshot {
 
     pub fn origin(&self, path: &Path) -> Origin {
         let (revision, path) = (self.name.to_string(), with_slashes(path));
-        if self.is_index() { Origin::Staged(path) } else { Origin::Commit { revision, path } }
+        if self.is_index() {
+            Origin::Staged(path)
+        } else {
+            Origin::Commit { revision, path }
+        }
     }
 
     pub fn exists(&self, path: &Path) -> Result<bool> {
@@ -59,10 +67,17 @@ impl Snapshot {
 
     /// Like [`Self::exists`], for a path that the user named. Fails if it is in a submodule.
     pub fn contains(&self, path: &Path) -> Result<bool> {
-        let Some(submodule) = self.submodule(path)? else { return self.exists(path) };
-        let message = format!("`{}` is a submodule, which is another repository", submodule.display());
-        Err(InputError::new(ErrorKind::Usage, &self.origin(path), message)
-            .help("name a revision of that repository, and the path on disk: `git:REF:./PATH`"))
+        let Some(submodule) = self.submodule(path)? else {
+            return self.exists(path);
+        };
+        let message = format!(
+            "`{}` is a submodule, which is another repository",
+            submodule.display()
+        );
+        Err(
+            InputError::new(ErrorKind::Usage, &self.origin(path), message)
+                .help("name a revision of that repository, and the path on disk: `git:REF:./PATH`"),
+        )
     }
 
     /// The error for a path that does not exist.
@@ -76,26 +91,41 @@ impl Snapshot {
     }
 
     pub fn is_link(&self, path: &Path) -> Result<bool> {
-        let (Some(parent), Some(name)) = (path.parent(), path.file_name()) else { return Ok(false) };
+        let (Some(parent), Some(name)) = (path.parent(), path.file_name()) else {
+            return Ok(false);
+        };
         let folder = self.folder_at(parent)?;
-        Ok(folder.get(&*name.to_string_lossy()).is_some_and(|entry| entry.kind == EntryKind::Link))
+        Ok(folder
+            .get(&*name.to_string_lossy())
+            .is_some_and(|entry| entry.kind == EntryKind::Link))
     }
 
     /// The paths in a folder, and whether each leads to a folder.
     pub fn list(&self, path: &Path) -> Result<Vec<(PathBuf, bool)>> {
         let with_kind = |path: PathBuf| self.is_dir(&path).map(|is_dir| (path, is_dir));
-        self.folder_at(path)?.keys().map(|name| with_kind(path.join(name))).collect()
+        self.folder_at(path)?
+            .keys()
+            .map(|name| with_kind(path.join(name)))
+            .collect()
     }
 
     /// The content of a file.
     pub fn read(&self, path: &Path, max_size: MaxSize) -> Result<Vec<u8>> {
         let (_, entry) = self.follow(path)?.ok_or_else(|| self.missing(path))?;
         let why = match entry.kind {
-            EntryKind::File => return self.repository.object(&entry.id, || self.origin(path), max_size),
+            EntryKind::File => {
+                return self
+                    .repository
+                    .object(&entry.id, || self.origin(path), max_size);
+            }
             EntryKind::Unmerged => "has merge conflicts",
             _ => "is not a regular file",
         };
-        Err(InputError::new(ErrorKind::Unreadable, &self.origin(path), why))
+        Err(InputError::new(
+            ErrorKind::Unreadable,
+            &self.origin(path),
+            why,
+        ))
     }
 
     /// The id of the object at a path.
@@ -110,7 +140,10 @@ impl Snapshot {
 
     /// The path of a file without symbolic links, if there is such a file.
     pub fn real_file(&self, path: &Path) -> Result<Option<PathBuf>> {
-        Ok(self.follow(path)?.filter(|(_, entry)| entry.kind != EntryKind::Folder).map(|(real, _)| real))
+        Ok(self
+            .follow(path)?
+            .filter(|(_, entry)| entry.kind != EntryKind::Folder)
+            .map(|(real, _)| real))
     }
 
     /// The submodule at a path or above it. Its files are in another repository.
@@ -128,17 +161,24 @@ impl Snapshot {
     }
 
     fn folder_at(&self, path: &Path) -> Result<Rc<Folder>> {
-        let entry = self.follow(path)?.map(|(_, entry)| entry).filter(|it| it.kind == EntryKind::Folder);
+        let entry = self
+            .follow(path)?
+            .map(|(_, entry)| entry)
+            .filter(|it| it.kind == EntryKind::Folder);
         self.folder(&entry.ok_or_else(|| self.missing(path))?)
     }
 
     fn folder(&self, entry: &Entry) -> Result<Rc<Folder>> {
-        self.repository.folder(&entry.id, || self.origin(Path::new("")))
+        self.repository
+            .folder(&entry.id, || self.origin(Path::new("")))
     }
 
     /// The entry that a path leads to, and its path without symbolic links.
     fn follow(&self, path: &Path) -> Result<Option<(PathBuf, Entry)>> {
-        let top = Entry { kind: EntryKind::Folder, id: Rc::clone(&self.root) };
+        let top = Entry {
+            kind: EntryKind::Folder,
+            id: Rc::clone(&self.root),
+        };
         let (mut rest, mut links) = (reversed_parts(path), 0);
         let (mut folders, mut real) = (vec![top.clone()], PathBuf::new());
         while let Some(part) = rest.pop() {
@@ -147,8 +187,12 @@ impl Snapshot {
                 real.pop();
                 continue;
             }
-            let Some(folder) = folders.last() else { return Ok(None) };
-            let Some(entry) = self.folder(folder)?.get(&part).cloned() else { return Ok(None) };
+            let Some(folder) = folders.last() else {
+                return Ok(None);
+            };
+            let Some(entry) = self.folder(folder)?.get(&part).cloned() else {
+                return Ok(None);
+            };
             match entry.kind {
                 EntryKind::Folder => {
                     folders.push(entry);
@@ -156,14 +200,19 @@ impl Snapshot {
                 }
                 EntryKind::Link => {
                     links += 1;
-                    let target =
-                        self.repository.object(&entry.id, || self.origin(path), MaxSize::default())?;
+                    let target = self.repository.object(
+                        &entry.id,
+                        || self.origin(path),
+                        MaxSize::default(),
+                    )?;
                     if links > MAX_LINKS || target.len() > MAX_LINK_LENGTH {
                         return Ok(None);
                     }
                     let mut target = PathBuf::from(String::from_utf8_lossy(&target).into_owned());
                     if target.has_root() {
-                        let Some(inside) = self.repository.inside(&target) else { return Ok(None) };
+                        let Some(inside) = self.repository.inside(&target) else {
+                            return Ok(None);
+                        };
                         (target, folders, real) = (inside, vec![top.clone()], PathBuf::new());
                     }
                     rest.extend(reversed_parts(&target));
@@ -179,5 +228,7 @@ impl Snapshot {
 fn reversed_parts(path: &Path) -> Vec<String> {
     let parts = path.components().rev();
     let parts = parts.filter(|part| matches!(part, Component::Normal(_) | Component::ParentDir));
-    parts.map(|part| part.as_os_str().to_string_lossy().into_owned()).collect()
+    parts
+        .map(|part| part.as_os_str().to_string_lossy().into_owned())
+        .collect()
 }

@@ -34,27 +34,65 @@ impl Tracked {
         let error = |message: &str| InputError::new(ErrorKind::Usage, &source.origin(), message);
         let (revision, path) = match source {
             Source::Path(path) | Source::Tree(path) => (None, &GitPath::OnDisk(path.clone())),
-            Source::Git { revision, path: Some(path), .. } => (Some(revision), path),
-            _ => return Err(error("has no path in git: add one to the revision, as in `git:REF:PATH`")),
+            Source::Git {
+                revision,
+                path: Some(path),
+                ..
+            } => (Some(revision), path),
+            _ => {
+                return Err(error(
+                    "has no path in git: add one to the revision, as in `git:REF:PATH`",
+                ));
+            }
         };
         let found = Self::at(path, Some(source), repositories)?;
-        let Some(revision) = revision else { return Ok(found) };
-        match &revision::find(&found.repository, revision, &found.path, None, &mut Vec::new())?[..] {
-            [only] => Ok(Self { snapshot: Some(only.clone()), ..found }),
-            all => Err(error(&format!("matches {} versions, but only one can be checked", all.len()))),
+        let Some(revision) = revision else {
+            return Ok(found);
+        };
+        match &revision::find(
+            &found.repository,
+            revision,
+            &found.path,
+            None,
+            &mut Vec::new(),
+        )?[..]
+        {
+            [only] => Ok(Self {
+                snapshot: Some(only.clone()),
+                ..found
+            }),
+            all => Err(error(&format!(
+                "matches {} versions, but only one can be checked",
+                all.len()
+            ))),
         }
     }
 
     /// A path in the work tree, whose versions are compared with `proposed`.
-    pub fn at(path: &GitPath, proposed: Option<&Source>, repositories: &Repositories) -> Result<Self> {
+    pub fn at(
+        path: &GitPath,
+        proposed: Option<&Source>,
+        repositories: &Repositories,
+    ) -> Result<Self> {
         let (repository, path) = repositories.locate(path)?;
         let checked = proposed.map(|source| source.commit().unwrap_or("HEAD").to_owned());
-        Ok(Self { repository, path, snapshot: None, checked })
+        Ok(Self {
+            repository,
+            path,
+            snapshot: None,
+            checked,
+        })
     }
 
     /// The versions that a revision has of it, oldest first.
     pub fn history(&self, revision: &Revision, notices: &mut Vec<String>) -> Result<Vec<Snapshot>> {
-        revision::find(&self.repository, revision, &self.path, self.checked.as_deref(), notices)
+        revision::find(
+            &self.repository,
+            revision,
+            &self.path,
+            self.checked.as_deref(),
+            notices,
+        )
     }
 
     /// The files of its whole snapshot or work tree.
@@ -65,7 +103,9 @@ impl Tracked {
     /// Reads any file of its snapshot or work tree.
     pub fn read(&self, file: &Path, max_size: MaxSize) -> Result<Vec<u8>> {
         let on_disk = || disk::read(&self.repository.directory().join(file), max_size);
-        self.snapshot.as_ref().map_or_else(on_disk, |snapshot| snapshot.read(file, max_size))
+        self.snapshot
+            .as_ref()
+            .map_or_else(on_disk, |snapshot| snapshot.read(file, max_size))
     }
 
     /// The wanted files in the whole repository that were edited, added or deleted since a commit.
@@ -76,12 +116,21 @@ impl Tracked {
         is_wanted: impl Fn(&Path) -> bool,
     ) -> Result<BTreeSet<PathBuf>> {
         let (mut found, left_out) = (BTreeSet::new(), self.repository.left_out()?);
-        for file in old.changed_in(self.snapshot.as_ref())?.iter().filter(|it| is_wanted(Path::new(it))) {
+        for file in old
+            .changed_in(self.snapshot.as_ref())?
+            .iter()
+            .filter(|it| is_wanted(Path::new(it)))
+        {
             // Git also lists files that were only touched. One that cannot be read counts as changed, so its check reports why.
             let is_left_out = self.snapshot.is_none() && left_out.contains(file);
-            let (file, index) =
-                (Path::new(file), is_left_out.then(|| Snapshot::of_index(&self.repository)).transpose()?);
-            let text = index.map_or_else(|| self.read(file, max_size), |it| it.read(file, max_size));
+            let (file, index) = (
+                Path::new(file),
+                is_left_out
+                    .then(|| Snapshot::of_index(&self.repository))
+                    .transpose()?,
+            );
+            let text =
+                index.map_or_else(|| self.read(file, max_size), |it| it.read(file, max_size));
             if text.is_err() || text.ok() != old.read(file, max_size).ok() {
                 found.insert(file.to_owned());
             }
@@ -91,7 +140,9 @@ impl Tracked {
 
     /// Whether `--exclude` matches the path of a file, from the top of the repository or from this directory.
     pub fn is_excluded(&self, file: &Path, inputs: &Inputs) -> bool {
-        let mut paths = [Ok(file), file.strip_prefix(&self.path)].into_iter().flatten();
+        let mut paths = [Ok(file), file.strip_prefix(&self.path)]
+            .into_iter()
+            .flatten();
         paths.any(|path| inputs.excludes_path(&with_slashes(path)))
     }
 
@@ -102,7 +153,9 @@ impl Tracked {
         for (snapshot, path) in snapshots.iter().zip(&mut paths).rev() {
             if !snapshot.exists(&known)? {
                 let renames = snapshot.renames(self.snapshot.as_ref())?;
-                let Some(found) = find_rename(&renames, &self.path) else { break };
+                let Some(found) = find_rename(&renames, &self.path) else {
+                    break;
+                };
                 known = found;
             }
             path.clone_from(&known);
@@ -112,11 +165,20 @@ impl Tracked {
 
     /// The help if a source was moved away from here since a revision. It must not count as deleted, which can pass.
     pub fn moved_away(&self, revision: &Revision) -> Result<Option<String>> {
-        let Some(old) = self.history(revision, &mut Vec::new())?.pop() else { return Ok(None) };
+        let Some(old) = self.history(revision, &mut Vec::new())?.pop() else {
+            return Ok(None);
+        };
         let renames = old.renames(self.snapshot.as_ref())?;
-        let moved =
-            renames.iter().find(|[from, to]| is_proto(from) && is_proto(to) && from.starts_with(&self.path));
-        Ok(moved.map(|[from, to]| format!("check `{}`, where `{}` was moved", to.display(), from.display())))
+        let moved = renames
+            .iter()
+            .find(|[from, to]| is_proto(from) && is_proto(to) && from.starts_with(&self.path));
+        Ok(moved.map(|[from, to]| {
+            format!(
+                "check `{}`, where `{}` was moved",
+                to.display(),
+                from.display()
+            )
+        }))
     }
 
     /// A notice if a source may have been moved into this directory, whose old version lacks it.
@@ -137,15 +199,28 @@ impl Tracked {
                 && !old.exists(Path::new(file))?
             {
                 let help = "to compare moved files, check a directory that contains both";
-                return Ok(Some(format!("`{file}` is new, and `{deleted}` was deleted: {help}")));
+                return Ok(Some(format!(
+                    "`{file}` is new, and `{deleted}` was deleted: {help}"
+                )));
             }
         }
         Ok(None)
     }
 
     /// A notice if the latest version in a revision turns out to be the checked commit, which always passes.
-    pub fn self_comparison(&self, revision: &Revision, latest: &Snapshot) -> Result<Option<String>> {
-        let Self { repository, checked: Some(checked), .. } = self else { return Ok(None) };
+    pub fn self_comparison(
+        &self,
+        revision: &Revision,
+        latest: &Snapshot,
+    ) -> Result<Option<String>> {
+        let Self {
+            repository,
+            checked: Some(checked),
+            ..
+        } = self
+        else {
+            return Ok(None);
+        };
         let may_surprise = match revision {
             Revision::Commit(name) | Revision::MergeBase(name, _) => {
                 repository.environment.is_ci() && or_head(name) != "HEAD" && !is_id(name)
@@ -154,10 +229,15 @@ impl Tracked {
         };
         let is_same = may_surprise
             && repository.commit(&latest.name)? == repository.commit(checked)?
-            && !latest.diff(self.snapshot.as_ref())?.iter().any(|it| is_schema(&it.path));
+            && !latest
+                .diff(self.snapshot.as_ref())?
+                .iter()
+                .any(|it| is_schema(&it.path));
         let help = "name an earlier commit or release, or let CI find it without `--against`";
         let name = &latest.name;
-        Ok(is_same.then(|| format!("`{name}` is the checked commit, so it is compared with itself: {help}")))
+        Ok(is_same.then(|| {
+            format!("`{name}` is the checked commit, so it is compared with itself: {help}")
+        }))
     }
 }
 
@@ -176,7 +256,10 @@ fn find_rename(renames: &[[PathBuf; 2]], path: &Path) -> Option<PathBuf> {
             *counts.entry(old_path).or_insert(0) += 1;
         }
     }
-    counts.into_iter().max_by_key(|(_, count)| *count).map(|(old_path, _)| old_path.to_owned())
+    counts
+        .into_iter()
+        .max_by_key(|(_, count)| *count)
+        .map(|(old_path, _)| old_path.to_owned())
 }
 
 #[cfg(test)]
@@ -185,13 +268,23 @@ mod tests {
 
     #[test]
     fn renames() {
-        let renames =
-            [["p/a.proto", "q/b.proto"], ["p/x/c.proto", "q/x/c.proto"], ["o/d.proto", "q/d.proto"]];
+        let renames = [
+            ["p/a.proto", "q/b.proto"],
+            ["p/x/c.proto", "q/x/c.proto"],
+            ["o/d.proto", "q/d.proto"],
+        ];
         let renames = renames.map(|paths| paths.map(PathBuf::from));
-        for (path, expected) in
-            [("q/b.proto", Some("p/a.proto")), ("q", Some("p")), ("q/x", Some("p/x")), ("r", None)]
-        {
-            assert_eq!(find_rename(&renames, Path::new(path)), expected.map(PathBuf::from), "{path}");
+        for (path, expected) in [
+            ("q/b.proto", Some("p/a.proto")),
+            ("q", Some("p")),
+            ("q/x", Some("p/x")),
+            ("r", None),
+        ] {
+            assert_eq!(
+                find_rename(&renames, Path::new(path)),
+                expected.map(PathBuf::from),
+                "{path}"
+            );
         }
     }
 }

@@ -33,7 +33,11 @@ pub const PULSAR: Api = Api {
 
 pub const CONFLUENT: Api = Api {
     prefix: "",
-    variables: ["SCHEMA_REGISTRY_URL", "SCHEMA_REGISTRY_USER_INFO", "SCHEMA_REGISTRY_TOKEN"],
+    variables: [
+        "SCHEMA_REGISTRY_URL",
+        "SCHEMA_REGISTRY_USER_INFO",
+        "SCHEMA_REGISTRY_TOKEN",
+    ],
     is_cluster: false,
     address_help: "set SCHEMA_REGISTRY_URL or `--registry` to the registry's address, such as https://registry.example.com",
     credentials_help: "set SCHEMA_REGISTRY_USER_INFO (`key:secret`) or SCHEMA_REGISTRY_TOKEN to credentials that may read this",
@@ -51,35 +55,60 @@ pub struct Address {
 
 impl Address {
     /// The address from the option, or else from the environment. Errors do not repeat it, because it may contain a password.
-    pub fn new(api: &'static Api, option: Option<&str>, environment: &Environment) -> Result<Self, Failure> {
-        let [address, user_info, token] = api.variables.map(|name| environment.get(name).map(str::trim));
+    pub fn new(
+        api: &'static Api,
+        option: Option<&str>,
+        environment: &Environment,
+    ) -> Result<Self, Failure> {
+        let [address, user_info, token] = api
+            .variables
+            .map(|name| environment.get(name).map(str::trim));
         let fail = |message| Failure::new(message, api.address_help);
-        let address = option.or(address).ok_or_else(|| fail("the address of the registry is not set"))?;
+        let address = option
+            .or(address)
+            .ok_or_else(|| fail("the address of the registry is not set"))?;
         let (scheme, rest) = address.split_once("://").unwrap_or_default();
         // Generated passwords often contain a `/` that nobody has encoded.
         let (user, host) = rest.rsplit_once('@').unzip();
-        let host = host.unwrap_or(rest).trim_end_matches('/').trim_end_matches(api.prefix);
+        let host = host
+            .unwrap_or(rest)
+            .trim_end_matches('/')
+            .trim_end_matches(api.prefix);
         let base = format!("{scheme}://{host}{}", api.prefix);
         // What follows a `:` is a port, and not a password without a host.
         let is_plain =
             |uri: Uri| uri.port().is_some() || uri.host() == uri.authority().map(Authority::as_str);
         let is_valid = !host.contains(['?', '#']) && base.parse().is_ok_and(is_plain);
         if !is_valid || !["http", "https"].contains(&scheme) {
-            return Err(fail("the address of the registry is not an `http://` or `https://` URL"));
+            return Err(fail(
+                "the address of the registry is not an `http://` or `https://` URL",
+            ));
         }
 
         let user = user.map(|user| percent_decode_str(user).decode_utf8_lossy());
         let user = user.as_deref().or(user_info);
         let basic = user.map(|user| STANDARD.encode(user));
         let password = user.map(|user| user.split_once(':').map_or(user, |(_, password)| password));
-        let secrets = [basic.as_deref(), password, token].into_iter().flatten().filter(|it| !it.is_empty());
-        let authorization =
-            basic.as_ref().map(|it| format!("Basic {it}")).or(token.map(|it| format!("Bearer {it}")));
-        Ok(Self { api, base, secrets: secrets.map(str::to_owned).collect(), authorization })
+        let secrets = [basic.as_deref(), password, token]
+            .into_iter()
+            .flatten()
+            .filter(|it| !it.is_empty());
+        let authorization = basic
+            .as_ref()
+            .map(|it| format!("Basic {it}"))
+            .or(token.map(|it| format!("Bearer {it}")));
+        Ok(Self {
+            api,
+            base,
+            secrets: secrets.map(str::to_owned).collect(),
+            authorization,
+        })
     }
 
     /// A text from the server without the credentials, which it may repeat.
     pub fn redact(&self, text: &str) -> String {
-        self.secrets.iter().fold(text.to_owned(), |text, secret| text.replace(secret, "***"))
+        self.secrets
+            .iter()
+            .fold(text.to_owned(), |text, secret| text.replace(secret, "***"))
     }
 }

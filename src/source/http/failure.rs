@@ -17,22 +17,41 @@ pub struct Failure {
 
 impl Failure {
     pub fn new(why: impl Into<String>, help: impl Into<String>) -> Self {
-        Self { status: None, code: None, why: why.into(), url: None, help: help.into() }
+        Self {
+            status: None,
+            code: None,
+            why: why.into(),
+            url: None,
+            help: help.into(),
+        }
     }
 
     pub(super) fn help(self, help: &str) -> Self {
-        Self { help: help.to_owned(), ..self }
+        Self {
+            help: help.to_owned(),
+            ..self
+        }
     }
 
     /// Says what else helps if the credentials do not allow the request.
     pub fn if_denied(self, help: &str) -> Self {
         let is_denied = matches!(self.status, Some(401 | 403));
-        if is_denied { Self { help: format!("{help}, or {}", self.help), ..self } } else { self }
+        if is_denied {
+            Self {
+                help: format!("{help}, or {}", self.help),
+                ..self
+            }
+        } else {
+            self
+        }
     }
 
     /// The error of the source that needed the answer.
     pub fn at(self, input: &Origin) -> InputError {
-        let request = self.url.map(|url| format!("cannot read {url}: ")).unwrap_or_default();
+        let request = self
+            .url
+            .map(|url| format!("cannot read {url}: "))
+            .unwrap_or_default();
         InputError::new(ErrorKind::Registry, input, request + &self.why).help(self.help)
     }
 }
@@ -46,7 +65,10 @@ pub trait Optional<T> {
 impl<T> Optional<T> for Result<T, Failure> {
     fn unless(self, statuses: &[u16]) -> Result<Option<T>, Failure> {
         match self {
-            Err(Failure { status: Some(status), .. }) if statuses.contains(&status) => Ok(None),
+            Err(Failure {
+                status: Some(status),
+                ..
+            }) if statuses.contains(&status) => Ok(None),
             answer => answer.map(Some),
         }
     }

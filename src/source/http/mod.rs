@@ -34,14 +34,25 @@ pub struct Registries {
 
 impl Registries {
     /// The server that has a topic or subject.
-    pub(super) fn server(&self, locator: &Locator, environment: &Environment) -> Result<&Server, Failure> {
+    pub(super) fn server(
+        &self,
+        locator: &Locator,
+        environment: &Environment,
+    ) -> Result<&Server, Failure> {
         let [pulsar, confluent] = &*self.servers;
-        let (server, api) =
-            if matches!(locator, Locator::Topic(_)) { (pulsar, &PULSAR) } else { (confluent, &CONFLUENT) };
+        let (server, api) = if matches!(locator, Locator::Topic(_)) {
+            (pulsar, &PULSAR)
+        } else {
+            (confluent, &CONFLUENT)
+        };
         let open = || {
             let address = Address::new(api, self.address.as_deref(), environment)?;
             let timeout = self.timeout.unwrap_or(Duration::from_secs(30));
-            Ok(Server::new(address, tls::config(&self.client_cert)?, timeout))
+            Ok(Server::new(
+                address,
+                tls::config(&self.client_cert)?,
+                timeout,
+            ))
         };
         server.get_or_init(open).as_ref().map_err(Failure::clone)
     }

@@ -15,8 +15,16 @@ use crate::source::file_tree::FileTree;
 
 /// The nearest files that define what a schema lacks, directly or indirectly. The `-I` directories come last. A type that no file
 /// defines is reported when the schema is parsed.
-pub fn avro_files(context: &Context<'_>, tree: &FileTree, path: &Path, text: &[u8]) -> Result<Vec<AvroFile>> {
-    let Names { defined, mut missing } = Names::of(text).unwrap_or_default();
+pub fn avro_files(
+    context: &Context<'_>,
+    tree: &FileTree,
+    path: &Path,
+    text: &[u8],
+) -> Result<Vec<AvroFile>> {
+    let Names {
+        defined,
+        mut missing,
+    } = Names::of(text).unwrap_or_default();
     if missing.is_empty() {
         return Ok(Vec::new());
     }
@@ -25,14 +33,23 @@ pub fn avro_files(context: &Context<'_>, tree: &FileTree, path: &Path, text: &[u
     for directory in &context.inputs.proto_paths {
         indexes.push(context.avro_in_directory(directory)?);
     }
-    let shared = |file: &Path| file.iter().zip(&from).take_while(|(one, other)| one == other).count();
+    let shared = |file: &Path| {
+        file.iter()
+            .zip(&from)
+            .take_while(|(one, other)| one == other)
+            .count()
+    };
     let distance = |file: &&PathBuf| (Reverse(shared(file)), file.iter().count());
     let mut known: HashSet<&String> = defined.iter().collect();
     let (mut imports, mut size) = (Vec::new(), 0);
     let (user, max_size) = (tree.origin(path), context.inputs.max_size);
     while let Some(name) = missing.pop() {
-        let found = indexes.iter().find_map(|it| Some((it, it.defining(&name).min_by_key(distance)?)));
-        let Some((index, file)) = found.filter(|_| !known.contains(&name)) else { continue };
+        let found = indexes
+            .iter()
+            .find_map(|it| Some((it, it.defining(&name).min_by_key(distance)?)));
+        let Some((index, file)) = found.filter(|_| !known.contains(&name)) else {
+            continue;
+        };
         known.extend(&index.files[file].defined);
         missing.extend_from_slice(&index.files[file].missing);
         let (origin, bytes) = index.import(file, &user, max_size)?;
@@ -46,7 +63,10 @@ pub fn avro_files(context: &Context<'_>, tree: &FileTree, path: &Path, text: &[u
 /// The index of the repository that has a file, or else that of its directory, and the path of the file there.
 fn around(context: &Context<'_>, tree: &FileTree, path: &Path) -> Result<(Rc<AvroIndex>, PathBuf)> {
     if let Some(snapshot) = tree.snapshot() {
-        return Ok((context.avro_in_git(&snapshot.repository, Some(snapshot))?, path.to_owned()));
+        return Ok((
+            context.avro_in_git(&snapshot.repository, Some(snapshot))?,
+            path.to_owned(),
+        ));
     }
     if let Some((repository, inside)) = context.repositories.around(path)? {
         let index = context.avro_in_git(&repository, None)?;
@@ -55,5 +75,8 @@ fn around(context: &Context<'_>, tree: &FileTree, path: &Path) -> Result<(Rc<Avr
         }
     }
     let directory = Path::new(".").join(path.parent().unwrap_or(path));
-    Ok((context.avro_in_directory(&directory)?, path.file_name().unwrap_or_default().into()))
+    Ok((
+        context.avro_in_directory(&directory)?,
+        path.file_name().unwrap_or_default().into(),
+    ))
 }

@@ -37,8 +37,16 @@ pub enum Own {
 ///
 /// Missing imports are no errors: if a type is missing, only its name is compared. Fails if none of the own files can be
 /// compared. The error then contains all errors of all files.
-pub fn load(own: Own, resolver: &Resolver<'_>, input: &Origin) -> Result<Arc<FileSet>, Vec<InputError>> {
-    let mut loader = Loader { input, resolver, found: Found::default() };
+pub fn load(
+    own: Own,
+    resolver: &Resolver<'_>,
+    input: &Origin,
+) -> Result<Arc<FileSet>, Vec<InputError>> {
+    let mut loader = Loader {
+        input,
+        resolver,
+        found: Found::default(),
+    };
     let is_tree = matches!(own, Own::Files(..));
     let queue = loader.queue(own)?;
     let names = queue.iter().map(|it| Arc::clone(&it.name)).collect_vec();
@@ -46,11 +54,17 @@ pub fn load(own: Own, resolver: &Resolver<'_>, input: &Origin) -> Result<Arc<Fil
     resolver.forget_files();
     let mut files = loader.found.link(&names, input);
     files.is_tree = is_tree;
-    if files.own().iter().any(|file| !files.pool()[*file].is_broken) {
+    if files
+        .own()
+        .iter()
+        .any(|file| !files.pool()[*file].is_broken)
+    {
         return Ok(Arc::new(files));
     }
     if files.broken().is_empty() {
-        return Err(InputError::new(ErrorKind::NoSchema, input, "contains no `.proto` files").into());
+        return Err(
+            InputError::new(ErrorKind::NoSchema, input, "contains no `.proto` files").into(),
+        );
     }
     Err(files.errors())
 }
@@ -105,14 +119,17 @@ struct Found {
 impl Loader<'_, '_> {
     /// Names the own files.
     fn queue(&mut self, own: Own) -> Result<Vec<Unread>> {
-        let Self { found, resolver, .. } = self;
+        let Self {
+            found, resolver, ..
+        } = self;
         match own {
             Own::Files(files) => {
                 // Large inputs need less memory if their tables do not grow step by step.
                 found.files.reserve(files.len());
                 found.texts.reserve(files.len());
-                let unread =
-                    |(name, place)| Ok(found.add_own(name, Some(resolver.text(&place)?), Some(place)));
+                let unread = |(name, place)| {
+                    Ok(found.add_own(name, Some(resolver.text(&place)?), Some(place)))
+                };
                 files.into_iter().map(unread).collect()
             }
             Own::Text(name, place, mut texts) => {
@@ -134,7 +151,10 @@ impl Loader<'_, '_> {
                 || parallel::map(batch, 8, |file| (parse(&file, input), file)),
                 || self.add_all(parsed),
             );
-            imported?.into_iter().rev().for_each(|file| queue.push_front(file));
+            imported?
+                .into_iter()
+                .rev()
+                .for_each(|file| queue.push_front(file));
             parsed = next;
         }
         Ok(())
@@ -154,19 +174,34 @@ impl Loader<'_, '_> {
         self.found.size += parsed.size as u64;
         self.found.declared = self.found.declared.saturating_add(parsed.declared);
         self.check_limits()?;
-        let Unread { name, text, place, .. } = file;
-        self.found.texts.extend(text.map(|text| (Arc::clone(&name), text)));
+        let Unread {
+            name, text, place, ..
+        } = file;
+        self.found
+            .texts
+            .extend(text.map(|text| (Arc::clone(&name), text)));
         if !parsed.errors.is_empty() {
-            let most = if self.found.errors.len() >= MAX_ERRORS { 1 } else { MAX_ERRORS };
+            let most = if self.found.errors.len() >= MAX_ERRORS {
+                1
+            } else {
+                MAX_ERRORS
+            };
             let errors = parsed.errors.into_iter().take(most).collect();
             self.found.errors.push(BrokenFile { name, errors });
             return Ok(());
         }
 
-        let root = place.as_ref().and_then(|place| import_root(&place.path, parsed.declarations.package()));
+        let root = place
+            .as_ref()
+            .and_then(|place| import_root(&place.path, parsed.declarations.package()));
         let mut declarations = parsed.declarations;
         for (import, span) in declarations.imports_mut().iter_mut().zip(parsed.imports) {
-            import.resolve(self.import(&import.written, (place.as_ref(), root), (&name, span), new)?);
+            import.resolve(self.import(
+                &import.written,
+                (place.as_ref(), root),
+                (&name, span),
+                new,
+            )?);
         }
         self.found.files.push(declarations);
         Ok(())
@@ -174,12 +209,22 @@ impl Loader<'_, '_> {
 
     fn check_limits(&self) -> Result<()> {
         if self.found.taken.len() > MAX_FILES {
-            return Err(too_large(self.input, format!("has more than {MAX_FILES} files with its imports")));
+            return Err(too_large(
+                self.input,
+                format!("has more than {MAX_FILES} files with its imports"),
+            ));
         }
         if self.found.declared > MAX_DECLARED {
-            return Err(too_large(self.input, format!("its files declare {TOO_MANY}")));
+            return Err(too_large(
+                self.input,
+                format!("its files declare {TOO_MANY}"),
+            ));
         }
-        self.resolver.context.inputs.max_size.check(self.found.size, self.input)
+        self.resolver
+            .context
+            .inputs
+            .max_size
+            .check(self.found.size, self.input)
     }
 
     /// The name of the file that an import means, or `None` if there is none. A new file is added to `new`.
@@ -200,7 +245,11 @@ impl Loader<'_, '_> {
             if let Some(known) = found.names.get(&file) {
                 return Ok(Some(Arc::clone(known)));
             }
-            (found.unused_name(import, &file), Some(self.resolver.text(&file)?), Some(file))
+            (
+                found.unused_name(import, &file),
+                Some(self.resolver.text(&file)?),
+                Some(file),
+            )
         } else if syntax::bundled(import).is_none() {
             return Ok(None);
         } else if let Some(known) = found.taken.get(import) {
@@ -209,16 +258,31 @@ impl Loader<'_, '_> {
             (import.into(), None, None)
         };
         found.add_name(&name, place.as_ref());
-        new.push(Unread { name: Arc::clone(&name), text, place, from: Some((Arc::clone(from), span)) });
+        new.push(Unread {
+            name: Arc::clone(&name),
+            text,
+            place,
+            from: Some((Arc::clone(from), span)),
+        });
         Ok(Some(name))
     }
 
     /// Reports an unreadable file at the import statement for it.
     fn cannot_import(&self, error: InputError, file: &Unread) -> InputError {
-        let Some((from, span)) = &file.from else { return error };
-        let message = format!("cannot import `{}`: {}", wording::cut(&file.name), error.message);
+        let Some((from, span)) = &file.from else {
+            return error;
+        };
+        let message = format!(
+            "cannot import `{}`: {}",
+            wording::cut(&file.name),
+            error.message
+        );
         let location = self.found.texts.get(from).map(|text| text.location(*span));
-        InputError { message, location, ..error }
+        InputError {
+            message,
+            location,
+            ..error
+        }
     }
 }
 
@@ -226,21 +290,33 @@ impl Found {
     /// A name for an imported file. The same import may mean different files in different directories.
     fn unused_name(&self, import: &str, file: &Place) -> Arc<str> {
         let numbered = (2..).map(|number| format!("{import} ({number})").into());
-        let mut names = [import.into(), file.path.clone()].into_iter().chain(numbered);
-        names.find(|name| !self.taken.contains(name)).unwrap_or_default()
+        let mut names = [import.into(), file.path.clone()]
+            .into_iter()
+            .chain(numbered);
+        names
+            .find(|name| !self.taken.contains(name))
+            .unwrap_or_default()
     }
 
     fn add_name(&mut self, name: &Arc<str>, place: Option<&Place>) {
         self.taken.insert(Arc::clone(name));
-        self.names.extend(place.map(|place| (place.clone(), Arc::clone(name))));
+        self.names
+            .extend(place.map(|place| (place.clone(), Arc::clone(name))));
     }
 
     fn add_own(&mut self, name: String, text: Option<SourceText>, place: Option<Place>) -> Unread {
-        self.prefix =
-            self.prefix.take().or_else(|| Some(place.as_ref()?.path.strip_suffix(&name)?.to_owned()));
+        self.prefix = self
+            .prefix
+            .take()
+            .or_else(|| Some(place.as_ref()?.path.strip_suffix(&name)?.to_owned()));
         let name = name.into();
         self.add_name(&name, place.as_ref());
-        Unread { name, text, place, from: None }
+        Unread {
+            name,
+            text,
+            place,
+            from: None,
+        }
     }
 
     /// Links all files. `own` are the names of those that the input consists of.
@@ -266,34 +342,72 @@ fn parse(file: &Unread, input: &Origin) -> Result<ParsedFile> {
         None => Cow::Borrowed(syntax::bundled(&file.name).unwrap_or_default().as_bytes()),
     };
     // Texts without a place come from a registry, perhaps through standard input.
-    if let Some(parsed) = file.place.is_none().then(|| decode(&file.name, &bytes)).flatten() {
+    if let Some(parsed) = file
+        .place
+        .is_none()
+        .then(|| decode(&file.name, &bytes))
+        .flatten()
+    {
         return Ok(parsed);
     }
-    let parse = if file.place.is_some() { syntax::parse } else { syntax::parse_generated };
+    let parse = if file.place.is_some() {
+        syntax::parse
+    } else {
+        syntax::parse_generated
+    };
     let parsed = parse(&file.name, &bytes);
     if parsed.declared > MAX_DECLARED {
         return Err(too_large(input, format!("its files declare {TOO_MANY}")));
     }
     let origin = file.text.as_ref().map_or(input, |text| &text.origin);
     let errors = syntax_errors(&parsed.errors, &bytes, origin, input);
-    let (declarations, Parsed { imports, declared, .. }) =
-        (Declarations::named(&parsed.file, Arc::clone(&file.name), true), parsed);
-    Ok(ParsedFile { declarations, imports, errors, size: bytes.len(), declared })
+    let (
+        declarations,
+        Parsed {
+            imports, declared, ..
+        },
+    ) = (
+        Declarations::named(&parsed.file, Arc::clone(&file.name), true),
+        parsed,
+    );
+    Ok(ParsedFile {
+        declarations,
+        imports,
+        errors,
+        size: bytes.len(),
+        declared,
+    })
 }
 
 /// Reads a `FileDescriptorProto` in base64, which Confluent's clients upload instead of a source.
 fn decode(name: &Arc<str>, text: &[u8]) -> Option<ParsedFile> {
-    let bytes = base_64::decode(text).ok().filter(|bytes| !bytes.is_empty())?;
+    let bytes = base_64::decode(text)
+        .ok()
+        .filter(|bytes| !bytes.is_empty())?;
     let (file, declared) = decode_file(&bytes).ok()?;
     let mut declarations = Declarations::named(&file, Arc::clone(name), false);
     let imports = vec![Span::default(); declarations.imports_mut().len()];
-    Some(ParsedFile { declarations, imports, errors: Vec::new(), size: text.len(), declared })
+    Some(ParsedFile {
+        declarations,
+        imports,
+        errors: Vec::new(),
+        size: text.len(),
+        declared,
+    })
 }
 
-fn syntax_errors(errors: &[Diagnostic], bytes: &[u8], file: &Origin, input: &Origin) -> Vec<InputError> {
+fn syntax_errors(
+    errors: &[Diagnostic],
+    bytes: &[u8],
+    file: &Origin,
+    input: &Origin,
+) -> Vec<InputError> {
     let lines = LazyCell::new(|| Lines::new(bytes));
     let error = |error: &Diagnostic| InputError {
-        help: error.help.as_deref().map(|help| wording::shorten(help.to_owned())),
+        help: error
+            .help
+            .as_deref()
+            .map(|help| wording::shorten(help.to_owned())),
         location: Some(lines.locate(file, bytes, error.span.range())),
         ..InputError::new(ErrorKind::InvalidSchema, input, &*error.message)
     };

@@ -24,7 +24,9 @@ use crate::source::file_index::{FileIndex, directories};
 use crate::source::file_tree::FileTree;
 use crate::source::git::Snapshot;
 use crate::source::inputs::Inputs;
-use crate::source::paths::{absolute_path, is_in_git_directory, path_below, relative_to, repository_top};
+use crate::source::paths::{
+    absolute_path, is_in_git_directory, path_below, relative_to, repository_top,
+};
 
 /// For fewer files, asking git what has changed takes longer than reading them all from git.
 pub const MANY_FILES: usize = 200;
@@ -40,7 +42,11 @@ pub struct Place {
 
 impl Place {
     fn new(tree: usize, directory: &str, file: &str) -> Self {
-        let path = if directory.is_empty() { file.into() } else { [directory, "/", file].concat().into() };
+        let path = if directory.is_empty() {
+            file.into()
+        } else {
+            [directory, "/", file].concat().into()
+        };
         Self { tree, path }
     }
 
@@ -79,8 +85,16 @@ struct Tree {
 impl Tree {
     /// Paths are shown relative to the working directory if the path that the user typed is relative.
     fn on_disk(top: PathBuf, typed: &Path) -> Self {
-        let working = if typed.is_absolute() { None } else { env::current_dir().ok() };
-        Self { files: FileTree::DISK, top, working }
+        let working = if typed.is_absolute() {
+            None
+        } else {
+            env::current_dir().ok()
+        };
+        Self {
+            files: FileTree::DISK,
+            top,
+            working,
+        }
     }
 
     /// Where to read a file.
@@ -95,7 +109,11 @@ impl Tree {
 
     /// The path of a file or directory from the top. `None` if it is elsewhere, or not UTF-8.
     fn inside(&self, path: &Path) -> Option<Arc<str>> {
-        let path = if self.files.0.is_some() { path.to_owned() } else { path_below(&self.top, path)? };
+        let path = if self.files.0.is_some() {
+            path.to_owned()
+        } else {
+            path_below(&self.top, path)?
+        };
         let parts: Option<Vec<&str>> = path.iter().map(|part| part.to_str()).collect();
         Some(parts?.join("/").into())
     }
@@ -105,13 +123,28 @@ impl<'a> Resolver<'a> {
     /// The resolver for files in a directory, which is the working directory for standard input.
     pub fn new(context: &'a Context<'a>, files: &FileTree, directory: &Path) -> Result<Self> {
         let tree = match files.snapshot() {
-            Some(_) => Tree { files: files.clone(), top: PathBuf::new(), working: None },
+            Some(_) => Tree {
+                files: files.clone(),
+                top: PathBuf::new(),
+                working: None,
+            },
             None => Tree::on_disk(top_of(directory, context.inputs), directory),
         };
         let (directories, index, files, changed, real_directories) = Default::default();
-        let mut out =
-            Self { context, trees: vec![tree], directories, index, files, changed, real_directories };
-        context.inputs.proto_paths.iter().try_for_each(|path| out.add_directory(path))?;
+        let mut out = Self {
+            context,
+            trees: vec![tree],
+            directories,
+            index,
+            files,
+            changed,
+            real_directories,
+        };
+        context
+            .inputs
+            .proto_paths
+            .iter()
+            .try_for_each(|path| out.add_directory(path))?;
         Ok(out)
     }
 
@@ -127,13 +160,20 @@ impl<'a> Resolver<'a> {
         } else {
             // A symbolic link may lead out of the repository.
             let real = disk::real(path)?.filter(|real| real.is_dir());
-            real.and_then(|real| self.trees[0].inside(&real)).map(|_| path.to_owned())
+            real.and_then(|real| self.trees[0].inside(&real))
+                .map(|_| path.to_owned())
         };
         if let Some(path) = inside.and_then(|path| self.trees[0].inside(&path)) {
             self.directories.push(Place { tree: 0, path });
         } else if disk::is_dir(path)? {
-            self.directories.push(Place { tree: self.trees.len(), path: Arc::default() });
-            self.trees.push(Tree::on_disk(absolute_path(path).unwrap_or_else(|| path.to_owned()), path));
+            self.directories.push(Place {
+                tree: self.trees.len(),
+                path: Arc::default(),
+            });
+            self.trees.push(Tree::on_disk(
+                absolute_path(path).unwrap_or_else(|| path.to_owned()),
+                path,
+            ));
         } else {
             let message = format!("the import directory `{}` does not exist", path.display());
             return Err(InputError::new(ErrorKind::Usage, &path.into(), message));
@@ -144,11 +184,18 @@ impl<'a> Resolver<'a> {
     /// Prepares for reading these files, so that they are not looked up again.
     pub fn add_files(&self, files: &[(String, Place)]) -> Result<()> {
         let is_large = files.len() >= MANY_FILES;
-        if let Some(snapshot) = self.snapshot().filter(|it| is_large && it.repository.top.is_some()) {
+        if let Some(snapshot) = self
+            .snapshot()
+            .filter(|it| is_large && it.repository.top.is_some())
+        {
             let changed = snapshot.changed_in(None)?;
             self.changed.get_or_init(|| changed);
         }
-        self.files.borrow_mut().extend(files.iter().map(|(_, file)| (file.clone(), Some(file.clone()))));
+        self.files.borrow_mut().extend(
+            files
+                .iter()
+                .map(|(_, file)| (file.clone(), Some(file.clone()))),
+        );
         Ok(())
     }
 
@@ -160,18 +207,33 @@ impl<'a> Resolver<'a> {
     /// A file or directory of the input. Fails if its path is not UTF-8.
     pub fn place(&self, path: &Path) -> Result<Place> {
         let tree = &self.trees[0];
-        let inside = tree.inside(path).ok_or_else(|| disk::not_utf8(&tree.files.origin(path)))?;
-        Ok(Place { tree: 0, path: inside })
+        let inside = tree
+            .inside(path)
+            .ok_or_else(|| disk::not_utf8(&tree.files.origin(path)))?;
+        Ok(Place {
+            tree: 0,
+            path: inside,
+        })
     }
 
     /// The schemas in a directory that git knows, with their paths from there. `None` if git cannot tell, because the directory
     /// is ignored or in no repository.
     pub fn known_sources(&self, directory: &Place) -> Result<Option<Vec<(String, Place)>>> {
-        let Some(index) = self.index()? else { return Ok(None) };
+        let Some(index) = self.index()? else {
+            return Ok(None);
+        };
         let Some(found) = index.below(&directory.path) else {
             return Ok(directory.path.is_empty().then(Vec::new));
         };
-        let with_place = |(name, path): (String, &str)| (name, Place { tree: 0, path: path.into() });
+        let with_place = |(name, path): (String, &str)| {
+            (
+                name,
+                Place {
+                    tree: 0,
+                    path: path.into(),
+                },
+            )
+        };
         Ok(Some(found.into_iter().map(with_place).collect()))
     }
 
@@ -183,23 +245,40 @@ impl<'a> Resolver<'a> {
             directory => file.path.strip_prefix(directory)?.strip_prefix('/'),
         };
         let name = || file.path.rsplit('/').next().unwrap_or_default();
-        self.directories.iter().find_map(inside).unwrap_or_else(name)
+        self.directories
+            .iter()
+            .find_map(inside)
+            .unwrap_or_else(name)
     }
 
     /// The file that an import in the file `from` means. Standard input and registry responses have no place. `root` is the
     /// directory where the imports of the file probably start. Only `-I` directories can replace built-in files.
-    pub fn find(&self, import: &str, from: Option<&Place>, root: Option<&str>) -> Result<Option<Place>> {
+    pub fn find(
+        &self,
+        import: &str,
+        from: Option<&Place>,
+        root: Option<&str>,
+    ) -> Result<Option<Place>> {
         if !is_import_path(import) {
             return Ok(None);
         }
-        let named = self.first_file(self.directories.iter().map(|directory| directory.join(import)), None)?;
+        let named = self.first_file(
+            self.directories
+                .iter()
+                .map(|directory| directory.join(import)),
+            None,
+        )?;
         if syntax::bundled(import).is_some() {
             return Ok(named);
         }
-        let Some(named) = named else { return self.find_nearest(import, from, root) };
+        let Some(named) = named else {
+            return self.find_nearest(import, from, root);
+        };
         // If the file has left the repository since the commit, today's version must not replace the old one.
         if let Some(snapshot) = self.snapshot().filter(|_| named.tree > 0)
-            && let Some(old) = self.find_nearest(import, from, root)?.filter(|old| old.tree == 0)
+            && let Some(old) = self
+                .find_nearest(import, from, root)?
+                .filter(|old| old.tree == 0)
             && snapshot.repository.lacks(Path::new(&*old.path))?
         {
             return Ok(Some(old));
@@ -208,21 +287,41 @@ impl<'a> Resolver<'a> {
     }
 
     /// Looks in the directories around `from`, and then in the whole repository.
-    fn find_nearest(&self, import: &str, from: Option<&Place>, root: Option<&str>) -> Result<Option<Place>> {
-        let top = Place { tree: 0, path: Arc::default() };
+    fn find_nearest(
+        &self,
+        import: &str,
+        from: Option<&Place>,
+        root: Option<&str>,
+    ) -> Result<Option<Place>> {
+        let top = Place {
+            tree: 0,
+            path: Arc::default(),
+        };
         let from = from.unwrap_or(&top);
-        let around =
-            root.into_iter().chain(directories(&from.path)).map(|it| Place::new(from.tree, it, import));
+        let around = root
+            .into_iter()
+            .chain(directories(&from.path))
+            .map(|it| Place::new(from.tree, it, import));
         if let Some(found) = self.first_file(around, Some(from))? {
             return Ok(Some(found));
         }
-        let index = self.index()?.filter(|index| from.tree > 0 || index.contains(&from.path));
-        let path = index.and_then(|index| index.find(import, if from.tree == 0 { &from.path } else { "" }));
-        Ok(path.map(|path| Place { tree: 0, path: path.into() }))
+        let index = self
+            .index()?
+            .filter(|index| from.tree > 0 || index.contains(&from.path));
+        let path = index
+            .and_then(|index| index.find(import, if from.tree == 0 { &from.path } else { "" }));
+        Ok(path.map(|path| Place {
+            tree: 0,
+            path: path.into(),
+        }))
     }
 
     /// The first of some places that has a file other than `not`.
-    fn first_file(&self, places: impl Iterator<Item = Place>, not: Option<&Place>) -> Result<Option<Place>> {
+    fn first_file(
+        &self,
+        places: impl Iterator<Item = Place>,
+        not: Option<&Place>,
+    ) -> Result<Option<Place>> {
         for place in places {
             let found = cached(&self.files, &place, || self.file(&place))?;
             if found.is_some() && found.as_ref() != not {
@@ -237,17 +336,28 @@ impl<'a> Resolver<'a> {
     fn file(&self, file: &Place) -> Result<Option<Place>> {
         let tree = &self.trees[file.tree];
         let path = tree.top.join(&*file.path);
-        let real = tree.files.snapshot().map_or_else(|| self.real_file(&path), |it| it.real_file(&path))?;
+        let real = tree
+            .files
+            .snapshot()
+            .map_or_else(|| self.real_file(&path), |it| it.real_file(&path))?;
         let Some(real) = real else { return Ok(None) };
         let trees = self.trees.iter().enumerate();
-        let mut alike = trees.filter(|(_, other)| other.files.0.is_some() == tree.files.0.is_some());
-        let found = alike.find_map(|(tree, other)| Some(Place { tree, path: other.inside(&real)? }));
+        let mut alike =
+            trees.filter(|(_, other)| other.files.0.is_some() == tree.files.0.is_some());
+        let found = alike.find_map(|(tree, other)| {
+            Some(Place {
+                tree,
+                path: other.inside(&real)?,
+            })
+        });
         Ok(found.filter(|found| !is_in_git_directory(Path::new(&*found.path))))
     }
 
     /// The path of a file on disk without symbolic links.
     fn real_file(&self, path: &Path) -> Result<Option<PathBuf>> {
-        let Some(file_type) = disk::file_type(path)?.filter(|it| !it.is_dir()) else { return Ok(None) };
+        let Some(file_type) = disk::file_type(path)?.filter(|it| !it.is_dir()) else {
+            return Ok(None);
+        };
         match path.parent().zip(path.file_name()) {
             Some((directory, name)) if !file_type.is_symlink() => {
                 let real = cached(&self.real_directories, directory, || disk::real(directory))?;
@@ -261,9 +371,16 @@ impl<'a> Resolver<'a> {
         if let Some(known) = self.index.get() {
             return Ok(known.as_deref());
         }
-        let on_disk =
-            || self.context.repositories.with_top(&self.trees[0].top)?.map(|it| it.sources()).transpose();
-        let index = self.snapshot().map_or_else(on_disk, |it| it.sources().map(Some))?;
+        let on_disk = || {
+            self.context
+                .repositories
+                .with_top(&self.trees[0].top)?
+                .map(|it| it.sources())
+                .transpose()
+        };
+        let index = self
+            .snapshot()
+            .map_or_else(on_disk, |it| it.sources().map(Some))?;
         Ok(self.index.get_or_init(|| index).as_deref())
     }
 
@@ -272,8 +389,12 @@ impl<'a> Resolver<'a> {
         let (tree, max_size) = (&self.trees[file.tree], self.context.inputs.max_size);
         let path = tree.path(&file.path);
         let origin = tree.files.editable(&path);
-        let is_unchanged = self.changed.get().is_some_and(|changed| !changed.contains(&*file.path));
-        let is_left_out = matches!(self.index.get(), Some(Some(it)) if it.left_out.contains(&*file.path));
+        let is_unchanged = self
+            .changed
+            .get()
+            .is_some_and(|changed| !changed.contains(&*file.path));
+        let is_left_out =
+            matches!(self.index.get(), Some(Some(it)) if it.left_out.contains(&*file.path));
         let from_git = |git: &Snapshot| git.read(Path::new(&*file.path), max_size);
         let on_disk = match tree.files.snapshot() {
             Some(snapshot) => match snapshot.repository.on_disk(&path).filter(|_| is_unchanged) {
@@ -286,7 +407,9 @@ impl<'a> Resolver<'a> {
             }
             None => path,
         };
-        Ok(SourceText::on_demand(origin, move || disk::read(&on_disk, max_size)))
+        Ok(SourceText::on_demand(origin, move || {
+            disk::read(&on_disk, max_size)
+        }))
     }
 }
 
@@ -298,9 +421,15 @@ fn top_of(directory: &Path, inputs: &Inputs) -> PathBuf {
     }
     let directory = absolute_path(directory).unwrap_or_else(|| directory.to_owned());
     let is_around = |above: &PathBuf| path_below(above, &directory).is_some();
-    let imports = inputs.proto_paths.iter().filter_map(|path| absolute_path(path)).filter(is_around);
+    let imports = inputs
+        .proto_paths
+        .iter()
+        .filter_map(|path| absolute_path(path))
+        .filter(is_around);
     let highest = imports.min_by_key(|path| path.components().count());
-    highest.or_else(|| absolute_path(&inputs.base).filter(is_around)).unwrap_or(directory)
+    highest
+        .or_else(|| absolute_path(&inputs.base).filter(is_around))
+        .unwrap_or(directory)
 }
 
 /// Whether an import path stays inside the directories.
@@ -315,9 +444,16 @@ mod tests {
 
     #[test]
     fn import_paths_stay_inside() {
-        for name in
-            ["../a.proto", "a/../b.proto", "/etc/passwd", "./a.proto", "a//b.proto", "a\\b.proto", "", "a/"]
-        {
+        for name in [
+            "../a.proto",
+            "a/../b.proto",
+            "/etc/passwd",
+            "./a.proto",
+            "a//b.proto",
+            "a\\b.proto",
+            "",
+            "a/",
+        ] {
             assert!(!is_import_path(name), "{name}");
         }
         assert!(is_import_path("shop/v1/..order.proto"));

@@ -23,32 +23,54 @@ type ByVersion<'r> = HashMap<(Option<&'r str>, Option<u64>), &'r Response>;
 type Files<'r> = BTreeMap<String, &'r Response>;
 
 /// Reads the versions in a response, oldest first. `resolver` finds the imports that the response does not contain.
-pub fn read<'r>(json: &[u8], file: &Version, resolver: impl Fn() -> Result<Resolver<'r>>) -> Result<History> {
+pub fn read<'r>(
+    json: &[u8],
+    file: &Version,
+    resolver: impl Fn() -> Result<Resolver<'r>>,
+) -> Result<History> {
     let (text, origin) = (envelope::to_utf8(json), &file.origin);
     let mut responses = parse_versions(&text, file)
         .map_err(|why| invalid(origin, format!("cannot read this registry response: {why}")))?;
     responses.sort_by_key(|response| response.version.unwrap_or(u64::MAX));
     // Deleted versions may lack their type.
-    let has = |is_source: bool| responses.iter().any(|it| it.stored.is_none() == is_source && !it.deleted);
+    let has = |is_source: bool| {
+        responses
+            .iter()
+            .any(|it| it.stored.is_none() == is_source && !it.deleted)
+    };
     if has(true) && has(false) {
-        return Err(invalid(origin, "contains both Protobuf sources and schemas of other types"));
+        return Err(invalid(
+            origin,
+            "contains both Protobuf sources and schemas of other types",
+        ));
     }
-    if has(true) || responses.iter().any(|response| !response.references.is_empty()) {
+    if has(true)
+        || responses
+            .iter()
+            .any(|response| !response.references.is_empty())
+    {
         let mut out = History::default();
         let own = own(&responses, origin, &mut out)?;
         out.append(of_subject(&own, &responses, &[], origin, &resolver()?)?);
         return Ok(out);
     }
     refuse_mixed(&responses.iter().collect::<Vec<_>>(), origin)?;
-    let notice =
-        responses.is_empty().then(|| format!("`{origin}` contains no versions; check the name of the topic"));
-    Ok(History { notices: notice.into_iter().collect(), ..without_references(responses, origin) })
+    let notice = responses
+        .is_empty()
+        .then(|| format!("`{origin}` contains no versions; check the name of the topic"));
+    Ok(History {
+        notices: notice.into_iter().collect(),
+        ..without_references(responses, origin)
+    })
 }
 
 /// Reads the versions that a running broker lists for a topic.
 pub(super) fn of_topic(versions: &[Box<RawValue>], topic: &Version) -> Result<History, String> {
     let mut responses = parse_list(versions.iter().map(|it| &**it).collect(), topic)?;
-    if responses.iter().any(|it| it.version.is_none() || !it.text.is_empty()) {
+    if responses
+        .iter()
+        .any(|it| it.version.is_none() || !it.text.is_empty())
+    {
         return Err("a schema lacks its type or version".to_owned());
     }
     responses.sort_by_key(|response| response.version);
@@ -57,23 +79,41 @@ pub(super) fn of_topic(versions: &[Box<RawValue>], topic: &Version) -> Result<Hi
 
 /// The history of a name that a live registry does not know. `what` says whether it is a topic or a subject.
 pub(super) fn unknown(origin: &Origin, what: &str, similar: Option<String>) -> History {
-    let correct = similar
-        .map_or("check the name; or if".into(), |it| format!("did you mean `{}`? Or if", wording::cut(&it)));
+    let correct = similar.map_or("check the name; or if".into(), |it| {
+        format!("did you mean `{}`? Or if", wording::cut(&it))
+    });
     let help = format!("{correct} it is yet to be created, accept this");
     let message = format!("the {what} `{origin}` does not exist");
     let change = not_compared::change(origin.to_string(), message, help);
-    History { changes: vec![change], may_be_first: true, ..History::default() }
+    History {
+        changes: vec![change],
+        may_be_first: true,
+        ..History::default()
+    }
 }
 
 fn without_references(responses: Vec<Response>, origin: &Origin) -> History {
     let mut out = History::default();
-    for Response { version, deleted, subject, stored, .. } in responses {
+    for Response {
+        version,
+        deleted,
+        subject,
+        stored,
+        ..
+    } in responses
+    {
         if deleted {
             // In Pulsar, which has no subjects, a deleted version deletes all versions before it.
-            out.append(History { restarts: subject.is_none(), ..History::default() });
+            out.append(History {
+                restarts: subject.is_none(),
+                ..History::default()
+            });
             out.skip(with_version(origin, version), "deleted");
         } else if let Some(schema) = stored {
-            out.versions.push(Input::new(Arc::clone(&schema.version), Ok(Content::Stored(schema))));
+            out.versions.push(Input::new(
+                Arc::clone(&schema.version),
+                Ok(Content::Stored(schema)),
+            ));
         }
     }
     out
@@ -89,28 +129,50 @@ pub(super) fn of_subject(
 ) -> Result<History> {
     let mut out = History::default();
     // Of several with the same key, the last one stays.
-    let versions = responses.iter().flat_map(|it| [(None, it), (it.version, it)]);
-    let by_version: ByVersion<'_> =
-        versions.map(|(number, it)| ((it.subject.as_deref(), number), it)).collect();
+    let versions = responses
+        .iter()
+        .flat_map(|it| [(None, it), (it.version, it)]);
+    let by_version: ByVersion<'_> = versions
+        .map(|(number, it)| ((it.subject.as_deref(), number), it))
+        .collect();
 
     let (mut size, mut declared) = (0, 0);
     for response in own {
-        let subject = response.subject.as_deref().filter(|subject| is_import_path(subject));
-        let extension = if response.stored.is_none() { "proto" } else { "avsc" };
+        let subject = response
+            .subject
+            .as_deref()
+            .filter(|subject| is_import_path(subject));
+        let extension = if response.stored.is_none() {
+            "proto"
+        } else {
+            "avsc"
+        };
         let name = format!("{}.{extension}", subject.unwrap_or("schema"));
         let files = with_references(&name, response, &by_version);
         // The limits count a shared reference once for each version.
-        size += files.values().map(|file| file.text.len() as u64).sum::<u64>();
+        size += files
+            .values()
+            .map(|file| file.text.len() as u64)
+            .sum::<u64>();
         resolver.context.inputs.max_size.check(size, origin)?;
-        let version = Arc::new(Version { origin: origin.clone(), number: response.version });
+        let version = Arc::new(Version {
+            origin: origin.clone(),
+            number: response.version,
+        });
         let references = files.values().flat_map(|file| &file.references);
-        let missing = references.filter(|it| !by_version.contains_key(&(it.subject.as_deref(), it.version)));
-        let missing: Vec<_> = missing.filter(|it| syntax::bundled(&it.name).is_none()).collect();
+        let missing =
+            references.filter(|it| !by_version.contains_key(&(it.subject.as_deref(), it.version)));
+        let missing: Vec<_> = missing
+            .filter(|it| syntax::bundled(&it.name).is_none())
+            .collect();
         let content = read_version(name, files, built_in, &version, resolver);
         // An Avro schema cannot even be read without its references, so it has no place in the history.
         let is_left_out = content.is_err() && !missing.is_empty();
         let existing = (!is_left_out).then(|| Arc::clone(&version));
-        let change = |it| FileChange { existing: existing.clone(), ..missing_reference(it, &version) };
+        let change = |it| FileChange {
+            existing: existing.clone(),
+            ..missing_reference(it, &version)
+        };
         out.changes.extend(missing.into_iter().map(change));
         if is_left_out {
             out.may_be_first = true;
@@ -128,21 +190,36 @@ pub(super) fn of_subject(
 }
 
 /// The responses that are neither deleted nor referenced by another subject.
-fn own<'r>(responses: &'r [Response], origin: &Origin, out: &mut History) -> Result<Vec<&'r Response>> {
+fn own<'r>(
+    responses: &'r [Response],
+    origin: &Origin,
+    out: &mut History,
+) -> Result<Vec<&'r Response>> {
     let mut referenced = HashSet::new();
     for response in responses {
-        let subjects = response.references.iter().map(|reference| &reference.subject);
-        referenced.extend(subjects.filter(|subject| subject.is_some() && **subject != response.subject));
+        let subjects = response
+            .references
+            .iter()
+            .map(|reference| &reference.subject);
+        referenced
+            .extend(subjects.filter(|subject| subject.is_some() && **subject != response.subject));
     }
-    let (others, mut own): (Vec<_>, Vec<_>) =
-        responses.iter().partition(|it| referenced.contains(&it.subject));
+    let (others, mut own): (Vec<_>, Vec<_>) = responses
+        .iter()
+        .partition(|it| referenced.contains(&it.subject));
     if own.is_empty() {
-        return Err(invalid(origin, "its subjects reference each other in a cycle"));
+        return Err(invalid(
+            origin,
+            "its subjects reference each other in a cycle",
+        ));
     }
     refuse_mixed(&own, origin)?;
     for response in others {
         let subject = wording::cut(response.subject.as_deref().unwrap_or_default());
-        out.skip(with_version(format!("{origin}#{subject}"), response.version), "only a reference");
+        out.skip(
+            with_version(format!("{origin}#{subject}"), response.version),
+            "only a reference",
+        );
     }
     for response in own.extract_if(.., |response| response.deleted) {
         out.skip(with_version(origin, response.version), "deleted");
@@ -161,20 +238,44 @@ fn read_version(
     let origin = |name: &str| version.origin.part(&format!("#{name}"));
     let own = files[&name];
     if own.stored.is_some() {
-        let all = [(&name, &own)].into_iter().chain(files.iter().filter(|(other, _)| **other != name));
-        let all = all.map(|(name, file)| AvroFile::new(origin(name), file.text.clone())).collect();
-        return Ok(Content::Stored(StoredSchema::avro_file(Arc::clone(version), all)?));
+        let all = [(&name, &own)]
+            .into_iter()
+            .chain(files.iter().filter(|(other, _)| **other != name));
+        let all = all
+            .map(|(name, file)| AvroFile::new(origin(name), file.text.clone()))
+            .collect();
+        return Ok(Content::Stored(StoredSchema::avro_file(
+            Arc::clone(version),
+            all,
+        )?));
     }
-    let texts =
-        built_in.iter().cloned().chain(files.into_iter().map(|(name, file)| (name, file.text.clone())));
+    let texts = built_in.iter().cloned().chain(
+        files
+            .into_iter()
+            .map(|(name, file)| (name, file.text.clone())),
+    );
     let texts = texts.map(|(name, text)| (name.clone(), SourceText::embedded(origin(&name), text)));
-    imports::load(Own::Text(name, None, texts.collect()), resolver, &version.origin).map(Content::Files)
+    imports::load(
+        Own::Text(name, None, texts.collect()),
+        resolver,
+        &version.origin,
+    )
+    .map(Content::Files)
 }
 
 /// A source, and all sources that it references, directly or indirectly, by import path.
-fn with_references<'r>(name: &str, response: &'r Response, by_version: &ByVersion<'r>) -> Files<'r> {
+fn with_references<'r>(
+    name: &str,
+    response: &'r Response,
+    by_version: &ByVersion<'r>,
+) -> Files<'r> {
     let (mut files, mut open) = (Files::new(), vec![(name, response)]);
-    let found = |it: &'r Reference| Some((&*it.name, *by_version.get(&(it.subject.as_deref(), it.version))?));
+    let found = |it: &'r Reference| {
+        Some((
+            &*it.name,
+            *by_version.get(&(it.subject.as_deref(), it.version))?,
+        ))
+    };
     while let Some((name, response)) = open.pop() {
         if !files.contains_key(name) {
             files.insert(name.to_owned(), response);
@@ -186,21 +287,46 @@ fn with_references<'r>(name: &str, response: &'r Response, by_version: &ByVersio
 
 /// Fails unless the sorted responses are different versions of one subject.
 fn refuse_mixed(responses: &[&Response], origin: &Origin) -> Result<()> {
-    let subjects: BTreeSet<&str> =
-        responses.iter().filter_map(|response| response.subject.as_deref()).collect();
+    let subjects: BTreeSet<&str> = responses
+        .iter()
+        .filter_map(|response| response.subject.as_deref())
+        .collect();
     if subjects.len() > 1 {
-        let message = format!("contains several subjects: {}", wording::list(subjects.into_iter()));
-        return Err(invalid(origin, message).help("pass one subject, and the subjects that it references"));
+        let message = format!(
+            "contains several subjects: {}",
+            wording::list(subjects.into_iter())
+        );
+        return Err(
+            invalid(origin, message).help("pass one subject, and the subjects that it references")
+        );
     }
-    let repeated = responses.iter().filter_map(|response| response.version).duplicates().next();
-    repeated.map_or(Ok(()), |it| Err(invalid(origin, format!("contains version {it} more than once"))))
+    let repeated = responses
+        .iter()
+        .filter_map(|response| response.version)
+        .duplicates()
+        .next();
+    repeated.map_or(Ok(()), |it| {
+        Err(invalid(
+            origin,
+            format!("contains version {it} more than once"),
+        ))
+    })
 }
 
 /// No response contains a reference. A file with the same name is no substitute, because it may have changed since.
 fn missing_reference(reference: &Reference, version: &Version) -> FileChange {
-    let subject = format!("`{}`", wording::cut(reference.subject.as_deref().unwrap_or(&reference.name)));
-    let (name, subject) = (wording::cut(&reference.name), with_version(subject, reference.version));
-    let message = format!("{} references `{name}`, which it does not contain", version.name());
+    let subject = format!(
+        "`{}`",
+        wording::cut(reference.subject.as_deref().unwrap_or(&reference.name))
+    );
+    let (name, subject) = (
+        wording::cut(&reference.name),
+        with_version(subject, reference.version),
+    );
+    let message = format!(
+        "{} references `{name}`, which it does not contain",
+        version.name()
+    );
     let help = match version.origin {
         Origin::Registry(_) => format!("restore {subject} in the registry, or accept this"),
         _ => format!("append the response for {subject} to those that reference it"),
@@ -209,7 +335,10 @@ fn missing_reference(reference: &Reference, version: &Version) -> FileChange {
 }
 
 fn with_version(name: impl std::fmt::Display, number: Option<u64>) -> String {
-    number.map_or_else(|| name.to_string(), |number| format!("{name} (version {number})"))
+    number.map_or_else(
+        || name.to_string(),
+        |number| format!("{name} (version {number})"),
+    )
 }
 
 fn invalid(origin: &Origin, message: impl Into<String>) -> InputError {

@@ -27,14 +27,20 @@ pub(super) fn fetch(
         let error = InputError::new(ErrorKind::Usage, origin, "only `audit` takes a pattern");
         return Err(error.help("name one topic or subject"));
     }
-    let server = inputs.registries.server(locator, &inputs.environment).map_err(|it| it.at(origin))?;
+    let server = inputs
+        .registries
+        .server(locator, &inputs.environment)
+        .map_err(|it| it.at(origin))?;
     match locator {
-        Locator::Topic(topic) => {
-            pulsar::fetch(server, topic, origin, strategy, proposed.is_some()).map_err(|it| it.at(origin))
+        Locator::Topic(topic) => pulsar::fetch(server, topic, origin, strategy, proposed.is_some())
+            .map_err(|it| it.at(origin)),
+        Locator::Subject(name) => confluent::Subject {
+            context,
+            server,
+            name,
+            origin,
         }
-        Locator::Subject(name) => {
-            confluent::Subject { context, server, name, origin }.fetch(strategy, proposed)
-        }
+        .fetch(strategy, proposed),
     }
 }
 
@@ -48,18 +54,24 @@ pub fn expand(locator: &Locator, inputs: &Inputs) -> Result<Vec<Source>> {
         return Ok(vec![Source::Registry(locator.clone())]);
     }
     let origin = &locator.origin();
-    let server = inputs.registries.server(locator, &inputs.environment).map_err(|it| it.at(origin))?;
+    let server = inputs
+        .registries
+        .server(locator, &inputs.environment)
+        .map_err(|it| it.at(origin))?;
     let found = match locator {
         Locator::Topic(it) => {
             pulsar::topics(server, it).map(|all| all.into_iter().map(Locator::Topic).collect())
         }
-        Locator::Subject(it) => {
-            confluent::subjects(server, it).map(|all| all.into_iter().map(Locator::Subject).collect())
-        }
+        Locator::Subject(it) => confluent::subjects(server, it)
+            .map(|all| all.into_iter().map(Locator::Subject).collect()),
     };
     let found: Vec<Locator> = found.map_err(|it| it.at(origin))?;
     if found.is_empty() {
-        let error = InputError::new(ErrorKind::NotFound, origin, "nothing in the registry matches this");
+        let error = InputError::new(
+            ErrorKind::NotFound,
+            origin,
+            "nothing in the registry matches this",
+        );
         return Err(error.help("check its spelling, and the address of the registry"));
     }
     Ok(found.into_iter().map(Source::Registry).collect())

@@ -17,7 +17,10 @@ use crate::{parallel, wording};
 type Result<T> = std::result::Result<T, Failure>;
 
 #[derive(Deserialize)]
-#[serde(rename_all = "camelCase", expecting = "an object with a list of schemas")]
+#[serde(
+    rename_all = "camelCase",
+    expecting = "an object with a list of schemas"
+)]
 struct Versions {
     get_schema_responses: Vec<Box<RawValue>>,
 }
@@ -33,24 +36,45 @@ pub(super) fn fetch(
     let path = format!("/schemas/{}/schemas", topic.path());
     let versions = server.get::<Versions>(&path)?.get_schema_responses;
     // The broker also has no schemas for a topic that does not exist.
-    let partitions = || server.get::<IgnoredAny>(&topic.resource("partitions")).unless(&[404]);
+    let partitions = || {
+        server
+            .get::<IgnoredAny>(&topic.resource("partitions"))
+            .unless(&[404])
+    };
     if versions.is_empty() && partitions()?.is_none() {
-        return Ok(history::unknown(origin, "topic", similar(server, topic).map(|it| it.to_string())));
+        return Ok(history::unknown(
+            origin,
+            "topic",
+            similar(server, topic).map(|it| it.to_string()),
+        ));
     }
-    let file = Version { origin: origin.clone(), number: None };
-    let mut out = history::of_topic(&versions, &file).map_err(|why| server.unexpected(&path, &why))?;
+    let file = Version {
+        origin: origin.clone(),
+        number: None,
+    };
+    let mut out =
+        history::of_topic(&versions, &file).map_err(|why| server.unexpected(&path, &why))?;
     out.may_be_first = true;
-    out.notices.extend(versions.is_empty().then(|| format!("`{topic}` has no schema yet")));
+    out.notices.extend(
+        versions
+            .is_empty()
+            .then(|| format!("`{topic}` has no schema yet")),
+    );
     if strategy.is_none() {
         out.strategy = policy(server, topic)
             .map_err(|it| it.if_denied("name the topic's strategy with `--strategy`"))?;
         let assumed = "the broker does not tell its default strategy, so FULL is assumed: set `--strategy` if it has another one";
-        out.notices.extend(out.strategy.is_none().then(|| assumed.to_owned()));
+        out.notices
+            .extend(out.strategy.is_none().then(|| assumed.to_owned()));
     }
-    let auto_update =
-        || server.get_shared(&topic.of_namespace("isAllowAutoUpdateSchema")).unless(&[401, 403, 404]);
+    let auto_update = || {
+        server
+            .get_shared(&topic.of_namespace("isAllowAutoUpdateSchema"))
+            .unless(&[401, 403, 404])
+    };
     if is_check && auto_update()? == Some(Some(false)) {
-        out.notices.push("auto-update is off: upload a new schema before producers use it".to_owned());
+        out.notices
+            .push("auto-update is off: upload a new schema before producers use it".to_owned());
     }
     Ok(out)
 }
@@ -58,12 +82,24 @@ pub(super) fn fetch(
 /// The strategy that applies to a topic. If the broker keeps no policies for topics, it only tells that of the namespace.
 fn policy(server: &Server, topic: &Topic) -> Result<Option<Strategy>> {
     let own = topic.resource("schemaCompatibilityStrategy?applied=true");
-    let of_namespace = ["schemaCompatibilityStrategy", "schemaAutoUpdateCompatibilityStrategy"];
-    let inherited = of_namespace.into_iter().map(|name| server.get_shared(&topic.of_namespace(name)));
-    for name in [server.get(&own).unless(&[404, 405]).map(Option::flatten)].into_iter().chain(inherited) {
-        let Some(name): Option<String> = name? else { continue };
+    let of_namespace = [
+        "schemaCompatibilityStrategy",
+        "schemaAutoUpdateCompatibilityStrategy",
+    ];
+    let inherited = of_namespace
+        .into_iter()
+        .map(|name| server.get_shared(&topic.of_namespace(name)));
+    for name in [server.get(&own).unless(&[404, 405]).map(Option::flatten)]
+        .into_iter()
+        .chain(inherited)
+    {
+        let Some(name): Option<String> = name? else {
+            continue;
+        };
         // The older policy has names such as `FullTransitive`.
-        let known = name.replace("AutoUpdateDisabled", "AlwaysIncompatible").replace('_', "");
+        let known = name
+            .replace("AutoUpdateDisabled", "AlwaysIncompatible")
+            .replace('_', "");
         let mut all = Strategy::value_variants().iter();
         match all.find(|it| it.to_string().replace('_', "").eq_ignore_ascii_case(&known)) {
             Some(Strategy::Undefined) => {}
@@ -78,13 +114,23 @@ fn policy(server: &Server, topic: &Topic) -> Result<Option<Strategy>> {
 pub(super) fn topics(server: &Server, pattern: &Topic) -> Result<BTreeSet<Topic>> {
     let mut namespaces = Vec::new();
     for tenant in matching(server, "/tenants", &pattern.tenant)? {
-        let names = matching(server, &format!("/namespaces/{}", encode(&tenant)), &pattern.namespace)?;
-        let topic = |namespace| Topic { tenant: tenant.clone(), namespace, ..pattern.clone() };
+        let names = matching(
+            server,
+            &format!("/namespaces/{}", encode(&tenant)),
+            &pattern.namespace,
+        )?;
+        let topic = |namespace| Topic {
+            tenant: tenant.clone(),
+            namespace,
+            ..pattern.clone()
+        };
         namespaces.extend(names.into_iter().map(topic));
     }
     let mut found = BTreeSet::new();
     for topics in parallel::request(namespaces, |namespace| neighbors(server, &namespace)) {
-        let topics = topics?.into_iter().filter(|it| pattern.is_persistent || !it.is_persistent);
+        let topics = topics?
+            .into_iter()
+            .filter(|it| pattern.is_persistent || !it.is_persistent);
         found.extend(topics.filter(|it| wording::matches(&pattern.name, &it.name)));
     }
     Ok(found)
@@ -97,7 +143,10 @@ fn matching(server: &Server, path: &str, pattern: &str) -> Result<Vec<String>> {
     }
     let names: Vec<String> = server.get_shared(path)?;
     let names = names.iter().filter_map(|name| name.rsplit('/').next());
-    Ok(names.filter(|name| is_name(name) && wording::matches(pattern, name)).map(str::to_owned).collect())
+    Ok(names
+        .filter(|name| is_name(name) && wording::matches(pattern, name))
+        .map(str::to_owned)
+        .collect())
 }
 
 /// The topics in the namespace of a topic, once for each partition.
@@ -105,7 +154,10 @@ fn neighbors(server: &Server, topic: &Topic) -> Result<Vec<Topic>> {
     let path = topic.of_namespace("topics?mode=ALL");
     let names: Vec<String> = server.get_shared(&path)?;
     let invalid = |name| server.unexpected(&path, &format!("`{name}` is not a topic"));
-    names.iter().map(|name| name.parse().map_err(|_| invalid(name))).collect()
+    names
+        .iter()
+        .map(|name| name.parse().map_err(|_| invalid(name)))
+        .collect()
 }
 
 /// What the user may have meant: a topic in the same namespace or, if that does not exist, the same topic in another one.
@@ -114,21 +166,39 @@ fn similar(server: &Server, topic: &Topic) -> Option<Topic> {
         let name = wording::nearest(&topic.name, all.iter().map(|it| &*it.name))?;
         return all.iter().find(|it| it.name == name).cloned();
     }
-    let all = matching(server, &format!("/namespaces/{}", encode(&topic.tenant)), "*").ok()?;
+    let all = matching(
+        server,
+        &format!("/namespaces/{}", encode(&topic.tenant)),
+        "*",
+    )
+    .ok()?;
     let namespace = wording::nearest(&topic.namespace, all.iter().map(String::as_str))?.to_owned();
-    Some(Topic { namespace, ..topic.clone() })
+    Some(Topic {
+        namespace,
+        ..topic.clone()
+    })
 }
 
 impl Topic {
     fn path(&self) -> String {
-        [&self.tenant, &self.namespace, &self.name].map(|name| encode(name)).join("/")
+        [&self.tenant, &self.namespace, &self.name]
+            .map(|name| encode(name))
+            .join("/")
     }
 
     fn resource(&self, name: &str) -> String {
-        format!("/{}persistent/{}/{name}", if self.is_persistent { "" } else { "non-" }, self.path())
+        format!(
+            "/{}persistent/{}/{name}",
+            if self.is_persistent { "" } else { "non-" },
+            self.path()
+        )
     }
 
     fn of_namespace(&self, resource: &str) -> String {
-        format!("/namespaces/{}/{}/{resource}", encode(&self.tenant), encode(&self.namespace))
+        format!(
+            "/namespaces/{}/{}/{resource}",
+            encode(&self.tenant),
+            encode(&self.namespace)
+        )
     }
 }

@@ -47,7 +47,10 @@ impl<'a> Object<'a> {
     }
 
     fn value<T: Deserialize<'a>>(&self, name: &str) -> Result<Option<T>, String> {
-        self.get(name).map(|raw| parse(raw.get())).transpose().map_err(|why| format!("`{name}`: {why}"))
+        self.get(name)
+            .map(|raw| parse(raw.get()))
+            .transpose()
+            .map_err(|why| format!("`{name}`: {why}"))
     }
 }
 
@@ -57,7 +60,11 @@ pub(super) struct Reference {
     /// The import path.
     pub(super) name: String,
     pub(super) subject: Option<String>,
-    #[serde(default, deserialize_with = "reference_version", skip_serializing_if = "Option::is_none")]
+    #[serde(
+        default,
+        deserialize_with = "reference_version",
+        skip_serializing_if = "Option::is_none"
+    )]
     pub(super) version: Option<u64>,
 }
 
@@ -68,13 +75,25 @@ const MAX_VERSIONS: usize = 100_000;
 pub(super) fn parse_versions(text: &[u8], file: &Version) -> Result<Vec<Response>, String> {
     let text = std::str::from_utf8(text).map_err(|error| format!("not UTF-8: {error}"))?;
     // `pulsar-admin` prints all versions after each other, without a list.
-    let items = serde_json::Deserializer::from_str(text).into_iter().take(MAX_VERSIONS + 1);
-    let mut items: Vec<&RawValue> = items.collect::<Result<_, _>>().map_err(|error| error.to_string())?;
+    let items = serde_json::Deserializer::from_str(text)
+        .into_iter()
+        .take(MAX_VERSIONS + 1);
+    let mut items: Vec<&RawValue> = items
+        .collect::<Result<_, _>>()
+        .map_err(|error| error.to_string())?;
     if items.len() < 2 {
         let text = items.first().map_or("", |only| only.get());
-        let object = if text.starts_with('[') { None } else { Some(Object::parse(text)?) };
-        let list = object.map_or(Some(text), |object| object.get(ALL_VERSIONS).map(RawValue::get));
-        let Some(list) = list else { return Ok(vec![parse_version(text, None, file)?]) };
+        let object = if text.starts_with('[') {
+            None
+        } else {
+            Some(Object::parse(text)?)
+        };
+        let list = object.map_or(Some(text), |object| {
+            object.get(ALL_VERSIONS).map(RawValue::get)
+        });
+        let Some(list) = list else {
+            return Ok(vec![parse_version(text, None, file)?]);
+        };
         items = parse(list)?;
     }
     parse_list(items, file)
@@ -94,25 +113,53 @@ pub(super) fn parse_list(items: Vec<&RawValue>, file: &Version) -> Result<Vec<Re
 /// Parses the only version, or the one at a place in a list. Without a number, it has that of its file.
 fn parse_version(text: &str, place: Option<usize>, file: &Version) -> Result<Response, String> {
     let outer = Object::parse(text)?;
-    let version = outer.get("version").and_then(version_number).or(file.number);
+    let version = outer
+        .get("version")
+        .and_then(version_number)
+        .or(file.number);
     let deleted = outer.get("deleted").is_some_and(|raw| raw.get() == "true");
     // `pulsar-admin` nests the type and the schema.
-    let object = outer.get("schemaInfo").map_or(Ok(outer), |inner| Object::parse(inner.get()))?;
+    let object = outer
+        .get("schemaInfo")
+        .map_or(Ok(outer), |inner| Object::parse(inner.get()))?;
     // Versions without numbers need different names.
-    let suffix = place.filter(|_| version.is_none()).map(|at| format!(" (item {at})"));
+    let suffix = place
+        .filter(|_| version.is_none())
+        .map(|at| format!(" (item {at})"));
     let origin = suffix.map_or_else(|| file.origin.clone(), |suffix| file.origin.part(&suffix));
-    let stored = stored_schema(&object, deleted, Arc::new(Version { origin, number: version }))?;
+    let stored = stored_schema(
+        &object,
+        deleted,
+        Arc::new(Version {
+            origin,
+            number: version,
+        }),
+    )?;
     let confluent = Some(&object).filter(|it| it.get("type").is_none());
-    let references = confluent.map(|it| it.value("references")).transpose()?.flatten();
-    let text = confluent.and_then(|it| bytes_of(it.get("schema")?).ok()).unwrap_or_default();
+    let references = confluent
+        .map(|it| it.value("references"))
+        .transpose()?
+        .flatten();
+    let text = confluent
+        .and_then(|it| bytes_of(it.get("schema")?).ok())
+        .unwrap_or_default();
     let subject = object.value("subject")?;
-    Ok(Response { version, deleted, text, stored, subject, references: references.unwrap_or_default() })
+    Ok(Response {
+        version,
+        deleted,
+        text,
+        stored,
+        subject,
+        references: references.unwrap_or_default(),
+    })
 }
 
 /// The stored schema of a response, or `None` if the response contains the text of a Protobuf source.
 fn stored_schema(object: &Object<'_>, deleted: bool, version: Arc<Version>) -> Stored {
     // If there is a `schemaDefinition`, `schema` is the same in base64.
-    let data = ["data", "schemaDefinition", "schema"].into_iter().find_map(|name| object.get(name));
+    let data = ["data", "schemaDefinition", "schema"]
+        .into_iter()
+        .find_map(|name| object.get(name));
     let schema_type = match object.value::<String>("type")? {
         // The type of a deleted schema does not matter.
         Some(name) if deleted => SchemaType::named(&name),
@@ -129,9 +176,16 @@ fn stored_schema(object: &Object<'_>, deleted: bool, version: Arc<Version>) -> S
     let pair = Object::parse(&text).map_err(invalid)?;
     let properties = Object(object.value("properties")?.unwrap_or_default());
     let component = |name: &str| {
-        let data = pair.0.get(name).ok_or_else(|| invalid(format!("`{name}` is missing")))?;
+        let data = pair
+            .0
+            .get(name)
+            .ok_or_else(|| invalid(format!("`{name}` is missing")))?;
         let (schema_type, data) = component(data, &properties, &format!("{name}.schema.type"))?;
-        Ok::<_, String>(StoredSchema::of_type(Arc::clone(&version), schema_type, bytes_of(data)?))
+        Ok::<_, String>(StoredSchema::of_type(
+            Arc::clone(&version),
+            schema_type,
+            bytes_of(data)?,
+        ))
     };
     let (key, value) = (component("key")?, component("value")?);
     Ok(Some(StoredSchema::key_value(version, key, value)))
@@ -141,27 +195,54 @@ fn stored_schema(object: &Object<'_>, deleted: bool, version: Arc<Version>) -> S
 type Part<'a> = (SchemaType, &'a RawValue);
 
 /// Reads a key or a value. A property names the type, but `pulsar-admin` nests complete responses.
-fn component<'a>(data: &'a RawValue, properties: &Object<'_>, property: &str) -> Result<Part<'a>, String> {
+fn component<'a>(
+    data: &'a RawValue,
+    properties: &Object<'_>,
+    property: &str,
+) -> Result<Part<'a>, String> {
     let nested = Object::parse(data.get()).unwrap_or_default();
-    let nested_type =
-        nested.value::<String>("type").ok().flatten().and_then(|it| SchemaType::known(&it).ok());
+    let nested_type = nested
+        .value::<String>("type")
+        .ok()
+        .flatten()
+        .and_then(|it| SchemaType::known(&it).ok());
     if let Some(found) = nested_type.zip(nested.get("schema")) {
         return Ok(found);
     }
     let name: Option<String> = properties.value(property).unwrap_or_default();
     let schema_type = name.map_or(Ok(SchemaType::BYTES), |name| SchemaType::known(&name));
-    Ok((schema_type.map_err(|why| format!("`{property}`: {why}"))?, data))
+    Ok((
+        schema_type.map_err(|why| format!("`{property}`: {why}"))?,
+        data,
+    ))
 }
 
 /// The Avro schema in a response from Confluent's registry, or `None` if the response contains the text of a Protobuf source.
 fn confluent_schema(object: &Object<'_>, version: Arc<Version>) -> Stored {
-    let text = bytes_of(object.get("schema").ok_or("neither `type` nor `schema` is present")?)?;
-    let (subject, language) = (object.value::<String>("subject")?, object.value::<String>("schemaType")?);
-    in_language(language.as_deref(), text, subject.as_deref().unwrap_or("schema"), version)
+    let text = bytes_of(
+        object
+            .get("schema")
+            .ok_or("neither `type` nor `schema` is present")?,
+    )?;
+    let (subject, language) = (
+        object.value::<String>("subject")?,
+        object.value::<String>("schemaType")?,
+    );
+    in_language(
+        language.as_deref(),
+        text,
+        subject.as_deref().unwrap_or("schema"),
+        version,
+    )
 }
 
 /// The same for the `schemaType` and the text of a subject. Fails for other languages, such as JSON Schema.
-pub fn in_language(language: Option<&str>, text: Vec<u8>, subject: &str, version: Arc<Version>) -> Stored {
+pub fn in_language(
+    language: Option<&str>,
+    text: Vec<u8>,
+    subject: &str,
+    version: Arc<Version>,
+) -> Stored {
     let name = wording::cut(subject);
     match language.unwrap_or("AVRO") {
         "PROTOBUF" => Ok(None),
@@ -169,7 +250,9 @@ pub fn in_language(language: Option<&str>, text: Vec<u8>, subject: &str, version
             let file = AvroFile::new(version.origin.part(&format!("#{name}.avsc")), text);
             Ok(Some(StoredSchema::avro_text(version, vec![file])))
         }
-        other => Err(format!("`{name}` has the type {other}, but only PROTOBUF and AVRO are supported")),
+        other => Err(format!(
+            "`{name}` has the type {other}, but only PROTOBUF and AVRO are supported"
+        )),
     }
 }
 
@@ -208,10 +291,17 @@ fn compact(json: &str) -> String {
             continue;
         }
         let string = <&RawValue>::deserialize(&mut serde_json::Deserializer::from_str(found));
-        let (string, after) = found.split_at(string.map_or(found.len(), |string| string.get().len()));
-        let text = if string.contains('\\') { serde_json::from_str::<String>(string).ok() } else { None };
+        let (string, after) =
+            found.split_at(string.map_or(found.len(), |string| string.get().len()));
+        let text = if string.contains('\\') {
+            serde_json::from_str::<String>(string).ok()
+        } else {
+            None
+        };
         // A string with half a surrogate pair stays as it is.
-        out += &text.and_then(|text| serde_json::to_string(&text).ok()).unwrap_or_else(|| string.to_owned());
+        out += &text
+            .and_then(|text| serde_json::to_string(&text).ok())
+            .unwrap_or_else(|| string.to_owned());
         rest = after;
     }
     out + rest
@@ -222,16 +312,25 @@ mod tests {
     use super::*;
     use crate::model::Origin;
 
-    const FILE: Version = Version { origin: Origin::Stdin, number: None };
+    const FILE: Version = Version {
+        origin: Origin::Stdin,
+        number: None,
+    };
 
     #[track_caller]
     fn entry(json: &str) -> StoredSchema {
-        parse_versions(json.as_bytes(), &FILE).expect("a response").remove(0).stored.expect("a schema")
+        parse_versions(json.as_bytes(), &FILE)
+            .expect("a response")
+            .remove(0)
+            .stored
+            .expect("a schema")
     }
 
     #[track_caller]
     fn fails(json: &str, why: &str) {
-        let error = parse_versions(json.as_bytes(), &FILE).err().expect("must fail");
+        let error = parse_versions(json.as_bytes(), &FILE)
+            .err()
+            .expect("must fail");
         assert!(error.contains(why), "{error}");
     }
 
@@ -258,25 +357,39 @@ mod tests {
         let pair = entry(&format!(
             r#"{{"version":3,"type":"KEY_VALUE","data":"{pair}","properties":{properties}}}"#
         ));
-        assert_eq!(pair.data(), Some(&b"\0\0\0\x0d{\"b\":1,\"a\":2}\0\0\0\0"[..]));
+        assert_eq!(
+            pair.data(),
+            Some(&b"\0\0\0\x0d{\"b\":1,\"a\":2}\0\0\0\0"[..])
+        );
         let [key, value] = pair.components().expect("a pair");
         assert_eq!(
             (key.schema_type(), value.schema_type()),
             (&SchemaType::PROTOBUF_NATIVE, &SchemaType::BYTES)
         );
-        assert_eq!((key.version.number, key.data()), (Some(3), Some(&br#"{"b":1,"a":2}"#[..])));
+        assert_eq!(
+            (key.version.number, key.data()),
+            (Some(3), Some(&br#"{"b":1,"a":2}"#[..]))
+        );
     }
 
     #[test]
     fn pulsar_admin_nests_key_and_value() {
         let part = r#"{"name":"","type":"AVRO","schema":{"type": "record"},"properties":{}}"#;
-        let text = part.replace("AVRO", "STRING").replace(r#"{"type": "record"}"#, "\"\"");
+        let text = part
+            .replace("AVRO", "STRING")
+            .replace(r#"{"type": "record"}"#, "\"\"");
         let pair = entry(&format!(
             r#"{{"version":2,"schemaInfo":{{"type":"KEY_VALUE","schema":{{"key":{text},"value":{part}}}}}}}"#
         ));
         let parts = pair.components().expect("a pair").each_ref();
-        assert_eq!(parts.map(|part| part.schema_type().name().to_owned()), ["STRING", "AVRO"]);
-        assert_eq!(parts.map(StoredSchema::data), [Some(&b""[..]), Some(br#"{"type":"record"}"#)]);
+        assert_eq!(
+            parts.map(|part| part.schema_type().name().to_owned()),
+            ["STRING", "AVRO"]
+        );
+        assert_eq!(
+            parts.map(StoredSchema::data),
+            [Some(&b""[..]), Some(br#"{"type":"record"}"#)]
+        );
     }
 
     #[test]
@@ -284,16 +397,20 @@ mod tests {
         let version = r#"{"name":"x","type":"AVRO","schema":"IiI=","schemaDefinition":"\"int\""}"#;
         let all = format!("{version}\n{version}\n");
         let all = parse_versions(all.as_bytes(), &FILE).expect("two versions");
-        let data = all.iter().map(|it| it.stored.as_ref().and_then(StoredSchema::data));
+        let data = all
+            .iter()
+            .map(|it| it.stored.as_ref().and_then(StoredSchema::data));
         assert_eq!(data.collect::<Vec<_>>(), [Some(&b"\"int\""[..]); 2]);
     }
 
     #[test]
     fn unneeded_members_do_not_matter() {
         let all = r#"{"type":"BYTES","type":"STRING","data":"","deleted":null,"subject":null,"properties":{"build":7}}"#;
-        assert_eq!(*entry(all).schema_type(), SchemaType::known("STRING").expect("a type"));
-        let pair =
-            r#"{"type":"KEY_VALUE","data":"{\"key\":\"\",\"value\":\"\"}","properties":{"build":[1]}}"#;
+        assert_eq!(
+            *entry(all).schema_type(),
+            SchemaType::known("STRING").expect("a type")
+        );
+        let pair = r#"{"type":"KEY_VALUE","data":"{\"key\":\"\",\"value\":\"\"}","properties":{"build":[1]}}"#;
         assert!(entry(pair).components().is_some());
     }
 
@@ -304,7 +421,10 @@ mod tests {
         fails(r#"{"version":1}"#, "neither `type` nor `schema`");
         fails(r#"{"type":5,"data":""}"#, "expected a string");
         fails(r#"{"type":"KEY_VALUE","data":"{}"}"#, "`key` is missing");
-        fails(r#"{"type":"KEY_VALUE","data":"x"}"#, "`data` of a KEY_VALUE schema");
+        fails(
+            r#"{"type":"KEY_VALUE","data":"x"}"#,
+            "`data` of a KEY_VALUE schema",
+        );
         fails(
             r#"{"schemaType":"JSON","schema":"{}"}"#,
             "has the type JSON, but only PROTOBUF and AVRO are supported",
@@ -315,15 +435,29 @@ mod tests {
 
     #[test]
     fn unknown_schema_types() {
-        fails(r#"{"type":"PROTOBUF_NATVE","schema":"{}"}"#, "`type`: unknown schema type `PROTOBUF_NATVE`");
-        fails(r#"[{"type":"protobuf_native","data":"{}"}]"#, "item 1: `type`: unknown schema type");
-        fails(r#"{"type":"","data":""}"#, "unknown schema type ``; the types are NONE, ");
+        fails(
+            r#"{"type":"PROTOBUF_NATVE","schema":"{}"}"#,
+            "`type`: unknown schema type `PROTOBUF_NATVE`",
+        );
+        fails(
+            r#"[{"type":"protobuf_native","data":"{}"}]"#,
+            "item 1: `type`: unknown schema type",
+        );
+        fails(
+            r#"{"type":"","data":""}"#,
+            "unknown schema type ``; the types are NONE, ",
+        );
         let types = r#"{"key.schema.type":"INT64","value.schema.type":"PROTOBUF_NATVE"}"#;
         let data = r#"{\"key\":\"\",\"value\":{}}"#;
         let pair = format!(r#"{{"type":"KEY_VALUE","data":"{data}","properties":{types}}}"#);
         fails(&pair, "`value.schema.type`: unknown schema type");
         for name in ["NONE", "AUTO", "LOCAL_DATE_TIME", "EXTERNAL", "INT8"] {
-            assert_eq!(entry(&format!(r#"{{"type":"{name}","data":""}}"#)).schema_type().name(), name);
+            assert_eq!(
+                entry(&format!(r#"{{"type":"{name}","data":""}}"#))
+                    .schema_type()
+                    .name(),
+                name
+            );
         }
         // The type of a deleted schema does not matter.
         entry(r#"{"type":"GONE","data":"","deleted":true}"#);
@@ -333,15 +467,23 @@ mod tests {
     fn deep_nesting_needs_no_stack() {
         let deep = format!("{}{}", "[".repeat(500_000), "]".repeat(500_000));
         fails(&deep, "item 1: ");
-        let entry = entry(&format!(r#"{{"type":"PROTOBUF_NATIVE","data":{deep},"x":{deep}}}"#));
+        let entry = entry(&format!(
+            r#"{{"type":"PROTOBUF_NATIVE","data":{deep},"x":{deep}}}"#
+        ));
         assert_eq!(entry.data().map(<[u8]>::len), Some(1_000_000));
     }
 
     #[test]
     fn compact_json() {
-        assert_eq!(compact("{ \"b\" : [ 1 , 2.50 ],\n\t\"a\": \" x \" }"), r#"{"b":[1,2.50],"a":" x "}"#);
+        assert_eq!(
+            compact("{ \"b\" : [ 1 , 2.50 ],\n\t\"a\": \" x \" }"),
+            r#"{"b":[1,2.50],"a":" x "}"#
+        );
         assert_eq!(compact(r#""a\"b \\""#), r#""a\"b \\""#);
-        assert_eq!(compact(r#"{"a":"AB\u003d\/é","b":"\ud800 x"}"#), r#"{"a":"AB=/é","b":"\ud800 x"}"#);
+        assert_eq!(
+            compact(r#"{"a":"AB\u003d\/é","b":"\ud800 x"}"#),
+            r#"{"a":"AB=/é","b":"\ud800 x"}"#
+        );
         assert_eq!(compact(""), "");
     }
 

@@ -16,14 +16,27 @@ pub(crate) fn protoc(folder: &Path, name: &str) -> Result<Vec<u8>, String> {
     let protoc = protoc_bin_vendored::protoc_bin_path().expect("protoc");
     let include = protoc_bin_vendored::include_path().expect("includes");
     // Next to the source if that is a scratch directory.
-    let (own, thread) = (&crate::engine::temporary_folder(), std::thread::current().id());
+    let (own, thread) = (
+        &crate::engine::temporary_folder(),
+        std::thread::current().id(),
+    );
     let beside = folder.starts_with(own);
-    let out =
-        if beside { folder.join(format!("{name}.binpb")) } else { own.join(format!("{thread:?}.binpb")) };
+    let out = if beside {
+        folder.join(format!("{name}.binpb"))
+    } else {
+        own.join(format!("{thread:?}.binpb"))
+    };
     let result = Command::new(protoc)
         .args(
-            ["-I", &*folder.to_string_lossy(), "-I", &include.to_string_lossy(), "--include_imports", "-o"]
-                .map(AsRef::<std::ffi::OsStr>::as_ref),
+            [
+                "-I",
+                &*folder.to_string_lossy(),
+                "-I",
+                &include.to_string_lossy(),
+                "--include_imports",
+                "-o",
+            ]
+            .map(AsRef::<std::ffi::OsStr>::as_ref),
         )
         .args([out.as_os_str(), name.as_ref()])
         .output()
@@ -38,9 +51,14 @@ pub(crate) fn protoc(folder: &Path, name: &str) -> Result<Vec<u8>, String> {
 /// The first difference between our descriptors and those of `protoc`.
 fn difference(ours: &[Parsed<'_>], theirs: &[u8], root: &str) -> Option<String> {
     let mut theirs = decode_set(theirs).expect("a descriptor set");
-    let mut files: Vec<FileDescriptor<'_>> = ours.iter().map(|parsed| parsed.file.clone()).collect();
+    let mut files: Vec<FileDescriptor<'_>> =
+        ours.iter().map(|parsed| parsed.file.clone()).collect();
     // Our copies of these files lack the options for generated code.
-    for file in theirs.iter_mut().chain(&mut files).filter(|it| bundled(&it.name).is_some()) {
+    for file in theirs
+        .iter_mut()
+        .chain(&mut files)
+        .filter(|it| bundled(&it.name).is_some())
+    {
         file.options = Options::default();
     }
     for wanted in &theirs {
@@ -89,8 +107,11 @@ fn normalize(file: &mut FileDescriptor<'_>, wanted: &FileDescriptor<'_>) {
 }
 
 fn normalize_message(ours: &mut MessageDescriptor<'_>, theirs: &MessageDescriptor<'_>) {
-    for (ours, theirs) in
-        ours.fields.iter_mut().zip(&theirs.fields).chain(ours.extensions.iter_mut().zip(&theirs.extensions))
+    for (ours, theirs) in ours
+        .fields
+        .iter_mut()
+        .zip(&theirs.fields)
+        .chain(ours.extensions.iter_mut().zip(&theirs.extensions))
     {
         normalize_field(ours, theirs);
     }
@@ -124,11 +145,16 @@ fn absolute(name: &mut std::borrow::Cow<'_, str>, wanted: &str) {
 fn sort_features(file: &mut FileDescriptor<'_>) {
     merge(&mut file.features);
     file.messages.iter_mut().for_each(sort_message);
-    file.extensions.iter_mut().for_each(|field| merge(&mut field.features));
+    file.extensions
+        .iter_mut()
+        .for_each(|field| merge(&mut field.features));
     for declared in &mut file.enums {
         merge(&mut declared.features);
         declared.is_local = false;
-        declared.values.iter_mut().for_each(|value| merge(&mut value.features));
+        declared
+            .values
+            .iter_mut()
+            .for_each(|value| merge(&mut value.features));
     }
 }
 
@@ -136,12 +162,22 @@ fn sort_message(message: &mut MessageDescriptor<'_>) {
     merge(&mut message.features);
     // Descriptor sets do not have it.
     message.is_local = false;
-    message.fields.iter_mut().chain(&mut message.extensions).for_each(|field| merge(&mut field.features));
-    message.oneofs.iter_mut().for_each(|oneof| merge(&mut oneof.features));
+    message
+        .fields
+        .iter_mut()
+        .chain(&mut message.extensions)
+        .for_each(|field| merge(&mut field.features));
+    message
+        .oneofs
+        .iter_mut()
+        .for_each(|oneof| merge(&mut oneof.features));
     for declared in &mut message.enums {
         merge(&mut declared.features);
         declared.is_local = false;
-        declared.values.iter_mut().for_each(|value| merge(&mut value.features));
+        declared
+            .values
+            .iter_mut()
+            .for_each(|value| merge(&mut value.features));
     }
     message.messages.iter_mut().for_each(sort_message);
 }
@@ -165,7 +201,10 @@ fn merge(features: &mut Raw) {
             inner.extend(&bytes);
             merge(&mut inner);
             // The number and the value take eight bytes each.
-            let java = inner.as_bytes().chunks(16).filter(|part| number == 1001 && part[0] <= 2);
+            let java = inner
+                .as_bytes()
+                .chunks(16)
+                .filter(|part| number == 1001 && part[0] <= 2);
             bytes = java.flatten().copied().collect();
         }
         out.extend(&[number.to_le_bytes().as_slice(), &bytes].concat());
@@ -177,7 +216,9 @@ fn parts(mut bytes: &[u8]) -> Vec<(u64, Vec<u8>, bool)> {
     let varint = |bytes: &mut &[u8]| {
         let mut value = 0u64;
         for shift in (0..64).step_by(7) {
-            let Some((&byte, rest)) = bytes.split_first() else { break };
+            let Some((&byte, rest)) = bytes.split_first() else {
+                break;
+            };
             *bytes = rest;
             value |= u64::from(byte & 0x7f) << shift;
             if byte < 0x80 {
@@ -190,7 +231,9 @@ fn parts(mut bytes: &[u8]) -> Vec<(u64, Vec<u8>, bool)> {
     while !bytes.is_empty() {
         let tag = varint(&mut bytes);
         if tag & 7 == 2 {
-            let length = usize::try_from(varint(&mut bytes)).unwrap_or(0).min(bytes.len());
+            let length = usize::try_from(varint(&mut bytes))
+                .unwrap_or(0)
+                .min(bytes.len());
             out.push((tag >> 3, bytes[..length].to_vec(), true));
             bytes = &bytes[length..];
         } else {
@@ -208,7 +251,10 @@ pub(crate) fn disagreement(folder: &Path, name: &str) -> Option<String> {
     if errors.is_empty() && sources.missing.is_empty() {
         difference(&sources.parse(), &set, name)
     } else {
-        Some(format!("only protoc accepts it: {errors:?} {:?}", sources.missing))
+        Some(format!(
+            "only protoc accepts it: {errors:?} {:?}",
+            sources.missing
+        ))
     }
 }
 
@@ -278,7 +324,11 @@ fn lines(messages: &[&str], name: &str) -> Vec<usize> {
     // `protoc` also reports where an unclosed comment starts, as we do.
     let is_left_out =
         |message: &str| message.contains(": warning:") || message.contains("End-of-file inside");
-    messages.iter().filter(|message| !is_left_out(message)).filter_map(line).collect()
+    messages
+        .iter()
+        .filter(|message| !is_left_out(message))
+        .filter_map(line)
+        .collect()
 }
 
 #[test]
@@ -288,7 +338,9 @@ fn single_constructs() {
         std::fs::copy(micro().join(name), folder.join(name)).expect("a copy");
     }
     let mut wrong = Vec::new();
-    let all = include_str!("constructs.txt").lines().filter(|line| !line.starts_with('#'));
+    let all = include_str!("constructs.txt")
+        .lines()
+        .filter(|line| !line.starts_with('#'));
     for case in all {
         let (dialect, text) = case.split_once(' ').expect("a syntax or edition");
         let first = match dialect {
@@ -299,9 +351,14 @@ fn single_constructs() {
             "2026" => "edition=\"2026\";",
             _ => "",
         };
-        let text =
-            text.replace("\\n", "\n").replace("\\t", "\t").replace("\\x0b", "\x0b").replace("\\x0c", "\x0c");
-        for (name, text) in ["t.proto", "a.proto", "b.proto"].iter().zip(text.split(" ||| ").chain(["", ""]))
+        let text = text
+            .replace("\\n", "\n")
+            .replace("\\t", "\t")
+            .replace("\\x0b", "\x0b")
+            .replace("\\x0c", "\x0c");
+        for (name, text) in ["t.proto", "a.proto", "b.proto"]
+            .iter()
+            .zip(text.split(" ||| ").chain(["", ""]))
         {
             let first = if *name == "t.proto" { first } else { "" };
             std::fs::write(folder.join(name), format!("{first}{text}")).expect("written");
@@ -315,33 +372,60 @@ fn single_constructs() {
         if ours.is_empty() {
             continue;
         }
-        let Err(theirs) = protoc(&folder, "t.proto") else { continue };
-        let ours = lines(&ours.iter().map(String::as_str).collect::<Vec<_>>(), "t.proto");
+        let Err(theirs) = protoc(&folder, "t.proto") else {
+            continue;
+        };
+        let ours = lines(
+            &ours.iter().map(String::as_str).collect::<Vec<_>>(),
+            "t.proto",
+        );
         let lines = lines(&theirs.lines().collect::<Vec<_>>(), "t.proto");
         let same = |a: &[usize], b: &[usize]| a.first().is_none_or(|first| b.contains(first));
         let comparable = sources.missing.is_empty() && !lines.is_empty();
         if comparable && !(same(&ours, &lines) && same(&lines, &ours)) {
-            wrong.push(format!("{case}\n    lines: ours {ours:?}, theirs {lines:?}\n{theirs}"));
+            wrong.push(format!(
+                "{case}\n    lines: ours {ours:?}, theirs {lines:?}\n{theirs}"
+            ));
         }
     }
-    assert!(wrong.is_empty(), "{} constructs\n{}", wrong.len(), wrong.join("\n"));
+    assert!(
+        wrong.is_empty(),
+        "{} constructs\n{}",
+        wrong.len(),
+        wrong.join("\n")
+    );
 }
 
 /// All sources in `examples/`, or in the import directory that the environment variable `PROTO_CORPUS` names.
 #[test]
 fn examples_or_another_corpus() {
     let named = std::env::var("PROTO_CORPUS");
-    let root = named.unwrap_or_else(|_| concat!(env!("CARGO_MANIFEST_DIR"), "/examples").to_owned());
+    let root =
+        named.unwrap_or_else(|_| concat!(env!("CARGO_MANIFEST_DIR"), "/examples").to_owned());
     let root = Path::new(&root);
     let (mut waiting, mut count, mut wrong) = (vec![root.to_owned()], 0, Vec::new());
     while let Some(path) = waiting.pop() {
         if path.is_dir() {
-            waiting.extend(std::fs::read_dir(&path).expect("a folder").flatten().map(|entry| entry.path()));
+            waiting.extend(
+                std::fs::read_dir(&path)
+                    .expect("a folder")
+                    .flatten()
+                    .map(|entry| entry.path()),
+            );
         } else if path.extension().is_some_and(|end| end == "proto") {
-            let name = path.strip_prefix(root).expect("below the root").to_string_lossy().into_owned();
+            let name = path
+                .strip_prefix(root)
+                .expect("below the root")
+                .to_string_lossy()
+                .into_owned();
             count += 1;
             wrong.extend(disagreement(root, &name).map(|why| format!("{name}: {why}")));
         }
     }
-    assert!(count > 0 && wrong.is_empty(), "{} of {count}\n{}", wrong.len(), wrong.join("\n"));
+    assert!(
+        count > 0 && wrong.is_empty(),
+        "{} of {count}\n{}",
+        wrong.len(),
+        wrong.join("\n")
+    );
 }

@@ -72,8 +72,8 @@ pub(crate) fn schema(seed: u64, folder: &Path) -> Vec<String> {
 }
 
 const SCALARS: [&str; 15] = [
-    "double", "float", "int32", "int64", "uint32", "uint64", "sint32", "sint64", "fixed32", "fixed64",
-    "sfixed32", "sfixed64", "bool", "string", "bytes",
+    "double", "float", "int32", "int64", "uint32", "uint64", "sint32", "sint64", "fixed32",
+    "fixed64", "sfixed32", "sfixed64", "bool", "string", "bytes",
 ];
 
 impl Writer {
@@ -150,7 +150,14 @@ impl Writer {
         if self.one_in(3) {
             self.line(0, "import \"google/protobuf/descriptor.proto\";");
             self.serial += 1;
-            let (serial, optional) = (self.serial, if self.dialect == Proto2 { "optional " } else { "" });
+            let (serial, optional) = (
+                self.serial,
+                if self.dialect == Proto2 {
+                    "optional "
+                } else {
+                    ""
+                },
+            );
             let text = format!(
                 "extend google.protobuf.FieldOptions {{ {optional}string note{serial}_{at} = {}; }}",
                 50_000 + serial
@@ -161,7 +168,10 @@ impl Writer {
 
     fn file_options(&mut self) {
         self.implicit = self.dialect == Proto3;
-        self.line(0, &format!("option java_package = \"com.example.f{}\";", self.file));
+        self.line(
+            0,
+            &format!("option java_package = \"com.example.f{}\";", self.file),
+        );
         if self.dialect == Proto2 && self.one_in(4) {
             self.line(0, "option java_string_check_utf8 = true;");
         }
@@ -169,7 +179,10 @@ impl Writer {
             return;
         }
         if self.one_in(3) {
-            self.line(0, "option features = { utf8_validation: NONE, repeated_field_encoding: EXPANDED };");
+            self.line(
+                0,
+                "option features = { utf8_validation: NONE, repeated_field_encoding: EXPANDED };",
+            );
         } else if self.one_in(4) {
             self.line(0, "option features.message_encoding = DELIMITED;");
         }
@@ -202,11 +215,17 @@ impl Writer {
         let first = if closed && self.one_in(3) { 3 } else { 0 };
         self.line(depth + 1, &format!("K{serial}_NONE = {first};"));
         for value in 0..=self.pick(5) {
-            let number =
-                [(value + 10).to_string(), format!("-{}", value + 1), format!("0x{:X}", value + 100)]
-                    [self.pick(3)]
-                .clone();
-            let options = if self.one_in(6) { " [deprecated = true]" } else { "" };
+            let number = [
+                (value + 10).to_string(),
+                format!("-{}", value + 1),
+                format!("0x{:X}", value + 100),
+            ][self.pick(3)]
+            .clone();
+            let options = if self.one_in(6) {
+                " [deprecated = true]"
+            } else {
+                ""
+            };
             self.line(
                 depth + 1,
                 &format!(
@@ -219,7 +238,11 @@ impl Writer {
             self.line(depth + 1, &format!("K{serial}_OTHER = {first};"));
         }
         if self.one_in(4) {
-            let names = if self.editions() { "OLD, OLDER" } else { "\"OLD\", 'OLDER'" };
+            let names = if self.editions() {
+                "OLD, OLDER"
+            } else {
+                "\"OLD\", 'OLDER'"
+            };
             self.line(depth + 1, &format!("reserved {names};"));
             self.line(depth + 1, "reserved 1000 to max, -1000 to -500, 999;");
         }
@@ -230,9 +253,17 @@ impl Writer {
     }
 
     fn learn(&mut self, within: &str, name: &str, message: bool, closed: bool, extensible: bool) {
-        let parts: Vec<&str> =
-            [&self.package, within, name].into_iter().filter(|part| !part.is_empty()).collect();
-        self.known.push(Known { name: parts.join("."), file: self.file, message, closed, extensible });
+        let parts: Vec<&str> = [&self.package, within, name]
+            .into_iter()
+            .filter(|part| !part.is_empty())
+            .collect();
+        self.known.push(Known {
+            name: parts.join("."),
+            file: self.file,
+            message,
+            closed,
+            extensible,
+        });
     }
 
     /// A relative or absolute name of a random message or enum.
@@ -241,7 +272,9 @@ impl Writer {
             .known
             .iter()
             .filter(|known| {
-                known.message == message && self.visible.contains(&known.file) && !(open && known.closed)
+                known.message == message
+                    && self.visible.contains(&known.file)
+                    && !(open && known.closed)
             })
             .cloned()
             .collect();
@@ -259,10 +292,17 @@ impl Writer {
     fn message(&mut self, depth: usize, within: &str, level: usize) {
         self.serial += 1;
         let name = format!("Thing{}", self.serial);
-        let visibility =
-            if self.dialect == Edition2024 && level == 0 && self.one_in(4) { "export " } else { "" };
+        let visibility = if self.dialect == Edition2024 && level == 0 && self.one_in(4) {
+            "export "
+        } else {
+            ""
+        };
         self.line(depth, &format!("{visibility}message {name} {{"));
-        let inside = if within.is_empty() { name.clone() } else { format!("{within}.{name}") };
+        let inside = if within.is_empty() {
+            name.clone()
+        } else {
+            format!("{within}.{name}")
+        };
         let extensible = self.dialect != Proto3 && self.one_in(3);
         if level > 0 || self.dialect != Edition2024 || depth == 0 {
             self.learn(within, &name, true, false, extensible);
@@ -284,7 +324,10 @@ impl Writer {
             let label = ["optional", "repeated"][self.pick(2)];
             self.line(
                 depth + 1,
-                &format!("{label} group Part{} = {number} {{ optional int32 inner = 1; }}", self.serial),
+                &format!(
+                    "{label} group Part{} = {number} {{ optional int32 inner = 1; }}",
+                    self.serial
+                ),
             );
             number += 1;
         }
@@ -294,7 +337,12 @@ impl Writer {
         if self.one_in(3) {
             self.line(
                 depth + 1,
-                &format!("reserved {}, {} to {};", number + 500, number + 510, number + 520),
+                &format!(
+                    "reserved {}, {} to {};",
+                    number + 500,
+                    number + 510,
+                    number + 520
+                ),
             );
         }
         if self.one_in(90) {
@@ -314,8 +362,11 @@ impl Writer {
 
     fn field(&mut self, depth: usize, number: &mut usize) {
         self.serial += 1;
-        let name =
-            [format!("field_{}", letters(self.serial)), format!("f{}", self.serial)][self.pick(2)].clone();
+        let name = [
+            format!("field_{}", letters(self.serial)),
+            format!("f{}", self.serial),
+        ][self.pick(2)]
+        .clone();
         if self.one_in(6) {
             let key = ["int32", "string", "bool", "uint64", "sfixed32"][self.pick(5)];
             let value = self
@@ -333,8 +384,10 @@ impl Writer {
             1 => (self.type_name(false, open), 'e'),
             _ => (None, 's'),
         };
-        let (kind, what) =
-            kind.map_or_else(|| (SCALARS[self.pick(SCALARS.len())].to_owned(), 's'), |kind| (kind, what));
+        let (kind, what) = kind.map_or_else(
+            || (SCALARS[self.pick(SCALARS.len())].to_owned(), 's'),
+            |kind| (kind, what),
+        );
         let options = self.options(label, &kind, what);
         self.line(depth, &format!("{label}{kind} {name} = {number}{options};"));
         *number += 1 + self.pick(3);
@@ -356,7 +409,10 @@ impl Writer {
         if repeated && packable && self.one_in(3) {
             let on = self.one_in(2);
             options.push(if self.editions() {
-                format!("features.repeated_field_encoding = {}", if on { "PACKED" } else { "EXPANDED" })
+                format!(
+                    "features.repeated_field_encoding = {}",
+                    if on { "PACKED" } else { "EXPANDED" }
+                )
             } else {
                 format!("packed = {on}")
             });
@@ -379,21 +435,37 @@ impl Writer {
                 .into(),
             );
         }
-        if options.is_empty() { String::new() } else { format!(" [{}]", options.join(", ")) }
+        if options.is_empty() {
+            String::new()
+        } else {
+            format!(" [{}]", options.join(", "))
+        }
     }
 
     fn default(&mut self, kind: &str) -> String {
         let choices: &[&str] = match kind {
-            "double" => {
-                &["1.5", "-inf", "nan", "1e300", "0.1", ".5", "18446744073709551616", "123456789.123456789"]
-            }
+            "double" => &[
+                "1.5",
+                "-inf",
+                "nan",
+                "1e300",
+                "0.1",
+                ".5",
+                "18446744073709551616",
+                "123456789.123456789",
+            ],
             "float" => &["0.1", "inf", "1e39", "-1.5e-3", "16777217", "3.4028235e38"],
             "int32" | "sint32" | "sfixed32" => &["-2147483648", "0x7f", "017", "-0"],
             "int64" | "sint64" | "sfixed64" => &["-9223372036854775808", "1"],
             "uint32" | "fixed32" => &["4294967295", "0XFF"],
             "uint64" | "fixed64" => &["18446744073709551615", "0"],
             "bool" => &["true", "false"],
-            "string" => &["\"plain\"", "'it\\'s' \" joined\"", "\"caf\\u00e9\"", "\"\""],
+            "string" => &[
+                "\"plain\"",
+                "'it\\'s' \" joined\"",
+                "\"caf\\u00e9\"",
+                "\"\"",
+            ],
             _ => &["\"\\x00\\377a\"", "'quote\" '", "\"\\n\\t?\""],
         };
         choices[self.pick(choices.len())].to_owned()
@@ -403,9 +475,14 @@ impl Writer {
         self.line(depth, &format!("oneof choice_{} {{", letters(self.serial)));
         for _ in 0..=self.pick(3) {
             self.serial += 1;
-            let kind = self.type_name(true, false).filter(|_| self.serial.is_multiple_of(3));
+            let kind = self
+                .type_name(true, false)
+                .filter(|_| self.serial.is_multiple_of(3));
             let kind = kind.unwrap_or_else(|| SCALARS[self.pick(SCALARS.len())].to_owned());
-            self.line(depth + 1, &format!("{kind} pick_{} = {number};", letters(self.serial)));
+            self.line(
+                depth + 1,
+                &format!("{kind} pick_{} = {number};", letters(self.serial)),
+            );
             *number += 1;
         }
         self.line(depth, "}");
@@ -427,19 +504,32 @@ impl Writer {
             }
             self.serial += 1;
             let serial = self.serial;
-            let label = if self.dialect == Proto2 { "optional " } else { "" };
+            let label = if self.dialect == Proto2 {
+                "optional "
+            } else {
+                ""
+            };
             self.line(0, &format!("extend .{} {{", target.name));
-            self.line(1, &format!("{label}int32 more_{} = {};", letters(serial), 1000 + serial));
             self.line(
                 1,
-                &format!("repeated .{} others_{} = {};", target.name, letters(serial), 6000 + serial),
+                &format!("{label}int32 more_{} = {};", letters(serial), 1000 + serial),
+            );
+            self.line(
+                1,
+                &format!(
+                    "repeated .{} others_{} = {};",
+                    target.name,
+                    letters(serial),
+                    6000 + serial
+                ),
             );
             self.line(0, "}");
         }
     }
 
     fn service(&mut self) {
-        let (Some(request), Some(response)) = (self.type_name(true, false), self.type_name(true, false))
+        let (Some(request), Some(response)) =
+            (self.type_name(true, false), self.type_name(true, false))
         else {
             return;
         };
@@ -447,9 +537,14 @@ impl Writer {
         self.line(0, &format!("service Desk{serial} {{"));
         self.line(
             1,
-            &format!("rpc Ask({request}) returns (stream {response}) {{ option deprecated = true; }}"),
+            &format!(
+                "rpc Ask({request}) returns (stream {response}) {{ option deprecated = true; }}"
+            ),
         );
-        self.line(1, &format!("rpc Tell(stream {request}) returns ({response});"));
+        self.line(
+            1,
+            &format!("rpc Tell(stream {request}) returns ({response});"),
+        );
         self.line(0, "}");
     }
 }

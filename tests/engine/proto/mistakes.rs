@@ -10,7 +10,9 @@ const MESSAGE: &str = "message M {\n  int32 a = 1;\n  int32 b = 2;\n  string c =
 fn errors(text: &[u8]) -> Vec<String> {
     let errors = parse("m.proto", text).errors.into_iter();
     let errors = errors.map(|error| (position(text, error.span.start), error.message));
-    errors.map(|(at, message)| format!("{}:{}: {message}", at.line, at.column)).collect()
+    errors
+        .map(|(at, message)| format!("{}:{}: {message}", at.line, at.column))
+        .collect()
 }
 
 fn check(start: &str, examples: &[(&str, &str)]) {
@@ -32,31 +34,70 @@ fn in_the_first_statement() {
         "",
         &[
             ("$", "2:3: proto2 fields need a label"),
-            ("syntax = \"proto3\"\n\n$", "3:1: expected `;`, found `message`"),
-            ("edition = \"2023\"\n$", "2:1: expected `;`, found `message`"),
-            ("syntax = \"proto3\" package a;\n$", "1:19: expected `;`, found `package`"),
-            ("edition = \"2023\" package a;\n$", "1:18: expected `;`, found `package`"),
-            ("syntax = proto3;\n$", "1:10: expected a string, found `proto3`"),
-            ("syntax = \"proto3;\n$", "1:10: the string has no closing quote"),
-            ("syntax = “proto3”;\n$", "1:10: non-ASCII characters are only allowed in strings and comments"),
+            (
+                "syntax = \"proto3\"\n\n$",
+                "3:1: expected `;`, found `message`",
+            ),
+            (
+                "edition = \"2023\"\n$",
+                "2:1: expected `;`, found `message`",
+            ),
+            (
+                "syntax = \"proto3\" package a;\n$",
+                "1:19: expected `;`, found `package`",
+            ),
+            (
+                "edition = \"2023\" package a;\n$",
+                "1:18: expected `;`, found `package`",
+            ),
+            (
+                "syntax = proto3;\n$",
+                "1:10: expected a string, found `proto3`",
+            ),
+            (
+                "syntax = \"proto3;\n$",
+                "1:10: the string has no closing quote",
+            ),
+            (
+                "syntax = “proto3”;\n$",
+                "1:10: non-ASCII characters are only allowed in strings and comments",
+            ),
             ("syntax: \"proto3\";\n$", "1:7: expected `=`, found `:`"),
             ("syntax = \"proto4\";\n$", "1:10: unknown syntax \"proto4\""),
-            ("edition = 2023;\n$", "1:11: expected a string, found `2023`"),
+            (
+                "edition = 2023;\n$",
+                "1:11: expected a string, found `2023`",
+            ),
             (
                 "edition = \"2023\";\nmessage A {\n  string a = [features = { field_presence: EXPLICIT }, default = \"b\"];\n}\n$",
                 "3:14: expected the field number, found `[`",
             ),
             ("edition = \"2022\";\n$", "1:11: unknown edition \"2022\""),
             ("Syntax = \"proto3\";\n$", UNKNOWN),
-            ("package a;\nsyntax = \"proto3\";\n$", "2:1: `syntax` has to be the first statement"),
-            ("# Orders: don't rename them\nsyntax = \"proto3\";\n$", UNKNOWN),
+            (
+                "package a;\nsyntax = \"proto3\";\n$",
+                "2:1: `syntax` has to be the first statement",
+            ),
+            (
+                "# Orders: don't rename them\nsyntax = \"proto3\";\n$",
+                UNKNOWN,
+            ),
             ("```proto\nsyntax = \"proto3\";\n$```\n", UNKNOWN),
-            ("--- a/m.proto\n+++ b/m.proto\n+syntax = \"proto3\";\n+$", UNKNOWN),
-            ("{{.Header}}\nsyntax = \"proto3\";\n$", "1:1: unexpected `{{`"),
+            (
+                "--- a/m.proto\n+++ b/m.proto\n+syntax = \"proto3\";\n+$",
+                UNKNOWN,
+            ),
+            (
+                "{{.Header}}\nsyntax = \"proto3\";\n$",
+                "1:1: unexpected `{{`",
+            ),
             ("{% set a = 1 %}\nsyntax = \"proto3\";\n$", UNKNOWN),
             ("{\n  \"a\": 1,\n  \"b\": [{\"c\": \"d\"}]\n}\n", UNKNOWN),
             ("[\n  {\"a\": 1},\n  {\"a\": 2}\n]\n", UNKNOWN),
-            ("<html>\n<body style=\"a: b; c: d;\">It isn't here;</body>\n</html>\n", UNKNOWN),
+            (
+                "<html>\n<body style=\"a: b; c: d;\">It isn't here;</body>\n</html>\n",
+                UNKNOWN,
+            ),
             (
                 "<<<<<<< HEAD\nsyntax = \"proto3\";\n=======\nsyntax = \"proto2\";\n>>>>>>> main\n$",
                 "1:1: unresolved merge conflict",
@@ -70,8 +111,14 @@ fn in_a_proto3_source() {
     check(
         "syntax = \"proto3\";\n",
         &[
-            ("message A {\n  int32 a = 1;\n", "4:1: expected `}`, found the end of the file"),
-            ("message A {\n  int32 a = 1;\n$", "9:1: expected `}`, found the end of the file"),
+            (
+                "message A {\n  int32 a = 1;\n",
+                "4:1: expected `}`, found the end of the file",
+            ),
+            (
+                "message A {\n  int32 a = 1;\n$",
+                "9:1: expected `}`, found the end of the file",
+            ),
             (
                 "message A {\n  enum B {\n    C = 0;\n    D = 1;\n  int32 a = 1;\n  int32 b = 2;\n}\n$",
                 "6:9: expected `=` and a number, found `a`",
@@ -80,7 +127,10 @@ fn in_a_proto3_source() {
                 "service A {\n  rpc B(M)\n      returns (M) {\n    option (a) = {\n      b: 1\n    };\n  rpc C(M) returns (M);\n}\n$",
                 "8:3: expected `option`, found `rpc`",
             ),
-            ("message A\n  int32 a = 1;\n  int32 b = 2;\n}\n$", "3:3: expected `{`, found `int32`"),
+            (
+                "message A\n  int32 a = 1;\n  int32 b = 2;\n}\n$",
+                "3:3: expected `{`, found `int32`",
+            ),
             (
                 "message A {\n  message B {\n    int32 a = 1;\n}\n$",
                 "11:1: expected `}`, found the end of the file",
@@ -94,10 +144,22 @@ fn in_a_proto3_source() {
                 "message A {\n  M a = 1; }\n  M b = 2;\n  M c = 3;\n}\n$",
                 "4:3: expected a top-level statement",
             ),
-            ("mesage A {\n  int32 a = 1;\n}\n$", "2:1: expected a top-level statement"),
-            ("message A {\n  int32 a = 1\n  int32 b = 2;\n}\n$", "4:3: expected `;`, found `int32`"),
-            ("message A { int32 a = 1 int32 b = 2; }\n$", "2:25: expected `;`, found `int32`"),
-            ("message A {\n  int32 a = 1f;\n}\n$", "3:13: expected a space after the number"),
+            (
+                "mesage A {\n  int32 a = 1;\n}\n$",
+                "2:1: expected a top-level statement",
+            ),
+            (
+                "message A {\n  int32 a = 1\n  int32 b = 2;\n}\n$",
+                "4:3: expected `;`, found `int32`",
+            ),
+            (
+                "message A { int32 a = 1 int32 b = 2; }\n$",
+                "2:25: expected `;`, found `int32`",
+            ),
+            (
+                "message A {\n  int32 a = 1f;\n}\n$",
+                "3:13: expected a space after the number",
+            ),
             (
                 "message A {\n  int32 größe = 1;\n}\n$",
                 "3:11: non-ASCII characters are only allowed in strings and comments",
@@ -107,20 +169,50 @@ fn in_a_proto3_source() {
                 "3:10: control characters are only allowed in strings and comments",
             ),
             ("/* Orders\n$", "2:1: the comment is not closed"),
-            ("message A {\n  int32 a = 1; /* old\n}\n$", "3:16: the comment is not closed"),
-            ("/* Orders\n$/* Items */\n$", "8:1: `/*` inside a block comment"),
-            ("import \"a.proto;\nimport \"b.proto\";\n$", "2:8: the string has no closing quote"),
-            ("option java_package = \"C:\\dir\\path\";\n$", "2:26: unknown escape sequence"),
-            ("import “a.proto”;\n$", "2:8: non-ASCII characters are only allowed in strings and comments"),
-            ("option java_package = \"a;\n$", "2:23: the string has no closing quote"),
-            ("message A {\n  int32 a = 1 [json_name = \"b];\n}\n$", "3:28: the string has no closing quote"),
-            ("message A {\n  reserved \"a, \"b\";\n}\n$", "3:17: expected `;`, found `b`"),
-            ("message A {\n  option allow_alias = true;\n}\n$", "3:10: `allow_alias` is an option of enums"),
+            (
+                "message A {\n  int32 a = 1; /* old\n}\n$",
+                "3:16: the comment is not closed",
+            ),
+            (
+                "/* Orders\n$/* Items */\n$",
+                "8:1: `/*` inside a block comment",
+            ),
+            (
+                "import \"a.proto;\nimport \"b.proto\";\n$",
+                "2:8: the string has no closing quote",
+            ),
+            (
+                "option java_package = \"C:\\dir\\path\";\n$",
+                "2:26: unknown escape sequence",
+            ),
+            (
+                "import “a.proto”;\n$",
+                "2:8: non-ASCII characters are only allowed in strings and comments",
+            ),
+            (
+                "option java_package = \"a;\n$",
+                "2:23: the string has no closing quote",
+            ),
+            (
+                "message A {\n  int32 a = 1 [json_name = \"b];\n}\n$",
+                "3:28: the string has no closing quote",
+            ),
+            (
+                "message A {\n  reserved \"a, \"b\";\n}\n$",
+                "3:17: expected `;`, found `b`",
+            ),
+            (
+                "message A {\n  option allow_alias = true;\n}\n$",
+                "3:10: `allow_alias` is an option of enums",
+            ),
             (
                 "message A {\n  M m = 1;\n  option map_entry = true;\n}\n$",
                 "4:10: `map_entry` cannot be set: declare a map field instead",
             ),
-            ("package {{.Package}};\n{{range .Messages}}\n$\n{{end}}\n", "2:9: unexpected `{{`"),
+            (
+                "package {{.Package}};\n{{range .Messages}}\n$\n{{end}}\n",
+                "2:9: unexpected `{{`",
+            ),
             (
                 "$\n{\n  \"a\": 1,\n  \"b\": {\"c\": \"d\"}\n}\nmessage N {}\n",
                 "8:1: expected a top-level statement",
@@ -131,14 +223,29 @@ fn in_a_proto3_source() {
 
 #[test]
 fn in_features() {
-    let many = format!("option features = {{ [pb.cpp] {{ a: [{}] }} }};\n$", "1,".repeat(100_000));
+    let many = format!(
+        "option features = {{ [pb.cpp] {{ a: [{}] }} }};\n$",
+        "1,".repeat(100_000)
+    );
     check(
         "edition = \"2023\";\n",
         &[
-            ("option features.field_presence IMPLICIT;\n$", "2:32: expected `=`, found `IMPLICIT`"),
-            ("option features { field_presence: IMPLICIT };\n$", "2:17: expected `=`, found `{`"),
-            ("option features.field_presence = [IMPLICIT];\n$", "2:34: expected a value, found `[`"),
-            ("option features.presence = IMPLICIT;\n$", "2:8: unknown feature `presence`"),
+            (
+                "option features.field_presence IMPLICIT;\n$",
+                "2:32: expected `=`, found `IMPLICIT`",
+            ),
+            (
+                "option features { field_presence: IMPLICIT };\n$",
+                "2:17: expected `=`, found `{`",
+            ),
+            (
+                "option features.field_presence = [IMPLICIT];\n$",
+                "2:34: expected a value, found `[`",
+            ),
+            (
+                "option features.presence = IMPLICIT;\n$",
+                "2:8: unknown feature `presence`",
+            ),
             (&many, "2:8: cannot read these features"),
         ],
     );
@@ -154,7 +261,10 @@ fn merge_conflicts() {
         "message A {\n  B b = 1 [\n<<<<<<< HEAD\n    c = 1\n=======\n    c = 2\n>>>>>>> main\n  ];\n}\n",
     ] {
         let errors = errors(format!("syntax = \"proto3\";\n{text}").as_bytes());
-        assert!(errors.len() == 1 && errors[0].ends_with(MESSAGE), "{text}{errors:?}");
+        assert!(
+            errors.len() == 1 && errors[0].ends_with(MESSAGE),
+            "{text}{errors:?}"
+        );
     }
 }
 

@@ -37,7 +37,8 @@ impl Sources {
         if !self.seen.insert(name.to_owned()) {
             return;
         }
-        let Some(text) = find(name).or_else(|| bundled(name).map(|text| text.as_bytes().to_vec())) else {
+        let Some(text) = find(name).or_else(|| bundled(name).map(|text| text.as_bytes().to_vec()))
+        else {
             self.missing.push(name.to_owned());
             return;
         };
@@ -49,7 +50,10 @@ impl Sources {
     }
 
     fn parse(&self) -> Vec<Parsed<'_>> {
-        self.files.iter().map(|(name, text)| parse(name, text)).collect()
+        self.files
+            .iter()
+            .map(|(name, text)| parse(name, text))
+            .collect()
     }
 
     /// All errors in the files, in the format of a compiler.
@@ -58,7 +62,10 @@ impl Sources {
         for (name, text) in &self.files {
             for error in parse(name, text).errors {
                 let at = position(text, error.span.start);
-                out.push(format!("{name}:{}:{}: {}", at.line, at.column, error.message));
+                out.push(format!(
+                    "{name}:{}:{}: {}",
+                    at.line, at.column, error.message
+                ));
             }
         }
         out

@@ -34,7 +34,10 @@ service Desk { rpc Sell(Order) returns (stream Order); }
     assert_eq!(at(&[2]), Some("shop"));
     assert_eq!(at(&[3, 0]), Some("\"a.proto\""));
     assert_eq!(at(&[4, 0, 1]), Some("Order"));
-    assert_eq!(at(&[4, 0, 2, 0]), Some("optional int32 id = 1 [default = 7, packed = false];"));
+    assert_eq!(
+        at(&[4, 0, 2, 0]),
+        Some("optional int32 id = 1 [default = 7, packed = false];")
+    );
     assert_eq!(at(&[4, 0, 2, 0, 1]), Some("id"));
     assert_eq!(at(&[4, 0, 2, 0, 3]), Some("1"));
     assert_eq!(at(&[4, 0, 2, 0, 4]), Some("optional"));
@@ -62,5 +65,10 @@ service Desk { rpc Sell(Order) returns (stream Order); }
     assert_eq!(at(&[4, 2, 1]), Some("Item"));
     assert_eq!(at(&[4, 2, 5, 0]), Some("100"));
     assert_eq!(at(&[6, 0, 2, 0, 3]), Some("Order"));
-    assert_eq!(spans.nearest(&[4, 0, 2, 0, 99]).map(|span| &text[span.range()]), at(&[4, 0, 2, 0]));
+    assert_eq!(
+        spans
+            .nearest(&[4, 0, 2, 0, 99])
+            .map(|span| &text[span.range()]),
+        at(&[4, 0, 2, 0])
+    );
 }

@@ -44,13 +44,18 @@ fn micro_sources_are_accepted_or_rejected_like_in_protoc() {
         let (name, verdict, place) = (fields[0], fields[1], fields.get(2).copied().unwrap_or(""));
         let sources = Sources::load(&micro(), name);
         let mut errors = sources.errors();
-        errors.extend(sources.missing.iter().map(|missing| format!("{name}:0:0: no file {missing}")));
+        errors.extend(
+            sources
+                .missing
+                .iter()
+                .map(|missing| format!("{name}:0:0: no file {missing}")),
+        );
         let line = place.split(':').next().filter(|line| !line.is_empty());
         let is_left = LEFT_TO_THE_LINKER.contains(&name) || LEFT_TO_PROTOC.contains(&name);
         let good = match verdict {
-            "refuse" if !is_left => errors
-                .first()
-                .is_some_and(|first| line.is_none_or(|line| first.starts_with(&format!("{name}:{line}:")))),
+            "refuse" if !is_left => errors.first().is_some_and(|first| {
+                line.is_none_or(|line| first.starts_with(&format!("{name}:{line}:")))
+            }),
             _ => errors.is_empty(),
         };
         if !good {
@@ -63,7 +68,11 @@ fn micro_sources_are_accepted_or_rejected_like_in_protoc() {
 
 /// The lines with errors.
 fn lines(text: &[u8], parsed: &Parsed<'_>) -> Vec<usize> {
-    parsed.errors.iter().map(|error| position(text, error.span.start).line).collect()
+    parsed
+        .errors
+        .iter()
+        .map(|error| position(text, error.span.start).line)
+        .collect()
 }
 
 #[test]

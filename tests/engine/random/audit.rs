@@ -9,7 +9,9 @@ use super::file::{ROOT, random_file, schema_of};
 use super::{Random, repeat};
 use crate::engine::encode::encode_set;
 use crate::model::Matrix;
-use crate::{Broker, Finding, Level, Operation, Profile, Source, Strategy, Subject, Verdict, audit, check};
+use crate::{
+    Broker, Finding, Level, Operation, Profile, Source, Strategy, Subject, Verdict, audit, check,
+};
 
 /// Two to four valid versions, with random settings.
 fn random_history(random: &mut Random) -> Subject {
@@ -22,7 +24,10 @@ fn random_history(random: &mut Random) -> Subject {
     let mut subject = Subject {
         strategy: Some(*random.pick(&Matrix::strategies().collect::<Vec<_>>())),
         profile: Some(*random.pick(Profile::value_variants())),
-        roots: (random.below(2) == 0).then(|| ROOT.to_owned()).into_iter().collect(),
+        roots: (random.below(2) == 0)
+            .then(|| ROOT.to_owned())
+            .into_iter()
+            .collect(),
         ..Subject::default()
     };
     let source = |(at, file)| Source::text(format!("v{at}"), encode_set([file]));
@@ -33,8 +38,12 @@ fn random_history(random: &mut Random) -> Subject {
 /// The check of one version against others, with the settings of a history.
 fn step(history: &Subject, against: std::ops::Range<usize>, proposed: usize) -> Subject {
     let versions = &history.inputs.against;
-    let Subject { inputs, .. } = Subject::new(versions[proposed].clone(), versions[against].to_vec());
-    Subject { inputs, ..history.clone() }
+    let Subject { inputs, .. } =
+        Subject::new(versions[proposed].clone(), versions[against].to_vec());
+    Subject {
+        inputs,
+        ..history.clone()
+    }
 }
 
 /// The name and the broker's line for each version of a topic that a check refuses as a consumer.
@@ -42,37 +51,75 @@ fn refused_consumers(history: &Subject) -> Vec<(String, String)> {
     let is_topic = history.profile == Some(Profile::Pulsar) && !history.roots.is_empty();
     let (all, operation) = (0..history.inputs.against.len(), Some(Operation::Consume));
     let refusal = |at| {
-        let broker = Some(Broker { operation, ..Broker::default() });
-        let line =
-            check(&Subject { broker, ..step(history, all.clone(), at) }).outcomes.remove(0).broker_line;
+        let broker = Some(Broker {
+            operation,
+            ..Broker::default()
+        });
+        let line = check(&Subject {
+            broker,
+            ..step(history, all.clone(), at)
+        })
+        .outcomes
+        .remove(0)
+        .broker_line;
         Some((format!("v{at}"), line?))
     };
-    all.clone().filter(|_| is_topic).filter_map(refusal).collect()
+    all.clone()
+        .filter(|_| is_topic)
+        .filter_map(refusal)
+        .collect()
 }
 
 #[test]
 fn an_audit_finds_what_the_checks_of_its_versions_find() {
     let mut verdicts = BTreeSet::new();
     repeat(300, |random| {
-        let history = Subject { denies_warnings: random.below(4) == 0, ..random_history(random) };
+        let history = Subject {
+            denies_warnings: random.below(4) == 0,
+            ..random_history(random)
+        };
         let audited = audit(&history);
-        let checked: Vec<_> =
-            (1..history.inputs.against.len()).map(|at| check(&step(&history, 0..at, at))).collect();
+        let checked: Vec<_> = (1..history.inputs.against.len())
+            .map(|at| check(&step(&history, 0..at, at)))
+            .collect();
         let outcome = &audited.outcomes[0];
         let of_steps = checked.iter().map(crate::Report::verdict).max();
-        assert_eq!(Some(Verdict::of(&outcome.findings, &outcome.errors)), of_steps);
+        assert_eq!(
+            Some(Verdict::of(&outcome.findings, &outcome.errors)),
+            of_steps
+        );
         // A consumer can be refused although every step is compatible.
-        let refused = outcome.admission.iter().flat_map(|it| &it.refused_consumers);
-        let refused: Vec<_> = refused.map(|it| (it.version.name(), it.broker_line.clone())).collect();
+        let refused = outcome
+            .admission
+            .iter()
+            .flat_map(|it| &it.refused_consumers);
+        let refused: Vec<_> = refused
+            .map(|it| (it.version.name(), it.broker_line.clone()))
+            .collect();
         assert_eq!(refused, refused_consumers(&history));
-        assert!(outcome.rejections().all(|it| it.verdict != Verdict::Compatible));
-        assert_eq!(Some(audited.verdict()), outcome.rejections().map(|it| it.verdict).chain(of_steps).max());
+        assert!(
+            outcome
+                .rejections()
+                .all(|it| it.verdict != Verdict::Compatible)
+        );
+        assert_eq!(
+            Some(audited.verdict()),
+            outcome
+                .rejections()
+                .map(|it| it.verdict)
+                .chain(of_steps)
+                .max()
+        );
         verdicts.insert(audited.verdict());
 
         let key = |it: &Finding| (it.rule.id, it.element.clone(), it.level);
         for (at, report) in (1..).zip(&checked) {
-            let is_of_version =
-                |it: &&Finding| it.newest().proposed.as_ref().is_some_and(|it| it.name() == format!("v{at}"));
+            let is_of_version = |it: &&Finding| {
+                it.newest()
+                    .proposed
+                    .as_ref()
+                    .is_some_and(|it| it.name() == format!("v{at}"))
+            };
             let ours: BTreeSet<_> = audited.findings().filter(is_of_version).map(key).collect();
             let theirs: BTreeSet<_> = report.findings().map(key).collect();
             if at == 1 || !history.strategy.is_some_and(Strategy::is_transitive) {
@@ -87,7 +134,8 @@ fn an_audit_finds_what_the_checks_of_its_versions_find() {
             );
             assert!(own.is_subset(&all), "v{at}: {own:?}, but {all:?}");
             assert!(
-                ours.iter().all(|it| it.2 != Level::Error || own.contains(&it.1)),
+                ours.iter()
+                    .all(|it| it.2 != Level::Error || own.contains(&it.1)),
                 "v{at}: {ours:?}, but {own:?}"
             );
         }
@@ -104,12 +152,15 @@ fn each_cell_of_an_audit_is_the_check_of_two_versions() {
         let report = audit(&history);
         let cells = &report.outcomes[0].matrix.as_ref().expect("a matrix").cells;
         for (old, new) in (0..cells.len()).flat_map(|new| (0..new).map(move |old| (old, new))) {
-            for (strategy, cell) in
-                [(Strategy::Backward, cells[old][new]), (Strategy::Forward, cells[new][old])]
-            {
-                let verdict: Verdict =
-                    check(&Subject { strategy: Some(strategy), ..step(&history, old..old + 1, new) })
-                        .verdict();
+            for (strategy, cell) in [
+                (Strategy::Backward, cells[old][new]),
+                (Strategy::Forward, cells[new][old]),
+            ] {
+                let verdict: Verdict = check(&Subject {
+                    strategy: Some(strategy),
+                    ..step(&history, old..old + 1, new)
+                })
+                .verdict();
                 assert_eq!(cell.verdict, verdict, "v{new} against v{old}, {strategy}");
             }
         }

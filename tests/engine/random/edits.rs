@@ -5,8 +5,8 @@ use std::borrow::Cow;
 use strum::VariantArray as _;
 
 use crate::protobuf::descriptor::{
-    EnumDescriptor, EnumValueDescriptor, FieldDescriptor, FileDescriptor, Kind, Label, MessageDescriptor,
-    OneofDescriptor, Raw,
+    EnumDescriptor, EnumValueDescriptor, FieldDescriptor, FileDescriptor, Kind, Label,
+    MessageDescriptor, OneofDescriptor, Raw,
 };
 
 use super::Random;
@@ -76,15 +76,28 @@ fn edit(file: &mut FileDescriptor<'static>, random: &mut Random) {
 fn types(file: &FileDescriptor<'_>) -> Vec<(String, bool)> {
     let full = |name: &str| format!(".{}.{name}", file.package);
     let entries = file.messages.iter().flat_map(|outer| {
-        outer.messages.iter().map(move |inner| (full(&format!("{}.{}", outer.name, inner.name)), false))
+        outer
+            .messages
+            .iter()
+            .map(move |inner| (full(&format!("{}.{}", outer.name, inner.name)), false))
     });
-    let messages = file.messages.iter().map(|message| (full(&message.name), false));
-    messages.chain(entries).chain(file.enums.iter().map(|found| (full(&found.name), true))).collect()
+    let messages = file
+        .messages
+        .iter()
+        .map(|message| (full(&message.name), false));
+    messages
+        .chain(entries)
+        .chain(file.enums.iter().map(|found| (full(&found.name), true)))
+        .collect()
 }
 
 /// Sets one feature, mostly one that the contract covers.
 fn set_feature(features: &mut Raw, random: &mut Random) {
-    let end = if random.below(12) == 0 { FEATURES.len() } else { COVERED - 1 };
+    let end = if random.below(12) == 0 {
+        FEATURES.len()
+    } else {
+        COVERED - 1
+    };
     features.extend(FEATURES[random.below(end)]);
 }
 
@@ -119,7 +132,11 @@ fn edit_enum(found: &mut EnumDescriptor<'static>, random: &mut Random) {
         1 | 2 => {
             let number = i32::try_from(random.below(14)).unwrap_or(0) - 3;
             let name = format!("{}_ADDED{}", found.name, random.below(4)).into();
-            let value = EnumValueDescriptor { name, number, ..EnumValueDescriptor::default() };
+            let value = EnumValueDescriptor {
+                name,
+                number,
+                ..EnumValueDescriptor::default()
+            };
             found.values.insert(at, value);
         }
         3 => found.values[at].number = i32::try_from(random.below(14)).unwrap_or(0) - 3,
@@ -129,12 +146,20 @@ fn edit_enum(found: &mut EnumDescriptor<'static>, random: &mut Random) {
     }
 }
 
-fn edit_message(message: &mut MessageDescriptor<'static>, types: &[(String, bool)], random: &mut Random) {
+fn edit_message(
+    message: &mut MessageDescriptor<'static>,
+    types: &[(String, bool)],
+    random: &mut Random,
+) {
     let count = message.fields.len();
     match random.below(14) {
         0 => {
             let number = i32::try_from(random.below(32)).unwrap_or(0) + 1;
-            let mut field = FieldDescriptor { name: format!("f{number}").into(), number, ..plain() };
+            let mut field = FieldDescriptor {
+                name: format!("f{number}").into(),
+                number,
+                ..plain()
+            };
             edit_type(&mut field, types, random);
             message.fields.push(field);
         }
@@ -142,10 +167,15 @@ fn edit_message(message: &mut MessageDescriptor<'static>, types: &[(String, bool
         2 => edit_oneofs(message, random),
         3 if random.below(4) == 0 => message.extension_ranges.push((100, 200)),
         3 => {
-            let extension = FieldDescriptor { name: "f31".into(), number: 150, ..plain() };
-            message
-                .extensions
-                .push(FieldDescriptor { extendee: Some(Box::new(types[0].0.clone().into())), ..extension });
+            let extension = FieldDescriptor {
+                name: "f31".into(),
+                number: 150,
+                ..plain()
+            };
+            message.extensions.push(FieldDescriptor {
+                extendee: Some(Box::new(types[0].0.clone().into())),
+                ..extension
+            });
         }
         4 => {
             if let Some(entry) = message.messages.first_mut() {
@@ -166,22 +196,32 @@ fn edit_message(message: &mut MessageDescriptor<'static>, types: &[(String, bool
 }
 
 fn plain() -> FieldDescriptor<'static> {
-    FieldDescriptor { label: Some(Label::Optional), kind: Some(Kind::Int32), ..FieldDescriptor::default() }
+    FieldDescriptor {
+        label: Some(Label::Optional),
+        kind: Some(Kind::Int32),
+        ..FieldDescriptor::default()
+    }
 }
 
 /// Adds a oneof or edits one, or makes a field explicitly optional, for which compilers generate a oneof.
 fn edit_oneofs(message: &mut MessageDescriptor<'static>, random: &mut Random) {
     let oneofs = message.oneofs.len();
     match random.below(3) {
-        0 => message
-            .oneofs
-            .push(OneofDescriptor { name: format!("o{oneofs}").into(), ..OneofDescriptor::default() }),
+        0 => message.oneofs.push(OneofDescriptor {
+            name: format!("o{oneofs}").into(),
+            ..OneofDescriptor::default()
+        }),
         1 if oneofs > 0 => set_feature(&mut message.oneofs[random.below(oneofs)].features, random),
         _ => {
-            let singular = message.fields.iter_mut().filter(|it| it.label == Some(Label::Optional));
+            let singular = message
+                .fields
+                .iter_mut()
+                .filter(|it| it.label == Some(Label::Optional));
             if let Some(field) = singular.last() {
-                let oneof =
-                    OneofDescriptor { name: format!("_{}", field.name).into(), ..OneofDescriptor::default() };
+                let oneof = OneofDescriptor {
+                    name: format!("_{}", field.name).into(),
+                    ..OneofDescriptor::default()
+                };
                 (field.oneof_index, field.proto3_optional) = (i32::try_from(oneofs).ok(), true);
                 message.oneofs.push(oneof);
             }
@@ -204,12 +244,18 @@ fn edit_field(
         0 => field.number = i32::try_from(random.below(32)).unwrap_or(0) + 1,
         1 => field.name = format!("f{}", random.below(32)).into(),
         2 => {
-            field.label =
-                *random.pick(&[None, Some(Label::Optional), Some(Label::Required), Some(Label::Repeated)]);
+            field.label = *random.pick(&[
+                None,
+                Some(Label::Optional),
+                Some(Label::Required),
+                Some(Label::Repeated),
+            ]);
         }
         3 | 4 => edit_type(field, types, random),
         5 => {
-            let text = *random.pick(&["7", "1", "0x1f", "-0.5", "true", "inf", "nan", "\\001a", "E0_V10"]);
+            let text = *random.pick(&[
+                "7", "1", "0x1f", "-0.5", "true", "inf", "nan", "\\001a", "E0_V10",
+            ]);
             field.default = Some(Box::new(text.into()));
         }
         6 => field.default = None,
@@ -228,7 +274,9 @@ fn edit_type(field: &mut FieldDescriptor<'static>, types: &[(String, bool)], ran
     let (name, is_enum) = random.pick(types);
     let named = |kind| (Some(kind), Some(Cow::Owned(name.clone())));
     (field.kind, field.type_name) = match *random.pick(Kind::VARIANTS) {
-        _ if random.below(2) == 0 && field.type_name.is_none() => (Some(*random.pick(Kind::VARIANTS)), None),
+        _ if random.below(2) == 0 && field.type_name.is_none() => {
+            (Some(*random.pick(Kind::VARIANTS)), None)
+        }
         Kind::Group if !is_enum => named(Kind::Group),
         kind if !kind.is_message() && kind != Kind::Enum => (Some(kind), None),
         _ if *is_enum => named(Kind::Enum),

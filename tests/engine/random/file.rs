@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use strum::VariantArray as _;
 
 use crate::protobuf::descriptor::{
-    EnumDescriptor, EnumValueDescriptor, FieldDescriptor, FileDescriptor, Kind, Label, MessageDescriptor,
-    OneofDescriptor,
+    EnumDescriptor, EnumValueDescriptor, FieldDescriptor, FileDescriptor, Kind, Label,
+    MessageDescriptor, OneofDescriptor,
 };
 use crate::protobuf::schema::Schema;
 
@@ -30,7 +30,9 @@ pub(crate) fn random_file(random: &mut Random) -> FileDescriptor<'static> {
         package: "law".into(),
         syntax: syntax.into(),
         edition: (syntax == "editions").then_some(1000),
-        messages: (0..messages).map(|at| message(at, syntax, [messages, enums], random)).collect(),
+        messages: (0..messages)
+            .map(|at| message(at, syntax, [messages, enums], random))
+            .collect(),
         enums: (0..enums).map(|at| enumeration(at, random)).collect(),
         ..FileDescriptor::default()
     }
@@ -44,23 +46,42 @@ fn message(
     random: &mut Random,
 ) -> MessageDescriptor<'static> {
     let oneofs = random.below(3);
-    let oneof = |at| OneofDescriptor { name: format!("o{at}").into(), ..OneofDescriptor::default() };
+    let oneof = |at| OneofDescriptor {
+        name: format!("o{at}").into(),
+        ..OneofDescriptor::default()
+    };
     let mut out = MessageDescriptor {
         name: format!("M{at}").into(),
         oneofs: (0..oneofs).map(oneof).collect(),
         ..MessageDescriptor::default()
     };
     let labels = [Label::Optional, Label::Repeated, Label::Required];
-    let labels = if syntax == "proto2" { &labels[..] } else { &labels[..2] };
-    let numbers: BTreeSet<i32> = (0..random.below(8)).map(|_| number(1..30, random)).collect();
+    let labels = if syntax == "proto2" {
+        &labels[..]
+    } else {
+        &labels[..2]
+    };
+    let numbers: BTreeSet<i32> = (0..random.below(8))
+        .map(|_| number(1..30, random))
+        .collect();
     for number in numbers {
-        let mut field = FieldDescriptor { label: Some(*random.pick(labels)), ..field(number) };
+        let mut field = FieldDescriptor {
+            label: Some(*random.pick(labels)),
+            ..field(number)
+        };
         let message = format!(".law.M{}", random.below(messages));
         match random.below(9) {
             0..4 => {
                 let is_scalar = |kind: &Kind| !kind.is_message() && *kind != Kind::Enum;
-                field.kind =
-                    Some(*random.pick(&Kind::VARIANTS.iter().copied().filter(is_scalar).collect::<Vec<_>>()));
+                field.kind = Some(
+                    *random.pick(
+                        &Kind::VARIANTS
+                            .iter()
+                            .copied()
+                            .filter(is_scalar)
+                            .collect::<Vec<_>>(),
+                    ),
+                );
                 if random.below(2) == 0
                     && field.kind != Some(Kind::Bool)
                     && field.label != Some(Label::Repeated)
@@ -105,21 +126,29 @@ fn field(number: i32) -> FieldDescriptor<'static> {
 
 /// The entry of a map from strings to messages.
 fn map_entry(name: String, message: String) -> MessageDescriptor<'static> {
-    let key = FieldDescriptor { name: "key".into(), ..field(1) };
+    let key = FieldDescriptor {
+        name: "key".into(),
+        ..field(1)
+    };
     let value = FieldDescriptor {
         name: "value".into(),
         kind: Some(Kind::Message),
         type_name: Some(message.into()),
         ..field(2)
     };
-    let mut entry =
-        MessageDescriptor { name: name.into(), fields: vec![key, value], ..MessageDescriptor::default() };
+    let mut entry = MessageDescriptor {
+        name: name.into(),
+        fields: vec![key, value],
+        ..MessageDescriptor::default()
+    };
     entry.map_entry = true;
     entry
 }
 
 fn enumeration(at: usize, random: &mut Random) -> EnumDescriptor<'static> {
-    let numbers: BTreeSet<i32> = (0..=random.below(5)).map(|_| number(-3..12, random)).collect();
+    let numbers: BTreeSet<i32> = (0..=random.below(5))
+        .map(|_| number(-3..12, random))
+        .collect();
     let value = |number| EnumValueDescriptor {
         name: format!("E{at}_V{}", number + 10).into(),
         number,

@@ -53,7 +53,9 @@ fn text(random: &mut Random) -> String {
     let count = random.below(6);
     let piece = |_| match random.below(2) {
         0 => (*random.pick(&SPECIAL)).to_owned(),
-        _ => char::from_u32(number(random) % 0x11_0000).unwrap_or('x').to_string(),
+        _ => char::from_u32(number(random) % 0x11_0000)
+            .unwrap_or('x')
+            .to_string(),
     };
     (0..count).map(piece).collect()
 }
@@ -64,36 +66,65 @@ fn number(random: &mut Random) -> u32 {
 
 /// A position that may be impossible, in a line that may not have it.
 fn location(random: &mut Random) -> Option<Location> {
-    let mut place = || if random.below(5) == 0 { number(random) } else { number(random) % 20 };
+    let mut place = || {
+        if random.below(5) == 0 {
+            number(random)
+        } else {
+            number(random) % 20
+        }
+    };
     let [line, column, end_line, end_column] = [place(), place(), place(), place()];
     let line_text = (random.below(2) == 0).then(|| text(random).into());
     let file = Origin::Path(text(random));
-    (random.below(4) > 0).then_some(Location { file, line, column, end_line, end_column, text: line_text })
+    (random.below(4) > 0).then_some(Location {
+        file,
+        line,
+        column,
+        end_line,
+        end_column,
+        text: line_text,
+    })
 }
 
 /// Two findings, an error and a notice.
 fn report(random: &mut Random) -> Report {
     let schema = |kind| format!("syntax = 'proto3'; message M {{ {kind} a = 1; {kind} b = 2; }}");
-    let mut report = check(&subject(Strategy::Full, None, ["int32", "string"].map(schema)));
+    let mut report = check(&subject(
+        Strategy::Full,
+        None,
+        ["int32", "string"].map(schema),
+    ));
     let [label, root, text, other] = [text(random), text(random), text(random), text(random)];
     let location = location(random);
-    let version = |name: &str| Arc::new(Version { origin: Origin::Path(name.to_owned()), number: None });
+    let version = |name: &str| {
+        Arc::new(Version {
+            origin: Origin::Path(name.to_owned()),
+            number: None,
+        })
+    };
     let outcome = &mut report.outcomes[0];
     for (at, finding) in outcome.findings.iter_mut().enumerate() {
         finding.element = format!("{other}{at}");
         let description = Description::new(format!("{text}{at}"), &other).labels(&text, &other);
-        finding.description =
-            Description { difference: Some(root.clone()), ..description.consequence(&text) };
+        finding.description = Description {
+            difference: Some(root.clone()),
+            ..description.consequence(&text)
+        };
         finding.location.clone_from(&location);
         for occurrence in &mut finding.occurrences {
             occurrence.existing = Some(version(&other));
             occurrence.location.clone_from(&location);
-            (occurrence.facts.path, occurrence.broker_line) = (Some(text.clone()), Some(text.clone()));
+            (occurrence.facts.path, occurrence.broker_line) =
+                (Some(text.clone()), Some(text.clone()));
         }
     }
-    outcome.comparisons.iter_mut().for_each(|comparison| comparison.existing = version(&other));
+    outcome
+        .comparisons
+        .iter_mut()
+        .for_each(|comparison| comparison.existing = version(&other));
     outcome.findings[1].status = Status::Accepted(text.clone());
-    (outcome.name, outcome.root, outcome.proposed) = (Some(text.clone()), Some(root), version(&label));
+    (outcome.name, outcome.root, outcome.proposed) =
+        (Some(text.clone()), Some(root), version(&label));
     let error = InputError::new(ErrorKind::InvalidSchema, &Origin::Path(label), &text).help(other);
     outcome.errors.push(InputError { location, ..error });
     outcome.broker_line = Some(text.clone());
@@ -113,14 +144,24 @@ fn every_format_stays_well_formed() {
         assert!(roxmltree::Document::parse(&xml).is_ok(), "{xml}");
 
         let github = written(Format::Github, &report);
-        let lines: Vec<_> = github.split(['\n', '\r']).filter(|line| !line.is_empty()).collect();
+        let lines: Vec<_> = github
+            .split(['\n', '\r'])
+            .filter(|line| !line.is_empty())
+            .collect();
         assert_eq!(lines.len(), 5, "four commands and a summary: {github}");
-        assert!(lines[..4].iter().all(|line| line.starts_with("::")), "{github}");
-        assert!(lines[4].starts_with("protoward: ") && !lines[4].contains("##["), "{github}");
+        assert!(
+            lines[..4].iter().all(|line| line.starts_with("::")),
+            "{github}"
+        );
+        assert!(
+            lines[4].starts_with("protoward: ") && !lines[4].contains("##["),
+            "{github}"
+        );
 
         check_markdown(&written(Format::Markdown, &report));
 
-        let is_control = |c: char| c.is_control() && c != '\n' || ('\u{202a}'..='\u{202e}').contains(&c);
+        let is_control =
+            |c: char| c.is_control() && c != '\n' || ('\u{202a}'..='\u{202e}').contains(&c);
         for format in [Format::Text, Format::Short, Format::Broker] {
             let text = crate::engine::written(format, &report).concat();
             assert!(!text.contains(is_control), "{text:?}");
@@ -136,16 +177,24 @@ fn check_markdown(markdown: &str) {
         match event {
             Event::Start(Tag::TableRow) => rows += 1,
             Event::Start(Tag::Heading { .. }) => headings += 1,
-            Event::Start(Tag::Link { dest_url, .. }) => assert!(dest_url.contains("#L"), "{markdown}"),
+            Event::Start(Tag::Link { dest_url, .. }) => {
+                assert!(dest_url.contains("#L"), "{markdown}")
+            }
             Event::Html(html) | Event::InlineHtml(html) => {
-                assert!(["<br>", "<code>", "</code>"].contains(&&*html), "{markdown}");
+                assert!(
+                    ["<br>", "<code>", "</code>"].contains(&&*html),
+                    "{markdown}"
+                );
             }
             _ => {}
         }
     }
     assert_eq!((rows, headings), (3, 2), "{markdown}");
     let mut table = markdown.lines().filter(|line| line.starts_with('|'));
-    assert!(table.all(|line| line.matches('|').count() == 3), "{markdown}");
+    assert!(
+        table.all(|line| line.matches('|').count() == 3),
+        "{markdown}"
+    );
 }
 
 /// URIs must not contain special characters.
@@ -159,7 +208,13 @@ fn check_uris(sarif: &Value) {
         }
         if let Some(uri) = value.get("uri").and_then(Value::as_str) {
             let is_plain = |c: char| c.is_ascii_alphanumeric() || "-._~/%".contains(c);
-            assert!(uri.strip_prefix("file:").unwrap_or(uri).chars().all(is_plain), "{uri}");
+            assert!(
+                uri.strip_prefix("file:")
+                    .unwrap_or(uri)
+                    .chars()
+                    .all(is_plain),
+                "{uri}"
+            );
         }
     }
 }

@@ -37,11 +37,16 @@ fn declaration_order_does_not_matter() {
         let compare = |files: &[FileDescriptor<'_>; 2]| {
             let [old, new] = files.each_ref().map(schema_of);
             let reading = can_read(&old?, &new?);
-            let found =
-                reading.violations.iter().map(|it| format!("{} {:?} {}", it.rule.rule.id, it.facts, it.path));
+            let found = reading
+                .violations
+                .iter()
+                .map(|it| format!("{} {:?} {}", it.rule.rule.id, it.facts, it.path));
             Some((found.collect::<BTreeSet<_>>(), reading.work))
         };
-        assert_eq!(compare(&files), compare(&files.clone().map(|file| reordered(file, by))));
+        assert_eq!(
+            compare(&files),
+            compare(&files.clone().map(|file| reordered(file, by)))
+        );
     });
 }
 
@@ -87,15 +92,29 @@ fn files_have_the_findings_of_all_topics() {
             return;
         }
         let sets = files.each_ref().map(|file| encode_set([file]));
-        let whole = Subject { profile: Some(Profile::Pulsar), ..subject(Strategy::Full, None, sets) };
+        let whole = Subject {
+            profile: Some(Profile::Pulsar),
+            ..subject(Strategy::Full, None, sets)
+        };
         let together = findings(&whole);
         let [old_names, new_names] = files.each_ref().map(message_names);
-        let topics =
-            findings(&Subject { roots: old_names.intersection(&new_names).cloned().collect(), ..whole });
-        assert_eq!(topics.difference(&together).count(), 0, "{topics:?}, but {together:?}");
+        let topics = findings(&Subject {
+            roots: old_names.intersection(&new_names).cloned().collect(),
+            ..whole
+        });
+        assert_eq!(
+            topics.difference(&together).count(),
+            0,
+            "{topics:?}, but {together:?}"
+        );
         // The broker does not compare the enum of a field that has another problem.
         let others = together.difference(&topics).map(|(rule, _)| *rule);
-        assert_eq!(others.filter(|rule| *rule != "ENUM_VALUE_NOT_READABLE").count(), 0);
+        assert_eq!(
+            others
+                .filter(|rule| *rule != "ENUM_VALUE_NOT_READABLE")
+                .count(),
+            0
+        );
         count += together.len();
     });
     assert!(count > 100, "only {count} findings");
@@ -129,7 +148,11 @@ fn findings(subject: &Subject) -> BTreeSet<(&'static str, String)> {
             && finding.rule.id != "UNSUPPORTED_FEATURE"
             && !finding.element.contains("Entry.")
     };
-    check(subject).findings().filter(is_shared).map(|it| (it.rule.id, it.element.clone())).collect()
+    check(subject)
+        .findings()
+        .filter(is_shared)
+        .map(|it| (it.rule.id, it.element.clone()))
+        .collect()
 }
 
 /// The same declarations in another order. The first value of an enum is its default and stays.
@@ -139,8 +162,12 @@ fn reordered(mut file: FileDescriptor<'static>, by: usize) -> FileDescriptor<'st
     }
     turn(&mut file.messages, by);
     turn(&mut file.enums, by);
-    file.messages.iter_mut().for_each(|message| turn(&mut message.fields, by));
-    file.enums.iter_mut().for_each(|found| turn(&mut found.values[1..], by));
+    file.messages
+        .iter_mut()
+        .for_each(|message| turn(&mut message.fields, by));
+    file.enums
+        .iter_mut()
+        .for_each(|found| turn(&mut found.values[1..], by));
     file
 }
 
@@ -162,7 +189,11 @@ fn renamed(mut file: FileDescriptor<'static>) -> FileDescriptor<'static> {
         message.messages.iter_mut().for_each(rename_fields);
     }
     file.messages.iter_mut().for_each(rename_fields);
-    let messages = file.messages.iter_mut().skip(1).map(|message| &mut message.name);
+    let messages = file
+        .messages
+        .iter_mut()
+        .skip(1)
+        .map(|message| &mut message.name);
     for name in messages.chain(file.enums.iter_mut().map(|found| &mut found.name)) {
         *name = format!("{name}Renamed").into();
     }

@@ -38,13 +38,25 @@ fn on_edited_schemas() {
     let mut seen = Seen::default();
     repeat(500, |random| {
         let built = versions(random.below(8), random).map(|file| both(&[file], "law.proto", ROOT));
-        let [Some(old), Some(new)] = built else { return };
+        let [Some(old), Some(new)] = built else {
+            return;
+        };
         seen.add(&compare(&old, &new));
         seen.add(&compare(&new, &old));
     });
-    assert!(seen.rules["compatible"] * 10 > seen.pairs, "{:?}", seen.rules);
+    assert!(
+        seen.rules["compatible"] * 10 > seen.pairs,
+        "{:?}",
+        seen.rules
+    );
     // Each rule of the walk, unsupported features, and compatible pairs.
-    assert_eq!(seen.rules.len(), 11, "{} pairs: {:?}", seen.pairs, seen.rules);
+    assert_eq!(
+        seen.rules.len(),
+        11,
+        "{} pairs: {:?}",
+        seen.pairs,
+        seen.rules
+    );
 }
 
 #[test]
@@ -55,7 +67,11 @@ fn on_relative_names() {
         // These files are valid, except that a name may not be found.
         let files = spread(random_file(random), random);
         let is_linked = schema(&files, "law.proto", ROOT).is_some();
-        assert_eq!(is_linked, side(&files, "law.proto", ROOT).is_some(), "{files:#?}");
+        assert_eq!(
+            is_linked,
+            side(&files, "law.proto", ROOT).is_some(),
+            "{files:#?}"
+        );
         unresolved += usize::from(!is_linked);
 
         let files = versions(random.below(5), random).map(|file| spread(file, random));
@@ -100,20 +116,32 @@ fn on_the_order_of_decisions() {
         let name = *random.pick(&STRATEGIES);
         let proposed = &history[1 + random.below(2)];
         // The checker looks at whatever it is given, but a strategy without `_TRANSITIVE` selects only the latest version.
-        let existing =
-            if name.ends_with("_TRANSITIVE") { &history[..] } else { &history[random.below(3)..][..1] };
+        let existing = if name.ends_with("_TRANSITIVE") {
+            &history[..]
+        } else {
+            &history[random.below(3)..][..1]
+        };
         let versions = existing.iter().chain([proposed]).map(|it| it.bytes.clone());
         let report = check(&subject(strategy(name), None, versions));
-        let errors: Vec<_> = report.findings().filter(|it| it.level == Level::Error).collect();
+        let errors: Vec<_> = report
+            .findings()
+            .filter(|it| it.level == Level::Error)
+            .collect();
         let (decisions, _) = decide(name, existing, Some(proposed));
         // A finding contains all occurrences of a change. Its position is that of the first one.
         let first = errors.first().map(|finding| {
             let occurrence = &finding.occurrences[0];
             let version = occurrence.existing.as_ref().map(|it| it.name());
-            (finding.rule.id, version.zip(occurrence.direction.map(|it| it.to_string())))
+            (
+                finding.rule.id,
+                version.zip(occurrence.direction.map(|it| it.to_string())),
+            )
         });
         let wanted = decisions.first().map(|Decision { of, finding }| {
-            (finding.rule, of.map(|(at, direction)| (format!("v{at}"), direction.to_owned())))
+            (
+                finding.rule,
+                of.map(|(at, direction)| (format!("v{at}"), direction.to_owned())),
+            )
         });
         assert_eq!(first, wanted, "{decisions:?}");
         let occurrences: usize = errors.iter().map(|finding| finding.occurrences.len()).sum();
@@ -121,5 +149,8 @@ fn on_the_order_of_decisions() {
         histories += 1;
         found += decisions.len();
     });
-    assert!(histories > 50 && found > 100, "{histories} histories, {found} findings");
+    assert!(
+        histories > 50 && found > 100,
+        "{histories} histories, {found} findings"
+    );
 }

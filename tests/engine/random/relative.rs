@@ -9,7 +9,10 @@ use crate::protobuf::descriptor::{
 use super::Random;
 
 /// Returns the file after its imports. Some type names may then be unresolved, or refer to another type.
-pub(crate) fn spread(mut file: FileDescriptor<'static>, random: &mut Random) -> Vec<FileDescriptor<'static>> {
+pub(crate) fn spread(
+    mut file: FileDescriptor<'static>,
+    random: &mut Random,
+) -> Vec<FileDescriptor<'static>> {
     let types: Vec<String> = file
         .messages
         .iter()
@@ -30,7 +33,10 @@ pub(crate) fn spread(mut file: FileDescriptor<'static>, random: &mut Random) -> 
 }
 
 /// Moves the enums to another file, which may be imported through a third one.
-fn imports(file: &mut FileDescriptor<'static>, random: &mut Random) -> Vec<FileDescriptor<'static>> {
+fn imports(
+    file: &mut FileDescriptor<'static>,
+    random: &mut Random,
+) -> Vec<FileDescriptor<'static>> {
     let empty = |name: &'static str, package: &'static str| FileDescriptor {
         name: name.into(),
         package: package.into(),
@@ -40,15 +46,33 @@ fn imports(file: &mut FileDescriptor<'static>, random: &mut Random) -> Vec<FileD
     };
     let mut enums = empty("enums.proto", "law");
     // A package can hide types, too. It cannot have the name of a service.
-    let packages =
-        if file.services.is_empty() { &["law", "law.law", "other"][..] } else { &["law", "other"] };
+    let packages = if file.services.is_empty() {
+        &["law", "law.law", "other"][..]
+    } else {
+        &["law", "other"]
+    };
     let mut between = empty("between.proto", packages[random.below(packages.len())]);
     between.dependencies = vec!["enums.proto".into()];
-    between.public_dependencies = if random.below(3) == 0 { Vec::new() } else { vec![0] };
+    between.public_dependencies = if random.below(3) == 0 {
+        Vec::new()
+    } else {
+        vec![0]
+    };
     enums.enums = std::mem::take(&mut file.enums);
     let is_direct = random.below(2) == 0;
-    file.dependencies = vec![if is_direct { "enums.proto" } else { "between.proto" }.into()];
-    if is_direct { vec![enums] } else { vec![enums, between] }
+    file.dependencies = vec![
+        if is_direct {
+            "enums.proto"
+        } else {
+            "between.proto"
+        }
+        .into(),
+    ];
+    if is_direct {
+        vec![enums]
+    } else {
+        vec![enums, between]
+    }
 }
 
 /// Declares types and services that hide other types or the package.
@@ -63,22 +87,38 @@ fn hide(file: &mut FileDescriptor<'static>, types: &[String], random: &mut Rando
         };
         match random.below(3) {
             0 => {
-                let value = file.enums.first().and_then(|found| found.values.first()).cloned();
+                let value = file
+                    .enums
+                    .first()
+                    .and_then(|found| found.values.first())
+                    .cloned();
                 let values = value.into_iter().collect();
-                message.enums.push(EnumDescriptor { name, values, ..EnumDescriptor::default() });
+                message.enums.push(EnumDescriptor {
+                    name,
+                    values,
+                    ..EnumDescriptor::default()
+                });
             }
-            _ => message.messages.push(MessageDescriptor { name, ..MessageDescriptor::default() }),
+            _ => message.messages.push(MessageDescriptor {
+                name,
+                ..MessageDescriptor::default()
+            }),
         }
     }
     if random.below(12) == 0 {
-        file.services.push(ServiceDescriptor { name: "law".into(), ..ServiceDescriptor::default() });
+        file.services.push(ServiceDescriptor {
+            name: "law".into(),
+            ..ServiceDescriptor::default()
+        });
     }
 }
 
 /// Removes the first parts of type names.
 fn shorten(message: &mut MessageDescriptor<'static>, random: &mut Random) {
     for field in &mut message.fields {
-        let Some(name) = &field.type_name else { continue };
+        let Some(name) = &field.type_name else {
+            continue;
+        };
         let parts: Vec<&str> = name.trim_start_matches('.').split('.').collect();
         let kept = match random.below(4) {
             0 => continue,

@@ -12,8 +12,15 @@ fn random_sources() {
         for name in generate::schema(random.next(), &folder) {
             accepted += usize::from(protoc(&folder, &name).is_ok());
             let difference = disagreement(&folder, &name);
-            assert!(difference.is_none(), "{}/{name}: {difference:?}", folder.display());
+            assert!(
+                difference.is_none(),
+                "{}/{name}: {difference:?}",
+                folder.display()
+            );
         }
     });
-    assert!(accepted > 80, "only {accepted} of the generated files are valid");
+    assert!(
+        accepted > 80,
+        "only {accepted} of the generated files are valid"
+    );
 }

@@ -12,7 +12,12 @@ pub(super) struct Budget {
 impl Budget {
     /// The limit of both support scans.
     pub(super) fn new() -> Self {
-        Self { work: 0, graph: 0, limit: 100_000, is_exceeded: false }
+        Self {
+            work: 0,
+            graph: 0,
+            limit: 100_000,
+            is_exceeded: false,
+        }
     }
 
     pub(super) fn charge(&mut self, amount: usize, path: &str, findings: &mut Vec<Finding>) {
@@ -21,7 +26,12 @@ impl Budget {
             self.is_exceeded = true;
             let rest = format!("work={}, limit={}", self.work, self.limit);
             let rule = "COMPARISON_LIMIT_EXCEEDED";
-            findings.push(Finding { rule, path: path.to_owned(), field: None, rest });
+            findings.push(Finding {
+                rule,
+                path: path.to_owned(),
+                field: None,
+                rest,
+            });
         }
     }
 

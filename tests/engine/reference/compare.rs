@@ -11,7 +11,11 @@ use super::{Finding, Reading, Side, cut, side};
 use crate::engine::schemas::{link_root, schema};
 
 /// A schema for both implementations. `None` if one of them cannot build it.
-pub(crate) fn both(files: &[FileDescriptor<'_>], root_file: &str, root: &str) -> Option<(Schema, Side)> {
+pub(crate) fn both(
+    files: &[FileDescriptor<'_>],
+    root_file: &str,
+    root: &str,
+) -> Option<(Schema, Side)> {
     let schema = schema(files, root_file, root)?;
     let side = side(files, root_file, schema.root_name())?;
     Some((schema, side))
@@ -26,8 +30,14 @@ pub(crate) fn compare(writer: &(Schema, Side), reader: &(Schema, Side)) -> Readi
     let wanted = super::can_read(&writer.1, &reader.1);
     let reading = can_read(&writer.0, &reader.0);
     let findings = reading.violations.iter().map(finding).collect();
-    let work = reading.work.map(|work| [work.graph, work.total, work.limit]);
-    assert_eq!(Reading { findings, work }, wanted, "`can_read` and the reference");
+    let work = reading
+        .work
+        .map(|work| [work.graph, work.total, work.limit]);
+    assert_eq!(
+        Reading { findings, work },
+        wanted,
+        "`can_read` and the reference"
+    );
     wanted
 }
 
@@ -36,12 +46,21 @@ pub(crate) fn finding(violation: &Violation) -> Finding {
     let rest = match &violation.facts {
         Facts::Change { writer, reader } => format!("writer={writer}, reader={reader}"),
         Facts::Unsupported { side, detail } => {
-            let side = if *side == Party::Writer { "writer" } else { "reader" };
+            let side = if *side == Party::Writer {
+                "writer"
+            } else {
+                "reader"
+            };
             format!("side={side}, detail={}", cut(&detail.to_string(), 256))
         }
         Facts::Limit { work, limit } => format!("work={work}, limit={limit}"),
     };
-    Finding { rule: violation.rule.rule.id, path: violation.path.clone(), field: violation.field, rest }
+    Finding {
+        rule: violation.rule.rule.id,
+        path: violation.path.clone(),
+        field: violation.field,
+        rest,
+    }
 }
 
 /// Compares the last files of two descriptor sets for up to three root messages that both have. The first two bytes are the
@@ -51,12 +70,22 @@ pub(crate) fn finding(violation: &Violation) -> Finding {
 ///
 /// If the results of `can_read` and the reference differ.
 pub(crate) fn compare_sets(bytes: &[u8]) -> usize {
-    let Some((length, rest)) = bytes.split_first_chunk::<2>() else { return 0 };
+    let Some((length, rest)) = bytes.split_first_chunk::<2>() else {
+        return 0;
+    };
     let (old, new) = rest.split_at(usize::from(u16::from_le_bytes(*length)).min(rest.len()));
-    let (Ok(old), Ok(new)) = (decode_set(old), decode_set(new)) else { return 0 };
-    let shared: Vec<String> = roots(&old).into_iter().filter(|root| roots(&new).contains(root)).collect();
+    let (Ok(old), Ok(new)) = (decode_set(old), decode_set(new)) else {
+        return 0;
+    };
+    let shared: Vec<String> = roots(&old)
+        .into_iter()
+        .filter(|root| roots(&new).contains(root))
+        .collect();
     let last = |files: &[FileDescriptor<'_>], root: &str| both(files, &files.last()?.name, root);
-    let pairs = shared.iter().take(3).filter_map(|root| Some((last(&old, root)?, last(&new, root)?)));
+    let pairs = shared
+        .iter()
+        .take(3)
+        .filter_map(|root| Some((last(&old, root)?, last(&new, root)?)));
     let compared = pairs.map(|(old, new)| {
         compare(&old, &new);
         compare(&new, &old);
@@ -66,8 +95,14 @@ pub(crate) fn compare_sets(bytes: &[u8]) -> usize {
 
 /// The top-level messages of the last file.
 fn roots(files: &[FileDescriptor<'_>]) -> Vec<String> {
-    let Some(name) = files.last().map(|file| &*file.name) else { return Vec::new() };
-    let Some(pool) = link_root(files, name) else { return Vec::new() };
+    let Some(name) = files.last().map(|file| &*file.name) else {
+        return Vec::new();
+    };
+    let Some(pool) = link_root(files, name) else {
+        return Vec::new();
+    };
     let file = pool.file_named(name).expect("the root file");
-    pool.top_level(file).map(|id| pool[id].name.to_string()).collect()
+    pool.top_level(file)
+        .map(|id| pool[id].name.to_string())
+        .collect()
 }

@@ -22,12 +22,19 @@ pub(crate) fn decide(
     proposed: Option<&Stored>,
 ) -> (Vec<Decision>, Vec<(&'static str, Reading)>) {
     let refuse = |rule, rest: String| {
-        let finding = Finding { rule, path: String::new(), field: None, rest };
+        let finding = Finding {
+            rule,
+            path: String::new(),
+            field: None,
+            rest,
+        };
         (vec![Decision { of: None, finding }], Vec::new())
     };
     let (backward, forward) = match strategy {
         "ALWAYS_COMPATIBLE" => return (Vec::new(), Vec::new()),
-        "ALWAYS_INCOMPATIBLE" => return refuse("ALWAYS_INCOMPATIBLE", format!("strategy={strategy}")),
+        "ALWAYS_INCOMPATIBLE" => {
+            return refuse("ALWAYS_INCOMPATIBLE", format!("strategy={strategy}"));
+        }
         "BACKWARD" | "BACKWARD_TRANSITIVE" => (true, false),
         "FORWARD" | "FORWARD_TRANSITIVE" => (false, true),
         "FULL" | "FULL_TRANSITIVE" => (true, true),
@@ -51,7 +58,16 @@ pub(crate) fn decide(
     }
     for (at, direction, reading) in &readings {
         let all = reading.findings.iter().cloned();
-        decisions.extend(all.map(|finding| Decision { of: Some((*at, *direction)), finding }));
+        decisions.extend(all.map(|finding| Decision {
+            of: Some((*at, *direction)),
+            finding,
+        }));
     }
-    (decisions, readings.into_iter().map(|(_, direction, reading)| (direction, reading)).collect())
+    (
+        decisions,
+        readings
+            .into_iter()
+            .map(|(_, direction, reading)| (direction, reading))
+            .collect(),
+    )
 }

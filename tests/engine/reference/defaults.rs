@@ -11,7 +11,10 @@ pub(crate) struct DefaultValue {
 
 impl DefaultValue {
     fn text(shown: String) -> Self {
-        Self { contents: shown.clone().into_bytes(), shown }
+        Self {
+            contents: shown.clone().into_bytes(),
+            shown,
+        }
     }
 
     pub(super) fn enum_value(number: i32) -> Self {
@@ -46,13 +49,17 @@ pub(super) fn scalar(kind: Kind, text: Option<&str>) -> Option<DefaultValue> {
             let value: f64 = decimal(text.unwrap_or("0"))?.parse().ok()?;
             DefaultValue::text(java(&format!("{value:e}"), &format!("{value:.1e}")))
         }
-        Kind::Bool => {
-            DefaultValue::text(text.is_some_and(|text| text.eq_ignore_ascii_case("true")).to_string())
-        }
+        Kind::Bool => DefaultValue::text(
+            text.is_some_and(|text| text.eq_ignore_ascii_case("true"))
+                .to_string(),
+        ),
         Kind::String => DefaultValue::text(text.unwrap_or("").to_owned()),
         Kind::Bytes => {
             let contents = bytes(text.unwrap_or(""))?;
-            DefaultValue { shown: format!("bytes[{}]", contents.len()), contents }
+            DefaultValue {
+                shown: format!("bytes[{}]", contents.len()),
+                contents,
+            }
         }
         Kind::Enum | Kind::Message | Kind::Group => return None,
     })
@@ -72,14 +79,21 @@ fn integer(text: &str) -> Option<i128> {
     if !digits.chars().all(|digit| digit.is_ascii_hexdigit()) {
         return None;
     }
-    i128::from_str_radix(digits, radix).ok().map(|value| sign * value)
+    i128::from_str_radix(digits, radix)
+        .ok()
+        .map(|value| sign * value)
 }
 
 /// A floating-point number in a spelling that Rust and Java read alike.
 fn decimal(text: &str) -> Option<&str> {
     match text {
         "inf" | "-inf" | "nan" => Some(text),
-        _ if text.chars().all(|c| c.is_ascii_digit() || "+-.eE".contains(c)) => Some(text),
+        _ if text
+            .chars()
+            .all(|c| c.is_ascii_digit() || "+-.eE".contains(c)) =>
+        {
+            Some(text)
+        }
         _ => None,
     }
 }
@@ -92,9 +106,15 @@ fn java(shortest: &str, two: &str) -> String {
         "NaN" | "-NaN" => return "NaN".to_owned(),
         _ => {}
     }
-    let written = if shortest.contains('.') { shortest } else { two };
+    let written = if shortest.contains('.') {
+        shortest
+    } else {
+        two
+    };
     let (number, exponent) = written.split_once('e').unwrap_or((written, "0"));
-    let (sign, number) = number.strip_prefix('-').map_or(("", number), |number| ("-", number));
+    let (sign, number) = number
+        .strip_prefix('-')
+        .map_or(("", number), |number| ("-", number));
     let exponent: i32 = exponent.parse().unwrap_or(0);
     let digits: String = number.chars().filter(char::is_ascii_digit).collect();
     match usize::try_from(exponent) {
@@ -102,7 +122,12 @@ fn java(shortest: &str, two: &str) -> String {
         Ok(whole @ 0..=6) => {
             let padded = format!("{digits:0<width$}", width = whole + 2);
             let (whole, rest) = padded.split_at(whole + 1);
-            format!("{sign}{whole}.{}", rest.strip_suffix('0').filter(|it| !it.is_empty()).unwrap_or(rest))
+            format!(
+                "{sign}{whole}.{}",
+                rest.strip_suffix('0')
+                    .filter(|it| !it.is_empty())
+                    .unwrap_or(rest)
+            )
         }
         Err(_) if exponent >= -3 => {
             let zeros = "0".repeat(exponent.unsigned_abs() as usize - 1);

@@ -78,11 +78,17 @@ pub(crate) struct Enum {
 
 impl Side {
     pub(crate) fn message(&self, name: &str) -> &Message {
-        self.messages.iter().find(|message| message.name == name).expect("a message of that name")
+        self.messages
+            .iter()
+            .find(|message| message.name == name)
+            .expect("a message of that name")
     }
 
     pub(crate) fn enumeration(&self, name: &str) -> &Enum {
-        self.enums.iter().find(|found| found.name == name).expect("an enum of that name")
+        self.enums
+            .iter()
+            .find(|found| found.name == name)
+            .expect("an enum of that name")
     }
 }
 
@@ -91,13 +97,21 @@ pub(super) fn side(files: &[FileDescriptor<'_>], root_file: &str, root: &str) ->
     reach(files, root_file, &mut reached)?;
     let mut types = Types::default();
     for file in reached.iter().copied() {
-        let around =
-            Around { file, package: &file.package, scopes: Vec::new(), features: Features::of_file(file) };
+        let around = Around {
+            file,
+            package: &file.package,
+            scopes: Vec::new(),
+            features: Features::of_file(file),
+        };
         types.collect(&around, &file.messages, &file.enums);
     }
     types.files = reached;
-    let mut names: Vec<&String> =
-        types.messages.iter().map(|it| &it.name).chain(types.enums.iter().map(|it| &it.name)).collect();
+    let mut names: Vec<&String> = types
+        .messages
+        .iter()
+        .map(|it| &it.name)
+        .chain(types.enums.iter().map(|it| &it.name))
+        .collect();
     let count = names.len();
     names.sort();
     names.dedup();
@@ -105,9 +119,20 @@ pub(super) fn side(files: &[FileDescriptor<'_>], root_file: &str, root: &str) ->
         return None;
     }
     let enums: Vec<Enum> = types.enums.iter().map(enumeration).collect();
-    let messages = types.messages.iter().map(|found| message(&types, found)).collect::<Option<Vec<_>>>()?;
-    messages.iter().any(|message| message.name == root).then_some(())?;
-    Some(Side { root: root.to_owned(), messages, enums })
+    let messages = types
+        .messages
+        .iter()
+        .map(|found| message(&types, found))
+        .collect::<Option<Vec<_>>>()?;
+    messages
+        .iter()
+        .any(|message| message.name == root)
+        .then_some(())?;
+    Some(Side {
+        root: root.to_owned(),
+        messages,
+        enums,
+    })
 }
 
 /// A file and its imports. If several files have the same name, the last one counts.
@@ -121,7 +146,9 @@ fn reach<'f, 'a>(
     }
     let file = files.iter().rfind(|file| file.name == name)?;
     reached.push(file);
-    file.dependencies.iter().try_for_each(|import| reach(files, import, reached))
+    file.dependencies
+        .iter()
+        .try_for_each(|import| reach(files, import, reached))
 }
 
 /// The scope of a declaration.
@@ -162,15 +189,27 @@ impl<'f, 'a> Types<'f, 'a> {
             None => format!("{}.{name}", around.package),
         };
         for found in enums {
-            self.enums.push(Found { name: full(&found.name), around: around.clone(), descriptor: found });
+            self.enums.push(Found {
+                name: full(&found.name),
+                around: around.clone(),
+                descriptor: found,
+            });
         }
         for found in messages {
             let name = full(&found.name);
             let set = found.features.as_bytes();
             let mut scopes = vec![(name.clone(), unsupported(set))];
             scopes.extend(around.scopes.iter().cloned());
-            let inside = Around { scopes, features: around.features.inside(set), ..around.clone() };
-            self.messages.push(Found { name, around: inside.clone(), descriptor: found });
+            let inside = Around {
+                scopes,
+                features: around.features.inside(set),
+                ..around.clone()
+            };
+            self.messages.push(Found {
+                name,
+                around: inside.clone(),
+                descriptor: found,
+            });
             self.collect(&inside, &found.messages, &found.enums);
         }
     }
@@ -198,16 +237,24 @@ impl<'f, 'a> Types<'f, 'a> {
     ) -> Option<String> {
         let full = names::full(name, &found.name, found.around.file, &self.files, self)?;
         let is_enum = self.enumeration(&full).is_some();
-        kind.is_none_or(|kind| is_enum == (kind == Kind::Enum)).then_some(full)
+        kind.is_none_or(|kind| is_enum == (kind == Kind::Enum))
+            .then_some(full)
     }
 }
 
 fn file(file: &FileDescriptor<'_>) -> File {
     let language = match (&*file.syntax, file.edition) {
         ("" | "proto2" | "proto3", None) | ("editions", Some(1000 | 1001)) => None,
-        (syntax, edition) => Some(format!("syntax={syntax}, edition={}", edition_name(edition.unwrap_or(0)))),
+        (syntax, edition) => Some(format!(
+            "syntax={syntax}, edition={}",
+            edition_name(edition.unwrap_or(0))
+        )),
     };
-    File { name: file.name.to_string(), language, features: unsupported(file.features.as_bytes()) }
+    File {
+        name: file.name.to_string(),
+        language,
+        features: unsupported(file.features.as_bytes()),
+    }
 }
 
 fn edition_name(number: i32) -> &'static str {
@@ -239,20 +286,35 @@ fn enumeration(found: &Found<'_, '_, EnumDescriptor<'_>>) -> Enum {
         closed: found.around.features.inside(set).closed,
         features: unsupported(set),
         values: values
-            .map(|value| (value.name.to_string(), value.number, unsupported(value.features.as_bytes())))
+            .map(|value| {
+                (
+                    value.name.to_string(),
+                    value.number,
+                    unsupported(value.features.as_bytes()),
+                )
+            })
             .collect(),
     }
 }
 
 fn message(types: &Types<'_, '_>, found: &Found<'_, '_, MessageDescriptor<'_>>) -> Option<Message> {
     let descriptor = found.descriptor;
-    let mut fields =
-        descriptor.fields.iter().map(|it| field(types, found, it)).collect::<Option<Vec<_>>>()?;
+    let mut fields = descriptor
+        .fields
+        .iter()
+        .map(|it| field(types, found, it))
+        .collect::<Option<Vec<_>>>()?;
     fields.sort_by_key(|field| field.number);
     let oneofs = descriptor.oneofs.iter().enumerate().map(|(at, oneof)| {
-        let members = fields.iter().filter(|field| field.oneof == Some(at)).map(|field| field.number);
+        let members = fields
+            .iter()
+            .filter(|field| field.oneof == Some(at))
+            .map(|field| field.number);
         let members: Vec<i32> = members.collect();
-        let declared = descriptor.fields.iter().find(|field| members == [field.number]);
+        let declared = descriptor
+            .fields
+            .iter()
+            .find(|field| members == [field.number]);
         Oneof {
             name: oneof.name.to_string(),
             synthetic: declared.is_some_and(|field| field.proto3_optional),
@@ -267,7 +329,11 @@ fn message(types: &Types<'_, '_>, found: &Found<'_, '_, MessageDescriptor<'_>>) 
         extensible: !descriptor.extension_ranges.is_empty() || descriptor.message_set_wire_format,
         map_entry: descriptor.map_entry,
         oneofs: oneofs.collect(),
-        extensions: descriptor.extensions.iter().map(|it| (it.name.to_string(), it.number)).collect(),
+        extensions: descriptor
+            .extensions
+            .iter()
+            .map(|it| (it.name.to_string(), it.number))
+            .collect(),
         fields,
     })
 }
@@ -287,8 +353,10 @@ fn field(
         (None, Some(name)) if types.enumeration(name).is_some() => Kind::Enum,
         (None, _) => Kind::Message,
     };
-    let entry =
-        target.as_deref().and_then(|name| types.message(name)).is_some_and(|it| it.descriptor.map_entry);
+    let entry = target
+        .as_deref()
+        .and_then(|name| types.message(name))
+        .is_some_and(|it| it.descriptor.map_entry);
     let oneof = field.oneof_index.and_then(|at| usize::try_from(at).ok());
     let mut features = found.around.features;
     if let Some(oneof) = oneof {
@@ -299,7 +367,11 @@ fn field(
     }
     let features = features.inside(field.features.as_bytes());
     let delimited = features.delimited && !entry && !message.map_entry;
-    let kind = if kind == Kind::Message && delimited { Kind::Group } else { kind };
+    let kind = if kind == Kind::Message && delimited {
+        Kind::Group
+    } else {
+        kind
+    };
     let repeated = field.label == Some(Label::Repeated);
     let text = field.default.as_ref().map(|text| &***text);
     let default = match kind {

@@ -13,7 +13,9 @@ enum Record<'a> {
 fn records(mut bytes: &[u8]) -> Vec<Record<'_>> {
     let mut out = Vec::new();
     while !bytes.is_empty() {
-        let Some(tag) = varint(&mut bytes) else { return out };
+        let Some(tag) = varint(&mut bytes) else {
+            return out;
+        };
         let number = tag >> 3;
         match tag & 7 {
             0 => match varint(&mut bytes) {
@@ -22,7 +24,9 @@ fn records(mut bytes: &[u8]) -> Vec<Record<'_>> {
             },
             2 => {
                 let length = varint(&mut bytes).and_then(|length| usize::try_from(length).ok());
-                let Some(value) = length.and_then(|length| bytes.split_off(..length)) else { return out };
+                let Some(value) = length.and_then(|length| bytes.split_off(..length)) else {
+                    return out;
+                };
                 out.push(Record::Bytes(number, value));
             }
             wire => {
@@ -80,7 +84,10 @@ fn known(feature: u64) -> &'static [i32] {
     }
 }
 
-#[expect(clippy::cast_possible_truncation, reason = "an enum is the low 32 bits of its varint")]
+#[expect(
+    clippy::cast_possible_truncation,
+    reason = "an enum is the low 32 bits of its varint"
+)]
 fn int(value: u64) -> i32 {
     value as i32
 }
@@ -88,7 +95,9 @@ fn int(value: u64) -> i32 {
 /// The last known value of a feature in a set.
 fn explicit(set: &[u8], feature: u64) -> Option<i32> {
     let mut values = records(set).into_iter().filter_map(|record| match record {
-        Record::Varint(number, value) if number == feature && known(feature).contains(&int(value)) => {
+        Record::Varint(number, value)
+            if number == feature && known(feature).contains(&int(value)) =>
+        {
             Some(int(value))
         }
         _ => None,
@@ -107,19 +116,23 @@ fn java(set: &[u8]) -> Vec<u8> {
 
 fn java_varint(set: &[u8], feature: u64) -> Option<u64> {
     let java = java(set);
-    let mut values = records(&java).into_iter().filter_map(|record| match record {
-        Record::Varint(number, value) if number == feature => Some(value),
-        _ => None,
-    });
+    let mut values = records(&java)
+        .into_iter()
+        .filter_map(|record| match record {
+            Record::Varint(number, value) if number == feature => Some(value),
+            _ => None,
+        });
     values.next_back()
 }
 
 fn java_utf8(set: &[u8]) -> Option<i32> {
     let java = java(set);
-    let mut values = records(&java).into_iter().filter_map(|record| match record {
-        Record::Varint(2, value) if (0..=2).contains(&int(value)) => Some(int(value)),
-        _ => None,
-    });
+    let mut values = records(&java)
+        .into_iter()
+        .filter_map(|record| match record {
+            Record::Varint(2, value) if (0..=2).contains(&int(value)) => Some(int(value)),
+            _ => None,
+        });
     values.next_back()
 }
 
@@ -133,20 +146,29 @@ pub(super) fn unsupported(set: &[u8]) -> Option<String> {
     if let Some(number) = unknown.min() {
         return Some(format!("unknown FeatureSet field {number}"));
     }
-    let names =
-        ["field_presence", "enum_type", "repeated_field_encoding", "utf8_validation", "message_encoding"];
+    let names = [
+        "field_presence",
+        "enum_type",
+        "repeated_field_encoding",
+        "utf8_validation",
+        "message_encoding",
+    ];
     for (feature, name) in (1..).zip(names) {
         if explicit(set, feature) == Some(0) {
             return Some(format!("{name}={}_UNKNOWN", name.to_uppercase()));
         }
     }
     let java = java(set);
-    let unknown = records(&java).into_iter().filter_map(|record| match record {
-        Record::Varint(1 | 3 | 4, _) => None,
-        Record::Varint(2, value) if (0..=2).contains(&int(value)) => None,
-        Record::Varint(5, value) if (0..=3).contains(&int(value)) => None,
-        Record::Varint(number, _) | Record::Bytes(number, _) | Record::Other(number) => Some(number),
-    });
+    let unknown = records(&java)
+        .into_iter()
+        .filter_map(|record| match record {
+            Record::Varint(1 | 3 | 4, _) => None,
+            Record::Varint(2, value) if (0..=2).contains(&int(value)) => None,
+            Record::Varint(5, value) if (0..=3).contains(&int(value)) => None,
+            Record::Varint(number, _) | Record::Bytes(number, _) | Record::Other(number) => {
+                Some(number)
+            }
+        });
     if let Some(number) = unknown.min() {
         return Some(format!("unknown Java feature field {number}"));
     }

@@ -33,9 +33,20 @@ pub(crate) struct Finding {
 }
 
 impl Finding {
-    fn change(rule: &'static str, path: &str, field: Option<i32>, writer: &str, reader: &str) -> Self {
+    fn change(
+        rule: &'static str,
+        path: &str,
+        field: Option<i32>,
+        writer: &str,
+        reader: &str,
+    ) -> Self {
         let rest = format!("writer={}, reader={}", cut(writer, 256), cut(reader, 256));
-        Self { rule, path: path.to_owned(), field, rest }
+        Self {
+            rule,
+            path: path.to_owned(),
+            field,
+            rest,
+        }
     }
 }
 
@@ -56,7 +67,13 @@ pub(crate) fn can_read(writer: &Side, reader: &Side) -> Reading {
     let mut findings = Vec::new();
     if writer.root != reader.root {
         let rule = "ROOT_MESSAGE_CHANGED";
-        findings.push(Finding::change(rule, &writer.root, None, &writer.root, &reader.root));
+        findings.push(Finding::change(
+            rule,
+            &writer.root,
+            None,
+            &writer.root,
+            &reader.root,
+        ));
     }
     let mut budget = Budget::new();
     scan::scan(writer, "writer", &mut budget, &mut findings);
@@ -64,7 +81,10 @@ pub(crate) fn can_read(writer: &Side, reader: &Side) -> Reading {
     budget.set_limit();
     let is_supported = findings.is_empty();
     walk::walk(writer, reader, &mut budget, &mut findings);
-    Reading { findings, work: budget.figures().filter(|_| is_supported) }
+    Reading {
+        findings,
+        work: budget.figures().filter(|_| is_supported),
+    }
 }
 
 /// Section 3: a text that is too long ends with three dots.
@@ -73,6 +93,7 @@ fn cut(text: &str, most: usize) -> String {
     if units.len() <= most {
         return text.to_owned();
     }
-    let kept = char::decode_utf16(units[..most - 3].iter().copied()).map(|unit| unit.unwrap_or('?'));
+    let kept =
+        char::decode_utf16(units[..most - 3].iter().copied()).map(|unit| unit.unwrap_or('?'));
     kept.collect::<String>() + "..."
 }

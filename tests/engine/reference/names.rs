@@ -13,8 +13,11 @@ pub(super) fn full(
     types: &Types<'_, '_>,
 ) -> Option<String> {
     let seen = seen(file, reached);
-    let is_type =
-        |name: &str| types.file_of(name).is_some_and(|file| seen.iter().any(|it| it.name == file.name));
+    let is_type = |name: &str| {
+        types
+            .file_of(name)
+            .is_some_and(|file| seen.iter().any(|it| it.name == file.name))
+    };
     let typed = |name: &str| is_type(name).then(|| name.to_owned());
     if let Some(whole) = name.strip_prefix('.') {
         return typed(whole);
@@ -22,7 +25,11 @@ pub(super) fn full(
     let is_hit = |name: &str| {
         is_type(name)
             || seen.iter().any(|file| is_service(file, name))
-            || seen.iter().any(|file| self::seen(file, reached).iter().any(|it| is_package(it, name)))
+            || seen.iter().any(|file| {
+                self::seen(file, reached)
+                    .iter()
+                    .any(|it| is_package(it, name))
+            })
     };
     let first = name.split('.').next()?;
     // From the innermost scope outwards. The first scope that contains the first part of the name decides.
@@ -47,12 +54,20 @@ fn seen<'f, 'a>(
     let mut out = vec![file];
     let mut open: Vec<&str> = file.dependencies.iter().map(|import| &**import).collect();
     while let Some(import) = open.pop() {
-        let Some(found) = named(import).filter(|it| out.iter().all(|known| known.name != it.name)) else {
+        let Some(found) = named(import).filter(|it| out.iter().all(|known| known.name != it.name))
+        else {
             continue;
         };
         out.push(found);
-        let public = found.public_dependencies.iter().filter_map(|at| usize::try_from(*at).ok());
-        open.extend(public.filter_map(|at| found.dependencies.get(at)).map(|import| &**import));
+        let public = found
+            .public_dependencies
+            .iter()
+            .filter_map(|at| usize::try_from(*at).ok());
+        open.extend(
+            public
+                .filter_map(|at| found.dependencies.get(at))
+                .map(|import| &**import),
+        );
     }
     out
 }
@@ -60,12 +75,18 @@ fn seen<'f, 'a>(
 fn is_service(file: &FileDescriptor<'_>, name: &str) -> bool {
     let inside = match &*file.package {
         "" => Some(name),
-        package => name.strip_prefix(package).and_then(|rest| rest.strip_prefix('.')),
+        package => name
+            .strip_prefix(package)
+            .and_then(|rest| rest.strip_prefix('.')),
     };
-    file.services.iter().any(|service| inside == Some(&*service.name))
+    file.services
+        .iter()
+        .any(|service| inside == Some(&*service.name))
 }
 
 /// Whether a name is that of a file's package or of a parent package.
 fn is_package(file: &FileDescriptor<'_>, name: &str) -> bool {
-    file.package.strip_prefix(name).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
+    file.package
+        .strip_prefix(name)
+        .is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
 }

@@ -17,7 +17,14 @@ struct Scan<'s> {
 /// Visits each message once, breadth first from the root.
 pub(super) fn scan(schema: &Side, side: &str, budget: &mut Budget, findings: &mut Vec<Finding>) {
     let mut queue = vec![schema.root.clone()];
-    let mut scan = Scan { side, files: Vec::new(), scopes: Vec::new(), enums: Vec::new(), budget, findings };
+    let mut scan = Scan {
+        side,
+        files: Vec::new(),
+        scopes: Vec::new(),
+        enums: Vec::new(),
+        budget,
+        findings,
+    };
     let mut next = 0;
     while next < queue.len() {
         for name in scan.message(schema, &queue[next].clone()) {
@@ -66,7 +73,11 @@ impl Scan<'_> {
         ordered.sort_by_key(|oneof| oneof.members.is_empty());
         for oneof in ordered {
             self.charge(1, name);
-            self.found(oneof.features.clone(), &format!("{name}.{}", oneof.name), None);
+            self.found(
+                oneof.features.clone(),
+                &format!("{name}.{}", oneof.name),
+                None,
+            );
         }
         children
     }
@@ -114,7 +125,12 @@ impl Scan<'_> {
     fn found(&mut self, detail: Option<String>, path: &str, field: Option<i32>) {
         if let Some(detail) = detail {
             let rest = format!("side={}, detail={}", self.side, cut(&detail, 256));
-            self.findings.push(Finding { rule: "UNSUPPORTED_FEATURE", path: path.to_owned(), field, rest });
+            self.findings.push(Finding {
+                rule: "UNSUPPORTED_FEATURE",
+                path: path.to_owned(),
+                field,
+                rest,
+            });
         }
     }
 }

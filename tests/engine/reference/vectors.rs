@@ -12,8 +12,9 @@ use crate::engine::conformance::{data, vectors};
 /// Decodes native schema data. `None` if the reference does not support it.
 fn stored(bytes: Vec<u8>) -> Option<Stored> {
     let envelope: Value = serde_json::from_slice(&bytes).ok()?;
-    let set =
-        base64::engine::general_purpose::STANDARD.decode(envelope["fileDescriptorSet"].as_str()?).ok()?;
+    let set = base64::engine::general_purpose::STANDARD
+        .decode(envelope["fileDescriptorSet"].as_str()?)
+        .ok()?;
     let files = decode_set(&set).ok()?;
     let root_file = envelope["rootFileDescriptorName"].as_str()?;
     let (_, side) = both(&files, root_file, envelope["rootMessageTypeName"].as_str()?)?;
@@ -29,7 +30,9 @@ fn differences(vector: &Value) -> Option<Vec<String>> {
     let expect = &vector["expect"];
     let mut out = Vec::new();
     let mut same = |key: &str, got: Value| {
-        let wanted = expect.get(key).or(vector.get("work").and_then(|work| work.get(key)));
+        let wanted = expect
+            .get(key)
+            .or(vector.get("work").and_then(|work| work.get(key)));
         if let Some(wanted) = wanted.filter(|wanted| **wanted != got) {
             out.push(format!("{key}: expected {wanted}, got {got}"));
         }
@@ -38,7 +41,12 @@ fn differences(vector: &Value) -> Option<Vec<String>> {
         None => {
             same("compatible", true.into());
             for (direction, reading) in readings {
-                same(direction, reading.work.map_or(Value::Null, |work| work.to_vec().into()));
+                same(
+                    direction,
+                    reading
+                        .work
+                        .map_or(Value::Null, |work| work.to_vec().into()),
+                );
             }
         }
         Some(decision) => {
@@ -56,11 +64,18 @@ fn differences(vector: &Value) -> Option<Vec<String>> {
                 .into_iter()
                 .filter_map(|key| Some((key, expect.get(key)?)))
                 .map(|(key, value)| {
-                    format!("{key}={}", value.as_str().map_or(value.to_string(), str::to_owned))
+                    format!(
+                        "{key}={}",
+                        value.as_str().map_or(value.to_string(), str::to_owned)
+                    )
                 })
                 .filter(|fact| !format!(", {},", finding.rest).contains(&format!(", {fact},")))
                 .collect();
-            out.extend(missing.into_iter().map(|fact| format!("no {fact} in {}", finding.rest)));
+            out.extend(
+                missing
+                    .into_iter()
+                    .map(|fact| format!("no {fact} in {}", finding.rest)),
+            );
         }
     }
     Some(out)
@@ -68,10 +83,14 @@ fn differences(vector: &Value) -> Option<Vec<String>> {
 
 #[track_caller]
 fn agree(file: &str, count: usize) {
-    let results =
-        vectors(file).into_iter().filter_map(|vector| Some((vector["id"].clone(), differences(&vector)?)));
+    let results = vectors(file)
+        .into_iter()
+        .filter_map(|vector| Some((vector["id"].clone(), differences(&vector)?)));
     let results: Vec<_> = results.collect();
-    let bad: Vec<_> = results.iter().filter(|(_, differences)| !differences.is_empty()).collect();
+    let bad: Vec<_> = results
+        .iter()
+        .filter(|(_, differences)| !differences.is_empty())
+        .collect();
     assert!(bad.is_empty(), "{bad:#?}");
     assert_eq!(results.len(), count, "supported vectors in {file}");
 }

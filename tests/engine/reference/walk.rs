@@ -18,11 +18,26 @@ struct Walk<'s> {
 
 pub(super) fn walk(writer: &Side, reader: &Side, budget: &mut Budget, findings: &mut Vec<Finding>) {
     budget.charge(1, &reader.root, findings);
-    let pairs = vec![(writer.root.clone(), reader.root.clone(), reader.root.clone())];
-    let mut walk = Walk { writer, reader, budget, findings, pairs, enum_pairs: Vec::new() };
+    let pairs = vec![(
+        writer.root.clone(),
+        reader.root.clone(),
+        reader.root.clone(),
+    )];
+    let mut walk = Walk {
+        writer,
+        reader,
+        budget,
+        findings,
+        pairs,
+        enum_pairs: Vec::new(),
+    };
     let mut next = 0;
     while let Some((writer, reader, path)) = walk.pairs.get(next).cloned() {
-        walk.pair(walk.writer.message(&writer), walk.reader.message(&reader), &path);
+        walk.pair(
+            walk.writer.message(&writer),
+            walk.reader.message(&reader),
+            &path,
+        );
         next += 1;
     }
 }
@@ -38,16 +53,28 @@ impl Walk<'_> {
         }
         self.oneofs(writer, reader, path);
         for read in &reader.fields {
-            if let Some(written) = writer.fields.iter().find(|field| field.number == read.number) {
+            if let Some(written) = writer
+                .fields
+                .iter()
+                .find(|field| field.number == read.number)
+            {
                 self.field(written, read, &format!("{path}.{}", read.name));
             }
         }
     }
 
     fn number(&mut self, writer: &Message, read: &Field, path: &str) {
-        let fields = writer.fields.iter().map(|field| (&field.name, field.number));
-        let extensions = writer.extensions.iter().map(|(name, number)| (name, *number));
-        let named = fields.chain(extensions).find(|(name, _)| **name == read.name);
+        let fields = writer
+            .fields
+            .iter()
+            .map(|field| (&field.name, field.number));
+        let extensions = writer
+            .extensions
+            .iter()
+            .map(|(name, number)| (name, *number));
+        let named = fields
+            .chain(extensions)
+            .find(|(name, _)| **name == read.name);
         if let Some((_, number)) = named.filter(|(_, number)| *number != read.number) {
             let path = format!("{path}.{}", read.name);
             self.change(
@@ -61,11 +88,24 @@ impl Walk<'_> {
     }
 
     fn required(&mut self, writer: &Message, read: &Field, path: &str) {
-        let written = writer.fields.iter().find(|field| field.number == read.number);
+        let written = writer
+            .fields
+            .iter()
+            .find(|field| field.number == read.number);
         if read.required && !written.is_some_and(|field| field.required) {
-            let written = if written.is_some() { "optional" } else { "absent" };
+            let written = if written.is_some() {
+                "optional"
+            } else {
+                "absent"
+            };
             let path = format!("{path}.{}", read.name);
-            self.change("REQUIRED_FIELD_NOT_GUARANTEED", &path, read.number, written, "required");
+            self.change(
+                "REQUIRED_FIELD_NOT_GUARANTEED",
+                &path,
+                read.number,
+                written,
+                "required",
+            );
         }
     }
 
@@ -80,19 +120,36 @@ impl Walk<'_> {
             }
             self.charge(2 * oneof.members.len(), path);
             let written = oneof.members.iter();
-            let written = written.filter_map(|number| writer.fields.iter().find(|it| it.number == *number));
+            let written =
+                written.filter_map(|number| writer.fields.iter().find(|it| it.number == *number));
             let written: Vec<(i32, Option<usize>)> = written
-                .map(|field| (field.number, field.oneof.filter(|at| !writer.oneofs[*at].synthetic)))
+                .map(|field| {
+                    (
+                        field.number,
+                        field.oneof.filter(|at| !writer.oneofs[*at].synthetic),
+                    )
+                })
                 .collect();
-            let [(number, first), others @ ..] = &written[..] else { continue };
+            let [(number, first), others @ ..] = &written[..] else {
+                continue;
+            };
             let offender = match first {
                 _ if others.is_empty() => None,
                 None => Some(*number),
-                Some(_) => others.iter().find(|(_, other)| other != first).map(|(number, _)| *number),
+                Some(_) => others
+                    .iter()
+                    .find(|(_, other)| other != first)
+                    .map(|(number, _)| *number),
             };
             if let Some(number) = offender {
                 let path = format!("{path}.{}", oneof.name);
-                self.change("ONEOF_CONFLICT", &path, number, "independent groups", "oneof");
+                self.change(
+                    "ONEOF_CONFLICT",
+                    &path,
+                    number,
+                    "independent groups",
+                    "oneof",
+                );
             }
         }
     }
@@ -101,18 +158,27 @@ impl Walk<'_> {
         let number = read.number;
         let is_map_changed = written.map != read.map;
         if is_map_changed {
-            self.change("MAP_CHANGED", path, number, &written.map.to_string(), &read.map.to_string());
+            self.change(
+                "MAP_CHANGED",
+                path,
+                number,
+                &written.map.to_string(),
+                &read.map.to_string(),
+            );
         } else {
             self.values(written, read, path);
         }
         // The broker stops at the first finding. The others are those that would be left without it.
-        let (Some(old), Some(new)) = (&written.target, &read.target) else { return };
+        let (Some(old), Some(new)) = (&written.target, &read.target) else {
+            return;
+        };
         let enums = [written, read].map(|field| field.kind == Kind::Enum);
         if enums == [true; 2] {
             return self.enums(old, new, number, path);
         }
         let has_same_type = !is_map_changed && written.kind == read.kind;
-        let is_plain = || !self.writer.message(old).map_entry && !self.reader.message(new).map_entry;
+        let is_plain =
+            || !self.writer.message(old).map_entry && !self.reader.message(new).map_entry;
         let is_compared = enums == [false; 2] && (has_same_type || (old == new && is_plain()));
         if is_compared && !self.pairs.iter().any(|(a, b, _)| (a, b) == (old, new)) {
             self.charge(1, path);
@@ -124,32 +190,64 @@ impl Walk<'_> {
         let number = read.number;
         if written.repeated != read.repeated {
             let word = |repeated| if repeated { "repeated" } else { "singular" };
-            self.change("CARDINALITY_CHANGED", path, number, word(written.repeated), word(read.repeated));
+            self.change(
+                "CARDINALITY_CHANGED",
+                path,
+                number,
+                word(written.repeated),
+                word(read.repeated),
+            );
         }
         let has_same_type = written.kind == read.kind;
         if !has_same_type {
-            self.change("TYPE_CHANGED", path, number, kind(written.kind), kind(read.kind));
+            self.change(
+                "TYPE_CHANGED",
+                path,
+                number,
+                kind(written.kind),
+                kind(read.kind),
+            );
         }
-        let has_enum = [written, read].iter().any(|field| kind(field.kind) == "ENUM");
-        let parsed = |shown: &str| cut(shown, 64).parse().ok().map(f64::to_bits).filter(|_| !has_enum);
+        let has_enum = [written, read]
+            .iter()
+            .any(|field| kind(field.kind) == "ENUM");
+        let parsed = |shown: &str| {
+            cut(shown, 64)
+                .parse()
+                .ok()
+                .map(f64::to_bits)
+                .filter(|_| !has_enum)
+        };
         if let (Some(old), Some(new)) = (&written.default, &read.default)
             && if has_same_type {
                 old.contents != new.contents
             } else {
-                parsed(&old.shown).zip(parsed(&new.shown)).is_some_and(|(a, b)| a != b)
+                parsed(&old.shown)
+                    .zip(parsed(&new.shown))
+                    .is_some_and(|(a, b)| a != b)
             }
         {
             let (old, new) = (cut(&old.shown, 64), cut(&new.shown, 64));
             self.change("DEFAULT_CHANGED", path, number, &old, &new);
         }
         if has_same_type && read.utf8 && !written.utf8 {
-            self.change("UTF8_VALIDATION_ADDED", path, number, "unchecked", "checked");
+            self.change(
+                "UTF8_VALIDATION_ADDED",
+                path,
+                number,
+                "unchecked",
+                "checked",
+            );
         }
     }
 
     /// Compares each pair of enums once.
     fn enums(&mut self, old: &str, new: &str, number: i32, path: &str) {
-        if self.enum_pairs.iter().any(|(a, b)| (&**a, &**b) == (old, new)) {
+        if self
+            .enum_pairs
+            .iter()
+            .any(|(a, b)| (&**a, &**b) == (old, new))
+        {
             return;
         }
         self.enum_pairs.push((old.to_owned(), new.to_owned()));
@@ -165,7 +263,8 @@ impl Walk<'_> {
     }
 
     fn change(&mut self, rule: &'static str, path: &str, number: i32, writer: &str, reader: &str) {
-        self.findings.push(Finding::change(rule, path, Some(number), writer, reader));
+        self.findings
+            .push(Finding::change(rule, path, Some(number), writer, reader));
     }
 }
 
@@ -186,7 +285,11 @@ fn enum_conflicts(writer: &Enum, reader: &Enum) -> Vec<(String, String)> {
         missing.retain(|number| !reader.values.iter().any(|(_, other, _)| other == number));
         missing.sort_unstable();
         missing.dedup();
-        out.extend(missing.iter().map(|number| (number.to_string(), "absent".to_owned())));
+        out.extend(
+            missing
+                .iter()
+                .map(|number| (number.to_string(), "absent".to_owned())),
+        );
     }
     out
 }

@@ -19,7 +19,10 @@ struct Exchange {
     requests: Vec<(String, String, &'static str)>,
 }
 
-static EXCHANGE: Mutex<Exchange> = Mutex::new(Exchange { answers: String::new(), requests: Vec::new() });
+static EXCHANGE: Mutex<Exchange> = Mutex::new(Exchange {
+    answers: String::new(),
+    requests: Vec::new(),
+});
 
 /// The address of the server, which serves one input at a time.
 static ADDRESS: LazyLock<String> = LazyLock::new(|| {
@@ -37,24 +40,48 @@ static ADDRESS: LazyLock<String> = LazyLock::new(|| {
 /// there is a finding.
 pub(crate) fn live_registry(bytes: &[u8]) -> bool {
     let text = String::from_utf8_lossy(bytes);
-    let [name, proposed, answers] = text.splitn(3, '\n').collect::<Vec<_>>()[..] else { return false };
-    let Ok(Source::Registry(locator)) = name.parse() else { return false };
-    *exchange() = Exchange { answers: answers.to_owned(), requests: Vec::new() };
+    let [name, proposed, answers] = text.splitn(3, '\n').collect::<Vec<_>>()[..] else {
+        return false;
+    };
+    let Ok(Source::Registry(locator)) = name.parse() else {
+        return false;
+    };
+    *exchange() = Exchange {
+        answers: answers.to_owned(),
+        requests: Vec::new(),
+    };
 
     let mut inputs = Inputs::default();
     inputs.registries.address = Some(ADDRESS.clone());
     let subject = |proposed, against| Subject {
-        inputs: Inputs { proposed, against: vec![against], ..inputs.clone() },
+        inputs: Inputs {
+            proposed,
+            against: vec![against],
+            ..inputs.clone()
+        },
         ..Subject::default()
     };
     let report = if proposed.is_empty() {
-        let Ok(histories) = source::expand(&locator, &inputs) else { return false };
-        let report: Report = histories.into_iter().take(4).map(|it| audit(&subject(vec![], it))).collect();
+        let Ok(histories) = source::expand(&locator, &inputs) else {
+            return false;
+        };
+        let report: Report = histories
+            .into_iter()
+            .take(4)
+            .map(|it| audit(&subject(vec![], it)))
+            .collect();
         write_audits(&report);
         report
     } else {
-        let name = if proposed.starts_with('{') { "fuzz.avsc" } else { "fuzz.proto" };
-        check(&subject(vec![Source::text(name, proposed)], Source::Registry(locator)))
+        let name = if proposed.starts_with('{') {
+            "fuzz.avsc"
+        } else {
+            "fuzz.proto"
+        };
+        check(&subject(
+            vec![Source::text(name, proposed)],
+            Source::Registry(locator),
+        ))
     };
     write_all(&report);
 
@@ -64,8 +91,14 @@ pub(crate) fn live_registry(bytes: &[u8]) -> bool {
             method == "GET" || path.starts_with("/compatibility/"),
             "{method} {path} may change the registry"
         );
-        assert!(!path.split('/').any(|part| part == ".."), "{path} leads elsewhere");
-        assert!(status != "500" || report.verdict() != Verdict::Compatible, "{path} failed: {report:#?}");
+        assert!(
+            !path.split('/').any(|part| part == ".."),
+            "{path} leads elsewhere"
+        );
+        assert!(
+            status != "500" || report.verdict() != Verdict::Compatible,
+            "{path} failed: {report:#?}"
+        );
     }
     report.findings().next().is_some()
 }
@@ -79,14 +112,17 @@ fn answer(mut stream: &TcpStream) -> io::Result<()> {
     let (method, path) = read_request(stream)?;
     let mut exchange = exchange();
     let found = exchange.answers.lines().find_map(|line| {
-        let [end, status, body] = line.splitn(3, ' ').collect::<Vec<_>>()[..] else { return None };
+        let [end, status, body] = line.splitn(3, ' ').collect::<Vec<_>>()[..] else {
+            return None;
+        };
         let status = STATUSES.into_iter().find(|it| *it == status)?;
         path.ends_with(end).then_some((status, body))
     });
     let (status, body) = found.unwrap_or(("404", ""));
     let length = body.len();
-    let response =
-        format!("HTTP/1.1 {status} \r\nconnection: close\r\ncontent-length: {length}\r\n\r\n{body}");
+    let response = format!(
+        "HTTP/1.1 {status} \r\nconnection: close\r\ncontent-length: {length}\r\n\r\n{body}"
+    );
     exchange.requests.push((method, path, status));
     stream.write_all(response.as_bytes())
 }
@@ -94,11 +130,23 @@ fn answer(mut stream: &TcpStream) -> io::Result<()> {
 /// The method, and the path without the query.
 fn read_request(stream: &TcpStream) -> io::Result<(String, String)> {
     let mut reader = BufReader::new(stream);
-    let head = reader.by_ref().lines().map_while(Result::ok).take_while(|line| !line.is_empty());
+    let head = reader
+        .by_ref()
+        .lines()
+        .map_while(Result::ok)
+        .take_while(|line| !line.is_empty());
     let head: Vec<String> = head.collect();
     // Closing a connection with unread data would reset it.
-    let length = head.iter().find_map(|line| line.strip_prefix("content-length: ")?.parse().ok());
+    let length = head
+        .iter()
+        .find_map(|line| line.strip_prefix("content-length: ")?.parse().ok());
     io::copy(&mut reader.take(length.unwrap_or(0)), &mut io::sink())?;
-    let mut words = head.iter().flat_map(|line| line.split([' ', '?'])).map(str::to_owned);
-    words.next().zip(words.next()).ok_or_else(|| io::ErrorKind::UnexpectedEof.into())
+    let mut words = head
+        .iter()
+        .flat_map(|line| line.split([' ', '?']))
+        .map(str::to_owned);
+    words
+        .next()
+        .zip(words.next())
+        .ok_or_else(|| io::ErrorKind::UnexpectedEof.into())
 }

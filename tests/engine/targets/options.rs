@@ -11,8 +11,9 @@ pub(crate) fn routes(bytes: &[u8]) -> bool {
     const FIELDS: &str = "string id = 1; string name = 2; M part = 3;";
     const EDITED_FIELDS: &str = "string key = 1; M part = 3; string name = 4;";
     let source = |fields: &str, route: &str, more: &str| {
-        let method =
-            format!("rpc Get(M) returns (M) {{ option (google.api.http) = {{ {route}\n}}; {more} }}");
+        let method = format!(
+            "rpc Get(M) returns (M) {{ option (google.api.http) = {{ {route}\n}}; {more} }}"
+        );
         format!("syntax = 'proto3'; message M {{ {fields} }} service S {{ {method} }}")
     };
     let is_route = |it: &&Finding| it.rule.id == "HTTP_ROUTE_CHANGED";
@@ -24,16 +25,32 @@ pub(crate) fn routes(bytes: &[u8]) -> bool {
     let before = source(FIELDS, &old, "");
 
     // Routes are only read if some option differs.
-    let same = check_texts(&before, source(FIELDS, &old, "option idempotency_level = IDEMPOTENT;"));
-    assert!(!same.findings().any(|it| is_route(&it)), "a route breaks itself: {same:#?}");
+    let same = check_texts(
+        &before,
+        source(FIELDS, &old, "option idempotency_level = IDEMPOTENT;"),
+    );
+    assert!(
+        !same.findings().any(|it| is_route(&it)),
+        "a route breaks itself: {same:#?}"
+    );
 
-    let kept =
-        check_texts(&before, source(FIELDS, &format!("get: '/**' additional_bindings {{ {old}\n}}"), ""));
+    let kept = check_texts(
+        &before,
+        source(
+            FIELDS,
+            &format!("get: '/**' additional_bindings {{ {old}\n}}"),
+            "",
+        ),
+    );
     for finding in kept.findings().filter(is_route) {
-        assert!(finding.description.message.contains("malformed"), "the route was kept: {finding:#?}");
+        assert!(
+            finding.description.message.contains("malformed"),
+            "the route was kept: {finding:#?}"
+        );
     }
 
-    let reports = [FIELDS, EDITED_FIELDS].map(|fields| check_texts(&before, source(fields, &new, "")));
+    let reports =
+        [FIELDS, EDITED_FIELDS].map(|fields| check_texts(&before, source(fields, &new, "")));
     let report: Report = reports.into_iter().collect();
     written(Format::Text, &report);
     report.findings().any(|it| is_route(&it))
@@ -44,7 +61,10 @@ pub(crate) fn routes(bytes: &[u8]) -> bool {
 pub(crate) fn validation(bytes: &[u8]) -> bool {
     let [field_type, old, new, old_rest, new_rest] = lines(bytes);
     // They could end the field, or hide a part of it.
-    if [&field_type, &old, &new].iter().any(|it| it.contains(';') || it.contains("/*")) {
+    if [&field_type, &old, &new]
+        .iter()
+        .any(|it| it.contains(';') || it.contains("/*"))
+    {
         return false;
     }
     let source = |options: &str, rest: &str| {
@@ -58,14 +78,23 @@ pub(crate) fn validation(bytes: &[u8]) -> bool {
     let options = format!("(google.api.field_behavior) = IMMUTABLE, {old}");
     let rest = format!("option no_standard_descriptor_accessor = true; {old_rest}");
     let same = check_texts(&before, source(&options, &rest));
-    assert!(!same.findings().any(is_tighter), "rules are tighter than themselves: {same:#?}");
+    assert!(
+        !same.findings().any(is_tighter),
+        "rules are tighter than themselves: {same:#?}"
+    );
 
     let report = check_texts(&before, &after);
     written(Format::Text, &report);
     let has_example = |it: &Finding| it.element == "M.f" && it.description.consequence.is_some();
-    if report.findings().any(|it| is_tighter(it) && has_example(it)) {
+    if report
+        .findings()
+        .any(|it| is_tighter(it) && has_example(it))
+    {
         let from_nothing = check_texts(source("json_name = 'f'", &new_rest), &after);
-        assert!(from_nothing.findings().any(is_tighter), "the new rules refuse nothing: {report:#?}");
+        assert!(
+            from_nothing.findings().any(is_tighter),
+            "the new rules refuse nothing: {report:#?}"
+        );
     }
     report.findings().any(is_tighter)
 }

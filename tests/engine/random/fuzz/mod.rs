@@ -43,7 +43,12 @@ fn fuzz(name: &str, shape: Shape, count: u64) {
         fs::write(&file, input).expect("a file");
         let start = Instant::now();
         crate::engine::fuzz(name, input);
-        assert!(start.elapsed() < TIME_LIMIT, "{} takes {:?}", file.display(), start.elapsed());
+        assert!(
+            start.elapsed() < TIME_LIMIT,
+            "{} takes {:?}",
+            file.display(),
+            start.elapsed()
+        );
     };
     let mut inputs = seeds(name);
     for seed in &inputs {
@@ -78,9 +83,15 @@ fn mutated(inputs: &[Vec<u8>], shape: Shape, random: &mut Random) -> Vec<u8> {
 /// Mutates the descriptor set in an envelope, if there is one.
 fn mutate_envelope(input: &mut Vec<u8>, random: &mut Random) {
     let engine = base64::engine::general_purpose::STANDARD;
-    let Ok(mut envelope) = serde_json::from_slice::<serde_json::Value>(input) else { return };
-    let Some(set) = envelope["fileDescriptorSet"].as_str() else { return };
-    let Ok(mut set) = engine.decode(set) else { return };
+    let Ok(mut envelope) = serde_json::from_slice::<serde_json::Value>(input) else {
+        return;
+    };
+    let Some(set) = envelope["fileDescriptorSet"].as_str() else {
+        return;
+    };
+    let Ok(mut set) = engine.decode(set) else {
+        return;
+    };
     mutate_records(&mut set, 0, &[], random);
     envelope["fileDescriptorSet"] = engine.encode(set).into();
     *input = envelope.to_string().into_bytes();
@@ -91,10 +102,15 @@ fn seeds(name: &str) -> Vec<Vec<u8>> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let mut folders = vec![root.join("fuzz/corpus").join(name)];
     folders.extend((name == "proto").then(|| root.join("tests/engine/proto/micro")));
-    let entries = folders.iter().flat_map(|folder| fs::read_dir(folder).expect("seeds"));
+    let entries = folders
+        .iter()
+        .flat_map(|folder| fs::read_dir(folder).expect("seeds"));
     let mut paths: Vec<_> = entries.map(|entry| entry.expect("a seed").path()).collect();
     paths.sort();
-    paths.iter().map(|path| fs::read(path).expect("a seed")).collect()
+    paths
+        .iter()
+        .map(|path| fs::read(path).expect("a seed"))
+        .collect()
 }
 
 #[test]
@@ -135,7 +151,10 @@ fn settings() {
 #[test]
 fn can_read_and_the_reference() {
     fuzz("differential", Shape::Records { prefix: 2 }, 1000);
-    let compared = seeds("differential").iter().filter(|seed| compare_sets(seed) > 0).count();
+    let compared = seeds("differential")
+        .iter()
+        .filter(|seed| compare_sets(seed) > 0)
+        .count();
     assert!(compared > 15, "only {compared} seeds can be compared");
 }
 
@@ -172,7 +191,11 @@ fn live_registries() {
 /// A target that rejects all inputs early would never fail.
 fn assert_seeds_get_through(name: &str, target: fn(&[u8]) -> bool) {
     for seed in seeds(name) {
-        assert!(target(&seed), "this seed ends early:\n{}", String::from_utf8_lossy(&seed));
+        assert!(
+            target(&seed),
+            "this seed ends early:\n{}",
+            String::from_utf8_lossy(&seed)
+        );
     }
 }
 
@@ -181,7 +204,11 @@ fn every_target_is_a_libfuzzer_target() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("fuzz");
     let manifest = fs::read_to_string(folder.join("Cargo.toml")).expect("a manifest");
     for (name, _) in targets::TARGETS {
-        let file = fs::read_to_string(folder.join(format!("fuzz_targets/{name}.rs"))).expect("a file");
-        assert!(file.contains(&format!("\"{name}\"")) && manifest.contains(&format!("name = \"{name}\"")));
+        let file =
+            fs::read_to_string(folder.join(format!("fuzz_targets/{name}.rs"))).expect("a file");
+        assert!(
+            file.contains(&format!("\"{name}\""))
+                && manifest.contains(&format!("name = \"{name}\""))
+        );
     }
 }

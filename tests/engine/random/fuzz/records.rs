@@ -17,7 +17,12 @@ enum Record {
 const DEPTH: usize = 12;
 
 /// Mutates a message, or one of two messages behind a prefix with the length of the first.
-pub(crate) fn mutate_records(input: &mut Vec<u8>, prefix: usize, other: &[u8], random: &mut Random) {
+pub(crate) fn mutate_records(
+    input: &mut Vec<u8>,
+    prefix: usize,
+    other: &[u8],
+    random: &mut Random,
+) {
     if random.below(16) == 0 {
         return super::mutate::mutate_text(input, other, random);
     }
@@ -31,7 +36,11 @@ pub(crate) fn mutate_records(input: &mut Vec<u8>, prefix: usize, other: &[u8], r
     parts[at] = &changed;
     let mut out = Vec::new();
     if prefix > 0 {
-        out.extend(u16::try_from(parts[0].len()).unwrap_or(u16::MAX).to_le_bytes());
+        out.extend(
+            u16::try_from(parts[0].len())
+                .unwrap_or(u16::MAX)
+                .to_le_bytes(),
+        );
     }
     out.extend(parts.concat());
     *input = out;
@@ -41,7 +50,8 @@ pub(crate) fn mutate_records(input: &mut Vec<u8>, prefix: usize, other: &[u8], r
 fn split(input: &[u8], prefix: usize) -> Vec<&[u8]> {
     match input.split_first_chunk::<2>() {
         Some((length, rest)) if prefix > 0 => {
-            let (one, other) = rest.split_at(usize::from(u16::from_le_bytes(*length)).min(rest.len()));
+            let (one, other) =
+                rest.split_at(usize::from(u16::from_le_bytes(*length)).min(rest.len()));
             vec![one, other]
         }
         _ => vec![input],
@@ -59,8 +69,13 @@ fn records(mut bytes: &[u8], depth: usize) -> Option<Vec<Record>> {
             2 => {
                 let length = usize::try_from(varint(&mut bytes)?).ok()?;
                 let value = bytes.split_off(..length)?;
-                let inner = (depth > 0 && !value.is_empty()).then(|| records(value, depth - 1)).flatten();
-                inner.map_or_else(|| Record::Bytes(number, value.to_vec()), |it| Record::Message(number, it))
+                let inner = (depth > 0 && !value.is_empty())
+                    .then(|| records(value, depth - 1))
+                    .flatten();
+                inner.map_or_else(
+                    || Record::Bytes(number, value.to_vec()),
+                    |it| Record::Message(number, it),
+                )
             }
             wire @ (1 | 5) => {
                 bytes.split_off(..if wire == 1 { 8 } else { 4 })?;
@@ -121,8 +136,9 @@ fn encode(records: &[Record]) -> Vec<u8> {
 
 /// Changes one record at any depth.
 fn mutate(records: &mut Vec<Record>, random: &mut Random) {
-    let messages: Vec<usize> =
-        (0..records.len()).filter(|at| matches!(records[*at], Record::Message(..))).collect();
+    let messages: Vec<usize> = (0..records.len())
+        .filter(|at| matches!(records[*at], Record::Message(..)))
+        .collect();
     if !messages.is_empty()
         && random.below(8) != 0
         && let Record::Message(_, inner) = &mut records[messages[random.below(messages.len())]]
@@ -150,14 +166,36 @@ fn mutate(records: &mut Vec<Record>, random: &mut Random) {
 
 /// A random number, often one with a meaning in descriptors.
 fn number(random: &mut Random) -> u64 {
-    const KNOWN: [u64; 14] = [0, 1, 2, 3, 9, 11, 14, 998, 1000, 1001, 19_000, 1 << 29, 1 << 31, u64::MAX];
-    if random.below(3) == 0 { KNOWN[random.below(KNOWN.len())] } else { random.next() % 24 }
+    const KNOWN: [u64; 14] = [
+        0,
+        1,
+        2,
+        3,
+        9,
+        11,
+        14,
+        998,
+        1000,
+        1001,
+        19_000,
+        1 << 29,
+        1 << 31,
+        u64::MAX,
+    ];
+    if random.below(3) == 0 {
+        KNOWN[random.below(KNOWN.len())]
+    } else {
+        random.next() % 24
+    }
 }
 
 fn fresh(random: &mut Random) -> Record {
     let tag = 1 + random.next() % 12;
     match random.below(4) {
-        0 => Record::Message(8, vec![Record::Varint(1 + random.next() % 12, number(random))]),
+        0 => Record::Message(
+            8,
+            vec![Record::Varint(1 + random.next() % 12, number(random))],
+        ),
         1 => Record::Bytes(tag, b"a.proto"[random.below(7)..].to_vec()),
         _ => Record::Varint(tag, number(random)),
     }

@@ -23,7 +23,9 @@ impl PartialEq for Datum {
     fn eq(&self, other: &Self) -> bool {
         match (self, other) {
             (Self::Number(a), Self::Number(b)) => a == b,
-            (Self::Float(a), Self::Float(b)) => a.to_bits() == b.to_bits() || a.is_nan() && b.is_nan(),
+            (Self::Float(a), Self::Float(b)) => {
+                a.to_bits() == b.to_bits() || a.is_nan() && b.is_nan()
+            }
             (Self::Bytes(a), Self::Bytes(b)) => a == b,
             (Self::Message(a), Self::Message(b)) => a == b,
             _ => false,
@@ -33,7 +35,10 @@ impl PartialEq for Datum {
 
 impl Values {
     pub(super) fn get(&self, number: i32) -> &[Datum] {
-        self.0.iter().find(|(other, _)| *other == number).map_or(&[], |(_, values)| values)
+        self.0
+            .iter()
+            .find(|(other, _)| *other == number)
+            .map_or(&[], |(_, values)| values)
     }
 }
 
@@ -51,7 +56,9 @@ pub(super) fn default(field: &Field) -> Option<Datum> {
         Kind::Bool => Datum::Number((shown == "true").into()),
         Kind::String | Kind::Bytes => Datum::Bytes(contents.clone()),
         Kind::Uint64 | Kind::Fixed64 => Datum::Number(bits().cast_unsigned().into()),
-        Kind::Uint32 | Kind::Fixed32 => Datum::Number(shown.parse::<i32>().ok()?.cast_unsigned().into()),
+        Kind::Uint32 | Kind::Fixed32 => {
+            Datum::Number(shown.parse::<i32>().ok()?.cast_unsigned().into())
+        }
         _ => Datum::Number(bits().into()),
     })
 }

@@ -18,7 +18,10 @@ impl Comparison<'_> {
     /// Fails with the first value that was lost or changed, among the fields that both schemas have.
     pub(super) fn check(&self, written: &Values, read: &Values) -> Result<(), String> {
         let (writer, reader) = (&self.writer.root, &self.reader.root);
-        self.message((self.writer.message(writer), written), (self.reader.message(reader), read))
+        self.message(
+            (self.writer.message(writer), written),
+            (self.reader.message(reader), read),
+        )
     }
 
     fn message(
@@ -27,7 +30,13 @@ impl Comparison<'_> {
         (reader, read): (&Message, &Values),
     ) -> Result<(), String> {
         for old in &writer.fields {
-            let Some(new) = reader.fields.iter().find(|field| field.number == old.number) else { continue };
+            let Some(new) = reader
+                .fields
+                .iter()
+                .find(|field| field.number == old.number)
+            else {
+                continue;
+            };
             let mut before = written.get(old.number).to_vec();
             let mut after = read.get(new.number).to_vec();
             // A missing value becomes an empty list.
@@ -50,31 +59,45 @@ impl Comparison<'_> {
                 return Err(format!("{place}: {before:?} became {after:?}"));
             }
             for (before, after) in before.iter().zip(&after) {
-                self.datum((old, before), (new, after)).map_err(|why| format!("{place}: {why}"))?;
+                self.datum((old, before), (new, after))
+                    .map_err(|why| format!("{place}: {why}"))?;
             }
         }
         Ok(())
     }
 
-    fn datum(&self, (old, before): (&Field, &Datum), (new, after): (&Field, &Datum)) -> Result<(), String> {
+    fn datum(
+        &self,
+        (old, before): (&Field, &Datum),
+        (new, after): (&Field, &Datum),
+    ) -> Result<(), String> {
         if let (Datum::Message(before), Datum::Message(after)) = (before, after) {
             let (Some(old), Some(new)) = (&old.target, &new.target) else {
                 return Err("a message became something else".to_owned());
             };
-            return self.message((self.writer.message(old), before), (self.reader.message(new), after));
+            return self.message(
+                (self.writer.message(old), before),
+                (self.reader.message(new), after),
+            );
         }
         if before != after {
             return Err(format!("{before:?} became {after:?}"));
         }
         if let (Kind::Enum, Kind::Enum, Datum::Number(number)) = (old.kind, new.kind, before) {
             let values = |side: &Side, field: &Field| {
-                side.enumeration(field.target.as_deref().unwrap_or_default()).values.clone()
+                side.enumeration(field.target.as_deref().unwrap_or_default())
+                    .values
+                    .clone()
             };
             let (old, new) = (values(self.writer, old), values(self.reader, new));
             // The number must have the same meaning. An alias is another name for it.
-            for (name, _, _) in old.iter().filter(|(_, other, _)| i128::from(*other) == *number) {
-                if let Some((_, other, _)) =
-                    new.iter().find(|(other, value, _)| other == name && i128::from(*value) != *number)
+            for (name, _, _) in old
+                .iter()
+                .filter(|(_, other, _)| i128::from(*other) == *number)
+            {
+                if let Some((_, other, _)) = new
+                    .iter()
+                    .find(|(other, value, _)| other == name && i128::from(*value) != *number)
                 {
                     return Err(format!("the number of {name} changed, {other}"));
                 }
@@ -86,7 +109,11 @@ impl Comparison<'_> {
 
 /// Sorts the entries of a map, which have no order.
 fn sort(side: &Side, field: &Field, entries: &mut [Datum]) {
-    if let Some(target) = field.target.as_deref().filter(|_| field.kind == Kind::Message) {
+    if let Some(target) = field
+        .target
+        .as_deref()
+        .filter(|_| field.kind == Kind::Message)
+    {
         let entry = side.message(target);
         entries.sort_by_key(|datum| format!("{:?}", key(entry, datum)));
     }

@@ -54,17 +54,33 @@ struct Pair<'s> {
 impl Pair<'_> {
     /// Sends random messages from the writer to the reader until one loses a value.
     fn send(&self, messages: usize, random: &mut Random, tested: &mut Tested) -> Outcome {
-        let Some(reading) = Reader::new(self.reader, self.file) else { return Outcome::Untested };
-        let comparison = Comparison { writer: self.writer, reader: self.reader, reading: &reading };
+        let Some(reading) = Reader::new(self.reader, self.file) else {
+            return Outcome::Untested;
+        };
+        let comparison = Comparison {
+            writer: self.writer,
+            reader: self.reader,
+            reading: &reading,
+        };
         let mut outcome = Outcome::Untested;
         for at in 0..messages {
             let density = [9, 5, 2, 7][at % 4];
-            let mut writer = Writer { side: self.writer, random, density, room: 40 };
-            let Some(values) = writer.message() else { continue };
+            let mut writer = Writer {
+                side: self.writer,
+                random,
+                density,
+                room: 40,
+            };
+            let Some(values) = writer.message() else {
+                continue;
+            };
             let bytes = writer.encode(&values);
             tested.messages += 1;
             tested.bytes += bytes.len();
-            outcome = match reading.read(&bytes).and_then(|read| comparison.check(&values, &read)) {
+            outcome = match reading
+                .read(&bytes)
+                .and_then(|read| comparison.check(&values, &read))
+            {
                 Ok(()) => Outcome::Kept,
                 Err(why) => Outcome::Lost(why),
             };
@@ -79,15 +95,32 @@ impl Pair<'_> {
 
 /// Compares an old and a new version in both directions, and calls `check` with the findings.
 fn pairs(files: &[FileDescriptor<'static>; 2], mut check: impl FnMut(&Pair<'_>, Vec<Finding>)) {
-    let built = files.each_ref().map(|file| both(std::slice::from_ref(file), "law.proto", ROOT));
-    let [Some(old), Some(new)] = built else { return };
+    let built = files
+        .each_ref()
+        .map(|file| both(std::slice::from_ref(file), "law.proto", ROOT));
+    let [Some(old), Some(new)] = built else {
+        return;
+    };
     for (writer, reader, file) in [(&old, &new, &files[1]), (&new, &old, &files[0])] {
         let reading = can_read(&writer.0, &reader.0);
-        let start = Start { pair: [writer.0.root(), reader.0.root()], replaced: None };
-        let on_wire =
-            can_read_files([writer.0.pool(), reader.0.pool()], &[start], &[], Scope::Specification, None);
+        let start = Start {
+            pair: [writer.0.root(), reader.0.root()],
+            replaced: None,
+        };
+        let on_wire = can_read_files(
+            [writer.0.pool(), reader.0.pool()],
+            &[start],
+            &[],
+            Scope::Specification,
+            None,
+        );
         let is_safe = on_wire.iter().all(|it| it.impact == Some(Impact::None));
-        let pair = Pair { writer: &writer.1, reader: &reader.1, file, is_safe };
+        let pair = Pair {
+            writer: &writer.1,
+            reader: &reader.1,
+            file,
+            is_safe,
+        };
         check(&pair, reading.violations.iter().map(finding).collect());
     }
 }
@@ -109,7 +142,10 @@ fn compatible_readers_see_all_values() {
             }
         });
     });
-    assert!(tested.pairs > 500 && tested.messages > 4_000 && tested.bytes > 200_000, "{tested:?}");
+    assert!(
+        tested.pairs > 500 && tested.messages > 4_000 && tested.bytes > 200_000,
+        "{tested:?}"
+    );
 }
 
 #[test]
@@ -137,7 +173,10 @@ fn incompatible_readers_lose_values() {
     });
     let total: usize = lost.values().sum();
     // In a few pairs, the field is so deep that random messages never contain it.
-    assert!(open.len() * 50 < total, "findings without a lost value: {open:#?}");
+    assert!(
+        open.len() * 50 < total,
+        "findings without a lost value: {open:#?}"
+    );
     let all = format!("{tested:?}; lost: {lost:?}; policy: {policy}");
     assert!(tested.pairs > 200 && tested.messages > 3_000, "{all}");
     assert_eq!(lost.len(), 8, "a rule without lost values: {all}");

@@ -59,11 +59,19 @@ impl Writer<'_> {
     }
 
     fn field(&mut self, field: &Field, depth: usize) -> Vec<Datum> {
-        let count = if field.repeated { self.random.below(4) } else { 1 };
-        let mut out: Vec<Datum> = (0..count).filter_map(|_| self.datum(field, depth)).collect();
+        let count = if field.repeated {
+            self.random.below(4)
+        } else {
+            1
+        };
+        let mut out: Vec<Datum> = (0..count)
+            .filter_map(|_| self.datum(field, depth))
+            .collect();
         if field.map {
             // Keys are unique. A missing key is the default.
-            let entry = self.side.message(field.target.as_deref().unwrap_or_default());
+            let entry = self
+                .side
+                .message(field.target.as_deref().unwrap_or_default());
             let key = |datum: &Datum| super::reader::key(entry, datum);
             let mut keys = Vec::new();
             out.retain(|datum| {
@@ -83,12 +91,30 @@ impl Writer<'_> {
                 Datum::Message(self.values(message, depth.checked_sub(1)?)?)
             }
             Kind::Enum => Datum::Number(self.enum_number(field.target.as_deref()?).into()),
-            Kind::Float | Kind::Double => {
-                Datum::Float(*self.random.pick(&[0.0, -0.0, 1.0, -2.5, 7.0, f64::INFINITY, f64::NAN, 1024.0]))
+            Kind::Float | Kind::Double => Datum::Float(*self.random.pick(&[
+                0.0,
+                -0.0,
+                1.0,
+                -2.5,
+                7.0,
+                f64::INFINITY,
+                f64::NAN,
+                1024.0,
+            ])),
+            Kind::String if !field.utf8 && self.random.below(3) == 0 => {
+                Datum::Bytes(b"a\xff".to_vec())
             }
-            Kind::String if !field.utf8 && self.random.below(3) == 0 => Datum::Bytes(b"a\xff".to_vec()),
-            Kind::String => Datum::Bytes(self.random.pick(&["", "a", "b", "7", "é"]).as_bytes().to_vec()),
-            Kind::Bytes => Datum::Bytes(self.random.pick(&[&b""[..], b"a", b"b\0", b"\xff\x01"]).to_vec()),
+            Kind::String => Datum::Bytes(
+                self.random
+                    .pick(&["", "a", "b", "7", "é"])
+                    .as_bytes()
+                    .to_vec(),
+            ),
+            Kind::Bytes => Datum::Bytes(
+                self.random
+                    .pick(&[&b""[..], b"a", b"b\0", b"\xff\x01"])
+                    .to_vec(),
+            ),
             kind => Datum::Number(self.number(kind)),
         })
     }
@@ -111,7 +137,13 @@ impl Writer<'_> {
             Kind::Uint64 | Kind::Fixed64 => (0, u64::MAX.into()),
             _ => (i64::MIN.into(), i64::MAX.into()),
         };
-        *self.random.pick(&[small.min(high), low, high, (high - 5).max(low), (low + 3).min(high)])
+        *self.random.pick(&[
+            small.min(high),
+            low,
+            high,
+            (high - 5).max(low),
+            (low + 3).min(high),
+        ])
     }
 
     /// Encodes a message.
@@ -122,11 +154,20 @@ impl Writer<'_> {
     fn encode_message(&mut self, message: &Message, values: &Values) -> Vec<u8> {
         let mut out = Vec::new();
         for (number, values) in &values.0 {
-            let field = message.fields.iter().find(|field| field.number == *number).expect("a known field");
-            let packable = !matches!(field.kind, Kind::String | Kind::Bytes | Kind::Message | Kind::Group);
+            let field = message
+                .fields
+                .iter()
+                .find(|field| field.number == *number)
+                .expect("a known field");
+            let packable = !matches!(
+                field.kind,
+                Kind::String | Kind::Bytes | Kind::Message | Kind::Group
+            );
             if field.repeated && packable && self.random.below(2) == 0 {
-                let packed: Vec<u8> =
-                    values.iter().flat_map(|datum| self.encode_datum(field, datum)).collect();
+                let packed: Vec<u8> = values
+                    .iter()
+                    .flat_map(|datum| self.encode_datum(field, datum))
+                    .collect();
                 tag(&mut out, *number, 2);
                 varint(&mut out, packed.len() as u64);
                 out.extend(packed);
@@ -152,25 +193,36 @@ impl Writer<'_> {
         match datum {
             Datum::Bytes(bytes) => bytes.clone(),
             Datum::Message(values) => {
-                let message = self.side.message(field.target.as_deref().unwrap_or_default());
+                let message = self
+                    .side
+                    .message(field.target.as_deref().unwrap_or_default());
                 self.encode_message(message, values)
             }
             #[expect(clippy::cast_possible_truncation, reason = "it was an f32 before")]
-            Datum::Float(value) if field.kind == Kind::Float => (*value as f32).to_le_bytes().to_vec(),
+            Datum::Float(value) if field.kind == Kind::Float => {
+                (*value as f32).to_le_bytes().to_vec()
+            }
             Datum::Float(value) => value.to_le_bytes().to_vec(),
             Datum::Number(value) => encode_number(field.kind, *value),
         }
     }
 }
 
-#[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "only the low bits are written")]
+#[expect(
+    clippy::cast_possible_truncation,
+    clippy::cast_sign_loss,
+    reason = "only the low bits are written"
+)]
 fn encode_number(kind: Kind, value: i128) -> Vec<u8> {
     let mut out = Vec::new();
     match kind {
         Kind::Fixed32 | Kind::Sfixed32 => out.extend((value as u32).to_le_bytes()),
         Kind::Fixed64 | Kind::Sfixed64 => out.extend((value as u64).to_le_bytes()),
         Kind::Sint32 | Kind::Sint64 => {
-            varint(&mut out, if value < 0 { -2 * value - 1 } else { 2 * value } as u64);
+            varint(
+                &mut out,
+                if value < 0 { -2 * value - 1 } else { 2 * value } as u64,
+            );
         }
         // Negative numbers are 64 bits wide.
         _ => varint(&mut out, value as u64),
