@@ -10,7 +10,7 @@ use prost_reflect::prost_types::{
 use super::FileSet;
 use super::descriptor::{EnumDescriptor, MessageDescriptor};
 use super::schema::{ElementId, Reserved};
-use super::syntax::{self, Insertion, Parsed, Span};
+use super::syntax::{self, Insertion, ParsedProto, Span};
 use crate::model::Fix;
 
 /// Makes the fixes for one version.
@@ -39,7 +39,7 @@ impl Fixer {
             .entry(owner)
             .or_insert_with(|| text.insertion(&path.path));
         let Insertion {
-            at,
+            offset: at,
             gap,
             before,
             after,
@@ -69,7 +69,7 @@ pub fn objection(original: &[u8], edited: &[u8]) -> Option<String> {
 }
 
 fn ours(text: &[u8]) -> Option<String> {
-    let Parsed { file, errors, .. } = syntax::parse("", text);
+    let ParsedProto { file, errors, .. } = syntax::parse("", text);
     let overlap =
         || has_overlap(&file.messages, &file.enums).then(|| "reserved ranges overlap".to_owned());
     errors.first().map(|it| it.message.clone()).or_else(overlap)

@@ -435,7 +435,7 @@ impl<'a> Resolver<'a> {
         let declaring = self.names.declaring_file(name, scope);
         let file = declaring.map(|it| self.import_path(from as usize, it as usize).to_owned());
         let import = file
-            .or_else(|| syntax::bundled_with(name))
+            .or_else(|| syntax::bundled_path_of_type(name))
             .map(|it| format!("add `import \"{it}\";`"));
         import.or_else(|| nearest_scalar(name).map(|kind| format!("did you mean `{kind}`?")))
     }

@@ -28,7 +28,7 @@ static FILES: &[(&str, &str)] = files! {
 };
 
 /// The import path of the file that declares a top-level message or enum, such as `google.protobuf.Any`.
-pub fn bundled_with(name: &str) -> Option<String> {
+pub fn bundled_path_of_type(name: &str) -> Option<String> {
     let name = name
         .trim_start_matches('.')
         .strip_prefix("google.protobuf.")?;

@@ -23,7 +23,7 @@ const MAX_PACKAGE: usize = 511;
 
 /// A parsed source.
 #[derive(Clone, Debug)]
-pub struct Parsed<'a> {
+pub struct ParsedProto<'a> {
     /// The descriptor. It is incomplete if there are errors.
     pub file: FileDescriptor<'a>,
     /// The position of each import. Those with `import option` come last.
@@ -36,7 +36,7 @@ pub struct Parsed<'a> {
 
 impl<'a> Parser<'a> {
     /// Reads the whole source.
-    pub(super) fn file(mut self, name: &'a str) -> (Parsed<'a>, Option<Spans>) {
+    pub(super) fn file(mut self, name: &'a str) -> (ParsedProto<'a>, Option<Spans>) {
         let mut file = FileDescriptor {
             name: name.into(),
             ..FileDescriptor::default()
@@ -55,7 +55,7 @@ impl<'a> Parser<'a> {
         }
         let errors = self.errors();
         (
-            Parsed {
+            ParsedProto {
                 file,
                 imports: self.imports.concat(),
                 errors,

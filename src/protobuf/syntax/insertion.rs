@@ -6,7 +6,7 @@ use super::span::Span;
 /// Where statements go. Each one stands between `before` and `after`.
 #[derive(Clone, Debug)]
 pub struct Insertion {
-    pub at: u32,
+    pub offset: u32,
     /// What separates the first statement from a brace that it would touch.
     pub gap: &'static str,
     pub before: String,
@@ -38,7 +38,7 @@ impl Insertion {
                 " "
             };
             return Some(Self {
-                at: close,
+                offset: close,
                 gap,
                 before: String::new(),
                 after: " ",
@@ -60,7 +60,7 @@ impl Insertion {
             "\n"
         };
         Some(Self {
-            at,
+            offset: at,
             gap: "",
             before: String::from_utf8(before).ok()?,
             after,

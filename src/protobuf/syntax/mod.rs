@@ -29,8 +29,8 @@ mod value;
 
 #[cfg(test)]
 pub use bundled::bundled_paths;
-pub use bundled::{bundled, bundled_with};
-pub use file::Parsed;
+pub use bundled::{bundled, bundled_path_of_type};
+pub use file::ParsedProto;
 #[cfg(any(test, fuzzing))]
 pub use file::spans;
 pub use insertion::Insertion;
@@ -43,12 +43,12 @@ pub use value::option_value;
 pub const PROTOC: &str = "36.2";
 
 /// Parses one file. `name` is its import path.
-pub fn parse<'a>(name: &'a str, text: &'a [u8]) -> Parsed<'a> {
+pub fn parse<'a>(name: &'a str, text: &'a [u8]) -> ParsedProto<'a> {
     Parser::new(text, None).file(name).0
 }
 
 /// Like [`parse`], for a text that a registry printed from a descriptor. It may spell out the entries of maps.
-pub fn parse_generated<'a>(name: &'a str, text: &'a [u8]) -> Parsed<'a> {
+pub fn parse_generated<'a>(name: &'a str, text: &'a [u8]) -> ParsedProto<'a> {
     Parser {
         allows_entries: true,
         ..Parser::new(text, None)

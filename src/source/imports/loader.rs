@@ -14,7 +14,7 @@ use super::resolver::{Place, Resolver};
 use crate::model::{ErrorKind, InputError, Lines, Origin, Result};
 use crate::protobuf::descriptor::decode::{MAX_DECLARED, TOO_MANY, decode_file};
 use crate::protobuf::link::{Declarations, import_root, link};
-use crate::protobuf::syntax::{self, Diagnostic, Parsed, Span};
+use crate::protobuf::syntax::{self, Diagnostic, ParsedProto, Span};
 use crate::protobuf::{BrokenFile, FileSet, MAX_ERRORS, SourceText};
 use crate::pulsar::base_64;
 use crate::{parallel, wording};
@@ -363,7 +363,7 @@ fn parse(file: &Unread, input: &Origin) -> Result<ParsedFile> {
     let errors = syntax_errors(&parsed.errors, &bytes, origin, input);
     let (
         declarations,
-        Parsed {
+        ParsedProto {
             imports, declared, ..
         },
     ) = (

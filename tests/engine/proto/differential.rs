@@ -6,7 +6,7 @@ use std::process::Command;
 use crate::protobuf::descriptor::decode::decode_set;
 use crate::protobuf::descriptor::options::Options;
 use crate::protobuf::descriptor::{FieldDescriptor, FileDescriptor, MessageDescriptor, Raw};
-use crate::protobuf::syntax::{Parsed, bundled};
+use crate::protobuf::syntax::{ParsedProto, bundled};
 
 use super::{Sources, generate, micro};
 use crate::engine::schemas::link_root;
@@ -49,7 +49,7 @@ pub(crate) fn protoc(folder: &Path, name: &str) -> Result<Vec<u8>, String> {
 }
 
 /// The first difference between our descriptors and those of `protoc`.
-fn difference(ours: &[Parsed<'_>], theirs: &[u8], root: &str) -> Option<String> {
+fn difference(ours: &[ParsedProto<'_>], theirs: &[u8], root: &str) -> Option<String> {
     let mut theirs = decode_set(theirs).expect("a descriptor set");
     let mut files: Vec<FileDescriptor<'_>> =
         ours.iter().map(|parsed| parsed.file.clone()).collect();

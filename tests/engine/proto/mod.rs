@@ -10,7 +10,7 @@ use std::collections::HashSet;
 use std::path::{Path, PathBuf};
 
 use crate::model::position;
-use crate::protobuf::syntax::{Parsed, bundled, parse};
+use crate::protobuf::syntax::{ParsedProto, bundled, parse};
 
 /// Sources with one construct each, and the results of `protoc`.
 fn micro() -> PathBuf {
@@ -49,7 +49,7 @@ impl Sources {
         self.files.push((name.to_owned(), text));
     }
 
-    fn parse(&self) -> Vec<Parsed<'_>> {
+    fn parse(&self) -> Vec<ParsedProto<'_>> {
         self.files
             .iter()
             .map(|(name, text)| parse(name, text))

@@ -1,7 +1,7 @@
 //! Sources with one construct each: `protoc` and our parser accept the same ones and report errors on the same line.
 
 use crate::model::position;
-use crate::protobuf::syntax::{Parsed, parse};
+use crate::protobuf::syntax::{ParsedProto, parse};
 
 use super::{Sources, micro};
 
@@ -67,7 +67,7 @@ fn micro_sources_are_accepted_or_rejected_like_in_protoc() {
 }
 
 /// The lines with errors.
-fn lines(text: &[u8], parsed: &Parsed<'_>) -> Vec<usize> {
+fn lines(text: &[u8], parsed: &ParsedProto<'_>) -> Vec<usize> {
     parsed
         .errors
         .iter()
