@@ -15,7 +15,7 @@ use crate::model::{Checker, Operation, Profile, Rule, Strategy};
 use crate::output::{AuditFormat, Format, Style, Verbosity};
 use crate::protobuf::descriptor::features::COVERED;
 use crate::protobuf::syntax::PROTOC;
-use crate::settings::{Text, by_name};
+use crate::settings::{NonBlank, by_name};
 use crate::source::{Environment, InputType, Inputs, MaxSize, Registries, RepoPaths, Source};
 
 /// The output of `--version`. `-V` prints only the first line.
@@ -183,8 +183,8 @@ const PULSAR: &str = "Apache Pulsar";
 #[derive(Debug, Args)]
 pub struct Accept {
     /// Why the breaks are intended. Reviewers see it.
-    #[arg(long, value_name = "TEXT", value_parser = |text: &str| Text::try_from(text.to_owned()))]
-    pub reason: Text,
+    #[arg(long, value_name = "TEXT", value_parser = |text: &str| NonBlank::try_from(text.to_owned()))]
+    pub reason: NonBlank,
 
     #[command(flatten)]
     pub check: Check,

@@ -34,7 +34,8 @@ pub fn fix(args: &Check, mut run: Run) -> anyhow::Result<Run> {
     let obsolete: Vec<_> = run
         .unused
         .iter()
-        .filter_map(|(it, is_obsolete)| is_obsolete.then_some(it))
+        .filter(|unused| unused.is_obsolete)
+        .map(|unused| &unused.entry)
         .collect();
     if edit::remove_entries(path, &obsolete)? {
         run::check(args, true)
@@ -52,7 +53,7 @@ pub fn finish(
 ) -> anyhow::Result<Verdict> {
     report
         .notices
-        .extend(unused.iter().map(|(entry, _)| unused_notice(entry)));
+        .extend(unused.iter().map(|unused| unused_notice(&unused.entry)));
     let has_topics = report
         .outcomes
         .iter()

@@ -7,11 +7,11 @@ use indicatif::ProgressBar;
 use itertools::Itertools;
 
 use super::args::{Audit, Check, Comparing, Denied};
-use crate::check::{self, AcceptedBreak, Subject};
+use crate::check::{self, Subject};
 use crate::model::{Broker, FileChange, InputError, Level, Report};
 use crate::output::{self, AuditFormat, Format, Verbosity};
 use crate::parallel;
-use crate::settings::{self, FILE_NAME, Selection, Settings};
+use crate::settings::{self, FILE_NAME, Selection, Settings, UnusedEntry};
 use crate::source::{self, Branch, Inputs, Locator, SettingsFile, Source};
 
 /// The result of a run.
@@ -20,7 +20,7 @@ pub struct Run {
     /// The settings file, if there is a valid one.
     pub settings: Option<PathBuf>,
     /// The entries in it that match no finding, and whether each is certain to be obsolete.
-    pub unused: Vec<(AcceptedBreak, bool)>,
+    pub unused: Vec<UnusedEntry>,
 }
 
 impl From<Report> for Run {

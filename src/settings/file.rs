@@ -7,7 +7,7 @@ use std::path::Path;
 use foldhash::HashSet;
 use toml::Spanned;
 
-use super::layer::{Allow, SUBJECT_KEYS, Settings, Text};
+use super::layer::{Allow, NonBlank, SUBJECT_KEYS, Settings};
 use crate::check::AcceptedBreak;
 use crate::model::{ErrorKind, InputError, Location, Operation, Origin};
 use crate::source::Source;
@@ -95,7 +95,7 @@ impl File<'_> {
                 .all(|it| it.bare_revision().is_some());
             let mistake = match &subject.name {
                 None => "this subject needs a `name`".to_owned(),
-                Some(Text(name)) if !names.insert(name) => {
+                Some(NonBlank(name)) if !names.insert(name) => {
                     format!("there is already a subject `{name}`")
                 }
                 _ if !subject.subject.is_empty() => "a subject cannot contain subjects".to_owned(),
@@ -122,11 +122,11 @@ impl File<'_> {
             let location = Some(Location::in_text(&self.origin, self.bytes, entry.span()));
             let Allow {
                 rule,
-                element: Text(element),
+                element: NonBlank(element),
                 from,
                 to,
                 details,
-                reason: Text(reason),
+                reason: NonBlank(reason),
             } = entry.into_inner();
             AcceptedBreak {
                 rule: rule.map(|it| it.0),

@@ -58,7 +58,7 @@ pub struct Settings {
     pub subject: Vec<Spanned<Settings>>,
 
     /// The name of the subject, as in `protoward check NAME`.
-    pub name: Option<Text>,
+    pub name: Option<NonBlank>,
     /// What the subject checks. By default, all schemas in the repository.
     #[serde(deserialize_with = "sources")]
     #[cfg_attr(test, schemars(with = "OneOrMany"))]
@@ -84,7 +84,7 @@ pub struct Allow {
     /// The rule. Without it, all rules are accepted.
     pub rule: Option<RuleName>,
     /// The full name of what changed. `*` matches any text.
-    pub element: Text,
+    pub element: NonBlank,
     /// Accepts only a change from this value, such as `int32`.
     pub from: Option<String>,
     /// Accepts only a change to this value.
@@ -92,15 +92,15 @@ pub struct Allow {
     /// Accepts only a change with these details, such as the differences inside a replaced type. `protoward accept` writes them.
     pub details: Option<Vec<String>>,
     /// Why the break is accepted.
-    pub reason: Text,
+    pub reason: NonBlank,
 }
 
 /// A string that is not blank.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Deserialize)]
 #[serde(try_from = "String")]
-pub struct Text(pub String);
+pub struct NonBlank(pub String);
 
-impl TryFrom<String> for Text {
+impl TryFrom<String> for NonBlank {
     type Error = &'static str;
 
     fn try_from(text: String) -> Result<Self, Self::Error> {
@@ -189,17 +189,17 @@ fn levels<'de, D: Deserializer<'de>>(input: D) -> Result<Vec<(&'static Rule, Lev
     expecting = "expected a string or an array of strings, none of them empty"
 )]
 enum OneOrMany {
-    One(Text),
-    Many(Vec<Text>),
+    One(NonBlank),
+    Many(Vec<NonBlank>),
 }
 
 fn texts<'de, D: Deserializer<'de>>(input: D) -> Result<Vec<String>, D::Error> {
     match OneOrMany::deserialize(input)? {
-        OneOrMany::One(Text(text)) => Ok(vec![text]),
+        OneOrMany::One(NonBlank(text)) => Ok(vec![text]),
         OneOrMany::Many(texts) if texts.is_empty() => {
             Err(de::Error::custom("this array cannot be empty"))
         }
-        OneOrMany::Many(texts) => Ok(texts.into_iter().map(|Text(text)| text).collect()),
+        OneOrMany::Many(texts) => Ok(texts.into_iter().map(|NonBlank(text)| text).collect()),
     }
 }
 

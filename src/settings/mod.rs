@@ -13,5 +13,5 @@ pub use buf::Translation;
 pub use buf_rules::BufRule;
 pub use edit::{with_entries, without_entries};
 pub use file::{FILE_NAME, NEW_FILE, parse};
-pub use layer::{Settings, Text, by_name};
-pub use subjects::Selection;
+pub use layer::{NonBlank, Settings, by_name};
+pub use subjects::{Selection, UnusedEntry};

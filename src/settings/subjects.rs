@@ -4,7 +4,7 @@ use std::path::Path;
 
 use itertools::Itertools;
 
-use super::layer::{Settings, Text};
+use super::layer::{NonBlank, Settings};
 use crate::check::{AcceptedBreak, Subject};
 use crate::model::{Broker, Operation, Outcome, Profile, Report, Status};
 use crate::source::{Inputs, Source};
@@ -22,6 +22,14 @@ pub struct Selection {
     pub file: Settings,
     /// The other options: what all subjects have in common. If it has a broker, the options ask about one.
     pub common: Subject,
+}
+
+/// An `[[allow]]` entry that matches no finding.
+#[derive(Clone, Debug)]
+pub struct UnusedEntry {
+    pub entry: AcceptedBreak,
+    /// Whether it is certain that no check needs the entry.
+    pub is_obsolete: bool,
 }
 
 impl Selection {
@@ -151,7 +159,7 @@ impl Selection {
             common,
         } = self;
         let layers = [options, own, file];
-        let name = own.name.clone().map(|Text(name)| name);
+        let name = own.name.clone().map(|NonBlank(name)| name);
         let of_subject = name
             .as_ref()
             .map_or(String::new(), |name| format!(" (subject `{name}`)"));
@@ -266,7 +274,7 @@ impl Selection {
 
     /// The entries for one element that match no finding, and whether each is certain to be obsolete. With other options than the file
     /// has, it is normal that some are unused.
-    pub fn unused_entries(&self, report: &Report) -> Vec<(AcceptedBreak, bool)> {
+    pub fn unused_entries(&self, report: &Report) -> Vec<UnusedEntry> {
         let Settings {
             profile,
             strategy,
@@ -320,14 +328,17 @@ impl Selection {
                 .accepted
                 .iter()
                 .filter(|it| it.is_unused(&outcomes));
-            unused.extend(entries.map(|it| (it.clone(), it.is_obsolete(&outcomes))));
+            unused.extend(entries.map(|entry| UnusedEntry {
+                entry: entry.clone(),
+                is_obsolete: entry.is_obsolete(&outcomes),
+            }));
         }
         unused
     }
 }
 
 fn has_name(subject: &Settings, argument: &Source) -> bool {
-    matches!((&subject.name, argument), (Some(Text(name)), Source::Path(path)) if *path == Path::new(name))
+    matches!((&subject.name, argument), (Some(NonBlank(name)), Source::Path(path)) if *path == Path::new(name))
 }
 
 fn is_same(one: &Source, other: &Source) -> bool {

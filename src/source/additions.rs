@@ -12,7 +12,7 @@ use super::argument::Source;
 use super::context::Context;
 use super::file_tree::FileTree;
 use super::git::{Changed, Snapshot, Tracked};
-use super::imports::{MANY_FILES, Resolver};
+use super::imports::{ImportResolver, MANY_FILES};
 use super::input::{History, Input};
 use super::memory;
 use super::paths::{is_proto, with_slashes};
@@ -129,14 +129,14 @@ fn mentioning(context: &Context<'_>, new: &Tracked, names: &[&str]) -> Result<Op
     } else {
         new.repository.directory()
     };
-    let resolver = Resolver::new(context, &FileTree(new.snapshot.clone()), top)?;
+    let resolver = ImportResolver::new(context, &FileTree(new.snapshot.clone()), top)?;
     let files = resolver
-        .known_sources(&resolver.place(top)?)?
+        .known_sources(&resolver.place_of(top)?)?
         .unwrap_or_default();
-    resolver.add_files(&files)?;
-    let sources = files.into_iter().filter(|(path, _)| is_proto(path));
+    resolver.prepare_to_read(&files)?;
+    let sources = files.into_iter().filter(|file| is_proto(&file.name));
     let texts = sources
-        .map(|(path, place)| Ok((path, resolver.text(&place)?)))
+        .map(|file| Ok((file.name, resolver.source_text(&file.place)?)))
         .collect::<Result<Vec<_>>>()?;
     let finders: Vec<Finder<'_>> = names.iter().map(Finder::new).collect();
     let found = parallel::map(texts, 64, |(path, text)| {

@@ -9,7 +9,7 @@ use super::context::Context;
 use super::detect::InputType;
 use super::file_tree::FileTree;
 use super::git::Snapshot;
-use super::imports::{self, Own, Resolver};
+use super::imports::{self, ImportResolver, InputSources, NamedFile};
 use super::input::{Content, History, Input};
 use super::paths::{is_avro, is_proto};
 use super::{directory, registry};
@@ -97,7 +97,7 @@ impl<'a> Reader<'a> {
         let origin = &version.origin;
         let editable = path.map_or_else(|| origin.clone(), |path| self.tree.editable(path));
         let directory = path.and_then(Path::parent).unwrap_or(Path::new(""));
-        let resolver = || Resolver::new(self.context, &self.tree, directory);
+        let resolver = || ImportResolver::new(self.context, &self.tree, directory);
         let input_type = self.context.inputs.input_type;
         let content = match input_type.map_or_else(|| InputType::detect(&bytes, origin), Ok)? {
             InputType::Registry => return Ok(registry::read(&bytes, version, resolver)?),
@@ -114,7 +114,7 @@ impl<'a> Reader<'a> {
             }
             InputType::Proto => {
                 let resolver = resolver()?;
-                let place = path.map(|path| resolver.place(path)).transpose()?;
+                let place = path.map(|path| resolver.place_of(path)).transpose()?;
                 let unplaced = if *origin == Origin::Stdin {
                     "stdin.proto"
                 } else {
@@ -122,11 +122,11 @@ impl<'a> Reader<'a> {
                 };
                 let name = place
                     .as_ref()
-                    .map_or(unplaced, |place| resolver.name(place))
+                    .map_or(unplaced, |place| resolver.import_name(place))
                     .to_owned();
                 let texts = HashMap::from_iter([(name.clone(), SourceText::new(editable, bytes))]);
                 Content::Files(imports::load(
-                    Own::Text(name, place, texts),
+                    InputSources::Text { name, place, texts },
                     &resolver,
                     origin,
                 )?)
@@ -138,12 +138,15 @@ impl<'a> Reader<'a> {
     /// Reads a directory of sources and Avro schemas, or a directory with one schema file of another type. In a repository, its
     /// schemas are those that git knows.
     fn directory(&self, directory: &Path, version: &Arc<Version>) -> Read {
-        let resolver = Resolver::new(self.context, &self.tree, directory)?;
-        let place = resolver.place(directory)?;
+        let resolver = ImportResolver::new(self.context, &self.tree, directory)?;
+        let place = resolver.place_of(directory)?;
         let with_places = |names: Vec<String>| {
             names
                 .into_iter()
-                .map(|it| (it.clone(), place.join(&it)))
+                .map(|name| NamedFile {
+                    place: place.join(&name),
+                    name,
+                })
                 .collect()
         };
         let walk = || directory::schema_files(&self.tree, directory).map(with_places);
@@ -153,14 +156,16 @@ impl<'a> Reader<'a> {
             None => resolver.known_sources(&place)?.map_or_else(walk, Ok)?,
         };
         let (files, mut others): (Vec<_>, Vec<_>) =
-            all.into_iter().partition(|(name, _)| is_proto(name));
-        others.retain(|(name, _)| self.context.reads_avro || !is_avro(name));
+            all.into_iter().partition(|file| is_proto(&file.name));
+        others.retain(|file| self.context.reads_avro || !is_avro(&file.name));
         let read = |name: &str| self.schema(&directory.join(name), false);
-        let avro = others.iter().filter(|(name, _)| is_avro(name));
+        let avro = others.iter().filter(|file| is_avro(&file.name));
         match &others[..] {
-            [(only, _)] if files.is_empty() && !is_avro(only) => return Ok(read(only)),
+            [NamedFile { name: only, .. }] if files.is_empty() && !is_avro(only) => {
+                return Ok(read(only));
+            }
             [_, ..] if files.is_empty() && avro.clone().next().is_none() => {
-                let names = wording::list(others.iter().map(|(name, _)| name));
+                let names = wording::list(others.iter().map(|file| &file.name));
                 let message = format!("name one of its schemas: {names}");
                 return Err(
                     InputError::new(ErrorKind::InvalidInput, &version.origin, message).into(),
@@ -169,11 +174,11 @@ impl<'a> Reader<'a> {
             _ => {}
         }
         let avro = avro
-            .map(|(name, _)| (name.clone(), read(name).into_only(&version.origin)))
+            .map(|NamedFile { name, .. }| (name.clone(), read(name).into_only(&version.origin)))
             .collect();
-        resolver.add_files(&files)?;
-        let content =
-            imports::load(Own::Files(files), &resolver, &version.origin).map(Content::Files);
+        resolver.prepare_to_read(&files)?;
+        let content = imports::load(InputSources::Files(files), &resolver, &version.origin)
+            .map(Content::Files);
         Ok(Input {
             version: Arc::clone(version),
             content,

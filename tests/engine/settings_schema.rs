@@ -8,7 +8,7 @@ use schemars::transform::RecursiveTransform;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde_json::{Map, Value, json};
 
-use super::{RuleName, SUBJECT_KEYS, Settings, Text};
+use super::{NonBlank, RuleName, SUBJECT_KEYS, Settings};
 use crate::engine::snapshot::snapshot;
 use crate::model::{self, Checker, Level, Operation, Profile, Strategy};
 use crate::rules;
@@ -40,7 +40,7 @@ schemas! {
     Strategy => names::<Strategy>(),
     Operation => names::<Operation>(),
     Checker => names::<Checker>(),
-    Text => json_schema!({"type": "string", "pattern": "\\S"}),
+    NonBlank => json_schema!({"type": "string", "pattern": "\\S"}),
     RuleName => json_schema!({"enum": rules::all().map(|it| it.id).collect::<Vec<_>>()}),
     Levels => levels(),
 }

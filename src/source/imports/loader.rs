@@ -10,7 +10,7 @@ use std::sync::Arc;
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
-use super::resolver::{Place, Resolver};
+use super::resolver::{ImportResolver, NamedFile, TreePlace};
 use crate::model::{ErrorKind, InputError, Lines, Origin, Result};
 use crate::protobuf::descriptor::decode::{MAX_DECLARED, TOO_MANY, decode_file};
 use crate::protobuf::link::{Declarations, import_root, link};
@@ -26,11 +26,15 @@ const MAX_FILES: usize = 40_000;
 const BATCH: usize = 512;
 
 /// The sources that an input consists of, each with its name in the [`Pool`](crate::protobuf::schema::Pool).
-pub enum Own {
+pub enum InputSources {
     /// Files in a repository or on disk.
-    Files(Vec<(String, Place)>),
+    Files(Vec<NamedFile>),
     /// One text that was already read, and those that a registry response has for its imports, all by name.
-    Text(String, Option<Place>, HashMap<String, SourceText>),
+    Text {
+        name: String,
+        place: Option<TreePlace>,
+        texts: HashMap<String, SourceText>,
+    },
 }
 
 /// Reads sources and everything that they import.
@@ -38,8 +42,8 @@ pub enum Own {
 /// Missing imports are no errors: if a type is missing, only its name is compared. Fails if none of the own files can be
 /// compared. The error then contains all errors of all files.
 pub fn load(
-    own: Own,
-    resolver: &Resolver<'_>,
+    own: InputSources,
+    resolver: &ImportResolver<'_>,
     input: &Origin,
 ) -> Result<Arc<FileSet>, Vec<InputError>> {
     let mut loader = Loader {
@@ -47,7 +51,7 @@ pub fn load(
         resolver,
         found: Found::default(),
     };
-    let is_tree = matches!(own, Own::Files(..));
+    let is_tree = matches!(own, InputSources::Files(..));
     let queue = loader.queue(own)?;
     let names = queue.iter().map(|it| Arc::clone(&it.name)).collect_vec();
     loader.read(queue.into())?;
@@ -74,7 +78,7 @@ struct Unread {
     name: Arc<str>,
     /// `None` if the file is built in.
     text: Option<SourceText>,
-    place: Option<Place>,
+    place: Option<TreePlace>,
     /// The file with the first import statement for it, and the position of the statement.
     from: Option<(Arc<str>, Span)>,
 }
@@ -91,7 +95,7 @@ struct ParsedFile {
 
 struct Loader<'s, 'r> {
     input: &'s Origin,
-    resolver: &'s Resolver<'r>,
+    resolver: &'s ImportResolver<'r>,
     found: Found,
 }
 
@@ -101,7 +105,7 @@ struct Found {
     /// The texts of a registry response that were not imported yet.
     given: HashMap<String, SourceText>,
     /// The name of each file that was read or will be.
-    names: HashMap<Place, Arc<str>>,
+    names: HashMap<TreePlace, Arc<str>>,
     /// All names, including those of files without a place.
     taken: HashSet<Arc<str>>,
     /// What the paths of own files have before their names.
@@ -118,21 +122,25 @@ struct Found {
 
 impl Loader<'_, '_> {
     /// Names the own files.
-    fn queue(&mut self, own: Own) -> Result<Vec<Unread>> {
+    fn queue(&mut self, own: InputSources) -> Result<Vec<Unread>> {
         let Self {
             found, resolver, ..
         } = self;
         match own {
-            Own::Files(files) => {
+            InputSources::Files(files) => {
                 // Large inputs need less memory if their tables do not grow step by step.
                 found.files.reserve(files.len());
                 found.texts.reserve(files.len());
-                let unread = |(name, place)| {
-                    Ok(found.add_own(name, Some(resolver.text(&place)?), Some(place)))
+                let unread = |NamedFile { name, place }| {
+                    Ok(found.add_own(name, Some(resolver.source_text(&place)?), Some(place)))
                 };
                 files.into_iter().map(unread).collect()
             }
-            Own::Text(name, place, mut texts) => {
+            InputSources::Text {
+                name,
+                place,
+                mut texts,
+            } => {
                 let text = texts.remove(&name);
                 found.given = texts;
                 Ok(vec![found.add_own(name, text, place)])
@@ -231,7 +239,7 @@ impl Loader<'_, '_> {
     fn import(
         &mut self,
         import: &str,
-        (place, root): (Option<&Place>, Option<&str>),
+        (place, root): (Option<&TreePlace>, Option<&str>),
         (from, span): (&Arc<str>, Span),
         new: &mut Vec<Unread>,
     ) -> Result<Option<Arc<str>>> {
@@ -247,7 +255,7 @@ impl Loader<'_, '_> {
             }
             (
                 found.unused_name(import, &file),
-                Some(self.resolver.text(&file)?),
+                Some(self.resolver.source_text(&file)?),
                 Some(file),
             )
         } else if syntax::bundled(import).is_none() {
@@ -288,7 +296,7 @@ impl Loader<'_, '_> {
 
 impl Found {
     /// A name for an imported file. The same import may mean different files in different directories.
-    fn unused_name(&self, import: &str, file: &Place) -> Arc<str> {
+    fn unused_name(&self, import: &str, file: &TreePlace) -> Arc<str> {
         let numbered = (2..).map(|number| format!("{import} ({number})").into());
         let mut names = [import.into(), file.path.clone()]
             .into_iter()
@@ -298,13 +306,18 @@ impl Found {
             .unwrap_or_default()
     }
 
-    fn add_name(&mut self, name: &Arc<str>, place: Option<&Place>) {
+    fn add_name(&mut self, name: &Arc<str>, place: Option<&TreePlace>) {
         self.taken.insert(Arc::clone(name));
         self.names
             .extend(place.map(|place| (place.clone(), Arc::clone(name))));
     }
 
-    fn add_own(&mut self, name: String, text: Option<SourceText>, place: Option<Place>) -> Unread {
+    fn add_own(
+        &mut self,
+        name: String,
+        text: Option<SourceText>,
+        place: Option<TreePlace>,
+    ) -> Unread {
         self.prefix = self
             .prefix
             .take()

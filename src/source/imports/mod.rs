@@ -5,5 +5,5 @@ mod loader;
 mod avro;
 
 pub(super) use avro::avro_files;
-pub(super) use loader::{Own, load};
-pub(super) use resolver::{MANY_FILES, Resolver, is_import_path};
+pub(super) use loader::{InputSources, load};
+pub(super) use resolver::{ImportResolver, MANY_FILES, NamedFile, is_import_path};

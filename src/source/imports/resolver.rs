@@ -33,14 +33,14 @@ pub const MANY_FILES: usize = 200;
 
 /// Where a file or directory is.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Place {
-    /// The index of a tree in [`Resolver::trees`].
+pub struct TreePlace {
+    /// The index of a tree in [`ImportResolver::trees`].
     tree: usize,
     /// The path from the top of the tree, with `/` as the separator.
     pub path: Arc<str>,
 }
 
-impl Place {
+impl TreePlace {
     fn new(tree: usize, directory: &str, file: &str) -> Self {
         let path = if directory.is_empty() {
             file.into()
@@ -56,17 +56,24 @@ impl Place {
     }
 }
 
+/// A file of a directory that is read as one input.
+pub struct NamedFile {
+    /// The path from that directory.
+    pub name: String,
+    pub place: TreePlace,
+}
+
 /// Finds the imports of one input.
-pub struct Resolver<'a> {
+pub struct ImportResolver<'a> {
     pub context: &'a Context<'a>,
     /// The files around the input, and then `-I` directories elsewhere.
     trees: Vec<Tree>,
     /// The `-I` directories: each is a tree or a directory in it.
-    directories: Vec<Place>,
+    directories: Vec<TreePlace>,
     /// The files that git knows, if the input is in a repository.
     index: OnceCell<Option<Rc<FileIndex>>>,
     /// The files that were looked up, and where they are. `None` if there is no such file.
-    files: Cache<Place, Option<Place>>,
+    files: Cache<TreePlace, Option<TreePlace>>,
     /// For files in git: those that differ on disk. The others can be read there, which is faster.
     changed: OnceCell<HashSet<String>>,
     /// Directories on disk without symbolic links.
@@ -119,7 +126,7 @@ impl Tree {
     }
 }
 
-impl<'a> Resolver<'a> {
+impl<'a> ImportResolver<'a> {
     /// The resolver for files in a directory, which is the working directory for standard input.
     pub fn new(context: &'a Context<'a>, files: &FileTree, directory: &Path) -> Result<Self> {
         let tree = match files.snapshot() {
@@ -164,9 +171,9 @@ impl<'a> Resolver<'a> {
                 .map(|_| path.to_owned())
         };
         if let Some(path) = inside.and_then(|path| self.trees[0].inside(&path)) {
-            self.directories.push(Place { tree: 0, path });
+            self.directories.push(TreePlace { tree: 0, path });
         } else if disk::is_dir(path)? {
-            self.directories.push(Place {
+            self.directories.push(TreePlace {
                 tree: self.trees.len(),
                 path: Arc::default(),
             });
@@ -182,7 +189,7 @@ impl<'a> Resolver<'a> {
     }
 
     /// Prepares for reading these files, so that they are not looked up again.
-    pub fn add_files(&self, files: &[(String, Place)]) -> Result<()> {
+    pub fn prepare_to_read(&self, files: &[NamedFile]) -> Result<()> {
         let is_large = files.len() >= MANY_FILES;
         if let Some(snapshot) = self
             .snapshot()
@@ -194,7 +201,7 @@ impl<'a> Resolver<'a> {
         self.files.borrow_mut().extend(
             files
                 .iter()
-                .map(|(_, file)| (file.clone(), Some(file.clone()))),
+                .map(|file| (file.place.clone(), Some(file.place.clone()))),
         );
         Ok(())
     }
@@ -205,12 +212,12 @@ impl<'a> Resolver<'a> {
     }
 
     /// A file or directory of the input. Fails if its path is not UTF-8.
-    pub fn place(&self, path: &Path) -> Result<Place> {
+    pub fn place_of(&self, path: &Path) -> Result<TreePlace> {
         let tree = &self.trees[0];
         let inside = tree
             .inside(path)
             .ok_or_else(|| disk::not_utf8(&tree.files.origin(path)))?;
-        Ok(Place {
+        Ok(TreePlace {
             tree: 0,
             path: inside,
         })
@@ -218,28 +225,26 @@ impl<'a> Resolver<'a> {
 
     /// The schemas in a directory that git knows, with their paths from there. `None` if git cannot tell, because the directory
     /// is ignored or in no repository.
-    pub fn known_sources(&self, directory: &Place) -> Result<Option<Vec<(String, Place)>>> {
+    pub fn known_sources(&self, directory: &TreePlace) -> Result<Option<Vec<NamedFile>>> {
         let Some(index) = self.index()? else {
             return Ok(None);
         };
         let Some(found) = index.below(&directory.path) else {
             return Ok(directory.path.is_empty().then(Vec::new));
         };
-        let with_place = |(name, path): (String, &str)| {
-            (
-                name,
-                Place {
-                    tree: 0,
-                    path: path.into(),
-                },
-            )
+        let with_place = |(name, path): (String, &str)| NamedFile {
+            name,
+            place: TreePlace {
+                tree: 0,
+                path: path.into(),
+            },
         };
         Ok(Some(found.into_iter().map(with_place).collect()))
     }
 
     /// The name of a source that the user named: its path from the first `-I` directory that contains it, or else its file name.
-    pub fn name<'f>(&self, file: &'f Place) -> &'f str {
-        let inside = |directory: &Place| match &*directory.path {
+    pub fn import_name<'f>(&self, file: &'f TreePlace) -> &'f str {
+        let inside = |directory: &TreePlace| match &*directory.path {
             _ if directory.tree != file.tree => None,
             "" => Some(&*file.path),
             directory => file.path.strip_prefix(directory)?.strip_prefix('/'),
@@ -256,9 +261,9 @@ impl<'a> Resolver<'a> {
     pub fn find(
         &self,
         import: &str,
-        from: Option<&Place>,
+        from: Option<&TreePlace>,
         root: Option<&str>,
-    ) -> Result<Option<Place>> {
+    ) -> Result<Option<TreePlace>> {
         if !is_import_path(import) {
             return Ok(None);
         }
@@ -290,10 +295,10 @@ impl<'a> Resolver<'a> {
     fn find_nearest(
         &self,
         import: &str,
-        from: Option<&Place>,
+        from: Option<&TreePlace>,
         root: Option<&str>,
-    ) -> Result<Option<Place>> {
-        let top = Place {
+    ) -> Result<Option<TreePlace>> {
+        let top = TreePlace {
             tree: 0,
             path: Arc::default(),
         };
@@ -301,7 +306,7 @@ impl<'a> Resolver<'a> {
         let around = root
             .into_iter()
             .chain(directories(&from.path))
-            .map(|it| Place::new(from.tree, it, import));
+            .map(|it| TreePlace::new(from.tree, it, import));
         if let Some(found) = self.first_file(around, Some(from))? {
             return Ok(Some(found));
         }
@@ -310,7 +315,7 @@ impl<'a> Resolver<'a> {
             .filter(|index| from.tree > 0 || index.contains(&from.path));
         let path = index
             .and_then(|index| index.find(import, if from.tree == 0 { &from.path } else { "" }));
-        Ok(path.map(|path| Place {
+        Ok(path.map(|path| TreePlace {
             tree: 0,
             path: path.into(),
         }))
@@ -319,9 +324,9 @@ impl<'a> Resolver<'a> {
     /// The first of some places that has a file other than `not`.
     fn first_file(
         &self,
-        places: impl Iterator<Item = Place>,
-        not: Option<&Place>,
-    ) -> Result<Option<Place>> {
+        places: impl Iterator<Item = TreePlace>,
+        not: Option<&TreePlace>,
+    ) -> Result<Option<TreePlace>> {
         for place in places {
             let found = cached(&self.files, &place, || self.file(&place))?;
             if found.is_some() && found.as_ref() != not {
@@ -333,7 +338,7 @@ impl<'a> Resolver<'a> {
 
     /// The file at a place, if there is one. Behind a symbolic link, this is the file that it leads to: otherwise, the
     /// file could be read twice. It must be in one of the trees.
-    fn file(&self, file: &Place) -> Result<Option<Place>> {
+    fn file(&self, file: &TreePlace) -> Result<Option<TreePlace>> {
         let tree = &self.trees[file.tree];
         let path = tree.top.join(&*file.path);
         let real = tree
@@ -345,7 +350,7 @@ impl<'a> Resolver<'a> {
         let mut alike =
             trees.filter(|(_, other)| other.files.0.is_some() == tree.files.0.is_some());
         let found = alike.find_map(|(tree, other)| {
-            Some(Place {
+            Some(TreePlace {
                 tree,
                 path: other.inside(&real)?,
             })
@@ -385,7 +390,7 @@ impl<'a> Resolver<'a> {
     }
 
     /// The text of a file. Files on disk are read later, in parallel.
-    pub fn text(&self, file: &Place) -> Result<SourceText> {
+    pub fn source_text(&self, file: &TreePlace) -> Result<SourceText> {
         let (tree, max_size) = (&self.trees[file.tree], self.context.inputs.max_size);
         let path = tree.path(&file.path);
         let origin = tree.files.editable(&path);

@@ -20,7 +20,7 @@ use crate::pulsar::rules::registry_rejects;
 use crate::source::context::Context;
 use crate::source::file_tree::FileTree;
 use crate::source::http::{Failure, Optional, Server, encode};
-use crate::source::imports::Resolver;
+use crate::source::imports::ImportResolver;
 use crate::source::input::{History, Input};
 use crate::source::locator::is_name;
 use crate::{parallel, wording};
@@ -104,7 +104,7 @@ impl Subject<'_> {
         let own = own
             .filter(|it| it.version.is_some_and(|number| numbers.contains(&number)))
             .collect_vec();
-        let resolver = Resolver::new(self.context, &FileTree::DISK, "".as_ref())?;
+        let resolver = ImportResolver::new(self.context, &FileTree::DISK, "".as_ref())?;
         let built_in = proposed
             .and_then(Input::files)
             .map(|files| built_in(files))

@@ -12,7 +12,7 @@ use crate::protobuf::descriptor::decode::{MAX_DECLARED, TOO_MANY};
 use crate::protobuf::rules::not_compared;
 use crate::protobuf::{SourceText, syntax};
 use crate::pulsar::{AvroFile, StoredSchema, envelope};
-use crate::source::imports::{self, Own, Resolver, is_import_path};
+use crate::source::imports::{self, ImportResolver, InputSources, is_import_path};
 use crate::source::input::{Content, History, Input};
 use crate::wording;
 
@@ -26,7 +26,7 @@ type Files<'r> = BTreeMap<String, &'r Response>;
 pub fn read<'r>(
     json: &[u8],
     file: &Version,
-    resolver: impl Fn() -> Result<Resolver<'r>>,
+    resolver: impl Fn() -> Result<ImportResolver<'r>>,
 ) -> Result<History> {
     let (text, origin) = (envelope::to_utf8(json), &file.origin);
     let mut responses = parse_versions(&text, file)
@@ -125,7 +125,7 @@ pub(super) fn of_subject(
     responses: &[Response],
     built_in: &[(String, Vec<u8>)],
     origin: &Origin,
-    resolver: &Resolver<'_>,
+    resolver: &ImportResolver<'_>,
 ) -> Result<History> {
     let mut out = History::default();
     // Of several with the same key, the last one stays.
@@ -233,7 +233,7 @@ fn read_version(
     files: Files<'_>,
     built_in: &[(String, Vec<u8>)],
     version: &Arc<Version>,
-    resolver: &Resolver<'_>,
+    resolver: &ImportResolver<'_>,
 ) -> Result<Content, Vec<InputError>> {
     let origin = |name: &str| version.origin.part(&format!("#{name}"));
     let own = files[&name];
@@ -256,7 +256,11 @@ fn read_version(
     );
     let texts = texts.map(|(name, text)| (name.clone(), SourceText::embedded(origin(&name), text)));
     imports::load(
-        Own::Text(name, None, texts.collect()),
+        InputSources::Text {
+            name,
+            place: None,
+            texts: texts.collect(),
+        },
         resolver,
         &version.origin,
     )
