@@ -10,7 +10,7 @@ use super::terminal::{Stream, print_details};
 use super::{edit, files};
 use crate::check::AcceptedBreak;
 use crate::model::{ErrorKind, Profile, Report, Verdict};
-use crate::output::{self, Format, Style};
+use crate::output::{self, Destination, Format, Style};
 
 pub fn check(args: &Check) -> anyhow::Result<Verdict> {
     finish(args, fix(args, run::check(args, args.fix)?)?)
@@ -68,7 +68,8 @@ pub fn finish(
         "the broker only answers questions about topics: {help}"
     );
     let paths = repository();
-    let render = |report: &Report, format, style| output::check(report, format, style, &paths);
+    let render =
+        |report: &Report, format, style| output::render_check(report, format, style, &paths);
     write(
         report,
         render,
@@ -93,7 +94,8 @@ fn unused_notice(entry: &AcceptedBreak) -> String {
 
 pub fn audit(args: &Audit) -> anyhow::Result<Verdict> {
     let paths = repository();
-    let render = |report: &Report, format, style| output::audit(report, format, style, &paths);
+    let render =
+        |report: &Report, format, style| output::render_audit(report, format, style, &paths);
     write(
         run::audit(args)?.report,
         render,
@@ -132,10 +134,14 @@ fn write<F: Copy>(
         .chain(reports.iter().map(|(_, path)| &**path))
         .collect();
     files::refuse_overwrite(&outputs, &report.files)?;
-    print_details(&output::details(
+    let destination = match file {
+        Some(_) => Destination::File,
+        None => Destination::Stdout,
+    };
+    print_details(&output::render_details(
         &report,
         kind,
-        file.is_some(),
+        destination,
         args.style(Stream::Stderr),
     ));
     files::write(file, &render(&report, format, args.result_style()))?;

@@ -40,7 +40,7 @@ pub(super) fn print(out: &mut Printer, report: &Report) {
             print_statement(out, statement);
         }
         if !statements.is_empty() {
-            out.end();
+            out.end_line();
         }
     }
     text::print_notices(out, report);
@@ -69,7 +69,7 @@ fn name_width(history: &History<'_>) -> usize {
 
 fn print_timeline(out: &mut Printer, history: &History<'_>) {
     if let Some(root) = &history.outcome.root {
-        out.paint(BOLD, root).end();
+        out.paint(BOLD, root).end_line();
     }
     let width = name_width(history);
     for step in &history.steps {
@@ -81,7 +81,7 @@ fn print_timeline(out: &mut Printer, history: &History<'_>) {
             .iter()
             .for_each(|entry| short::print_without_place(out.put("  "), entry));
     }
-    out.end();
+    out.end_line();
 }
 
 /// Prints a row for each writer and a column for each reader. The oldest versions are left out if they do not fit.
@@ -119,7 +119,7 @@ fn print_grid(out: &mut Printer, history: &History<'_>) {
             .flat_map(|it| [" ", &it[digit..=digit]])
             .collect();
         out.paint(BOLD, format!("{:margin$}{head}", "").trim_end())
-            .end();
+            .end_line();
     }
     for (writer, row) in matrix.cells.iter().enumerate().skip(first) {
         out.paint(BOLD, &numbers[writer])
@@ -127,9 +127,9 @@ fn print_grid(out: &mut Printer, history: &History<'_>) {
         for sign in row[first..].iter().map(Sign::of) {
             out.put(" ").paint(color(sign), sign.legend().0);
         }
-        out.end();
+        out.end_line();
     }
-    out.end();
+    out.end_line();
 
     for (at, sign) in history.legend(first).into_iter().enumerate() {
         let (symbol, meaning) = sign.legend();
@@ -138,7 +138,7 @@ fn print_grid(out: &mut Printer, history: &History<'_>) {
             .put(" ")
             .put(meaning);
     }
-    out.end();
+    out.end_line();
     if first > 0 {
         let older = words::count(first, "older version");
         text::print_aside(
@@ -147,7 +147,7 @@ fn print_grid(out: &mut Printer, history: &History<'_>) {
             &format!("{older} did not fit; `--format json` has all"),
         );
     }
-    out.end();
+    out.end_line();
 }
 
 fn color(sign: Sign) -> Color {

@@ -84,7 +84,7 @@ pub(super) fn print(out: &mut Printer, entry: &Entry<'_>) {
         };
         out.put(indent).raw_line(line);
     }
-    out.end();
+    out.end_line();
 }
 
 /// The edited line, and the same line in the newest existing version.

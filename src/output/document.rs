@@ -19,7 +19,7 @@ macro_rules! object {
 pub(super) use object;
 
 /// A JSON array whose items are converted one by one, when they are written.
-pub(super) fn each<'a, T, S: Serialize>(
+pub(super) fn array<'a, T, S: Serialize>(
     items: &'a [T],
     convert: impl Fn(&'a T) -> S,
 ) -> impl Serialize {

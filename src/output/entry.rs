@@ -82,7 +82,7 @@ pub(super) enum About<'a> {
 }
 
 impl<'a> Entry<'a> {
-    pub(super) fn of_finding(outcome: &'a Outcome, finding: &'a Finding) -> Self {
+    pub(super) fn from_finding(outcome: &'a Outcome, finding: &'a Finding) -> Self {
         let (kind, newest) = (Kind::of(finding), finding.newest());
         // Only a comparison of whole files can find that one was deleted.
         let deleted = newest.location.as_ref().filter(|_| outcome.root.is_none());
@@ -97,7 +97,7 @@ impl<'a> Entry<'a> {
         }
     }
 
-    pub(super) fn of_error(error: &'a InputError) -> Self {
+    pub(super) fn from_error(error: &'a InputError) -> Self {
         let InputError {
             message,
             help,
@@ -116,7 +116,7 @@ impl<'a> Entry<'a> {
         }
     }
 
-    pub(super) fn of_notice(message: &'a str) -> Self {
+    pub(super) fn from_notice(message: &'a str) -> Self {
         Self {
             kind: Kind::Notice,
             message,
@@ -315,7 +315,7 @@ pub(super) fn findings(outcome: &Outcome) -> impl Iterator<Item = Entry<'_>> {
     outcome
         .findings
         .iter()
-        .map(move |finding| Entry::of_finding(outcome, finding))
+        .map(move |finding| Entry::from_finding(outcome, finding))
 }
 
 /// The input errors of a run, each once.
@@ -324,7 +324,7 @@ pub(super) fn errors(report: &Report) -> impl Iterator<Item = Entry<'_>> {
         .errors
         .iter()
         .chain(report.outcomes.iter().flat_map(|outcome| &outcome.errors));
-    all.unique().map(Entry::of_error)
+    all.unique().map(Entry::from_error)
 }
 
 /// The notices of a run, each once.
@@ -337,7 +337,7 @@ pub(super) fn notices(report: &Report) -> impl Iterator<Item = Entry<'_>> {
     let all = outcomes
         .flat_map(|outcome| &outcome.notices)
         .chain(&report.notices);
-    all.unique().map(|notice| Entry::of_notice(notice))
+    all.unique().map(|notice| Entry::from_notice(notice))
 }
 
 /// The findings for people, most serious first. One that several outcomes share is taken from the outcome in which it affects
@@ -347,7 +347,7 @@ pub(super) fn distinct_findings(report: &Report) -> Vec<Entry<'_>> {
     let mut entries = Vec::new();
     for (at, outcome) in report.outcomes.iter().enumerate() {
         for finding in &outcome.findings {
-            let entry = Entry::of_finding(outcome, finding);
+            let entry = Entry::from_finding(outcome, finding);
             let affects = |direction| {
                 finding
                     .occurrences

@@ -19,7 +19,7 @@ pub fn list(style: Style) -> String {
             rule.levels == Levels::Undecided,
         )
     };
-    style.print(|out| {
+    style.render(|out| {
         for (level, is_undecided, title) in [
             (Level::Error, false, "errors: fail the check"),
             (
@@ -47,7 +47,7 @@ pub fn list(style: Style) -> String {
             for rule in rules::all().filter(|rule| group(rule) == (level, is_undecided)) {
                 print_prose(out, &format!("  {:width$}  ", rule.id), rule.summary);
             }
-            out.end();
+            out.end_line();
         }
         out.line("Run `protoward explain RULE` to show a page.");
     })
@@ -69,7 +69,7 @@ pub fn page(rule: &Rule, style: Style) -> String {
         width: Some(width),
         ..style
     }
-    .print(|out| print_markdown(out, &markdown))
+    .render(|out| print_markdown(out, &markdown))
 }
 
 fn level(levels: Levels, profile: Profile) -> String {
@@ -92,13 +92,14 @@ fn print_markdown(out: &mut Printer, markdown: &str) {
         if let Some(tag) = line.strip_prefix("```") {
             // In `proto writer`, the language is obvious, and the rest is a caption.
             if let Some((_, caption)) = tag.split_once(' ') {
-                out.put("  ").paint(DIM, caption).end();
+                out.put("  ").paint(DIM, caption).end_line();
             }
             for code in lines.by_ref().take_while(|line| *line != "```") {
-                out.paint(CODE, format!("    {code}").trim_end()).end();
+                out.paint(CODE, format!("    {code}").trim_end()).end_line();
             }
         } else if line.starts_with('#') {
-            out.paint(BOLD, line.trim_start_matches(['#', ' '])).end();
+            out.paint(BOLD, line.trim_start_matches(['#', ' ']))
+                .end_line();
         } else if line.starts_with('|') {
             // A list fits any width, and needs neither the header nor the line below it.
             for row in std::iter::from_fn(|| lines.next_if(|line| line.starts_with('|'))).skip(1) {
@@ -109,7 +110,7 @@ fn print_markdown(out: &mut Printer, markdown: &str) {
                 );
             }
         } else if line.is_empty() {
-            out.end();
+            out.end_line();
         } else {
             let (marker, text) = list_item(line).unwrap_or(("", line));
             let more = std::iter::from_fn(|| lines.next_if(|line| continues_paragraph(line)));
@@ -160,7 +161,7 @@ mod tests {
         let page = "# A\n\nOne\ntwo.\n\n- x\n  y\n1. n\n\n| a | b |\n|---|---|\n| `c` | d |\n\n```proto writer\n# no\n\n```\nend";
         let expected = "A\n\nOne two.\n\n  - x y\n 1. n\n\n  - c: d\n\n  writer\n    # no\n\nend\n";
         assert_eq!(
-            Style::default().print(|out| print_markdown(out, page)),
+            Style::default().render(|out| print_markdown(out, page)),
             expected
         );
     }

@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use super::document::{self, each, object};
+use super::document::{self, array, object};
 use super::entry::{self, Entry, Kind};
 use super::printer::escape;
 use crate::model::Report;
@@ -10,7 +10,7 @@ use crate::source::RepoPaths;
 
 pub(super) fn render(report: &Report, paths: &RepoPaths) -> String {
     let entries = entry::with_fingerprints(report);
-    document::to_string(&each(&entries, |(entry, fingerprint)| {
+    document::to_string(&array(&entries, |(entry, fingerprint)| {
         issue(entry, fingerprint, paths)
     }))
 }

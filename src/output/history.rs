@@ -76,7 +76,7 @@ impl<'a> History<'a> {
                 ),
                 entries: findings
                     .iter()
-                    .map(|it| Entry::of_finding(outcome, it))
+                    .map(|it| Entry::from_finding(outcome, it))
                     .collect(),
             }
         };

@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use super::document::{self, each, object};
+use super::document::{self, array, object};
 use super::entry;
 use crate::model::{
     Admission, Comparison, Component, Finding, Fix, InputError, Location, Matrix, Occurrence,
@@ -14,9 +14,9 @@ pub(super) fn render(report: &Report) -> String {
         format_version: 3,
         tool: tool(),
         verdict: report.verdict().name(),
-        subjects: each(&report.outcomes, subject),
+        subjects: array(&report.outcomes, subject),
         notices: &report.notices,
-        errors: each(&report.errors, error),
+        errors: array(&report.errors, error),
         summary: object! {
             subjects: report.outcomes.len(),
             findings: report.findings().count(),
@@ -52,10 +52,10 @@ fn subject(outcome: &Outcome) -> impl Serialize {
         unread: size.unread,
         messages: size.messages,
         services: size.services,
-        comparisons: each(&outcome.comparisons, comparison),
-        findings: each(&outcome.findings, finding),
+        comparisons: array(&outcome.comparisons, comparison),
+        findings: array(&outcome.findings, finding),
         notices: &outcome.notices,
-        errors: each(&outcome.errors, error),
+        errors: array(&outcome.errors, error),
         #[serde(flatten)]
         matrix: outcome.matrix.as_ref().map(|it| matrix(outcome, it)),
         #[serde(flatten)]
@@ -115,7 +115,7 @@ fn finding(finding: &Finding) -> impl Serialize {
         used_by: finding.used_by.as_ref().map(users),
         methods: finding.methods.as_ref().map(users),
         location: finding.location.as_ref().map(location),
-        occurrences: each(&finding.occurrences, |it| occurrence(it, finding.component)),
+        occurrences: array(&finding.occurrences, |it| occurrence(it, finding.component)),
     }
 }
 
@@ -158,10 +158,10 @@ fn occurrence(occurrence: &Occurrence, component: Option<Component>) -> impl Ser
 
 fn matrix<'a>(outcome: &'a Outcome, matrix: &'a Matrix) -> impl Serialize {
     object! {
-        versions: each(&matrix.versions, |it| object! { version: it.number, input: it.origin.argument() }),
+        versions: array(&matrix.versions, |it| object! { version: it.number, input: it.origin.argument() }),
         timeline: outcome.timeline(),
-        readable: each(&matrix.cells, |row| each(row, |cell| is_compatible(cell.verdict))),
-        impact: each(&matrix.cells, |row| each(row, |cell| cell.impact)),
+        readable: array(&matrix.cells, |row| array(row, |cell| is_compatible(cell.verdict))),
+        impact: array(&matrix.cells, |row| array(row, |cell| cell.impact)),
         strictest: matrix.strictest().iter().map(Strategy::to_string).collect::<Vec<_>>(),
         strategies: Matrix::strategies().map(|it| strategy(matrix, it)).collect::<Vec<_>>(),
     }

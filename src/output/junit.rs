@@ -35,8 +35,8 @@ pub(super) fn print(out: &mut Printer, report: &Report, paths: &RepoPaths) {
 fn others<'a>(errors: &'a [InputError], notices: &'a [String]) -> impl Iterator<Item = Entry<'a>> {
     errors
         .iter()
-        .map(Entry::of_error)
-        .chain(notices.iter().map(|notice| Entry::of_notice(notice)))
+        .map(Entry::from_error)
+        .chain(notices.iter().map(|notice| Entry::from_notice(notice)))
 }
 
 struct Suite<'a> {

@@ -65,18 +65,27 @@ pub enum AuditFormat {
     Html,
 }
 
+/// Where the result of a run is written.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Destination {
+    /// Standard output, which the user sees together with standard error.
+    Stdout,
+    /// The file that `--output` names.
+    File,
+}
+
 /// The result of a check.
-pub fn check(report: &Report, format: Format, style: Style, paths: &RepoPaths) -> String {
+pub fn render_check(report: &Report, format: Format, style: Style, paths: &RepoPaths) -> String {
     match format {
-        Format::Text => style.print(|out| text::print(out, report)),
-        Format::Short => style.print(|out| short::print(out, report)),
+        Format::Text => style.render(|out| text::print(out, report)),
+        Format::Short => style.render(|out| short::print(out, report)),
         Format::Json => json::render(report),
         Format::Markdown => markdown::render(report, paths),
-        Format::Github => style.print(|out| github::print(out, report, paths)),
+        Format::Github => style.render(|out| github::print(out, report, paths)),
         Format::Gitlab => gitlab::render(report, paths),
         Format::Sarif => sarif::render(report, paths),
-        Format::Junit => style.print(|out| junit::print(out, report, paths)),
-        Format::Broker => style.print(|out| print_broker_lines(out, report)),
+        Format::Junit => style.render(|out| junit::print(out, report, paths)),
+        Format::Broker => style.render(|out| print_broker_lines(out, report)),
     }
 }
 
@@ -91,10 +100,15 @@ fn print_broker_lines(out: &mut Printer, report: &Report) {
 }
 
 /// The result of an audit.
-pub fn audit(report: &Report, format: AuditFormat, style: Style, paths: &RepoPaths) -> String {
+pub fn render_audit(
+    report: &Report,
+    format: AuditFormat,
+    style: Style,
+    paths: &RepoPaths,
+) -> String {
     match format {
-        AuditFormat::Text if report.is_overview => style.print(|out| overview::print(out, report)),
-        AuditFormat::Text => style.print(|out| audit::print(out, report)),
+        AuditFormat::Text if report.is_overview => style.render(|out| overview::print(out, report)),
+        AuditFormat::Text => style.render(|out| audit::print(out, report)),
         AuditFormat::Markdown => markdown::render(report, paths),
         AuditFormat::Json => json::render(report),
         AuditFormat::Html => html::render(report),
@@ -102,14 +116,18 @@ pub fn audit(report: &Report, format: AuditFormat, style: Style, paths: &RepoPat
 }
 
 /// The text for standard error: what the user must see but the result does not show, and what `--verbose` adds.
-///
-/// `is_file` says whether the result goes to a file.
-pub fn details(report: &Report, format: Format, is_file: bool, style: Style) -> String {
-    style.print(|out| {
+pub fn render_details(
+    report: &Report,
+    format: Format,
+    destination: Destination,
+    style: Style,
+) -> String {
+    style.render(|out| {
         if style.is_verbose() {
             text::print_log(out, report);
         }
-        let result_shows_errors = matches!(format, Format::Short | Format::Github) && !is_file;
+        let result_shows_errors =
+            matches!(format, Format::Short | Format::Github) && destination == Destination::Stdout;
         if !result_shows_errors {
             // The rows of a table have the other errors, which are usually alike.
             let shown = if report.is_overview {

@@ -26,14 +26,14 @@ pub(super) fn print(out: &mut Printer, report: &Report) {
         out.paint(first, &padded[0])
             .put("  ")
             .paint(rest, padded[1..].join("  ").trim_end())
-            .end();
+            .end_line();
     };
     if !table.rows.is_empty() {
         print_line(&table.head, [BOLD; 2]);
         for (outcome, cells) in &table.rows {
             print_line(cells, [summary::color(outcome.verdict()), Color::new()]);
         }
-        out.end();
+        out.end_line();
     }
     if !out.style.is_quiet() && !report.outcomes.is_empty() {
         entry::notices(report).for_each(|notice| text::print_aside(out, "note", notice.message));

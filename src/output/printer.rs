@@ -54,7 +54,7 @@ impl Style {
     }
 
     /// The text that a function prints in this style.
-    pub(super) fn print(self, print: impl FnOnce(&mut Printer)) -> String {
+    pub(super) fn render(self, print: impl FnOnce(&mut Printer)) -> String {
         let mut out = Printer {
             style: self,
             text: String::new(),
@@ -90,11 +90,11 @@ impl Printer {
 
     /// Ends the line with a text.
     pub(super) fn line(&mut self, text: impl AsRef<str>) {
-        self.put(text).end();
+        self.put(text).end_line();
     }
 
     /// Ends the line. At the start of a line, this prints an empty one.
-    pub(super) fn end(&mut self) {
+    pub(super) fn end_line(&mut self) {
         self.text.push('\n');
     }
 
@@ -128,7 +128,7 @@ impl Printer {
     /// Ends the line with a text that is already escaped and has its own colors.
     pub(super) fn raw_line(&mut self, text: &str) {
         self.text += text.trim_end();
-        self.end();
+        self.end_line();
     }
 }
 
@@ -175,7 +175,7 @@ mod tests {
 
     #[test]
     fn input_cannot_control_the_terminal() {
-        let text = Style::default().print(|out| out.paint(RED, "a\u{1b}[2J").line("\nb\u{202e}"));
+        let text = Style::default().render(|out| out.paint(RED, "a\u{1b}[2J").line("\nb\u{202e}"));
         assert_eq!(text, "a\\u{1b}[2J\\nb\\u{202e}\n");
     }
 
@@ -186,7 +186,7 @@ mod tests {
             width: Some(30),
             ..Style::default()
         };
-        let text = style.print(|out| {
+        let text = style.render(|out| {
             out.paint(CYAN, "help")
                 .put(": keep the field, or add --no-config")
                 .wrap(6)

@@ -46,5 +46,5 @@ pub(super) fn print_without_place(out: &mut Printer, entry: &Entry<'_>) {
     out.paint(color, format!("{word}[{}]", finding.rule.id))
         .put(": ")
         .put(entry.sentence());
-    out.end();
+    out.end_line();
 }

@@ -21,7 +21,7 @@ pub(super) fn print(out: &mut Printer, report: &Report) {
             out.put(". Details: protoward explain ")
                 .put(finding.rule.id);
         }
-        out.end();
+        out.end_line();
     }
     if report.outcomes.len() > 1 || (!report.outcomes.is_empty() && !report.errors.is_empty()) {
         print_total(out, report);

@@ -22,7 +22,7 @@ pub(super) fn print(out: &mut Printer, report: &Report) {
         print_notices(out, report);
         for hint in hints(report) {
             print_aside(out, "help", &hint);
-            out.end();
+            out.end_line();
         }
         summary::print(out, report);
     }
@@ -71,7 +71,7 @@ fn print_warnings(out: &mut Printer, findings: &[Entry<'_>]) {
             warnings.len()
         ))
         .wrap(2);
-        out.end();
+        out.end_line();
     }
 }
 
@@ -88,7 +88,7 @@ fn print_lines<'a>(out: &mut Printer, entries: impl Iterator<Item = &'a Entry<'a
     let mut entries = entries.peekable();
     if entries.peek().is_some() {
         entries.for_each(|entry| short::print_line(out, entry));
-        out.end();
+        out.end_line();
     }
 }
 

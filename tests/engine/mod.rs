@@ -54,8 +54,8 @@ pub fn fuzz(name: &str, bytes: &[u8]) {
 fn written(format: Format, report: &crate::Report) -> [String; 2] {
     let style = Style::default();
     [
-        output::check(report, format, style, &RepoPaths::default()),
-        output::details(report, format, false, style),
+        output::render_check(report, format, style, &RepoPaths::default()),
+        output::render_details(report, format, output::Destination::Stdout, style),
     ]
 }
 

@@ -248,7 +248,7 @@ fn history(bytes: &[u8], input_type: Option<InputType>) {
 
 fn write_audits(report: &Report) {
     for format in output::AuditFormat::value_variants() {
-        output::audit(
+        output::render_audit(
             report,
             *format,
             Style::default(),

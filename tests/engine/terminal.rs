@@ -21,7 +21,7 @@ fn report(old: String, new: String, color: bool, width: usize) -> String {
         strategy: Some(Strategy::Backward),
         ..subject
     });
-    output::check(
+    output::render_check(
         &report,
         Format::Text,
         Style {

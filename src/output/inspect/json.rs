@@ -3,14 +3,14 @@
 use serde::Serialize;
 
 use super::inspection::{Inspection, Schema, Unsupported};
-use crate::output::document::{self, each, object};
+use crate::output::document::{self, array, object};
 use crate::output::json::{error, location, tool};
 use crate::protobuf::schema::{Enum, Field, File, Kind, Message};
 
 /// All inspections in one document. Within a `format_version`, keys are added, but never renamed or removed.
 pub fn json(inspections: &[Inspection]) -> String {
     document::to_string(
-        &object! { format_version: 1, tool: tool(), inputs: each(inspections, input) },
+        &object! { format_version: 1, tool: tool(), inputs: array(inspections, input) },
     )
 }
 
@@ -19,9 +19,9 @@ fn input(inspection: &Inspection) -> impl Serialize {
         input: inspection.input.argument(),
         files: inspection.files().into_iter().map(file).collect::<Vec<_>>(),
         candidates: &inspection.candidates,
-        schemas: each(&inspection.schemas, schema),
+        schemas: array(&inspection.schemas, schema),
         unsupported: &inspection.unsupported,
-        errors: each(&inspection.errors, error),
+        errors: array(&inspection.errors, error),
     }
 }
 
@@ -30,7 +30,7 @@ fn file(file: &File) -> impl Serialize {
         name: &*file.name,
         dialect: &*file.dialect,
         package: &*file.package,
-        imports: each(&file.imports, |it| object! { path: &*it.path, kind: it.kind }),
+        imports: array(&file.imports, |it| object! { path: &*it.path, kind: it.kind }),
     }
 }
 
@@ -41,9 +41,9 @@ fn schema(schema: &Schema) -> impl Serialize {
         file: &*schema.pool[schema.file].name,
         fingerprint: schema.fingerprint.map(|it| it.to_string()),
         budget: schema.root.map(|_| object! { graph: scan.graph, limit: scan.limit() }),
-        unsupported: each(&schema.unsupported, unsupported),
-        messages: each(&scan.messages, |id| message(&pool[*id], schema)),
-        enums: each(&schema.enums, |id| enumeration(&pool[*id], schema)),
+        unsupported: array(&schema.unsupported, unsupported),
+        messages: array(&scan.messages, |id| message(&pool[*id], schema)),
+        enums: array(&schema.enums, |id| enumeration(&pool[*id], schema)),
     }
 }
 
@@ -64,11 +64,11 @@ fn message(message: &Message, schema: &Schema) -> impl Serialize {
         name: &*message.name,
         file: &*schema.pool[message.file].name,
         map_entry: message.map_entry,
-        fields: each(&message.fields, |it| field(it, message, schema)),
-        oneofs: each(&message.oneofs, move |oneof| object! {
+        fields: array(&message.fields, |it| field(it, message, schema)),
+        oneofs: array(&message.oneofs, move |oneof| object! {
             name: &*oneof.name,
             synthetic: oneof.synthetic,
-            members: each(&oneof.members, number),
+            members: array(&oneof.members, number),
         }),
     }
 }
@@ -100,6 +100,6 @@ fn enumeration(found: &Enum, schema: &Schema) -> impl Serialize {
         name: &*found.name,
         file: &*schema.pool[found.file].name,
         openness: if found.closed { "closed" } else { "open" },
-        values: each(&found.values, |it| object! { number: it.number, name: &*it.name }),
+        values: array(&found.values, |it| object! { number: it.number, name: &*it.name }),
     }
 }

@@ -14,7 +14,7 @@ pub fn text(inspections: &[Inspection], style: Style) -> String {
         width: Some(80),
         ..style
     }
-    .print(|out| {
+    .render(|out| {
         for inspection in inspections {
             let print = if style.is_quiet() {
                 print_problems
@@ -34,7 +34,7 @@ pub fn text(inspections: &[Inspection], style: Style) -> String {
 
 /// The text for standard error: what could not be read and, if the style is verbose, how much was read.
 pub fn details(inspections: &[Inspection], style: Style) -> String {
-    style.print(|out| {
+    style.render(|out| {
         for inspection in inspections {
             let schemas = &inspection.schemas;
             if style.is_verbose() && !schemas.is_empty() {
@@ -52,7 +52,7 @@ pub fn details(inspections: &[Inspection], style: Style) -> String {
             inspection
                 .errors
                 .iter()
-                .for_each(|error| diagnostic::print(out, &Entry::of_error(error)));
+                .for_each(|error| diagnostic::print(out, &Entry::from_error(error)));
         }
     })
 }
@@ -89,7 +89,7 @@ fn print_schemas(out: &mut Printer, inspection: &Inspection) {
                 inspection.input, pool[schema.file].name
             ),
         };
-        section(out).paint(BOLD, title).end();
+        section(out).paint(BOLD, title).end_line();
         // All files of a directory have the same candidates and the same list of files.
         if !last_pool
             .replace(pool)
@@ -115,7 +115,7 @@ fn print_schemas(out: &mut Printer, inspection: &Inspection) {
 }
 
 fn section(out: &mut Printer) -> &mut Printer {
-    out.end();
+    out.end_line();
     out
 }
 
@@ -153,7 +153,7 @@ fn print_files(out: &mut Printer, files: &[File]) {
     let dialect = widest(files.iter().map(|file| &file.dialect), 14);
     section(out)
         .paint(BOLD, if files.len() == 1 { "file" } else { "files" })
-        .end();
+        .end_line();
     for file in files {
         let package = if file.package.is_empty() {
             "no package"
@@ -182,7 +182,7 @@ fn print_files(out: &mut Printer, files: &[File]) {
 
 fn print_unsupported(out: &mut Printer, unsupported: &[Unsupported]) {
     if !unsupported.is_empty() {
-        section(out).paint(YELLOW, "cannot be compared").end();
+        section(out).paint(YELLOW, "cannot be compared").end_line();
     }
     for found in unsupported {
         out.put("  ").line(path(found));
@@ -207,7 +207,7 @@ fn print_heading(
     if pool.files.len() > 1 {
         out.put(" in ").put(&pool[file].name);
     }
-    out.end();
+    out.end_line();
 }
 
 fn print_message(out: &mut Printer, message: &Message, schema: &Schema) {
