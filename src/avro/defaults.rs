@@ -3,7 +3,7 @@
 use std::collections::{HashMap, HashSet};
 
 use super::json::{Json, Value};
-use super::schema::{Kind, Primitive, Schema, TypeId};
+use super::schema::{AvroSchema, Kind, Primitive, TypeId};
 
 /// Nested values and types, including the default values of fields that the JSON text leaves out.
 const MAX_DEPTH: usize = 200;
@@ -25,7 +25,7 @@ pub(super) enum Rule {
 
 /// Checks default values of one schema.
 pub(super) struct Defaults<'a> {
-    schema: &'a Schema,
+    schema: &'a AvroSchema,
     rule: Rule,
     /// The results for values of records, by the position of the value. While a value is being checked, its result is
     /// `false`, because a value that contains itself never ends.
@@ -39,7 +39,7 @@ pub(super) struct Defaults<'a> {
 }
 
 impl<'a> Defaults<'a> {
-    pub(super) fn new(schema: &'a Schema, rule: Rule) -> Self {
+    pub(super) fn new(schema: &'a AvroSchema, rule: Rule) -> Self {
         let (known, rebuilding) = (HashMap::new(), HashSet::new());
         Self {
             schema,

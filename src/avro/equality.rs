@@ -2,9 +2,9 @@
 
 use std::collections::HashMap;
 
-use super::schema::{Kind, Schema, Type, TypeId};
+use super::schema::{AvroSchema, Kind, Type, TypeId};
 
-impl Schema {
+impl AvroSchema {
     /// Whether the registry treats both as the same schema (`docs/contributing/avro-contract.md`, section 3).
     pub fn equals(&self, other: &Self) -> bool {
         Relation::new(is_equal).holds([self, other], [self.root, other.root])
@@ -68,7 +68,7 @@ impl Relation {
         }
     }
 
-    pub(super) fn holds(&mut self, schemas: [&Schema; 2], types: [TypeId; 2]) -> bool {
+    pub(super) fn holds(&mut self, schemas: [&AvroSchema; 2], types: [TypeId; 2]) -> bool {
         if self.known.len() > MAX_PAIRS {
             return false;
         }

@@ -211,7 +211,7 @@ pub struct ParseError {
     /// What is wrong.
     pub message: String,
     /// A byte offset in the text.
-    pub at: usize,
+    pub offset: usize,
     /// Whether a type is not defined, so that another file could help.
     pub lacks_type: bool,
 }
@@ -221,7 +221,7 @@ pub(super) type Result<T> = std::result::Result<T, ParseError>;
 pub(super) fn error<T>(at: usize, message: impl Into<String>) -> Result<T> {
     Err(ParseError {
         message: message.into(),
-        at,
+        offset: at,
         lacks_type: false,
     })
 }

@@ -12,6 +12,6 @@ mod resolve;
 pub mod rules;
 
 pub use json::ParseError;
-pub use parse::Names;
-pub use resolve::{Problem, compare};
-pub use schema::Schema;
+pub use parse::AvroNames;
+pub use resolve::{AvroEncoding, Problem, compare};
+pub use schema::AvroSchema;

@@ -9,16 +9,16 @@ use super::json::{Json, Members, ParseError};
 
 /// A parsed schema. Remembers the position of each declaration in its text.
 #[derive(Clone, Debug)]
-pub struct Schema {
+pub struct AvroSchema {
     pub(super) types: Vec<Type>,
     pub(super) root: TypeId,
     /// Whether its readers ignore aliases.
     pub(super) is_json: bool,
     /// The error of Avro for Java, if a name has a hyphen. Other registries allow that.
-    pub hyphen: Option<ParseError>,
+    pub hyphen_error: Option<ParseError>,
 }
 
-/// An index into [`Schema::types`].
+/// An index into [`AvroSchema::types`].
 pub(super) type TypeId = usize;
 
 #[derive(Clone, Debug)]
@@ -89,7 +89,7 @@ pub(super) enum Order {
     Ignore,
 }
 
-impl Schema {
+impl AvroSchema {
     /// The schema as readers of JSON use it: they know neither aliases nor the defaults of enums.
     #[must_use]
     pub fn for_json(&self) -> Self {

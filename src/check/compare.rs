@@ -176,11 +176,15 @@ fn of_avro(
         return pair;
     };
     let schemas = schemas.as_ref().map(|schema| &**schema);
-    let is_json = stored.old.schema_type().is_json();
+    let encoding = if stored.old.schema_type().is_json() {
+        avro::AvroEncoding::Json
+    } else {
+        avro::AvroEncoding::Binary
+    };
     // The data of these topics is Protobuf, so brokers do not check them, and only Avro's own check says anything about it.
     let is_legacy = stored.old.schema_type().is_legacy() || stored.new.schema_type().is_legacy();
     let read = |&direction: &Direction| {
-        let (compared, mut found) = (avro::compare(schemas, direction, is_json), Vec::new());
+        let (compared, mut found) = (avro::compare(schemas, direction, encoding), Vec::new());
         for problem in compared.problems {
             let difference = problem.difference();
             let is_plausible = !is_legacy && (pair.is_latest() || !problem.kind.is_guess());

@@ -323,9 +323,9 @@ fn locate(timeline: &Timeline<'_>, seen: Seen<'_>, in_proposed: bool) -> Option<
                 .map_or_else(|| stored()?.locate(element), |files| files.locate(element))
         }
         Cause::Avro(it) => stored()?.avro_location(if in_proposed {
-            it.places.new
+            it.offsets.new
         } else {
-            it.places.old
+            it.offsets.old
         }?),
         Cause::File(change) => change.location.clone().filter(|_| in_proposed),
         Cause::TooComplex | Cause::Refusal(_) => None,

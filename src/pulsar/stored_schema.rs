@@ -53,7 +53,7 @@ struct Stored {
     schema_type: SchemaType,
     data: Data,
     schema: OnceLock<Result<Schema, Unreadable>>,
-    avro: OnceLock<Result<Arc<avro::Schema>, Unreadable>>,
+    avro: OnceLock<Result<Arc<avro::AvroSchema>, Unreadable>>,
     /// The positions in native data.
     source_info: OnceLock<SourceInfo>,
 }
@@ -84,7 +84,7 @@ impl StoredSchema {
     /// A file with an Avro schema. It can be the schema of an AVRO, JSON or PROTOBUF topic. Fails if it is not valid.
     pub fn avro_file(version: Arc<Version>, files: Vec<AvroFile>) -> Result<Self, InputError> {
         let schema = Self::avro_text(version, files);
-        let parsed = avro::Schema::parse_all(&schema.avro_texts(), false)
+        let parsed = avro::AvroSchema::parse_all(&schema.avro_texts())
             .map_err(|it| schema.input_error(&it))?;
         schema.stored.avro.get_or_init(|| Ok(Arc::new(parsed)));
         Ok(schema)
@@ -94,7 +94,7 @@ impl StoredSchema {
         let lacks_type = self.version.number.is_none() && error.lacks_type;
         let help = "add the `.avsc` file that defines it to the repository, or name its directory: `-I DIR`";
         InputError {
-            location: self.avro_location(error.at),
+            location: self.avro_location(error.offset),
             help: lacks_type.then(|| help.to_owned()),
             ..InputError::new(
                 ErrorKind::InvalidSchema,
@@ -106,7 +106,7 @@ impl StoredSchema {
 
     /// The error if it is an `.avsc` file with names that only other registries than Pulsar's allow.
     pub fn invalid_in_pulsar(&self) -> Option<InputError> {
-        let error = self.input_error(self.avro().ok()?.hyphen.as_ref()?);
+        let error = self.input_error(self.avro().ok()?.hyphen_error.as_ref()?);
         Some(error.help("Pulsar does not allow hyphens in names; the other profiles do"))
     }
 
@@ -250,7 +250,7 @@ impl StoredSchema {
     }
 
     /// The Avro schema, which is parsed once.
-    pub fn avro(&self) -> Result<Arc<avro::Schema>, Unreadable> {
+    pub fn avro(&self) -> Result<Arc<avro::AvroSchema>, Unreadable> {
         self.stored
             .avro
             .get_or_init(|| self.parse_avro(false).map(Arc::new))
@@ -258,18 +258,24 @@ impl StoredSchema {
     }
 
     /// Parses an Avro schema. Registration requires strict defaults, and what Pulsar stores cannot have hyphens.
-    pub fn parse_avro(&self, strict_defaults: bool) -> Result<avro::Schema, Unreadable> {
+    pub fn parse_avro(&self, strict_defaults: bool) -> Result<avro::AvroSchema, Unreadable> {
         let texts = self.avro_texts();
         let bytes = texts
             .first()
             .ok_or_else(|| unreadable("not an Avro schema".to_owned(), None))?;
-        let hyphen = |it: &avro::Schema| it.hyphen.clone().filter(|_| self.data().is_some());
-        let parsed = avro::Schema::parse_all(&texts, strict_defaults)
-            .and_then(|it| hyphen(&it).map_or(Ok(it), Err));
+        let hyphen =
+            |it: &avro::AvroSchema| it.hyphen_error.clone().filter(|_| self.data().is_some());
+        let parsed = if strict_defaults {
+            avro::AvroSchema::parse_all_strictly(&texts)
+        } else {
+            avro::AvroSchema::parse_all(&texts)
+        };
+        let parsed = parsed.and_then(|it| hyphen(&it).map_or(Ok(it), Err));
         parsed.map_err(|error| {
-            let in_data = || Location::in_text(&self.version.origin, bytes, error.at..error.at);
+            let in_data =
+                || Location::in_text(&self.version.origin, bytes, error.offset..error.offset);
             let Location { line, column, .. } =
-                self.avro_location(error.at).unwrap_or_else(in_data);
+                self.avro_location(error.offset).unwrap_or_else(in_data);
             unreadable(
                 format!("{} (line {line}, column {column})", error.message),
                 None,
@@ -298,7 +304,7 @@ impl StoredSchema {
         }
     }
 
-    /// The file and line of an offset from [`avro::Schema::parse_all`]. Registry data has no positions.
+    /// The file and line of an offset from [`avro::AvroSchema::parse_all`]. Registry data has no positions.
     pub fn avro_location(&self, mut at: usize) -> Option<Location> {
         let mut files = self.avro_files();
         while let Some(rest) = at.checked_sub(files.first()?.bytes.len() + 1) {

@@ -9,7 +9,7 @@ use foldhash::HashMap;
 use super::file_tree::FileTree;
 use super::max_size::MaxSize;
 use super::paths::{is_avro, relative_to_here};
-use crate::avro::Names;
+use crate::avro::AvroNames;
 use crate::model::{ErrorKind, InputError, Origin, Result};
 
 /// How often the files of one index may be imported. Each schema is parsed with its imports, so long chains take quadratic time.
@@ -25,7 +25,7 @@ pub struct AvroIndex {
     /// The directory on disk. Empty for files in git.
     top: PathBuf,
     /// Files with errors have no names.
-    pub files: BTreeMap<PathBuf, Names>,
+    pub files: BTreeMap<PathBuf, AvroNames>,
     by_name: HashMap<String, Vec<PathBuf>>,
     small_texts: HashMap<PathBuf, Vec<u8>>,
     imports: Cell<usize>,
@@ -51,7 +51,7 @@ impl AvroIndex {
                 Err(error) if error.kind == ErrorKind::TooLarge => Vec::new(),
                 text => text?,
             };
-            let names = Names::of(&text).unwrap_or_default();
+            let names = AvroNames::parse(&text).unwrap_or_default();
             small_texts.extend((text.len() < SMALL).then(|| (file.clone(), text)));
             for name in &names.defined {
                 by_name.entry(name.clone()).or_default().push(file.clone());

@@ -8,29 +8,29 @@ use std::path::Path;
 use serde_json::Value;
 
 use super::conformance::vectors;
-use crate::avro::{self, ParseError, Problem, Schema};
+use crate::avro::{self, AvroEncoding, AvroSchema, ParseError, Problem};
 use crate::model::{Direction, OldNew};
 
-fn try_parse(text: &str, strict_defaults: bool) -> Result<Schema, ParseError> {
-    Schema::parse_all(&[text.as_bytes()], strict_defaults)
+fn try_parse(text: &str) -> Result<AvroSchema, ParseError> {
+    AvroSchema::parse_all(&[text.as_bytes()])
 }
 
 /// All problems. `None` if the comparison is too complex.
-fn compare(writer: &Schema, reader: &Schema) -> Option<Vec<Problem>> {
+fn compare(writer: &AvroSchema, reader: &AvroSchema) -> Option<Vec<Problem>> {
     let compared = avro::compare(
         OldNew {
             old: writer,
             new: reader,
         },
         Direction::Backward,
-        false,
+        AvroEncoding::Binary,
     );
     (!compared.is_too_complex).then_some(compared.problems)
 }
 
 /// The problems that Avro's own check finds, in a comparison that ends.
 #[track_caller]
-fn can_read(writer: &Schema, reader: &Schema) -> Vec<Problem> {
+fn can_read(writer: &AvroSchema, reader: &AvroSchema) -> Vec<Problem> {
     compare(writer, reader)
         .expect("a comparison that ends")
         .into_iter()
@@ -91,9 +91,9 @@ fn test(vector: &Value) -> (&'static str, Option<(usize, &'static str)>) {
         .map(text)
         .collect();
     let parse = |text: &str| {
-        try_parse(text, false)
+        try_parse(text)
             .ok()
-            .filter(|schema| schema.hyphen.is_none())
+            .filter(|schema| schema.hyphen_error.is_none())
     };
     let Some(schema) = parse(&proposed) else {
         return ("unreadable", None);
@@ -114,7 +114,8 @@ fn test(vector: &Value) -> (&'static str, Option<(usize, &'static str)>) {
     // By default, the registry does not compare schemas of this type.
     let is_compared = schema_type != "PROTOBUF";
     let first = if is_transitive { 0 } else { existing.len() - 1 };
-    let entries: Option<Vec<Schema>> = existing[first..].iter().map(|entry| parse(entry)).collect();
+    let entries: Option<Vec<AvroSchema>> =
+        existing[first..].iter().map(|entry| parse(entry)).collect();
     let Some(entries) = entries else {
         return ("unreadable", None);
     };
@@ -135,7 +136,7 @@ fn test(vector: &Value) -> (&'static str, Option<(usize, &'static str)>) {
 #[test]
 fn schemas_can_read_themselves() {
     for vector in vectors("avro-core.jsonl") {
-        let Ok(schema) = try_parse(vector["proposed"].as_str().expect("text"), false) else {
+        let Ok(schema) = try_parse(vector["proposed"].as_str().expect("text")) else {
             continue;
         };
         let mut problems = compare(&schema, &schema).expect("a comparison that ends");
@@ -146,12 +147,12 @@ fn schemas_can_read_themselves() {
     }
 }
 
-fn parse(text: &str) -> Schema {
-    try_parse(text, false).unwrap_or_else(|error| panic!("{error:?}"))
+fn parse(text: &str) -> AvroSchema {
+    try_parse(text).unwrap_or_else(|error| panic!("{error:?}"))
 }
 
 /// A record with some fields.
-fn order(fields: &str) -> Schema {
+fn order(fields: &str) -> AvroSchema {
     parse(&format!(
         r#"{{"type": "record", "name": "shop.Order", "fields": [{fields}]}}"#
     ))
@@ -184,7 +185,7 @@ fn deep_nesting_is_an_error() {
         r#"{"type":"array","items":"#,
         r#"{"type":"record","name":"R","fields":[{"name":"a","type":"#,
     ] {
-        let error = try_parse(&start.repeat(100_000), false).expect_err("too deep");
+        let error = try_parse(&start.repeat(100_000)).expect_err("too deep");
         assert_eq!(error.message, "more than 500 nested arrays and objects");
     }
 }
@@ -269,7 +270,7 @@ fn default_values_that_grow_or_never_end() {
     assert!(problems("", &endless).starts_with("InvalidDefault shop.Order.tree"));
     for text in [tree(""), endless] {
         let schema = format!(r#"{{"type": "record", "name": "R", "fields": [{text}]}}"#);
-        assert!(try_parse(&schema, true).is_ok());
+        assert!(AvroSchema::parse_all_strictly(&[schema.as_bytes()]).is_ok());
     }
 }
 
@@ -281,7 +282,7 @@ fn long_inherited_names_are_an_error() {
         "n".repeat(100_000)
     );
     assert_eq!(
-        try_parse(&text, false).expect_err("too long").message,
+        try_parse(&text).expect_err("too long").message,
         "the names are too long"
     );
 }

@@ -105,16 +105,21 @@ pub(crate) fn avro_schemas(bytes: &[u8]) {
         .splitn(2, |byte| *byte == 0)
         .map(String::from_utf8_lossy);
     let schemas = [texts.next(), texts.next()]
-        .map(|text| avro::Schema::parse_all(&[text.unwrap_or_default().as_bytes()], false));
+        .map(|text| avro::AvroSchema::parse_all(&[text.unwrap_or_default().as_bytes()]));
     for schema in schemas.iter().flatten() {
         assert!(schema.equals(schema), "{bytes:?}");
     }
     if let [Ok(old), Ok(new)] = &schemas {
-        for (direction, is_json) in [Direction::Backward, Direction::Forward]
+        for (direction, encoding) in [Direction::Backward, Direction::Forward]
             .into_iter()
-            .flat_map(|it| [(it, false), (it, true)])
+            .flat_map(|it| {
+                [
+                    (it, avro::AvroEncoding::Binary),
+                    (it, avro::AvroEncoding::Json),
+                ]
+            })
         {
-            avro::compare(OldNew { old, new }, direction, is_json);
+            avro::compare(OldNew { old, new }, direction, encoding);
         }
     }
     history(bytes, Some(InputType::Avro));

@@ -13,7 +13,7 @@ use strum::VariantArray as _;
 
 use super::defaults::{Defaults, Rule};
 use super::json::{self, Json, Members, ParseError, Result, Value, error};
-use super::schema::{Field, Kind, Name, Order, Primitive, Schema, Type, TypeId, split_name};
+use super::schema::{AvroSchema, Field, Kind, Name, Order, Primitive, Type, TypeId, split_name};
 use crate::wording;
 
 /// Keys with a meaning. All others are properties.
@@ -37,17 +37,20 @@ const MAX_SIZE: u32 = 2_147_483_639;
 /// The total length of all full names. Types inherit namespaces, so it can grow faster than the text.
 const MAX_NAMES: usize = 100_000_000;
 
-impl Schema {
+impl AvroSchema {
     /// Parses the first text, which can use the types of the others. Offsets count as if all texts were joined by line feeds.
-    /// `strict_defaults` also checks the default values of fields, as for registration (section 6).
-    pub fn parse_all(texts: &[&[u8]], strict_defaults: bool) -> Result<Self> {
+    pub fn parse_all(texts: &[&[u8]]) -> Result<Self> {
         let mut parser = Parser::of(texts)?;
         parser.link()?;
         parser.schema.check_unions()?;
-        if strict_defaults {
-            parser.schema.check_defaults()?;
-        }
         Ok(parser.schema)
+    }
+
+    /// Like [`Self::parse_all`], but also checks the default values of fields, as registration does.
+    pub fn parse_all_strictly(texts: &[&[u8]]) -> Result<Self> {
+        let schema = Self::parse_all(texts)?;
+        schema.check_defaults()?;
+        Ok(schema)
     }
 
     /// The members of a union need different labels.
@@ -93,18 +96,18 @@ impl Schema {
 
 /// The full names that connect a schema with others.
 #[derive(Debug, Default)]
-pub struct Names {
+pub struct AvroNames {
     /// The type at the top level, or the members of a union there.
     pub defined: Vec<String>,
     /// Types that it uses without defining them.
     pub missing: Vec<String>,
 }
 
-impl Names {
+impl AvroNames {
     /// `None` if the text is not a schema.
-    pub fn of(text: &[u8]) -> Option<Self> {
+    pub fn parse(text: &[u8]) -> Option<Self> {
         let Parser {
-            schema: Schema { types, root, .. },
+            schema: AvroSchema { types, root, .. },
             complete,
             ..
         } = Parser::of(&[text]).ok()?;
@@ -129,7 +132,7 @@ impl Names {
 }
 
 struct Parser {
-    schema: Schema,
+    schema: AvroSchema,
     /// Full names. A record is complete after its last field.
     complete: HashMap<Arc<str>, TypeId>,
     /// The total length of all full names.
@@ -139,11 +142,11 @@ struct Parser {
 impl Parser {
     /// Parses a schema, but leaves references to types that are not yet defined.
     fn of(texts: &[&[u8]]) -> Result<Self> {
-        let schema = Schema {
+        let schema = AvroSchema {
             types: Vec::new(),
             root: 0,
             is_json: false,
-            hyphen: None,
+            hyphen_error: None,
         };
         let mut parser = Self {
             schema,
@@ -265,8 +268,8 @@ impl Parser {
                 format!("`{}` is not a valid {kind}", wording::cut(name)),
             )
         };
-        if self.schema.hyphen.is_none() && name.contains('-') {
-            self.schema.hyphen = invalid().err();
+        if self.schema.hyphen_error.is_none() && name.contains('-') {
+            self.schema.hyphen_error = invalid().err();
         }
         if is_valid { Ok(()) } else { invalid() }
     }
@@ -410,7 +413,7 @@ impl Parser {
                 format!("`{kind}` is not a type by itself: nest the definition, as in `{nested}`");
             return ParseError {
                 message,
-                at,
+                offset: at,
                 lacks_type: false,
             };
         }
@@ -428,7 +431,7 @@ impl Parser {
         );
         ParseError {
             message,
-            at,
+            offset: at,
             lacks_type: true,
         }
     }

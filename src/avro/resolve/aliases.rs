@@ -7,7 +7,7 @@ use itertools::Itertools;
 
 use super::read::MAX_DEPTH;
 use crate::avro::defaults::{Defaults, Rule};
-use crate::avro::schema::{Kind, Schema, Type, TypeId};
+use crate::avro::schema::{AvroSchema, Kind, Type, TypeId};
 
 /// Why the writer cannot be rebuilt.
 pub(super) enum Refusal {
@@ -20,7 +20,10 @@ pub(super) enum Refusal {
 const DOLLAR: &str = "aliases do not work with `$` in names";
 
 /// Returns the renamed writer, or `None` if the reader has no aliases. Types keep their indices.
-pub(super) fn apply(writer: &Schema, reader: &Schema) -> Result<Option<Schema>, Refusal> {
+pub(super) fn apply(
+    writer: &AvroSchema,
+    reader: &AvroSchema,
+) -> Result<Option<AvroSchema>, Refusal> {
     if writer.equals(reader) {
         return Ok(None);
     }
@@ -76,7 +79,7 @@ struct Aliases<'a> {
 
 impl<'a> Aliases<'a> {
     /// Visits the types in text order, because the last claim wins. A reference claims the type's aliases again.
-    fn collect(&mut self, reader: &'a Schema, id: TypeId, depth: usize) -> Result<(), Refusal> {
+    fn collect(&mut self, reader: &'a AvroSchema, id: TypeId, depth: usize) -> Result<(), Refusal> {
         let found = &reader.types[id];
         if let Some(name) = &found.name {
             self.claims += name.aliases.len();
@@ -113,7 +116,7 @@ impl<'a> Aliases<'a> {
         Ok(())
     }
 
-    fn rename(&self, schema: &mut Schema, id: TypeId) -> Result<(), Refusal> {
+    fn rename(&self, schema: &mut AvroSchema, id: TypeId) -> Result<(), Refusal> {
         let refuse = |field, reason| Err(Refusal::Invalid(id, field, reason));
         let found = &mut schema.types[id];
         let Some(name) = &mut found.name else {
@@ -150,7 +153,7 @@ impl<'a> Aliases<'a> {
 
 /// Checks the default values of the renamed writer, in the order in which Avro rebuilds it.
 struct Rebuild<'a> {
-    schema: &'a Schema,
+    schema: &'a AvroSchema,
     defaults: Defaults<'a>,
     seen: HashSet<TypeId>,
 }

@@ -6,12 +6,12 @@ use std::collections::{BTreeMap, HashSet};
 
 use super::problem::{Kind, MAX_PROBLEMS, Member, Problem};
 use crate::avro::defaults::{Defaults, Rule};
-use crate::avro::schema::{self, Field, Schema, Type};
+use crate::avro::schema::{self, AvroSchema, Field, Type};
 use crate::model::{Direction, OldNew};
 
 /// The problems in pairs of records and enums. A field that was `found` to be renamed is neither added nor removed.
 pub(super) fn problems(
-    schemas: [&Schema; 2],
+    schemas: [&AvroSchema; 2],
     pairs: &[[&Type; 2]],
     found: &[Problem],
     direction: Direction,
@@ -20,7 +20,7 @@ pub(super) fn problems(
     let places = |side: usize| {
         renamed
             .clone()
-            .map(|it| direction.writer_reader(it.places)[side])
+            .map(|it| direction.writer_reader(it.offsets)[side])
             .collect()
     };
     let (renamed, unusable): ([HashSet<_>; 2], _) =
@@ -64,7 +64,7 @@ pub(super) fn problems(
         let element = format!("{}.{name}", record.unwrap_or_default());
         let problem = Kind::UnneededDefault.at(element, [""; 2], [0; 2], direction);
         out.push(Problem {
-            places: OldNew {
+            offsets: OldNew {
                 old: None,
                 new: Some(at),
             },
@@ -94,7 +94,7 @@ fn members(owner: &Type) -> impl Iterator<Item = (&str, Member, usize)> {
 type Key<'s> = (Option<&'s str>, &'s str);
 
 /// The positions of the defaults that do not fit their type, or the first member of their union.
-fn unusable_defaults(schema: &Schema) -> BTreeMap<Key<'_>, usize> {
+fn unusable_defaults(schema: &AvroSchema) -> BTreeMap<Key<'_>, usize> {
     let mut defaults = Defaults::new(schema, Rule::Portable);
     let fields = schema
         .types

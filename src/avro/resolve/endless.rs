@@ -4,10 +4,10 @@ use std::cell::LazyCell;
 
 use itertools::Itertools;
 
-use crate::avro::schema::{Kind, Schema};
+use crate::avro::schema::{AvroSchema, Kind};
 
 /// For each type of a schema, whether it is such a record, or contains one.
-pub(super) fn types(schema: &Schema) -> Vec<bool> {
+pub(super) fn types(schema: &AvroSchema) -> Vec<bool> {
     let is_record = |id: &usize| matches!(schema.types[*id].kind, Kind::Record(_));
     let records = schema.types.iter().map(|it| {
         it.kind

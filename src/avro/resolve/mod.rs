@@ -9,4 +9,4 @@ mod edits;
 mod problems;
 
 pub use problem::{Kind, Member, Problem};
-pub use problems::compare;
+pub use problems::{AvroEncoding, compare};

@@ -12,7 +12,7 @@ pub struct Problem {
     /// What both versions have, such as `int`, `null | string`, a name, or `absent`.
     pub values: OldNew<String>,
     /// The byte offsets of the declaration in both texts.
-    pub places: OldNew<Option<usize>>,
+    pub offsets: OldNew<Option<usize>>,
     /// Which version reads.
     pub direction: Direction,
 }
@@ -88,7 +88,7 @@ impl Kind {
             kind: self,
             element,
             values,
-            places,
+            offsets: places,
             direction: reads,
         }
     }

@@ -6,7 +6,7 @@ use super::aliases::{self, Refusal};
 use super::problem::{Kind as Why, Problem};
 use super::read::{Fault, Walk};
 use super::silent;
-use crate::avro::schema::{Kind, Schema, TypeId};
+use crate::avro::schema::{AvroSchema, Kind, TypeId};
 use crate::model::{Direction, OldNew};
 use crate::wording::shorten;
 
@@ -15,6 +15,15 @@ type Element = (String, [Option<usize>; 2]);
 
 /// Enough for [`MAX_DEPTH`](super::read::MAX_DEPTH). Only the part that is used takes up memory.
 const STACK: usize = 64 << 20;
+
+/// How the values of a schema are encoded.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum AvroEncoding {
+    /// Avro's binary encoding.
+    Binary,
+    /// JSON, whose readers know nothing about aliases and the defaults of enums.
+    Json,
+}
 
 /// The result of a comparison.
 #[derive(Debug, Default)]
@@ -27,7 +36,12 @@ pub struct Compared {
 
 /// Everything that a reader does not get as it was written (`docs/contributing/avro-contract.md`, sections 4 to 6). With `is_json`, the data is JSON, whose
 /// readers know nothing about aliases and the defaults of enums.
-pub fn compare(schemas: OldNew<&Schema>, direction: Direction, is_json: bool) -> Compared {
+pub fn compare(
+    schemas: OldNew<&AvroSchema>,
+    direction: Direction,
+    encoding: AvroEncoding,
+) -> Compared {
+    let is_json = encoding == AvroEncoding::Json;
     // Types can refer to each other in long chains, which the usual stack is too small for.
     let compared = std::thread::scope(|scope| {
         let thread = std::thread::Builder::new().stack_size(STACK);
@@ -43,7 +57,7 @@ pub fn compare(schemas: OldNew<&Schema>, direction: Direction, is_json: bool) ->
     })
 }
 
-fn resolve(schemas: OldNew<&Schema>, direction: Direction, is_json: bool) -> Compared {
+fn resolve(schemas: OldNew<&AvroSchema>, direction: Direction, is_json: bool) -> Compared {
     let [writer, reader] = direction.writer_reader(schemas);
     let renamed = match aliases::apply(writer, reader) {
         Ok(renamed) => renamed,
@@ -70,7 +84,7 @@ fn resolve(schemas: OldNew<&Schema>, direction: Direction, is_json: bool) -> Com
         .unique_by(|fault| element([writer, reader], &walk, fault, direction).0);
     let problems = faults.map(|fault| problem([writer, reader], &walk, fault, direction));
     let mut problems = problems
-        .sorted_by_key(|problem| problem.places.new)
+        .sorted_by_key(|problem| problem.offsets.new)
         .collect_vec();
     let in_json = is_json.then(|| reader.for_json());
     let in_json = in_json.as_ref().map(|reader| Walk::new(writer, reader));
@@ -86,7 +100,7 @@ fn resolve(schemas: OldNew<&Schema>, direction: Direction, is_json: bool) -> Com
 
 /// Aliases could not be applied to the writer.
 fn refused(
-    writer: &Schema,
+    writer: &AvroSchema,
     id: TypeId,
     field: Option<usize>,
     kind: Why,
@@ -110,13 +124,18 @@ fn refused(
         kind,
         element,
         values,
-        places,
+        offsets: places,
         direction,
     }
 }
 
 /// The name of the declaration that people have to edit, which is the same in both directions, and where it is.
-fn element(schemas: [&Schema; 2], walk: &Walk<'_>, fault: &Fault, direction: Direction) -> Element {
+fn element(
+    schemas: [&AvroSchema; 2],
+    walk: &Walk<'_>,
+    fault: &Fault,
+    direction: Direction,
+) -> Element {
     let (place, new) = (fault.place, direction.old_new([0, 1]).new);
     let types = fault.resized.unwrap_or(walk.pairs[place.pair].types);
     let found = [0, 1].map(|side| &schemas[side].types[types[side]]);
@@ -143,7 +162,12 @@ fn element(schemas: [&Schema; 2], walk: &Walk<'_>, fault: &Fault, direction: Dir
     )
 }
 
-fn problem(schemas: [&Schema; 2], walk: &Walk<'_>, fault: &Fault, direction: Direction) -> Problem {
+fn problem(
+    schemas: [&AvroSchema; 2],
+    walk: &Walk<'_>,
+    fault: &Fault,
+    direction: Direction,
+) -> Problem {
     let (element, places) = element(schemas, walk, fault, direction);
     let types = walk.pairs[fault.place.pair].types;
     let texts = [0, 1].map(|side| {
@@ -172,7 +196,7 @@ fn problem(schemas: [&Schema; 2], walk: &Walk<'_>, fault: &Fault, direction: Dir
         kind,
         element: shorten(element),
         values,
-        places: direction.old_new(places),
+        offsets: direction.old_new(places),
         direction,
     }
 }

@@ -9,7 +9,7 @@ use super::endless;
 use super::problem::Kind as Why;
 use crate::avro::defaults::{Defaults, Rule};
 use crate::avro::equality::{Relation, is_alike};
-use crate::avro::schema::{Kind, Schema, TypeId};
+use crate::avro::schema::{AvroSchema, Kind, TypeId};
 
 /// Nested types, including those that are used by name. Avro itself overflows its stack at a similar depth.
 pub(super) const MAX_DEPTH: usize = 4_000;
@@ -22,7 +22,7 @@ const COST_OF_PAIR: usize = 20;
 
 /// The result of a walk. The first type of each pair is the writer's, the second the reader's.
 pub(super) struct Walk<'a> {
-    pub(super) schemas: [&'a Schema; 2],
+    pub(super) schemas: [&'a AvroSchema; 2],
     /// Pairs of records. The first one stands for the root types.
     pub(super) pairs: Vec<Pair>,
     /// The pairs that the root types reach.
@@ -84,7 +84,7 @@ impl Place {
 }
 
 impl<'a> Walk<'a> {
-    pub(super) fn new(writer: &'a Schema, reader: &'a Schema) -> Self {
+    pub(super) fn new(writer: &'a AvroSchema, reader: &'a AvroSchema) -> Self {
         let schemas = [writer, reader];
         let types = schemas.map(|schema| schema.root);
         let mut walk = Self {

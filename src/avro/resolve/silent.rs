@@ -10,7 +10,7 @@ use super::edits;
 use super::problem::{self, MAX_PROBLEMS, Problem};
 use super::read::{Place, Walk};
 use crate::avro::json::Value;
-use crate::avro::schema::{Field, Kind, Primitive, Schema, Type, TypeId, split_name};
+use crate::avro::schema::{AvroSchema, Field, Kind, Primitive, Type, TypeId, split_name};
 use crate::model::Direction;
 
 /// The problems in the pairs of types that a walk reached.
@@ -72,7 +72,7 @@ pub(super) fn problems(walk: &Walk<'_>, direction: Direction) -> Vec<Problem> {
             .take(MAX_PROBLEMS),
     );
     found.extend(edits::problems(schemas, &pairs, &found, direction));
-    found.sort_by_key(|problem| problem.places.new);
+    found.sort_by_key(|problem| problem.offsets.new);
     found
 }
 
@@ -82,7 +82,7 @@ fn full_name(found: &Type) -> &str {
 
 /// The pairs in which a member of a union is read as a different record: one that the same union contains, or one with mostly
 /// other fields.
-fn confused_members([old, new]: [&Schema; 2], walk: &Walk<'_>) -> HashSet<usize> {
+fn confused_members([old, new]: [&AvroSchema; 2], walk: &Walk<'_>) -> HashSet<usize> {
     let mut members = HashSet::new();
     for (id, found) in old.types.iter().enumerate() {
         members.extend(
@@ -148,7 +148,7 @@ fn renamed_type(types: [&Type; 2], direction: Direction) -> Option<Problem> {
 }
 
 fn renamed_fields(
-    schemas: [&Schema; 2],
+    schemas: [&AvroSchema; 2],
     records: [&Type; 2],
     direction: Direction,
 ) -> Vec<Problem> {
@@ -203,7 +203,7 @@ fn renamed_fields(
 }
 
 /// Describes a type, so that the text stays the same if a field is widened or becomes optional.
-fn family(schema: &Schema, id: TypeId) -> String {
+fn family(schema: &AvroSchema, id: TypeId) -> String {
     let label = |id: &TypeId| schema.types[*id].kind.label();
     match (label(&id), schema.types[id].kind.members()) {
         ("int" | "long" | "float" | "double", _) => "a number".to_owned(),

@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use foldhash::HashSet;
 
-use crate::avro::Names;
+use crate::avro::AvroNames;
 use crate::model::Result;
 use crate::pulsar::AvroFile;
 use crate::source::avro_index::AvroIndex;
@@ -21,10 +21,10 @@ pub fn avro_files(
     path: &Path,
     text: &[u8],
 ) -> Result<Vec<AvroFile>> {
-    let Names {
+    let AvroNames {
         defined,
         mut missing,
-    } = Names::of(text).unwrap_or_default();
+    } = AvroNames::parse(text).unwrap_or_default();
     if missing.is_empty() {
         return Ok(Vec::new());
     }

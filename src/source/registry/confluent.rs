@@ -12,7 +12,7 @@ use serde_json::value::RawValue;
 
 use super::history;
 use super::response::{Reference, Response, in_language};
-use crate::avro::Names;
+use crate::avro::AvroNames;
 use crate::model::{ErrorKind, FileChange, InputError, Origin, Result, Strategy, Version};
 use crate::protobuf::FileSet;
 use crate::protobuf::rules::not_compared;
@@ -367,7 +367,7 @@ fn built_in(files: &FileSet) -> Vec<(String, Vec<u8>)> {
 fn upload(proposed: &Input) -> Option<(&'static str, Vec<u8>, Vec<String>)> {
     if let Some(schema) = proposed.stored() {
         let text = *schema.avro_texts().first()?;
-        return Some(("AVRO", text.to_vec(), Names::of(text)?.missing));
+        return Some(("AVRO", text.to_vec(), AvroNames::parse(text)?.missing));
     }
     let files = proposed.files()?;
     let [top] = files.top()[..] else { return None };
