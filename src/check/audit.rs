@@ -55,7 +55,7 @@ impl Audit {
         let size = |at| {
             timeline
                 .pool(at, None)
-                .map_or(0, |pool| pool.declarations())
+                .map_or(0, |pool| pool.declaration_count())
                 .max(LEAST_WORK)
         };
         let has_matrix = all.clone().map(|at| size(at) * at).sum::<usize>() <= MAX_WORK;

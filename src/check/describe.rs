@@ -16,7 +16,7 @@ use crate::model::{
 use crate::parallel;
 use crate::protobuf::rules::comparison_limit_exceeded;
 use crate::protobuf::schema::Pool;
-use crate::protobuf::{self, Fixer, FreeNumbers, Usage, Users};
+use crate::protobuf::{self, FixEffect, Fixer, FreeNumbers, Usage, Users};
 use crate::pulsar::line;
 use crate::source::Input;
 
@@ -80,7 +80,7 @@ impl<'a> Describer<'a> {
                 _ if found.difference.levels == Levels::Info => None,
                 (Cause::Protobuf(cause), Some(files), Some(pools)) => users
                     .get_or_insert_with(|| Users::new(files))
-                    .of(cause.at, &pools.old),
+                    .usage(cause.at, &pools.old),
                 _ => None,
             };
             let is_in_request = usage.as_ref().is_some_and(|it| it.is_in_request);
@@ -190,9 +190,12 @@ impl<'a> Describer<'a> {
                 _ => None,
             })?;
         let files = self.timeline.history.versions[seen.pair.proposed].files()?;
-        let is_complete = seen.found.difference.rule == change.main().found.difference.rule;
-        self.fixer
-            .add(files, cause.at.new?, &cause.fix, is_complete)
+        let effect = if seen.found.difference.rule == change.main().found.difference.rule {
+            FixEffect::RemovesFinding
+        } else {
+            FixEffect::LeavesFinding
+        };
+        self.fixer.add(files, cause.at.new?, &cause.fix, effect)
     }
 
     fn description(&mut self, Seen { pair, found, .. }: Seen<'_>) -> Description {

@@ -25,10 +25,11 @@ pub fn read(bytes: Vec<u8>, input: &Origin) -> Result<FileSet> {
     if files.is_empty() {
         return Err(invalid("is a descriptor set without files".to_owned()));
     }
-    let mut declarations: Vec<Declarations> = files.iter().map(Declarations::of).collect();
+    let mut declarations: Vec<Declarations> =
+        files.iter().map(Declarations::from_descriptor).collect();
     let absent: Vec<&str> = OPTION_FILES
         .iter()
-        .map(|it| it.0)
+        .map(|file| file.path)
         .filter(|path| files.iter().all(|it| it.name != *path))
         .collect();
     for import in declarations.iter_mut().flat_map(Declarations::imports_mut) {

@@ -7,8 +7,7 @@ use std::sync::Arc;
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
-use super::schema::element::DescriptorPath;
-use super::schema::{ElementId, File, FileId, LinkError, MessageId, Pool};
+use super::schema::{DescriptorPath, ElementId, File, FileId, LinkError, MessageId, Pool};
 use super::source_info::SourceInfo;
 use super::source_text::SourceText;
 use crate::model::{ErrorKind, InputError, Location, Origin, Result};
@@ -261,7 +260,7 @@ impl FileSet {
     pub fn roots(&self) -> Vec<MessageId> {
         self.top()
             .iter()
-            .flat_map(|file| self.pool.top_level(*file))
+            .flat_map(|file| self.pool.top_level_messages(*file))
             .collect()
     }
 

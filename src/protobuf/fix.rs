@@ -20,6 +20,15 @@ pub struct Fixer {
     places: HashMap<ElementId, Option<Insertion>>,
 }
 
+/// What becomes of a finding once its fix is applied.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum FixEffect {
+    /// The finding is gone.
+    RemovesFinding,
+    /// The finding stays. A break is still one after the number of the removed field is reserved.
+    LeavesFinding,
+}
+
 impl Fixer {
     /// Adds statements to a message or enum. `None` unless it is in a source that the user named: imports may belong to others.
     pub fn add(
@@ -27,7 +36,7 @@ impl Fixer {
         files: &FileSet,
         owner: ElementId,
         statements: &[String],
-        is_complete: bool,
+        effect: FixEffect,
     ) -> Option<Fix> {
         let path = files.pool().descriptor_path(owner);
         let text = files
@@ -49,7 +58,7 @@ impl Fixer {
             .map(|statement| format!("{before}{statement}{after}"));
         Some(Fix {
             title: format!("add `{}`", statements.join(" ")),
-            is_complete,
+            is_complete: effect == FixEffect::RemovesFinding,
             location: text.location(Span {
                 start: *at,
                 end: *at,

@@ -176,7 +176,7 @@ fn renamed_message(sides: [&FileSet; 2]) -> Option<Start> {
     let only = |files: &FileSet| {
         let pool = files.pool();
         let file = files.own().iter().exactly_one().ok()?;
-        pool.top_level(*file)
+        pool.top_level_messages(*file)
             .exactly_one()
             .ok()
             .filter(|id| !pool.is_incomplete(*id))
@@ -475,7 +475,7 @@ fn match_similar(
         was == is
             || !new_packages.contains(was)
                 && !old_packages.contains(is)
-                && !history.has_both(was, is)
+                && !history.existed_together(was, is)
     };
     let both = search
         .pairs(old, new)

@@ -36,7 +36,7 @@ pub use comparison::{Options, adds_methods, compare_files, compare_roots};
 pub use diff::{Earlier, files_with_new_members};
 pub use difference::Cause;
 pub use file_set::{BrokenFile, FileSet, MAX_ERRORS};
-pub use fix::{Fixer, objection};
+pub use fix::{FixEffect, Fixer, objection};
 pub use packages::PackageHistory;
 pub use paths::{is_test_or_third_party, shared_parts};
 pub use source_info::SourceInfo;

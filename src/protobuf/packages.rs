@@ -25,7 +25,7 @@ impl PackageHistory {
     }
 
     /// Whether two packages existed side by side, like `v1` and `v2` of an API. Then neither is a new name for the other.
-    pub(super) fn has_both(&self, one: &str, other: &str) -> bool {
+    pub(super) fn existed_together(&self, one: &str, other: &str) -> bool {
         let spans = self.0.get(one).zip(self.0.get(other));
         spans.is_some_and(|(one, other)| one[0] <= other[1] && other[0] <= one[1])
     }

@@ -46,7 +46,7 @@ impl<'p> Routes<'p> {
         };
         let types = || {
             self.types
-                .get_or_init(|| pool.reached(messages()).into_iter().collect())
+                .get_or_init(|| pool.reachable_types(messages()).into_iter().collect())
         };
         pool.method(old)
             .map_or_else(|| types().contains(&pool.owner(old)), has_route)

@@ -6,8 +6,7 @@ use std::sync::{Mutex, OnceLock};
 use foldhash::HashMap;
 
 use super::descriptor::wire::{Fields, bytes_fields};
-use super::schema::element::{DescriptorPath, hash_path};
-use super::schema::to_u32;
+use super::schema::{DescriptorPath, hash_path, to_u32};
 use crate::model::{Location, Origin};
 
 /// The source info of a descriptor set. Nothing is read before the first position is needed.
@@ -62,8 +61,8 @@ impl SourceInfo {
                 .find_map(|n| exact(&path[..n]))
         };
         let found = match &wanted.map_field {
-            Some((shortest, field)) => {
-                nearest(&wanted.path, *shortest).or_else(|| nearest(field, 1))
+            Some(field) => {
+                nearest(&wanted.path, field.entry_depth).or_else(|| nearest(&field.path, 1))
             }
             None => nearest(&wanted.path, 1),
         };

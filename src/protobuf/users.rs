@@ -93,7 +93,7 @@ impl<'p> Users<'p> {
 
     /// The users of a changed declaration. `old` is the version that it changed from. `None` if its file is gone, or if too many
     /// uses were followed.
-    pub fn of(&mut self, site: Site, old: &Pool) -> Option<Usage> {
+    pub fn usage(&mut self, site: Site, old: &Pool) -> Option<Usage> {
         let (pool, declaration) = (self.pool, site.new.filter(|_| self.steps_left > 0)?);
         let (own, direct) = match pool.owner(declaration) {
             Target::Message(own) => (Some(own), vec![own]),

@@ -388,7 +388,7 @@ fn reconstruct_native(bytes: &[u8]) -> Result<Schema, Unreadable> {
             "`fileDescriptorSet` is not a valid descriptor set: {error}"
         ))
     })?;
-    let files: Vec<Declarations> = files.iter().map(Declarations::of).collect();
+    let files: Vec<Declarations> = files.iter().map(Declarations::from_descriptor).collect();
     // Any file of the set counts, used or not.
     let unsupported = files.iter().find_map(Declarations::first_unsupported);
     let root_file = envelope.root_file.as_str();

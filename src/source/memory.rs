@@ -50,7 +50,7 @@ pub(super) fn recall(
         // Nobody can have used a version with errors. One with huge names would need far more memory than its text.
         let is_usable = parsed.errors.is_empty() && parsed.declared <= text.len() / 4;
         let mut file =
-            is_usable.then(|| Declarations::named(&parsed.file, Arc::clone(name), true))?;
+            is_usable.then(|| Declarations::from_source(&parsed.file, Arc::clone(name)))?;
         file.imports_mut()
             .iter_mut()
             .for_each(|import| import.resolve(None));

@@ -14,7 +14,7 @@ use crate::{Source, Strategy, Subject};
 /// Links a file and its imports. `None` if the reference runtime cannot build them.
 pub(crate) fn link_root(files: &[FileDescriptor<'_>], root_file: &str) -> Option<Pool> {
     let (pool, _) = link(
-        files.iter().map(Declarations::of).collect(),
+        files.iter().map(Declarations::from_descriptor).collect(),
         Some(root_file),
     );
     let file = pool.file_named(root_file)?;

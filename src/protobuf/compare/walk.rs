@@ -510,7 +510,7 @@ fn numbers_by_name(writer: &Message, scope: Scope) -> HashMap<&str, i32> {
         .extensions
         .iter()
         .filter(|_| scope != Scope::Specification);
-    let extensions = extensions.map(|(name, number)| (&**name, *number));
+    let extensions = extensions.map(|extension| (&*extension.name, extension.number));
     extensions
         .chain(
             writer

@@ -123,7 +123,12 @@ impl Memory {
 /// The old files whose earlier versions matter, because one of their messages or enums has a member with a new number or name.
 pub fn files_with_new_members(pools: OldNew<&Pool>) -> BTreeSet<FileId> {
     let OldNew { old, new } = pools;
-    let key = |pool, it| Some((Pool::target_name(pool, it)?, pool.file(ElementId::of(it)?)));
+    let key = |pool, it| {
+        Some((
+            Pool::target_name(pool, it)?,
+            pool.file(ElementId::from_target(it)?),
+        ))
+    };
     let mut by_name: HashMap<_, _> = HashMap::default();
     for (target, (name, file)) in old.types().filter_map(|it| Some((it, key(old, it)?))) {
         by_name.extend([

@@ -23,7 +23,7 @@ pub(super) fn added(files: OldNew<&FileSet>, kept: &[OldNew<ElementId>]) -> Vec<
     let kept: HashSet<ElementId> = kept.iter().map(|pair| pair.new).collect();
     let all = pool
         .types()
-        .filter_map(ElementId::of)
+        .filter_map(ElementId::from_target)
         .chain(pool.method_ids())
         .chain(services);
     outermost(

@@ -156,7 +156,7 @@ impl<'p> Diff<'p> {
         let (mut kept, mut altered, mut edited) =
             (Vec::with_capacity(types.len()), Vec::new(), Vec::new());
         for pair in types {
-            let at = pair.map(ElementId::of).both();
+            let at = pair.map(ElementId::from_target).both();
             kept.extend(at);
             altered.extend(at.filter(|at| is_altered(pools, *at)));
             edited.extend(edit(pair));
@@ -346,7 +346,7 @@ fn imported_types(files: OldNew<&FileSet>, matches: &Matches) -> Vec<OldNew<Targ
             .collect()
     });
     let mut types = reached_types(pools, starts.into());
-    let file = |(pool, it): (&Pool, Target)| Some(pool.file(ElementId::of(it)?));
+    let file = |(pool, it): (&Pool, Target)| Some(pool.file(ElementId::from_target(it)?));
     // Other files may have unrelated copies.
     let is_same = |OldNew { old, new }: OldNew<FileId>| {
         pools.old[old].name == pools.new[new].name
@@ -359,7 +359,9 @@ fn imported_types(files: OldNew<&FileSet>, matches: &Matches) -> Vec<OldNew<Targ
 
 /// The messages and enums that some messages reach in both versions, paired by their full names.
 fn reached_types(pools: OldNew<&Pool>, starts: OldNew<Vec<MessageId>>) -> Vec<OldNew<Target>> {
-    let OldNew { old, new } = pools.zip(starts).map(|(pool, starts)| pool.reached(starts));
+    let OldNew { old, new } = pools
+        .zip(starts)
+        .map(|(pool, starts)| pool.reachable_types(starts));
     let key = |pool, target| {
         (
             Pool::target_name(pool, target),

@@ -17,7 +17,7 @@ use crate::protobuf::descriptor::{
 use crate::protobuf::schema::element::index;
 use crate::protobuf::schema::{
     Enum, EnumId, EnumValue, Field, File, FileId, Import, ImportKind, LinkError, Message,
-    MessageId, Method, Oneof, Reserved, Service, Target, is_name, to_u32,
+    MessageId, Method, NestedExtension, Oneof, Reserved, Service, Target, is_name, to_u32,
 };
 
 /// What one file declares. The ids of its messages count from the start of the file.
@@ -67,12 +67,21 @@ pub(super) struct Extension {
 
 impl Declarations {
     /// Collects what a file declares. Errors are kept and reported by [`link`](super::link).
-    pub fn of(file: &FileDescriptor<'_>) -> Self {
+    pub fn from_descriptor(file: &FileDescriptor<'_>) -> Self {
         Self::named(file, file.name.as_ref().into(), false)
     }
 
-    /// The same for a file with this name. The parser has already checked the members of a source.
-    pub fn named(file: &FileDescriptor<'_>, name: Arc<str>, is_source: bool) -> Self {
+    /// The same, but the file gets `name` instead of the name in its descriptor.
+    pub fn from_renamed_descriptor(file: &FileDescriptor<'_>, name: Arc<str>) -> Self {
+        Self::named(file, name, false)
+    }
+
+    /// The same for a parsed source, whose members the parser has already checked.
+    pub fn from_source(file: &FileDescriptor<'_>, name: Arc<str>) -> Self {
+        Self::named(file, name, true)
+    }
+
+    fn named(file: &FileDescriptor<'_>, name: Arc<str>, is_source: bool) -> Self {
         let edition = features::edition_of(file);
         let mut features = Features::defaults(edition);
         features.java_utf8_validation =
@@ -242,7 +251,10 @@ impl Declarations {
         let mut extensions: Box<[_]> = message
             .extensions
             .iter()
-            .map(|it| (it.name.as_ref().into(), it.number))
+            .map(|it| NestedExtension {
+                name: it.name.as_ref().into(),
+                number: it.number,
+            })
             .collect();
         extensions.sort();
         let inclusive = |(first, end): &(i32, i32)| (*first, end.saturating_sub(1));

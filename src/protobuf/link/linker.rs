@@ -84,31 +84,64 @@ pub fn link(files: Vec<Declarations>, root: Option<&str>) -> Linked {
     .1
 }
 
+/// A file that defines options.
+pub struct OptionFile {
+    /// The import path.
+    pub path: &'static str,
+    /// Its package, followed by a dot.
+    prefix: &'static str,
+}
+
 /// Common imports that define options, and their packages. Repositories often lack them.
-pub const OPTION_FILES: [(&str, &str); 8] = [
-    ("buf/validate/validate.proto", "buf.validate."),
-    ("gogoproto/gogo.proto", "gogoproto."),
-    ("google/api/annotations.proto", "google.api."),
-    ("google/api/client.proto", "google.api."),
-    ("google/api/field_behavior.proto", "google.api."),
-    ("google/api/resource.proto", "google.api."),
-    (
-        "protoc-gen-openapiv2/options/annotations.proto",
-        "grpc.gateway.protoc_gen_openapiv2.options.",
-    ),
-    ("validate/validate.proto", "validate."),
+pub const OPTION_FILES: [OptionFile; 8] = [
+    OptionFile {
+        path: "buf/validate/validate.proto",
+        prefix: "buf.validate.",
+    },
+    OptionFile {
+        path: "gogoproto/gogo.proto",
+        prefix: "gogoproto.",
+    },
+    OptionFile {
+        path: "google/api/annotations.proto",
+        prefix: "google.api.",
+    },
+    OptionFile {
+        path: "google/api/client.proto",
+        prefix: "google.api.",
+    },
+    OptionFile {
+        path: "google/api/field_behavior.proto",
+        prefix: "google.api.",
+    },
+    OptionFile {
+        path: "google/api/resource.proto",
+        prefix: "google.api.",
+    },
+    OptionFile {
+        path: "protoc-gen-openapiv2/options/annotations.proto",
+        prefix: "grpc.gateway.protoc_gen_openapiv2.options.",
+    },
+    OptionFile {
+        path: "validate/validate.proto",
+        prefix: "validate.",
+    },
 ];
 
 /// Whether an import cannot declare any type that a file uses.
 fn is_only_for_options(import: &str, file: &Declarations) -> bool {
     OPTION_FILES
         .iter()
-        .find(|(path, _)| *path == import)
-        .is_some_and(|(_, package)| {
-            // In a related package, names can be shorter.
-            package.split('.').next() != file.package().split('.').next()
-                && !file.used_types().any(|(name, _)| name.contains(package))
-        })
+        .find(|file| file.path == import)
+        .is_some_and(
+            |OptionFile {
+                 prefix: package, ..
+             }| {
+                // In a related package, names can be shorter.
+                package.split('.').next() != file.package().split('.').next()
+                    && !file.used_types().any(|(name, _)| name.contains(package))
+            },
+        )
 }
 
 /// For each file, whether it may use types from a missing import.

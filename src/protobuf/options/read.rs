@@ -24,8 +24,9 @@ static SCHEMA: LazyLock<Pool> = LazyLock::new(|| {
                 include_str!("protoc_gen_validate.proto"),
             ),
         ]);
-    let files =
-        files.map(|(name, text)| Declarations::of(&syntax::parse(name, text.as_bytes()).file));
+    let files = files.map(|(name, text)| {
+        Declarations::from_descriptor(&syntax::parse(name, text.as_bytes()).file)
+    });
     link(files.collect(), None).0
 });
 

@@ -44,8 +44,9 @@ pub fn is_required(field: &Field) -> bool {
 
 fn find(diff: &Diff<'_>) -> Vec<Hit> {
     let old = diff.pools.old;
-    let in_requests =
-        LazyCell::new(|| HashSet::from_iter(old.reached(old.methods().map(|it| it.request))));
+    let in_requests = LazyCell::new(|| {
+        HashSet::from_iter(old.reachable_types(old.methods().map(|it| it.request)))
+    });
     let mut hits = Vec::new();
     for edited in diff.with_substitutes() {
         hits.extend(

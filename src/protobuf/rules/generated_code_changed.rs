@@ -85,7 +85,7 @@ fn find(diff: &Diff<'_>) -> Vec<Hit> {
 fn replaced_or_moved(diff: &Diff<'_>) -> Vec<Hit> {
     let mut hits = Vec::new();
     let removed: HashSet<ElementId> = diff.removed.iter().map(|(removed, _)| *removed).collect();
-    let is_kept = |it: Target| ElementId::of(it).is_some_and(|it| !removed.contains(&it));
+    let is_kept = |it: Target| ElementId::from_target(it).is_some_and(|it| !removed.contains(&it));
     for (users, types) in diff.replaced.iter().filter(|(_, types)| is_kept(types.old)) {
         let names = diff.pools.names(*types);
         let is_same = is_short_for(names.old, names.new) || is_short_for(names.new, names.old);

@@ -37,7 +37,7 @@ pub enum ElementId {
 
 impl ElementId {
     /// The declaration of a message or enum.
-    pub fn of(target: Target) -> Option<Self> {
+    pub fn from_target(target: Target) -> Option<Self> {
         match target {
             Target::Scalar => None,
             Target::Message(id) => Some(Self::Message(id)),
@@ -93,7 +93,16 @@ pub struct DescriptorPath {
     pub path: Vec<i32>,
     /// For anything inside a map entry: the length of the entry's path, and the path of the map field. Descriptor sets
     /// have no positions for map entries, so reports point at the map field.
-    pub map_field: Option<(usize, Vec<i32>)>,
+    pub map_field: Option<MapFieldPath>,
+}
+
+/// The map field that stands in for an element inside its entry.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct MapFieldPath {
+    /// How many steps of the element's path lead to the entry.
+    pub entry_depth: usize,
+    /// The path of the map field.
+    pub path: Vec<i32>,
 }
 
 /// A key for a path that needs no memory of its own. A collision would only make a report point at the wrong line.
@@ -271,13 +280,16 @@ impl Pool {
             .get(&self[id].fields[at as usize].number)
     }
 
-    fn map_field(&self, element: ElementId) -> Option<(usize, Vec<i32>)> {
+    fn map_field(&self, element: ElementId) -> Option<MapFieldPath> {
         let (ElementId::Message(id) | ElementId::Field(id, ..) | ElementId::Oneof(id, _)) = element
         else {
             return None;
         };
         let field = self.field_of_entry(id)?;
-        Some((self.path(id).len(), self.descriptor_path(field).path))
+        Some(MapFieldPath {
+            entry_depth: self.path(id).len(),
+            path: self.descriptor_path(field).path,
+        })
     }
 
     /// The path of a message in its file, with or without extension fields.

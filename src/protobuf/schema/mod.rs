@@ -10,7 +10,7 @@ pub mod element;
 mod equality;
 mod root;
 
-pub use element::{Aspect, ElementId};
+pub use element::{Aspect, DescriptorPath, ElementId, hash_path};
 pub use error::LinkError;
 pub use pool::*;
 pub use reserved::Reserved;

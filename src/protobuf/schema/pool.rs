@@ -111,7 +111,7 @@ impl Pool {
     }
 
     /// The number of messages, fields, enum values and methods.
-    pub fn declarations(&self) -> usize {
+    pub fn declaration_count(&self) -> usize {
         let messages = self.messages.iter().map(|it| 1 + it.fields.len());
         let values = self.enums.iter().map(|it| it.values.len());
         messages
@@ -172,7 +172,7 @@ impl Pool {
     }
 
     /// The top-level messages of a file in declaration order.
-    pub fn top_level(&self, file: FileId) -> impl Iterator<Item = MessageId> + '_ {
+    pub fn top_level_messages(&self, file: FileId) -> impl Iterator<Item = MessageId> + '_ {
         self.messages_of(file)
             .filter(|id| self[*id].parent.is_none())
     }
@@ -213,7 +213,7 @@ impl Pool {
     }
 
     /// The types that some messages reach, including themselves, but without the entries of maps.
-    pub fn reached(&self, starts: impl IntoIterator<Item = MessageId>) -> Vec<Target> {
+    pub fn reachable_types(&self, starts: impl IntoIterator<Item = MessageId>) -> Vec<Target> {
         let mut seen = HashSet::from_iter([Target::Scalar]);
         let mut found = starts
             .into_iter()
@@ -345,7 +345,7 @@ pub struct Message {
     /// A feature of the message that the contract does not cover.
     pub features: Option<Box<Unsupported>>,
     /// Names and numbers of the extension fields that are declared inside the message, by name.
-    pub extensions: Box<[(Box<str>, i32)]>,
+    pub extensions: Box<[NestedExtension]>,
     /// Numbers and names that fields must not use.
     pub reserved: Reserved,
     /// The numbers that are left to extensions.
@@ -386,6 +386,15 @@ impl Message {
         };
         (0..).take(self.oneofs.len()).sorted_by_key(first).collect()
     }
+}
+
+/// An extension field that is declared inside a message. It may extend any message.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct NestedExtension {
+    /// The simple name.
+    pub name: Box<str>,
+    /// The field number.
+    pub number: i32,
 }
 
 /// A field.

@@ -68,7 +68,7 @@ mod tests {
             }],
             ..FileDescriptor::default()
         };
-        let (pool, _) = link(vec![Declarations::of(&file)], Some("a.proto"));
+        let (pool, _) = link(vec![Declarations::from_descriptor(&file)], Some("a.proto"));
         let file = pool.file_named("a.proto").expect("the file");
         assert!(pool.find_root_in(file, "p(q.Order").is_some());
         assert_eq!(pool.find_root_in(file, "Order"), None);

@@ -5,7 +5,7 @@
 
 use foldhash::HashMap;
 
-use crate::protobuf::schema::element::hash_path;
+use crate::protobuf::schema::hash_path;
 
 /// A range of bytes of a source.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -380,7 +380,7 @@ fn parse(file: &Unread, input: &Origin) -> Result<ParsedFile> {
             imports, declared, ..
         },
     ) = (
-        Declarations::named(&parsed.file, Arc::clone(&file.name), true),
+        Declarations::from_source(&parsed.file, Arc::clone(&file.name)),
         parsed,
     );
     Ok(ParsedFile {
@@ -398,7 +398,7 @@ fn decode(name: &Arc<str>, text: &[u8]) -> Option<ParsedFile> {
         .ok()
         .filter(|bytes| !bytes.is_empty())?;
     let (file, declared) = decode_file(&bytes).ok()?;
-    let mut declarations = Declarations::named(&file, Arc::clone(name), false);
+    let mut declarations = Declarations::from_renamed_descriptor(&file, Arc::clone(name));
     let imports = vec![Span::default(); declarations.imports_mut().len()];
     Some(ParsedFile {
         declarations,

@@ -179,7 +179,9 @@ pub(super) fn of_subject(
             continue;
         }
         let input = Input::new(version, content);
-        declared += input.files().map_or(0, |files| files.pool().declarations());
+        declared += input
+            .files()
+            .map_or(0, |files| files.pool().declaration_count());
         if declared > MAX_DECLARED {
             let message = format!("its versions and their references declare {TOO_MANY}");
             return Err(InputError::new(ErrorKind::TooLarge, origin, message));

@@ -102,7 +102,7 @@ fn roots(files: &[FileDescriptor<'_>]) -> Vec<String> {
         return Vec::new();
     };
     let file = pool.file_named(name).expect("the root file");
-    pool.top_level(file)
+    pool.top_level_messages(file)
         .map(|id| pool[id].name.to_string())
         .collect()
 }
