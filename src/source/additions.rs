@@ -11,7 +11,7 @@ use memchr::memmem::Finder;
 use super::argument::Source;
 use super::context::Context;
 use super::file_tree::FileTree;
-use super::git::{Changed, Snapshot, Tracked};
+use super::git::{ChangedPath, Snapshot, TrackedPath};
 use super::imports::{ImportResolver, MANY_FILES};
 use super::input::{History, Input};
 use super::memory;
@@ -43,7 +43,7 @@ pub fn read(
         || old
             .diff(new.snapshot.as_ref())?
             .iter()
-            .any(Changed::leads_elsewhere)
+            .any(ChangedPath::involves_link_or_submodule)
     {
         return Ok(None);
     }
@@ -106,7 +106,9 @@ pub fn read(
             break;
         };
         if importers.iter().all(|path| needed.contains(path)) {
-            history.notices.extend(new.self_comparison(revision, old)?);
+            history
+                .notices
+                .extend(new.notice_if_compared_with_itself(revision, old)?);
             (history.memory, history.unread) = (Some(memory), all.len() - new_names.len());
             return Ok(Some((history, proposed)));
         }
@@ -116,7 +118,11 @@ pub fn read(
 }
 
 /// The sources of the repository that contain one of the names, or that cannot be read. `None` if links give files other names.
-fn mentioning(context: &Context<'_>, new: &Tracked, names: &[&str]) -> Result<Option<Vec<String>>> {
+fn mentioning(
+    context: &Context<'_>,
+    new: &TrackedPath,
+    names: &[&str],
+) -> Result<Option<Vec<String>>> {
     if names.is_empty() {
         return Ok(Some(Vec::new()));
     }

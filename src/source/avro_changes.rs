@@ -10,7 +10,7 @@ use itertools::Itertools;
 use super::avro_index::AvroIndex;
 use super::avro_sets;
 use super::context::Context;
-use super::git::{Snapshot, Tracked};
+use super::git::{Snapshot, TrackedPath};
 use super::paths::{is_avro, with_slashes};
 use crate::model::{FileChange, Result};
 use crate::protobuf::shared_parts;
@@ -30,9 +30,10 @@ impl AvroChanges {
         &mut self,
         context: &Context<'_>,
         old: &Snapshot,
-        directory: &Tracked,
+        directory: &TrackedPath,
     ) -> Result<()> {
-        let differing = directory.differing(old, context.inputs.max_size, |file| is_avro(file))?;
+        let differing =
+            directory.differing_files(old, context.inputs.max_size, |file| is_avro(file))?;
         self.deleted.clear();
         if differing.is_empty() {
             return Ok(());
@@ -107,7 +108,7 @@ fn users<'i>(index: &'i AvroIndex, mut types: Vec<&'i String>) -> BTreeSet<&'i P
 pub(super) fn old_path(
     context: &Context<'_>,
     old: &Snapshot,
-    new: &Tracked,
+    new: &TrackedPath,
 ) -> Result<Option<PathBuf>> {
     let [was, is] = indexes(context, old, new)?;
     Ok(predecessor(&new.path, &was, &is).map(Path::to_owned))
@@ -125,7 +126,7 @@ fn predecessor<'i>(path: &Path, was: &'i AvroIndex, is: &AvroIndex) -> Option<&'
         .map(PathBuf::as_path)
 }
 
-fn indexes(context: &Context<'_>, old: &Snapshot, new: &Tracked) -> Result<[Rc<AvroIndex>; 2]> {
+fn indexes(context: &Context<'_>, old: &Snapshot, new: &TrackedPath) -> Result<[Rc<AvroIndex>; 2]> {
     let index = |snapshot| context.avro_in_git(&old.repository, snapshot);
     Ok([index(Some(old))?, index(new.snapshot.as_ref())?])
 }

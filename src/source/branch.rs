@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use super::argument::{GitPath, Revision, Source};
 use super::context::Context;
-use super::git::{Base, Snapshot, Tracked};
+use super::git::{CheckedRevision, ComparisonBase, Snapshot, TrackedPath};
 use super::inputs::Inputs;
 use super::paths::{is_proto, is_schema, repository_top};
 use super::rules::{file_skipped, settings_changed};
@@ -20,7 +20,7 @@ use crate::wording;
 pub struct Branch<'a> {
     context: Context<'a>,
     /// The directory of the settings.
-    new: Tracked,
+    new: TrackedPath,
     old: Snapshot,
 }
 
@@ -44,7 +44,8 @@ impl<'a> Branch<'a> {
 
     fn open(inputs: &'a Inputs, directory: PathBuf) -> Result<Option<Self>> {
         let context = Context::new(inputs);
-        let mut new = Tracked::at(&GitPath::OnDisk(directory), None, &context.repositories)?;
+        let mut new =
+            TrackedPath::in_work_tree(&GitPath::OnDisk(directory), None, &context.repositories)?;
         new.snapshot = inputs
             .staged
             .then(|| Snapshot::of_index(&new.repository))
@@ -54,7 +55,7 @@ impl<'a> Branch<'a> {
             Some(it) if !it.is_list() && !new.repository.is_tag(&it.to_string())? => {
                 Some(it.clone())
             }
-            _ => Base::find(&new.repository, None, false)?
+            _ => ComparisonBase::find(&new.repository, CheckedRevision::WorkTree)?
                 .commit
                 .map(Revision::Commit),
         };
@@ -73,12 +74,12 @@ impl<'a> Branch<'a> {
         name: Option<&str>,
     ) -> Result<Vec<FileChange>> {
         let Self {
-            new: Tracked { repository, .. },
+            new: TrackedPath { repository, .. },
             old,
             context,
         } = self;
-        let own = file.and_then(|file| repository.inside(&file.path));
-        let here = repository.inside(Path::new(".")).unwrap_or_default();
+        let own = file.and_then(|file| repository.path_from_top(&file.path));
+        let here = repository.path_from_top(Path::new(".")).unwrap_or_default();
         let searched = name
             .into_iter()
             .flat_map(|name| here.ancestors().map(move |above| above.join(name)));
@@ -110,7 +111,7 @@ impl<'a> Branch<'a> {
     /// The changed schemas below the settings that none of these subjects contains, imports or excludes.
     pub fn uncovered(&self, subjects: &[&Inputs]) -> Result<Vec<FileChange>> {
         let Self { new, old, context } = self;
-        let inside = |path: &Path| new.repository.inside(path);
+        let inside = |path: &Path| new.repository.path_from_top(path);
         let mut named = Vec::new();
         for source in subjects
             .iter()
@@ -126,7 +127,7 @@ impl<'a> Branch<'a> {
         let is_open = |file: &Path| {
             file.starts_with(&new.path) && !named.iter().any(|it| file.starts_with(it))
         };
-        let mut files = new.differing(old, context.inputs.max_size, |file| {
+        let mut files = new.differing_files(old, context.inputs.max_size, |file| {
             is_schema(file) && is_open(file)
         })?;
         files.retain(|file| !self.is_excluded(file, subjects));

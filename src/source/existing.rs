@@ -11,7 +11,7 @@ use super::argument::{GitPath, Revision, Source};
 use super::context::Context;
 use super::detect::InputType;
 use super::file_tree::FileTree;
-use super::git::{Snapshot, Tracked};
+use super::git::{Snapshot, TrackedPath};
 use super::input::{History, Input};
 use super::paths::is_avro;
 use super::reader::Reader;
@@ -78,9 +78,13 @@ fn read_source(context: &Context<'_>, source: &Source, proposed: Proposed<'_>) -
             let follows = path.is_none();
             let repositories = &context.repositories;
             let new = match (path, proposed.source) {
-                (Some(path), source) => Tracked::at(path, source, repositories)?,
-                (None, Some(source)) => Tracked::find(source, repositories)?,
-                (None, None) => Tracked::at(&GitPath::FromTop(PathBuf::new()), None, repositories)?,
+                (Some(path), source) => TrackedPath::in_work_tree(path, source, repositories)?,
+                (None, Some(source)) => TrackedPath::find(source, repositories)?,
+                (None, None) => TrackedPath::in_work_tree(
+                    &GitPath::FromTop(PathBuf::new()),
+                    None,
+                    repositories,
+                )?,
             };
             let mut out = History::default();
             let snapshots = new.history(revision, &mut out.notices)?;
@@ -105,7 +109,7 @@ fn read_source(context: &Context<'_>, source: &Source, proposed: Proposed<'_>) -
 /// The names in a proposed directory. If it cannot be listed, reading it reports why.
 fn names_in(context: &Context<'_>, proposed: Option<&Source>) -> Vec<String> {
     let in_git = |source| {
-        Tracked::find(source, &context.repositories)
+        TrackedPath::find(source, &context.repositories)
             .and_then(|it| FileTree(it.snapshot).list(&it.path))
     };
     let children = proposed.and_then(|it| {
@@ -124,7 +128,7 @@ fn names_in(context: &Context<'_>, proposed: Option<&Source>) -> Vec<String> {
 struct Commits<'a> {
     context: &'a Context<'a>,
     revision: &'a Revision,
-    new: &'a Tracked,
+    new: &'a TrackedPath,
     is_tree: bool,
     /// Whether the path is that of the proposed schema, and not one that the user named.
     follows: bool,
@@ -158,8 +162,8 @@ impl Commits<'_> {
         if let Some(latest) = snapshots.last() {
             self.out
                 .notices
-                .extend(new.self_comparison(self.revision, latest)?);
-            self.out.notices.extend(new.moved_into(latest)?);
+                .extend(new.notice_if_compared_with_itself(self.revision, latest)?);
+            self.out.notices.extend(new.notice_if_moved_into(latest)?);
         }
         let exists = snapshots
             .iter()
@@ -185,7 +189,7 @@ impl Commits<'_> {
         let paths = version_name::lower_versions((&new.path, name(&new.path)), files);
         let on_disk = |path: &Path| {
             new.repository
-                .shown(path)
+                .display_path(path)
                 .filter(|_| new.snapshot.is_none())
         };
         let in_tree = |path: &Path| on_disk(path).unwrap_or_else(|| path.to_owned());
@@ -268,7 +272,7 @@ impl Commits<'_> {
             let mut next = self.new.clone();
             (next.path, next.snapshot) = (path.to_owned(), Some(new.clone()));
             let files = last.files().cloned().unwrap_or_default();
-            for change in next.changed_elsewhere(old, &files, self.context)? {
+            for change in next.changed_submodules_and_links(old, &files, self.context)? {
                 self.out.changes.push(FileChange {
                     existing: Some(Arc::clone(&last.version)),
                     ..change

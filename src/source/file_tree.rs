@@ -79,7 +79,7 @@ impl FileTree {
         let in_work_tree = self
             .snapshot()
             .filter(|it| it.is_index())
-            .and_then(|it| it.repository.shown(path));
+            .and_then(|it| it.repository.display_path(path));
         in_work_tree.map_or_else(|| self.origin(path), |path| Origin::from(&*path))
     }
 }

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use super::argument::{Revision, Source};
 use super::context::Context;
 use super::existing::{self, Proposed};
-use super::git::Tracked;
+use super::git::TrackedPath;
 use super::input::{Content, History, Input};
 use super::inputs::Inputs;
 use super::resolve::{Plan, in_git};
@@ -273,7 +273,7 @@ fn other_changes(
         if let Some((new, snapshots)) = found
             && let Some(old) = snapshots.last()
         {
-            changes.extend(new.changed_elsewhere(
+            changes.extend(new.changed_submodules_and_links(
                 old,
                 &files.cloned().unwrap_or_default(),
                 context,
@@ -317,7 +317,7 @@ fn history(
         .filter(|_| is_gone && existed)
         .and_then(Source::bare_revision)
     {
-        match Tracked::find(source, &context.repositories)?.moved_away(revision)? {
+        match TrackedPath::find(source, &context.repositories)?.help_if_moved_away(revision)? {
             Some(help) => input.content = Err(vec![input.errors()[0].clone().help(help)]),
             None if extent == Extent::Roots => {}
             None => input.clear(),

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use super::argument::{Revision, Source};
 use super::context::Context;
-use super::git::{Repositories, Tracked};
+use super::git::{Repositories, TrackedPath};
 use super::input::{History, Input};
 use super::reader::Reader;
 use super::{disk, registry};
@@ -35,7 +35,7 @@ fn try_read(context: &Context<'_>, source: &Source) -> Result<History> {
             registry::fetch(context, locator, Some(Strategy::FullTransitive), None)?
         }
         Source::Git { is_tree, .. } => {
-            let found = Tracked::find(source, &context.repositories)?;
+            let found = TrackedPath::find(source, &context.repositories)?;
             match &found.snapshot {
                 Some(snapshot) if !snapshot.contains(&found.path)? => {
                     Input::unreadable(snapshot.origin(&found.path), snapshot.missing(&found.path))
@@ -52,13 +52,13 @@ fn is_left_out(path: &Path, repositories: &Repositories) -> Result<bool> {
     let found = if disk::exists(path)? {
         None
     } else {
-        repositories.around(path)?
+        repositories.try_locate(path)?
     };
     let Some((repository, path)) = found else {
         return Ok(false);
     };
     Ok(repository
-        .left_out()?
+        .left_out_files()?
         .iter()
         .any(|file| Path::new(file).starts_with(&path)))
 }

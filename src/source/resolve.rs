@@ -7,12 +7,14 @@ use itertools::Itertools;
 use super::argument::{GitPath, Revision, Source};
 use super::avro_changes::AvroChanges;
 use super::context::Context;
-use super::git::{Base, Changed, Repositories, Snapshot, Tracked};
+use super::git::{
+    ChangedPath, CheckedRevision, ComparisonBase, Repositories, Snapshot, TrackedPath,
+};
 use super::paths::{is_avro, is_proto, repository_top};
 use crate::model::{ErrorKind, FileChange, InputError, Result};
 
 /// A source in git, and the commits that it is compared with.
-type InGit = (Tracked, Vec<Snapshot>);
+type InGit = (TrackedPath, Vec<Snapshot>);
 
 /// The sources of a check.
 #[derive(Default)]
@@ -81,7 +83,7 @@ impl Plan {
         for source in &mut self.against {
             if let Some((repository, path)) = source
                 .path()
-                .map_or(Ok(None), |path| repositories.around(path))?
+                .map_or(Ok(None), |path| repositories.try_locate(path))?
                 && Snapshot::of_index(&repository)?.exists(&path)?
             {
                 *source = source.at_revision(&Revision::Index);
@@ -114,7 +116,12 @@ impl Plan {
         let repository = repositories.open(around.unwrap_or(&home(context)))?;
         // With pre-commit, a branch that is not checked out can be pushed.
         let pushed = inputs.environment.get("PRE_COMMIT_TO_REF");
-        let base = Base::find(&repository, named.or(pushed), named.is_some())?;
+        let checked = match (named, pushed) {
+            (Some(name), _) => CheckedRevision::Named(name),
+            (None, Some(name)) => CheckedRevision::Pushed(name),
+            (None, None) => CheckedRevision::WorkTree,
+        };
+        let base = ComparisonBase::find(&repository, checked)?;
         if let Some(pushed) = pushed.map(|name| Revision::Commit(name.to_owned())) {
             self.proposed = self
                 .proposed
@@ -153,7 +160,7 @@ impl Plan {
                 Source::Git { revision, .. } => {
                     let path = directory
                         .repository
-                        .on_disk(&file)
+                        .path_on_disk(&file)
                         .map_or(GitPath::FromTop(file), GitPath::OnDisk);
                     Source::Git {
                         revision: revision.clone(),
@@ -161,7 +168,7 @@ impl Plan {
                         is_tree: false,
                     }
                 }
-                _ => Source::Path(directory.repository.shown(&file).unwrap_or(file)),
+                _ => Source::Path(directory.repository.display_path(&file).unwrap_or(file)),
             }));
         Ok(())
     }
@@ -177,7 +184,7 @@ impl Plan {
         match in_git(context, source, &self.against) {
             Ok((directory, snapshots)) => {
                 let mut has_avro = directory.all_files()?.below(&directory.path).any(is_avro);
-                let is_inside = |it: &Changed| {
+                let is_inside = |it: &ChangedPath| {
                     is_avro(&it.path) && Path::new(&it.path).starts_with(&directory.path)
                 };
                 for old in &snapshots {
@@ -195,7 +202,10 @@ impl Plan {
 
 /// Finds a source in git, with the commits of the revisions that follow it. For a directory on disk, git starts to list them.
 pub(super) fn in_git(context: &Context<'_>, source: &Source, against: &[Source]) -> Result<InGit> {
-    let (found, mut snapshots) = (Tracked::find(source, &context.repositories)?, Vec::new());
+    let (found, mut snapshots) = (
+        TrackedPath::find(source, &context.repositories)?,
+        Vec::new(),
+    );
     for revision in against.iter().filter_map(Source::bare_revision) {
         snapshots.extend(found.history(revision, &mut Vec::new())?);
     }
@@ -209,7 +219,7 @@ pub(super) fn in_git(context: &Context<'_>, source: &Source, against: &[Source])
 }
 
 /// Whether a directory has `.proto` files, or had them in any of the commits.
-fn has_sources(directory: &Tracked, snapshots: &[Snapshot]) -> Result<bool> {
+fn has_sources(directory: &TrackedPath, snapshots: &[Snapshot]) -> Result<bool> {
     for snapshot in [directory.snapshot.as_ref()]
         .into_iter()
         .chain(snapshots.iter().map(Some))
@@ -239,7 +249,10 @@ fn whole_repository(context: &Context<'_>) -> Result<Source> {
         return Err(usage(source, "no schema to check").help(help));
     }
     let home = home(context);
-    let top = context.repositories.open(&home)?.shown(Path::new(""));
+    let top = context
+        .repositories
+        .open(&home)?
+        .display_path(Path::new(""));
     top.map(Source::Path).ok_or_else(|| {
         usage(&Source::Path(home), "a bare repository has no working tree")
             .help("name the schemas to check: `protoward check git:REF:PATH --against git:REF`")

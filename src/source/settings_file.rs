@@ -99,7 +99,7 @@ impl SettingsFile {
 
 /// The content of a file in the index, if it is there.
 fn read_staged(path: &Path, environment: &Environment) -> Result<Option<Vec<u8>>> {
-    let Some((repository, inside)) = Repositories::new(environment).around(path)? else {
+    let Some((repository, inside)) = Repositories::new(environment).try_locate(path)? else {
         return Ok(None);
     };
     let index = Snapshot::of_index(&repository)?;

@@ -13,16 +13,32 @@ use crate::source::disk;
 
 /// What the proposed schemas are compared with.
 #[derive(Debug)]
-pub struct Base {
+pub struct ComparisonBase {
     /// A tag, or the start of an id. `None` if everything is new.
     pub commit: Option<String>,
     /// The commit and why it was chosen: `71aa48a, where this branch left origin/main`.
     pub description: String,
 }
 
-impl Base {
-    /// Finds the base of a commit, or else of the work tree. `is_named` says whether the user named the commit.
-    pub fn find(repository: &Repository, checked: Option<&str>, is_named: bool) -> Result<Self> {
+/// Where the proposed schemas are.
+#[derive(Clone, Copy)]
+pub enum CheckedRevision<'a> {
+    /// In the work tree or the index, on top of `HEAD`.
+    WorkTree,
+    /// In a commit that the user named.
+    Named(&'a str),
+    /// In the commit that pre-commit is about to push.
+    Pushed(&'a str),
+}
+
+impl ComparisonBase {
+    /// Finds the base of a commit, or else of the work tree.
+    pub fn find(repository: &Repository, checked: CheckedRevision<'_>) -> Result<Self> {
+        let is_named = matches!(checked, CheckedRevision::Named(_));
+        let checked = match checked {
+            CheckedRevision::WorkTree => None,
+            CheckedRevision::Named(name) | CheckedRevision::Pushed(name) => Some(name),
+        };
         repository.prefetch();
         if checked.is_none() && repository.commit("HEAD")?.is_none() && repository.is_unborn()? {
             return Ok(Self::nothing("the repository has no commit yet"));
@@ -64,14 +80,14 @@ impl Base {
 }
 
 /// The base of a tag, which is usually a release. The previous one may be on another branch.
-fn previous_release(repository: &Repository, tag: &str, head: &str) -> Result<Base> {
+fn previous_release(repository: &Repository, tag: &str, head: &str) -> Result<ComparisonBase> {
     // Some projects publish each release as a commit without a parent.
     if is_first(repository, head)?
         && repository
             .output(&["tag", "--no-contains", head])?
             .is_empty()
     {
-        return Ok(Base::nothing("this is the first commit"));
+        return Ok(ComparisonBase::nothing("this is the first commit"));
     }
     let Some(current) = Release::parse(tag) else {
         let message =
@@ -89,7 +105,7 @@ fn previous_release(repository: &Repository, tag: &str, head: &str) -> Result<Ba
         repository.output(&["tag", "--format=%(refname:strip=2)", "--contains", &tagged])?;
     let is_alias = |other: &str| tag.starts_with(other) && later.lines().any(|it| it == other);
     if let Some(previous) = current.previous(tags.lines().filter(|it| !is_alias(it))) {
-        return Ok(Base::at(previous.tag, "the previous release"));
+        return Ok(ComparisonBase::at(previous.tag, "the previous release"));
     }
     let name_it =
         "or name it with `--against git:TAG`; for the first release, use `--against git:HEAD`";
@@ -138,7 +154,7 @@ struct Branch<'r> {
 }
 
 impl Branch<'_> {
-    fn base(&self, checked: Option<&str>, is_named: bool) -> Result<Base> {
+    fn base(&self, checked: Option<&str>, is_named: bool) -> Result<ComparisonBase> {
         let Self {
             repository, head, ..
         } = self;
@@ -160,7 +176,7 @@ impl Branch<'_> {
             );
         };
         if base != *head {
-            return Ok(Base::at(
+            return Ok(ComparisonBase::at(
                 &repository.short(&base)?,
                 &format!("where this branch left {from}"),
             ));
@@ -178,7 +194,7 @@ impl Branch<'_> {
     }
 
     /// The base if the branch has no commits of its own. The default branch never has any in CI, where it has just been pushed.
-    fn without_commits(&self, target: Option<&str>) -> Result<Base> {
+    fn without_commits(&self, target: Option<&str>) -> Result<ComparisonBase> {
         let Self {
             repository,
             head,
@@ -186,21 +202,24 @@ impl Branch<'_> {
             ..
         } = self;
         if !repository.environment.is_ci() {
-            return Ok(Base::at(&repository.short(head)?, "the last commit"));
+            return Ok(ComparisonBase::at(
+                &repository.short(head)?,
+                "the last commit",
+            ));
         }
         if build
             .branch
             .as_deref()
             .is_some_and(|branch| Some(branch) != target)
         {
-            return Ok(Base::at(
+            return Ok(ComparisonBase::at(
                 &repository.short(head)?,
                 "because this branch has no commit of its own",
             ));
         }
         let Some(before) = &build.commit_before else {
             if is_first(repository, head)? {
-                return Ok(Base::nothing("this is the first commit"));
+                return Ok(ComparisonBase::nothing("this is the first commit"));
             }
             let help = "if each push is one commit, use `--against git:HEAD~1`; for a release, name the previous tag";
             return Err(repository
@@ -216,7 +235,7 @@ impl Branch<'_> {
             return Err(repository.no_revision(message).help(help));
         }
         let why = format!("{} before this push", target.unwrap_or("the branch"));
-        Ok(Base::at(&repository.short(before)?, &why))
+        Ok(ComparisonBase::at(&repository.short(before)?, &why))
     }
 
     /// The branch that changes are merged into, without the name of the remote.

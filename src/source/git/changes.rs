@@ -12,7 +12,7 @@ use super::snapshot::Snapshot;
 use crate::model::{OldNew, Result};
 
 /// A path that may differ. Git also lists files that were only touched.
-pub struct Changed {
+pub struct ChangedPath {
     pub path: String,
     /// What is there. `None` if nothing is.
     pub kinds: OldNew<Option<EntryKind>>,
@@ -20,7 +20,7 @@ pub struct Changed {
     pub ids: OldNew<String>,
 }
 
-impl Changed {
+impl ChangedPath {
     /// Decodes what `--raw --no-renames -z` prints: `:MODE MODE ID ID STATUS`, and then the path.
     pub(super) fn parse(facts: &str, path: &str) -> Option<Self> {
         let [old_mode, new_mode, old, new, _] = facts
@@ -41,7 +41,7 @@ impl Changed {
     }
 
     /// Whether it is a link or a submodule, or was one.
-    pub fn leads_elsewhere(&self) -> bool {
+    pub fn involves_link_or_submodule(&self) -> bool {
         [self.kinds.old, self.kinds.new]
             .into_iter()
             .flatten()
@@ -67,7 +67,7 @@ impl Snapshot {
     }
 
     /// What `git diff` lists.
-    pub fn diff(&self, new: Option<&Self>) -> Result<Vec<Changed>> {
+    pub fn diff(&self, new: Option<&Self>) -> Result<Vec<ChangedPath>> {
         // Git prints nothing until it has compared everything, so only a listing shows in time that there are billions of files.
         for snapshot in std::iter::once(self).chain(new) {
             self.repository.files(Some(snapshot))?;
@@ -90,7 +90,7 @@ impl Snapshot {
         Ok(output
             .split('\0')
             .tuples()
-            .filter_map(|(facts, path)| Changed::parse(facts, path))
+            .filter_map(|(facts, path)| ChangedPath::parse(facts, path))
             .collect())
     }
 

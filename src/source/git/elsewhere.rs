@@ -5,11 +5,11 @@ use std::path::{Path, PathBuf};
 
 use foldhash::HashSet;
 
-use super::changes::Changed;
+use super::changes::ChangedPath;
 use super::fetch::quote;
 use super::objects::EntryKind;
 use super::snapshot::Snapshot;
-use super::tracked::Tracked;
+use super::tracked::TrackedPath;
 use crate::model::{FileChange, OldNew, Result};
 use crate::protobuf::FileSet;
 use crate::protobuf::rules::not_compared;
@@ -22,9 +22,9 @@ use crate::source::paths::{is_proto, is_schema, with_slashes};
 type Change = Result<Option<FileChange>>;
 type Changes = Result<Vec<FileChange>>;
 
-impl Tracked {
+impl TrackedPath {
     /// The changes since a commit that a comparison of this path misses. `files` are the sources that were read from it.
-    pub fn changed_elsewhere(
+    pub fn changed_submodules_and_links(
         &self,
         old: &Snapshot,
         files: &FileSet,
@@ -34,7 +34,7 @@ impl Tracked {
         for changed in old
             .diff(self.snapshot.as_ref())?
             .into_iter()
-            .filter(Changed::leads_elsewhere)
+            .filter(ChangedPath::involves_link_or_submodule)
         {
             let path = Path::new(&changed.path);
             let change = match changed.kinds.old {
@@ -56,7 +56,7 @@ impl Tracked {
     }
 
     /// A submodule matters if it is in this directory, or provides imports.
-    fn submodule(&self, changed: &Changed, files: &FileSet, context: &Context<'_>) -> Change {
+    fn submodule(&self, changed: &ChangedPath, files: &FileSet, context: &Context<'_>) -> Change {
         let repositories = &context.repositories;
         let (path, top) = (
             &changed.path,
@@ -66,21 +66,21 @@ impl Tracked {
         let (mut ids, mut is_known) = (changed.ids.clone(), false);
         let mut read = files
             .origins()
-            .filter_map(|file| self.repository.inside(Path::new(file.path())));
+            .filter_map(|file| self.repository.path_from_top(Path::new(file.path())));
         let mut has_imports =
             imports().any(|it| it.is_missing) || read.any(|it| it.starts_with(path));
-        if let Some(submodule) = repositories.with_top(&top)?
+        if let Some(submodule) = repositories.open_at_top(&top)?
             && submodule.commit(&ids.old)?.is_some()
             && (self.snapshot.is_none() || submodule.commit(&ids.new)?.is_some())
         {
-            let mut new = Self::at(&GitPath::OnDisk(top.clone()), None, repositories)?;
+            let mut new = Self::in_work_tree(&GitPath::OnDisk(top.clone()), None, repositories)?;
             match self.snapshot {
                 Some(_) => new.snapshot = Some(submodule.snapshot(&ids.new, &ids.new)?),
                 None => ids.new = submodule.commit("HEAD")?.unwrap_or_default(),
             }
             let old = submodule.snapshot(&ids.old, &ids.old)?;
             if new
-                .differing(&old, MaxSize::default(), |file| is_schema(file))?
+                .differing_files(&old, MaxSize::default(), |file| is_schema(file))?
                 .is_empty()
             {
                 return Ok(None);
@@ -122,7 +122,7 @@ impl Tracked {
         let repository = &self.repository;
         let on_disk = || {
             Ok(disk::real(&repository.directory().join(link))?
-                .and_then(|it| repository.inside(&it)))
+                .and_then(|it| repository.path_from_top(&it)))
         };
         let Some(was) = old.real(link)? else {
             return Ok(None);

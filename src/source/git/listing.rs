@@ -89,7 +89,7 @@ impl Repository {
     }
 
     /// The files that a sparse checkout leaves out.
-    pub fn left_out(&self) -> Result<HashSet<String>> {
+    pub fn left_out_files(&self) -> Result<HashSet<String>> {
         if !disk::exists(&self.git_dir.join("info/sparse-checkout"))? {
             return Ok(HashSet::default());
         }
@@ -108,7 +108,7 @@ impl Repository {
 
     fn read_sources(&self) -> Result<FileIndex> {
         let top = self.directory();
-        let (listed, mut left_out) = (self.files(None)?, self.left_out()?);
+        let (listed, mut left_out) = (self.files(None)?, self.left_out_files()?);
         let (mut files, mut links, mut not_utf8) = (Vec::new(), Vec::new(), Vec::new());
         let paths: Vec<&str> = listed.paths().filter(|path| is_schema(path)).collect();
         let with_type = |path| (path, disk::file_type(&top.join(path)).map_err(Box::new));
@@ -182,7 +182,7 @@ impl Snapshot {
     /// The path in the repository for a directory on disk. `None` if only the disk has its files: if it is outside, in a submodule,
     /// or ignored, as downloaded dependencies are.
     pub fn tracked_directory(&self, on_disk: &Path) -> Result<Option<PathBuf>> {
-        let Some(path) = self.repository.inside(on_disk) else {
+        let Some(path) = self.repository.path_from_top(on_disk) else {
             return Ok(None);
         };
         let is_ignored = !self.exists(&path)?

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::rc::Rc;
 
-use super::changes::Changed;
+use super::changes::ChangedPath;
 use super::objects::EntryKind;
 use super::repository::Repository;
 use crate::model::{ErrorKind, Result};
@@ -20,7 +20,7 @@ const MAX_BYTES: usize = 64 << 20;
 const MAX_PATHS: usize = 200;
 
 /// The text of a file before a commit changed it.
-pub struct Replaced {
+pub struct EarlierText {
     /// The path that the file has today.
     pub file: Rc<str>,
     /// The start of the id of the commit.
@@ -45,7 +45,7 @@ impl Repository {
         self: &Rc<Self>,
         commit: &str,
         paths: &[&str],
-    ) -> Result<Vec<Replaced>> {
+    ) -> Result<Vec<EarlierText>> {
         let followed = |path: &&str| {
             (
                 (*path).to_owned(),
@@ -78,7 +78,7 @@ struct Log<'r> {
     repository: &'r Rc<Repository>,
     /// The commits to start at.
     open: Vec<(String, Files)>,
-    found: Vec<Replaced>,
+    found: Vec<EarlierText>,
     bytes: usize,
 }
 
@@ -111,7 +111,7 @@ impl Log<'_> {
             if !part.trim_start().starts_with(':') {
                 ids = part.split_whitespace().collect();
             } else if let (Some(change), [commit, parent, ..]) = (
-                parts.next().and_then(|it| Changed::parse(part, it)),
+                parts.next().and_then(|it| ChangedPath::parse(part, it)),
                 &ids[..],
             ) {
                 self.add(change, [commit, parent], &mut files)?;
@@ -122,11 +122,11 @@ impl Log<'_> {
 
     fn add(
         &mut self,
-        changed: Changed,
+        changed: ChangedPath,
         [commit, parent]: [&str; 2],
         files: &mut Files,
     ) -> Result<()> {
-        let Changed { path, kinds, ids } = changed;
+        let ChangedPath { path, kinds, ids } = changed;
         let (repository, Some(mut file)) = (self.repository, files.remove(&path)) else {
             return Ok(());
         };
@@ -151,7 +151,7 @@ impl Log<'_> {
         }
         let text = repository.object(&id, || repository.origin(), MaxSize::default())?;
         (self.bytes, file.versions) = (self.bytes + text.len(), file.versions + 1);
-        self.found.push(Replaced {
+        self.found.push(EarlierText {
             file: Rc::clone(&file.today),
             commit: format!("{commit:.7}"),
             text,

@@ -26,8 +26,8 @@ mod elsewhere;
 mod log;
 mod base;
 
-pub(super) use base::Base;
-pub(super) use changes::Changed;
+pub(super) use base::{CheckedRevision, ComparisonBase};
+pub(super) use changes::ChangedPath;
 pub(super) use repository::{Repositories, Repository};
 pub(super) use snapshot::Snapshot;
-pub(super) use tracked::Tracked;
+pub(super) use tracked::TrackedPath;

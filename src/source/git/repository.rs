@@ -84,7 +84,7 @@ impl Repositories {
                 .find(|above| above.is_dir())
                 .unwrap_or(Path::new(".")),
         )?;
-        let inside = repository.inside(&absolute).ok_or_else(|| {
+        let inside = repository.path_from_top(&absolute).ok_or_else(|| {
             InputError::new(
                 ErrorKind::NoRepository,
                 &Origin::from(&**path),
@@ -96,7 +96,7 @@ impl Repositories {
     }
 
     /// Like [`Self::locate`], for a path on disk that can also be read without git.
-    pub fn around(&self, path: &Path) -> Result<Option<(Rc<Repository>, PathBuf)>> {
+    pub fn try_locate(&self, path: &Path) -> Result<Option<(Rc<Repository>, PathBuf)>> {
         match self.locate(&GitPath::OnDisk(path.to_owned())) {
             Err(error) if error.kind == ErrorKind::NoRepository => Ok(None),
             found => found.map(Some),
@@ -104,9 +104,9 @@ impl Repositories {
     }
 
     /// The repository whose work tree starts at a directory.
-    pub fn with_top(&self, top: &Path) -> Result<Option<Rc<Repository>>> {
+    pub fn open_at_top(&self, top: &Path) -> Result<Option<Rc<Repository>>> {
         let found = if disk::exists(&top.join(".git"))? {
-            self.around(top)?
+            self.try_locate(top)?
         } else {
             None
         };
@@ -182,22 +182,22 @@ pub struct Repository {
 
 impl Repository {
     /// Where the work tree has a file.
-    pub fn on_disk(&self, path: &Path) -> Option<PathBuf> {
+    pub fn path_on_disk(&self, path: &Path) -> Option<PathBuf> {
         Some(self.top.as_ref()?.join(path))
     }
 
     /// Like [`Self::on_disk`], but relative to the working directory.
-    pub fn shown(&self, path: &Path) -> Option<PathBuf> {
-        Some(relative_to_here(&self.on_disk(path)?))
+    pub fn display_path(&self, path: &Path) -> Option<PathBuf> {
+        Some(relative_to_here(&self.path_on_disk(path)?))
     }
 
     /// Like [`Self::shown`], for a report.
     pub fn origin_on_disk(&self, path: &Path) -> Origin {
-        Origin::from(self.shown(path).as_deref().unwrap_or(path))
+        Origin::from(self.display_path(path).as_deref().unwrap_or(path))
     }
 
     /// Converts a path on disk to a path in the repository.
-    pub fn inside(&self, path: &Path) -> Option<PathBuf> {
+    pub fn path_from_top(&self, path: &Path) -> Option<PathBuf> {
         path_below(self.top.as_ref()?, path)
     }
 
@@ -207,8 +207,8 @@ impl Repository {
     }
 
     /// Whether there is a work tree, and a path does not exist in it.
-    pub fn lacks(&self, path: &Path) -> Result<bool> {
-        self.on_disk(path)
+    pub fn work_tree_lacks(&self, path: &Path) -> Result<bool> {
+        self.path_on_disk(path)
             .map_or(Ok(false), |path| Ok(!disk::exists(&path)?))
     }
 

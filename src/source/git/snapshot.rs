@@ -210,7 +210,7 @@ impl Snapshot {
                     }
                     let mut target = PathBuf::from(String::from_utf8_lossy(&target).into_owned());
                     if target.has_root() {
-                        let Some(inside) = self.repository.inside(&target) else {
+                        let Some(inside) = self.repository.path_from_top(&target) else {
                             return Ok(None);
                         };
                         (target, folders, real) = (inside, vec![top.clone()], PathBuf::new());

@@ -18,7 +18,7 @@ use crate::source::paths::{is_proto, is_schema, with_slashes};
 
 /// A file or directory in a repository. It may not exist.
 #[derive(Clone)]
-pub struct Tracked {
+pub struct TrackedPath {
     pub repository: Rc<Repository>,
     /// From the top of the repository.
     pub path: PathBuf,
@@ -28,7 +28,7 @@ pub struct Tracked {
     checked: Option<String>,
 }
 
-impl Tracked {
+impl TrackedPath {
     /// Finds a proposed schema. Fails unless the source has a path, and names at most one commit.
     pub fn find(source: &Source, repositories: &Repositories) -> Result<Self> {
         let error = |message: &str| InputError::new(ErrorKind::Usage, &source.origin(), message);
@@ -45,7 +45,7 @@ impl Tracked {
                 ));
             }
         };
-        let found = Self::at(path, Some(source), repositories)?;
+        let found = Self::in_work_tree(path, Some(source), repositories)?;
         let Some(revision) = revision else {
             return Ok(found);
         };
@@ -69,7 +69,7 @@ impl Tracked {
     }
 
     /// A path in the work tree, whose versions are compared with `proposed`.
-    pub fn at(
+    pub fn in_work_tree(
         path: &GitPath,
         proposed: Option<&Source>,
         repositories: &Repositories,
@@ -109,13 +109,13 @@ impl Tracked {
     }
 
     /// The wanted files in the whole repository that were edited, added or deleted since a commit.
-    pub fn differing(
+    pub fn differing_files(
         &self,
         old: &Snapshot,
         max_size: MaxSize,
         is_wanted: impl Fn(&Path) -> bool,
     ) -> Result<BTreeSet<PathBuf>> {
-        let (mut found, left_out) = (BTreeSet::new(), self.repository.left_out()?);
+        let (mut found, left_out) = (BTreeSet::new(), self.repository.left_out_files()?);
         for file in old
             .changed_in(self.snapshot.as_ref())?
             .iter()
@@ -164,7 +164,7 @@ impl Tracked {
     }
 
     /// The help if a source was moved away from here since a revision. It must not count as deleted, which can pass.
-    pub fn moved_away(&self, revision: &Revision) -> Result<Option<String>> {
+    pub fn help_if_moved_away(&self, revision: &Revision) -> Result<Option<String>> {
         let Some(old) = self.history(revision, &mut Vec::new())?.pop() else {
             return Ok(None);
         };
@@ -182,7 +182,7 @@ impl Tracked {
     }
 
     /// A notice if a source may have been moved into this directory, whose old version lacks it.
-    pub fn moved_into(&self, old: &Snapshot) -> Result<Option<String>> {
+    pub fn notice_if_moved_into(&self, old: &Snapshot) -> Result<Option<String>> {
         let (directory, new) = (&self.path, self.snapshot.as_ref());
         if directory.as_os_str().is_empty() || !old.is_dir(directory)? {
             return Ok(None);
@@ -190,7 +190,10 @@ impl Tracked {
         let changed = old.diff(new)?;
         let (files, mut deleted) = (changed.iter().map(|it| Path::new(&it.path)), HashMap::new());
         for file in files.filter(|it| is_proto(it) && !it.starts_with(directory)) {
-            if new.map_or_else(|| old.repository.lacks(file), |new| Ok(!new.exists(file)?))? {
+            if new.map_or_else(
+                || old.repository.work_tree_lacks(file),
+                |new| Ok(!new.exists(file)?),
+            )? {
                 deleted.insert(file.file_name(), file.display());
             }
         }
@@ -208,7 +211,7 @@ impl Tracked {
     }
 
     /// A notice if the latest version in a revision turns out to be the checked commit, which always passes.
-    pub fn self_comparison(
+    pub fn notice_if_compared_with_itself(
         &self,
         revision: &Revision,
         latest: &Snapshot,

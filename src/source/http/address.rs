@@ -6,7 +6,7 @@ use percent_encoding::percent_decode_str;
 use ureq::http::Uri;
 use ureq::http::uri::Authority;
 
-use super::failure::Failure;
+use super::failure::RequestFailure;
 use crate::source::environment::Environment;
 
 /// What differs between the interfaces of registries.
@@ -59,11 +59,11 @@ impl Address {
         api: &'static Api,
         option: Option<&str>,
         environment: &Environment,
-    ) -> Result<Self, Failure> {
+    ) -> Result<Self, RequestFailure> {
         let [address, user_info, token] = api
             .variables
             .map(|name| environment.get(name).map(str::trim));
-        let fail = |message| Failure::new(message, api.address_help);
+        let fail = |message| RequestFailure::new(message, api.address_help);
         let address = option
             .or(address)
             .ok_or_else(|| fail("the address of the registry is not set"))?;

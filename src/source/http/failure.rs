@@ -4,7 +4,7 @@ use crate::model::{ErrorKind, InputError, Origin};
 
 /// A request that failed, or could not be made.
 #[derive(Clone, Debug)]
-pub struct Failure {
+pub struct RequestFailure {
     /// The HTTP status, if the server answered with an error.
     pub status: Option<u16>,
     /// The `error_code` in an answer of Confluent's interface.
@@ -15,7 +15,7 @@ pub struct Failure {
     pub(super) help: String,
 }
 
-impl Failure {
+impl RequestFailure {
     pub fn new(why: impl Into<String>, help: impl Into<String>) -> Self {
         Self {
             status: None,
@@ -34,7 +34,7 @@ impl Failure {
     }
 
     /// Says what else helps if the credentials do not allow the request.
-    pub fn if_denied(self, help: &str) -> Self {
+    pub fn with_help_if_denied(self, help: &str) -> Self {
         let is_denied = matches!(self.status, Some(401 | 403));
         if is_denied {
             Self {
@@ -47,7 +47,7 @@ impl Failure {
     }
 
     /// The error of the source that needed the answer.
-    pub fn at(self, input: &Origin) -> InputError {
+    pub fn into_input_error(self, input: &Origin) -> InputError {
         let request = self
             .url
             .map(|url| format!("cannot read {url}: "))
@@ -57,15 +57,15 @@ impl Failure {
 }
 
 /// For requests that may ask for something that does not exist.
-pub trait Optional<T> {
+pub trait OptionalAnswer<T> {
     /// `None` if the server answered with one of these statuses.
-    fn unless(self, statuses: &[u16]) -> Result<Option<T>, Failure>;
+    fn none_if_status(self, statuses: &[u16]) -> Result<Option<T>, RequestFailure>;
 }
 
-impl<T> Optional<T> for Result<T, Failure> {
-    fn unless(self, statuses: &[u16]) -> Result<Option<T>, Failure> {
+impl<T> OptionalAnswer<T> for Result<T, RequestFailure> {
+    fn none_if_status(self, statuses: &[u16]) -> Result<Option<T>, RequestFailure> {
         match self {
-            Err(Failure {
+            Err(RequestFailure {
                 status: Some(status),
                 ..
             }) if statuses.contains(&status) => Ok(None),

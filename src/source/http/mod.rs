@@ -14,7 +14,7 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use address::{Address, CONFLUENT, PULSAR};
-pub(super) use failure::{Failure, Optional};
+pub(super) use failure::{OptionalAnswer, RequestFailure};
 pub(super) use server::{Server, encode};
 
 use super::environment::Environment;
@@ -29,7 +29,7 @@ pub struct Registries {
     pub client_cert: Vec<PathBuf>,
     /// How long one request may take. By default, 30 seconds.
     pub timeout: Option<Duration>,
-    pub(crate) servers: Arc<[OnceLock<Result<Server, Failure>>; 2]>,
+    pub(crate) servers: Arc<[OnceLock<Result<Server, RequestFailure>>; 2]>,
 }
 
 impl Registries {
@@ -38,7 +38,7 @@ impl Registries {
         &self,
         locator: &Locator,
         environment: &Environment,
-    ) -> Result<&Server, Failure> {
+    ) -> Result<&Server, RequestFailure> {
         let [pulsar, confluent] = &*self.servers;
         let (server, api) = if matches!(locator, Locator::Topic(_)) {
             (pulsar, &PULSAR)
@@ -54,7 +54,10 @@ impl Registries {
                 timeout,
             ))
         };
-        server.get_or_init(open).as_ref().map_err(Failure::clone)
+        server
+            .get_or_init(open)
+            .as_ref()
+            .map_err(RequestFailure::clone)
     }
 }
 

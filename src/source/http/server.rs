@@ -19,7 +19,7 @@ use ureq::tls::TlsConfig;
 use ureq::{Agent, Error};
 
 use super::address::Address;
-use super::failure::Failure;
+use super::failure::RequestFailure;
 use crate::parallel::REQUESTS;
 use crate::wording;
 
@@ -41,7 +41,7 @@ const CLOSED: [ErrorKind; 4] = [
     UnexpectedEof,
 ];
 
-type Answer = Result<Vec<u8>, Failure>;
+type Answer = Result<Vec<u8>, RequestFailure>;
 type Reply = Response<Vec<u8>>;
 
 /// A registry. Its connections stay open, and several threads can use it at once.
@@ -83,12 +83,12 @@ impl Server {
     }
 
     /// The JSON at a path. An empty answer is `null`.
-    pub fn get<T: DeserializeOwned>(&self, path: &str) -> Result<T, Failure> {
+    pub fn get<T: DeserializeOwned>(&self, path: &str) -> Result<T, RequestFailure> {
         self.parse(path, &self.fetch(path, None)?)
     }
 
     /// The same, but the server is asked only once.
-    pub fn get_shared<T: DeserializeOwned>(&self, path: &str) -> Result<T, Failure> {
+    pub fn get_shared<T: DeserializeOwned>(&self, path: &str) -> Result<T, RequestFailure> {
         let mut shared = self.shared.lock().unwrap_or_else(PoisonError::into_inner);
         let answer = Arc::clone(shared.entry(path.to_owned()).or_default());
         drop(shared);
@@ -97,12 +97,16 @@ impl Server {
             answer
                 .get_or_init(|| self.fetch(path, None))
                 .as_ref()
-                .map_err(Failure::clone)?,
+                .map_err(RequestFailure::clone)?,
         )
     }
 
     /// Asks a question in JSON. It may be sent more than once.
-    pub fn post<T: DeserializeOwned>(&self, path: &str, question: &Value) -> Result<T, Failure> {
+    pub fn post<T: DeserializeOwned>(
+        &self,
+        path: &str,
+        question: &Value,
+    ) -> Result<T, RequestFailure> {
         self.parse(path, &self.fetch(path, Some(&question.to_string()))?)
     }
 
@@ -112,7 +116,7 @@ impl Server {
     }
 
     /// The failure for an answer that a registry would not give.
-    pub fn unexpected(&self, path: &str, why: &str) -> Failure {
+    pub fn unexpected(&self, path: &str, why: &str) -> RequestFailure {
         self.failure(
             path,
             &format!("this is not the answer of a registry: {why}"),
@@ -120,16 +124,16 @@ impl Server {
     }
 
     /// Unless more is known, the address may be wrong.
-    fn failure(&self, path: &str, why: &str) -> Failure {
+    fn failure(&self, path: &str, why: &str) -> RequestFailure {
         let Address { base, api, .. } = &self.address;
-        Failure {
+        RequestFailure {
             url: Some(format!("{base}{path}")),
-            ..Failure::new(self.quote(why), api.address_help)
+            ..RequestFailure::new(self.quote(why), api.address_help)
         }
     }
 
     /// Reads the JSON that was fetched from a path.
-    pub fn parse<T: DeserializeOwned>(&self, path: &str, body: &[u8]) -> Result<T, Failure> {
+    pub fn parse<T: DeserializeOwned>(&self, path: &str, body: &[u8]) -> Result<T, RequestFailure> {
         if body.trim_ascii_start().starts_with(b"<") {
             return Err(self.unexpected(path, "it is a web page, perhaps for logging in"));
         }
@@ -171,7 +175,7 @@ impl Server {
         path: &str,
         uri: &Uri,
         send: impl Fn() -> Result<Reply, Error>,
-    ) -> Result<Reply, Failure> {
+    ) -> Result<Reply, RequestFailure> {
         if self.unanswered.load(Relaxed) >= 2 * REQUESTS {
             return Err(self
                 .failure(path, "the server has stopped answering")
@@ -223,7 +227,7 @@ impl Server {
         ))
     }
 
-    fn no_answer(&self, path: &str, uri: &Uri, error: &Error) -> Failure {
+    fn no_answer(&self, path: &str, uri: &Uri, error: &Error) -> RequestFailure {
         let is_redirected = !self.address.base.starts_with(&origin(uri));
         let host = if is_redirected {
             format!("it redirects to {}: ", origin(uri))
@@ -255,7 +259,7 @@ impl Server {
     }
 
     /// The failure for an answer with an error status. Of its body, only the reason in JSON is shown, without a stack trace.
-    fn refusal(&self, path: &str, response: &Reply) -> Failure {
+    fn refusal(&self, path: &str, response: &Reply) -> RequestFailure {
         let is_small = response.body().len() < 1 << 20;
         let json: Value = is_small
             .then(|| serde_json::from_slice(response.body()).ok())
@@ -274,7 +278,7 @@ impl Server {
             |reason| format!("{status}: {reason}"),
         );
         let (status, code) = (Some(status.as_u16()), json["error_code"].as_u64());
-        Failure {
+        RequestFailure {
             status,
             code,
             ..self.failure(path, &why).help(help)

@@ -9,18 +9,19 @@ use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::sign::CertifiedKey;
 use ureq::tls::{Certificate, ClientCert, PrivateKey, TlsConfig};
 
-use super::failure::Failure;
+use super::failure::RequestFailure;
 use crate::source::disk;
 use crate::source::max_size::MaxSize;
 
 /// Trusts the system's certificates, or those in `SSL_CERT_FILE`. `client_cert` are PEM files with a certificate and its key.
-pub fn config(client_cert: &[PathBuf]) -> Result<TlsConfig, Failure> {
+pub fn config(client_cert: &[PathBuf]) -> Result<TlsConfig, RequestFailure> {
     let help = "name PEM files with the certificate and its unencrypted key: `--client-cert CERT --client-cert KEY`";
     let client = (!client_cert.is_empty())
         .then(|| read_client_cert(client_cert))
         .transpose();
-    let client = client
-        .map_err(|why| Failure::new(format!("cannot use the client certificate: {why}"), help))?;
+    let client = client.map_err(|why| {
+        RequestFailure::new(format!("cannot use the client certificate: {why}"), help)
+    })?;
     let trusted = rustls_native_certs::load_native_certs().certs;
     let config = TlsConfig::builder().unversioned_rustls_crypto_provider(Arc::new(provider()));
     Ok(config

@@ -68,7 +68,7 @@ fn around(context: &Context<'_>, tree: &FileTree, path: &Path) -> Result<(Rc<Avr
             path.to_owned(),
         ));
     }
-    if let Some((repository, inside)) = context.repositories.around(path)? {
+    if let Some((repository, inside)) = context.repositories.try_locate(path)? {
         let index = context.avro_in_git(&repository, None)?;
         if index.files.contains_key(&inside) {
             return Ok((index, inside));

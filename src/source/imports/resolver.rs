@@ -284,7 +284,7 @@ impl<'a> ImportResolver<'a> {
             && let Some(old) = self
                 .find_nearest(import, from, root)?
                 .filter(|old| old.tree == 0)
-            && snapshot.repository.lacks(Path::new(&*old.path))?
+            && snapshot.repository.work_tree_lacks(Path::new(&*old.path))?
         {
             return Ok(Some(old));
         }
@@ -379,7 +379,7 @@ impl<'a> ImportResolver<'a> {
         let on_disk = || {
             self.context
                 .repositories
-                .with_top(&self.trees[0].top)?
+                .open_at_top(&self.trees[0].top)?
                 .map(|it| it.sources())
                 .transpose()
         };
@@ -402,7 +402,11 @@ impl<'a> ImportResolver<'a> {
             matches!(self.index.get(), Some(Some(it)) if it.left_out.contains(&*file.path));
         let from_git = |git: &Snapshot| git.read(Path::new(&*file.path), max_size);
         let on_disk = match tree.files.snapshot() {
-            Some(snapshot) => match snapshot.repository.on_disk(&path).filter(|_| is_unchanged) {
+            Some(snapshot) => match snapshot
+                .repository
+                .path_on_disk(&path)
+                .filter(|_| is_unchanged)
+            {
                 Some(on_disk) => on_disk,
                 None => return Ok(SourceText::new(origin, from_git(snapshot)?)),
             },

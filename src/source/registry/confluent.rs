@@ -19,7 +19,7 @@ use crate::protobuf::rules::not_compared;
 use crate::pulsar::rules::registry_rejects;
 use crate::source::context::Context;
 use crate::source::file_tree::FileTree;
-use crate::source::http::{Failure, Optional, Server, encode};
+use crate::source::http::{OptionalAnswer, RequestFailure, Server, encode};
 use crate::source::imports::ImportResolver;
 use crate::source::input::{History, Input};
 use crate::source::locator::is_name;
@@ -77,7 +77,7 @@ impl Subject<'_> {
         strategy: Option<Strategy>,
         proposed: Option<&Input>,
     ) -> Result<History> {
-        let fail = |failure: Failure| failure.at(self.origin);
+        let fail = |failure: RequestFailure| failure.into_input_error(self.origin);
         let mut numbers = self.numbers().map_err(fail)?;
         if numbers.is_empty() {
             let all = subjects(self.server, "*").unwrap_or_default();
@@ -125,10 +125,10 @@ impl Subject<'_> {
     }
 
     /// The numbers of all versions. There are none if the subject does not exist.
-    fn numbers(&self) -> Result<BTreeSet<u64>, Failure> {
+    fn numbers(&self) -> Result<BTreeSet<u64>, RequestFailure> {
         let path = format!("/subjects/{}/versions", encode(self.name));
         match self.server.get::<BTreeSet<u64>>(&path) {
-            Err(Failure {
+            Err(RequestFailure {
                 status: Some(404),
                 code: Some(NO_SUBJECT),
                 ..
@@ -141,9 +141,9 @@ impl Subject<'_> {
     }
 
     /// The strategy of the subject, or else that of the registry.
-    fn policy(&self) -> Result<Strategy, Failure> {
+    fn policy(&self) -> Result<Strategy, RequestFailure> {
         let path = format!("/config/{}?defaultToGlobal=true", encode(self.name));
-        let level = || match self.server.get(&path).unless(&[404])? {
+        let level = || match self.server.get(&path).none_if_status(&[404])? {
             Some(Config {
                 compatibility_level: Some(level),
             }) => Ok(level),
@@ -153,8 +153,9 @@ impl Subject<'_> {
                 .compatibility_level
                 .unwrap_or_default()),
         };
-        let level = level()
-            .map_err(|it: Failure| it.if_denied("name the subject's strategy with `--strategy`"))?;
+        let level = level().map_err(|it: RequestFailure| {
+            it.with_help_if_denied("name the subject's strategy with `--strategy`")
+        })?;
         Strategy::from_str(
             if level == "NONE" {
                 "ALWAYS_COMPATIBLE"
@@ -186,7 +187,9 @@ impl Subject<'_> {
             let (server, own) = (self.server, self.name);
             let answers = parallel::request(batch, |it| (get(server, &it.0, it.1, own), it));
             for (answer, (subject, version)) in answers {
-                let Some((schema, length)) = answer.map_err(|it| it.at(self.origin))? else {
+                let Some((schema, length)) =
+                    answer.map_err(|it| it.into_input_error(self.origin))?
+                else {
                     continue;
                 };
                 size += length as u64;
@@ -248,7 +251,7 @@ impl Subject<'_> {
         proposed: &Input,
         latest: &Response,
         out: &mut History,
-    ) -> Result<Option<&str>, Failure> {
+    ) -> Result<Option<&str>, RequestFailure> {
         let Some((schema_type, text, imports)) = upload(proposed) else {
             return Ok(Some("it needs one `.proto` or `.avsc` file"));
         };
@@ -274,7 +277,7 @@ impl Subject<'_> {
         };
         // Apicurio only has the second path.
         let reasons = match post("")
-            .unless(&[404, 405])
+            .none_if_status(&[404, 405])
             .transpose()
             .unwrap_or_else(|| post("/latest"))
         {
@@ -285,15 +288,15 @@ impl Subject<'_> {
             Ok(Answer { messages, .. }) => {
                 self.server.quote(&messages.unwrap_or_default().join("; "))
             }
-            Err(Failure {
+            Err(RequestFailure {
                 status: Some(403), ..
             }) => return Ok(Some("the credentials do not allow that")),
-            Err(Failure {
+            Err(RequestFailure {
                 status: Some(422),
                 why,
                 ..
             }) if references.is_empty() => why,
-            Err(Failure {
+            Err(RequestFailure {
                 status: Some(422), ..
             }) => {
                 return Ok(Some("it cannot parse it with the old references"));
@@ -314,13 +317,13 @@ fn get(
     subject: &str,
     version: Option<u64>,
     own: &str,
-) -> Result<Fetched, Failure> {
+) -> Result<Fetched, RequestFailure> {
     let version = version.map_or_else(|| "latest".to_owned(), |number| number.to_string());
     let path = format!("/subjects/{}/versions/{version}", encode(subject));
     let json: Option<Box<RawValue>> = if subject == own {
         Some(server.get(&path)?)
     } else {
-        server.get_shared(&path).unless(&[404])?
+        server.get_shared(&path).none_if_status(&[404])?
     };
     json.map(|json| {
         Ok((
@@ -332,7 +335,7 @@ fn get(
 }
 
 /// The subjects that match a pattern.
-pub(super) fn subjects(server: &Server, pattern: &str) -> Result<BTreeSet<String>, Failure> {
+pub(super) fn subjects(server: &Server, pattern: &str) -> Result<BTreeSet<String>, RequestFailure> {
     let mut all = BTreeSet::new();
     for _ in 0..MAX_PAGES {
         let known = all.len();

@@ -30,10 +30,10 @@ pub(super) fn fetch(
     let server = inputs
         .registries
         .server(locator, &inputs.environment)
-        .map_err(|it| it.at(origin))?;
+        .map_err(|it| it.into_input_error(origin))?;
     match locator {
         Locator::Topic(topic) => pulsar::fetch(server, topic, origin, strategy, proposed.is_some())
-            .map_err(|it| it.at(origin)),
+            .map_err(|it| it.into_input_error(origin)),
         Locator::Subject(name) => confluent::Subject {
             context,
             server,
@@ -57,7 +57,7 @@ pub fn expand(locator: &Locator, inputs: &Inputs) -> Result<Vec<Source>> {
     let server = inputs
         .registries
         .server(locator, &inputs.environment)
-        .map_err(|it| it.at(origin))?;
+        .map_err(|it| it.into_input_error(origin))?;
     let found = match locator {
         Locator::Topic(it) => {
             pulsar::topics(server, it).map(|all| all.into_iter().map(Locator::Topic).collect())
@@ -65,7 +65,7 @@ pub fn expand(locator: &Locator, inputs: &Inputs) -> Result<Vec<Source>> {
         Locator::Subject(it) => confluent::subjects(server, it)
             .map(|all| all.into_iter().map(Locator::Subject).collect()),
     };
-    let found: Vec<Locator> = found.map_err(|it| it.at(origin))?;
+    let found: Vec<Locator> = found.map_err(|it| it.into_input_error(origin))?;
     if found.is_empty() {
         let error = InputError::new(
             ErrorKind::NotFound,

@@ -9,12 +9,12 @@ use serde_json::value::RawValue;
 
 use super::history;
 use crate::model::{Origin, Strategy, Version};
-use crate::source::http::{Failure, Optional, Server, encode};
+use crate::source::http::{OptionalAnswer, RequestFailure, Server, encode};
 use crate::source::input::History;
 use crate::source::locator::{Topic, is_name};
 use crate::{parallel, wording};
 
-type Result<T> = std::result::Result<T, Failure>;
+type Result<T> = std::result::Result<T, RequestFailure>;
 
 #[derive(Deserialize)]
 #[serde(
@@ -39,7 +39,7 @@ pub(super) fn fetch(
     let partitions = || {
         server
             .get::<IgnoredAny>(&topic.resource("partitions"))
-            .unless(&[404])
+            .none_if_status(&[404])
     };
     if versions.is_empty() && partitions()?.is_none() {
         return Ok(history::unknown(
@@ -62,7 +62,7 @@ pub(super) fn fetch(
     );
     if strategy.is_none() {
         out.strategy = policy(server, topic)
-            .map_err(|it| it.if_denied("name the topic's strategy with `--strategy`"))?;
+            .map_err(|it| it.with_help_if_denied("name the topic's strategy with `--strategy`"))?;
         let assumed = "the broker does not tell its default strategy, so FULL is assumed: set `--strategy` if it has another one";
         out.notices
             .extend(out.strategy.is_none().then(|| assumed.to_owned()));
@@ -70,7 +70,7 @@ pub(super) fn fetch(
     let auto_update = || {
         server
             .get_shared(&topic.of_namespace("isAllowAutoUpdateSchema"))
-            .unless(&[401, 403, 404])
+            .none_if_status(&[401, 403, 404])
     };
     if is_check && auto_update()? == Some(Some(false)) {
         out.notices
@@ -89,9 +89,12 @@ fn policy(server: &Server, topic: &Topic) -> Result<Option<Strategy>> {
     let inherited = of_namespace
         .into_iter()
         .map(|name| server.get_shared(&topic.of_namespace(name)));
-    for name in [server.get(&own).unless(&[404, 405]).map(Option::flatten)]
-        .into_iter()
-        .chain(inherited)
+    for name in [server
+        .get(&own)
+        .none_if_status(&[404, 405])
+        .map(Option::flatten)]
+    .into_iter()
+    .chain(inherited)
     {
         let Some(name): Option<String> = name? else {
             continue;
@@ -162,7 +165,7 @@ fn neighbors(server: &Server, topic: &Topic) -> Result<Vec<Topic>> {
 
 /// What the user may have meant: a topic in the same namespace or, if that does not exist, the same topic in another one.
 fn similar(server: &Server, topic: &Topic) -> Option<Topic> {
-    if let Some(all) = neighbors(server, topic).unless(&[404]).ok()? {
+    if let Some(all) = neighbors(server, topic).none_if_status(&[404]).ok()? {
         let name = wording::nearest(&topic.name, all.iter().map(|it| &*it.name))?;
         return all.iter().find(|it| it.name == name).cloned();
     }
