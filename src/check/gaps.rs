@@ -65,8 +65,8 @@ impl<'a> Gaps<'a> {
         gaps.notices.extend(invalid_default(timeline));
         let files = || (0..=timeline.last()).map(|at| timeline.files(at));
         let is_empty =
-            history.unread == 0 && files().all(|it| it.is_some_and(|it| it.own().is_empty()));
-        if is_empty && files().flatten().any(|it| it.excluded() > 0) {
+            history.unread == 0 && files().all(|it| it.is_some_and(|it| it.own_files().is_empty()));
+        if is_empty && files().flatten().any(|it| it.excluded_count() > 0) {
             let help = "correct `--exclude` or `exclude` in the settings, or remove the subject";
             gaps.fail(ErrorKind::NothingToCompare, "all files are excluded", help);
         }

@@ -247,7 +247,12 @@ fn size(files: &FileSet, unread: usize) -> Size {
     let pool = &**files.pool();
     let counts = |file| files.is_own(file) && !pool[file].is_broken;
     Size {
-        files: files.own().iter().filter(|file| counts(**file)).count() + unread,
+        files: files
+            .own_files()
+            .iter()
+            .filter(|file| counts(**file))
+            .count()
+            + unread,
         unread,
         messages: pool
             .messages
@@ -255,6 +260,6 @@ fn size(files: &FileSet, unread: usize) -> Size {
             .filter(|it| !it.map_entry && counts(it.file))
             .count(),
         services: pool.services.iter().filter(|it| counts(it.file)).count(),
-        excluded: files.excluded(),
+        excluded: files.excluded_count(),
     }
 }

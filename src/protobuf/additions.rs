@@ -24,7 +24,7 @@ pub fn only_adds(files: OldNew<&FileSet>, earlier: &[Earlier]) -> bool {
     // An extension may have the number of one in any other file.
     let extensions = files.map(|files| {
         let extending = files
-            .own()
+            .own_files()
             .iter()
             .map(|id| &files.pool()[*id])
             .filter(|file| file.has_extensions);
@@ -49,7 +49,7 @@ pub fn changed_for_importers(files: OldNew<&FileSet>) -> HashSet<&str> {
     let pools = files.map(|files| &**files.pool());
     let old_ids: HashMap<&str, FileId> = files
         .old
-        .own()
+        .own_files()
         .iter()
         .map(|id| (&*pools.old[*id].name, *id))
         .collect();

@@ -370,10 +370,10 @@ pub fn compare_files(
         is_incomplete,
         ..compared
     };
-    let is_asked = !files.new.own().is_empty()
+    let is_asked = !files.new.own_files().is_empty()
         && files
             .new
-            .own()
+            .own_files()
             .iter()
             .all(|id| pools.new[*id].is_well_known());
     if is_asked {

@@ -3,7 +3,7 @@
 use itertools::Itertools;
 
 use super::descriptor::decode::{TOO_MANY, decode_set};
-use super::descriptor::wire::{Fields, Value, bytes_fields};
+use super::descriptor::wire::{WireReader, WireValue, bytes_fields};
 use super::file_set::FileSet;
 use super::link::{Declarations, OPTION_FILES, link};
 use super::source_info::SourceInfo;
@@ -36,12 +36,12 @@ pub fn read(bytes: Vec<u8>, input: &Origin) -> Result<FileSet> {
         import.is_missing = absent.contains(&&*import.path);
     }
     let is_import = |file: &[u8]| {
-        let fields =
-            bytes_fields(file, BUF_IMAGE_FILE).flat_map(|image| Fields::new(image).well_formed());
+        let fields = bytes_fields(file, BUF_IMAGE_FILE)
+            .flat_map(|image| WireReader::new(image).well_formed());
         fields
             .filter(|(number, _)| *number == 1)
             .last()
-            .is_some_and(|(_, value)| value != Value::Varint(0))
+            .is_some_and(|(_, value)| value != WireValue::Varint(0))
     };
     let own = files
         .iter()
@@ -63,19 +63,22 @@ pub fn is_descriptor_set(bytes: &[u8]) -> bool {
 
 /// Whether the bytes are a message with the field 1: a file of a set, or the name of a file.
 fn has_first_field(message: &[u8]) -> bool {
-    let mut fields = Fields::new(message);
+    let mut fields = WireReader::new(message);
     let all = std::iter::from_fn(|| fields.next().transpose());
-    all.process_results(|all| all.filter(|it| matches!(it, (1, Value::Bytes(_)))).count() > 0)
-        == Ok(true)
+    all.process_results(|all| {
+        all.filter(|it| matches!(it, (1, WireValue::Bytes(_))))
+            .count()
+            > 0
+    }) == Ok(true)
 }
 
 /// Whether the bytes start like a descriptor set: with a file whose first field is a name that ends in `.proto`.
 pub fn is_truncated_set(bytes: &[u8]) -> bool {
-    let mut set = Fields::new(bytes);
+    let mut set = WireReader::new(bytes);
     let (Some(0x0a), Ok(_tag), Ok(length)) = (bytes.first(), set.varint(), set.varint()) else {
         return false;
     };
-    let Ok(Some((1, Value::Bytes(name)))) = set.next() else {
+    let Ok(Some((1, WireValue::Bytes(name)))) = set.next() else {
         return false;
     };
     (name.len() as u64) < length

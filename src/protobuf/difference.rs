@@ -6,7 +6,7 @@ use itertools::Itertools;
 
 use super::change::{Change, Describe, Site};
 use super::compare::Violation;
-use super::example::Evidence;
+use super::example::ProtobufEvidence;
 use super::rules::{
     DiffRule, Facts, Hit, MAX_VALUE, ReadRule, comparison_limit_exceeded, not_compared,
     unsupported_feature,
@@ -28,7 +28,7 @@ pub struct Cause {
     /// Puts it into words.
     pub describe: Describe,
     /// What an example needs.
-    pub evidence: Option<Evidence>,
+    pub evidence: Option<ProtobufEvidence>,
     /// Statements that correct it, if they are added to the new message or enum.
     pub fix: Box<[String]>,
 }
@@ -133,7 +133,7 @@ pub fn of_violation(
         Facts::Limit { .. } => undecided(path, comparison_limit_exceeded::describe(path)),
     };
     let (impact, facts) = (violation.impact, facts(violation, direction));
-    let evidence = Evidence::new(violation, direction.writer_reader(pools));
+    let evidence = ProtobufEvidence::new(violation, direction.writer_reader(pools));
     (
         Difference {
             direction: Some(direction),

@@ -150,7 +150,7 @@ impl FileSet {
     }
 
     /// How many own files were excluded.
-    pub fn excluded(&self) -> usize {
+    pub fn excluded_count(&self) -> usize {
         self.excluded.values().filter(|was_own| **was_own).count()
     }
 
@@ -206,12 +206,12 @@ impl FileSet {
     }
 
     /// The files that the input consists of, sorted by name.
-    pub fn own(&self) -> &[FileId] {
+    pub fn own_files(&self) -> &[FileId] {
         &self.own
     }
 
     /// Own files that no other own file imports. Root messages are usually in them.
-    pub fn top(&self) -> Vec<FileId> {
+    pub fn top_files(&self) -> Vec<FileId> {
         let imports = self.own.iter().flat_map(|id| &self.pool[*id].imports);
         let imported: HashSet<&str> = imports.map(|import| &*import.path).collect();
         let top = self
@@ -258,7 +258,7 @@ impl FileSet {
 
     /// The top-level messages that may be the root: those of files that no other file imports.
     pub fn roots(&self) -> Vec<MessageId> {
-        self.top()
+        self.top_files()
             .iter()
             .flat_map(|file| self.pool.top_level_messages(*file))
             .collect()
@@ -294,7 +294,7 @@ impl FileSet {
             );
         }
         let aliased = || {
-            self.top()
+            self.top_files()
                 .iter()
                 .find_map(|file| pool.find_root_in(*file, name))
         };

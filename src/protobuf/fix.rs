@@ -65,7 +65,7 @@ impl Fixer {
             }),
             offset: *at as usize,
             parts: [(*gap).to_owned()].into_iter().chain(lines).collect(),
-            original: text.located(),
+            original: text.parsed_text(),
         })
     }
 }

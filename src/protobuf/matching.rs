@@ -175,7 +175,7 @@ fn extended_imports(existing: &FileSet, proposed: &FileSet) -> Vec<Start> {
 fn renamed_message(sides: [&FileSet; 2]) -> Option<Start> {
     let only = |files: &FileSet| {
         let pool = files.pool();
-        let file = files.own().iter().exactly_one().ok()?;
+        let file = files.own_files().iter().exactly_one().ok()?;
         pool.top_level_messages(*file)
             .exactly_one()
             .ok()

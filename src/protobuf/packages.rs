@@ -15,7 +15,7 @@ impl PackageHistory {
     pub fn new<'f>(versions: impl Iterator<Item = &'f FileSet>) -> Self {
         let mut spans: HashMap<Arc<str>, [usize; 2]> = HashMap::new();
         for (at, files) in versions.enumerate() {
-            for file in files.own() {
+            for file in files.own_files() {
                 spans
                     .entry(Arc::clone(&files.pool()[*file].package))
                     .or_insert([at; 2])[1] = at;

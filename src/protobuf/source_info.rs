@@ -5,7 +5,7 @@ use std::sync::{Mutex, OnceLock};
 
 use foldhash::HashMap;
 
-use super::descriptor::wire::{Fields, bytes_fields};
+use super::descriptor::wire::{WireReader, bytes_fields};
 use super::schema::{DescriptorPath, hash_path, to_u32};
 use crate::model::{Location, Origin};
 
@@ -146,7 +146,7 @@ fn position(location: &[u8]) -> Option<[u32; 4]> {
 
 /// The values of a repeated `int32` field. Malformed ones become −1, which no path or position contains.
 fn numbers(message: &[u8], wanted: u32) -> impl Iterator<Item = i32> {
-    let records = Fields::new(message)
+    let records = WireReader::new(message)
         .well_formed()
         .filter(move |(number, _)| *number == wanted);
     records

@@ -91,7 +91,7 @@ impl SourceText {
     }
 
     /// The text that positions refer to.
-    pub(super) fn located(&self) -> Arc<[u8]> {
+    pub(super) fn parsed_text(&self) -> Arc<[u8]> {
         Arc::clone(&self.parsed().0)
     }
 

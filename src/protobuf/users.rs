@@ -77,7 +77,7 @@ impl<'p> Users<'p> {
                 users.extend((users.last() != Some(&id)).then_some(id));
             }
         }
-        let has_production = files.own().iter().any(|file| counts[file.0 as usize]);
+        let has_production = files.own_files().iter().any(|file| counts[file.0 as usize]);
         let (seen, steps_left) = (vec![0; pool.messages.len()], MAX_STEPS);
         Self {
             pool,

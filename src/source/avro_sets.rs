@@ -117,7 +117,7 @@ pub(super) fn split(mut history: History, is_audit: bool) -> Vec<History> {
     }
     let has_more = |it: &Input| {
         it.files()
-            .is_none_or(|files| !is_one_file && !files.own().is_empty())
+            .is_none_or(|files| !is_one_file && !files.own_files().is_empty())
     };
     let has_remarks = !history.changes.is_empty() || !history.errors.is_empty();
     if all.is_empty() || has_remarks || history.versions.iter().any(has_more) {

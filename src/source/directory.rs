@@ -193,7 +193,7 @@ fn is_package(input: &Input) -> bool {
         return false;
     };
     files
-        .own()
+        .own_files()
         .iter()
         .all(|file| files.pool()[*file].package.rsplit('.').next() == name)
 }

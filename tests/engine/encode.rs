@@ -4,10 +4,10 @@ use std::borrow::Cow;
 
 use strum::VariantArray as _;
 
-use crate::protobuf::descriptor::options::{Behavior, Behaviors, Options, Written};
+use crate::protobuf::descriptor::options::{Behavior, Behaviors, KeptOptions, WrittenOption};
 use crate::protobuf::descriptor::{
-    EnumDescriptor, EnumValueDescriptor, FieldDescriptor, FileDescriptor, MessageDescriptor,
-    MethodDescriptor, OneofDescriptor, Raw, ServiceDescriptor,
+    EncodedFeatures, EnumDescriptor, EnumValueDescriptor, FieldDescriptor, FileDescriptor,
+    MessageDescriptor, MethodDescriptor, OneofDescriptor, ServiceDescriptor,
 };
 
 /// Encodes files as a set, in the given order.
@@ -110,7 +110,7 @@ fn encode_field(field: &FieldDescriptor<'_>, w: &mut Writer) {
             .iter()
             .filter(|it| field.behaviors.has(**it))
         {
-            w.int(Behaviors::OPTION.1, *behavior as i32);
+            w.int(Behaviors::OPTION_NUMBER, *behavior as i32);
         }
     });
     w.maybe_text(10, field.json_name.as_deref());
@@ -165,10 +165,10 @@ fn encode_method(method: &MethodDescriptor<'_>, w: &mut Writer) {
     w.text(3, &method.output);
     w.options(4, |w| {
         w.flag(33, method.is_deprecated.then_some(true));
-        w.kept(&method.options, 35, &Raw::default());
+        w.kept(&method.options, 35, &EncodedFeatures::default());
     });
-    w.flag(5, method.streams[0].then_some(true));
-    w.flag(6, method.streams[1].then_some(true));
+    w.flag(5, method.client_streaming.then_some(true));
+    w.flag(6, method.server_streaming.then_some(true));
 }
 
 /// Writes an encoded message.
@@ -232,10 +232,10 @@ impl Writer {
     }
 
     /// Writes the options that were read from a descriptor, and the features unless they are among them.
-    fn kept(&mut self, options: &Options, number: u32, features: &Raw) {
+    fn kept(&mut self, options: &KeptOptions, number: u32, features: &EncodedFeatures) {
         let mut has_features = false;
         for (name, written) in options.iter() {
-            if let Written::Encoded(bytes) = written {
+            if let WrittenOption::Encoded(bytes) = written {
                 self.0.extend(bytes);
                 has_features |= name == "features";
             }

@@ -6,7 +6,7 @@ use super::schemas::link_root;
 use crate::model::Impact;
 use crate::protobuf::compare::{Scope, can_read_files};
 use crate::protobuf::schema::{MessageId, Pool};
-use crate::protobuf::{Evidence, Start, syntax};
+use crate::protobuf::{ProtobufEvidence, Start, syntax};
 
 const TYPES: [&str; 19] = [
     "int32", "int64", "uint32", "uint64", "sint32", "sint64", "bool", "fixed32", "fixed64",
@@ -84,14 +84,14 @@ fn no_message_shows_more_than_the_impact() {
             let impacts = found.iter().filter_map(|it| it.impact);
             let impact = impacts.max().unwrap_or(Impact::None);
             let pools = [writer, reader].map(Arc::clone);
-            let evidence = Evidence {
+            let evidence = ProtobufEvidence {
                 pools,
                 messages: pair,
                 fields: [1; 2],
                 values: Vec::new(),
                 by_name: false,
             };
-            let find = |wanted| Some((wanted, evidence.showing(wanted)?));
+            let find = |wanted| Some((wanted, evidence.example_showing(wanted)?));
             let worst = [Impact::Refused, Impact::Misread, Impact::Lost]
                 .into_iter()
                 .find_map(find);

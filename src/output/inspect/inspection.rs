@@ -51,7 +51,7 @@ impl Inspection {
                 inspection.add_errors(files.errors());
                 inspection.schemas.extend(
                     files
-                        .top()
+                        .top_files()
                         .into_iter()
                         .map(|file| Schema::of_file(files, file)),
                 );

@@ -8,12 +8,12 @@ use std::borrow::Cow;
 use itertools::Itertools;
 
 use super::features::{EDITIONS, JAVA};
-use super::options::{Behavior, Behaviors, KEPT, Options, Place, Written};
+use super::options::{Behavior, Behaviors, KEPT, KeptOptions, OptionTarget, WrittenOption};
 use super::types::{
-    EnumDescriptor, EnumValueDescriptor, FieldDescriptor, FileDescriptor, Kind, Label,
-    MessageDescriptor, MethodDescriptor, OneofDescriptor, Raw, ServiceDescriptor,
+    EncodedFeatures, EnumDescriptor, EnumValueDescriptor, FieldDescriptor, FileDescriptor, Kind,
+    Label, MessageDescriptor, MethodDescriptor, OneofDescriptor, ServiceDescriptor,
 };
-use super::wire::{Fields, Value, WireError, int};
+use super::wire::{WireError, WireReader, WireValue, to_int32};
 
 type Result<T> = std::result::Result<T, WireError>;
 
@@ -33,11 +33,11 @@ pub const TOO_MANY: &str =
 pub fn decode_set(bytes: &[u8]) -> Result<Vec<FileDescriptor<'_>>> {
     let (mut files, mut left) = (Vec::new(), MAX_DECLARED);
     let mut reader = Reader {
-        fields: Fields::new(bytes),
+        fields: WireReader::new(bytes),
         left: &mut left,
     };
     while let Some((number, value)) = reader.fields.next()? {
-        if let (1, Value::Bytes(b)) = (number, value) {
+        if let (1, WireValue::Bytes(b)) = (number, value) {
             let file = file(reader.nested(b)?)?;
             reader.declare(file.cost_of_long_names())?;
             reader.push(&mut files, number, file)?;
@@ -54,7 +54,7 @@ pub fn decode_set(bytes: &[u8]) -> Result<Vec<FileDescriptor<'_>>> {
 pub fn decode_file(bytes: &[u8]) -> Result<(FileDescriptor<'_>, usize)> {
     let mut left = MAX_DECLARED;
     let file = file(Reader {
-        fields: Fields::new(bytes),
+        fields: WireReader::new(bytes),
         left: &mut left,
     })?;
     let declared = (MAX_DECLARED - left).saturating_add(file.cost_of_long_names());
@@ -63,7 +63,7 @@ pub fn decode_file(bytes: &[u8]) -> Result<(FileDescriptor<'_>, usize)> {
 
 /// The fields of one message.
 struct Reader<'a, 'l> {
-    fields: Fields<'a>,
+    fields: WireReader<'a>,
     /// How many more elements the set may declare.
     left: &'l mut usize,
 }
@@ -125,15 +125,15 @@ impl<'a> Reader<'a, '_> {
         &self,
         b: &'a [u8],
         wanted: u32,
-        features: &mut Raw,
+        features: &mut EncodedFeatures,
         flags: &mut Flags<'_>,
     ) -> Result<()> {
         let mut options = self.fields.nested(b)?;
         while let Some((number, value)) = options.next()? {
-            if let (true, Value::Bytes(b)) = (number == wanted, value) {
+            if let (true, WireValue::Bytes(b)) = (number == wanted, value) {
                 check_features(options.nested(b)?, false)?;
                 features.extend(b);
-            } else if let Value::Varint(v) = value
+            } else if let WireValue::Varint(v) = value
                 && let Some((_, flag)) = flags.iter_mut().find(|flag| flag.0 == number)
             {
                 **flag = Some(v != 0);
@@ -144,9 +144,9 @@ impl<'a> Reader<'a, '_> {
 }
 
 /// A feature set has to be well-formed, and so do the Java features in it.
-fn check_features(mut fields: Fields<'_>, is_java: bool) -> Result<()> {
+fn check_features(mut fields: WireReader<'_>, is_java: bool) -> Result<()> {
     while let Some(field) = fields.next()? {
-        if let (false, (JAVA, Value::Bytes(b))) = (is_java, field) {
+        if let (false, (JAVA, WireValue::Bytes(b))) = (is_java, field) {
             check_features(fields.nested(b)?, true)?;
         }
     }
@@ -157,29 +157,31 @@ fn file<'a>(mut reader: Reader<'a, '_>) -> Result<FileDescriptor<'a>> {
     let mut file = FileDescriptor::default();
     while let Some((number, value)) = reader.fields.next()? {
         match (number, value) {
-            (1, Value::Bytes(b)) => file.name = text(b),
-            (2, Value::Bytes(b)) => file.package = text(b),
-            (3, Value::Bytes(b)) => reader.push(&mut file.dependencies, number, text(b))?,
-            (4, Value::Bytes(b)) => reader.add(&mut file.messages, number, b, message)?,
-            (5, Value::Bytes(b)) => reader.add(&mut file.enums, number, b, enumeration)?,
-            (6, Value::Bytes(b)) => reader.add(&mut file.services, number, b, service)?,
-            (7, Value::Bytes(b)) => reader.add(&mut file.extensions, number, b, field)?,
-            (8, Value::Bytes(b)) => {
+            (1, WireValue::Bytes(b)) => file.name = text(b),
+            (2, WireValue::Bytes(b)) => file.package = text(b),
+            (3, WireValue::Bytes(b)) => reader.push(&mut file.dependencies, number, text(b))?,
+            (4, WireValue::Bytes(b)) => reader.add(&mut file.messages, number, b, message)?,
+            (5, WireValue::Bytes(b)) => reader.add(&mut file.enums, number, b, enumeration)?,
+            (6, WireValue::Bytes(b)) => reader.add(&mut file.services, number, b, service)?,
+            (7, WireValue::Bytes(b)) => reader.add(&mut file.extensions, number, b, field)?,
+            (8, WireValue::Bytes(b)) => {
                 reader.options(
                     b,
                     50,
                     &mut file.features,
                     &mut [(27, &mut file.java_string_check_utf8)],
                 )?;
-                keep(b, Place::File, &mut file.options);
+                keep(b, OptionTarget::File, &mut file.options);
             }
             (10, value) => add_numbers(&mut file.public_dependencies, value)?,
             (11, value) => add_numbers(&mut file.weak_dependencies, value)?,
-            (12, Value::Bytes(b)) => file.syntax = text(b),
-            (14, Value::Varint(v)) if EDITIONS.iter().any(|it| it.0 == int(v)) => {
-                file.edition = Some(int(v))
+            (12, WireValue::Bytes(b)) => file.syntax = text(b),
+            (14, WireValue::Varint(v)) if EDITIONS.iter().any(|it| it.0 == to_int32(v)) => {
+                file.edition = Some(to_int32(v))
             }
-            (15, Value::Bytes(b)) => reader.push(&mut file.option_dependencies, number, text(b))?,
+            (15, WireValue::Bytes(b)) => {
+                reader.push(&mut file.option_dependencies, number, text(b))?
+            }
             _ => {}
         }
     }
@@ -189,7 +191,7 @@ fn file<'a>(mut reader: Reader<'a, '_>) -> Result<FileDescriptor<'a>> {
 fn message<'a>(mut reader: Reader<'a, '_>) -> Result<MessageDescriptor<'a>> {
     let (mut out, mut is_set, mut is_entry) = (MessageDescriptor::default(), None, None);
     while let Some((number, value)) = reader.fields.next()? {
-        let Value::Bytes(b) = value else { continue };
+        let WireValue::Bytes(b) = value else { continue };
         match number {
             1 => out.name = text(b),
             2 => reader.add(&mut out.fields, number, b, field)?,
@@ -204,7 +206,7 @@ fn message<'a>(mut reader: Reader<'a, '_>) -> Result<MessageDescriptor<'a>> {
                     &mut out.features,
                     &mut [(1, &mut is_set), (7, &mut is_entry)],
                 )?;
-                keep(b, Place::Message, &mut out.options);
+                keep(b, OptionTarget::Message, &mut out.options);
                 out.is_deprecated |= is_deprecated(b, 3);
             }
             8 => reader.add(&mut out.oneofs, number, b, oneof)?,
@@ -219,15 +221,15 @@ fn message<'a>(mut reader: Reader<'a, '_>) -> Result<MessageDescriptor<'a>> {
     out.fields
         .iter_mut()
         .filter(|_| out.map_entry)
-        .for_each(|it| it.options = Options::NONE);
+        .for_each(|it| it.options = KeptOptions::NONE);
     Ok(out)
 }
 
 fn range(mut reader: Reader<'_, '_>) -> Result<(i32, i32)> {
     let mut ends = [0; 2];
     while let Some(found) = reader.fields.next()? {
-        if let (number @ (1 | 2), Value::Varint(v)) = found {
-            ends[number as usize - 1] = int(v);
+        if let (number @ (1 | 2), WireValue::Varint(v)) = found {
+            ends[number as usize - 1] = to_int32(v);
         }
     }
     Ok(ends.into())
@@ -235,25 +237,25 @@ fn range(mut reader: Reader<'_, '_>) -> Result<(i32, i32)> {
 
 fn field<'a>(mut reader: Reader<'a, '_>) -> Result<FieldDescriptor<'a>> {
     let (mut out, mut json_name) = (FieldDescriptor::default(), None);
-    let variant = |v: u64| int(v).cast_unsigned() as usize;
+    let variant = |v: u64| to_int32(v).cast_unsigned() as usize;
     while let Some(found) = reader.fields.next()? {
         match found {
-            (1, Value::Bytes(b)) => out.name = text(b),
-            (2, Value::Bytes(b)) => out.extendee = Some(Box::new(text(b))),
-            (3, Value::Varint(v)) => out.number = int(v),
-            (4, Value::Varint(v)) => out.label = Label::from_repr(variant(v)).or(out.label),
-            (5, Value::Varint(v)) => out.kind = Kind::from_repr(variant(v)).or(out.kind),
-            (6, Value::Bytes(b)) => out.type_name = Some(text(b)),
-            (7, Value::Bytes(b)) => out.default = Some(Box::new(text(b))),
-            (8, Value::Bytes(b)) => {
+            (1, WireValue::Bytes(b)) => out.name = text(b),
+            (2, WireValue::Bytes(b)) => out.extendee = Some(Box::new(text(b))),
+            (3, WireValue::Varint(v)) => out.number = to_int32(v),
+            (4, WireValue::Varint(v)) => out.label = Label::from_repr(variant(v)).or(out.label),
+            (5, WireValue::Varint(v)) => out.kind = Kind::from_repr(variant(v)).or(out.kind),
+            (6, WireValue::Bytes(b)) => out.type_name = Some(text(b)),
+            (7, WireValue::Bytes(b)) => out.default = Some(Box::new(text(b))),
+            (8, WireValue::Bytes(b)) => {
                 reader.options(b, 21, &mut out.features, &mut [(2, &mut out.packed)])?;
-                keep(b, Place::Field, &mut out.options);
+                keep(b, OptionTarget::Field, &mut out.options);
                 add_behaviors(b, &mut out.behaviors);
                 out.is_deprecated |= is_deprecated(b, 3);
             }
-            (9, Value::Varint(v)) => out.oneof_index = Some(int(v)),
-            (10, Value::Bytes(b)) => json_name = Some(text(b)),
-            (17, Value::Varint(v)) => out.proto3_optional = v != 0,
+            (9, WireValue::Varint(v)) => out.oneof_index = Some(to_int32(v)),
+            (10, WireValue::Bytes(b)) => json_name = Some(text(b)),
+            (17, WireValue::Varint(v)) => out.proto3_optional = v != 0,
             _ => {}
         }
     }
@@ -265,10 +267,10 @@ fn oneof<'a>(mut reader: Reader<'a, '_>) -> Result<OneofDescriptor<'a>> {
     let mut oneof = OneofDescriptor::default();
     while let Some(found) = reader.fields.next()? {
         match found {
-            (1, Value::Bytes(b)) => oneof.name = text(b),
-            (2, Value::Bytes(b)) => {
+            (1, WireValue::Bytes(b)) => oneof.name = text(b),
+            (2, WireValue::Bytes(b)) => {
                 reader.options(b, 1, &mut oneof.features, &mut [])?;
-                keep(b, Place::Oneof, &mut oneof.options);
+                keep(b, OptionTarget::Oneof, &mut oneof.options);
             }
             _ => {}
         }
@@ -279,7 +281,7 @@ fn oneof<'a>(mut reader: Reader<'a, '_>) -> Result<OneofDescriptor<'a>> {
 fn enumeration<'a>(mut reader: Reader<'a, '_>) -> Result<EnumDescriptor<'a>> {
     let (mut out, mut allow_alias) = (EnumDescriptor::default(), None);
     while let Some((number, value)) = reader.fields.next()? {
-        let Value::Bytes(b) = value else { continue };
+        let WireValue::Bytes(b) = value else { continue };
         match number {
             1 => out.name = text(b),
             2 => reader.add(&mut out.values, number, b, enum_value)?,
@@ -302,9 +304,9 @@ fn enum_value<'a>(mut reader: Reader<'a, '_>) -> Result<EnumValueDescriptor<'a>>
     let mut value = EnumValueDescriptor::default();
     while let Some(found) = reader.fields.next()? {
         match found {
-            (1, Value::Bytes(b)) => value.name = text(b),
-            (2, Value::Varint(v)) => value.number = int(v),
-            (3, Value::Bytes(b)) => {
+            (1, WireValue::Bytes(b)) => value.name = text(b),
+            (2, WireValue::Varint(v)) => value.number = to_int32(v),
+            (3, WireValue::Bytes(b)) => {
                 reader.options(b, 2, &mut value.features, &mut [])?;
                 value.is_deprecated |= is_deprecated(b, 1);
             }
@@ -318,9 +320,9 @@ fn service<'a>(mut reader: Reader<'a, '_>) -> Result<ServiceDescriptor<'a>> {
     let mut service = ServiceDescriptor::default();
     while let Some(found) = reader.fields.next()? {
         match found {
-            (1, Value::Bytes(b)) => service.name = text(b),
-            (2, Value::Bytes(b)) => reader.add(&mut service.methods, 2, b, method)?,
-            (3, Value::Bytes(b)) => service.is_deprecated |= is_deprecated(b, 33),
+            (1, WireValue::Bytes(b)) => service.name = text(b),
+            (2, WireValue::Bytes(b)) => reader.add(&mut service.methods, 2, b, method)?,
+            (3, WireValue::Bytes(b)) => service.is_deprecated |= is_deprecated(b, 33),
             _ => {}
         }
     }
@@ -331,15 +333,15 @@ fn method<'a>(mut reader: Reader<'a, '_>) -> Result<MethodDescriptor<'a>> {
     let mut method = MethodDescriptor::default();
     while let Some(found) = reader.fields.next()? {
         match found {
-            (1, Value::Bytes(b)) => method.name = text(b),
-            (2, Value::Bytes(b)) => method.input = text(b),
-            (3, Value::Bytes(b)) => method.output = text(b),
-            (4, Value::Bytes(b)) => {
+            (1, WireValue::Bytes(b)) => method.name = text(b),
+            (2, WireValue::Bytes(b)) => method.input = text(b),
+            (3, WireValue::Bytes(b)) => method.output = text(b),
+            (4, WireValue::Bytes(b)) => {
                 method.is_deprecated |= is_deprecated(b, 33);
-                keep(b, Place::Method, &mut method.options);
+                keep(b, OptionTarget::Method, &mut method.options);
             }
-            (5, Value::Varint(v)) => method.streams[0] = v != 0,
-            (6, Value::Varint(v)) => method.streams[1] = v != 0,
+            (5, WireValue::Varint(v)) => method.client_streaming = v != 0,
+            (6, WireValue::Varint(v)) => method.server_streaming = v != 0,
             _ => {}
         }
     }
@@ -347,40 +349,45 @@ fn method<'a>(mut reader: Reader<'a, '_>) -> Result<MethodDescriptor<'a>> {
 }
 
 /// Adds those of the encoded options that rules look at.
-fn keep(encoded: &[u8], place: Place, options: &mut Options) {
-    let (mut fields, mut start) = (Fields::new(encoded), 0);
+fn keep(encoded: &[u8], place: OptionTarget, options: &mut KeptOptions) {
+    let (mut fields, mut start) = (WireReader::new(encoded), 0);
     while let Ok(Some((number, _))) = fields.next() {
         if let Some((index, _)) = (0..)
             .zip(&KEPT)
-            .find(|(_, it)| (it.0, it.2) == (place, number))
+            .find(|(_, it)| (it.target, it.number) == (place, number))
         {
-            options.add(index, Written::Encoded(&encoded[start..fields.position()]));
+            options.add(
+                index,
+                WrittenOption::Encoded(&encoded[start..fields.position()]),
+            );
         }
         start = fields.position();
     }
 }
 
 fn add_behaviors(options: &[u8], behaviors: &mut Behaviors) {
-    let records = Fields::new(options)
+    let records = WireReader::new(options)
         .well_formed()
-        .filter(|(number, _)| *number == Behaviors::OPTION.1);
+        .filter(|(number, _)| *number == Behaviors::OPTION_NUMBER);
     for number in records.flat_map(|(_, value)| value.numbers().map_while(Result::ok)) {
-        behaviors.add(Behavior::from_repr(number.cast_unsigned() as usize));
+        if let Some(behavior) = Behavior::from_repr(number.cast_unsigned() as usize) {
+            behaviors.add(behavior);
+        }
     }
 }
 
 /// Whether encoded options set `deprecated`, which has this number in them.
 fn is_deprecated(options: &[u8], number: u32) -> bool {
-    Fields::new(options)
+    WireReader::new(options)
         .well_formed()
-        .any(|option| option == (number, Value::Varint(1)))
+        .any(|option| option == (number, WireValue::Varint(1)))
 }
 
 fn text(bytes: &[u8]) -> Cow<'_, str> {
     String::from_utf8_lossy(bytes)
 }
 
-fn add_numbers(list: &mut Vec<i32>, value: Value<'_>) -> Result<()> {
+fn add_numbers(list: &mut Vec<i32>, value: WireValue<'_>) -> Result<()> {
     value
         .numbers()
         .process_results(|numbers| list.extend(numbers))

@@ -4,7 +4,7 @@
 use std::fmt;
 
 use super::types::Kind;
-use super::wire::int;
+use super::wire::to_int32;
 
 /// The value that readers see if a singular scalar or enum field is not set.
 #[derive(Clone, Debug)]
@@ -87,16 +87,16 @@ impl DefaultValue {
         let long = |signed, bits| integer(text, signed, bits).map(u64::cast_signed);
         Some(match kind {
             Kind::Int32 | Kind::Sint32 | Kind::Sfixed32 => {
-                Self::Int32(int(integer(text, true, 31)?))
+                Self::Int32(to_int32(integer(text, true, 31)?))
             }
-            Kind::Uint32 | Kind::Fixed32 => Self::Int32(int(integer(text, false, 32)?)),
+            Kind::Uint32 | Kind::Fixed32 => Self::Int32(to_int32(integer(text, false, 32)?)),
             Kind::Int64 | Kind::Sint64 | Kind::Sfixed64 => Self::Int64(long(true, 63)?),
             Kind::Uint64 | Kind::Fixed64 => Self::Int64(long(false, 64)?),
             Kind::Float => Self::Float(float(text)?.1),
             Kind::Double => Self::Double(float(text)?.0),
             Kind::Bool => Self::Bool(text.eq_ignore_ascii_case("true")),
             Kind::String => Self::String(text.into()),
-            Kind::Bytes => Self::Bytes(unescape(text.as_bytes(), false)?),
+            Kind::Bytes => Self::Bytes(unescape(text.as_bytes(), EscapeSyntax::Descriptor)?),
             Kind::Group | Kind::Message | Kind::Enum => return None,
         })
     }
@@ -206,8 +206,18 @@ fn java_float(value: impl Copy + Into<f64> + fmt::Debug + fmt::UpperExp) -> Stri
     }
 }
 
+/// Where a text with escape sequences comes from.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum EscapeSyntax {
+    /// A string in a `.proto` file.
+    Source,
+    /// The default value of a `bytes` field in a descriptor.
+    Descriptor,
+}
+
 /// Replaces C escape sequences. Returns `None` if one is invalid. Sources may also contain `\X41` and surrogates.
-pub fn unescape(text: &[u8], is_source: bool) -> Option<Vec<u8>> {
+pub fn unescape(text: &[u8], syntax: EscapeSyntax) -> Option<Vec<u8>> {
+    let is_source = syntax == EscapeSyntax::Source;
     let mut out = Vec::with_capacity(text.len());
     let mut rest = text;
     while let Some(&byte) = rest.split_off_first() {
@@ -397,7 +407,7 @@ mod tests {
             ("\\x414", Some(b"A4")),
         ] {
             assert_eq!(
-                unescape(text.as_bytes(), false).as_deref(),
+                unescape(text.as_bytes(), EscapeSyntax::Descriptor).as_deref(),
                 value,
                 "{text:?}"
             );

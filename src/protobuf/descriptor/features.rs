@@ -2,7 +2,7 @@
 //! cover (contract, sections 4 and 6; Protobuf specification, "Feature Settings for Editions").
 
 use super::types::FileDescriptor;
-use super::wire::{Fields, Value, int};
+use super::wire::{WireReader, WireValue, to_int32};
 
 /// The number of proto2 in `google.protobuf.Edition`.
 pub const PROTO2: i32 = 998;
@@ -99,77 +99,98 @@ pub fn dialect(file: &FileDescriptor<'_>) -> String {
     }
 }
 
+/// A feature that the reference runtime knows.
+#[derive(Clone, Copy)]
+pub struct FeatureDefinition {
+    /// Its name in a source.
+    pub name: &'static str,
+    /// The names of its values, starting with 0. An empty name is a gap in the numbers.
+    pub values: &'static [&'static str],
+}
+
 /// The features of `google.protobuf.FeatureSet`, starting with number 1, and the names of their values, starting with
 /// 0. The reference runtime does not know the values with an empty name.
-pub static FEATURES: [(&str, &[&str]); 9] = [
-    (
-        "field_presence",
-        &[
+pub static FEATURES: [FeatureDefinition; 9] = [
+    FeatureDefinition {
+        name: "field_presence",
+        values: &[
             "FIELD_PRESENCE_UNKNOWN",
             "EXPLICIT",
             "IMPLICIT",
             "LEGACY_REQUIRED",
         ],
-    ),
-    ("enum_type", &["ENUM_TYPE_UNKNOWN", "OPEN", "CLOSED"]),
-    (
-        "repeated_field_encoding",
-        &["REPEATED_FIELD_ENCODING_UNKNOWN", "PACKED", "EXPANDED"],
-    ),
-    (
-        "utf8_validation",
-        &["UTF8_VALIDATION_UNKNOWN", "", "VERIFY", "NONE"],
-    ),
-    (
-        "message_encoding",
-        &["MESSAGE_ENCODING_UNKNOWN", "LENGTH_PREFIXED", "DELIMITED"],
-    ),
-    (
-        "json_format",
-        &["JSON_FORMAT_UNKNOWN", "ALLOW", "LEGACY_BEST_EFFORT"],
-    ),
-    (
-        "enforce_naming_style",
-        &[
+    },
+    FeatureDefinition {
+        name: "enum_type",
+        values: &["ENUM_TYPE_UNKNOWN", "OPEN", "CLOSED"],
+    },
+    FeatureDefinition {
+        name: "repeated_field_encoding",
+        values: &["REPEATED_FIELD_ENCODING_UNKNOWN", "PACKED", "EXPANDED"],
+    },
+    FeatureDefinition {
+        name: "utf8_validation",
+        values: &["UTF8_VALIDATION_UNKNOWN", "", "VERIFY", "NONE"],
+    },
+    FeatureDefinition {
+        name: "message_encoding",
+        values: &["MESSAGE_ENCODING_UNKNOWN", "LENGTH_PREFIXED", "DELIMITED"],
+    },
+    FeatureDefinition {
+        name: "json_format",
+        values: &["JSON_FORMAT_UNKNOWN", "ALLOW", "LEGACY_BEST_EFFORT"],
+    },
+    FeatureDefinition {
+        name: "enforce_naming_style",
+        values: &[
             "ENFORCE_NAMING_STYLE_UNKNOWN",
             "STYLE2024",
             "STYLE_LEGACY",
             "STYLE2026",
         ],
-    ),
-    (
-        "default_symbol_visibility",
-        &[
+    },
+    FeatureDefinition {
+        name: "default_symbol_visibility",
+        values: &[
             "DEFAULT_SYMBOL_VISIBILITY_UNKNOWN",
             "EXPORT_ALL",
             "EXPORT_TOP_LEVEL",
             "LOCAL_ALL",
             "STRICT",
         ],
-    ),
-    (
-        "enforce_proto_limits",
-        &[
+    },
+    FeatureDefinition {
+        name: "enforce_proto_limits",
+        values: &[
             "PROTO_LIMITS_UNKNOWN",
             "LEGACY_NO_EXPLICIT_LIMITS",
             "PROTO_LIMITS2026",
         ],
-    ),
+    },
 ];
 
 /// The same for `pb.JavaFeatures`.
-pub static JAVA_FEATURES: [(&str, &[&str]); 5] = [
-    ("legacy_closed_enum", &["false", "true"]),
-    (
-        "utf8_validation",
-        &["UTF8_VALIDATION_UNKNOWN", "DEFAULT", "VERIFY"],
-    ),
-    ("large_enum", &["false", "true"]),
-    ("use_old_outer_classname_default", &["false", "true"]),
-    (
-        "nest_in_file_class",
-        &["NEST_IN_FILE_CLASS_UNKNOWN", "NO", "YES", "LEGACY"],
-    ),
+pub static JAVA_FEATURES: [FeatureDefinition; 5] = [
+    FeatureDefinition {
+        name: "legacy_closed_enum",
+        values: &["false", "true"],
+    },
+    FeatureDefinition {
+        name: "utf8_validation",
+        values: &["UTF8_VALIDATION_UNKNOWN", "DEFAULT", "VERIFY"],
+    },
+    FeatureDefinition {
+        name: "large_enum",
+        values: &["false", "true"],
+    },
+    FeatureDefinition {
+        name: "use_old_outer_classname_default",
+        values: &["false", "true"],
+    },
+    FeatureDefinition {
+        name: "nest_in_file_class",
+        values: &["NEST_IN_FILE_CLASS_UNKNOWN", "NO", "YES", "LEGACY"],
+    },
 ];
 
 /// The field of `google.protobuf.FeatureSet` that contains the Java features.
@@ -178,20 +199,20 @@ pub const JAVA: u32 = 1001;
 /// The features in an encoded feature set: for each, whether it is a Java feature, its number, and its value. The value
 /// is `None` if the reference runtime does not know it.
 fn settings(features: &[u8], is_java: bool) -> Vec<(bool, u32, Option<usize>)> {
-    let known: &[(&str, &[&str])] = if is_java { &JAVA_FEATURES } else { &FEATURES };
+    let known: &[FeatureDefinition] = if is_java { &JAVA_FEATURES } else { &FEATURES };
     let mut out = Vec::new();
     // Reading stops at malformed bytes, which no compiler writes.
-    for (number, value) in Fields::new(features).well_formed() {
+    for (number, value) in WireReader::new(features).well_formed() {
         let names = known
             .get(number as usize - 1)
-            .map_or(&[][..], |feature| feature.1);
+            .map_or(&[][..], |feature| feature.values);
         let value = match value {
-            Value::Bytes(java) if number == JAVA && !is_java => {
+            WireValue::Bytes(java) if number == JAVA && !is_java => {
                 out.extend(settings(java, true));
                 continue;
             }
-            Value::Varint(value) if names == ["false", "true"] => Some(usize::from(value != 0)),
-            Value::Varint(value) => usize::try_from(int(value)).ok(),
+            WireValue::Varint(value) if names == ["false", "true"] => Some(usize::from(value != 0)),
+            WireValue::Varint(value) => usize::try_from(to_int32(value)).ok(),
             _ => None,
         };
         let is_known = |value: &usize| names.get(*value).is_some_and(|name| !name.is_empty());
@@ -219,7 +240,7 @@ pub fn unsupported(features: &[u8]) -> Option<Box<Unsupported>> {
     let found = if let Some(number) = unknown(false) {
         format!("unknown FeatureSet field {number}")
     } else if let Some(number) = (1..=5).find(|number| has_unknown_value(false, *number)) {
-        let (name, values) = FEATURES[number as usize - 1];
+        let FeatureDefinition { name, values } = FEATURES[number as usize - 1];
         format!("{name}={}", values[0])
     } else if let Some(number) = unknown(true) {
         format!("unknown Java feature field {number}")

@@ -4,6 +4,7 @@
 //! Features and default values stay as they are encoded. `features` and `defaults` say what they mean.
 
 pub mod wire;
+pub mod numbers;
 pub mod options;
 mod types;
 pub mod features;

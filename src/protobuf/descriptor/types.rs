@@ -8,7 +8,7 @@ use std::borrow::Cow;
 
 use strum::{EnumString, FromRepr, IntoStaticStr, VariantArray};
 
-use super::options::{Behaviors, Options};
+use super::options::{Behaviors, KeptOptions};
 
 /// `google.protobuf.FileDescriptorProto`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -36,13 +36,13 @@ pub struct FileDescriptor<'a> {
     /// The option `java_string_check_utf8`.
     pub java_string_check_utf8: Option<bool>,
     /// The feature set of the file.
-    pub features: Raw,
+    pub features: EncodedFeatures,
     /// As written: empty, `proto2`, `proto3`, `editions` or an unknown word.
     pub syntax: Cow<'a, str>,
     /// The number of the `google.protobuf.Edition`.
     pub edition: Option<i32>,
     /// The options that rules look at.
-    pub options: Options,
+    pub options: KeptOptions,
 }
 
 /// `google.protobuf.DescriptorProto`.
@@ -71,13 +71,13 @@ pub struct MessageDescriptor<'a> {
     /// The option `map_entry`, which compilers set on the message of a map field.
     pub map_entry: bool,
     /// The feature set of the message.
-    pub features: Raw,
+    pub features: EncodedFeatures,
     /// Whether a source declares it as `local`. Descriptor sets are read without this, as in the reference runtime.
     pub is_local: bool,
     /// The option `deprecated`.
     pub is_deprecated: bool,
     /// The options that rules look at.
-    pub options: Options,
+    pub options: KeptOptions,
 }
 
 /// `google.protobuf.FieldDescriptorProto`.
@@ -106,11 +106,11 @@ pub struct FieldDescriptor<'a> {
     /// The option `packed`.
     pub packed: Option<bool>,
     /// The feature set of the field.
-    pub features: Raw,
+    pub features: EncodedFeatures,
     /// The option `deprecated`.
     pub is_deprecated: bool,
     /// The options that rules look at.
-    pub options: Options,
+    pub options: KeptOptions,
     /// The option `google.api.field_behavior`.
     pub behaviors: Behaviors,
 }
@@ -144,9 +144,9 @@ pub struct OneofDescriptor<'a> {
     /// The simple name.
     pub name: Cow<'a, str>,
     /// The feature set of the oneof.
-    pub features: Raw,
+    pub features: EncodedFeatures,
     /// The options that rules look at.
-    pub options: Options,
+    pub options: KeptOptions,
 }
 
 /// `google.protobuf.EnumDescriptorProto`.
@@ -163,7 +163,7 @@ pub struct EnumDescriptor<'a> {
     /// The option `allow_alias`.
     pub allow_alias: bool,
     /// The feature set of the enum.
-    pub features: Raw,
+    pub features: EncodedFeatures,
     /// Whether a source declares it as `local`.
     pub is_local: bool,
     /// The option `deprecated`.
@@ -178,7 +178,7 @@ pub struct EnumValueDescriptor<'a> {
     /// The number, or 0 if it is not set.
     pub number: i32,
     /// The feature set of the value.
-    pub features: Raw,
+    pub features: EncodedFeatures,
     /// The option `deprecated`.
     pub is_deprecated: bool,
 }
@@ -203,12 +203,14 @@ pub struct MethodDescriptor<'a> {
     pub input: Cow<'a, str>,
     /// The name of the response message.
     pub output: Cow<'a, str>,
-    /// Whether there is a stream of requests, and a stream of responses.
-    pub streams: [bool; 2],
+    /// Whether there is a stream of requests.
+    pub client_streaming: bool,
+    /// Whether there is a stream of responses.
+    pub server_streaming: bool,
     /// The option `deprecated`.
     pub is_deprecated: bool,
     /// The options that rules look at.
-    pub options: Options,
+    pub options: KeptOptions,
 }
 
 /// `google.protobuf.FieldDescriptorProto.Label`.
@@ -297,9 +299,9 @@ pub enum WireType {
 /// An encoded `google.protobuf.FeatureSet`. In the wire format, joining the bytes of two messages merges them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[expect(clippy::box_collection, reason = "most declarations have none")]
-pub struct Raw(Option<Box<Vec<u8>>>);
+pub struct EncodedFeatures(Option<Box<Vec<u8>>>);
 
-impl Raw {
+impl EncodedFeatures {
     /// Appends a feature set.
     pub fn extend(&mut self, piece: &[u8]) {
         if !piece.is_empty() {

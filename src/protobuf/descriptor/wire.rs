@@ -1,6 +1,6 @@
 //! The Protobuf wire format, read as protobuf-java reads it.
 //!
-//! [`Fields`] yields the fields of one message in order. Generated decoders behave differently: the reference runtime
+//! [`WireReader`] yields the fields of one message in order. Generated decoders behave differently: the reference runtime
 //! ignores known fields with an unexpected wire type, and rejects messages and groups that are nested more than 100
 //! levels deep.
 
@@ -11,7 +11,7 @@ const TRUNCATED_NUMBER: &str = "the bytes end inside a number";
 
 /// The encoded value of a field.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Value<'a> {
+pub enum WireValue<'a> {
     Varint(u64),
     Fixed64(u64),
     Bytes(&'a [u8]),
@@ -20,7 +20,7 @@ pub enum Value<'a> {
     Fixed32(u64),
 }
 
-impl Value<'_> {
+impl WireValue<'_> {
     /// The values in one record of a repeated `int32` field, packed or not.
     pub fn numbers(self) -> impl Iterator<Item = Result<i32, WireError>> {
         let single = if let Self::Varint(number) = self {
@@ -28,7 +28,7 @@ impl Value<'_> {
         } else {
             None
         };
-        let mut rest = Fields::new(if let Self::Bytes(packed) = self {
+        let mut rest = WireReader::new(if let Self::Bytes(packed) = self {
             packed
         } else {
             &[]
@@ -37,7 +37,7 @@ impl Value<'_> {
         single
             .into_iter()
             .chain(packed)
-            .map(|number| number.map(int))
+            .map(|number| number.map(to_int32))
     }
 }
 
@@ -46,16 +46,16 @@ impl Value<'_> {
     clippy::cast_possible_truncation,
     reason = "an int32 is the low 32 bits of its varint"
 )]
-pub fn int(varint: u64) -> i32 {
+pub fn to_int32(varint: u64) -> i32 {
     varint as i32
 }
 
 /// The values of a repeated field with strings or messages, up to the first malformed byte.
 pub fn bytes_fields(message: &[u8], wanted: u32) -> impl Iterator<Item = &[u8]> {
-    Fields::new(message)
+    WireReader::new(message)
         .well_formed()
         .filter_map(move |(number, value)| match value {
-            Value::Bytes(bytes) if number == wanted => Some(bytes),
+            WireValue::Bytes(bytes) if number == wanted => Some(bytes),
             _ => None,
         })
 }
@@ -72,13 +72,13 @@ pub struct WireError {
 
 /// Iterates over the fields of one message.
 #[derive(Clone)]
-pub struct Fields<'a> {
+pub struct WireReader<'a> {
     bytes: &'a [u8],
     at: usize,
     depth: u32,
 }
 
-impl<'a> Fields<'a> {
+impl<'a> WireReader<'a> {
     /// The fields of a top-level message.
     pub fn new(bytes: &'a [u8]) -> Self {
         Self {
@@ -106,17 +106,17 @@ impl<'a> Fields<'a> {
         reason = "returning its large result for millions of fields is slow"
     )]
     #[inline(always)]
-    pub fn next(&mut self) -> Result<Option<(u32, Value<'a>)>, WireError> {
+    pub fn next(&mut self) -> Result<Option<(u32, WireValue<'a>)>, WireError> {
         if self.is_at_end() {
             return Ok(None);
         }
         let (number, wire) = self.tag()?;
         let value = match wire {
-            0 => Value::Varint(self.varint()?),
-            1 => Value::Fixed64(self.fixed(8)?),
-            2 => Value::Bytes(self.delimited()?),
-            3 => Value::Group(self.group(number)?),
-            5 => Value::Fixed32(self.fixed(4)?),
+            0 => WireValue::Varint(self.varint()?),
+            1 => WireValue::Fixed64(self.fixed(8)?),
+            2 => WireValue::Bytes(self.delimited()?),
+            3 => WireValue::Group(self.group(number)?),
+            5 => WireValue::Fixed32(self.fixed(4)?),
             4 => return Err(self.error("a group ends without a start")),
             _ => return Err(self.error("bad wire type")),
         };
@@ -124,7 +124,7 @@ impl<'a> Fields<'a> {
     }
 
     /// The remaining fields, up to the first malformed one.
-    pub fn well_formed(mut self) -> impl Iterator<Item = (u32, Value<'a>)> {
+    pub fn well_formed(mut self) -> impl Iterator<Item = (u32, WireValue<'a>)> {
         std::iter::from_fn(move || self.next().ok()?)
     }
 
@@ -230,8 +230,8 @@ impl<'a> Fields<'a> {
 mod tests {
     use super::*;
 
-    fn all(bytes: &[u8]) -> Result<Vec<(u32, Value<'_>)>, WireError> {
-        let mut fields = Fields::new(bytes);
+    fn all(bytes: &[u8]) -> Result<Vec<(u32, WireValue<'_>)>, WireError> {
+        let mut fields = WireReader::new(bytes);
         let mut out = Vec::new();
         while let Some((number, value)) = fields.next()? {
             out.push((number, value));
@@ -251,11 +251,11 @@ mod tests {
         assert_eq!(
             all(&bytes).expect("well formed"),
             [
-                (1, Value::Varint(150)),
-                (2, Value::Bytes(b"hi")),
-                (3, Value::Group(&[0x08, 0x01])),
-                (4, Value::Fixed32(1)),
-                (5, Value::Fixed64(2)),
+                (1, WireValue::Varint(150)),
+                (2, WireValue::Bytes(b"hi")),
+                (3, WireValue::Group(&[0x08, 0x01])),
+                (4, WireValue::Fixed32(1)),
+                (5, WireValue::Fixed64(2)),
             ]
         );
     }

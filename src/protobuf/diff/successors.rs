@@ -16,7 +16,7 @@ pub type Removed = (ElementId, Option<ElementId>);
 pub(super) fn added(files: OldNew<&FileSet>, kept: &[OldNew<ElementId>]) -> Vec<ElementId> {
     let pool = &**files.new.pool();
     let mut is_compared = vec![false; pool.files.len()];
-    for id in files.new.own() {
+    for id in files.new.own_files() {
         is_compared[id.0 as usize] = !pool[*id].is_broken && !files.old.is_broken(&pool[*id].name);
     }
     let services = (0..to_u32(pool.services.len())).map(|id| ElementId::Service(ServiceId(id)));
@@ -56,7 +56,7 @@ pub(super) fn removed(
         .filter_map(|it| Some(((new.file(*it), shape(new, *it)?), *it)))
         .collect();
     let with_successor = |element: ElementId| {
-        let file = match (files.old.own(), files.new.own()) {
+        let file = match (files.old.own_files(), files.new.own_files()) {
             // Two single files may have different names.
             ([_], [only]) => Some(*only),
             _ => file_ids.get(&*old[old.file(element)].name).copied(),

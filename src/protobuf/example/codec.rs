@@ -11,9 +11,9 @@ use serde_json::Value as Json;
 
 use super::content::{Content, Keys};
 use super::descriptor::{MAX_DEPTH, describe, nested_fields};
-use super::evidence::Evidence;
+use super::evidence::ProtobufEvidence;
 use crate::protobuf::descriptor::WireType;
-use crate::protobuf::descriptor::wire::{self, Fields};
+use crate::protobuf::descriptor::wire::{self, WireReader};
 use crate::protobuf::schema::{Field, Kind, MessageId, Pool, Target};
 
 /// One of the two schemas, reduced to what matters.
@@ -28,7 +28,7 @@ pub(super) struct Codec<'a> {
 }
 
 impl<'a> Codec<'a> {
-    pub(super) fn new(evidence: &'a Evidence, side: usize) -> Option<Self> {
+    pub(super) fn new(evidence: &'a ProtobufEvidence, side: usize) -> Option<Self> {
         let numbers = BTreeSet::from(evidence.fields);
         let fields = |side: usize| {
             let message = &evidence.pools[side][evidence.messages[side]];
@@ -64,7 +64,7 @@ impl<'a> Codec<'a> {
     }
 
     /// A few messages to try, simple ones first.
-    pub(super) fn messages(&self, evidence: &Evidence) -> Vec<DynamicMessage> {
+    pub(super) fn messages(&self, evidence: &ProtobufEvidence) -> Vec<DynamicMessage> {
         let fields = evidence
             .fields
             .iter()
@@ -189,7 +189,7 @@ impl<'a> Codec<'a> {
 
     /// Leaves out records of another wire type. Runtimes treat them as unknown fields, but prost refuses the message.
     fn known_records(&self, fields: &[&Field], bytes: &[u8]) -> Option<Vec<u8>> {
-        let (mut records, mut out, mut start) = (Fields::new(bytes), Vec::new(), 0);
+        let (mut records, mut out, mut start) = (WireReader::new(bytes), Vec::new(), 0);
         while let Some((number, value)) = records.next().ok()? {
             let record = &bytes[start..records.position()];
             start = records.position();
@@ -201,10 +201,10 @@ impl<'a> Codec<'a> {
             };
             let known = |id, inner| self.known_records(&nested_fields(self.pool, id), inner);
             match (value, field.target) {
-                (wire::Value::Bytes(inner), Target::Message(id)) => {
+                (wire::WireValue::Bytes(inner), Target::Message(id)) => {
                     encoding::bytes::encode(number, &known(id, inner)?, &mut out);
                 }
-                (wire::Value::Group(inner), Target::Message(id)) => {
+                (wire::WireValue::Group(inner), Target::Message(id)) => {
                     let tag = record.iter().position(|byte| *byte < 0x80)? + 1;
                     out.extend(
                         [
@@ -386,13 +386,13 @@ fn last_of_each_key(entries: Vec<Content>) -> Vec<Content> {
         .collect()
 }
 
-fn is_accepted(field: &Field, value: wire::Value<'_>) -> bool {
+fn is_accepted(field: &Field, value: wire::WireValue<'_>) -> bool {
     let sent = match value {
-        wire::Value::Varint(_) => WireType::Varint,
-        wire::Value::Fixed64(_) => WireType::Fixed64,
-        wire::Value::Bytes(_) => WireType::Length,
-        wire::Value::Group(_) => WireType::Group,
-        wire::Value::Fixed32(_) => WireType::Fixed32,
+        wire::WireValue::Varint(_) => WireType::Varint,
+        wire::WireValue::Fixed64(_) => WireType::Fixed64,
+        wire::WireValue::Bytes(_) => WireType::Length,
+        wire::WireValue::Group(_) => WireType::Group,
+        wire::WireValue::Fixed32(_) => WireType::Fixed32,
     };
     sent == field.kind.wire_type() || sent == WireType::Length && field.is_packable()
 }

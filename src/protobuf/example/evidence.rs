@@ -8,7 +8,7 @@ use crate::protobuf::schema::{ElementId, MessageId, Pool};
 /// What an example needs to know: the declarations that differ, and the messages around them. In each pair, the writer comes first
 /// and the reader second.
 #[derive(Clone, Debug)]
-pub struct Evidence {
+pub struct ProtobufEvidence {
     /// The schemas.
     pub pools: [Arc<Pool>; 2],
     /// The messages.
@@ -21,7 +21,7 @@ pub struct Evidence {
     pub by_name: bool,
 }
 
-impl Evidence {
+impl ProtobufEvidence {
     /// The evidence for a violation, if it is about a field.
     pub fn new(violation: &Violation, pools: [&Arc<Pool>; 2]) -> Option<Self> {
         let (mut messages, mut number) = (violation.messages?, violation.field?);

@@ -10,14 +10,14 @@ mod codec;
 
 use codec::Codec;
 use content::{Keys, observed};
-pub use evidence::Evidence;
+pub use evidence::ProtobufEvidence;
 use prost_reflect::prost::Message as _;
 
 use crate::model::{self, Example, Impact};
 
-impl Evidence {
+impl ProtobufEvidence {
     /// The first of a few simple messages that shows the impact.
-    pub(crate) fn showing(&self, impact: Impact) -> Option<Example> {
+    pub(crate) fn example_showing(&self, impact: Impact) -> Option<Example> {
         let (writer, reader) = (
             Codec::new(self, 0).filter(|_| impact != Impact::None)?,
             Codec::new(self, 1)?,
@@ -44,10 +44,10 @@ impl Evidence {
     }
 }
 
-impl model::Evidence for Evidence {
+impl model::Evidence for ProtobufEvidence {
     fn example(&self, impact: Impact) -> Option<Example> {
         // A field that reads the value of another one may need that one to show it.
-        self.showing(impact)
-            .or_else(|| (impact == Impact::Misread).then(|| self.showing(Impact::Lost))?)
+        self.example_showing(impact)
+            .or_else(|| (impact == Impact::Misread).then(|| self.example_showing(Impact::Lost))?)
     }
 }

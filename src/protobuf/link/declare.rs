@@ -422,7 +422,7 @@ impl Declarations {
             // Both are set when their names are resolved.
             request: MessageId(0),
             response: MessageId(0),
-            streams: method.streams,
+            streams: [method.client_streaming, method.server_streaming],
             is_deprecated: method.is_deprecated,
             options: method.options.clone(),
         });

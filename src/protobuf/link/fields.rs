@@ -72,7 +72,7 @@ impl FileFacts {
         let repeated = field.label == Some(Label::Repeated);
         let is_rare = field.json_name.is_some()
             || !field.features.as_bytes().is_empty()
-            || field.options.place().is_some();
+            || field.options.target().is_some();
         let rare = is_rare.then(|| RareFacts {
             json_name: field
                 .json_name
@@ -102,7 +102,7 @@ impl FileFacts {
             is_deprecated: field.is_deprecated,
             behaviors: field.behaviors,
             rare: rare
-                .filter(|it| it.options.place().is_some() || *it != RareFacts::default())
+                .filter(|it| it.options.target().is_some() || *it != RareFacts::default())
                 .map(Box::new),
         };
         let field_type = FieldType::of(field, features, message.map_entry);

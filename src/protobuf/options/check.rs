@@ -9,7 +9,7 @@ use itertools::Itertools;
 use memchr::memmem;
 use regex_lite::Regex;
 
-use super::Value;
+use super::OptionValue;
 
 /// Numbers count billionths, which is exact for integers and durations.
 pub const ONE: i128 = 1_000_000_000;
@@ -43,10 +43,10 @@ pub enum Measure {
 
 impl Sample {
     /// The value that a rule names. `None` for a number that is not a multiple of a billionth, or is too large.
-    pub fn read(value: &Value) -> Option<Self> {
+    pub fn read(value: &OptionValue) -> Option<Self> {
         Some(match value {
-            Value::Text(text) if !text.is_empty() => Self::Text(text.clone()),
-            Value::Text(_) => Self::Zero,
+            OptionValue::Text(text) if !text.is_empty() => Self::Text(text.clone()),
+            OptionValue::Text(_) => Self::Zero,
             _ => Self::of(Measure::Number, number(value)?),
         })
     }
@@ -86,9 +86,9 @@ impl Sample {
 }
 
 /// A number, boolean or duration in billionths.
-pub fn number(value: &Value) -> Option<i128> {
+pub fn number(value: &OptionValue) -> Option<i128> {
     let part = |name| value.all(name).map(number).sum::<Option<i128>>();
-    let Value::Word(word) = value else {
+    let OptionValue::Word(word) = value else {
         return (value.text().is_none()).then_some(part("seconds")? + part("nanos")? / ONE);
     };
     let word = word

@@ -1,6 +1,6 @@
 //! What options mean: HTTP routes and validation rules.
 //!
-//! `read` turns the options of a declaration into a [`Value`], which is the same for all spellings and for descriptors. Nothing here
+//! `read` turns the options of a declaration into a [`OptionValue`], which is the same for all spellings and for descriptors. Nothing here
 //! fails: what cannot be read stays as it is, so that it can still be compared with its old version.
 
 mod value;
@@ -9,4 +9,4 @@ pub mod route;
 mod check;
 pub mod validation;
 
-pub use super::descriptor::options::{Behavior, Value};
+pub use super::descriptor::options::{Behavior, OptionValue};

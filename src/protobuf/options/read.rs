@@ -2,9 +2,9 @@
 
 use std::sync::LazyLock;
 
-use crate::protobuf::descriptor::options::{Options, Value, Written};
-use crate::protobuf::descriptor::wire::Value::{Bytes, Fixed32, Fixed64, Group, Varint};
-use crate::protobuf::descriptor::wire::{Fields, int};
+use crate::protobuf::descriptor::options::{KeptOptions, OptionValue, WrittenOption};
+use crate::protobuf::descriptor::wire::WireValue::{Bytes, Fixed32, Fixed64, Group, Varint};
+use crate::protobuf::descriptor::wire::{WireReader, to_int32};
 use crate::protobuf::link::{Declarations, link};
 use crate::protobuf::schema::{Field, Kind, MessageId, Pool, Target};
 use crate::protobuf::syntax;
@@ -30,21 +30,26 @@ static SCHEMA: LazyLock<Pool> = LazyLock::new(|| {
     link(files.collect(), None).0
 });
 
-impl Options {
+impl KeptOptions {
     /// A message with the options by name, except those that have their default value. Of the features, it has those of languages:
     /// `features.(pb.go).api_level`. An option that cannot be read is a message with the field `malformed`.
-    pub fn read(&self) -> Value {
-        let Some(place) = self.place() else {
-            return Value::Message(Vec::new());
+    pub fn read(&self) -> OptionValue {
+        let Some(place) = self.target() else {
+            return OptionValue::Message(Vec::new());
         };
         let name = format!("google.protobuf.{}Options", <&str>::from(place));
         let message = SCHEMA.message_ids().find(|id| *SCHEMA[*id].name == name);
         let all = self.iter().flat_map(|(name, written)| {
             let (read, bytes) = match written {
-                Written::Text(text) => (syntax::option_value(name, text), text),
-                Written::Encoded(bytes) => (decode(Fields::new(bytes), message), bytes),
+                WrittenOption::Text(text) => (syntax::option_value(name, text), text),
+                WrittenOption::Encoded(bytes) => (decode(WireReader::new(bytes), message), bytes),
             };
-            read.unwrap_or_else(|| vec![(name.to_owned(), malformed(Value::Text(bytes.to_vec())))])
+            read.unwrap_or_else(|| {
+                vec![(
+                    name.to_owned(),
+                    malformed(OptionValue::Text(bytes.to_vec())),
+                )]
+            })
         });
         let mut all = normalize(all.collect(), message);
         let features = all
@@ -56,7 +61,7 @@ impl Options {
         });
         for (language, own) in features
             .iter()
-            .flat_map(Value::fields)
+            .flat_map(OptionValue::fields)
             .filter(|it| it.0.starts_with("(pb."))
         {
             all.extend(
@@ -65,23 +70,23 @@ impl Options {
             );
         }
         all.sort_by(|one, other| one.0.cmp(&other.0));
-        Value::Message(all)
+        OptionValue::Message(all)
     }
 }
 
-impl PartialEq for Options {
+impl PartialEq for KeptOptions {
     fn eq(&self, other: &Self) -> bool {
         self.as_written() == other.as_written() || self.read() == other.read()
     }
 }
 
-impl Eq for Options {}
+impl Eq for KeptOptions {}
 
-fn malformed(value: Value) -> Value {
-    Value::Message(vec![("malformed".to_owned(), value)])
+fn malformed(value: OptionValue) -> OptionValue {
+    OptionValue::Message(vec![("malformed".to_owned(), value)])
 }
 
-/// The fields of a message, if it is known, with their names in a [`Value`].
+/// The fields of a message, if it is known, with their names in a [`OptionValue`].
 fn fields(message: Option<MessageId>) -> impl Iterator<Item = &'static Field> {
     message
         .into_iter()
@@ -92,7 +97,7 @@ fn named(message: Option<MessageId>, name: &str) -> Option<&'static Field> {
     fields(message).find(|it| it.name.trim_matches(['[', ']']) == name.trim_matches(['(', ')']))
 }
 
-fn is_default(value: &Value, field: &Field) -> bool {
+fn is_default(value: &OptionValue, field: &Field) -> bool {
     let Some(default) = field.default_value().map(ToString::to_string) else {
         return false;
     };
@@ -101,21 +106,24 @@ fn is_default(value: &Value, field: &Field) -> bool {
 }
 
 /// Reads encoded fields. Unknown ones are named by their numbers.
-fn decode(mut encoded: Fields<'_>, message: Option<MessageId>) -> Option<Vec<(String, Value)>> {
+fn decode(
+    mut encoded: WireReader<'_>,
+    message: Option<MessageId>,
+) -> Option<Vec<(String, OptionValue)>> {
     let mut all = Vec::new();
     while let Some((number, value)) = encoded.next().ok()? {
         let field = fields(message).find(|it| it.number.unsigned_abs() == number);
         let value = match (value, field.map(|it| it.kind)) {
             (Bytes(it), Some(Kind::Message)) => {
-                Value::Message(decode(encoded.nested(it).ok()?, field?.target.message())?)
+                OptionValue::Message(decode(encoded.nested(it).ok()?, field?.target.message())?)
             }
-            (Bytes(bytes) | Group(bytes), _) => Value::Text(bytes.to_vec()),
-            (Varint(bits) | Fixed32(bits) | Fixed64(bits), kind) => Value::Word(match kind {
-                Some(Kind::Float) => f32::from_bits(int(bits).cast_unsigned()).to_string(),
+            (Bytes(bytes) | Group(bytes), _) => OptionValue::Text(bytes.to_vec()),
+            (Varint(bits) | Fixed32(bits) | Fixed64(bits), kind) => OptionValue::Word(match kind {
+                Some(Kind::Float) => f32::from_bits(to_int32(bits).cast_unsigned()).to_string(),
                 Some(Kind::Double) => f64::from_bits(bits).to_string(),
                 Some(Kind::Sint32 | Kind::Sint64) => zigzag(bits).to_string(),
                 Some(Kind::Int64 | Kind::Sfixed64) => bits.cast_signed().to_string(),
-                Some(Kind::Int32 | Kind::Sfixed32 | Kind::Enum) => int(bits).to_string(),
+                Some(Kind::Int32 | Kind::Sfixed32 | Kind::Enum) => to_int32(bits).to_string(),
                 _ => bits.to_string(),
             }),
         };
@@ -132,10 +140,13 @@ fn zigzag(bits: u64) -> i64 {
 }
 
 /// Sorts fields by name, merges the parts of a message, and spells all values alike.
-fn normalize(mut all: Vec<(String, Value)>, message: Option<MessageId>) -> Vec<(String, Value)> {
+fn normalize(
+    mut all: Vec<(String, OptionValue)>,
+    message: Option<MessageId>,
+) -> Vec<(String, OptionValue)> {
     all.sort_by(|one, other| one.0.cmp(&other.0));
     all.dedup_by(|(name, next), (known, value)| match (next, value) {
-        (Value::Message(next), Value::Message(fields))
+        (OptionValue::Message(next), OptionValue::Message(fields))
             if name == known && named(message, name).is_some_and(|it| !it.repeated) =>
         {
             fields.append(next);
@@ -147,14 +158,14 @@ fn normalize(mut all: Vec<(String, Value)>, message: Option<MessageId>) -> Vec<(
         let field = named(message, name);
         let inner = field.and_then(|it| it.target.message());
         match value {
-            Value::Message(fields) => *fields = normalize(std::mem::take(fields), inner),
+            OptionValue::Message(fields) => *fields = normalize(std::mem::take(fields), inner),
             _ if inner.is_some() => *value = malformed(value.clone()),
-            Value::Word(word) => {
+            OptionValue::Word(word) => {
                 *word = field
                     .and_then(|it| spell(word, it))
                     .unwrap_or_else(|| word.clone())
             }
-            Value::Text(_) => {}
+            OptionValue::Text(_) => {}
         }
     }
     all

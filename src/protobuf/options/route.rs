@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use itertools::Itertools;
 
-use super::Value;
+use super::OptionValue;
 use crate::model::OldNew;
 use crate::protobuf::descriptor::options::HTTP;
 use crate::protobuf::schema::{MessageId, Method, Pool, Target, is_word};
@@ -49,7 +49,7 @@ pub fn has_route(method: &Method) -> bool {
 }
 
 /// The bindings in the options of a method.
-pub fn bindings(options: &Value) -> Vec<Binding<'_>> {
+pub fn bindings(options: &OptionValue) -> Vec<Binding<'_>> {
     let (mut all, mut open) = (Vec::new(), options.all(HTTP).collect::<Vec<_>>());
     while let Some(rule) = open.pop() {
         open.extend(
@@ -65,7 +65,7 @@ pub fn bindings(options: &Value) -> Vec<Binding<'_>> {
 }
 
 impl<'v> Route<'v> {
-    fn parse(rule: &'v Value) -> Option<Self> {
+    fn parse(rule: &'v OptionValue) -> Option<Self> {
         let (mut route, mut patterns) = (Self::default(), Vec::new());
         for (name, value) in rule.fields() {
             match name {

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use itertools::Itertools;
 use regex_lite::RegexBuilder;
 
-use super::Value;
+use super::OptionValue;
 use super::check::{Check, HUGE, Measure, ONE, Sample, number, numbers, samples};
 use crate::model::OldNew;
 use crate::protobuf::schema::{Field, Message, Oneof, Pool, Target};
@@ -67,7 +67,7 @@ impl<'p> Validation<'p> {
         let choices = all
             .all("oneof")
             .flat_map(|it| it.all("fields"))
-            .filter_map(Value::text);
+            .filter_map(OptionValue::text);
         Self {
             pool,
             is_off,
@@ -227,8 +227,8 @@ fn can_have(field: Option<&Field>, sample: &Sample, part: &str) -> bool {
 }
 
 /// `max_len = 10`. Only the expression of a CEL rule matters.
-fn text(name: &str, values: &[&Value]) -> String {
-    let shown = |it: &&Value| {
+fn text(name: &str, values: &[&OptionValue]) -> String {
+    let shown = |it: &&OptionValue| {
         Some(it.get("expression"))
             .filter(|it| it.is_set())
             .unwrap_or(it)
@@ -293,7 +293,7 @@ impl Base {
 
 impl Rules {
     /// Adds the rules of one family for one value, and says whether they apply at all.
-    fn add(&mut self, rules: &Value, mut base: Base) -> bool {
+    fn add(&mut self, rules: &OptionValue, mut base: Base) -> bool {
         let ignore = rules.get("ignore").word();
         let is_ignored = ignore == "IGNORE_ALWAYS" || rules.is_on("skipped");
         self.is_skipped |=
@@ -316,7 +316,7 @@ impl Rules {
             || ignores_unset && !base.has_presence;
         for (kind, group) in groups {
             for name in group.fields().map(|it| it.0).collect::<BTreeSet<_>>() {
-                let values: Vec<&Value> = group.all(name).collect();
+                let values: Vec<&OptionValue> = group.all(name).collect();
                 let is_off =
                     values[0].word() == "false" && name != "const" && !name.starts_with('(');
                 let is_inner = kind.is_empty() && is_type(name)
@@ -356,7 +356,7 @@ impl Rules {
     }
 
     /// What the rule with this name demands, among the rules for a type. `None` if it is not understood.
-    fn check(&self, kind: &str, name: &str, group: &Value) -> Option<Check> {
+    fn check(&self, kind: &str, name: &str, group: &OptionValue) -> Option<Check> {
         let value = group.get(name);
         let measure = if kind == "bytes" || name.ends_with("bytes") {
             Measure::Bytes
@@ -365,7 +365,7 @@ impl Rules {
         };
         let size = || value.word().parse::<u64>().ok().map(i128::from);
         let bytes = || {
-            if let Value::Text(bytes) = value {
+            if let OptionValue::Text(bytes) = value {
                 Some(bytes.clone())
             } else {
                 None
@@ -413,7 +413,7 @@ impl Rules {
 }
 
 /// One limit of a number. If the lower limit is above the upper one, values lie outside, and both are needed.
-fn range(name: &str, group: &Value) -> Option<Check> {
+fn range(name: &str, group: &OptionValue) -> Option<Check> {
     let limit = |name: &str| group.all(name).last().and_then(number);
     let (low, high) = (limit("gt").or(limit("gte")), limit("lt").or(limit("lte")));
     let is_outside = high.is_some() && low > high;
@@ -472,7 +472,7 @@ impl Rule {
             (Sample::Unset, _) if self.base.part.is_empty() => {
                 return format!("a message without `{field}`");
             }
-            (Sample::Text(text), _) => Value::Text(text.clone()).to_string(),
+            (Sample::Text(text), _) => OptionValue::Text(text.clone()).to_string(),
             (Sample::Of(Measure::Length, _), "repeated" | "map") => format!("a size of {number}"),
             (Sample::Of(Measure::Length, _), _) => format!("a string of {number} characters"),
             (Sample::Of(Measure::Bytes, _), _) => format!("a value of {number} bytes"),

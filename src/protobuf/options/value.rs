@@ -4,12 +4,12 @@ use std::fmt;
 
 use itertools::Itertools;
 
-use super::Value;
+use super::OptionValue;
 
 /// What a field that is not set looks like.
-static UNSET: Value = Value::Message(Vec::new());
+static UNSET: OptionValue = OptionValue::Message(Vec::new());
 
-impl Value {
+impl OptionValue {
     /// The fields, if it is a message.
     pub fn fields(&self) -> impl Iterator<Item = (&str, &Self)> {
         let fields = if let Self::Message(fields) = self {
@@ -69,7 +69,7 @@ impl Value {
 }
 
 /// In text format, on one line.
-impl fmt::Display for Value {
+impl fmt::Display for OptionValue {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match (self, self.text()) {
             (Self::Word(word), _) => f.write_str(word),

@@ -7,7 +7,7 @@ use itertools::Itertools;
 
 use super::oneof_conflict;
 use super::prelude::*;
-use crate::protobuf::descriptor::options::{KEPT, Options};
+use crate::protobuf::descriptor::options::{KEPT, KeptOptions};
 use crate::protobuf::schema::{Reserved, is_short_for, simple_name, to_u32};
 use crate::wording;
 
@@ -156,7 +156,7 @@ fn options(diff: &Diff<'_>, at: OldNew<ElementId>) -> Vec<Hit> {
     if options.old.as_written() == options.new.as_written() {
         return Vec::new();
     }
-    let options = options.map(Options::read);
+    let options = options.map(KeptOptions::read);
     let names: BTreeSet<&str> = options
         .old
         .fields()
@@ -168,9 +168,11 @@ fn options(diff: &Diff<'_>, at: OldNew<ElementId>) -> Vec<Hit> {
             .as_ref()
             .map(|it| Some(it.get(name)).filter(|it| it.is_set()));
         let whose = format!("{} that uses it", language(name, values.new.is_some())?);
-        let (_, option, number) = KEPT.iter().rfind(|it| name.starts_with(it.1))?;
+        let option = KEPT.iter().rfind(|it| name.starts_with(it.name))?;
         let at = at.zip(values).map(|both| match both {
-            (ElementId::File(id), Some(_)) => ElementId::FileOption(id, number.cast_signed()),
+            (ElementId::File(id), Some(_)) => {
+                ElementId::FileOption(id, option.number.cast_signed())
+            }
             (other, _) => other,
         });
         let values = values.map(|it| it.map(|it| it.text().map_or(it.to_string(), str::to_owned)));
@@ -180,7 +182,7 @@ fn options(diff: &Diff<'_>, at: OldNew<ElementId>) -> Vec<Hit> {
                 details: vec![name.to_owned()],
                 ..hit
             }
-            .edit(Edit::Other(option)),
+            .edit(Edit::Other(option.name)),
         )
     });
     hits.collect()

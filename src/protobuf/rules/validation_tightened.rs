@@ -51,7 +51,7 @@ fn find(diff: &Diff<'_>) -> Vec<Hit> {
             if old
                 .iter()
                 .chain([&new])
-                .any(|it| it.options().place().is_some())
+                .any(|it| it.options().target().is_some())
                 && old.is_none_or(|it| form(it) == form(new))
             {
                 hits.extend(

@@ -10,7 +10,7 @@ use super::pool::{
     Enum, EnumId, Field, FileId, Message, MessageId, Method, Pool, ServiceId, Target, simple_name,
 };
 use super::to_u32;
-use crate::protobuf::descriptor::options::Options;
+use crate::protobuf::descriptor::options::KeptOptions;
 
 /// An element of a schema that a finding points at.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -178,14 +178,14 @@ impl Pool {
     }
 
     /// The options of a declaration that rules look at.
-    pub fn options(&self, element: ElementId) -> &Options {
+    pub fn options(&self, element: ElementId) -> &KeptOptions {
         match element {
             ElementId::File(id) => &self[id].options,
             ElementId::Message(id) => &self[id].options,
             ElementId::Field(id, at, _) => self[id].fields[at as usize].options(),
             _ => self
                 .method(element)
-                .map_or(&Options::NONE, |it| &it.options),
+                .map_or(&KeptOptions::NONE, |it| &it.options),
         }
     }
 

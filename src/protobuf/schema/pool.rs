@@ -12,7 +12,7 @@ use super::error::LinkError;
 use super::reserved::Reserved;
 use crate::protobuf::descriptor::defaults::DefaultValue;
 use crate::protobuf::descriptor::features::Unsupported;
-use crate::protobuf::descriptor::options::{Behaviors, Options};
+use crate::protobuf::descriptor::options::{Behaviors, KeptOptions};
 use crate::protobuf::descriptor::{Kind, default_json_name};
 
 /// The schema of a topic: a root message and everything that it uses.
@@ -275,7 +275,7 @@ pub struct File {
     /// `protoward` can read.
     pub error: Option<Arc<LinkError>>,
     /// The options that rules look at.
-    pub options: Options,
+    pub options: KeptOptions,
 }
 
 impl File {
@@ -353,7 +353,7 @@ pub struct Message {
     /// The option `deprecated`.
     pub is_deprecated: bool,
     /// The options that rules look at.
-    pub options: Options,
+    pub options: KeptOptions,
 }
 
 impl Message {
@@ -443,7 +443,7 @@ pub(in crate::protobuf) struct RareFacts {
     /// The default value, unless it is zero or empty.
     pub default: Option<DefaultValue>,
     pub features: Option<Box<Unsupported>>,
-    pub options: Options,
+    pub options: KeptOptions,
 }
 
 impl Field {
@@ -459,15 +459,15 @@ impl Field {
     }
 
     /// The options that rules look at.
-    pub fn options(&self) -> &Options {
+    pub fn options(&self) -> &KeptOptions {
         self.rare
             .as_ref()
-            .map_or(&Options::NONE, |rare| &rare.options)
+            .map_or(&KeptOptions::NONE, |rare| &rare.options)
     }
 
     /// Whether it has options or behaviors that rules look at.
     pub fn has_rules(&self) -> bool {
-        self.options().place().is_some() || self.behaviors != Behaviors::default()
+        self.options().target().is_some() || self.behaviors != Behaviors::default()
     }
 
     /// Whether a message without this field cannot be parsed. Lists may be empty.
@@ -530,7 +530,7 @@ pub struct Oneof {
     /// A feature of the oneof that the contract does not cover.
     pub features: Option<Box<Unsupported>>,
     /// The options that rules look at.
-    pub options: Options,
+    pub options: KeptOptions,
 }
 
 /// An enum.
@@ -612,7 +612,7 @@ pub struct Method {
     /// The option `deprecated`.
     pub is_deprecated: bool,
     /// The options that rules look at.
-    pub options: Options,
+    pub options: KeptOptions,
 }
 
 /// Defines the type of an id, and `pool[id]`.

@@ -7,9 +7,9 @@ use super::options::Options;
 use super::parser::{Parser, lossy};
 use super::span::Span;
 use crate::protobuf::descriptor::features::{EDITION_2023, PROTO2, PROTO3};
-use crate::protobuf::descriptor::options::Place;
+use crate::protobuf::descriptor::options::OptionTarget;
 use crate::protobuf::descriptor::{
-    FieldDescriptor, Kind, Label, MessageDescriptor, Raw, default_json_name,
+    EncodedFeatures, FieldDescriptor, Kind, Label, MessageDescriptor, default_json_name,
 };
 use crate::protobuf::schema::DefaultValue;
 
@@ -293,7 +293,7 @@ impl<'a> Parser<'a> {
         if !self.take(b'[') {
             return Some(());
         }
-        let mut options = Options::of(Place::Field);
+        let mut options = Options::of(OptionTarget::Field);
         self.list(|parser| match parser.word() {
             b"default" => parser.default_option(field),
             b"json_name" => {
@@ -403,7 +403,7 @@ fn to_float(value: f64) -> f32 {
 fn map_entry<'a>(
     name: Cow<'a, str>,
     types: [Type<'a>; 2],
-    features: &Raw,
+    features: &EncodedFeatures,
 ) -> MessageDescriptor<'a> {
     let fields = [("key", 1), ("value", 2)].into_iter().zip(types);
     let fields = fields.map(|((name, number), part)| FieldDescriptor {

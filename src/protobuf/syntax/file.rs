@@ -11,7 +11,7 @@ use crate::protobuf::descriptor::FileDescriptor;
 use crate::protobuf::descriptor::features::{
     EDITION_2023, EDITION_2024, EDITION_2026, PROTO2, PROTO3,
 };
-use crate::protobuf::descriptor::options::Place;
+use crate::protobuf::descriptor::options::OptionTarget;
 use crate::wording;
 
 const KEYWORDS: [&str; 9] = [
@@ -41,7 +41,7 @@ impl<'a> Parser<'a> {
             name: name.into(),
             ..FileDescriptor::default()
         };
-        let mut options = Options::of(Place::File);
+        let mut options = Options::of(OptionTarget::File);
         let mut read = self.syntax(&mut file);
         while read.is_some() && self.token.kind != TokenKind::End {
             read = self.top_level(&mut file, &mut options);

@@ -7,7 +7,7 @@ use std::borrow::Cow;
 use memchr::{memchr, memchr2_iter, memchr3};
 
 use super::span::{Diagnostic, Span};
-use crate::protobuf::descriptor::defaults::{simple_escape, unescape};
+use crate::protobuf::descriptor::defaults::{EscapeSyntax, simple_escape, unescape};
 use crate::protobuf::schema::is_word;
 
 /// What a token is.
@@ -376,7 +376,7 @@ pub(super) fn string(text: &[u8]) -> Cow<'_, [u8]> {
     if !inner.contains(&b'\\') {
         return Cow::Borrowed(inner);
     }
-    unescape(inner, true).map_or(Cow::Borrowed(inner), Cow::Owned)
+    unescape(inner, EscapeSyntax::Source).map_or(Cow::Borrowed(inner), Cow::Owned)
 }
 
 #[cfg(test)]

@@ -11,7 +11,7 @@ use super::lexer::TokenKind;
 use super::options::Options;
 use super::parser::{Parser, index, lossy};
 use crate::protobuf::descriptor::features::EDITION_2023;
-use crate::protobuf::descriptor::options::Place;
+use crate::protobuf::descriptor::options::OptionTarget;
 use crate::protobuf::descriptor::{
     EnumDescriptor, EnumValueDescriptor, FieldDescriptor, FileDescriptor, MessageDescriptor,
     MethodDescriptor, OneofDescriptor, ServiceDescriptor,
@@ -64,7 +64,7 @@ impl<'a> Parser<'a> {
             );
         }
         self.depth += 1;
-        let mut options = Options::of(Place::Message);
+        let mut options = Options::of(OptionTarget::Message);
         self.block(|parser| parser.statement(&mut message, &mut options))?;
         self.depth -= 1;
         (message.message_set_wire_format, message.options) =
@@ -136,7 +136,7 @@ impl<'a> Parser<'a> {
         let (name, start) = self.begin("a oneof name", 8, at)?;
         // The fields belong to the message.
         self.leave();
-        let mut options = Options::of(Place::Oneof);
+        let mut options = Options::of(OptionTarget::Oneof);
         self.block(|parser| match parser.word() {
             b"option" => parser.option_statement(b"", &mut options),
             _ => parser.message_field(message, Some(index(at))),
@@ -326,7 +326,7 @@ impl<'a> Parser<'a> {
             return self.error(self.token.span, "expected `returns`", help);
         }
         let (output, receives_stream) = self.method_type(3)?;
-        let mut options = Options::of(Place::Method);
+        let mut options = Options::of(OptionTarget::Method);
         if self.token.is(b'{') {
             self.block(|parser| match parser.word() {
                 b"option" => parser.option_statement(b"", &mut options),
@@ -337,13 +337,13 @@ impl<'a> Parser<'a> {
             self.semicolon()?;
         }
         self.end(start);
-        let (streams, is_deprecated) = ([sends_stream, receives_stream], options.is_deprecated);
         Some(MethodDescriptor {
             name,
             input,
             output,
-            streams,
-            is_deprecated,
+            client_streaming: sends_stream,
+            server_streaming: receives_stream,
+            is_deprecated: options.is_deprecated,
             options: options.kept,
         })
     }

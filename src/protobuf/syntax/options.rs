@@ -10,25 +10,27 @@ use super::lexer::TokenKind;
 use super::option_value;
 use super::parser::Parser;
 use super::span::Span;
-use crate::protobuf::descriptor::Raw;
+use crate::protobuf::descriptor::EncodedFeatures;
 use crate::protobuf::descriptor::features::{EDITION_2023, FEATURES, JAVA, JAVA_FEATURES};
-use crate::protobuf::descriptor::options::{self, Behaviors, KEPT, Place, Value, Written};
+use crate::protobuf::descriptor::options::{
+    Behaviors, KEPT, KeptOptions, OptionTarget, OptionValue, WrittenOption,
+};
 
 /// The options of one element.
 #[derive(Default)]
 pub(super) struct Options {
     /// The value of the only other option that matters for the element, such as `packed` for a field.
     pub(super) flag: Option<bool>,
-    pub(super) features: Raw,
+    pub(super) features: EncodedFeatures,
     pub(super) is_deprecated: bool,
     pub(super) behaviors: Behaviors,
-    pub(super) kept: options::Options,
+    pub(super) kept: KeptOptions,
     /// `None` if no option of such an element is kept.
-    place: Option<Place>,
+    place: Option<OptionTarget>,
 }
 
 impl Options {
-    pub(super) fn of(place: Place) -> Self {
+    pub(super) fn of(place: OptionTarget) -> Self {
         Self {
             place: Some(place),
             ..Self::default()
@@ -104,15 +106,17 @@ impl<'a> Parser<'a> {
         if is_named("features") {
             self.features(start.to(self.last), text, &mut options.features);
         }
-        if is_named(Behaviors::OPTION.0) {
-            options.behaviors.add(self.text(self.last).parse().ok());
-        } else if let Some((at, (place, _, number))) = (0..)
+        if is_named(Behaviors::OPTION_NAME) {
+            if let Ok(behavior) = self.text(self.last).parse() {
+                options.behaviors.add(behavior);
+            }
+        } else if let Some((at, option)) = (0..)
             .zip(&KEPT)
-            .find(|(_, it)| Some(it.0) == options.place && is_named(it.1))
+            .find(|(_, it)| Some(it.target) == options.place && is_named(it.name))
         {
-            options.kept.add(at, Written::Text(text));
-            if *place == Place::File {
-                self.mark(&[8, number.cast_signed()], start.to(self.last));
+            options.kept.add(at, WrittenOption::Text(text));
+            if option.target == OptionTarget::File {
+                self.mark(&[8, option.number.cast_signed()], start.to(self.last));
             }
         }
         Some(())
@@ -176,7 +180,7 @@ impl<'a> Parser<'a> {
     }
 
     /// Encodes what follows the name in `features.field_presence = IMPLICIT`, or in any other form of this option.
-    fn features(&mut self, option: Span, text: &[u8], features: &mut Raw) {
+    fn features(&mut self, option: Span, text: &[u8], features: &mut EncodedFeatures) {
         if self.edition < EDITION_2023 {
             let help = "start the file with `edition = \"2023\";`, or remove the option";
             return self.report(option, "only editions have features", help);
@@ -199,8 +203,8 @@ impl<'a> Parser<'a> {
 
 /// Encodes a `google.protobuf.FeatureSet`, or the Java features in one. Unknown ones of Java are allowed, because they may be newer.
 /// The error is a message and its help.
-fn encode(features: &Value, is_java: bool) -> Result<Vec<u8>, [String; 2]> {
-    let Value::Message(fields) = features else {
+fn encode(features: &OptionValue, is_java: bool) -> Result<Vec<u8>, [String; 2]> {
+    let OptionValue::Message(fields) = features else {
         return Err(["expected `{`", "write `features.name = VALUE`"].map(str::to_owned));
     };
     let (known, mut out) = (
@@ -212,11 +216,11 @@ fn encode(features: &Value, is_java: bool) -> Result<Vec<u8>, [String; 2]> {
         Vec::new(),
     );
     for (name, value) in fields {
-        let feature = (1..).zip(known).find(|(_, it)| it.0 == name);
+        let feature = (1..).zip(known).find(|(_, it)| it.name == name);
         let values = (0..)
-            .zip(feature.map_or(&[][..], |(_, it)| it.1))
+            .zip(feature.map_or(&[][..], |(_, it)| it.values))
             .filter(|(_, it)| !it.is_empty());
-        let word = if let Value::Word(word) = value {
+        let word = if let OptionValue::Word(word) = value {
             &**word
         } else {
             ""
@@ -245,7 +249,7 @@ fn encode(features: &Value, is_java: bool) -> Result<Vec<u8>, [String; 2]> {
             (_, None, _) => {
                 let help = format!(
                     "the features are {}",
-                    known[..6].iter().map(|it| it.0).join(", ")
+                    known[..6].iter().map(|it| it.name).join(", ")
                 );
                 return Err([format!("unknown feature `{name}`"), help]);
             }

@@ -2,7 +2,7 @@
 
 use super::lexer::{self, TokenKind};
 use super::parser::Parser;
-use crate::protobuf::descriptor::options::Value;
+use crate::protobuf::descriptor::options::OptionValue;
 
 /// How deep values may nest.
 const MAX_DEPTH: u32 = 100;
@@ -13,7 +13,7 @@ const MAX_NAME: usize = 200;
 /// How many values an option may contain.
 const MAX_VALUES: usize = 100_000;
 
-type Fields = Vec<(String, Value)>;
+type Fields = Vec<(String, OptionValue)>;
 
 /// Reads what follows the name of an option, such as `.get = "/v1/orders"`. `None` if it is malformed.
 pub fn option_value(name: &str, text: &[u8]) -> Option<Fields> {
@@ -47,7 +47,7 @@ impl Parser<'_> {
         let mut inner = Vec::new();
         if self.take(b'.') {
             self.named_value(&mut inner)?;
-            fields.push((name.to_owned(), Value::Message(inner)));
+            fields.push((name.to_owned(), OptionValue::Message(inner)));
         } else if self.take(b'=') || self.take(b':') {
             self.value(name, fields)?;
         } else if self.take(b'[') {
@@ -60,7 +60,7 @@ impl Parser<'_> {
                 self.named_value(&mut inner)?;
                 _ = self.take(b',') || self.take(b';');
             }
-            fields.push((name.to_owned(), Value::Message(inner)));
+            fields.push((name.to_owned(), OptionValue::Message(inner)));
         } else {
             fields.push((name.to_owned(), self.scalar()?));
         }
@@ -68,15 +68,17 @@ impl Parser<'_> {
         Some(())
     }
 
-    fn scalar(&mut self) -> Option<Value> {
+    fn scalar(&mut self) -> Option<OptionValue> {
         let sign = if self.take(b'-') { "-" } else { "" };
         let word = match (self.token.kind, lexer::integer(self.bytes())) {
-            (TokenKind::Text, _) => return Some(Value::Text(self.string("")?.0.into_owned())),
+            (TokenKind::Text, _) => {
+                return Some(OptionValue::Text(self.string("")?.0.into_owned()));
+            }
             (TokenKind::Integer, Some(number)) => number.to_string(),
             (TokenKind::Symbol(_) | TokenKind::End, _) => return self.expected("a value"),
             _ => String::from_utf8_lossy(self.bytes()).into_owned(),
         };
         self.next();
-        Some(Value::Word(format!("{sign}{word}")))
+        Some(OptionValue::Word(format!("{sign}{word}")))
     }
 }

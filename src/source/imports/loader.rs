@@ -59,7 +59,7 @@ pub fn load(
     let mut files = loader.found.link(&names, input);
     files.is_tree = is_tree;
     if files
-        .own()
+        .own_files()
         .iter()
         .any(|file| !files.pool()[*file].is_broken)
     {

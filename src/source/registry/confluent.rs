@@ -373,7 +373,9 @@ fn upload(proposed: &Input) -> Option<(&'static str, Vec<u8>, Vec<String>)> {
         return Some(("AVRO", text.to_vec(), AvroNames::parse(text)?.missing));
     }
     let files = proposed.files()?;
-    let [top] = files.top()[..] else { return None };
+    let [top] = files.top_files()[..] else {
+        return None;
+    };
     let file = &files.pool()[top];
     let imports = file
         .imports

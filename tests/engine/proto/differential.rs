@@ -4,8 +4,10 @@ use std::path::Path;
 use std::process::Command;
 
 use crate::protobuf::descriptor::decode::decode_set;
-use crate::protobuf::descriptor::options::Options;
-use crate::protobuf::descriptor::{FieldDescriptor, FileDescriptor, MessageDescriptor, Raw};
+use crate::protobuf::descriptor::options::KeptOptions;
+use crate::protobuf::descriptor::{
+    EncodedFeatures, FieldDescriptor, FileDescriptor, MessageDescriptor,
+};
 use crate::protobuf::syntax::{ParsedProto, bundled};
 
 use super::{Sources, generate, micro};
@@ -59,7 +61,7 @@ fn difference(ours: &[ParsedProto<'_>], theirs: &[u8], root: &str) -> Option<Str
         .chain(&mut files)
         .filter(|it| bundled(&it.name).is_some())
     {
-        file.options = Options::default();
+        file.options = KeptOptions::default();
     }
     for wanted in &theirs {
         let Some(file) = files.iter_mut().find(|file| file.name == wanted.name) else {
@@ -183,7 +185,7 @@ fn sort_message(message: &mut MessageDescriptor<'_>) {
 }
 
 /// Keeps only features that affect how data is read: those of `FeatureSet`, two of Java, and whether other languages have any.
-fn merge(features: &mut Raw) {
+fn merge(features: &mut EncodedFeatures) {
     let mut fields = parts(features.as_bytes());
     fields.sort_by_key(|part| part.0);
     let mut merged: Vec<(u64, Vec<u8>, bool)> = Vec::new();
@@ -194,10 +196,10 @@ fn merge(features: &mut Raw) {
             _ => merged.push((number, bytes, message)),
         }
     }
-    let mut out = Raw::default();
+    let mut out = EncodedFeatures::default();
     for (number, mut bytes, message) in merged {
         if message {
-            let mut inner = Raw::default();
+            let mut inner = EncodedFeatures::default();
             inner.extend(&bytes);
             merge(&mut inner);
             // The number and the value take eight bytes each.

@@ -5,8 +5,8 @@ use std::borrow::Cow;
 use strum::VariantArray as _;
 
 use crate::protobuf::descriptor::{
-    EnumDescriptor, EnumValueDescriptor, FieldDescriptor, FileDescriptor, Kind, Label,
-    MessageDescriptor, OneofDescriptor, Raw,
+    EncodedFeatures, EnumDescriptor, EnumValueDescriptor, FieldDescriptor, FileDescriptor, Kind,
+    Label, MessageDescriptor, OneofDescriptor,
 };
 
 use super::Random;
@@ -92,7 +92,7 @@ fn types(file: &FileDescriptor<'_>) -> Vec<(String, bool)> {
 }
 
 /// Sets one feature, mostly one that the contract covers.
-fn set_feature(features: &mut Raw, random: &mut Random) {
+fn set_feature(features: &mut EncodedFeatures, random: &mut Random) {
     let end = if random.below(12) == 0 {
         FEATURES.len()
     } else {

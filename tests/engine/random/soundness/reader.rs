@@ -3,7 +3,9 @@
 //! prost-reflect supports only proto2 and proto3, so schemas are converted to proto2. This module adds what generated code would
 //! do: closed enums reject unknown numbers, required fields must be present, and strings without UTF-8 validation are bytes.
 
-use crate::protobuf::descriptor::{FileDescriptor, Kind, Label, MessageDescriptor, Raw};
+use crate::protobuf::descriptor::{
+    EncodedFeatures, FileDescriptor, Kind, Label, MessageDescriptor,
+};
 use prost_reflect::{
     DescriptorPool, DynamicMessage, MapKey, MessageDescriptor as Descriptor, Value,
 };
@@ -29,8 +31,8 @@ impl<'s> Reader<'s> {
         }
         file.enums
             .iter_mut()
-            .for_each(|found| found.features = Raw::default());
-        file.features = Raw::default();
+            .for_each(|found| found.features = EncodedFeatures::default());
+        file.features = EncodedFeatures::default();
         (file.syntax, file.edition) = ("proto2".into(), None);
         file.option_dependencies.clear();
         let pool = DescriptorPool::decode(&encode_set([&file])[..]).ok()?;
@@ -180,7 +182,8 @@ fn to_proto2(side: &Side, message: &mut MessageDescriptor<'static>, outer: &str)
         } else {
             Label::Optional
         });
-        (field.packed, field.features, field.proto3_optional) = (None, Raw::default(), false);
+        (field.packed, field.features, field.proto3_optional) =
+            (None, EncodedFeatures::default(), false);
     }
     let is_entry = |target: &str| {
         side.messages
@@ -192,11 +195,11 @@ fn to_proto2(side: &Side, message: &mut MessageDescriptor<'static>, outer: &str)
         .iter()
         .any(|it| !it.map && it.target.as_deref().is_some_and(is_entry));
     (!odd).then_some(())?;
-    message.features = Raw::default();
+    message.features = EncodedFeatures::default();
     message
         .oneofs
         .iter_mut()
-        .for_each(|oneof| oneof.features = Raw::default());
+        .for_each(|oneof| oneof.features = EncodedFeatures::default());
     message.extensions.clear();
     message
         .messages
