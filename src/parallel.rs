@@ -1,84 +1,129 @@
-//! Runs large tasks on all processors. Small ones are not worth starting threads for, and some containers allow none.
+//! Runs large tasks on all processors.
+//!
+//! The rest of the crate does not call `rayon` itself, for two reasons: small tasks are not worth
+//! starting threads for, and some containers allow no threads at all. In both cases, the functions
+//! here do the work on the calling thread, with the same result.
 
 use std::sync::OnceLock;
 
 use rayon::prelude::*;
+use rayon::{ThreadPool, ThreadPoolBuilder};
 
-/// Whether the threads are running, once they were needed.
-static POOL: OnceLock<bool> = OnceLock::new();
+/// How many requests [`map_requests`] sends at a time.
+pub const CONCURRENT_REQUESTS: usize = 8;
 
-/// Whether threads can be started. `rayon` panics if it cannot.
+/// Whether the threads of the global pool are running. It is unset until they are first needed.
+static HAS_THREADS: OnceLock<bool> = OnceLock::new();
+
+/// Starts the threads unless that was tried before, and returns whether they are running.
+///
+/// Left to itself, `rayon` panics if it cannot start them.
 pub fn is_available() -> bool {
-    *POOL.get_or_init(|| rayon::ThreadPoolBuilder::new().build_global().is_ok())
+    *HAS_THREADS.get_or_init(|| ThreadPoolBuilder::new().build_global().is_ok())
 }
 
-/// Applies `work` to all items, in parallel if there are at least `many`.
+/// Applies `work` to all items, in parallel if there are at least `threshold` of them.
+///
+/// The results are in the order of the items.
 pub fn map<T: Send, R: Send>(
     items: Vec<T>,
-    many: usize,
+    threshold: usize,
     work: impl Fn(T) -> R + Send + Sync,
 ) -> Vec<R> {
-    if items.len() < many || !is_available() {
-        items.into_iter().map(work).collect()
-    } else {
-        // Small tasks keep a few large items from holding up the others.
-        items.into_par_iter().with_max_len(many).map(work).collect()
+    if items.len() < threshold || !is_available() {
+        return items.into_iter().map(work).collect();
     }
+
+    // Small tasks keep a few large items from holding up the others.
+    let tasks = items.into_par_iter().with_max_len(threshold);
+    tasks.map(work).collect()
 }
 
-/// How many requests are sent at a time.
-pub const REQUESTS: usize = 8;
-
-/// Applies `work`, which mostly waits for a server, to [`REQUESTS`] items at a time.
-pub fn request<T: Send, R: Send>(items: Vec<T>, work: impl Fn(T) -> R + Send + Sync) -> Vec<R> {
-    static POOL: OnceLock<Option<rayon::ThreadPool>> = OnceLock::new();
-    let start = || {
-        rayon::ThreadPoolBuilder::new()
-            .num_threads(REQUESTS)
-            .build()
-            .ok()
-    };
-    match (items.len() > 1).then(|| POOL.get_or_init(start)) {
-        Some(Some(pool)) => {
-            pool.install(|| items.into_par_iter().with_max_len(1).map(work).collect())
-        }
-        _ => items.into_iter().map(work).collect(),
-    }
-}
-
-/// Runs two tasks, in parallel if they are large. The second one stays on this thread.
-pub fn join<A: Send, B>(
-    is_large: bool,
-    one: impl FnOnce() -> A + Send,
-    other: impl FnOnce() -> B,
-) -> (A, B) {
-    if !is_large || !is_available() {
-        return (one(), other());
-    }
-    let mut first = None;
-    let second = rayon::in_place_scope(|scope| {
-        scope.spawn(|_| first = Some(one()));
-        other()
-    });
-    (first.expect("the scope waits for its task"), second)
-}
-
-/// Changes all items in place, in parallel if there are at least `many`. `work` also gets the index of the item.
+/// Changes all items in place, in parallel if there are at least `threshold` of them.
+///
+/// `work` gets the index of an item, and the item.
 pub fn for_each<T: Send>(
     items: &mut [T],
-    many: usize,
-    work: impl Fn((usize, &mut T)) + Send + Sync,
+    threshold: usize,
+    work: impl Fn(usize, &mut T) + Send + Sync,
 ) {
-    if items.len() < many || !is_available() {
-        items.iter_mut().enumerate().for_each(work);
+    if items.len() < threshold || !is_available() {
+        for (index, item) in items.iter_mut().enumerate() {
+            work(index, item);
+        }
     } else {
-        items.par_iter_mut().enumerate().for_each(work);
+        let tasks = items.par_iter_mut().enumerate();
+        tasks.for_each(|(index, item)| work(index, item));
     }
 }
 
-/// Frees something on another thread, if the work was large enough to start any. A process that ends soon need not wait for it.
+/// Runs two tasks in parallel, and returns both results.
+///
+/// The second task stays on this thread, so it need not be `Send`.
+pub fn join<A: Send, B>(first: impl FnOnce() -> A + Send, second: impl FnOnce() -> B) -> (A, B) {
+    if !is_available() {
+        return (first(), second());
+    }
+
+    let mut first_result = None;
+    let second_result = rayon::in_place_scope(|scope| {
+        scope.spawn(|_| first_result = Some(first()));
+        second()
+    });
+    let first_result = first_result.expect("the scope waits for its task");
+    (first_result, second_result)
+}
+
+/// Runs two tasks like [`join`] if they are large, and otherwise one after the other.
+#[expect(
+    clippy::fn_params_excessive_bools,
+    reason = "callers pass a condition, not a mode"
+)]
+pub fn join_if<A: Send, B>(
+    are_large: bool,
+    first: impl FnOnce() -> A + Send,
+    second: impl FnOnce() -> B,
+) -> (A, B) {
+    if are_large {
+        join(first, second)
+    } else {
+        (first(), second())
+    }
+}
+
+/// Applies `work`, which mostly waits for a server, to [`CONCURRENT_REQUESTS`] items at a time.
+///
+/// The results are in the order of the items.
+pub fn map_requests<T: Send, R: Send>(
+    items: Vec<T>,
+    work: impl Fn(T) -> R + Send + Sync,
+) -> Vec<R> {
+    if items.len() > 1
+        && let Some(pool) = request_pool()
+    {
+        return pool.install(|| items.into_par_iter().with_max_len(1).map(work).collect());
+    }
+    items.into_iter().map(work).collect()
+}
+
+/// Returns the threads that wait for servers, or `None` if they cannot be started.
+///
+/// Their number does not depend on that of the processors, so they are a pool of their own.
+fn request_pool() -> Option<&'static ThreadPool> {
+    static POOL: OnceLock<Option<ThreadPool>> = OnceLock::new();
+
+    let pool = POOL.get_or_init(|| {
+        let builder = ThreadPoolBuilder::new().num_threads(CONCURRENT_REQUESTS);
+        builder.build().ok()
+    });
+    pool.as_ref()
+}
+
+/// Frees a value on another thread, so that a process that ends soon need not wait for it.
+///
+/// If no work was large enough to start the threads, the value is freed right here.
 pub fn drop_later(value: impl Send + 'static) {
-    if POOL.get() == Some(&true) {
+    if HAS_THREADS.get() == Some(&true) {
         rayon::spawn(move || drop(value));
     }
 }

@@ -52,11 +52,11 @@ pub fn list(names: impl IntoIterator<Item = impl AsRef<str>>) -> String {
             .filter(|more| *more > 0)
             .map(|more| format!("{more} more")),
     );
-    and(&shown)
+    join_with_and(&shown)
 }
 
 /// `a`, `a and b`, `a, b and c`.
-pub fn and(items: &[String]) -> String {
+pub fn join_with_and(items: &[String]) -> String {
     match items.split_last() {
         Some((last, first @ [_, ..])) => format!("{} and {last}", first.join(", ")),
         _ => items.concat(),
@@ -64,7 +64,7 @@ pub fn and(items: &[String]) -> String {
 }
 
 /// All items with a separator between them, or else `none`.
-pub fn or_none(items: impl IntoIterator<Item = impl ToString>, separator: &str) -> String {
+pub fn join_or_none(items: impl IntoIterator<Item = impl ToString>, separator: &str) -> String {
     let all: Vec<String> = items.into_iter().map(|it| it.to_string()).collect();
     if all.is_empty() {
         "none".to_owned()
@@ -103,7 +103,7 @@ fn is_unstable(package: &str) -> bool {
 }
 
 /// Whether a pattern for `--exclude` matches a text or something above it: a directory if it has a `/`, and otherwise a package.
-pub fn exclusion(pattern: &str) -> impl Fn(&str) -> bool {
+pub fn exclusion_matcher(pattern: &str) -> impl Fn(&str) -> bool {
     let separator = if pattern.contains('/') { '/' } else { '.' };
     let pattern = pattern.trim_start_matches("./").trim_end_matches('/');
     let below = format!("{pattern}{separator}*");

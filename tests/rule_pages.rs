@@ -42,7 +42,7 @@ pub(crate) fn rules() -> Vec<&'static Rule> {
 
 fn is_warning_or_info(rule: &Rule) -> bool {
     matches!(
-        rule.levels.of(Profile::Standard),
+        rule.levels.in_profile(Profile::Standard),
         Level::Warning | Level::Info
     )
 }
@@ -113,7 +113,7 @@ fn examples(rule: &'static Rule, title: &str) -> Vec<Example> {
 
 impl Example {
     fn new(rule: &Rule, files: Vec<(String, String)>, is_pair: bool) -> Self {
-        let profile = match rule.levels.of(Profile::Standard) {
+        let profile = match rule.levels.in_profile(Profile::Standard) {
             Level::Off => Some(Profile::Json),
             _ => (rule.id == "UNSUPPORTED_FEATURE").then_some(Profile::Pulsar),
         };
@@ -167,7 +167,7 @@ impl Example {
             names.join(" ")
         );
         args.extend(self.profile.map(|profile| format!(" --profile {profile}")));
-        args.extend((rule.levels.of(Profile::Standard) == Level::Info).then_some(" -v"));
+        args.extend((rule.levels.in_profile(Profile::Standard) == Level::Info).then_some(" -v"));
         args.extend(self.root.as_ref().map(|root| format!(" --root {root}")));
         let text = folder.transcript(&format!("{args} {options}"));
         (args, text)

@@ -70,7 +70,7 @@ impl AcceptedBreak {
         let is_looked_for = |rule: &Rule| {
             outcomes
                 .iter()
-                .all(|it| rule.levels.of(it.profile) > Level::Off)
+                .all(|it| rule.levels.in_profile(it.profile) > Level::Off)
         };
         let mut findings = outcomes.iter().flat_map(|it| &it.findings);
         // A notice may say that versions are missing, as in a shallow clone.

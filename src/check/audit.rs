@@ -195,7 +195,7 @@ impl Row {
                 .flat_map(|pair| pair.obstacles(timeline, direction));
             let first = all
                 .filter(|it| edits.insert((it.edit, &it.element)))
-                .take(Obstacle::MOST);
+                .take(Obstacle::MAX_PER_CELL);
             self.obstacles.push((
                 direction.writer_reader([old, new].into()),
                 first.map(obstacle).collect(),

@@ -70,7 +70,7 @@ impl<'a> Describer<'a> {
                 .and_then(|it| locate(timeline, it.main(), in_proposed))
         };
         let is_large = files.is_some_and(|files| files.pool().messages.len() > 1_000);
-        parallel::join(is_large, || locate(false), || locate(true));
+        parallel::join_if(is_large, || locate(false), || locate(true));
         let (mut users, advice) = (None, LazyCell::new(|| Advice::new(timeline, pairs)));
         let mut findings = Vec::with_capacity(changes.len());
         for change in changes {
@@ -349,10 +349,10 @@ pub fn broker_line(timeline: &Timeline<'_>, pair: &Pair, found: &Found) -> Optio
     }
     let version = pair.existing.and_then(|at| timeline.version(at).number);
     Some(match &found.cause {
-        Cause::Refusal(refusal) => line::of_refusal(refusal, &found.difference, version),
-        Cause::Avro(_) | Cause::TooComplex => line::of_avro(pair.strategy?),
+        Cause::Refusal(refusal) => line::for_refusal(refusal, &found.difference, version),
+        Cause::Avro(_) | Cause::TooComplex => line::for_avro(pair.strategy?),
         Cause::File(_) => return None,
-        Cause::Protobuf(_) => line::of_protobuf(
+        Cause::Protobuf(_) => line::for_protobuf(
             &found.difference,
             pair.strategy?,
             (version, pair.fingerprint(timeline)),

@@ -6,7 +6,7 @@ use crate::model::{Difference, Impact, Level, Profile, Rule};
 impl Timeline<'_> {
     /// The level of a difference in the profile. `is_rejected` says whether Pulsar's broker would reject it.
     pub fn level_in_profile(&self, difference: &Difference, is_rejected: bool) -> Level {
-        match (difference.levels.of(self.profile), self.profile) {
+        match (difference.levels.in_profile(self.profile), self.profile) {
             _ if difference.is_undecided => Level::Error,
             (Level::Error, Profile::Wire) if difference.impact == Some(Impact::None) => Level::Info,
             (Level::Error, Profile::Pulsar) if !is_rejected => Level::Warning,
@@ -27,7 +27,7 @@ impl Timeline<'_> {
 
     /// The highest level that the differences of a rule can have.
     pub fn highest_level(&self, rule: &Rule) -> Level {
-        self.configured(rule, rule.levels.of(self.profile))
+        self.configured(rule, rule.levels.in_profile(self.profile))
     }
 
     fn configured(&self, rule: &Rule, default: Level) -> Level {

@@ -17,7 +17,7 @@ use super::select::Question;
 use super::subject::Subject;
 use super::timeline::Timeline;
 use crate::model::{
-    Comparison, ErrorKind, Finding, Level, Outcome, Profile, Report, Size, Verdict,
+    Comparison, ErrorKind, Finding, Level, Outcome, Profile, Report, SchemaSize, Verdict,
 };
 use crate::parallel;
 use crate::protobuf::FileSet;
@@ -243,10 +243,10 @@ fn outcome(gaps: Gaps<'_>, comparisons: Vec<Comparison>, findings: Vec<Finding>)
     }
 }
 
-fn size(files: &FileSet, unread: usize) -> Size {
+fn size(files: &FileSet, unread: usize) -> SchemaSize {
     let pool = &**files.pool();
     let counts = |file| files.is_own(file) && !pool[file].is_broken;
-    Size {
+    SchemaSize {
         files: files
             .own_files()
             .iter()

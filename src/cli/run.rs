@@ -253,7 +253,7 @@ fn run_all(subjects: &[Subject], run: fn(&Subject) -> Report, is_quiet: bool) ->
     let is_live = subjects.iter().any(|it| it.inputs.live().is_some());
     let subjects = subjects.iter().collect();
     let reports = if is_live {
-        parallel::request(subjects, run)
+        parallel::map_requests(subjects, run)
     } else {
         parallel::map(subjects, 2, run)
     };

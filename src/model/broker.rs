@@ -72,7 +72,7 @@ pub enum Role {
 
 /// The values in the broker's line, in its order and shortened as it shortens them.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct Facts {
+pub struct BrokerFacts {
     /// The schema that is invalid, or that has an unsupported construct.
     pub schema: Option<Role>,
     /// The root message, and the names of the reader's fields that lead to the change.

@@ -3,7 +3,7 @@
 use serde::Serialize;
 use strum::{Display, IntoStaticStr};
 
-use super::broker::Facts;
+use super::broker::BrokerFacts;
 use super::old_new::OldNew;
 use super::rule::{Levels, Rule};
 use super::strategy::Direction;
@@ -32,7 +32,7 @@ pub struct Difference {
     /// What the values do not say, such as a difference inside a replaced type: `shop.Payment.cents: int32 to int64`.
     pub details: Box<[String]>,
     /// What the broker would say.
-    pub facts: Facts,
+    pub facts: BrokerFacts,
 }
 
 impl Difference {
@@ -49,7 +49,7 @@ impl Difference {
             impact: None,
             values: None,
             details: Box::default(),
-            facts: Facts::default(),
+            facts: BrokerFacts::default(),
         }
     }
 

@@ -3,7 +3,7 @@
 use std::fmt;
 use std::sync::Arc;
 
-use super::broker::{Component, Facts, Fingerprint};
+use super::broker::{BrokerFacts, Component, Fingerprint};
 use super::difference::Impact;
 use super::fix::Fix;
 use super::location::Location;
@@ -119,7 +119,7 @@ impl Description {
     }
 
     /// Labels the lines with what each version has.
-    pub(crate) fn compare(self, OldNew { old, new }: OldNew<impl fmt::Display>) -> Self {
+    pub(crate) fn label_values(self, OldNew { old, new }: OldNew<impl fmt::Display>) -> Self {
         self.labels(old.to_string(), format!("{new} now"))
     }
 
@@ -162,7 +162,7 @@ pub struct Occurrence {
     /// The fingerprint of the existing schema, if Pulsar stores it.
     pub fingerprint: Option<Fingerprint>,
     /// The values in the broker's line.
-    pub facts: Facts,
+    pub facts: BrokerFacts,
     /// The line that Pulsar's broker logs for it. `None` in other profiles, or if the broker accepts it.
     pub broker_line: Option<String>,
 }

@@ -20,7 +20,7 @@ pub struct Matrix {
     pub versions: Vec<Arc<Version>>,
     /// A row for each writer, with a cell for each reader.
     pub cells: Vec<Vec<Cell>>,
-    /// By the indices of writer and reader, the first [`Obstacle::MOST`] reasons for a cell, if the subject asks for them.
+    /// By the indices of writer and reader, the first [`Obstacle::MAX_PER_CELL`] reasons for a cell, if the subject asks for them.
     pub obstacles: HashMap<[usize; 2], Vec<Obstacle>>,
 }
 
@@ -39,7 +39,7 @@ pub struct Obstacle {
 
 impl Obstacle {
     /// How many a cell lists.
-    pub const MOST: usize = 40;
+    pub const MAX_PER_CELL: usize = 40;
 }
 
 /// Whether one version can read what another one wrote.
@@ -64,7 +64,7 @@ impl Matrix {
     }
 
     /// The indices of the worst writer and reader that a strategy asks about. `None` if the history satisfies the strategy.
-    pub fn worst(&self, strategy: Strategy) -> Option<[usize; 2]> {
+    pub fn worst_pair(&self, strategy: Strategy) -> Option<[usize; 2]> {
         let versions = (1..self.versions.len()).flat_map(|new| {
             let oldest = if strategy.is_transitive() { 0 } else { new - 1 };
             (oldest..new).rev().map(move |old| [old, new])
@@ -88,7 +88,7 @@ impl Matrix {
     /// The satisfied strategies that no other satisfied one includes. There may be two, such as `BACKWARD_TRANSITIVE` and `FULL`.
     pub fn strictest(&self) -> Vec<Strategy> {
         let satisfied: Vec<Strategy> = Self::strategies()
-            .filter(|it| self.worst(*it).is_none())
+            .filter(|it| self.worst_pair(*it).is_none())
             .collect();
         let is_included = |strategy| {
             satisfied

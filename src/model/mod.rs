@@ -20,7 +20,9 @@ mod admission;
 mod report;
 
 pub use admission::{Admission, Rejection};
-pub use broker::{Broker, Checker, Component, Facts, Fingerprint, Operation, Role, Side, Work};
+pub use broker::{
+    Broker, BrokerFacts, Checker, Component, Fingerprint, Operation, Role, Side, Work,
+};
 pub use difference::{Difference, Edit, Impact};
 pub(crate) use error::Result;
 pub use error::{ErrorKind, InputError};
@@ -32,7 +34,7 @@ pub use matrix::{Cell, Matrix, Obstacle};
 pub use old_new::OldNew;
 pub use origin::{Origin, Version};
 pub use profile::{Level, Profile};
-pub use report::{Calls, Comparison, Outcome, Remark, Report, Size};
+pub use report::{Calls, Comparison, Outcome, Remark, Report, SchemaSize};
 pub(crate) use rule::rule;
 pub use rule::{Levels, Rule};
 pub use strategy::{Direction, Strategy};

@@ -43,7 +43,7 @@ impl Origin {
     }
 
     /// Names one of several texts in a file: `schemas.json#order.proto`, `schemas.json (item 2)`.
-    pub(crate) fn part(&self, suffix: &str) -> Self {
+    pub(crate) fn with_suffix(&self, suffix: &str) -> Self {
         let mut part = self.clone();
         match &mut part {
             Self::Path(it)

@@ -98,7 +98,7 @@ pub struct Outcome {
     /// Which commit the schema was compared with, and why, unless the user named it.
     pub compared_with: Option<String>,
     /// How large the proposed files are. `None` if there is a root, or if they could not be read.
-    pub size: Option<Size>,
+    pub size: Option<SchemaSize>,
     /// The comparisons that the strategy asked for, in the order in which they were made.
     pub comparisons: Vec<Comparison>,
     /// Errors first. For a topic, the first occurrence of the first error is what the broker reports, unless its level was changed.
@@ -150,7 +150,7 @@ impl Outcome {
 
 /// What the proposed files declare. Excluded files and those with errors do not count.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Size {
+pub struct SchemaSize {
     /// The number of files.
     pub files: usize,
     /// The number of messages.

@@ -54,7 +54,7 @@ pub enum Levels {
 
 impl Levels {
     /// The level of a finding that affects values and, in `pulsar`, that the broker rejects.
-    pub fn of(self, profile: Profile) -> Level {
+    pub fn in_profile(self, profile: Profile) -> Level {
         match (self, profile) {
             (Self::Loss | Self::Route, Profile::Pulsar) | (Self::Warning, _) => Level::Warning,
             (Self::Info, _) => Level::Info,

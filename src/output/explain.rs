@@ -15,7 +15,7 @@ pub fn list(style: Style) -> String {
     let width = rules::all().map(|rule| rule.id.len()).max().unwrap_or(0);
     let group = |rule: &Rule| {
         (
-            rule.levels.of(Profile::default()),
+            rule.levels.in_profile(Profile::default()),
             rule.levels == Levels::Undecided,
         )
     };
@@ -82,7 +82,7 @@ fn level(levels: Levels, profile: Profile) -> String {
         (Levels::Json, Profile::Pulsar) => ", but a warning behind an HTTP route",
         _ => "",
     };
-    format!("{}{exception}", levels.of(profile))
+    format!("{}{exception}", levels.in_profile(profile))
 }
 
 /// Prints the Markdown that pages use: headings, paragraphs, lists, code, and tables of two columns.

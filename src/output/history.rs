@@ -94,7 +94,7 @@ impl<'a> History<'a> {
 
     /// Which strategies the history satisfies, and why not the others. Those that fail because of the same pair share a sentence.
     pub(super) fn strategies(&self) -> Vec<Statement> {
-        let failing = Matrix::strategies().filter_map(|it| Some((self.matrix.worst(it)?, it)));
+        let failing = Matrix::strategies().filter_map(|it| Some((self.matrix.worst_pair(it)?, it)));
         let failures = failing
             .into_group_map()
             .into_iter()

@@ -168,7 +168,7 @@ fn matrix<'a>(outcome: &'a Outcome, matrix: &'a Matrix) -> impl Serialize {
 }
 
 fn strategy(matrix: &Matrix, strategy: Strategy) -> impl Serialize {
-    let pair = matrix.worst(strategy);
+    let pair = matrix.worst_pair(strategy);
     let cell = pair.map(|[writer, reader]| matrix.cells[writer][reader]);
     object! {
         strategy: strategy.to_string(),

@@ -55,7 +55,7 @@ fn rule(rule: &Rule) -> Value {
         "shortDescription": {"text": rule.summary},
         "fullDescription": {"text": first_paragraph.join(" ")},
         "help": {"text": rule.page, "markdown": rule.page},
-        "defaultConfiguration": {"level": level(rule.levels.of(Profile::default()))},
+        "defaultConfiguration": {"level": level(rule.levels.in_profile(Profile::default()))},
     })
 }
 

@@ -9,7 +9,8 @@ use super::entry::{self, Kind};
 use super::printer::{BOLD, Color, GREEN, MAGENTA, Printer, RED};
 use super::words;
 use crate::model::{
-    Calls, Direction, Finding, Level, Origin, Outcome, Rejection, Remark, Report, Size, Verdict,
+    Calls, Direction, Finding, Level, Origin, Outcome, Rejection, Remark, Report, SchemaSize,
+    Verdict,
 };
 
 /// Prints a line for each outcome, and one for all of them if that says more.
@@ -182,13 +183,13 @@ pub(super) fn passing<'a>(findings: impl Iterator<Item = &'a Finding>, unlisted:
 
 /// `: 2 files, 5 messages`, or nothing.
 fn size(
-    &Size {
+    &SchemaSize {
         files,
         messages,
         services,
         unread,
         ..
-    }: &Size,
+    }: &SchemaSize,
 ) -> String {
     let declared = [(messages, "message"), (services, "service")]
         .into_iter()

@@ -41,7 +41,7 @@ pub(super) fn first_of(
     if total > items.len() {
         items.push(count(total - items.len(), &format!("other {noun}")));
     }
-    crate::wording::and(&items)
+    crate::wording::join_with_and(&items)
 }
 
 /// The parts of a sentence, and whether each stands between backticks.

@@ -358,7 +358,7 @@ pub fn compare_files(
         }
         readings
     };
-    let (readings, edits) = parallel::join(are_large, readings, || {
+    let (readings, edits) = parallel::join_if(are_large, readings, || {
         options.edits(Diff::of_files(files, &matches))
     });
 

@@ -320,15 +320,15 @@ fn used_types(users: &Change<'_>) -> OldNew<String> {
 }
 
 /// The values in the broker's line (contract, section 3).
-fn facts(violation: &Violation, direction: Direction) -> model::Facts {
+fn facts(violation: &Violation, direction: Direction) -> model::BrokerFacts {
     let path = Some(cut_utf16(&violation.path, MAX_PATH)).filter(|path| !path.is_empty());
-    let place = model::Facts {
+    let place = model::BrokerFacts {
         path,
         field: violation.field,
-        ..model::Facts::default()
+        ..model::BrokerFacts::default()
     };
     match violation.facts.clone() {
-        Facts::Change { writer, reader } => model::Facts {
+        Facts::Change { writer, reader } => model::BrokerFacts {
             writer: Some(writer),
             reader: Some(reader),
             ..place
@@ -341,14 +341,14 @@ fn facts(violation: &Violation, direction: Direction) -> model::Facts {
                 Role::Proposed
             });
             let detail = Some(cut_utf16(&detail.to_string(), MAX_VALUE));
-            model::Facts {
+            model::BrokerFacts {
                 schema,
                 side: Some(side),
                 detail,
                 ..place
             }
         }
-        Facts::Limit { work, limit } => model::Facts {
+        Facts::Limit { work, limit } => model::BrokerFacts {
             work: Some(work),
             limit: Some(limit),
             ..place

@@ -130,7 +130,7 @@ impl FileSet {
             ..
         } = self;
         for pattern in patterns {
-            let (is_path, matches) = (pattern.contains('/'), wording::exclusion(pattern));
+            let (is_path, matches) = (pattern.contains('/'), wording::exclusion_matcher(pattern));
             let has_path = |name: &str| matches(name) || matches(&format!("{prefix}{name}"));
             let is_it = |file: &File| {
                 if is_path {

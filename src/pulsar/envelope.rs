@@ -38,7 +38,7 @@ pub(super) fn read(bytes: &[u8]) -> Result<Envelope, String> {
     let text = to_utf8(bytes);
     let (mut set, mut root_message, mut root_file) = (None, None, None);
     let mut checked = Ok(());
-    each_member(&text, |key, value| {
+    for_each_member(&text, |key, value| {
         // The last of several values with one key counts, but all of them must be valid.
         let result = match key {
             SET => bytes_of(value.get()).map(|bytes| set = bytes),
@@ -127,7 +127,7 @@ fn from_utf32(bytes: &[u8], decode: fn([u8; 4]) -> u32) -> String {
 }
 
 /// Calls `visit` with each member of a JSON object, duplicate keys included. Text after the object is ignored.
-pub fn each_member<'a>(
+pub fn for_each_member<'a>(
     text: &'a [u8],
     visit: impl FnMut(&str, &'a RawValue),
 ) -> serde_json::Result<()> {

@@ -4,7 +4,7 @@ use itertools::Itertools;
 
 use super::SchemaType;
 use super::refusal::Refusal;
-use crate::model::{Difference, Facts, Fingerprint, Strategy};
+use crate::model::{BrokerFacts, Difference, Fingerprint, Strategy};
 use crate::wording::cut_utf16;
 
 /// The number and the fingerprint of the version that was compared with.
@@ -14,7 +14,7 @@ type Existing = (Option<u64>, Option<Fingerprint>);
 const MAX_LINE: usize = 2_048;
 
 /// The line for a comparison of native schemas. `version` and `fingerprint` are those of the existing one.
-pub fn of_protobuf(difference: &Difference, strategy: Strategy, existing: Existing) -> String {
+pub fn for_protobuf(difference: &Difference, strategy: Strategy, existing: Existing) -> String {
     let (version, fingerprint) = existing;
     let start = [
         ("strategy", Some(strategy.to_string())),
@@ -35,7 +35,7 @@ pub fn of_protobuf(difference: &Difference, strategy: Strategy, existing: Existi
 }
 
 /// The first line of the message about Avro schemas, which gives no reason.
-pub fn of_avro(strategy: Strategy) -> String {
+pub fn for_avro(strategy: Strategy) -> String {
     format!(
         "Error during schema compatibility check with strategy {strategy}: \
          org.apache.avro.SchemaValidationException: Unable to read schema:"
@@ -43,7 +43,7 @@ pub fn of_avro(strategy: Strategy) -> String {
 }
 
 /// The line for a refusal. `version` is that of the existing schema, if it is about one.
-pub fn of_refusal(refusal: &Refusal, difference: &Difference, version: Option<u64>) -> String {
+pub fn for_refusal(refusal: &Refusal, difference: &Difference, version: Option<u64>) -> String {
     match refusal {
         Refusal::AlwaysIncompatible | Refusal::UnknownStrategy => with_rule(
             difference,
@@ -90,8 +90,8 @@ fn pairs(
         .filter_map(|(key, value)| Some(format!("{key}={}", value?)))
 }
 
-fn facts(facts: &Facts) -> [(&'static str, Option<String>); 9] {
-    let Facts {
+fn facts(facts: &BrokerFacts) -> [(&'static str, Option<String>); 9] {
+    let BrokerFacts {
         schema,
         path,
         field,

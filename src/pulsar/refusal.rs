@@ -3,7 +3,7 @@
 use super::rules::registry_rejects::{self, Reason};
 use super::rules::{always_incompatible, schema_reconstruction_failed, unknown_strategy};
 use super::{SchemaType, Unreadable};
-use crate::model::{Description, Difference, Edit, Facts, Role, Strategy, Version};
+use crate::model::{BrokerFacts, Description, Difference, Edit, Role, Strategy, Version};
 use crate::protobuf::rules::unsupported_feature;
 
 /// Why a schema is rejected as a whole.
@@ -61,10 +61,10 @@ impl Refusal {
         } else {
             Edit::Other(rule.id)
         };
-        let facts = Facts {
+        let facts = BrokerFacts {
             schema,
             detail,
-            ..Facts::default()
+            ..BrokerFacts::default()
         };
         Difference {
             edit,

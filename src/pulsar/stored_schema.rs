@@ -72,18 +72,21 @@ enum Data {
 
 impl StoredSchema {
     /// Stored data of any type except `KEY_VALUE`, valid or not.
-    pub fn of_type(version: Arc<Version>, schema_type: SchemaType, data: Vec<u8>) -> Self {
+    pub fn from_data(version: Arc<Version>, schema_type: SchemaType, data: Vec<u8>) -> Self {
         Self::new(version, schema_type, Data::Bytes(data))
     }
 
     /// Native schema data, valid or not.
-    pub fn native(version: Arc<Version>, data: Vec<u8>) -> Self {
-        Self::of_type(version, SchemaType::PROTOBUF_NATIVE, data)
+    pub fn from_native_data(version: Arc<Version>, data: Vec<u8>) -> Self {
+        Self::from_data(version, SchemaType::PROTOBUF_NATIVE, data)
     }
 
     /// A file with an Avro schema. It can be the schema of an AVRO, JSON or PROTOBUF topic. Fails if it is not valid.
-    pub fn avro_file(version: Arc<Version>, files: Vec<AvroFile>) -> Result<Self, InputError> {
-        let schema = Self::avro_text(version, files);
+    pub fn from_avro_files(
+        version: Arc<Version>,
+        files: Vec<AvroFile>,
+    ) -> Result<Self, InputError> {
+        let schema = Self::from_unchecked_avro_files(version, files);
         let parsed = avro::AvroSchema::parse_all(&schema.avro_texts())
             .map_err(|it| schema.input_error(&it))?;
         schema.stored.avro.get_or_init(|| Ok(Arc::new(parsed)));
@@ -110,8 +113,8 @@ impl StoredSchema {
         Some(error.help("Pulsar does not allow hyphens in names; the other profiles do"))
     }
 
-    /// Like [`avro_file`](Self::avro_file), but valid or not.
-    pub fn avro_text(version: Arc<Version>, files: Vec<AvroFile>) -> Self {
+    /// Like [`from_avro_files`](Self::from_avro_files), but valid or not.
+    pub fn from_unchecked_avro_files(version: Arc<Version>, files: Vec<AvroFile>) -> Self {
         Self::new(version, SchemaType::named("AVRO"), Data::AvroFiles(files))
     }
 
@@ -128,7 +131,7 @@ impl StoredSchema {
     }
 
     /// A root message of files that are not stored in a registry.
-    pub fn of_files(version: Arc<Version>, files: &Arc<FileSet>, root: MessageId) -> Self {
+    pub fn from_files(version: Arc<Version>, files: &Arc<FileSet>, root: MessageId) -> Self {
         Self::new(
             version,
             SchemaType::PROTOBUF_NATIVE,

@@ -245,7 +245,7 @@ impl Translation {
                 levels
                     .get(rule.id)
                     .copied()
-                    .unwrap_or(rule.levels.of(profile)),
+                    .unwrap_or(rule.levels.in_profile(profile)),
             );
             if before > level && !named.contains(&rule) {
                 levels.insert(id, level);
@@ -258,7 +258,7 @@ impl Translation {
         }
         for rule in named
             .iter()
-            .filter(|it| it.levels.of(profile) != Level::Error)
+            .filter(|it| it.levels.in_profile(profile) != Level::Error)
         {
             levels.insert(rule.id, Level::Error);
             self.note(&format!(

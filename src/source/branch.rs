@@ -168,6 +168,6 @@ impl<'a> Branch<'a> {
         subjects
             .iter()
             .any(|inputs| self.new.is_excluded(file, inputs))
-            || packages.any(|pattern| wording::exclusion(pattern)(&package))
+            || packages.any(|pattern| wording::exclusion_matcher(pattern)(&package))
     }
 }

@@ -113,7 +113,7 @@ fn detect_object(bytes: &[u8], input: &Origin) -> Result<InputType> {
         (&RESPONSE_KEYS, Some(InputType::Registry)),
     ];
     let (text, mut row) = (envelope::to_utf8(bytes), TYPES.len());
-    let read = envelope::each_member(&text, |key, _| {
+    let read = envelope::for_each_member(&text, |key, _| {
         row = TYPES[..row]
             .iter()
             .position(|(keys, _)| keys.contains(&key))

@@ -147,7 +147,7 @@ impl Input {
         if files.has_sources() && !files.broken().is_empty() {
             return Err(files.errors());
         }
-        Ok(StoredSchema::of_files(
+        Ok(StoredSchema::from_files(
             Arc::clone(&self.version),
             files,
             root,

@@ -46,9 +46,9 @@ impl Inputs {
 
     /// Whether a pattern in [`Self::exclude`] matches a path.
     pub(super) fn excludes_path(&self, path: &str) -> bool {
-        self.exclude
-            .iter()
-            .any(|pattern| pattern.contains('/') && crate::wording::exclusion(pattern)(path))
+        self.exclude.iter().any(|pattern| {
+            pattern.contains('/') && crate::wording::exclusion_matcher(pattern)(path)
+        })
     }
 
     /// Whether the next commit is checked. Files that git does not track will not be in it.

@@ -234,7 +234,7 @@ fn read_both(
                 None,
             )
         };
-        return parallel::join(true, in_thread, read);
+        return parallel::join(in_thread, read);
     }
     let input = read();
     (read_existing(context, Some(&input)), input)

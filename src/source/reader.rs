@@ -101,7 +101,9 @@ impl<'a> Reader<'a> {
         let input_type = self.context.inputs.input_type;
         let content = match input_type.map_or_else(|| InputType::detect(&bytes, origin), Ok)? {
             InputType::Registry => return Ok(registry::read(&bytes, version, resolver)?),
-            InputType::Native => Content::Stored(StoredSchema::native(Arc::clone(version), bytes)),
+            InputType::Native => {
+                Content::Stored(StoredSchema::from_native_data(Arc::clone(version), bytes))
+            }
             InputType::DescriptorSet => {
                 Content::Files(Arc::new(descriptor_set::read(bytes, origin)?))
             }
@@ -110,7 +112,7 @@ impl<'a> Reader<'a> {
                     path.map(|path| imports::avro_files(self.context, &self.tree, path, &bytes));
                 let mut files = imports.transpose()?.unwrap_or_default();
                 files.insert(0, AvroFile::new(editable, bytes));
-                Content::Stored(StoredSchema::avro_file(Arc::clone(version), files)?)
+                Content::Stored(StoredSchema::from_avro_files(Arc::clone(version), files)?)
             }
             InputType::Proto => {
                 let resolver = resolver()?;

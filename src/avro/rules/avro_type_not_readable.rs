@@ -33,5 +33,6 @@ pub(super) fn describe(
             format!("keep the type, and add a new field of type {new}, with a default"),
         ),
     };
-    Description::new(format!("{what} changed from {old} to {new}"), help).compare(values.as_ref())
+    Description::new(format!("{what} changed from {old} to {new}"), help)
+        .label_values(values.as_ref())
 }

@@ -26,5 +26,5 @@ pub(super) fn describe(
         format!("`{element}` changed from {} to {}", values.old, values.new),
         help,
     )
-    .compare(values.as_ref())
+    .label_values(values.as_ref())
 }

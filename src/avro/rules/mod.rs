@@ -8,7 +8,7 @@ pub mod avro_value_not_readable;
 pub mod avro_values_affected;
 
 use super::resolve::{Kind, Member, Problem};
-use crate::model::{Description, Difference, Edit, Facts, Impact, Rule};
+use crate::model::{BrokerFacts, Description, Difference, Edit, Impact, Rule};
 use crate::protobuf::rules::{added, enum_value_removed, field_removed, package_renamed};
 
 /// All rules.
@@ -105,11 +105,11 @@ impl Problem {
             _ => Some(Impact::Refused),
         };
         let [writer, reader] = self.direction.writer_reader(self.values.clone()).map(Some);
-        let facts = Facts {
+        let facts = BrokerFacts {
             path: Some(self.element.clone()),
             writer,
             reader,
-            ..Facts::default()
+            ..BrokerFacts::default()
         };
         let (direction, values) = (Some(self.direction), Some(self.values.clone()));
         Difference {

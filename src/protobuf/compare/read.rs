@@ -86,7 +86,7 @@ pub fn can_read_files(
     in_json: Option<InJson<'_>>,
 ) -> Vec<Violation> {
     let mut progress = Progress::with_limit(HOSTILE_LIMIT);
-    let (compared, unsupported) = parallel::join(
+    let (compared, unsupported) = parallel::join_if(
         starts.len() > 1_000,
         || walk(pools, starts, scope, &mut progress),
         || {

@@ -72,11 +72,11 @@ pub fn link(files: Vec<Declarations>, root: Option<&str>) -> Linked {
         enums += to_u32(file.enums.len());
     }
     let resolver = Resolver::new(&names, &visible, &mut files);
-    parallel::for_each(&mut files, MANY, |(at, file)| {
+    parallel::for_each(&mut files, MANY, |at, file| {
         resolver.resolve(to_u32(at), file)
     });
     let Resolver { enums, unknown, .. } = resolver;
-    parallel::join(
+    parallel::join_if(
         files.len() >= MANY,
         || drop(names),
         || join(files, enums, unknown, &imports),

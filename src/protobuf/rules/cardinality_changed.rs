@@ -44,5 +44,5 @@ fn describe(
     } else {
         "_single"
     };
-    Description::new(message, change.add_field_instead(suffix, context)).compare(values)
+    Description::new(message, change.add_field_instead(suffix, context)).label_values(values)
 }

@@ -145,7 +145,7 @@ fn describe(
         format!("the default of {whose} changed from {old} to {new}"),
         help,
     )
-    .compare(values.map(|value| format!("default {value}")))
+    .label_values(values.map(|value| format!("default {value}")))
     .consequence(format!(
         "a missing {field} means {old} {} and {new} {}",
         places.old, places.new

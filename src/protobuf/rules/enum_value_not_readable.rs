@@ -92,6 +92,6 @@ fn describe(change: &Change<'_>, values: OldNew<&str>, _: &mut Context<'_, '_>) 
             ),
             format!("keep the enum {}", values.old),
         )
-        .compare(values),
+        .label_values(values),
     }
 }

@@ -40,7 +40,7 @@ fn hit(diff: &Diff<'_>, edited: &Edited<'_>, values: OldNew<Member<'_>>) -> Hit 
             change.name()
         );
         Description::new(message, help)
-            .compare(numbers.map(|number| format!("number {number}")))
+            .label_values(numbers.map(|number| format!("number {number}")))
             .consequence(format!(
                 "`{was}` written {} reads as {read} {}",
                 places.old, places.new

@@ -93,7 +93,7 @@ fn changed(diff: &Diff<'_>, members: OldNew<Member<'_>>) -> Option<Hit> {
         let message = format!("{} is {when} {behavior}", change.subject());
         let help = "keep its behavior, and add a new field; if the server has always behaved like this, accept the change";
         Description::new(message, help)
-            .compare(labels.clone())
+            .label_values(labels.clone())
             .consequence(*consequence)
     });
     Some(hit.values(values))

@@ -45,5 +45,5 @@ fn describe(change: &Change<'_>, values: OldNew<&str>, _: &mut Context<'_, '_>) 
         "change `{}` back to number {old}; {otherwise}",
         change.name()
     );
-    Description::new(message, help).compare(values.map(|number| format!("number {number}")))
+    Description::new(message, help).label_values(values.map(|number| format!("number {number}")))
 }

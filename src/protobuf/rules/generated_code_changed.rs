@@ -138,7 +138,7 @@ fn changed(
         (values.old != values.new).then(|| values.map(|it| it.map(|it| it.to_string())))?;
     let labels = values
         .as_ref()
-        .map(|it| wording::or_none(it.iter().map(|it| format!("`{}`", wording::cut(it))), ""));
+        .map(|it| wording::join_or_none(it.iter().map(|it| format!("`{}`", wording::cut(it))), ""));
     let (property, whose) = (property.to_owned(), whose.to_owned());
     let hit = Hit::new(diff, at, move |change, _| {
         let (subject, OldNew { old, new }) = (change.subject(), &labels);
@@ -146,9 +146,9 @@ fn changed(
             "the {property} of {subject} changed from {old} to {new}: {whose} may stop compiling"
         );
         let help = "undo it, or tell those who generate code from it, and accept the change";
-        Description::new(message + ", but data is not affected", help).compare(labels.as_ref())
+        Description::new(message + ", but data is not affected", help).label_values(labels.as_ref())
     });
-    Some(hit.values(values.map(|it| wording::or_none(it, ""))))
+    Some(hit.values(values.map(|it| wording::join_or_none(it, ""))))
 }
 
 fn options(diff: &Diff<'_>, at: OldNew<ElementId>) -> Vec<Hit> {

@@ -104,11 +104,11 @@ fn of_method(diff: &Diff<'_>, at: OldNew<ElementId>) -> Option<Hit> {
         old: lost,
         new: now,
     }
-    .map(|it| wording::or_none(it, "; "));
+    .map(|it| wording::join_or_none(it, "; "));
     let description = Description::new(format!("an HTTP route of `{name}` {what}"), help);
     let description = Description {
         consequence,
-        ..description.compare(values.as_ref().map(|it| wording::cut(it)))
+        ..description.label_values(values.as_ref().map(|it| wording::cut(it)))
     };
     Some(Hit::new(diff, at, move |_, _| description.clone()).values(values))
 }

@@ -48,6 +48,6 @@ pub(super) fn describe_names(
     let OldNew { old, new } = names
         .zip(places.as_ref())
         .map(|(name, place)| format!("`{name}` {place}"));
-    text.compare(names.map(|name| format!("`{name}`")))
+    text.label_values(names.map(|name| format!("`{name}`")))
         .consequence(format!("JSON contains {old} and {new}"))
 }

@@ -39,6 +39,6 @@ fn describe(change: &Change<'_>, values: OldNew<&str>, _: &mut Context<'_, '_>) 
     );
     let consequence = "calls fail if one side streams zero or several messages, and the other expects exactly one";
     Description::new(message, help)
-        .compare(values)
+        .label_values(values)
         .consequence(consequence)
 }

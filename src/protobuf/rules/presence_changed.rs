@@ -57,7 +57,7 @@ fn describe(change: &Change<'_>, context: &mut Context<'_, '_>) -> Description {
         new: is_gained,
     };
     Description::new(format!("{} {verb} presence", change.subject()), help)
-        .compare(labels.map(|has_presence| {
+        .label_values(labels.map(|has_presence| {
             if has_presence {
                 "with presence"
             } else {

@@ -64,7 +64,7 @@ fn describe(
             format!("{subject} changed from {} to {}", values.old, values.new),
             help,
         )
-        .compare(values),
+        .label_values(values),
     };
     let OldNew { old, new } = &context.places;
     let (written, read) = if is_required { (old, new) } else { (new, old) };

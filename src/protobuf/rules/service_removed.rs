@@ -24,7 +24,7 @@ fn describe(change: &Change<'_>, values: OldNew<&str>, _: &mut Context<'_, '_>) 
             format!("service {subject} was renamed to `{}`", values.new),
             help,
         )
-        .compare(values.map(|name| format!("`{name}`")))
+        .label_values(values.map(|name| format!("`{name}`")))
     } else {
         let help = "keep it, marked as deprecated, until no client calls it any more";
         Description::new(format!("service {subject} was removed"), help)

@@ -66,5 +66,5 @@ fn describe(
         message,
         change.add_field_instead(&format!("_{suffix}"), context),
     )
-    .compare(values)
+    .label_values(values)
 }

@@ -133,7 +133,10 @@ fn in_message(diff: &Diff<'_>, ids: OldNew<MessageId>) -> Vec<Hit> {
 }
 
 fn hit(diff: &Diff<'_>, at: OldNew<ElementId>, tighter: Tighter) -> Hit {
-    let values = tighter.rules.as_ref().map(|it| wording::or_none(it, ", "));
+    let values = tighter
+        .rules
+        .as_ref()
+        .map(|it| wording::join_or_none(it, ", "));
     Hit::new(diff, at, move |change, context| {
         describe(change, &tighter, context)
     })
@@ -182,6 +185,6 @@ fn describe(change: &Change<'_>, tighter: &Tighter, context: &mut Context<'_, '_
     let message = format!("the validation of {} {what}", change.subject());
     Description {
         consequence,
-        ..Description::new(message, help).compare(labels)
+        ..Description::new(message, help).label_values(labels)
     }
 }

@@ -98,7 +98,7 @@ impl Reason {
 }
 
 /// The refusal of a registry with Confluent's interface. Its `reasons` may be empty.
-pub fn of_subject(subject: &str, reasons: &str) -> FileChange {
+pub fn subject_refusal(subject: &str, reasons: &str) -> FileChange {
     let message = format!("the registry would refuse this schema for `{subject}`");
     let help = "undo what the registry objects to, change the subject's compatibility level, or use a new subject";
     let usual = "it gives no reason; removed fields and messages are common ones";

@@ -20,7 +20,7 @@ use ureq::{Agent, Error};
 
 use super::address::Address;
 use super::failure::RequestFailure;
-use crate::parallel::REQUESTS;
+use crate::parallel::CONCURRENT_REQUESTS;
 use crate::wording;
 
 const MAX_REDIRECTS: usize = 10;
@@ -68,8 +68,8 @@ impl Server {
             .timeout_global(Some(timeout))
             .http_status_as_error(false)
             .max_redirects(0)
-            .max_idle_connections(8 * REQUESTS)
-            .max_idle_connections_per_host(REQUESTS)
+            .max_idle_connections(8 * CONCURRENT_REQUESTS)
+            .max_idle_connections_per_host(CONCURRENT_REQUESTS)
             .accept("application/json")
             .user_agent(concat!("protoward/", env!("CARGO_PKG_VERSION")));
         let (shared, unanswered) = Default::default();
@@ -176,7 +176,7 @@ impl Server {
         uri: &Uri,
         send: impl Fn() -> Result<Reply, Error>,
     ) -> Result<Reply, RequestFailure> {
-        if self.unanswered.load(Relaxed) >= 2 * REQUESTS {
+        if self.unanswered.load(Relaxed) >= 2 * CONCURRENT_REQUESTS {
             return Err(self
                 .failure(path, "the server has stopped answering")
                 .help("try again later"));

@@ -154,7 +154,7 @@ impl Loader<'_, '_> {
         let mut parsed = Vec::new();
         while !queue.is_empty() || !parsed.is_empty() {
             let batch: Vec<Unread> = queue.drain(..queue.len().min(BATCH)).collect();
-            let (next, imported) = parallel::join(
+            let (next, imported) = parallel::join_if(
                 !batch.is_empty() && !parsed.is_empty(),
                 || parallel::map(batch, 8, |file| (parse(&file, input), file)),
                 || self.add_all(parsed),

@@ -183,9 +183,11 @@ impl Subject<'_> {
                 let message = format!("has more than {MAX_SCHEMAS} versions and references");
                 return Err(InputError::new(ErrorKind::TooLarge, self.origin, message));
             }
-            let batch: Vec<_> = open.drain(..open.len().min(parallel::REQUESTS)).collect();
+            let batch: Vec<_> = open
+                .drain(..open.len().min(parallel::CONCURRENT_REQUESTS))
+                .collect();
             let (server, own) = (self.server, self.name);
-            let answers = parallel::request(batch, |it| (get(server, &it.0, it.1, own), it));
+            let answers = parallel::map_requests(batch, |it| (get(server, &it.0, it.1, own), it));
             for (answer, (subject, version)) in answers {
                 let Some((schema, length)) =
                     answer.map_err(|it| it.into_input_error(self.origin))?
@@ -303,7 +305,7 @@ impl Subject<'_> {
             }
             Err(failure) => return Err(failure),
         };
-        out.refusal = Some(registry_rejects::of_subject(self.name, &reasons));
+        out.refusal = Some(registry_rejects::subject_refusal(self.name, &reasons));
         Ok(None)
     }
 }

@@ -237,7 +237,7 @@ fn read_version(
     version: &Arc<Version>,
     resolver: &ImportResolver<'_>,
 ) -> Result<Content, Vec<InputError>> {
-    let origin = |name: &str| version.origin.part(&format!("#{name}"));
+    let origin = |name: &str| version.origin.with_suffix(&format!("#{name}"));
     let own = files[&name];
     if own.stored.is_some() {
         let all = [(&name, &own)]
@@ -246,7 +246,7 @@ fn read_version(
         let all = all
             .map(|(name, file)| AvroFile::new(origin(name), file.text.clone()))
             .collect();
-        return Ok(Content::Stored(StoredSchema::avro_file(
+        return Ok(Content::Stored(StoredSchema::from_avro_files(
             Arc::clone(version),
             all,
         )?));

@@ -130,7 +130,7 @@ pub(super) fn topics(server: &Server, pattern: &Topic) -> Result<BTreeSet<Topic>
         namespaces.extend(names.into_iter().map(topic));
     }
     let mut found = BTreeSet::new();
-    for topics in parallel::request(namespaces, |namespace| neighbors(server, &namespace)) {
+    for topics in parallel::map_requests(namespaces, |namespace| neighbors(server, &namespace)) {
         let topics = topics?
             .into_iter()
             .filter(|it| pattern.is_persistent || !it.is_persistent);

@@ -126,7 +126,10 @@ fn parse_version(text: &str, place: Option<usize>, file: &Version) -> Result<Res
     let suffix = place
         .filter(|_| version.is_none())
         .map(|at| format!(" (item {at})"));
-    let origin = suffix.map_or_else(|| file.origin.clone(), |suffix| file.origin.part(&suffix));
+    let origin = suffix.map_or_else(
+        || file.origin.clone(),
+        |suffix| file.origin.with_suffix(&suffix),
+    );
     let stored = stored_schema(
         &object,
         deleted,
@@ -169,7 +172,7 @@ fn stored_schema(object: &Object<'_>, deleted: bool, version: Arc<Version>) -> S
     };
     let data = data.map(bytes_of).transpose()?.unwrap_or_default();
     if schema_type != SchemaType::KEY_VALUE || data.is_empty() {
-        return Ok(Some(StoredSchema::of_type(version, schema_type, data)));
+        return Ok(Some(StoredSchema::from_data(version, schema_type, data)));
     }
     let invalid = |why: String| format!("`data` of a KEY_VALUE schema: {why}");
     let text = String::from_utf8(data).map_err(|error| invalid(error.to_string()))?;
@@ -181,7 +184,7 @@ fn stored_schema(object: &Object<'_>, deleted: bool, version: Arc<Version>) -> S
             .get(name)
             .ok_or_else(|| invalid(format!("`{name}` is missing")))?;
         let (schema_type, data) = component(data, &properties, &format!("{name}.schema.type"))?;
-        Ok::<_, String>(StoredSchema::of_type(
+        Ok::<_, String>(StoredSchema::from_data(
             Arc::clone(&version),
             schema_type,
             bytes_of(data)?,
@@ -247,8 +250,11 @@ pub fn in_language(
     match language.unwrap_or("AVRO") {
         "PROTOBUF" => Ok(None),
         "AVRO" => {
-            let file = AvroFile::new(version.origin.part(&format!("#{name}.avsc")), text);
-            Ok(Some(StoredSchema::avro_text(version, vec![file])))
+            let file = AvroFile::new(version.origin.with_suffix(&format!("#{name}.avsc")), text);
+            Ok(Some(StoredSchema::from_unchecked_avro_files(
+                version,
+                vec![file],
+            )))
         }
         other => Err(format!(
             "`{name}` has the type {other}, but only PROTOBUF and AVRO are supported"
