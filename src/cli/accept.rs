@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use anyhow::{bail, ensure};
 use itertools::Itertools;
 
-use super::args::{Accept, Check, repository};
-use super::run::{self, Run};
+use super::args::{AcceptArgs, CheckArgs, repository};
+use super::run::{self, Purpose, Run};
 use super::{check, edit};
 use crate::check::AcceptedBreak;
 use crate::model::{Finding, Level, Report, Status, Verdict};
@@ -15,13 +15,13 @@ use crate::source::{Source, is_schema, relative_to_here};
 use crate::wording;
 
 pub fn run(
-    Accept {
+    AcceptArgs {
         reason,
         check: args,
-    }: Accept,
+    }: AcceptArgs,
 ) -> anyhow::Result<Verdict> {
     ensure!(
-        !args.comparing.no_config,
+        !args.comparison.no_config,
         "`accept` writes to the settings, so it cannot ignore them"
     );
     let (args, elements, run) = first_run(args)?;
@@ -72,18 +72,18 @@ pub fn run(
     check::finish(
         &args,
         if has_edited {
-            run::check(&args, true)?
+            run::check(&args, Purpose::Edit)?
         } else {
             run
         },
     )
 }
 
-/// Separates the elements from what is to be checked, and checks that. Some elements are paths or topics, so only the
-/// other arguments and the findings of a plain check can tell them apart.
-fn first_run(mut args: Check) -> anyhow::Result<(Check, Vec<String>, Run)> {
+/// Separates the elements from what is to be checked, and checks that. Some elements are paths or
+/// topics, so only the other arguments and the findings of a plain check can tell them apart.
+fn first_run(mut args: CheckArgs) -> anyhow::Result<(CheckArgs, Vec<String>, Run)> {
     let arguments = std::mem::take(&mut args.proposed);
-    let plain = run::check(&args, true)?;
+    let plain = run::check(&args, Purpose::Edit)?;
     let is_proposed = |argument: &Source| {
         let name = argument.to_string();
         let is_source = argument
@@ -98,11 +98,11 @@ fn first_run(mut args: Check) -> anyhow::Result<(Check, Vec<String>, Run)> {
         is_subject || (is_source && !plain.report.findings().any(|it| it.element == name))
     };
     let (proposed, elements): (Vec<_>, Vec<_>) = arguments.into_iter().partition(is_proposed);
-    let args = Check { proposed, ..args };
+    let args = CheckArgs { proposed, ..args };
     let run = if args.proposed.is_empty() {
         plain
     } else {
-        run::check(&args, true)?
+        run::check(&args, Purpose::Edit)?
     };
     Ok((args, elements.iter().map(Source::to_string).collect(), run))
 }

@@ -1,158 +1,167 @@
-//! `protoward check` and `protoward audit`: run the subjects, apply fixes if the user asks for that, and write the reports.
+//! `protoward check` and `protoward audit`: run the subjects, apply fixes if the user asks for
+//! that, and write the reports.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
-use anyhow::{bail, ensure};
+use anyhow::bail;
 
-use super::args::{Audit, Check, OutputArgs, repository};
-use super::run::{self, Run};
+use super::args::{AuditArgs, CheckArgs, OutputArgs, ReportFile, repository};
+use super::run::{self, Purpose, Run};
 use super::terminal::{Stream, print_details};
 use super::{edit, files};
 use crate::check::AcceptedBreak;
-use crate::model::{ErrorKind, Profile, Report, Verdict};
-use crate::output::{self, Destination, Format, Style};
+use crate::model::{ErrorKind, Outcome, Profile, Report, Verdict};
+use crate::output::{self, Destination, Format};
 
-pub fn check(args: &Check) -> anyhow::Result<Verdict> {
-    finish(args, fix(args, run::check(args, args.fix)?)?)
+/// Runs `protoward check`.
+pub fn check(args: &CheckArgs) -> anyhow::Result<Verdict> {
+    let purpose = if args.fix {
+        Purpose::Edit
+    } else {
+        Purpose::Report
+    };
+    let run = run::check(args, purpose)?;
+    let run = fix(args, run)?;
+    finish(args, run)
 }
 
-/// With `--fix`, makes the edits, and checks again after each kind. Schemas come first, because an entry may be about the finding
-/// that replaces a fixed one.
-pub fn fix(args: &Check, mut run: Run) -> anyhow::Result<Run> {
-    if args.fix && edit::fix_schemas(&run.report)? {
-        run = run::check(args, true)?;
+/// With `--fix`, makes the edits, and checks again after each kind. Returns the last run.
+pub fn fix(args: &CheckArgs, mut run: Run) -> anyhow::Result<Run> {
+    if !args.fix {
+        return Ok(run);
     }
-    // Other repositories may share a file that is named with `--config`.
-    let is_as_configured = args.proposed.is_empty() && args.comparing.config.is_none();
-    let Some(path) = run
-        .settings
-        .as_ref()
-        .filter(|_| args.fix && is_as_configured)
-    else {
+
+    // Schemas come first, because an entry may be about the finding that replaces a fixed one.
+    if edit::fix_schemas(&run.report)? {
+        run = run::check(args, Purpose::Edit)?;
+    }
+
+    // An entry may be needed for what this run left out, or by other repositories that share a
+    // file that is named with `--config`.
+    if !args.proposed.is_empty() || args.comparison.config.is_some() {
+        return Ok(run);
+    }
+    let Some(settings_path) = &run.settings else {
         return Ok(run);
     };
-    let obsolete: Vec<_> = run
-        .unused
-        .iter()
-        .filter(|unused| unused.is_obsolete)
-        .map(|unused| &unused.entry)
-        .collect();
-    if edit::remove_entries(path, &obsolete)? {
-        run::check(args, true)
-    } else {
-        Ok(run)
+
+    let mut obsolete = Vec::new();
+    for unused in &run.unused {
+        if unused.is_obsolete {
+            obsolete.push(&unused.entry);
+        }
     }
+    if edit::remove_entries(settings_path, &obsolete)? {
+        run = run::check(args, Purpose::Edit)?;
+    }
+    Ok(run)
 }
 
-/// Writes the reports of the last run.
-pub fn finish(
-    args: &Check,
-    Run {
-        mut report, unused, ..
-    }: Run,
-) -> anyhow::Result<Verdict> {
-    report
-        .notices
-        .extend(unused.iter().map(|unused| unused_notice(&unused.entry)));
-    let has_topics = report
-        .outcomes
-        .iter()
-        .all(|it| it.profile == Profile::Pulsar && it.size.is_none());
-    let help = "add `--root MESSAGE`, with the profile `pulsar`";
-    let asks_broker = args
-        .report
-        .iter()
-        .any(|(format, _)| *format == Format::Broker);
-    ensure!(
-        has_topics || !asks_broker,
-        "the broker only answers questions about topics: {help}"
-    );
-    let paths = repository();
-    let render =
-        |report: &Report, format, style| output::render_check(report, format, style, &paths);
-    write(
-        report,
-        render,
-        (args.format, args.format),
-        &args.report,
-        &args.output,
-    )
-}
+/// Writes the reports of the last run of a check, and returns its verdict.
+pub fn finish(args: &CheckArgs, run: Run) -> anyhow::Result<Verdict> {
+    let mut report = run.report;
+    for unused in &run.unused {
+        report.notices.push(unused_notice(&unused.entry));
+    }
 
-fn unused_notice(entry: &AcceptedBreak) -> String {
-    let position = entry
-        .location
-        .as_ref()
-        .map_or(String::new(), |at| format!("{}:{}: ", at.file, at.line));
-    let rule = entry.rule.map_or("break", |rule| rule.id);
-    format!(
-        "{position}the accepted {rule} at `{}` does not occur; correct the entry, or remove it once no version from before the change \
-         is compared: it could hide a later break",
-        entry.element
-    )
-}
-
-pub fn audit(args: &Audit) -> anyhow::Result<Verdict> {
-    let paths = repository();
-    let render =
-        |report: &Report, format, style| output::render_audit(report, format, style, &paths);
-    write(
-        run::audit(args)?.report,
-        render,
-        (args.format, Format::Text),
-        &args.report,
-        &args.output,
-    )
-}
-
-/// Writes the details to standard error, and then the result and the other reports. The details depend on the kind of the result.
-fn write<F: Copy>(
-    report: Report,
-    render: impl Fn(&Report, F, Style) -> String,
-    (format, kind): (F, Format),
-    reports: &[(F, PathBuf)],
-    args: &OutputArgs,
-) -> anyhow::Result<Verdict> {
-    // Like all mistakes on the command line, these leave earlier reports alone.
-    let mistake = report
-        .errors
-        .iter()
-        .find(|error| error.kind == ErrorKind::Usage);
-    if let Some(error) = mistake.filter(|_| report.outcomes.is_empty()) {
+    let asks_broker = args.report.iter().any(|file| file.format == Format::Broker);
+    if asks_broker && !report.outcomes.iter().all(is_about_topic) {
         bail!(
-            "{}{}",
-            error.message,
-            error
-                .help
-                .as_ref()
-                .map_or(String::new(), |help| format!(": {help}"))
+            "the broker only answers questions about topics: add `--root MESSAGE`, with the \
+             profile `pulsar`"
         );
     }
-    let file = args.file.as_deref();
-    let outputs: Vec<&Path> = file
-        .into_iter()
-        .chain(reports.iter().map(|(_, path)| &**path))
-        .collect();
-    files::refuse_overwrite(&outputs, &report.files)?;
-    let destination = match file {
+
+    let paths = repository();
+    ensure_writable(&report, &args.output, &args.report)?;
+    print_report_details(&report, args.format, &args.output);
+
+    let result = output::render_check(&report, args.format, args.output.result_style(), &paths);
+    files::write(args.output.file.as_deref(), &result)?;
+    for file in &args.report {
+        let style = args.output.style(Stream::File);
+        let text = output::render_check(&report, file.format, style, &paths);
+        files::write(Some(&file.path), &text)?;
+    }
+    Ok(into_verdict(report))
+}
+
+/// Whether one root message was compared as Pulsar's broker does it.
+fn is_about_topic(outcome: &Outcome) -> bool {
+    // Only a comparison of whole files has a size.
+    outcome.profile == Profile::Pulsar && outcome.size.is_none()
+}
+
+/// Tells the user about an entry in the settings that matches no finding.
+fn unused_notice(entry: &AcceptedBreak) -> String {
+    let position = match &entry.location {
+        Some(location) => format!("{}:{}: ", location.file, location.line),
+        None => String::new(),
+    };
+    let rule = entry.rule.map_or("break", |rule| rule.id);
+    let element = &entry.element;
+    format!(
+        "{position}the accepted {rule} at `{element}` does not occur; correct the entry, or remove \
+         it once no version from before the change is compared: it could hide a later break"
+    )
+}
+
+/// Runs `protoward audit`.
+pub fn audit(args: &AuditArgs) -> anyhow::Result<Verdict> {
+    let paths = repository();
+    let report = run::audit(args)?.report;
+
+    ensure_writable(&report, &args.output, &args.report)?;
+    print_report_details(&report, Format::Text, &args.output);
+
+    let result = output::render_audit(&report, args.format, args.output.result_style(), &paths);
+    files::write(args.output.file.as_deref(), &result)?;
+    for file in &args.report {
+        let style = args.output.style(Stream::File);
+        let text = output::render_audit(&report, file.format, style, &paths);
+        files::write(Some(&file.path), &text)?;
+    }
+    Ok(into_verdict(report))
+}
+
+/// Fails if no report should be written: after a mistake on the command line, or if one would
+/// overwrite an input or another report.
+fn ensure_writable<F>(
+    report: &Report,
+    args: &OutputArgs,
+    report_files: &[ReportFile<F>],
+) -> anyhow::Result<()> {
+    // Like the mistakes that clap finds, these leave the reports of earlier runs alone.
+    let mut errors = report.errors.iter();
+    if report.outcomes.is_empty()
+        && let Some(mistake) = errors.find(|error| error.kind == ErrorKind::Usage)
+    {
+        match &mistake.help {
+            Some(help) => bail!("{}: {help}", mistake.message),
+            None => bail!("{}", mistake.message),
+        }
+    }
+
+    let mut outputs: Vec<&Path> = Vec::new();
+    outputs.extend(args.file.as_deref());
+    outputs.extend(report_files.iter().map(|file| file.path.as_path()));
+    files::refuse_overwrite(&outputs, &report.files)
+}
+
+/// Prints to standard error what a result in this format does not show.
+fn print_report_details(report: &Report, format: Format, args: &OutputArgs) {
+    let style = args.style(Stream::Stderr);
+    let destination = match args.file {
         Some(_) => Destination::File,
         None => Destination::Stdout,
     };
-    print_details(&output::render_details(
-        &report,
-        kind,
-        destination,
-        args.style(Stream::Stderr),
-    ));
-    files::write(file, &render(&report, format, args.result_style()))?;
-    for (format, path) in reports {
-        files::write(
-            Some(path),
-            &render(&report, *format, args.style(Stream::File)),
-        )?;
-    }
+    print_details(&output::render_details(report, format, destination, style));
+}
+
+/// The verdict of a report that is no longer needed.
+fn into_verdict(report: Report) -> Verdict {
     let verdict = report.verdict();
     // The process ends, which frees a large report faster than dropping it.
     std::mem::forget(report);
-    Ok(verdict)
+    verdict
 }

@@ -1,4 +1,5 @@
-//! Edits the user's files for `check --fix` and `accept`. Each function says what it did, and returns whether that was anything.
+//! Edits the user's files for `check --fix` and `accept`. Each function says what it did, and
+//! returns whether that was anything.
 
 use std::collections::BTreeMap;
 use std::fs;

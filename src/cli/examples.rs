@@ -1,29 +1,45 @@
 //! The examples and exit codes at the end of each command's help and man page.
 
-const VERDICT: &str = "0 if everything is compatible, 1 if something is not, 2 if the command or an input is invalid, and 3 if \
-                       something cannot be compared.";
-const PLAIN: &str = "0, or 2 if the command or an input is invalid.";
+const VERDICT_CODES: &str = "0 if everything is compatible, 1 if something is not, 2 if the \
+                             command or an input is invalid, and 3 if something cannot be \
+                             compared.";
+const INSPECT_CODES: &str =
+    "0, or 2 if the command or an input is invalid, or 3 if a registry's data is.";
+const PLAIN_CODES: &str = "0, or 2 if the command or an input is invalid.";
 
-/// The examples of a command and the meaning of its exit codes, if it has any.
-pub fn of(command: &str) -> Option<(&'static str, &'static str)> {
-    Some(match command {
-        "check" => (include_str!("examples/check.txt"), VERDICT),
-        "accept" => (include_str!("examples/accept.txt"), VERDICT),
-        "audit" => (include_str!("examples/audit.txt"), VERDICT),
-        "inspect" => (
-            include_str!("examples/inspect.txt"),
-            "0, or 2 if the command or an input is invalid, or 3 if a registry's data is.",
-        ),
-        "init" => (include_str!("examples/init.txt"), PLAIN),
-        "explain" => (include_str!("examples/explain.txt"), PLAIN),
-        "man" => (include_str!("examples/man.txt"), PLAIN),
+/// What follows the options in the help and the man page of a command.
+pub struct Epilogue {
+    /// Command lines with comments. They must not be wrapped.
+    pub examples: &'static str,
+    /// What the exit codes mean, in one sentence.
+    pub exit_codes: &'static str,
+}
+
+/// The epilogue of a command, if it has one.
+pub fn epilogue(command: &str) -> Option<Epilogue> {
+    let (examples, exit_codes) = match command {
+        "check" => (include_str!("examples/check.txt"), VERDICT_CODES),
+        "accept" => (include_str!("examples/accept.txt"), VERDICT_CODES),
+        "audit" => (include_str!("examples/audit.txt"), VERDICT_CODES),
+        "inspect" => (include_str!("examples/inspect.txt"), INSPECT_CODES),
+        "init" => (include_str!("examples/init.txt"), PLAIN_CODES),
+        "explain" => (include_str!("examples/explain.txt"), PLAIN_CODES),
+        "man" => (include_str!("examples/man.txt"), PLAIN_CODES),
         _ => return None,
+    };
+    Some(Epilogue {
+        examples,
+        exit_codes,
     })
 }
 
 /// The end of a command's long help.
 pub fn help(command: &str) -> String {
-    of(command).map_or_else(String::new, |(lines, codes)| {
-        format!("Examples:\n{lines}\nExit codes: {codes}")
-    })
+    let Some(epilogue) = epilogue(command) else {
+        return String::new();
+    };
+    format!(
+        "Examples:\n{}\nExit codes: {}",
+        epilogue.examples, epilogue.exit_codes
+    )
 }

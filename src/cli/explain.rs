@@ -1,4 +1,5 @@
-//! `protoward explain`: the list of rules, or a page. A rule of buf leads to the page of its counterpart.
+//! `protoward explain`: the list of rules, or a page. A rule of buf leads to the page of its
+//! counterpart.
 
 use crate::model::Rule;
 use crate::output::{Style, explain};
@@ -7,37 +8,38 @@ use crate::wording;
 
 /// A rule of ours, or one of buf.
 #[derive(Clone, Copy, Debug)]
-pub enum Topic {
-    Own(&'static Rule),
+pub enum RuleToExplain {
+    Ours(&'static Rule),
     Buf(BufRule),
 }
 
-impl Topic {
-    /// The rule with this name.
-    pub fn named(name: &str) -> Result<Self, String> {
-        BufRule::named(name)
-            .map_or_else(|| Rule::named(name).map(Self::Own), |it| Ok(Self::Buf(it)))
+impl RuleToExplain {
+    /// The rule with this name. The error suggests one of ours.
+    pub fn parse(name: &str) -> Result<Self, String> {
+        match BufRule::named(name) {
+            Some(rule) => Ok(Self::Buf(rule)),
+            None => Rule::named(name).map(Self::Ours),
+        }
     }
 }
 
-/// Returns the text to print.
-pub fn run(topic: Option<Topic>, style: Style) -> String {
-    match topic {
+/// Returns the text to print: the page of a rule, or else the list of all rules.
+pub fn run(rule: Option<RuleToExplain>, style: Style) -> String {
+    match rule {
         None => explain::list(style),
-        Some(Topic::Own(rule)) => explain::page(rule, style),
-        Some(Topic::Buf(rule)) => match rule.counterparts().next() {
-            None => format!(
-                "buf's `{}` has no counterpart: such changes are not reported.\n",
-                rule.id
-            ),
-            Some(closest) => {
-                let all = wording::list(rule.counterparts().map(|it| it.id));
-                format!(
-                    "buf's `{}` corresponds to {all}.\n\n{}",
-                    rule.id,
-                    explain::page(closest, style)
-                )
-            }
-        },
+        Some(RuleToExplain::Ours(rule)) => explain::page(rule, style),
+        Some(RuleToExplain::Buf(rule)) => explain_buf_rule(rule, style),
     }
+}
+
+/// Names our counterparts of one of buf's rules, and shows the page of the closest one.
+fn explain_buf_rule(rule: BufRule, style: Style) -> String {
+    let id = rule.id;
+    let Some(closest) = rule.counterparts().next() else {
+        return format!("buf's `{id}` has no counterpart: such changes are not reported.\n");
+    };
+
+    let counterparts = wording::list(rule.counterparts().map(|ours| ours.id));
+    let page = explain::page(closest, style);
+    format!("buf's `{id}` corresponds to {counterparts}.\n\n{page}")
 }

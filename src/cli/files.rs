@@ -1,115 +1,151 @@
-//! Writes files. A file is either replaced completely or stays as it was, and a report never replaces an input.
+//! Writes files. A file is either replaced completely or stays as it was, and a report never
+//! replaces an input.
 
 use std::fs;
 use std::io::{self, ErrorKind, Write};
 use std::path::{Component, Path, PathBuf, absolute};
 
-use anyhow::{Context, ensure};
-use itertools::Itertools;
+use anyhow::{Context, bail};
+use tempfile::NamedTempFile;
 
 use super::terminal::print;
 use crate::source::is_schema;
 
-/// Fails if two outputs are the same file, or if one of them is an input. A run may have ended before it found all of its inputs, so
-/// every existing schema counts as one.
+/// Fails if two outputs are the same file, or if one of them is an input.
 pub fn refuse_overwrite(outputs: &[&Path], inputs: &[PathBuf]) -> anyhow::Result<()> {
-    let real = |path: &Path| {
-        Some(
-            absolute(path)
-                .ok()?
-                .parent()?
-                .canonicalize()
-                .ok()?
-                .join(path.file_name()?),
-        )
-    };
-    for (at, output) in outputs.iter().enumerate() {
-        let is_same =
-            |it: &&Path| it == output || real(it).is_some_and(|it| real(output) == Some(it));
-        let is_repeated = outputs[..at].iter().any(is_same);
-        ensure!(
-            !is_repeated,
-            "two reports would be written to `{}`",
-            output.display()
-        );
-        // Most outputs do not exist yet.
-        let Ok(file) = output.canonicalize() else {
-            continue;
-        };
-        let is_input = is_schema(&file)
-            || inputs
-                .iter()
-                .any(|it| it.canonicalize().is_ok_and(|it| it == file));
-        ensure!(
-            !is_input,
-            "the output would overwrite the input `{}`",
-            output.display()
-        );
+    for (index, output) in outputs.iter().enumerate() {
+        let mut earlier_outputs = outputs.iter().take(index);
+        if earlier_outputs.any(|earlier| is_same_output(earlier, output)) {
+            bail!("two reports would be written to `{}`", output.display());
+        }
+        if is_input(output, inputs) {
+            bail!(
+                "the output would overwrite the input `{}`",
+                output.display()
+            );
+        }
     }
     Ok(())
 }
 
-/// Writes a result to a file, or else to standard output.
-pub fn write(path: Option<&Path>, text: &str) -> anyhow::Result<()> {
-    path.map_or_else(|| print(text), |path| replace(path, text.as_bytes()))
+/// Whether two paths name the same file, which need not exist yet.
+fn is_same_output(one: &Path, other: &Path) -> bool {
+    if one == other {
+        return true;
+    }
+    match (with_real_directory(one), with_real_directory(other)) {
+        (Some(one), Some(other)) => one == other,
+        _ => false,
+    }
 }
 
-/// Writes a file that does not exist yet.
+/// The absolute path of a file, with the links to its directory resolved. `None` if the directory
+/// does not exist.
+fn with_real_directory(path: &Path) -> Option<PathBuf> {
+    let absolute_path = absolute(path).ok()?;
+    let directory = absolute_path.parent()?.canonicalize().ok()?;
+    Some(directory.join(path.file_name()?))
+}
+
+/// Whether writing to `output` would destroy something that the user may have meant as an input.
+fn is_input(output: &Path, inputs: &[PathBuf]) -> bool {
+    // Most outputs do not exist yet.
+    let Ok(output) = output.canonicalize() else {
+        return false;
+    };
+    // A run may have ended before it found all of its inputs, so every schema counts as one.
+    if is_schema(&output) {
+        return true;
+    }
+    inputs
+        .iter()
+        .filter_map(|input| input.canonicalize().ok())
+        .any(|input| input == output)
+}
+
+/// Writes a result to a file, or else to standard output.
+pub fn write(path: Option<&Path>, text: &str) -> anyhow::Result<()> {
+    match path {
+        Some(path) => replace(path, text.as_bytes()),
+        None => print(text),
+    }
+}
+
+/// Writes a file that does not exist yet, and fails if it does.
 pub fn create(path: &Path, text: &str) -> anyhow::Result<()> {
-    let created =
-        temporary(path, text.as_bytes()).and_then(|file| Ok(file.persist_noclobber(path)?));
-    created
-        .map(drop)
-        .with_context(|| format!("cannot write {}", path.display()))
+    try_to_create(path, text.as_bytes()).with_context(|| format!("cannot write {}", path.display()))
+}
+
+fn try_to_create(path: &Path, text: &[u8]) -> io::Result<()> {
+    let file = write_temporary_file(path, text)?;
+    file.persist_noclobber(path)?;
+    Ok(())
 }
 
 /// Writes a new version of a file, unless someone else has changed it since it was read.
-pub fn update(path: &Path, read: &[u8], text: &[u8]) -> anyhow::Result<()> {
-    let is_same = fs::read(path).is_ok_and(|now| now == read);
-    ensure!(
-        is_same,
-        "`{}` was changed while it was checked: try again",
-        path.display()
-    );
-    replace(path, text)
+pub fn update(path: &Path, old_text: &[u8], new_text: &[u8]) -> anyhow::Result<()> {
+    let is_unchanged = fs::read(path).is_ok_and(|text| text == old_text);
+    if !is_unchanged {
+        let path = path.display();
+        bail!("`{path}` was changed while it was checked: try again");
+    }
+    replace(path, new_text)
 }
 
 fn replace(path: &Path, text: &[u8]) -> anyhow::Result<()> {
     try_to_replace(path, text).with_context(|| format!("cannot write to {}", path.display()))
 }
 
+/// Creates or replaces a file in one step, by renaming a temporary file over it.
 fn try_to_replace(path: &Path, text: &[u8]) -> io::Result<()> {
     let existing = fs::metadata(path).ok();
-    // Devices, pipes and names of open files such as `/dev/stdout` can only be written to.
-    let is_open_file = path.starts_with("/dev/fd") || path.parent() == Some(Path::new("/dev"));
-    if existing
-        .as_ref()
-        .is_some_and(|it| !it.is_file() || is_open_file)
+    if let Some(metadata) = &existing
+        && is_stream(path, metadata)
     {
-        return fs::File::options().append(true).open(path)?.write_all(text);
+        let mut stream = fs::File::options().append(true).open(path)?;
+        return stream.write_all(text);
     }
+
     // Through a new directory, `..` could lead to an input without being noticed.
-    let up = Component::ParentDir;
-    let is_plain = |it: &&Path| !it.components().skip_while(|it| *it == up).contains(&up);
-    path.parent()
-        .filter(is_plain)
-        .map_or(Ok(()), fs::create_dir_all)?;
-    // A symbolic link stays one.
+    if let Some(directory) = path.parent()
+        && !turns_back(directory)
+    {
+        fs::create_dir_all(directory)?;
+    }
+
+    // If the path is a symbolic link, replace its target, so that the link stays.
     let path = path.canonicalize().unwrap_or_else(|_| path.to_owned());
-    let file = temporary(&path, text)?;
-    match existing.map(|it| it.permissions()) {
-        Some(permissions) if permissions.readonly() => {
+    let file = write_temporary_file(&path, text)?;
+
+    // Renaming ignores the permissions of the old file, and would lose them.
+    if let Some(metadata) = existing {
+        let permissions = metadata.permissions();
+        if permissions.readonly() {
             return Err(ErrorKind::PermissionDenied.into());
         }
-        Some(permissions) => file.as_file().set_permissions(permissions)?,
-        None => {}
+        file.as_file().set_permissions(permissions)?;
     }
+
     file.persist(path)?;
     Ok(())
 }
 
-/// A file with this text next to a path. It is deleted unless it is persisted.
-fn temporary(path: &Path, text: &[u8]) -> io::Result<tempfile::NamedTempFile> {
+/// Whether a path can be written to, but not replaced: a device, a pipe, or the name of an open
+/// file, such as `/dev/stdout`.
+fn is_stream(path: &Path, metadata: &fs::Metadata) -> bool {
+    let is_open_file = path.starts_with("/dev/fd") || path.parent() == Some(Path::new("/dev"));
+    is_open_file || !metadata.is_file()
+}
+
+/// Whether a path has a `..` after another component: `out/../proto` does, `../out` does not.
+fn turns_back(path: &Path) -> bool {
+    path.components()
+        .skip_while(|component| *component == Component::ParentDir)
+        .any(|component| component == Component::ParentDir)
+}
+
+/// Writes a file with a random name next to a path. It is deleted unless it is persisted.
+fn write_temporary_file(path: &Path, text: &[u8]) -> io::Result<NamedTempFile> {
     let directory = Path::new(".").join(path.parent().unwrap_or(path));
     // Unlike other temporary files, it gets the usual permissions.
     let mut file =

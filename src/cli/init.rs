@@ -1,4 +1,5 @@
-//! `protoward init`: writes a `protoward.toml` with the settings of buf, or else with the defaults. Never overwrites a file.
+//! `protoward init`: writes a `protoward.toml` with the settings of buf, or else with the defaults.
+//! Never overwrites a file.
 
 use std::path::Path;
 
@@ -11,24 +12,30 @@ use crate::settings::{FILE_NAME, NEW_FILE, Translation};
 use crate::source::{Environment, RepoPaths, SettingsFile};
 use crate::wording;
 
-/// Returns the text to print.
-pub fn run(only_prints: bool) -> anyhow::Result<String> {
+/// The text of a new settings file, for `--print`.
+pub fn preview() -> anyhow::Result<String> {
+    let translation = Translation::find()?;
+    Ok(settings_text(translation.as_ref()))
+}
+
+fn settings_text(translation: Option<&Translation>) -> String {
+    match translation {
+        Some(translation) => translation.to_toml(),
+        None => NEW_FILE.to_owned(),
+    }
+}
+
+/// Writes a new settings file, and returns the text to print.
+pub fn run() -> anyhow::Result<String> {
     // A new file would also hide the settings in a parent directory.
-    if !only_prints
-        && let Some(file) = SettingsFile::find(FILE_NAME, false, &Environment::default())?
-    {
+    if let Some(file) = SettingsFile::find(FILE_NAME, false, &Environment::default())? {
         let path = file.path.display();
         bail!(
             "`{path}` already applies to this directory; `protoward init --print` shows a new one"
         );
     }
     let translation = Translation::find()?;
-    let text = translation
-        .as_ref()
-        .map_or_else(|| NEW_FILE.to_owned(), Translation::to_toml);
-    if only_prints {
-        return Ok(text);
-    }
+    let text = settings_text(translation.as_ref());
     files::create(Path::new(FILE_NAME), &text)?;
     let Translation {
         files, mut notes, ..

@@ -1,52 +1,55 @@
 //! `protoward inspect`: shows what a schema contains, without comparing it.
 
-use anyhow::ensure;
+use anyhow::bail;
 
-use super::args::{Inspect, TextOrJson};
+use super::args::{InspectArgs, InspectFormat};
 use super::files;
 use super::terminal::{Stream, print_details};
 use crate::model::Verdict;
 use crate::output::inspect::{self, Inspection};
 use crate::source::{Input, Inputs, load_all};
 
-pub fn run(args: &Inspect) -> anyhow::Result<Verdict> {
+/// Prints all schemas that the arguments name, and returns the worst of their verdicts.
+pub fn run(args: &InspectArgs) -> anyhow::Result<Verdict> {
+    let schemas = load_schemas(args);
+
+    // What Pulsar stores names its root message.
+    let all_have_roots = schemas.iter().all(|schema| schema.stored().is_some());
+    if all_have_roots && !args.root.is_empty() {
+        bail!("--root cannot be used: every input specifies its own root message");
+    }
+
+    let output_file = args.output.file.as_deref();
+    let input_files: Vec<_> = schemas.iter().flat_map(Input::paths).collect();
+    files::refuse_overwrite(output_file.as_slice(), &input_files)?;
+
+    let inspections: Vec<_> = schemas
+        .iter()
+        .map(|schema| Inspection::new(schema, &args.root))
+        .collect();
+    let details = inspect::details(&inspections, args.output.style(Stream::Stderr));
+    print_details(&details);
+
+    let text = match args.format {
+        InspectFormat::Text => inspect::text(&inspections, args.output.result_style()),
+        InspectFormat::Json => inspect::json(&inspections),
+    };
+    files::write(output_file, &text)?;
+
+    let verdicts = inspections.iter().map(|inspection| inspection.verdict);
+    Ok(verdicts.max().unwrap_or(Verdict::Compatible))
+}
+
+/// Reads the schemas. One argument can stand for several, such as all versions in a directory.
+fn load_schemas(args: &InspectArgs) -> Vec<Input> {
     let inputs = Inputs {
         proto_paths: args.reading.proto_path.clone(),
         ..args.reading.inputs()
     };
-    let loaded: Vec<Input> = args
-        .input
-        .iter()
-        .flat_map(|source| load_all(source, &inputs))
-        .collect();
-    let is_root_useful =
-        args.root.is_empty() || loaded.iter().any(|input| input.stored().is_none());
-    ensure!(
-        is_root_useful,
-        "--root cannot be used: every input specifies its own root message"
-    );
-    let file = args.output.file.as_deref();
-    files::refuse_overwrite(
-        file.as_slice(),
-        &loaded.iter().flat_map(Input::paths).collect::<Vec<_>>(),
-    )?;
 
-    let inspections: Vec<_> = loaded
-        .iter()
-        .map(|input| Inspection::new(input, &args.root))
-        .collect();
-    print_details(&inspect::details(
-        &inspections,
-        args.output.style(Stream::Stderr),
-    ));
-    let text = match args.format {
-        TextOrJson::Text => inspect::text(&inspections, args.output.result_style()),
-        TextOrJson::Json => inspect::json(&inspections),
-    };
-    files::write(file, &text)?;
-    Ok(inspections
-        .iter()
-        .map(|it| it.verdict)
-        .max()
-        .unwrap_or(Verdict::Compatible))
+    let mut schemas = Vec::new();
+    for source in &args.input {
+        schemas.extend(load_all(source, &inputs));
+    }
+    schemas
 }

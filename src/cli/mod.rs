@@ -1,4 +1,5 @@
-//! The command line. Only this module reads the environment, writes files and chooses the exit code.
+//! The command line. Only this module reads the environment, writes files and chooses the exit
+//! code.
 
 mod examples;
 mod terminal;
@@ -17,40 +18,51 @@ use std::process::ExitCode;
 
 use args::{Cli, Command};
 use clap::{CommandFactory, Parser};
-use terminal::{Stream, print};
+use clap_complete::Shell;
+use terminal::{Stream, print, print_details};
 
 use crate::model::Verdict;
 use crate::output::{self, Verbosity};
 
 /// Runs the `protoward` command with the arguments, the environment and the streams of the process.
 pub fn main() -> ExitCode {
-    let verdict = run(Cli::parse().command).unwrap_or_else(|error| {
-        terminal::print_details(&format!(
-            "error: {}\n",
-            output::escape(&format!("{error:#}"))
-        ));
-        Verdict::Invalid
-    });
+    let verdict = match run(Cli::parse().command) {
+        Ok(verdict) => verdict,
+        Err(error) => {
+            // `:#` includes the causes.
+            let message = format!("{error:#}");
+            print_details(&format!("error: {}\n", output::escape(&message)));
+            Verdict::Invalid
+        }
+    };
     ExitCode::from(verdict.exit_code())
 }
 
 fn run(command: Command) -> anyhow::Result<Verdict> {
-    let text = match command {
-        Command::Check(args) => return check::check(&args),
-        Command::Accept(args) => return accept::run(args),
-        Command::Audit(args) => return check::audit(&args),
-        Command::Inspect(args) => return inspect::run(&args),
-        Command::Init { print } => init::run(print)?,
+    match command {
+        Command::Check(args) => check::check(&args),
+        Command::Accept(args) => accept::run(args),
+        Command::Audit(args) => check::audit(&args),
+        Command::Inspect(args) => inspect::run(&args),
+        Command::Init { print: true } => succeed_with(&init::preview()?),
+        Command::Init { print: false } => succeed_with(&init::run()?),
         Command::Explain { rule, color } => {
-            explain::run(rule, Stream::Stdout.style(color, Verbosity::Normal))
+            let style = Stream::Stdout.style(color, Verbosity::Normal);
+            succeed_with(&explain::run(rule, style))
         }
-        Command::Man { page } => man::page(page.as_deref())?,
-        Command::Completions { shell } => {
-            let mut script = Vec::new();
-            clap_complete::generate(shell, &mut Cli::command(), "protoward", &mut script);
-            String::from_utf8(script)?
-        }
-    };
-    print(&text)?;
+        Command::Man { page } => succeed_with(&man::page(page.as_deref())?),
+        Command::Completions { shell } => succeed_with(&completion_script(shell)?),
+    }
+}
+
+/// Prints the result of a command that checks nothing, and so always exits with 0.
+fn succeed_with(text: &str) -> anyhow::Result<Verdict> {
+    print(text)?;
     Ok(Verdict::Compatible)
+}
+
+fn completion_script(shell: Shell) -> anyhow::Result<String> {
+    let mut script = Vec::new();
+    clap_complete::generate(shell, &mut Cli::command(), "protoward", &mut script);
+    Ok(String::from_utf8(script)?)
 }

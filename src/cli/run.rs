@@ -2,13 +2,13 @@
 
 use std::path::{Path, PathBuf};
 
-use anyhow::{Error, ensure};
+use anyhow::{Error, bail};
 use indicatif::ProgressBar;
 use itertools::Itertools;
 
-use super::args::{Audit, Check, Comparing, Denied};
+use super::args::{AuditArgs, CheckArgs, ComparisonArgs, Denial};
 use crate::check::{self, Subject};
-use crate::model::{Broker, FileChange, InputError, Level, Report};
+use crate::model::{Broker, FileChange, InputError, Report};
 use crate::output::{self, AuditFormat, Format, Verbosity};
 use crate::parallel;
 use crate::settings::{self, FILE_NAME, Selection, Settings, UnusedEntry};
@@ -19,7 +19,7 @@ pub struct Run {
     pub report: Report,
     /// The settings file, if there is a valid one.
     pub settings: Option<PathBuf>,
-    /// The entries in it that match no finding, and whether each is certain to be obsolete.
+    /// The entries in it that match no finding.
     pub unused: Vec<UnusedEntry>,
 }
 
@@ -33,264 +33,324 @@ impl From<Report> for Run {
     }
 }
 
-/// `edits` says whether files may be edited afterwards, which is followed by another run.
-pub fn check(args: &Check, edits: bool) -> anyhow::Result<Run> {
+/// What a check is run for.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Purpose {
+    /// Its findings are only reported.
+    Report,
+    /// Files may be edited afterwards, and then the inputs are read and checked again.
+    Edit,
+}
+
+/// Checks the subjects that the arguments select.
+///
+/// # Errors
+///
+/// If the arguments contradict each other or the settings. Errors in inputs are part of the report.
+pub fn check(args: &CheckArgs, purpose: Purpose) -> anyhow::Result<Run> {
     let options = Settings {
         proposed: args.proposed.clone(),
         against: args.against.clone(),
         operation: args.operation,
         checker: args.checker,
         auto_update: args.no_auto_update.then_some(false),
-        ..options(&args.comparing)
+        ..args.comparison.settings()
     };
-    let mut formats = args
-        .report
-        .iter()
-        .map(|(format, _)| format)
-        .chain([&args.format]);
-    let common = Subject {
-        inputs: Inputs {
-            staged: args.staged,
-            ..args.comparing.reading.inputs()
-        },
-        broker: (args.format == Format::Broker).then(Broker::default),
-        is_brief: args.output.result_style().verbosity != Verbosity::Verbose
-            && !formats.any(|it| matches!(it, Format::Json | Format::Markdown)),
+
+    let mut common = Subject {
+        inputs: args.comparison.reading.inputs(),
+        is_brief: !lists_harmless_changes(args),
         ..Subject::default()
     };
-    with_settings(&args.comparing, options, common, |selection, file| {
-        let mut subjects = selection.to_check().map_err(Error::msg)?;
-        subjects
-            .iter()
-            .filter(|_| edits)
-            .try_for_each(|it| ensure_editable(&it.inputs, args.fix))?;
-        let changes = changes_of_branch(&args.comparing, selection, file, &subjects);
-        subjects[0].inputs.changes = changes.clone().unwrap_or_default();
-        let mut report = run_all(&subjects, check::check, args.output.quiet);
-        report.errors.extend(changes.err());
-        let (unused, settings) = (
-            selection.unused_entries(&report),
-            file.map(|it| it.path.clone()),
-        );
-        Ok(Run {
-            report,
-            settings,
-            unused,
-        })
+    common.inputs.staged = args.staged;
+    if args.format == Format::Broker {
+        common.broker = Some(Broker::default());
+    }
+
+    with_settings(&args.comparison, options, common, |selection, file| {
+        check_selection(args, purpose, selection, file)
     })
 }
 
-fn ensure_editable(
-    Inputs {
-        proposed, against, ..
-    }: &Inputs,
-    fixes: bool,
-) -> anyhow::Result<()> {
-    for source in proposed.iter().filter(|_| fixes) {
-        ensure!(
-            source.path().is_some(),
-            "`--fix` cannot edit `{source}`, which is not a file on disk"
-        );
+/// Whether any of the reports shows additions one by one, instead of only counting them.
+fn lists_harmless_changes(args: &CheckArgs) -> bool {
+    args.output.verbosity() == Verbosity::Verbose
+        || args.writes(Format::Json)
+        || args.writes(Format::Markdown)
+}
+
+/// Checks the selected subjects, and what else the branch has changed.
+fn check_selection(
+    args: &CheckArgs,
+    purpose: Purpose,
+    selection: &Selection,
+    settings_file: Option<&SettingsFile>,
+) -> anyhow::Result<Run> {
+    let mut subjects = selection.to_check().map_err(Error::msg)?;
+    if purpose == Purpose::Edit {
+        for subject in &subjects {
+            if args.fix {
+                ensure_fixable(&subject.inputs)?;
+            }
+            ensure_readable_twice(&subject.inputs)?;
+        }
     }
-    for source in proposed.iter().chain(against) {
-        let is_pipe = source
-            .path()
-            .is_some_and(|it| it.exists() && !it.is_file() && !it.is_dir());
-        ensure!(
-            *source != Source::Stdin && !is_pipe,
-            "`{source}` cannot be read twice: save it to a file"
-        );
+
+    // These changes belong to no subject, so the first one reports them.
+    let changes = changes_of_branch(&args.comparison, selection, settings_file, &subjects);
+    if let Ok(changes) = &changes
+        && let Some(first) = subjects.first_mut()
+    {
+        first.inputs.changes.clone_from(changes);
+    }
+
+    let mut report = run_all(&subjects, check::check, args.output.verbosity());
+    if let Err(error) = changes {
+        report.errors.push(error);
+    }
+
+    Ok(Run {
+        unused: selection.unused_entries(&report),
+        settings: settings_file.map(|file| file.path.clone()),
+        report,
+    })
+}
+
+/// Fails unless all proposed schemas are on disk.
+fn ensure_fixable(inputs: &Inputs) -> anyhow::Result<()> {
+    for source in &inputs.proposed {
+        if source.path().is_none() {
+            bail!("`--fix` cannot edit `{source}`, which is not a file on disk");
+        }
     }
     Ok(())
 }
 
-pub fn audit(args: &Audit) -> anyhow::Result<Run> {
-    // Each topic or subject is a history of its own.
-    let names: Vec<Locator> = args
-        .history
-        .iter()
-        .filter_map(Source::locator)
-        .cloned()
-        .collect();
-    let is_overview =
-        names.len() == args.history.len() && (names.len() > 1 || names[0].is_pattern());
+/// Fails if an input is used up by reading it.
+fn ensure_readable_twice(inputs: &Inputs) -> anyhow::Result<()> {
+    for source in inputs.proposed.iter().chain(&inputs.against) {
+        if *source == Source::Stdin || source.path().is_some_and(is_pipe) {
+            bail!("`{source}` cannot be read twice: save it to a file");
+        }
+    }
+    Ok(())
+}
+
+fn is_pipe(path: &Path) -> bool {
+    path.exists() && !path.is_file() && !path.is_dir()
+}
+
+/// What the current branch has changed outside of the subjects: the settings, and schemas that
+/// belong to no subject.
+fn changes_of_branch(
+    args: &ComparisonArgs,
+    selection: &Selection,
+    settings_file: Option<&SettingsFile>,
+    subjects: &[Subject],
+) -> Result<Vec<FileChange>, InputError> {
+    let inputs = Inputs {
+        proposed: selection.options.proposed.clone(),
+        against: selection.options.against.clone(),
+        ..selection.common.inputs.clone()
+    };
+
+    // If there is no settings file, the branch may have deleted it. That is only worth looking into
+    // if git is asked anyway.
+    if settings_file.is_none() {
+        let mut old_versions = inputs.against.iter();
+        let compares_with_git = old_versions.all(|source| source.bare_revision().is_some());
+        if args.no_config || !compares_with_git {
+            return Ok(Vec::new());
+        }
+    }
+    let Some(branch) = Branch::find(&inputs)? else {
+        return Ok(Vec::new());
+    };
+
+    let default_name = match args.config {
+        Some(_) => None,
+        None => Some(FILE_NAME),
+    };
+    let mut changes = branch.settings(settings_file, default_name)?;
+
+    // A subject without paths covers the whole repository, and a user who selects some subjects
+    // leaves out the rest on purpose.
+    let checked: Vec<&Inputs> = subjects.iter().map(|subject| &subject.inputs).collect();
+    let all_name_paths = checked.iter().all(|inputs| !inputs.proposed.is_empty());
+    if selection.is_everything() && all_name_paths {
+        changes.extend(branch.uncovered(&checked)?);
+    }
+    Ok(changes)
+}
+
+/// Audits one history, or several topics or subjects of a registry.
+///
+/// # Errors
+///
+/// If the arguments contradict each other or the settings. Errors in inputs are part of the report.
+pub fn audit(args: &AuditArgs) -> anyhow::Result<Run> {
     let options = Settings {
         against: args.history.clone(),
-        ..options(&args.comparing)
+        ..args.comparison.settings()
     };
-    let has_html = args
-        .report
-        .iter()
-        .map(|(format, _)| format)
-        .chain([&args.format])
-        .any(|it| *it == AuditFormat::Html);
-    let common = Subject {
-        inputs: args.comparing.reading.inputs(),
-        explained_versions: if has_html { output::MAX_VERSIONS } else { 0 },
+
+    let mut common = Subject {
+        inputs: args.comparison.reading.inputs(),
         ..Subject::default()
     };
-    with_settings(&args.comparing, options, common, |selection, _| {
-        if !is_overview {
-            let subject = selection.to_audit(&args.history).map_err(Error::msg)?;
-            return Ok(check::audit(&subject).into());
+    // Only the HTML page shows why each pair of versions is incompatible.
+    if args.writes(AuditFormat::Html) {
+        common.explained_versions = output::MAX_VERSIONS;
+    }
+
+    with_settings(&args.comparison, options, common, |selection, _| {
+        if let Some(locators) = separate_histories(&args.history) {
+            return audit_each(&locators, selection, args.output.verbosity());
         }
-        let found = names
-            .iter()
-            .map(|name| source::expand(name, &selection.common.inputs));
-        let (histories, errors): (Vec<_>, Vec<_>) = found.partition_result();
-        let subjects = histories
-            .into_iter()
-            .flatten()
-            .unique()
-            .map(|it| selection.to_audit(&[it]));
-        let subjects: Vec<_> = subjects.collect::<Result<_, _>>().map_err(Error::msg)?;
-        let mut report = Report {
-            is_overview,
-            ..run_all(&subjects, check::audit, args.output.quiet)
-        };
-        report.errors.extend(errors);
-        Ok(report.into())
+        let subject = selection.to_audit(&args.history).map_err(Error::msg)?;
+        Ok(Run::from(check::audit(&subject)))
     })
 }
 
-/// The options that `protoward.toml` has keys for.
-fn options(args: &Comparing) -> Settings {
-    let rule = |denied: &Denied| {
-        if let Denied::Rule(rule) = denied {
-            Some((*rule, Level::Error))
-        } else {
-            None
-        }
-    };
-    Settings {
-        profile: args.profile,
-        strategy: args.strategy,
-        rules: args.deny.iter().filter_map(rule).collect(),
-        exclude: Some(args.exclude.clone()).filter(|patterns| !patterns.is_empty()),
-        proto_path: Some(args.reading.proto_path.clone()).filter(|paths| !paths.is_empty()),
-        root: args.root.clone(),
-        ..Settings::default()
+/// The names in a registry, if the sources stand for several topics or subjects, each with a
+/// history of its own. `None` if they are the versions of one history.
+fn separate_histories(sources: &[Source]) -> Option<Vec<&Locator>> {
+    let mut locators = Vec::new();
+    for source in sources {
+        locators.push(source.locator()?);
+    }
+
+    match locators.as_slice() {
+        [only] if !only.is_pattern() => None,
+        _ => Some(locators),
     }
 }
 
-/// Reads the settings, and runs a command with them. A mistake in the file is a report of its own, so that every format has it.
+/// Audits every topic or subject that the locators match, for an overview.
+fn audit_each(
+    locators: &[&Locator],
+    selection: &Selection,
+    verbosity: Verbosity,
+) -> anyhow::Result<Run> {
+    // A pattern that cannot be expanded does not keep the others from being audited.
+    let mut histories = Vec::new();
+    let mut errors = Vec::new();
+    for locator in locators {
+        match source::expand(locator, &selection.common.inputs) {
+            Ok(matches) => histories.extend(matches),
+            Err(error) => errors.push(error),
+        }
+    }
+
+    let mut subjects = Vec::new();
+    for history in histories.into_iter().unique() {
+        subjects.push(selection.to_audit(&[history]).map_err(Error::msg)?);
+    }
+
+    let mut report = run_all(&subjects, check::audit, verbosity);
+    report.is_overview = true;
+    report.errors.extend(errors);
+    Ok(Run::from(report))
+}
+
+/// Reads the settings file, and runs a command with it.
+///
+/// `options` are the settings on the command line, and `common` is what all subjects share. A
+/// mistake in the file becomes a report of its own, so that every format shows it.
 fn with_settings(
-    args: &Comparing,
+    args: &ComparisonArgs,
     options: Settings,
-    common: Subject,
+    mut common: Subject,
     command: impl FnOnce(&Selection, Option<&SettingsFile>) -> anyhow::Result<Run>,
 ) -> anyhow::Result<Run> {
-    let Inputs {
-        staged,
-        environment,
-        ..
-    } = &common.inputs;
-    let named = options
-        .proposed
-        .iter()
-        .chain(&options.against)
-        .filter_map(Source::path);
-    let mut files: Vec<PathBuf> = named.map(Path::to_owned).collect();
-    let found = match &args.config {
-        Some(path) => SettingsFile::read(path, *staged, environment).map(Some),
-        None if args.no_config => Ok(None),
-        None => SettingsFile::find(FILE_NAME, *staged, environment),
+    let (settings_file, parsed) = match find_settings_file(args, &common.inputs) {
+        Ok(Some(file)) => {
+            let parsed = settings::parse(&file.bytes, &file.path);
+            (Some(file), parsed)
+        }
+        Ok(None) => (None, Ok(Settings::default())),
+        Err(error) => (None, Err(error)),
     };
-    let own = found.as_ref().ok().and_then(Option::as_ref);
-    let base: PathBuf = own.and_then(|it| it.path.parent()).into_iter().collect();
-    files.extend(own.map(|it| it.path.clone()));
-    let parse = |it: &SettingsFile| settings::parse(&it.bytes, &it.path);
-    let (inputs, denies_warnings) = (
-        Inputs {
-            base,
-            ..common.inputs
-        },
-        args.deny.contains(&Denied::Warnings),
-    );
-    let common = Subject {
-        inputs,
-        denies_warnings,
-        ..common
-    };
-    let mut run = match found
-        .clone()
-        .and_then(|_| own.map_or(Ok(Settings::default()), parse))
-    {
-        Ok(file) => command(
-            &Selection {
+
+    // Paths in the file are relative to its directory.
+    if let Some(directory) = settings_file.as_ref().and_then(|file| file.path.parent()) {
+        common.inputs.base = directory.to_owned();
+    }
+    common.denies_warnings = args.deny.contains(&Denial::Warnings);
+
+    let named_files = named_files(&options);
+    let mut run = match parsed {
+        Ok(file) => {
+            let selection = Selection {
                 options,
                 file,
                 common,
-            },
-            own,
-        )?,
-        Err(error) => Report {
+            };
+            command(&selection, settings_file.as_ref())?
+        }
+        Err(error) => Run::from(Report {
             errors: vec![error],
             ..Report::default()
-        }
-        .into(),
+        }),
     };
-    run.report
-        .notices
-        .extend(own.and_then(|it| it.notice.clone()));
-    run.report.files.extend(files);
+
+    // No report may overwrite these, even if the run ended before it read them.
+    run.report.files.extend(named_files);
+    if let Some(file) = settings_file {
+        run.report.files.push(file.path);
+        run.report.notices.extend(file.notice);
+    }
     Ok(run)
 }
 
-/// Checks or audits subjects in parallel. A terminal shows the progress if there are several.
-fn run_all(subjects: &[Subject], run: fn(&Subject) -> Report, is_quiet: bool) -> Report {
-    let is_shown = !is_quiet && subjects.len() > 1;
-    let progress = if is_shown {
+/// Reads the file that `--config` names, or else the nearest `protoward.toml`, if there is one.
+fn find_settings_file(
+    args: &ComparisonArgs,
+    inputs: &Inputs,
+) -> Result<Option<SettingsFile>, InputError> {
+    if let Some(path) = &args.config {
+        return SettingsFile::read(path, inputs.staged, &inputs.environment).map(Some);
+    }
+    if args.no_config {
+        return Ok(None);
+    }
+    SettingsFile::find(FILE_NAME, inputs.staged, &inputs.environment)
+}
+
+/// The files and directories on the command line.
+fn named_files(options: &Settings) -> Vec<PathBuf> {
+    let sources = options.proposed.iter().chain(&options.against);
+    sources
+        .filter_map(Source::path)
+        .map(Path::to_owned)
+        .collect()
+}
+
+/// Checks or audits subjects in parallel, and joins their reports. A terminal shows the progress if
+/// there are several.
+fn run_all(subjects: &[Subject], run: fn(&Subject) -> Report, verbosity: Verbosity) -> Report {
+    let progress = if subjects.len() > 1 && verbosity != Verbosity::Quiet {
         ProgressBar::new(subjects.len() as u64)
     } else {
         ProgressBar::hidden()
     };
-    let run = |subject| {
+    let run_and_count = |subject| {
         let report = run(subject);
         progress.inc(1);
         report
     };
-    let is_live = subjects.iter().any(|it| it.inputs.live().is_some());
+
+    // Waiting for a registry needs no processor, so more subjects can do that at once.
+    let asks_registry = subjects
+        .iter()
+        .any(|subject| subject.inputs.live().is_some());
     let subjects = subjects.iter().collect();
-    let reports = if is_live {
-        parallel::map_requests(subjects, run)
+    let reports = if asks_registry {
+        parallel::map_requests(subjects, run_and_count)
     } else {
-        parallel::map(subjects, 2, run)
+        parallel::map(subjects, 2, run_and_count)
     };
+
     progress.finish_and_clear();
     reports.into_iter().collect()
-}
-
-/// The edits of the settings, and of schemas that belong to no subject if all subjects are checked.
-fn changes_of_branch(
-    args: &Comparing,
-    selection: &Selection,
-    file: Option<&SettingsFile>,
-    subjects: &[Subject],
-) -> Result<Vec<FileChange>, InputError> {
-    let Settings {
-        proposed, against, ..
-    } = selection.options.clone();
-    // A deleted settings file is only looked for if git is asked anyway.
-    let has_settings =
-        file.is_some() || !args.no_config && against.iter().all(|it| it.bare_revision().is_some());
-    let inputs = Inputs {
-        proposed,
-        against,
-        ..selection.common.inputs.clone()
-    };
-    let branch = if has_settings {
-        Branch::find(&inputs)?
-    } else {
-        None
-    };
-    let Some(branch) = branch else {
-        return Ok(Vec::new());
-    };
-    let mut changes = branch.settings(file, args.config.is_none().then_some(FILE_NAME))?;
-    let subjects: Vec<&Inputs> = subjects.iter().map(|subject| &subject.inputs).collect();
-    if selection.is_everything() && subjects.iter().all(|it| !it.proposed.is_empty()) {
-        changes.extend(branch.uncovered(&subjects)?);
-    }
-    Ok(changes)
 }

@@ -17,43 +17,63 @@ pub enum Stream {
 }
 
 impl Stream {
-    /// Colors and wrapped lines are for terminals. `NO_COLOR` and `COLUMNS` take precedence over what they support.
-    pub fn style(self, color: ColorChoice, verbosity: Verbosity) -> Style {
-        let is_terminal = match self {
-            Self::Stdout => io::stdout().is_terminal(),
-            Self::Stderr => io::stderr().is_terminal(),
-            Self::File => false,
+    /// How text looks in this stream. Colors and wrapped lines are for terminals, unless the user
+    /// asks for colors.
+    pub fn style(self, choice: ColorChoice, verbosity: Verbosity) -> Style {
+        let is_terminal = self.is_terminal();
+        let color = match choice {
+            ColorChoice::Always => true,
+            ColorChoice::Never => false,
+            ColorChoice::Auto => is_terminal && !environment_refuses_colors(),
         };
-        let is_plain = env::var_os("NO_COLOR").is_some_and(|it| !it.is_empty())
-            || env::var_os("TERM").is_some_and(|it| it == "dumb");
-        let color = color == ColorChoice::Always
-            || (color == ColorChoice::Auto && is_terminal && !is_plain);
+        let width = if is_terminal { terminal_width() } else { None };
+
         Style {
             color,
             verbosity,
-            width: is_terminal.then(width).flatten(),
+            width,
+        }
+    }
+
+    fn is_terminal(self) -> bool {
+        match self {
+            Self::Stdout => io::stdout().is_terminal(),
+            Self::Stderr => io::stderr().is_terminal(),
+            Self::File => false,
         }
     }
 }
 
-fn width() -> Option<usize> {
-    let columns = env::var("COLUMNS")
-        .ok()
-        .and_then(|columns| columns.parse().ok())
-        .filter(|columns| *columns > 0);
-    columns.or_else(|| terminal_size::terminal_size().map(|(width, _)| width.0.into()))
+fn environment_refuses_colors() -> bool {
+    let has_no_color = env::var_os("NO_COLOR").is_some_and(|value| !value.is_empty());
+    let is_dumb_terminal = env::var_os("TERM").is_some_and(|name| name == "dumb");
+    has_no_color || is_dumb_terminal
 }
 
-/// Writes a result to standard output. A closed pipe is no error.
-pub fn print(text: &str) -> anyhow::Result<()> {
-    let mut stdout = io::stdout().lock();
-    match stdout
-        .write_all(text.as_bytes())
-        .and_then(|()| stdout.flush())
+/// The number of columns. `COLUMNS` takes precedence over what the terminal reports.
+fn terminal_width() -> Option<usize> {
+    if let Ok(columns) = env::var("COLUMNS")
+        && let Ok(columns) = columns.parse()
+        && columns > 0
     {
+        return Some(columns);
+    }
+
+    let (width, _height) = terminal_size::terminal_size()?;
+    Some(width.0.into())
+}
+
+/// Writes a result to standard output. A closed pipe, as after `| head`, is no error.
+pub fn print(text: &str) -> anyhow::Result<()> {
+    match write_and_flush(io::stdout().lock(), text) {
         Err(error) if error.kind() == ErrorKind::BrokenPipe => Ok(()),
         result => result.context("cannot write to standard output"),
     }
+}
+
+fn write_and_flush(mut stream: impl Write, text: &str) -> io::Result<()> {
+    stream.write_all(text.as_bytes())?;
+    stream.flush()
 }
 
 /// Writes to standard error. If that is closed, nobody can be told.
