@@ -18,6 +18,6 @@ fn the_examples_in_the_documentation_are_valid() {
         scratch.write("a.proto", "syntax = \"proto3\"; message A {}");
         scratch
             .check(".", &["a.proto", "--against", "a.proto"])
-            .is(0, &[]);
+            .exits_with(0, &[]);
     }
 }

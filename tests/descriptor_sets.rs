@@ -48,7 +48,7 @@ fn on_line(line: u8) -> Vec<u8> {
 }
 
 fn write(s: &Scratch, name: &str, sets: &[Vec<u8>]) {
-    fs::write(s.0.join(name), sets.concat()).expect("a file");
+    fs::write(s.path.join(name), sets.concat()).expect("a file");
 }
 
 /// Runs a command, checks its exit code, and returns its JSON.
@@ -58,8 +58,8 @@ fn run(s: &Scratch, command: &str, exit: i32) -> Value {
         .split(' ')
         .chain(["--format=json", "--output=out"])
         .collect();
-    s.run(".", &args, &[]).is(exit, &[]);
-    serde_json::from_slice(&fs::read(s.0.join("out")).expect("a report")).expect("JSON")
+    s.run(".", &args, &[]).exits_with(exit, &[]);
+    serde_json::from_slice(&fs::read(s.path.join("out")).expect("a report")).expect("JSON")
 }
 
 #[track_caller]
@@ -81,7 +81,7 @@ fn the_root_is_in_the_file_that_no_other_one_imports() {
     );
     assert_eq!(candidates(&s, "two.pb"), json!(["shop.Item", "shop.User"]));
     s.check(".", &["two.pb", "--against=set.binpb", "--as=test"])
-        .is(2, &["--root"]);
+        .exits_with(2, &["--root"]);
 }
 
 #[test]
@@ -130,7 +130,7 @@ fn the_last_file_with_a_name_counts() {
     );
     assert_eq!(candidates(&s, "twice.pb"), json!(["shop.Item"]));
     s.run(".", &["inspect", "twice.pb", "--root=shop.Old"], &[])
-        .is(2, &["shop.Old"]);
+        .exits_with(2, &["shop.Old"]);
 }
 
 #[test]
@@ -241,7 +241,7 @@ fn damaged_sets_are_input_errors() {
         ("features.desc", item(b"\x42\x05\x92\x03\x02\x08\xff")),
     ] {
         write(&s, name, &[bytes]);
-        s.run(".", &["inspect", name], &[]).is(2, &[name]);
+        s.run(".", &["inspect", name], &[]).exits_with(2, &[name]);
     }
 }
 
@@ -251,7 +251,7 @@ fn a_set_without_an_import_is_an_error() {
     let s = Scratch::new();
     write(&s, "lonely.desc", &[order(b"")]);
     s.check(".", &["lonely.desc", "--against=lonely.desc"])
-        .is(2, &["item.proto", "--include_imports"]);
+        .exits_with(2, &["item.proto", "--include_imports"]);
 }
 
 #[test]

@@ -105,9 +105,9 @@ fn neither_threads_nor_the_order_of_files_matter() {
         "audit history --root d.M3",
         "inspect tree:tree --format json",
     ] {
-        let first = run(&one.0, line, &[("RAYON_NUM_THREADS", "1")]);
+        let first = run(&one.path, line, &[("RAYON_NUM_THREADS", "1")]);
         assert_eq!(
-            run(&other.0, line, &[("RAYON_NUM_THREADS", "4")]),
+            run(&other.path, line, &[("RAYON_NUM_THREADS", "4")]),
             first,
             "{line}"
         );

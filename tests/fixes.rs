@@ -38,7 +38,7 @@ fn random_removals_are_reserved() {
                 "{}\n{old}\n{new}",
                 output.text
             );
-            fs::read_to_string(folder.0.join("new/a.proto")).expect("a file")
+            fs::read_to_string(folder.path.join("new/a.proto")).expect("a file")
         };
         let edited = fix();
         assert_eq!(fix(), edited, "a second run changes nothing");
@@ -79,7 +79,7 @@ fn assert_only_reserved_differs(before: &str, after: &str) {
 /// The top-level message of a version.
 fn compile(folder: &Scratch, version: &str) -> DescriptorProto {
     let mut protoc = Command::new(protoc_bin_vendored::protoc_bin_path().expect("protoc"));
-    let directory = folder.0.join(version);
+    let directory = folder.path.join(version);
     let output = protoc
         .current_dir(&directory)
         .args(["-o", "../set.binpb", "a.proto"])
@@ -91,7 +91,7 @@ fn compile(folder: &Scratch, version: &str) -> DescriptorProto {
         "{}\n{text}",
         String::from_utf8_lossy(&output.stderr)
     );
-    let set = FileDescriptorSet::decode(&*fs::read(folder.0.join("set.binpb")).expect("a set"))
+    let set = FileDescriptorSet::decode(&*fs::read(folder.path.join("set.binpb")).expect("a set"))
         .expect("descriptors");
     set.file[0].message_type[0].clone()
 }

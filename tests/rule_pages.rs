@@ -69,7 +69,7 @@ struct Example {
 }
 
 fn examples(rule: &'static Rule, title: &str) -> Vec<Example> {
-    let section = Page::of(rule.page)
+    let section = Page::parse(rule.page)
         .sections
         .into_iter()
         .find(|it| it.title == title)
@@ -199,7 +199,7 @@ fn ids(report: &Report, is_wanted: fn(&Finding) -> bool) -> BTreeSet<&'static st
 #[test]
 fn pages_have_the_same_sections() {
     for rule in rules() {
-        let page = Page::of(rule.page);
+        let page = Page::parse(rule.page);
         assert_eq!(page.title, rule.id);
         assert!(
             page.lead.ends_with('.'),

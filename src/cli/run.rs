@@ -274,7 +274,7 @@ fn with_settings(
 
     // Paths in the file are relative to its directory.
     if let Some(directory) = settings_file.as_ref().and_then(|file| file.path.parent()) {
-        common.inputs.base = directory.to_owned();
+        common.inputs.base = PathBuf::from(directory);
     }
     common.denies_warnings = args.deny.contains(&Denial::Warnings);
 

@@ -21,7 +21,7 @@ struct Shell {
 impl Shell {
     fn new() -> Self {
         let scratch = Scratch::with_repository();
-        let directory = scratch.0.join("repo");
+        let directory = scratch.path.join("repo");
         for file in files(&root().join("examples")) {
             let copy = directory.join(file.strip_prefix(root()).expect("a file of ours"));
             fs::create_dir_all(copy.parent().expect("a parent")).expect("a directory");

@@ -16,7 +16,7 @@ fn the_picture_shows_a_real_finding() {
     scratch.commit(&[("order.proto", ORDER)]);
     scratch.write("repo/order.proto", &ORDER.replace("int32", "int64"));
     let output = scratch.check("repo", &["--against", "git:main", "--color", "always"]);
-    output.is(1, &["misread"]);
+    output.exits_with(1, &["misread"]);
 
     // The program only wraps lines on a terminal.
     let mut screen = String::from("$ protoward check --against git:main\n");

@@ -247,7 +247,7 @@ fn create(s: &Scratch, at: usize, (head, base, changed, setup): Repository) {
             .map(|(name, commit)| format!("reset refs/heads/{name}\nfrom refs/commits/{commit}")),
     );
     s.write(&format!("{at}/history"), &(lines.join("\n") + "\n"));
-    fs::create_dir(s.0.join(format!("{at}/repo"))).expect("a directory");
+    fs::create_dir(s.path.join(format!("{at}/repo"))).expect("a directory");
     let text = run(
         s,
         at,

@@ -129,7 +129,7 @@ fn extensions_affect_files_that_do_not_import_them() {
     scratch.commit(&[("broken.proto", "service S { rpc Get(X) returns (X); }")]);
     scratch
         .check("repo", &[])
-        .is(0, &["no declaration has changed"]);
+        .exits_with(0, &["no declaration has changed"]);
     let import = "import 'google/protobuf/descriptor.proto';";
     let extension = |kind| {
         format!("{import} extend google.protobuf.FileOptions {{ optional {kind} e = 5000; }}")
@@ -140,7 +140,7 @@ fn extensions_affect_files_that_do_not_import_them() {
     scratch.write("repo/e.proto", &extension("string"));
     scratch
         .check("repo", &["--profile=wire"])
-        .is(1, &["from int32 to string"]);
+        .exits_with(1, &["from int32 to string"]);
 }
 
 #[test]
@@ -159,7 +159,7 @@ fn skipping_unaffected_files_changes_nothing() {
     let mut files = [[0; 10]; FILES];
     let mut change = |random: &mut Random, count: usize| {
         for (at, choices) in files.iter().enumerate() {
-            let _ = fs::remove_file(scratch.0.join(path(at, choices)));
+            let _ = fs::remove_file(scratch.path.join(path(at, choices)));
         }
         for _ in 0..count {
             files[random.below(FILES)][random.below(10)] = random.below(1 << 20);

@@ -13,7 +13,7 @@ use crate::support::scratch::Scratch;
 use crate::support::skipped;
 
 fn pipe(scratch: &Scratch, name: &str) {
-    let path = scratch.0.join(name);
+    let path = scratch.path.join(name);
     fs::create_dir_all(path.parent().expect("a parent")).expect("a directory");
     assert!(
         Command::new("mkfifo")
@@ -34,7 +34,7 @@ fn symbolic_links() {
         ("nowhere", "away.proto"),
         ("/dev/zero", "zero.proto"),
     ] {
-        symlink(target, scratch.0.join(name)).expect("a link");
+        symlink(target, scratch.path.join(name)).expect("a link");
     }
     scratch
         .inspect("one.proto")
@@ -44,16 +44,16 @@ fn symbolic_links() {
 
     scratch.write("tree/a.proto", SMALL);
     scratch.write("tree/sub/b.proto", &SMALL.replace('M', "N"));
-    symlink("..", scratch.0.join("tree/sub/up")).expect("a link");
+    symlink("..", scratch.path.join("tree/sub/up")).expect("a link");
     scratch
         .inspect("tree:tree")
-        .is(0, &["message a.M", "message a.N"]);
+        .exits_with(0, &["message a.M", "message a.N"]);
 
     scratch.write("history/1.proto", SMALL);
-    symlink(".", scratch.0.join("history/v2")).expect("a link");
+    symlink(".", scratch.path.join("history/v2")).expect("a link");
     scratch
         .run_safely(&["check", "a.proto", "--against", "history"])
-        .is(0, &[]);
+        .exits_with(0, &[]);
 }
 
 #[test]
@@ -82,14 +82,14 @@ fn pipes_and_devices_are_not_read() {
     scratch.inspect("tree:tree").lacks("imports");
     scratch
         .run_safely(&["check", "a.proto", "--against", "history"])
-        .is(2, &[error]);
+        .exits_with(2, &[error]);
     scratch
         .run_safely(&["check", "--config", "tree/p.proto"])
-        .is(2, &[error]);
+        .exits_with(2, &[error]);
     pipe(&scratch, "protoward.toml");
     scratch
         .run_safely(&["check"])
-        .is(2, &[error, "--> protoward.toml"]);
+        .exits_with(2, &[error, "--> protoward.toml"]);
 }
 
 #[test]
@@ -121,7 +121,7 @@ fn import_paths_cannot_leave_the_import_directory() {
 fn invalid_utf8_and_unusual_names() {
     let scratch = Scratch::new();
     scratch.write("a.proto", SMALL);
-    let odd = scratch.0.join(OsStr::from_bytes(b"odd"));
+    let odd = scratch.path.join(OsStr::from_bytes(b"odd"));
     fs::create_dir(&odd).expect("a directory");
     fs::write(odd.join(OsStr::from_bytes(b"1\xff.proto")), SMALL).expect("a file");
     fs::write(odd.join("2\n\x1b[31m.proto"), SMALL).expect("a file");
@@ -135,12 +135,12 @@ fn invalid_utf8_and_unusual_names() {
         "-v",
     ]);
     output
-        .is(2, &["cannot be imported, because its path is not UTF-8"])
+        .exits_with(2, &["cannot be imported, because its path is not UTF-8"])
         .lacks("\x1b[31m");
     let error = "not UTF-8";
     scratch
         .run_safely(&["inspect", "tree:odd"])
-        .is(2, &[error, "rename it"]);
+        .exits_with(2, &[error, "rename it"]);
     for (bytes, error) in [
         (
             &b"syntax = \"proto3\";\0\0message M {}"[..],
@@ -165,7 +165,10 @@ fn invalid_utf8_and_unusual_names() {
         "a\nb",
         "\x1b[2J",
     ] {
-        scratch.inspect(arg).is(2, &["error: "]).lacks("\x1b[2J");
+        scratch
+            .inspect(arg)
+            .exits_with(2, &["error: "])
+            .lacks("\x1b[2J");
     }
 }
 
@@ -174,9 +177,9 @@ fn invalid_utf8_and_unusual_names() {
 fn large_directories() {
     let scratch = Scratch::new();
     scratch.write("a.proto", SMALL);
-    fs::create_dir(scratch.0.join("many")).expect("a directory");
+    fs::create_dir(scratch.path.join("many")).expect("a directory");
     for at in 0..40_001 {
-        fs::write(scratch.0.join(format!("many/x{at}.txt")), "").expect("a file");
+        fs::write(scratch.path.join(format!("many/x{at}.txt")), "").expect("a file");
     }
     scratch
         .run_safely(&["check", "a.proto", "--against", "many"])
@@ -187,8 +190,8 @@ fn large_directories() {
         .refuses("contains no `.proto` files");
     for at in 0..40_001 {
         fs::rename(
-            scratch.0.join(format!("many/x{at}.txt")),
-            scratch.0.join(format!("many/x{at}.proto")),
+            scratch.path.join(format!("many/x{at}.txt")),
+            scratch.path.join(format!("many/x{at}.proto")),
         )
         .expect("a name");
     }
@@ -203,17 +206,21 @@ fn missing_permissions() {
     scratch.write("tree/a.proto", SMALL);
     scratch.write("tree/sub/b.proto", SMALL);
     for (path, mode) in [("tree/sub", 0), ("tree/a.proto", 0)] {
-        fs::set_permissions(scratch.0.join(path), PermissionsExt::from_mode(mode)).expect("a mode");
+        fs::set_permissions(scratch.path.join(path), PermissionsExt::from_mode(mode))
+            .expect("a mode");
     }
     // The root user can read everything.
-    if fs::read(scratch.0.join("tree/a.proto")).is_err() {
+    if fs::read(scratch.path.join("tree/a.proto")).is_err() {
         scratch.inspect("tree:tree").refuses("Permission denied");
         scratch.inspect("tree/a.proto").refuses("Permission denied");
     } else {
         skipped("missing permissions: this user can read all files");
     }
-    fs::set_permissions(scratch.0.join("tree/sub"), PermissionsExt::from_mode(0o755))
-        .expect("a mode");
+    fs::set_permissions(
+        scratch.path.join("tree/sub"),
+        PermissionsExt::from_mode(0o755),
+    )
+    .expect("a mode");
 }
 
 /// Another thread writes, truncates and deletes a file while the program reads it.
@@ -221,7 +228,7 @@ fn missing_permissions() {
 fn files_that_change_while_they_are_read() {
     let scratch = Scratch::new();
     scratch.write("a.proto", SMALL);
-    let path = scratch.0.join("history/1.proto");
+    let path = scratch.path.join("history/1.proto");
     scratch.write("history/1.proto", SMALL);
     let stop = std::sync::atomic::AtomicBool::new(false);
     std::thread::scope(|scope| {
@@ -277,7 +284,7 @@ fn endless_input_and_interrupts() {
         "the signal ends it"
     );
     assert!(
-        !scratch.0.join("report.txt").exists(),
+        !scratch.path.join("report.txt").exists(),
         "no incomplete output is left"
     );
 }

@@ -57,10 +57,10 @@ fn refs_that_look_like_options() {
         "git:-b",
         "git:--upload-pack=x",
     ] {
-        check(arg).is(0, &["compatible"]);
+        check(arg).exits_with(0, &["compatible"]);
     }
     for arg in ["git:--all", "git:-"] {
-        check(arg).is(2, &["unknown revision"]);
+        check(arg).exits_with(2, &["unknown revision"]);
     }
     for arg in [
         "git:text",
@@ -98,20 +98,20 @@ fn links_cannot_leave_the_repository() {
         ("../secret", "out"),
         ("/etc", "etc"),
     ] {
-        symlink(target, scratch.0.join("repo").join(name)).expect("a link");
+        symlink(target, scratch.path.join("repo").join(name)).expect("a link");
     }
     scratch.commit(&[]);
     let check = |arg: &str| scratch.check("repo", &["o.proto", "--against", arg]);
-    check("git:main:d/self/self/self/1.proto").is(0, &[]);
-    check("git:main:d/up/d/up/o.proto").is(0, &[]);
-    check("tree:git:main:d").is(0, &[]);
+    check("git:main:d/self/self/self/1.proto").exits_with(0, &[]);
+    check("git:main:d/up/d/up/o.proto").exits_with(0, &[]);
+    check("tree:git:main:d").exits_with(0, &[]);
     for arg in [
         "git:main:one",
         "git:main:out/o.proto",
         "git:main:etc/passwd",
         "git:main:one/two",
     ] {
-        check(arg).is(2, &["error: "]);
+        check(arg).exits_with(2, &["error: "]);
     }
 }
 
@@ -132,7 +132,7 @@ fn imports_cannot_follow_links_out_of_the_repository() {
         ("../secret.txt", "vendor/x.proto"),
         ("../vendor", "repo/vendor"),
     ] {
-        symlink(target, scratch.0.join(name)).expect("a link");
+        symlink(target, scratch.path.join(name)).expect("a link");
     }
     for import in ["x.proto", "up/secret.txt"] {
         scratch.write(
@@ -147,13 +147,13 @@ fn imports_cannot_follow_links_out_of_the_repository() {
         ] {
             scratch
                 .check("repo", args)
-                .is(0, &["compatible"])
+                .exits_with(0, &["compatible"])
                 .lacks("password");
         }
     }
     // Without any other source, the link is none, either.
-    std::fs::create_dir(scratch.0.join("repo/only")).expect("a directory");
-    symlink("../../secret.txt", scratch.0.join("repo/only/x.proto")).expect("a link");
+    std::fs::create_dir(scratch.path.join("repo/only")).expect("a directory");
+    symlink("../../secret.txt", scratch.path.join("repo/only/x.proto")).expect("a link");
     scratch
         .run_safely(&["inspect", "repo/only"])
         .refuses("repo/only")
@@ -166,7 +166,7 @@ fn imports_cannot_follow_links_out_of_the_repository() {
         scratch.write("repo/user.proto", &user(import, name));
         for directory in ["vendor", "repo/vendor"] {
             let output = scratch.run_safely(&["inspect", "repo/user.proto", "-I", directory]);
-            output.is(0, &[&format!("message {name}")]);
+            output.exits_with(0, &[&format!("message {name}")]);
         }
     }
 }
@@ -176,7 +176,7 @@ fn the_settings_of_git_are_not_read() {
     let scratch = Scratch::with_repository();
     scratch.git("repo", &["config", "http.extraHeader", "password"]);
     scratch.commit(&[("o.proto", SMALL)]);
-    symlink(".git/config", scratch.0.join("repo/link.proto")).expect("a link");
+    symlink(".git/config", scratch.path.join("repo/link.proto")).expect("a link");
     for import in [".git/config", "link.proto"] {
         scratch.write(
             "repo/o.proto",
@@ -185,7 +185,7 @@ fn the_settings_of_git_are_not_read() {
         for args in [&["o.proto"][..], &["."], &["o.proto", "-I", "."]] {
             scratch
                 .check("repo", args)
-                .is(0, &["compatible"])
+                .exits_with(0, &["compatible"])
                 .lacks("[core]")
                 .lacks("password");
         }
@@ -198,14 +198,16 @@ fn file_names_that_are_not_utf8() {
     let scratch = Scratch::with_repository();
     scratch.commit(&[("o.proto", SMALL)]);
     let odd = scratch
-        .0
+        .path
         .join("repo")
         .join(std::ffi::OsStr::from_bytes(b"1\xff.proto"));
     std::fs::write(&odd, SMALL.replace("package a", "package b")).expect("a file");
     let error = "not UTF-8";
-    scratch.check("repo", &["."]).is(2, &[error, "rename it"]);
+    scratch
+        .check("repo", &["."])
+        .exits_with(2, &[error, "rename it"]);
     scratch.commit(&[]);
-    scratch.check("repo", &["."]).is(2, &[error]);
+    scratch.check("repo", &["."]).exits_with(2, &[error]);
     std::fs::remove_file(odd).expect("a file");
     scratch.check("repo", &["."]).lacks(error);
 }
@@ -236,9 +238,9 @@ fn large_objects() {
             &["o.proto", "--max-input-size", "1K", "--against", arg],
         )
     };
-    check("git:main:large.proto").is(2, &["limit of 1K"]);
-    check("git:main:link.proto").is(2, &["error: "]);
-    check("git:main:o.proto").is(0, &[]);
+    check("git:main:large.proto").exits_with(2, &["limit of 1K"]);
+    check("git:main:link.proto").exits_with(2, &["error: "]);
+    check("git:main:o.proto").exits_with(0, &[]);
 }
 
 #[test]
@@ -253,7 +255,7 @@ fn unusual_file_names() {
     for name in ["new\nline.proto", "-x.proto", ":(top)y.proto"] {
         scratch
             .check("repo", &["--against", "git:main", "--", name])
-            .is(0, &["compatible"]);
+            .exits_with(0, &["compatible"]);
     }
     scratch.check(
         "repo",
@@ -287,5 +289,5 @@ fn trees_that_contain_each_other_billions_of_times() {
     let commit = scratch.git("repo", &["commit-tree", "-m", "large", &tree]);
     scratch
         .run_safely(&["check", "repo", "--against", &format!("git:{commit}")])
-        .is(2, &["more than"]);
+        .exits_with(2, &["more than"]);
 }

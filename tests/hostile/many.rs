@@ -13,7 +13,7 @@ fn an_audit_of_many_versions_does_not_compare_all_pairs() {
     // The broker cannot read the latest version, so new ones are blocked.
     scratch
         .run_safely(&["audit", "a.json", "--format=json"])
-        .is(3, &["too large"])
+        .exits_with(3, &["too large"])
         .lacks("\"readable\"");
 }
 
@@ -52,7 +52,7 @@ fn a_change_in_each_message_of_a_cycle() {
         "--strategy",
         "BACKWARD",
     ]);
-    output.is(1, &["and 2998 other messages", "3000 breaking changes"]);
+    output.exits_with(1, &["and 2998 other messages", "3000 breaking changes"]);
 }
 
 #[test]
@@ -103,7 +103,7 @@ fn subjects_that_refer_to_each_other() {
     ];
     scratch
         .run_safely(&args)
-        .is(2, &["reference each other in a cycle"]);
+        .exits_with(2, &["reference each other in a cycle"]);
 }
 
 #[test]
@@ -121,7 +121,7 @@ fn references_count_for_each_version() {
     output.refuses("limit of 8K");
     scratch
         .run_safely(&["audit", "own.json"])
-        .is(0, &["10 versions"]);
+        .exits_with(0, &["10 versions"]);
 }
 
 #[test]
@@ -134,7 +134,7 @@ fn inspecting_many_files() {
         );
     }
     let output = scratch.inspect("many");
-    output.is(0, &["message Number0 ", "message Number499 "]);
+    output.exits_with(0, &["message Number0 ", "message Number499 "]);
     assert!(output.text.len() < 200_000, "{} bytes", output.text.len());
 }
 
@@ -152,7 +152,7 @@ fn many_files_with_the_same_name() {
     scratch.commit(&[]);
     scratch
         .run_safely(&["check", "repo"])
-        .is(0, &["compatible: 10000 files"])
+        .exits_with(0, &["compatible: 10000 files"])
         .lacks("cannot find");
 }
 
@@ -175,7 +175,7 @@ fn many_versions_with_a_missing_import_in_a_large_repository() {
         "--strategy",
         "FULL_TRANSITIVE",
     ];
-    scratch.run_safely(&args).is(0, &["compatible"]);
+    scratch.run_safely(&args).exits_with(0, &["compatible"]);
 }
 
 #[test]
@@ -195,7 +195,7 @@ fn many_renamed_aliases() {
     }
     scratch
         .run_safely(&["check", "b.proto", "--against", "a.proto"])
-        .is(0, &["1 warning", "80000 more"]);
+        .exits_with(0, &["1 warning", "80000 more"]);
 }
 
 #[test]
@@ -210,7 +210,7 @@ fn chains_of_public_imports_are_limited() {
     scratch.write("old.proto", "");
     scratch
         .run_safely(&["check", "all", "--against", "old.proto"])
-        .is(2, &["`import public` are too long"]);
+        .exits_with(2, &["`import public` are too long"]);
 }
 
 #[test]
@@ -230,7 +230,7 @@ fn many_moved_copies_are_paired_by_their_paths() {
     }
     scratch
         .run_safely(&["check", "new", "--against", "tree:old"])
-        .is(1, &["y/s051/api/a.proto"]);
+        .exits_with(1, &["y/s051/api/a.proto"]);
 }
 
 #[test]
@@ -247,7 +247,7 @@ fn too_many_similar_names_are_an_error() {
     }
     scratch
         .run_safely(&["check", "b.proto", "--against", "a.proto"])
-        .is(2, &["some were not compared"]);
+        .exits_with(2, &["some were not compared"]);
 }
 
 #[test]
@@ -271,5 +271,5 @@ fn many_versions_that_share_a_large_reference() {
     scratch.write("m.proto", "message M {}");
     scratch
         .run_safely(&["check", "m.proto", "--against", "history.json"])
-        .is(2, &["their references declare"]);
+        .exits_with(2, &["their references declare"]);
 }

@@ -21,7 +21,7 @@ const SMALL: &str = "syntax = \"proto3\";\npackage a;\nmessage M { int32 a = 1; 
 
 impl Scratch {
     fn bytes(&self, file: &str, bytes: impl AsRef<[u8]>) -> &Self {
-        let path = self.0.join(file);
+        let path = self.path.join(file);
         fs::create_dir_all(path.parent().expect("a parent")).expect("a directory");
         fs::write(path, bytes).expect("a file");
         self
@@ -84,7 +84,7 @@ impl Output {
             self.text.len(),
             &self.text[..500]
         );
-        self.is(2, &["error: ", part])
+        self.exits_with(2, &["error: ", part])
     }
 }
 

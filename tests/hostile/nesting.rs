@@ -50,7 +50,7 @@ fn sources() {
             "a.proto",
             &format!("syntax = \"proto2\";\nmessage M {{ option (x) = {{{open}{close}}}; }}"),
         );
-        scratch.inspect("a.proto").is(0, &[]);
+        scratch.inspect("a.proto").exits_with(0, &[]);
     }
 }
 
@@ -89,7 +89,7 @@ fn json_and_settings() {
     );
     scratch
         .inspect("a.json")
-        .is(3, &["more than 1000 nested arrays and objects"]);
+        .exits_with(3, &["more than 1000 nested arrays and objects"]);
     for text in [
         open.clone(),
         format!("{open}{close}"),
@@ -103,7 +103,9 @@ fn json_and_settings() {
         "a.json",
         &format!("{{\"type\":\"PROTOBUF_NATIVE\",\"data\":{object}}}"),
     );
-    scratch.inspect("a.json").is(3, &["not a valid schema"]);
+    scratch
+        .inspect("a.json")
+        .exits_with(3, &["not a valid schema"]);
     for text in [
         format!("x = {open}{close}"),
         format!("x = {}1{}", "{a=".repeat(DEEP), "}".repeat(DEEP)),
@@ -114,7 +116,7 @@ fn json_and_settings() {
         scratch.write("protoward.toml", &text);
         let output = scratch.run_safely(&["check"]);
         assert!(output.text.len() < 50_000, "{} bytes", output.text.len());
-        output.is(2, &["error: "]);
+        output.exits_with(2, &["error: "]);
     }
 }
 
@@ -134,7 +136,7 @@ fn imports() {
             );
             scratch.write(&format!("f{at}.proto"), &text);
         }
-        scratch.inspect("f0.proto").is(0, &["message a.M0"]);
+        scratch.inspect("f0.proto").exits_with(0, &["message a.M0"]);
     }
     let scratch = Scratch::new();
     scratch.write(

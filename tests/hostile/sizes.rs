@@ -39,12 +39,12 @@ fn max_input_size() {
                 &[&[command, "large.proto"], more, &["--max-input-size", size]].concat(),
             )
         };
-        run("1K").is(2, &["limit of 1K", "--max-input-size"]);
-        run("2K").is(2, &["limit of 2K"]);
-        run("2057").is(0, &[]);
-        run("1G").is(0, &[]);
-        run("3G").is(2, &["expected a number of bytes from 1 to 2G"]);
-        run("many").is(2, &["expected a number of bytes from 1 to 2G"]);
+        run("1K").exits_with(2, &["limit of 1K", "--max-input-size"]);
+        run("2K").exits_with(2, &["limit of 2K"]);
+        run("2057").exits_with(0, &[]);
+        run("1G").exits_with(0, &[]);
+        run("3G").exits_with(2, &["expected a number of bytes from 1 to 2G"]);
+        run("many").exits_with(2, &["expected a number of bytes from 1 to 2G"]);
     }
 }
 
@@ -64,9 +64,9 @@ fn max_input_size_includes_imports() {
     );
     let run = |arg, size| scratch.run_safely(&["inspect", arg, "--max-input-size", size]);
     let error = "limit of 2K";
-    run("m.proto", "2K").is(2, &[error, "m.proto"]);
-    run("tree:.", "2K").is(2, &[error]);
-    run("m.proto", "4K").is(0, &[]);
+    run("m.proto", "2K").exits_with(2, &[error, "m.proto"]);
+    run("tree:.", "2K").exits_with(2, &[error]);
+    run("m.proto", "4K").exits_with(0, &[]);
 }
 
 #[test]
@@ -110,14 +110,14 @@ fn long_names_of_packages_and_outer_messages() {
     scratch.write("a.proto", &text);
     scratch.inspect("a.proto").refuses(refused);
     scratch.write("b.proto", &text.replace(&nested, "int32 x = 1;"));
-    scratch.inspect("b.proto").is(2, &[refused]);
+    scratch.inspect("b.proto").exits_with(2, &[refused]);
     scratch.write(
         "c.proto",
         &text
             .replace(&nested, "int32 x = 1;")
             .replace(&"n".repeat(900_000), ""),
     );
-    scratch.inspect("c.proto").is(0, &[]);
+    scratch.inspect("c.proto").exits_with(0, &[]);
 }
 
 #[test]
@@ -137,8 +137,8 @@ fn the_program_works_without_threads() {
     let without =
         |args: &[&str]| scratch.run(".", args, &[("RUST_MIN_STACK", "4611686018427387904")]);
     let args = ["check", "new.proto", "--against", "history", "--no-config"];
-    without(&args).is(1, &["`a.M.field_7`"]);
-    without(&["check"]).is(1, &["one: 1 breaking change", "two: 1 breaking change"]);
+    without(&args).exits_with(1, &["`a.M.field_7`"]);
+    without(&["check"]).exits_with(1, &["one: 1 breaking change", "two: 1 breaking change"]);
     for at in 2..=5 {
         scratch.write(
             &format!("history/{at}.proto"),
@@ -209,7 +209,7 @@ fn check_declarations(many: usize) {
         scratch.write("a.proto", &text);
         scratch
             .run_safely(&["check", "a.proto", "--against", "a.proto", "--root", "a.M"])
-            .is(0, &["compatible"]);
+            .exits_with(0, &["compatible"]);
     }
 }
 
@@ -272,7 +272,7 @@ fn errors_about_long_names_are_short() {
             output.text.len(),
             &output.text[..300]
         );
-        fs::remove_file(scratch.0.join(file)).expect("a file");
+        fs::remove_file(scratch.path.join(file)).expect("a file");
     }
 }
 
@@ -357,5 +357,5 @@ fn invalid_locations_take_linear_time() {
         "--strategy",
         "BACKWARD",
     ]);
-    output.is(1, &["a.proto:7:1", "`M.f3000`", "3000 breaking changes"]);
+    output.exits_with(1, &["a.proto:7:1", "`M.f3000`", "3000 breaking changes"]);
 }

@@ -66,7 +66,7 @@ fn fails(
 ) -> Output {
     let server = Server::start(None, handler);
     let output = check(&server.url, "pulsar:users", &["--timeout", "2"], &[]);
-    output.is(2, parts).is(2, &[&server.url]);
+    output.exits_with(2, parts).exits_with(2, &[&server.url]);
     assert_eq!(output.text.matches("error: ").count(), 1, "{}", output.text);
     output
 }
@@ -116,25 +116,26 @@ fn check_tls(url: &str, files: &[&str]) -> Output {
 fn a_private_ca_must_be_trusted() {
     let server = Server::start(tls(false), registry);
     check(&server.url, "pulsar:users", &[], &[])
-        .is(2, &["invalid peer certificate", "SSL_CERT_FILE"]);
+        .exits_with(2, &["invalid peer certificate", "SSL_CERT_FILE"]);
     check_tls(&server.url.replace("127.0.0.1", "localhost"), &[])
-        .is(2, &["invalid peer certificate"]);
+        .exits_with(2, &["invalid peer certificate"]);
     assert_eq!(server.requests().len(), 0);
-    check_tls(&server.url, &[]).is(1, &["AVRO_TYPE_NOT_READABLE"]);
+    check_tls(&server.url, &[]).exits_with(1, &["AVRO_TYPE_NOT_READABLE"]);
 }
 
 #[test]
 fn client_certificates() {
     let server = Server::start(tls(true), registry);
-    check_tls(&server.url, &["client.pem", "client.key"]).is(1, &["AVRO_TYPE_NOT_READABLE"]);
-    check_tls(&server.url, &[]).is(2, &["--client-cert"]);
+    check_tls(&server.url, &["client.pem", "client.key"])
+        .exits_with(1, &["AVRO_TYPE_NOT_READABLE"]);
+    check_tls(&server.url, &[]).exits_with(2, &["--client-cert"]);
     for files in [
         &["client.pem"][..],
         &["client.key"],
         &["client.pem", "server.key"],
         &["missing.pem"],
     ] {
-        check_tls(&server.url, files).is(2, &["cannot use the client certificate"]);
+        check_tls(&server.url, files).exits_with(2, &["cannot use the client certificate"]);
     }
 }
 
@@ -149,13 +150,13 @@ fn redirecting(tls: Option<ServerConfig>, to: &Server) -> Server {
 #[test]
 fn a_redirect_never_leaves_tls() {
     let plain = Server::start(None, registry);
-    check_tls(&redirecting(tls(false), &plain).url, &[]).is(2, &["from `https` to `http`"]);
+    check_tls(&redirecting(tls(false), &plain).url, &[]).exits_with(2, &["from `https` to `http`"]);
     assert_eq!(plain.requests().len(), 0);
     check_tls(
         &redirecting(None, &Server::start(tls(false), registry)).url,
         &[],
     )
-    .is(1, &[]);
+    .exits_with(1, &[]);
 }
 
 #[test]
@@ -164,7 +165,7 @@ fn only_pulsars_credentials_follow_a_redirect() {
     let first = redirecting(None, &owner);
     let has_token = |it: &Request| it.authorization == Some(format!("Bearer {TOKEN}"));
     for (against, follows) in [("pulsar:users", true), ("confluent:users", false)] {
-        check(&first.url, against, &[], &[]).is(1, &[]);
+        check(&first.url, against, &[], &[]).exits_with(1, &[]);
         assert!(first.requests().iter().all(has_token));
         assert!(
             owner.requests().iter().all(|it| has_token(it) == follows),
@@ -182,7 +183,7 @@ fn a_redirect_cannot_register_the_schema() {
             answer(out, 307, "Location: /subjects/users/versions\r\n", "")
         }
     });
-    check(&server.url, "confluent:users", &[], &[]).is(2, &["another path"]);
+    check(&server.url, "confluent:users", &[], &[]).exits_with(2, &["another path"]);
     assert!(
         server
             .requests()
@@ -195,7 +196,7 @@ fn a_redirect_cannot_register_the_schema() {
 fn a_proxy_is_not_bypassed() {
     let server = Server::start(None, registry);
     for proxy in ["http://127.0.0.1:1", "socks5://127.0.0.1:1"] {
-        check(&server.url, "pulsar:users", &[], &[("ALL_PROXY", proxy)]).is(2, &[]);
+        check(&server.url, "pulsar:users", &[], &[("ALL_PROXY", proxy)]).exits_with(2, &[]);
         assert_eq!(server.requests().len(), 0);
     }
     check(
@@ -207,7 +208,7 @@ fn a_proxy_is_not_bypassed() {
             ("NO_PROXY", "127.0.0.1"),
         ],
     )
-    .is(1, &[]);
+    .exits_with(1, &[]);
 }
 
 #[test]
@@ -230,7 +231,7 @@ fn passwords_are_sent_but_never_shown() {
             &[("SCHEMA_REGISTRY_USER_INFO", variable)],
         );
         output
-            .is(2, &["401", "SCHEMA_REGISTRY_USER_INFO"])
+            .exits_with(2, &["401", "SCHEMA_REGISTRY_USER_INFO"])
             .lacks("b+c")
             .lacks(BASIC);
         assert_eq!(
@@ -245,7 +246,7 @@ fn passwords_are_sent_but_never_shown() {
         "http://localhost?key=hidden",
     ] {
         check(url, "confluent:users", &[], &[])
-            .is(2, &["SCHEMA_REGISTRY_URL"])
+            .exits_with(2, &["SCHEMA_REGISTRY_URL"])
             .lacks("hidden");
     }
 }
@@ -271,7 +272,7 @@ fn servers_that_never_answer_or_never_stop() {
     let fast = Server::start(None, move |_, out| {
         endless(out, &vec![b' '; 1 << 20], &|| ())
     });
-    check(&fast.url, "pulsar:users", &[], &[]).is(2, &["larger than 64 MiB"]);
+    check(&fast.url, "pulsar:users", &[], &[]).exits_with(2, &["larger than 64 MiB"]);
 }
 
 #[test]
@@ -330,7 +331,7 @@ fn a_busy_server_is_asked_again() {
             _ => registry(request, out),
         }
     });
-    check(&server.url, "pulsar:users", &[], &[]).is(1, &[]);
+    check(&server.url, "pulsar:users", &[], &[]).exits_with(1, &[]);
     fails(
         |_, out| answer(out, 503, "Retry-After: 0\r\n", ""),
         &["503"],
@@ -443,6 +444,6 @@ fn nothing_is_asked_unless_a_source_names_a_registry() {
         &[],
         &[("PULSAR_ADMIN_URL", &server.url)],
     )
-    .is(0, &[]);
+    .exits_with(0, &[]);
     assert_eq!(server.requests().len(), 0);
 }

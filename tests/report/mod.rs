@@ -40,7 +40,7 @@ impl Reports {
             .collect();
         let output = folder.check(".", &args);
         let take = |format| {
-            let path = folder.0.join(format!("{format}.out"));
+            let path = folder.path.join(format!("{format}.out"));
             let text = fs::read_to_string(&path).expect(&output.text);
             fs::remove_file(path).expect("a file");
             (format, text)

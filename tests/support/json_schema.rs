@@ -18,109 +18,152 @@ const ANNOTATIONS: [&str; 9] = [
 
 /// The mistakes in a document that should fit a schema.
 pub(crate) fn mistakes(document: &Value, schema: &Value) -> Vec<String> {
-    validate(document, schema, schema, "")
+    Validator { root: schema }.validate(document, schema, "")
 }
 
-/// Validates a value of the document, whose path is `at`. References in schemas start at `root`.
-fn validate(value: &Value, schema: &Value, root: &Value, at: &str) -> Vec<String> {
-    let Value::Object(keywords) = schema else {
-        return if schema == true {
-            Vec::new()
-        } else {
-            vec![format!("{at} is not allowed")]
+struct Validator<'a> {
+    /// The whole schema, which references point into.
+    root: &'a Value,
+}
+
+impl Validator<'_> {
+    /// The mistakes in the value at `path` of the document.
+    fn validate(&self, value: &Value, schema: &Value, path: &str) -> Vec<String> {
+        // The schema `true` allows everything, and `false` nothing.
+        let keywords = match schema {
+            Value::Object(keywords) => keywords,
+            Value::Bool(true) => return Vec::new(),
+            _ => return vec![format!("{path} is not allowed")],
         };
-    };
-    let mut out = Vec::new();
-    for (keyword, rule) in keywords {
-        let mut add = |name: &str, value: &Value, schema: &Value| {
-            out.extend(validate(value, schema, root, &format!("{at}/{name}")));
-        };
-        match &**keyword {
-            "properties" => {
-                for (name, schema) in rule.as_object().expect("properties") {
-                    value
-                        .get(name)
-                        .iter()
-                        .for_each(|member| add(name, member, schema));
+
+        let mut mistakes = Vec::new();
+        for (keyword, rule) in keywords {
+            match keyword.as_str() {
+                "properties" | "additionalProperties" | "items" => {
+                    for member in members(keyword, value, schema) {
+                        let path = format!("{path}/{}", member.name);
+                        mistakes.extend(self.validate(member.value, member.schema, &path));
+                    }
                 }
+                "$ref" => mistakes.extend(self.validate(value, self.resolve(rule), path)),
+                keyword if ANNOTATIONS.contains(&keyword) => {}
+                keyword if self.is_met(keyword, rule, value) => {}
+                _ => mistakes.push(format!("{path}: {value} does not meet `{keyword}`: {rule}")),
             }
-            "additionalProperties" => {
-                let members = value.as_object().into_iter().flatten();
-                let others = members.filter(|(name, _)| schema["properties"].get(name).is_none());
-                others.for_each(|(name, member)| add(name, member, rule));
-            }
-            "items" => list(value).iter().for_each(|item| add("[]", item, rule)),
-            "$ref" => {
-                let pointer = rule
-                    .as_str()
-                    .and_then(|uri| uri.strip_prefix('#'))
-                    .expect("a reference");
-                out.extend(validate(
-                    value,
-                    root.pointer(pointer).expect(pointer),
-                    root,
-                    at,
-                ));
-            }
-            _ if ANNOTATIONS.contains(&&**keyword) || is_met(keyword, rule, value, root) => {}
-            _ => out.push(format!("{at}: {value} does not meet `{keyword}`: {rule}")),
         }
+        mistakes
     }
-    out
-}
 
-/// Whether a value meets a keyword that is not about its members alone.
-fn is_met(keyword: &str, rule: &Value, value: &Value, root: &Value) -> bool {
-    let is_valid = |schema: &&Value| validate(value, schema, root, "").is_empty();
-    match keyword {
-        "type" if rule.is_array() => list(rule)
-            .iter()
-            .any(|name| is_met("type", name, value, root)),
-        "type" => match rule.as_str().expect("a type") {
-            "null" => value.is_null(),
-            "boolean" => value.is_boolean(),
-            "integer" => value.is_i64() || value.is_u64(),
-            "number" => value.is_number(),
-            "string" => value.is_string(),
-            "array" => value.is_array(),
-            "object" => value.is_object(),
-            name => panic!("an unknown type, {name}"),
-        },
-        "const" => value == rule,
-        "enum" => list(rule).contains(value),
-        "minimum" => value
-            .as_f64()
-            .is_none_or(|number| Some(number) >= rule.as_f64()),
-        "maximum" => value
-            .as_f64()
-            .is_none_or(|number| Some(number) <= rule.as_f64()),
-        "pattern" => {
-            let pattern = Regex::new(rule.as_str().expect("a pattern")).expect("a valid pattern");
-            value.as_str().is_none_or(|text| pattern.is_match(text))
-        }
-        "minItems" => value
-            .as_array()
-            .is_none_or(|items| Some(items.len() as u64) >= rule.as_u64()),
-        "uniqueItems" => {
-            let items = list(value);
-            rule == false
-                || items
+    /// The schema that a reference such as `#/$defs/name` points at.
+    fn resolve(&self, reference: &Value) -> &Value {
+        let uri = reference.as_str().expect("a reference");
+        let pointer = uri.strip_prefix('#').expect("a local reference");
+        self.root.pointer(pointer).expect(pointer)
+    }
+
+    /// Whether a value meets a keyword that is about the value as a whole. As JSON Schema demands,
+    /// a keyword for numbers, strings, arrays or objects is met by values of all other types.
+    fn is_met(&self, keyword: &str, rule: &Value, value: &Value) -> bool {
+        match keyword {
+            "type" if rule.is_array() => items(rule).iter().any(|name| has_type(value, name)),
+            "type" => has_type(value, rule),
+            "const" => value == rule,
+            "enum" => items(rule).contains(value),
+            "minimum" => !value.is_number() || value.as_f64() >= rule.as_f64(),
+            "maximum" => !value.is_number() || value.as_f64() <= rule.as_f64(),
+            "pattern" => {
+                let pattern = rule.as_str().expect("a pattern");
+                let pattern = Regex::new(pattern).expect("a valid pattern");
+                value.as_str().is_none_or(|text| pattern.is_match(text))
+            }
+            "minItems" => {
+                let minimum = rule.as_u64().expect("a count");
+                !value.is_array() || items(value).len() as u64 >= minimum
+            }
+            "uniqueItems" => rule == false || !has_duplicates(items(value)),
+            "required" => {
+                let mut names = items(rule)
                     .iter()
-                    .enumerate()
-                    .all(|(at, item)| !items[..at].contains(item))
+                    .map(|name| name.as_str().expect("a name"));
+                !value.is_object() || names.all(|name| value.get(name).is_some())
+            }
+            "allOf" => self.count_fitting(value, rule) == items(rule).len(),
+            "anyOf" => self.count_fitting(value, rule) > 0,
+            "oneOf" => self.count_fitting(value, rule) == 1,
+            _ => panic!("the keyword `{keyword}` is not supported yet"),
         }
-        "required" => {
-            let has = |name: &Value| value.get(name.as_str().expect("a name")).is_some();
-            !value.is_object() || list(rule).iter().all(has)
-        }
-        "allOf" => list(rule).iter().all(|schema| is_valid(&schema)),
-        "anyOf" => list(rule).iter().any(|schema| is_valid(&schema)),
-        "oneOf" => list(rule).iter().filter(is_valid).count() == 1,
-        _ => panic!("the keyword `{keyword}` is not supported yet"),
+    }
+
+    /// How many schemas in an array a value fits.
+    fn count_fitting(&self, value: &Value, schemas: &Value) -> usize {
+        items(schemas)
+            .iter()
+            .filter(|schema| self.validate(value, schema, "").is_empty())
+            .count()
     }
 }
 
-fn list(value: &Value) -> &[Value] {
+/// A property of an object or an item of an array, with the schema that it must fit.
+struct Member<'a> {
+    name: &'a str,
+    value: &'a Value,
+    schema: &'a Value,
+}
+
+/// The members of a value that the keyword `properties`, `additionalProperties` or `items` of its
+/// schema applies to.
+fn members<'a>(keyword: &str, value: &'a Value, schema: &'a Value) -> Vec<Member<'a>> {
+    let mut members = Vec::new();
+    if keyword == "items" {
+        for value in items(value) {
+            members.push(Member {
+                name: "[]",
+                value,
+                schema: &schema["items"],
+            });
+        }
+        return members;
+    }
+
+    for (name, value) in value.as_object().into_iter().flatten() {
+        let schema = match (keyword, schema["properties"].get(name)) {
+            ("properties", Some(property)) => property,
+            ("additionalProperties", None) => &schema["additionalProperties"],
+            _ => continue,
+        };
+        members.push(Member {
+            name,
+            value,
+            schema,
+        });
+    }
+    members
+}
+
+fn has_type(value: &Value, name: &Value) -> bool {
+    match name.as_str().expect("a type") {
+        "null" => value.is_null(),
+        "boolean" => value.is_boolean(),
+        "integer" => value.is_i64() || value.is_u64(),
+        "number" => value.is_number(),
+        "string" => value.is_string(),
+        "array" => value.is_array(),
+        "object" => value.is_object(),
+        name => panic!("an unknown type, {name}"),
+    }
+}
+
+fn has_duplicates(items: &[Value]) -> bool {
+    for (index, item) in items.iter().enumerate() {
+        if items[..index].contains(item) {
+            return true;
+        }
+    }
+    false
+}
+
+/// The items of an array. Other values have none.
+fn items(value: &Value) -> &[Value] {
     value.as_array().map_or(&[], Vec::as_slice)
 }
 

@@ -7,10 +7,11 @@ pub(crate) mod scratch;
 pub(crate) mod server;
 pub(crate) mod snapshot;
 
+use std::io::Write as _;
 use std::process::Command;
 
-/// The variables that programs need. The others would change results: CI systems and git hooks set some that choose what to
-/// compare with.
+/// The variables that programs need. The others would change results: CI systems and git hooks set
+/// some that choose what to compare with.
 const KEPT_VARIABLES: [&str; 9] = [
     "PATH",
     "HOME",
@@ -25,14 +26,17 @@ const KEPT_VARIABLES: [&str; 9] = [
 
 /// A command with an environment that is the same everywhere.
 pub(crate) fn command(program: &str) -> Command {
-    let is_kept = |name: &str| {
-        KEPT_VARIABLES
-            .iter()
-            .any(|kept| kept.eq_ignore_ascii_case(name))
-    };
     let mut command = Command::new(program);
     command.env_clear();
-    command.envs(std::env::vars_os().filter(|(name, _)| name.to_str().is_some_and(is_kept)));
+    for (name, value) in std::env::vars_os() {
+        // Windows ignores the case of these names.
+        if KEPT_VARIABLES
+            .iter()
+            .any(|kept| name.eq_ignore_ascii_case(kept))
+        {
+            command.env(name, value);
+        }
+    }
     command
 }
 
@@ -41,8 +45,8 @@ pub(crate) fn protoward() -> Command {
     command(env!("CARGO_BIN_EXE_protoward"))
 }
 
-/// Reports a part of a test that cannot run on this machine. Bypasses the capture of test output, so that it is always visible.
+/// Reports a part of a test that cannot run on this machine. Bypasses the capture of test output,
+/// so that it is always visible.
 pub(crate) fn skipped(what: &str) {
-    use std::io::Write as _;
     let _ = writeln!(std::io::stderr(), "SKIPPED: {what}");
 }

@@ -3,19 +3,24 @@
 use std::sync::LazyLock;
 use std::time::{Duration, Instant};
 
-/// A generator of random numbers, which are the same in every run.
-pub(crate) struct Random(u64);
+/// A generator of random numbers (xorshift), which are the same in every run.
+pub(crate) struct Random {
+    state: u64,
+}
 
 impl Random {
     pub(crate) fn new(seed: u64) -> Self {
-        Self(0x9e37_79b9_7f4a_7c15 ^ seed.wrapping_mul(0xd134_2543_de82_ef95))
+        // Seeds are 0, 1, 2…, but the state must not be 0, and similar states start alike.
+        let state = 0x9e37_79b9_7f4a_7c15 ^ seed.wrapping_mul(0xd134_2543_de82_ef95);
+        Self { state }
     }
 
+    /// The next 48 random bits.
     pub(crate) fn next(&mut self) -> u64 {
-        self.0 ^= self.0 << 13;
-        self.0 ^= self.0 >> 7;
-        self.0 ^= self.0 << 17;
-        self.0 >> 16
+        self.state ^= self.state << 13;
+        self.state ^= self.state >> 7;
+        self.state ^= self.state << 17;
+        self.state >> 16
     }
 
     /// A number below `end`, which must not be 0.
@@ -32,19 +37,24 @@ impl Random {
 /// The time at which random tests end in a long run (`.ci/long-tests`).
 static DEADLINE: LazyLock<Option<Instant>> = LazyLock::new(|| {
     let seconds = std::env::var("PROTOWARD_TEST_SECONDS").ok()?;
-    Some(
-        Instant::now()
-            + Duration::from_secs(seconds.parse().expect("PROTOWARD_TEST_SECONDS is a number")),
-    )
+    let seconds = seconds.parse().expect("PROTOWARD_TEST_SECONDS is a number");
+    Some(Instant::now() + Duration::from_secs(seconds))
 });
 
-/// Runs a check on random cases: `count` of them, or more in a long run. The first cases are the same in every run.
+/// Runs a check on random cases: `count` of them, or more in a long run. The first cases are the
+/// same in every run.
 pub(crate) fn repeat(count: u64, mut check: impl FnMut(&mut Random)) {
-    let is_time_left = || DEADLINE.is_some_and(|deadline| Instant::now() < deadline);
-    for seed in (0..).take_while(|seed| *seed < count || is_time_left()) {
-        let _report = SeedOfFailure(seed);
+    let mut seed = 0;
+    while seed < count || is_time_left() {
+        let _guard = SeedOfFailure(seed);
         check(&mut Random::new(seed));
+        seed += 1;
     }
+}
+
+/// Whether this is a long run that has not reached its end.
+fn is_time_left() -> bool {
+    DEADLINE.is_some_and(|deadline| Instant::now() < deadline)
 }
 
 /// Prints the seed of a case whose check panics.

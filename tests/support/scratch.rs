@@ -6,28 +6,23 @@ use std::process::Command;
 use std::sync::atomic::{AtomicU32, Ordering};
 
 /// A directory that is deleted at the end of a test.
-pub(crate) struct Scratch(pub(crate) PathBuf);
-
-/// The result of a run.
-#[derive(Debug)]
-pub(crate) struct Output {
-    pub(crate) exit: Option<i32>,
-    /// Standard output and then standard error.
-    pub(crate) text: String,
+pub(crate) struct Scratch {
+    pub(crate) path: PathBuf,
 }
 
 impl Scratch {
+    /// Creates an empty directory that no other test uses.
     pub(crate) fn new() -> Self {
         static COUNT: AtomicU32 = AtomicU32::new(0);
-        let name = format!(
-            "scratch-{}-{}",
-            std::process::id(),
-            COUNT.fetch_add(1, Ordering::Relaxed)
-        );
-        let scratch = Self(Path::new(env!("CARGO_TARGET_TMPDIR")).join(name));
-        let _ = fs::remove_dir_all(&scratch.0);
-        fs::create_dir_all(&scratch.0).expect("a directory");
-        scratch
+        let process = std::process::id();
+        let number = COUNT.fetch_add(1, Ordering::Relaxed);
+        let name = format!("scratch-{process}-{number}");
+        let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
+
+        // An earlier process with the same id may have been killed before it cleaned up.
+        let _ = fs::remove_dir_all(&path);
+        fs::create_dir_all(&path).expect("a directory");
+        Self { path }
     }
 
     /// Creates an empty repository in `repo`.
@@ -37,13 +32,15 @@ impl Scratch {
         scratch
     }
 
+    /// A command that runs in a subdirectory, and knows nothing of the user's git settings.
     pub(crate) fn command(&self, program: &str, directory: &str) -> Command {
         let mut command = super::command(program);
-        command.current_dir(self.0.join(directory));
-        for who in ["GIT_AUTHOR", "GIT_COMMITTER"] {
+        command.current_dir(self.path.join(directory));
+
+        for role in ["GIT_AUTHOR", "GIT_COMMITTER"] {
             command
-                .env(format!("{who}_NAME"), "a")
-                .env(format!("{who}_EMAIL"), "a@example.invalid");
+                .env(format!("{role}_NAME"), "a")
+                .env(format!("{role}_EMAIL"), "a@example.invalid");
         }
         command
             .env("GIT_CONFIG_GLOBAL", "/dev/null")
@@ -52,6 +49,7 @@ impl Scratch {
         command
     }
 
+    /// Runs a git command that must succeed, and returns its trimmed output.
     #[track_caller]
     pub(crate) fn git(&self, directory: &str, args: &[&str]) -> String {
         let output = self
@@ -59,16 +57,15 @@ impl Scratch {
             .args(args)
             .output()
             .expect("these tests need `git`");
-        assert!(
-            output.status.success(),
-            "git {args:?}: {}",
-            String::from_utf8_lossy(&output.stderr)
-        );
+
+        let errors = String::from_utf8_lossy(&output.stderr);
+        assert!(output.status.success(), "git {args:?}: {errors}");
         String::from_utf8_lossy(&output.stdout).trim().to_owned()
     }
 
+    /// Writes a file, and creates its directories.
     pub(crate) fn write(&self, file: &str, text: &str) {
-        let path = self.0.join(file);
+        let path = self.path.join(file);
         fs::create_dir_all(path.parent().expect("a parent")).expect("a directory");
         fs::write(path, text).expect("a file");
     }
@@ -83,10 +80,12 @@ impl Scratch {
         self.git("repo", &["commit", "-q", "--allow-empty", "-m", "more"]);
     }
 
+    /// Runs `protoward check` in a subdirectory.
     pub(crate) fn check(&self, directory: &str, args: &[&str]) -> Output {
         self.check_with(directory, args, &[])
     }
 
+    /// Runs `protoward check` in a subdirectory, with additional environment variables.
     #[track_caller]
     pub(crate) fn check_with(
         &self,
@@ -105,6 +104,7 @@ impl Scratch {
             .args(args.split_whitespace())
             .output()
             .expect("it runs");
+
         let exit = output.status.code().expect("an exit code");
         let text = String::from_utf8([output.stderr, output.stdout].concat()).expect("UTF-8");
         if exit == 0 {
@@ -114,7 +114,7 @@ impl Scratch {
         }
     }
 
-    /// Runs the program.
+    /// Runs the program in a subdirectory, with additional environment variables.
     pub(crate) fn run(&self, directory: &str, args: &[&str], env: &[(&str, &str)]) -> Output {
         let mut command = self.command(env!("CARGO_BIN_EXE_protoward"), directory);
         let output = command
@@ -122,43 +122,53 @@ impl Scratch {
             .envs(env.iter().copied())
             .output()
             .expect("it runs");
-        let text = [output.stdout, output.stderr]
-            .map(|bytes| String::from_utf8_lossy(&bytes).into_owned());
+
+        let stdout = String::from_utf8_lossy(&output.stdout);
+        let stderr = String::from_utf8_lossy(&output.stderr);
         Output {
             exit: output.status.code(),
-            text: text.concat(),
+            text: format!("{stdout}{stderr}"),
         }
     }
 }
 
 impl Drop for Scratch {
     fn drop(&mut self) {
-        let _ = fs::remove_dir_all(&self.0);
+        let _ = fs::remove_dir_all(&self.path);
     }
 }
 
+/// The result of a run.
+#[derive(Debug)]
+pub(crate) struct Output {
+    /// The exit code. `None` if a signal ended the program.
+    pub(crate) exit: Option<i32>,
+    /// Standard output and then standard error.
+    pub(crate) text: String,
+}
+
 impl Output {
+    /// Asserts that the program exited with this code, and printed each of the `parts`.
     #[track_caller]
-    pub(crate) fn is(&self, exit: i32, parts: &[&str]) -> &Self {
-        assert_eq!(self.exit, Some(exit), "{}", self.start());
+    pub(crate) fn exits_with(&self, exit: i32, parts: &[&str]) -> &Self {
+        let excerpt = self.excerpt();
+        assert_eq!(self.exit, Some(exit), "{excerpt}");
         for part in parts {
-            assert!(
-                self.text.contains(part),
-                "no {part:?} in:\n{}",
-                self.start()
-            );
+            assert!(self.text.contains(part), "no {part:?} in:\n{excerpt}");
         }
         self
     }
 
-    /// The start of the text, for failure messages.
-    fn start(&self) -> String {
-        self.text.chars().take(3_000).collect()
-    }
-
+    /// Asserts that the program did not print this text.
     #[track_caller]
     pub(crate) fn lacks(&self, part: &str) -> &Self {
-        assert!(!self.text.contains(part), "{part:?} in:\n{}", self.start());
+        let excerpt = self.excerpt();
+        assert!(!self.text.contains(part), "{part:?} in:\n{excerpt}");
         self
+    }
+
+    /// The start of the text, for failure messages.
+    fn excerpt(&self) -> String {
+        self.text.chars().take(3_000).collect()
     }
 }

@@ -1,12 +1,13 @@
 //! A small HTTP server on the loopback address, which plays a registry or its faults.
 
 use std::io::{self, BufRead, BufReader, Read, Write};
-use std::net::TcpListener;
+use std::net::{TcpListener, TcpStream};
 use std::sync::{Arc, Mutex};
 use std::thread;
 
 use rustls::{ServerConfig, ServerConnection, StreamOwned};
 
+/// What a client sent.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Request {
     /// The method and the path: `GET /subjects`.
@@ -17,82 +18,120 @@ pub(crate) struct Request {
     pub(crate) connection: usize,
 }
 
-/// It runs until the tests end.
+/// A server on a free port. It runs until the tests end.
 pub(crate) struct Server {
     pub(crate) url: String,
-    requests: Arc<Mutex<Vec<Request>>>,
+    responder: Arc<Responder>,
 }
 
+/// Writes the answer to a request. If it fails, the connection is closed.
 type Handler = dyn Fn(&Request, &mut dyn Write) -> io::Result<()> + Send + Sync;
 
+/// What the threads of all connections share.
+struct Responder {
+    tls: Option<Arc<ServerConfig>>,
+    handler: Box<Handler>,
+    requests: Mutex<Vec<Request>>,
+}
+
 impl Server {
+    /// Starts a server that speaks HTTPS if it has settings for TLS, and otherwise HTTP.
     pub(crate) fn start(
         tls: Option<ServerConfig>,
         handler: impl Fn(&Request, &mut dyn Write) -> io::Result<()> + Send + Sync + 'static,
     ) -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").expect("a free port");
+        let address = listener.local_addr().expect("an address");
         let scheme = if tls.is_some() { "https" } else { "http" };
-        let url = format!("{scheme}://{}", listener.local_addr().expect("an address"));
-        let requests = Arc::<Mutex<Vec<Request>>>::default();
-        let (log, tls) = (Arc::clone(&requests), tls.map(Arc::new));
-        let handler: Arc<Handler> = Arc::new(move |request: &Request, out: &mut dyn Write| {
-            log.lock().expect("no panic").push(request.clone());
-            handler(request, out)
+
+        let responder = Arc::new(Responder {
+            tls: tls.map(Arc::new),
+            handler: Box::new(handler),
+            requests: Mutex::default(),
         });
-        thread::spawn(move || {
-            for (number, stream) in listener.incoming().flatten().enumerate() {
-                let (tls, handler) = (tls.clone(), Arc::clone(&handler));
-                thread::spawn(move || match tls.map(ServerConnection::new) {
-                    Some(tls) => {
-                        let served = serve(
-                            StreamOwned::new(tls.expect("valid settings"), &stream),
-                            number,
-                            &*handler,
-                        );
-                        // Closing a socket with unread data could discard the alert.
-                        io::copy(&mut &stream, &mut io::sink()).and(served)
-                    }
-                    None => serve(stream, number, &*handler),
-                });
-            }
-        });
-        Self { url, requests }
+        let shared = Arc::clone(&responder);
+        thread::spawn(move || accept_connections(&listener, &shared));
+
+        Self {
+            url: format!("{scheme}://{address}"),
+            responder,
+        }
     }
 
     /// The requests since the last call.
     pub(crate) fn requests(&self) -> Vec<Request> {
-        std::mem::take(&mut self.requests.lock().expect("no panic"))
+        std::mem::take(&mut self.responder.requests.lock().expect("no panic"))
     }
 }
 
-/// Answers requests until the client or the handler closes the connection.
-fn serve(stream: impl Read + Write, connection: usize, handler: &Handler) -> io::Result<()> {
-    let mut stream = BufReader::new(stream);
-    loop {
-        let lines = stream
-            .by_ref()
-            .lines()
-            .take_while(|line| !matches!(line.as_deref(), Ok("")));
-        let head: Vec<String> = lines.collect::<io::Result<_>>()?;
-        let Some(line) = head.first() else {
-            return Ok(());
-        };
-        let header = |name: &str| {
-            head.iter()
-                .find_map(|it| it.strip_prefix(name)?.strip_prefix(": "))
-        };
-        let length = header("content-length")
-            .and_then(|it| it.parse().ok())
-            .unwrap_or(0);
-        let request = Request {
-            line: line.trim_end_matches(" HTTP/1.1").to_owned(),
-            authorization: header("authorization").map(str::to_owned),
-            body: io::read_to_string(stream.by_ref().take(length))?,
-            connection,
-        };
-        handler(&request, stream.get_mut())?;
-        stream.get_mut().flush()?;
+/// Serves each connection on a thread of its own.
+fn accept_connections(listener: &TcpListener, responder: &Arc<Responder>) {
+    for (connection, socket) in listener.incoming().flatten().enumerate() {
+        let responder = Arc::clone(responder);
+        thread::spawn(move || responder.serve_socket(&socket, connection));
     }
+}
+
+impl Responder {
+    fn serve_socket(&self, mut socket: &TcpStream, connection: usize) -> io::Result<()> {
+        let Some(config) = &self.tls else {
+            return self.serve(socket, connection);
+        };
+
+        let tls = ServerConnection::new(Arc::clone(config)).expect("valid settings");
+        let served = self.serve(StreamOwned::new(tls, socket), connection);
+        // Closing a socket with unread data could discard the alert about a failed handshake.
+        io::copy(&mut socket, &mut io::sink())?;
+        served
+    }
+
+    /// Answers requests until the client or the handler closes the connection.
+    fn serve(&self, stream: impl Read + Write, connection: usize) -> io::Result<()> {
+        let mut stream = BufReader::new(stream);
+        while let Some(request) = read_request(&mut stream, connection)? {
+            self.requests
+                .lock()
+                .expect("no panic")
+                .push(request.clone());
+            (self.handler)(&request, stream.get_mut())?;
+            stream.get_mut().flush()?;
+        }
+        Ok(())
+    }
+}
+
+/// Reads the next request. `None` if the client has closed the connection.
+fn read_request(stream: &mut impl BufRead, connection: usize) -> io::Result<Option<Request>> {
+    // An empty line ends the head.
+    let mut head = Vec::new();
+    for line in stream.lines() {
+        let line = line?;
+        if line.is_empty() {
+            break;
+        }
+        head.push(line);
+    }
+    let Some((request_line, headers)) = head.split_first() else {
+        return Ok(None);
+    };
+
+    let length = match header(headers, "content-length") {
+        Some(length) => length.parse().expect("a length"),
+        None => 0,
+    };
+    Ok(Some(Request {
+        line: request_line.trim_end_matches(" HTTP/1.1").to_owned(),
+        authorization: header(headers, "authorization").map(str::to_owned),
+        body: io::read_to_string(stream.take(length))?,
+        connection,
+    }))
+}
+
+/// The value in the line `name: value`.
+fn header<'a>(lines: &'a [String], name: &str) -> Option<&'a str> {
+    lines
+        .iter()
+        .find_map(|line| line.strip_prefix(name)?.strip_prefix(": "))
 }
 
 /// Writes a complete answer. Each of the `headers` ends with `\r\n`.
@@ -102,11 +141,8 @@ pub(crate) fn answer(
     headers: &str,
     body: &str,
 ) -> io::Result<()> {
-    out.write_all(
-        format!(
-            "HTTP/1.1 {status} Status\r\n{headers}Content-Length: {}\r\n\r\n{body}",
-            body.len()
-        )
-        .as_bytes(),
-    )
+    let length = body.len();
+    let response =
+        format!("HTTP/1.1 {status} Status\r\n{headers}Content-Length: {length}\r\n\r\n{body}");
+    out.write_all(response.as_bytes())
 }

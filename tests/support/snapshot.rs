@@ -10,19 +10,23 @@ pub(crate) fn snapshot(name: &str, text: &str) {
         .join("tests")
         .join(name);
     let text = text.replace('\u{1b}', "␛");
+    let committed = fs::read_to_string(&path).ok();
+
     // Other tests may be reading the file, so it is only written if it changes.
-    if std::env::var_os("UPDATE").is_some()
-        && fs::read_to_string(&path).ok().as_ref() != Some(&text)
-    {
-        fs::write(&path, &text).expect("a snapshot");
+    if std::env::var_os("UPDATE").is_some() {
+        if committed.as_ref() != Some(&text) {
+            fs::write(&path, &text).expect("a snapshot");
+        }
+        return;
     }
-    let committed = fs::read_to_string(&path).unwrap_or_default();
-    let differs = text
+
+    let committed = committed.unwrap_or_default();
+    let first_difference = text
         .lines()
         .zip(committed.lines())
-        .find(|(now, then)| now != then);
+        .find(|(actual, expected)| actual != expected);
     assert!(
         committed == text,
-        "tests/{name} is out of date: {differs:?}; run `UPDATE=1 cargo test`"
+        "tests/{name} is out of date: {first_difference:?}; run `UPDATE=1 cargo test`"
     );
 }
