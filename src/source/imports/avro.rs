@@ -1,4 +1,7 @@
-//! Finds the `.avsc` files that a schema needs. Avro has no import statement: build tools parse several files together.
+//! Finds the `.avsc` files that a schema needs.
+//!
+//! Avro has no import statement: build tools parse several files together. So for each type that a
+//! schema uses without defining it, we look for the nearest file that defines it.
 
 use std::cmp::Reverse;
 use std::path::{Path, PathBuf};
@@ -13,70 +16,105 @@ use crate::source::avro_index::AvroIndex;
 use crate::source::context::Context;
 use crate::source::file_tree::FileTree;
 
-/// The nearest files that define what a schema lacks, directly or indirectly. The `-I` directories come last. A type that no file
-/// defines is reported when the schema is parsed.
+/// Reads the files that define the types which the schema at `path` lacks, and those that these
+/// files lack in turn. `text` is the text of the schema.
+///
+/// The files around the schema are searched first, and the `-I` directories last. A type that no
+/// file defines is no error here: it is reported when the schema is parsed.
 pub fn avro_files(
     context: &Context<'_>,
     tree: &FileTree,
     path: &Path,
     text: &[u8],
 ) -> Result<Vec<AvroFile>> {
-    let AvroNames {
-        defined,
-        mut missing,
-    } = AvroNames::parse(text).unwrap_or_default();
-    if missing.is_empty() {
+    let names = AvroNames::parse(text).unwrap_or_default();
+    if names.missing.is_empty() {
         return Ok(Vec::new());
     }
-    let (around, from) = around(context, tree, path)?;
-    let mut indexes = vec![around];
+
+    let (nearby, path_in_index) = index_around(context, tree, path)?;
+    let mut indexes = vec![nearby];
     for directory in &context.inputs.proto_paths {
         indexes.push(context.avro_in_directory(directory)?);
     }
-    let shared = |file: &Path| {
-        file.iter()
-            .zip(&from)
-            .take_while(|(one, other)| one == other)
-            .count()
-    };
-    let distance = |file: &&PathBuf| (Reverse(shared(file)), file.iter().count());
-    let mut known: HashSet<&String> = defined.iter().collect();
-    let (mut imports, mut size) = (Vec::new(), 0);
-    let (user, max_size) = (tree.origin(path), context.inputs.max_size);
+
+    let importer = tree.origin(path);
+    let max_size = context.inputs.max_size;
+    let mut defined: HashSet<&String> = names.defined.iter().collect();
+    let mut missing = names.missing;
+    let mut files = Vec::new();
+    let mut total_size = 0;
     while let Some(name) = missing.pop() {
-        let found = indexes
-            .iter()
-            .find_map(|it| Some((it, it.defining(&name).min_by_key(distance)?)));
-        let Some((index, file)) = found.filter(|_| !known.contains(&name)) else {
+        if defined.contains(&name) {
+            continue;
+        }
+        let Some((index, file)) = find_definition(&name, &indexes, &path_in_index) else {
             continue;
         };
-        known.extend(&index.files[file].defined);
-        missing.extend_from_slice(&index.files[file].missing);
-        let (origin, bytes) = index.import(file, &user, max_size)?;
-        size += bytes.len() as u64;
-        max_size.check(size, &user)?;
-        imports.push(AvroFile::new(origin, bytes));
+        let names_in_file = &index.files[file];
+        defined.extend(&names_in_file.defined);
+        missing.extend_from_slice(&names_in_file.missing);
+
+        let (origin, bytes) = index.import(file, &importer, max_size)?;
+        total_size += bytes.len() as u64;
+        max_size.check(total_size, &importer)?;
+        files.push(AvroFile::new(origin, bytes));
     }
-    Ok(imports)
+    Ok(files)
 }
 
-/// The index of the repository that has a file, or else that of its directory, and the path of the file there.
-fn around(context: &Context<'_>, tree: &FileTree, path: &Path) -> Result<(Rc<AvroIndex>, PathBuf)> {
-    if let Some(snapshot) = tree.snapshot() {
-        return Ok((
-            context.avro_in_git(&snapshot.repository, Some(snapshot))?,
-            path.to_owned(),
-        ));
-    }
-    if let Some((repository, inside)) = context.repositories.try_locate(path)? {
-        let index = context.avro_in_git(&repository, None)?;
-        if index.files.contains_key(&inside) {
-            return Ok((index, inside));
+/// Finds the first index that has a definition of the type `name`, and the file with it.
+///
+/// If several files there define the type, the one that shares the most directories with the
+/// `importer` wins, and then the one with the shortest path.
+fn find_definition<'a>(
+    name: &str,
+    indexes: &'a [Rc<AvroIndex>],
+    importer: &Path,
+) -> Option<(&'a AvroIndex, &'a PathBuf)> {
+    for index in indexes {
+        let nearest = index.defining(name).min_by_key(|file| {
+            let depth = file.iter().count();
+            (Reverse(count_shared_components(file, importer)), depth)
+        });
+        if let Some(file) = nearest {
+            return Some((index, file));
         }
     }
+    None
+}
+
+/// Counts the components that two paths have in common at their start.
+fn count_shared_components(one: &Path, other: &Path) -> usize {
+    one.iter()
+        .zip(other)
+        .take_while(|(one, other)| one == other)
+        .count()
+}
+
+/// Returns the index of the Avro schemas around a file, and the path that the file has there.
+///
+/// If git knows the file, these are all schemas of its repository. Otherwise, they are those in its
+/// directory.
+fn index_around(
+    context: &Context<'_>,
+    tree: &FileTree,
+    path: &Path,
+) -> Result<(Rc<AvroIndex>, PathBuf)> {
+    if let Some(snapshot) = tree.snapshot() {
+        let index = context.avro_in_git(&snapshot.repository, Some(snapshot))?;
+        return Ok((index, path.to_owned()));
+    }
+
+    if let Some((repository, path_in_repository)) = context.repositories.try_locate(path)? {
+        let index = context.avro_in_git(&repository, None)?;
+        if index.files.contains_key(&path_in_repository) {
+            return Ok((index, path_in_repository));
+        }
+    }
+
     let directory = Path::new(".").join(path.parent().unwrap_or(path));
-    Ok((
-        context.avro_in_directory(&directory)?,
-        path.file_name().unwrap_or_default().into(),
-    ))
+    let index = context.avro_in_directory(&directory)?;
+    let file_name = path.file_name().unwrap_or_default();
+    Ok((index, file_name.into()))
 }

@@ -3,18 +3,17 @@
 //! Files are read and parsed in parallel. Only their declarations stay in memory, not their texts.
 
 use std::borrow::Cow;
-use std::cell::LazyCell;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
 use foldhash::{HashMap, HashSet};
-use itertools::Itertools;
 
-use super::resolver::{ImportResolver, NamedFile, TreePlace};
+use super::resolver::{ImportResolver, NamedFile};
+use super::tree::TreePlace;
 use crate::model::{ErrorKind, InputError, Lines, Origin, Result};
 use crate::protobuf::descriptor::decode::{MAX_DECLARED, TOO_MANY, decode_file};
 use crate::protobuf::link::{Declarations, import_root, link};
-use crate::protobuf::syntax::{self, Diagnostic, ParsedProto, Span};
+use crate::protobuf::syntax::{self, Diagnostic, Span};
 use crate::protobuf::{BrokenFile, FileSet, MAX_ERRORS, SourceText};
 use crate::pulsar::base_64;
 use crate::{parallel, wording};
@@ -23,118 +22,127 @@ use crate::{parallel, wording};
 const MAX_FILES: usize = 40_000;
 
 /// How many files are read and parsed before the limits are checked again.
-const BATCH: usize = 512;
+const BATCH_SIZE: usize = 512;
 
-/// The sources that an input consists of, each with its name in the [`Pool`](crate::protobuf::schema::Pool).
+/// A batch with fewer files is parsed on one thread.
+const MIN_PARALLEL_FILES: usize = 8;
+
+/// The sources that an input consists of, as opposed to those that it imports. Each has the name
+/// that it gets in the [`Pool`](crate::protobuf::schema::Pool).
 pub enum InputSources {
     /// Files in a repository or on disk.
     Files(Vec<NamedFile>),
-    /// One text that was already read, and those that a registry response has for its imports, all by name.
+    /// One text that was already read.
     Text {
         name: String,
+        /// `None` if the text is from standard input or from a registry.
         place: Option<TreePlace>,
+        /// The text itself, and those that a registry response has for its imports, all by name.
         texts: HashMap<String, SourceText>,
     },
 }
 
-/// Reads sources and everything that they import.
+/// Reads the sources of an input and everything that they import.
 ///
-/// Missing imports are no errors: if a type is missing, only its name is compared. Fails if none of the own files can be
-/// compared. The error then contains all errors of all files.
+/// A missing import is no error: if a type is missing, only its name is compared. Errors in some of
+/// the files are kept in the result. But if none of the input's own files can be compared, this
+/// fails with all errors of all files.
 pub fn load(
-    own: InputSources,
+    sources: InputSources,
     resolver: &ImportResolver<'_>,
     input: &Origin,
 ) -> Result<Arc<FileSet>, Vec<InputError>> {
-    let mut loader = Loader {
+    let is_tree = matches!(sources, InputSources::Files(_));
+    let mut loader = ImportLoader {
         input,
         resolver,
-        found: Found::default(),
+        loaded: LoadedFiles::default(),
     };
-    let is_tree = matches!(own, InputSources::Files(..));
-    let queue = loader.queue(own)?;
-    let names = queue.iter().map(|it| Arc::clone(&it.name)).collect_vec();
-    loader.read(queue.into())?;
-    resolver.forget_files();
-    let mut files = loader.found.link(&names, input);
+
+    let queue = loader.queue_sources(sources)?;
+    let own_names: Vec<Arc<str>> = queue.iter().map(|file| Arc::clone(&file.name)).collect();
+    loader.read_with_imports(queue.into())?;
+    resolver.forget_lookups();
+
+    let mut files = loader.loaded.link(&own_names, input);
     files.is_tree = is_tree;
-    if files
+
+    let can_be_compared = files
         .own_files()
         .iter()
-        .any(|file| !files.pool()[*file].is_broken)
-    {
+        .any(|id| !files.pool()[*id].is_broken);
+    if can_be_compared {
         return Ok(Arc::new(files));
     }
     if files.broken().is_empty() {
-        return Err(
-            InputError::new(ErrorKind::NoSchema, input, "contains no `.proto` files").into(),
-        );
+        let error = InputError::new(ErrorKind::NoSchema, input, "contains no `.proto` files");
+        return Err(error.into());
     }
     Err(files.errors())
 }
 
-/// A file to read.
-struct Unread {
+/// Follows the imports of one input until all of its files are read.
+struct ImportLoader<'a, 'context> {
+    input: &'a Origin,
+    resolver: &'a ImportResolver<'context>,
+    loaded: LoadedFiles,
+}
+
+/// A file that has its name, and is yet to be read.
+struct QueuedFile {
     name: Arc<str>,
     /// `None` if the file is built in.
     text: Option<SourceText>,
+    /// `None` if the file is built in, or comes from a registry or from standard input.
     place: Option<TreePlace>,
-    /// The file with the first import statement for it, and the position of the statement.
-    from: Option<(Arc<str>, Span)>,
+    /// The first import statement for it. `None` for the input's own files.
+    imported_by: Option<ImportStatement>,
+}
+
+/// Where an import statement is.
+struct ImportStatement {
+    /// The name of the file that contains it.
+    file: Arc<str>,
+    span: Span,
 }
 
 /// A file that was read and parsed.
 struct ParsedFile {
     declarations: Declarations,
-    /// The positions of the imports.
-    imports: Vec<Span>,
-    errors: Vec<InputError>,
+    /// The position of each import, in the order of the imports in `declarations`.
+    import_spans: Vec<Span>,
+    syntax_errors: Vec<InputError>,
+    /// The size of the text in bytes.
     size: usize,
-    declared: usize,
+    /// How many declarations count towards [`MAX_DECLARED`].
+    declaration_count: usize,
 }
 
-struct Loader<'s, 'r> {
-    input: &'s Origin,
-    resolver: &'s ImportResolver<'r>,
-    found: Found,
+/// What an import statement refers to.
+enum ImportTarget {
+    /// The file with this name, which was already read or queued.
+    Known(Arc<str>),
+    /// A file that nothing has imported so far.
+    New(QueuedFile),
+    /// There is no such file.
+    Missing,
 }
 
-/// The files that are known so far.
-#[derive(Default)]
-struct Found {
-    /// The texts of a registry response that were not imported yet.
-    given: HashMap<String, SourceText>,
-    /// The name of each file that was read or will be.
-    names: HashMap<TreePlace, Arc<str>>,
-    /// All names, including those of files without a place.
-    taken: HashSet<Arc<str>>,
-    /// What the paths of own files have before their names.
-    prefix: Option<String>,
-    /// The total size of the files in bytes.
-    size: u64,
-    /// The total number of declarations.
-    declared: usize,
-    files: Vec<Declarations>,
-    texts: HashMap<Arc<str>, SourceText>,
-    /// Files with syntax errors.
-    errors: Vec<BrokenFile>,
-}
-
-impl Loader<'_, '_> {
-    /// Names the own files.
-    fn queue(&mut self, own: InputSources) -> Result<Vec<Unread>> {
-        let Self {
-            found, resolver, ..
-        } = self;
-        match own {
+impl ImportLoader<'_, '_> {
+    /// Names the input's own files, and returns them as the first files to read.
+    fn queue_sources(&mut self, sources: InputSources) -> Result<Vec<QueuedFile>> {
+        match sources {
             InputSources::Files(files) => {
                 // Large inputs need less memory if their tables do not grow step by step.
-                found.files.reserve(files.len());
-                found.texts.reserve(files.len());
-                let unread = |NamedFile { name, place }| {
-                    Ok(found.add_own(name, Some(resolver.source_text(&place)?), Some(place)))
-                };
-                files.into_iter().map(unread).collect()
+                self.loaded.declarations.reserve(files.len());
+                self.loaded.texts.reserve(files.len());
+
+                let mut queue = Vec::with_capacity(files.len());
+                for NamedFile { name, place } in files {
+                    let text = self.resolver.source_text(&place)?;
+                    queue.push(self.loaded.name_own_file(name, Some(text), Some(place)));
+                }
+                Ok(queue)
             }
             InputSources::Text {
                 name,
@@ -142,289 +150,380 @@ impl Loader<'_, '_> {
                 mut texts,
             } => {
                 let text = texts.remove(&name);
-                found.given = texts;
-                Ok(vec![found.add_own(name, text, place)])
+                self.loaded.registry_texts = texts;
+                Ok(vec![self.loaded.name_own_file(name, text, place)])
             }
         }
     }
 
-    /// Reads files and their imports. While one batch is parsed, the imports of the previous one are looked up.
-    fn read(&mut self, mut queue: VecDeque<Unread>) -> Result<()> {
+    /// Reads the queued files and all that they import, in batches. While other threads parse one
+    /// batch, this thread looks up the imports of the previous one.
+    fn read_with_imports(&mut self, mut queue: VecDeque<QueuedFile>) -> Result<()> {
         let input = self.input;
-        let mut parsed = Vec::new();
-        while !queue.is_empty() || !parsed.is_empty() {
-            let batch: Vec<Unread> = queue.drain(..queue.len().min(BATCH)).collect();
-            let (next, imported) = parallel::join_if(
-                !batch.is_empty() && !parsed.is_empty(),
-                || parallel::map(batch, 8, |file| (parse(&file, input), file)),
-                || self.add_all(parsed),
+        let mut previous_batch = Vec::new();
+        while !queue.is_empty() || !previous_batch.is_empty() {
+            let batch_size = queue.len().min(BATCH_SIZE);
+            let batch: Vec<QueuedFile> = queue.drain(..batch_size).collect();
+
+            let both_have_work = !batch.is_empty() && !previous_batch.is_empty();
+            let (parsed_batch, new_imports) = parallel::join_if(
+                both_have_work,
+                || parse_batch(batch, input),
+                || self.add_batch(previous_batch),
             );
-            imported?
-                .into_iter()
-                .rev()
-                .for_each(|file| queue.push_front(file));
-            parsed = next;
+
+            // The new imports are read next, in the order in which they were found.
+            for file in new_imports?.into_iter().rev() {
+                queue.push_front(file);
+            }
+            previous_batch = parsed_batch;
         }
         Ok(())
     }
 
-    /// Returns the imports that are not known yet.
-    fn add_all(&mut self, files: Vec<(Result<ParsedFile>, Unread)>) -> Result<Vec<Unread>> {
-        let mut new = Vec::new();
-        for (parsed, file) in files {
-            let parsed = parsed.map_err(|error| self.cannot_import(error, &file))?;
-            self.add(file, parsed, &mut new)?;
+    /// Adds parsed files to those that are loaded. Returns the files that they import, unless these
+    /// are already known. Fails at the first file that could not be read.
+    fn add_batch(
+        &mut self,
+        batch: Vec<(QueuedFile, Result<ParsedFile>)>,
+    ) -> Result<Vec<QueuedFile>> {
+        let mut new_imports = Vec::new();
+        for (file, parsed) in batch {
+            let parsed = parsed.map_err(|error| self.point_at_import(error, &file))?;
+            self.add_file(file, parsed, &mut new_imports)?;
         }
-        Ok(new)
+        Ok(new_imports)
     }
 
-    fn add(&mut self, file: Unread, parsed: ParsedFile, new: &mut Vec<Unread>) -> Result<()> {
-        self.found.size += parsed.size as u64;
-        self.found.declared = self.found.declared.saturating_add(parsed.declared);
+    /// Adds one parsed file, and resolves its imports. Those that are not known yet are pushed to
+    /// `new_imports`. Of a file with syntax errors, only the text and the errors are kept.
+    ///
+    /// Fails if the input has become too large.
+    fn add_file(
+        &mut self,
+        file: QueuedFile,
+        mut parsed: ParsedFile,
+        new_imports: &mut Vec<QueuedFile>,
+    ) -> Result<()> {
+        self.loaded.add_to_totals(&parsed);
         self.check_limits()?;
-        let Unread {
-            name, text, place, ..
-        } = file;
-        self.found
-            .texts
-            .extend(text.map(|text| (Arc::clone(&name), text)));
-        if !parsed.errors.is_empty() {
-            let most = if self.found.errors.len() >= MAX_ERRORS {
-                1
-            } else {
-                MAX_ERRORS
-            };
-            let errors = parsed.errors.into_iter().take(most).collect();
-            self.found.errors.push(BrokenFile { name, errors });
+
+        if let Some(text) = file.text {
+            self.loaded.texts.insert(Arc::clone(&file.name), text);
+        }
+        if !parsed.syntax_errors.is_empty() {
+            self.loaded.add_broken_file(file.name, parsed.syntax_errors);
             return Ok(());
         }
 
-        let root = place
-            .as_ref()
-            .and_then(|place| import_root(&place.path, parsed.declarations.package()));
-        let mut declarations = parsed.declarations;
-        for (import, span) in declarations.imports_mut().iter_mut().zip(parsed.imports) {
-            import.resolve(self.import(
-                &import.written,
-                (place.as_ref(), root),
-                (&name, span),
-                new,
-            )?);
+        let importer = file.place.as_ref();
+        let package = parsed.declarations.package();
+        let root = importer.and_then(|place| import_root(&place.path, package));
+        let imports = parsed.declarations.imports_mut();
+        for (import, span) in imports.iter_mut().zip(parsed.import_spans) {
+            let imported_name = match self.find_target(&import.written, importer, root)? {
+                ImportTarget::Missing => None,
+                ImportTarget::Known(name) => Some(name),
+                ImportTarget::New(mut imported) => {
+                    let name = Arc::clone(&imported.name);
+                    imported.imported_by = Some(ImportStatement {
+                        file: Arc::clone(&file.name),
+                        span,
+                    });
+                    new_imports.push(imported);
+                    Some(name)
+                }
+            };
+            import.resolve(imported_name);
         }
-        self.found.files.push(declarations);
+
+        self.loaded.declarations.push(parsed.declarations);
         Ok(())
     }
 
-    fn check_limits(&self) -> Result<()> {
-        if self.found.taken.len() > MAX_FILES {
-            return Err(too_large(
-                self.input,
-                format!("has more than {MAX_FILES} files with its imports"),
-            ));
-        }
-        if self.found.declared > MAX_DECLARED {
-            return Err(too_large(
-                self.input,
-                format!("its files declare {TOO_MANY}"),
-            ));
-        }
-        self.resolver
-            .context
-            .inputs
-            .max_size
-            .check(self.found.size, self.input)
-    }
-
-    /// The name of the file that an import means, or `None` if there is none. A new file is added to `new`.
-    fn import(
+    /// Finds the file that an import means, and gives it a name if it is new. The texts of a
+    /// registry response come first, then the files that the resolver finds, and then those that
+    /// are built into this program.
+    fn find_target(
         &mut self,
         import: &str,
-        (place, root): (Option<&TreePlace>, Option<&str>),
-        (from, span): (&Arc<str>, Span),
-        new: &mut Vec<Unread>,
-    ) -> Result<Option<Arc<str>>> {
-        let found = &mut self.found;
-        if place.is_none() && found.taken.contains(import) {
-            return Ok(Some(import.into()));
+        importer: Option<&TreePlace>,
+        import_root: Option<&str>,
+    ) -> Result<ImportTarget> {
+        let loaded = &mut self.loaded;
+
+        // An importer without a place has no directories around it, so it gets the file that
+        // already has this name.
+        if importer.is_none() && loaded.taken_names.contains(import) {
+            return Ok(ImportTarget::Known(import.into()));
         }
-        let (name, text, place) = if let Some(text) = found.given.remove(import) {
-            (import.into(), Some(text), None)
-        } else if let Some(file) = self.resolver.find(import, place, root)? {
-            if let Some(known) = found.names.get(&file) {
-                return Ok(Some(Arc::clone(known)));
+
+        if let Some(text) = loaded.registry_texts.remove(import) {
+            let file = loaded.name_file(import.into(), Some(text), None);
+            return Ok(ImportTarget::New(file));
+        }
+
+        if let Some(place) = self.resolver.find(import, importer, import_root)? {
+            if let Some(name) = loaded.names_by_place.get(&place) {
+                return Ok(ImportTarget::Known(Arc::clone(name)));
             }
-            (
-                found.unused_name(import, &file),
-                Some(self.resolver.source_text(&file)?),
-                Some(file),
-            )
-        } else if syntax::bundled(import).is_none() {
-            return Ok(None);
-        } else if let Some(known) = found.taken.get(import) {
-            return Ok(Some(Arc::clone(known)));
-        } else {
-            (import.into(), None, None)
-        };
-        found.add_name(&name, place.as_ref());
-        new.push(Unread {
-            name: Arc::clone(&name),
-            text,
-            place,
-            from: Some((Arc::clone(from), span)),
-        });
-        Ok(Some(name))
+            let name = loaded.unused_name(import, &place);
+            let text = self.resolver.source_text(&place)?;
+            let file = loaded.name_file(name, Some(text), Some(place));
+            return Ok(ImportTarget::New(file));
+        }
+
+        if syntax::bundled(import).is_none() {
+            return Ok(ImportTarget::Missing);
+        }
+        if let Some(name) = loaded.taken_names.get(import) {
+            return Ok(ImportTarget::Known(Arc::clone(name)));
+        }
+        let built_in = loaded.name_file(import.into(), None, None);
+        Ok(ImportTarget::New(built_in))
     }
 
-    /// Reports an unreadable file at the import statement for it.
-    fn cannot_import(&self, error: InputError, file: &Unread) -> InputError {
-        let Some((from, span)) = &file.from else {
+    /// Fails if the files that are known so far are too many or too large, or declare too much.
+    fn check_limits(&self) -> Result<()> {
+        if self.loaded.taken_names.len() > MAX_FILES {
+            let message = format!("has more than {MAX_FILES} files with its imports");
+            return Err(too_large(self.input, message));
+        }
+        if self.loaded.declaration_count > MAX_DECLARED {
+            return Err(too_many_declarations(self.input));
+        }
+        let max_size = self.resolver.context.inputs.max_size;
+        max_size.check(self.loaded.size, self.input)
+    }
+
+    /// Moves the error of an unreadable file to the import statement for it, if there is one.
+    fn point_at_import(&self, error: InputError, file: &QueuedFile) -> InputError {
+        let Some(statement) = &file.imported_by else {
             return error;
         };
-        let message = format!(
-            "cannot import `{}`: {}",
-            wording::cut(&file.name),
-            error.message
-        );
-        let location = self.found.texts.get(from).map(|text| text.location(*span));
+
+        let name = wording::cut(&file.name);
+        let importer_text = self.loaded.texts.get(&statement.file);
         InputError {
-            message,
-            location,
+            message: format!("cannot import `{name}`: {}", error.message),
+            location: importer_text.map(|text| text.location(statement.span)),
             ..error
         }
     }
 }
 
-impl Found {
-    /// A name for an imported file. The same import may mean different files in different directories.
-    fn unused_name(&self, import: &str, file: &TreePlace) -> Arc<str> {
-        let numbered = (2..).map(|number| format!("{import} ({number})").into());
-        let mut names = [import.into(), file.path.clone()]
-            .into_iter()
-            .chain(numbered);
-        names
-            .find(|name| !self.taken.contains(name))
-            .unwrap_or_default()
-    }
+/// The files of an input that are known so far.
+#[derive(Default)]
+struct LoadedFiles {
+    /// The texts of a registry response that were not imported yet.
+    registry_texts: HashMap<String, SourceText>,
+    /// The name of each file with a place that was read or is queued.
+    names_by_place: HashMap<TreePlace, Arc<str>>,
+    /// All names, including those of files without a place.
+    taken_names: HashSet<Arc<str>>,
+    /// What the paths of the input's own files have before their names: `proto/` if the file
+    /// `proto/shop/order.proto` is named `shop/order.proto`.
+    path_prefix: Option<String>,
+    /// The total size of the files in bytes.
+    size: u64,
+    /// The total number of declarations.
+    declaration_count: usize,
+    /// What each file without syntax errors declares.
+    declarations: Vec<Declarations>,
+    /// How to get the text of each file again, by name.
+    texts: HashMap<Arc<str>, SourceText>,
+    /// The files with syntax errors.
+    broken_files: Vec<BrokenFile>,
+}
 
-    fn add_name(&mut self, name: &Arc<str>, place: Option<&TreePlace>) {
-        self.taken.insert(Arc::clone(name));
-        self.names
-            .extend(place.map(|place| (place.clone(), Arc::clone(name))));
-    }
-
-    fn add_own(
+impl LoadedFiles {
+    /// Like [`Self::name_file`], for one of the input's own files. The first one whose path ends
+    /// with its name sets the prefix of all paths.
+    fn name_own_file(
         &mut self,
         name: String,
         text: Option<SourceText>,
         place: Option<TreePlace>,
-    ) -> Unread {
-        self.prefix = self
-            .prefix
-            .take()
-            .or_else(|| Some(place.as_ref()?.path.strip_suffix(&name)?.to_owned()));
-        let name = name.into();
-        self.add_name(&name, place.as_ref());
-        Unread {
+    ) -> QueuedFile {
+        if self.path_prefix.is_none()
+            && let Some(place) = &place
+        {
+            self.path_prefix = place.path.strip_suffix(&name).map(str::to_owned);
+        }
+        self.name_file(name.into(), text, place)
+    }
+
+    /// Records that a file has this name, and returns the file for the queue.
+    fn name_file(
+        &mut self,
+        name: Arc<str>,
+        text: Option<SourceText>,
+        place: Option<TreePlace>,
+    ) -> QueuedFile {
+        self.taken_names.insert(Arc::clone(&name));
+        if let Some(place) = &place {
+            self.names_by_place.insert(place.clone(), Arc::clone(&name));
+        }
+        QueuedFile {
             name,
             text,
             place,
-            from: None,
+            imported_by: None,
         }
     }
 
-    /// Links all files. `own` are the names of those that the input consists of.
-    fn link(mut self, own: &[Arc<str>], input: &Origin) -> FileSet {
-        // Linking needs the most memory.
-        drop((self.names, self.taken));
-        let broken: HashSet<&str> = self.errors.iter().map(|it| &*it.name).collect();
-        for import in self.files.iter_mut().flat_map(Declarations::imports_mut) {
-            import.is_missing |= broken.contains(&*import.path);
+    /// Chooses the name of an imported file. Usually, that is the import itself. But the same
+    /// import may mean different files in different directories. Those that come later are named by
+    /// their path or, if that is taken too, like `money.proto (2)`.
+    fn unused_name(&self, import: &str, place: &TreePlace) -> Arc<str> {
+        if !self.taken_names.contains(import) {
+            return import.into();
         }
-        let (pool, link_errors) = link(self.files, None);
-        let mut files = FileSet::new(pool, own);
-        (files.texts, files.prefix) = (self.texts, self.prefix.unwrap_or_default());
-        files.add_errors(self.errors, link_errors, input);
+        if !self.taken_names.contains(&place.path) {
+            return Arc::clone(&place.path);
+        }
+        (2..)
+            .map(|number| Arc::from(format!("{import} ({number})")))
+            .find(|name| !self.taken_names.contains(name))
+            .unwrap_or_default()
+    }
+
+    /// Counts a file towards the limits of the input.
+    fn add_to_totals(&mut self, file: &ParsedFile) {
+        self.size += file.size as u64;
+        self.declaration_count = self
+            .declaration_count
+            .saturating_add(file.declaration_count);
+    }
+
+    /// Records a file with syntax errors. Once there are as many such files as errors can be
+    /// reported, only the first error of each is kept.
+    fn add_broken_file(&mut self, name: Arc<str>, errors: Vec<InputError>) {
+        let max_errors = if self.broken_files.len() >= MAX_ERRORS {
+            1
+        } else {
+            MAX_ERRORS
+        };
+        let errors = errors.into_iter().take(max_errors).collect();
+        self.broken_files.push(BrokenFile { name, errors });
+    }
+
+    /// Links all files. `own_names` are the names of those that the input consists of.
+    fn link(mut self, own_names: &[Arc<str>], input: &Origin) -> FileSet {
+        // Linking needs the most memory, so what it does not use is freed first.
+        drop(self.names_by_place);
+        drop(self.taken_names);
+
+        // The linker does not get the files with syntax errors, so imports of them are missing.
+        let broken_names: HashSet<&str> =
+            self.broken_files.iter().map(|file| &*file.name).collect();
+        for file in &mut self.declarations {
+            for import in file.imports_mut() {
+                if broken_names.contains(&*import.path) {
+                    import.is_missing = true;
+                }
+            }
+        }
+
+        let (pool, link_errors) = link(self.declarations, None);
+        let mut files = FileSet::new(pool, own_names);
+        files.texts = self.texts;
+        files.prefix = self.path_prefix.unwrap_or_default();
+        files.add_errors(self.broken_files, link_errors, input);
         files
     }
 }
 
-/// Reads and parses one file.
-fn parse(file: &Unread, input: &Origin) -> Result<ParsedFile> {
-    let bytes = match &file.text {
-        Some(text) => text.read()?,
-        None => Cow::Borrowed(syntax::bundled(&file.name).unwrap_or_default().as_bytes()),
-    };
-    // Texts without a place come from a registry, perhaps through standard input.
-    if let Some(parsed) = file
-        .place
-        .is_none()
-        .then(|| decode(&file.name, &bytes))
-        .flatten()
-    {
-        return Ok(parsed);
-    }
-    let parse = if file.place.is_some() {
-        syntax::parse
+/// Reads and parses files in parallel, and returns each with its result.
+fn parse_batch(batch: Vec<QueuedFile>, input: &Origin) -> Vec<(QueuedFile, Result<ParsedFile>)> {
+    parallel::map(batch, MIN_PARALLEL_FILES, |file| {
+        let parsed = parse_file(&file, input);
+        (file, parsed)
+    })
+}
+
+/// Reads and parses one file. Syntax errors are part of the result: this only fails if the file
+/// cannot be read, or declares too much.
+fn parse_file(file: &QueuedFile, input: &Origin) -> Result<ParsedFile> {
+    let bytes = if let Some(text) = &file.text {
+        text.read()?
     } else {
-        syntax::parse_generated
+        let built_in = syntax::bundled(&file.name).unwrap_or_default();
+        Cow::Borrowed(built_in.as_bytes())
     };
-    let parsed = parse(&file.name, &bytes);
+
+    // Texts without a place come from a registry, perhaps through standard input. They may be
+    // descriptors in base64, or sources that the registry printed from descriptors.
+    let parsed = if file.place.is_some() {
+        syntax::parse(&file.name, &bytes)
+    } else if let Some(descriptor) = decode_base64_descriptor(&file.name, &bytes) {
+        return Ok(descriptor);
+    } else {
+        syntax::parse_generated(&file.name, &bytes)
+    };
     if parsed.declared > MAX_DECLARED {
-        return Err(too_large(input, format!("its files declare {TOO_MANY}")));
+        return Err(too_many_declarations(input));
     }
+
     let origin = file.text.as_ref().map_or(input, |text| &text.origin);
-    let errors = syntax_errors(&parsed.errors, &bytes, origin, input);
-    let (
-        declarations,
-        ParsedProto {
-            imports, declared, ..
-        },
-    ) = (
-        Declarations::from_source(&parsed.file, Arc::clone(&file.name)),
-        parsed,
-    );
     Ok(ParsedFile {
-        declarations,
-        imports,
-        errors,
+        syntax_errors: locate_syntax_errors(&parsed.errors, &bytes, origin, input),
+        declarations: Declarations::from_source(&parsed.file, Arc::clone(&file.name)),
+        import_spans: parsed.imports,
         size: bytes.len(),
-        declared,
+        declaration_count: parsed.declared,
     })
 }
 
 /// Reads a `FileDescriptorProto` in base64, which Confluent's clients upload instead of a source.
-fn decode(name: &Arc<str>, text: &[u8]) -> Option<ParsedFile> {
-    let bytes = base_64::decode(text)
-        .ok()
-        .filter(|bytes| !bytes.is_empty())?;
-    let (file, declared) = decode_file(&bytes).ok()?;
-    let mut declarations = Declarations::from_renamed_descriptor(&file, Arc::clone(name));
-    let imports = vec![Span::default(); declarations.imports_mut().len()];
+/// Returns `None` if the text is anything else.
+fn decode_base64_descriptor(name: &Arc<str>, text: &[u8]) -> Option<ParsedFile> {
+    let bytes = base_64::decode(text).ok()?;
+    if bytes.is_empty() {
+        return None;
+    }
+    let (descriptor, declaration_count) = decode_file(&bytes).ok()?;
+
+    let mut declarations = Declarations::from_renamed_descriptor(&descriptor, Arc::clone(name));
+    // A descriptor has no import statements to point at.
+    let import_spans = vec![Span::default(); declarations.imports_mut().len()];
     Some(ParsedFile {
         declarations,
-        imports,
-        errors: Vec::new(),
+        import_spans,
+        syntax_errors: Vec::new(),
         size: text.len(),
-        declared,
+        declaration_count,
     })
 }
 
-fn syntax_errors(
-    errors: &[Diagnostic],
-    bytes: &[u8],
+/// Turns what the parser reported about the `text` of a `file` into errors of the `input`, each
+/// with its line and column.
+fn locate_syntax_errors(
+    diagnostics: &[Diagnostic],
+    text: &[u8],
     file: &Origin,
     input: &Origin,
 ) -> Vec<InputError> {
-    let lines = LazyCell::new(|| Lines::new(bytes));
-    let error = |error: &Diagnostic| InputError {
-        help: error
-            .help
-            .as_deref()
-            .map(|help| wording::shorten(help.to_owned())),
-        location: Some(lines.locate(file, bytes, error.span.range())),
-        ..InputError::new(ErrorKind::InvalidSchema, input, &*error.message)
-    };
-    errors.iter().map(error).collect()
+    // Most files have no errors, and their lines need not be counted.
+    if diagnostics.is_empty() {
+        return Vec::new();
+    }
+
+    let lines = Lines::new(text);
+    let mut errors = Vec::with_capacity(diagnostics.len());
+    for diagnostic in diagnostics {
+        let help = diagnostic.help.as_deref();
+        errors.push(InputError {
+            help: help.map(|help| wording::shorten(help.to_owned())),
+            location: Some(lines.locate(file, text, diagnostic.span.range())),
+            ..InputError::new(ErrorKind::InvalidSchema, input, &*diagnostic.message)
+        });
+    }
+    errors
+}
+
+fn too_many_declarations(input: &Origin) -> InputError {
+    too_large(input, format!("its files declare {TOO_MANY}"))
 }
 
 fn too_large(input: &Origin, message: String) -> InputError {

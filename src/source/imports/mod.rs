@@ -1,5 +1,10 @@
 //! Finds and reads the other files that a schema needs. Users rarely have to say where these are.
+//!
+//! For Protobuf, `resolver` decides which file an import statement means, and `loader` reads all
+//! files of an input. Avro has no import statements, so `avro` looks for the files that define the
+//! names which a schema uses.
 
+mod tree;
 mod resolver;
 mod loader;
 mod avro;

@@ -1,21 +1,21 @@
 //! Finds the files that imports mean.
 //!
-//! This needs no settings. An import means a file in a directory around the file that imports it, or else the nearest file of the
-//! repository whose path ends with the import. `-I` directories are searched first. A file from a git commit imports files
-//! from the same commit.
+//! This needs no settings. An import means a file in a directory around the file that imports it,
+//! or else the nearest file of the repository whose path ends with the import. `-I` directories are
+//! searched first. A file from a git commit imports files from the same commit.
 //!
-//! Imports cannot leave the repository and the `-I` directories: like `protoc`, this refuses absolute paths, `.`, `..` and
-//! backslashes, and it follows symbolic links only inside. It also refuses everything in `.git`.
+//! Imports cannot leave the repository and the `-I` directories: like `protoc`, this refuses
+//! absolute paths, `.`, `..` and backslashes, and it follows symbolic links only inside. It also
+//! refuses everything in `.git`.
 
 use std::cell::OnceCell;
-use std::env;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
-use std::sync::Arc;
 
 use foldhash::HashSet;
 
-use crate::model::{ErrorKind, InputError, Result};
+use super::tree::{INPUT_TREE, ImportTree, TreePlace};
+use crate::model::{ErrorKind, InputError, Origin, Result};
 use crate::protobuf::{SourceText, syntax};
 use crate::source::cache::{Cache, cached};
 use crate::source::context::Context;
@@ -24,36 +24,28 @@ use crate::source::file_index::{FileIndex, directories};
 use crate::source::file_tree::FileTree;
 use crate::source::git::Snapshot;
 use crate::source::inputs::Inputs;
-use crate::source::paths::{
-    absolute_path, is_in_git_directory, path_below, relative_to, repository_top,
-};
+use crate::source::max_size::MaxSize;
+use crate::source::paths::{absolute_path, is_in_git_directory, path_below, repository_top};
 
 /// For fewer files, asking git what has changed takes longer than reading them all from git.
 pub const MANY_FILES: usize = 200;
 
-/// Where a file or directory is.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct TreePlace {
-    /// The index of a tree in [`ImportResolver::trees`].
-    tree: usize,
-    /// The path from the top of the tree, with `/` as the separator.
-    pub path: Arc<str>,
-}
-
-impl TreePlace {
-    fn new(tree: usize, directory: &str, file: &str) -> Self {
-        let path = if directory.is_empty() {
-            file.into()
-        } else {
-            [directory, "/", file].concat().into()
-        };
-        Self { tree, path }
-    }
-
-    /// A file in this directory.
-    pub fn join(&self, file: &str) -> Self {
-        Self::new(self.tree, &self.path, file)
-    }
+/// Finds the imports of one input.
+pub struct ImportResolver<'a> {
+    pub context: &'a Context<'a>,
+    /// The files around the input, and then the `-I` directories that are elsewhere.
+    trees: Vec<ImportTree>,
+    /// The `-I` directories, in the order in which they are searched.
+    import_directories: Vec<TreePlace>,
+    /// The schema files that git knows, if the input is in a repository.
+    file_index: OnceCell<Option<Rc<FileIndex>>>,
+    /// For each place that was looked up, where its file really is. `None` if it has no file.
+    lookups: Cache<TreePlace, Option<TreePlace>>,
+    /// For a large input in git: the files that differ on disk. The others can be read from disk,
+    /// which is faster.
+    changed_on_disk: OnceCell<HashSet<String>>,
+    /// For directories on disk, their paths without symbolic links.
+    real_directories: Cache<PathBuf, Option<PathBuf>>,
 }
 
 /// A file of a directory that is read as one input.
@@ -63,388 +55,403 @@ pub struct NamedFile {
     pub place: TreePlace,
 }
 
-/// Finds the imports of one input.
-pub struct ImportResolver<'a> {
-    pub context: &'a Context<'a>,
-    /// The files around the input, and then `-I` directories elsewhere.
-    trees: Vec<Tree>,
-    /// The `-I` directories: each is a tree or a directory in it.
-    directories: Vec<TreePlace>,
-    /// The files that git knows, if the input is in a repository.
-    index: OnceCell<Option<Rc<FileIndex>>>,
-    /// The files that were looked up, and where they are. `None` if there is no such file.
-    files: Cache<TreePlace, Option<TreePlace>>,
-    /// For files in git: those that differ on disk. The others can be read there, which is faster.
-    changed: OnceCell<HashSet<String>>,
-    /// Directories on disk without symbolic links.
-    real_directories: Cache<PathBuf, Option<PathBuf>>,
-}
-
-/// All files below a directory.
-struct Tree {
-    files: FileTree,
-    /// The directory. On disk, this is an absolute path.
-    top: PathBuf,
-    /// On disk, the working directory, if paths are shown relative to it.
-    working: Option<PathBuf>,
-}
-
-impl Tree {
-    /// Paths are shown relative to the working directory if the path that the user typed is relative.
-    fn on_disk(top: PathBuf, typed: &Path) -> Self {
-        let working = if typed.is_absolute() {
-            None
-        } else {
-            env::current_dir().ok()
-        };
-        Self {
-            files: FileTree::DISK,
-            top,
-            working,
-        }
-    }
-
-    /// Where to read a file.
-    fn path(&self, file: &str) -> PathBuf {
-        match &self.working {
-            // The usual case, and much faster.
-            Some(working) if working.as_os_str() == self.top => file.into(),
-            Some(working) => relative_to(working, &self.top.join(file)),
-            None => self.top.join(file),
-        }
-    }
-
-    /// The path of a file or directory from the top. `None` if it is elsewhere, or not UTF-8.
-    fn inside(&self, path: &Path) -> Option<Arc<str>> {
-        let path = if self.files.0.is_some() {
-            path.to_owned()
-        } else {
-            path_below(&self.top, path)?
-        };
-        let parts: Option<Vec<&str>> = path.iter().map(|part| part.to_str()).collect();
-        Some(parts?.join("/").into())
-    }
-}
-
 impl<'a> ImportResolver<'a> {
-    /// The resolver for files in a directory, which is the working directory for standard input.
+    /// Creates the resolver for an input in `directory`. For standard input, that is the working
+    /// directory.
+    ///
+    /// Fails if an `-I` directory does not exist.
     pub fn new(context: &'a Context<'a>, files: &FileTree, directory: &Path) -> Result<Self> {
-        let tree = match files.snapshot() {
-            Some(_) => Tree {
-                files: files.clone(),
-                top: PathBuf::new(),
-                working: None,
-            },
-            None => Tree::on_disk(top_of(directory, context.inputs), directory),
+        let input_tree = if files.snapshot().is_some() {
+            ImportTree::in_git(files.clone())
+        } else {
+            let top = highest_importable_directory(directory, context.inputs);
+            ImportTree::on_disk(top, directory)
         };
-        let (directories, index, files, changed, real_directories) = Default::default();
-        let mut out = Self {
+
+        let mut resolver = Self {
             context,
-            trees: vec![tree],
-            directories,
-            index,
-            files,
-            changed,
-            real_directories,
+            trees: vec![input_tree],
+            import_directories: Vec::new(),
+            file_index: OnceCell::new(),
+            lookups: Cache::default(),
+            changed_on_disk: OnceCell::new(),
+            real_directories: Cache::default(),
         };
-        context
-            .inputs
-            .proto_paths
-            .iter()
-            .try_for_each(|path| out.add_directory(path))?;
-        Ok(out)
-    }
-
-    /// The commit or index that the input is read from.
-    fn snapshot(&self) -> Option<&Snapshot> {
-        self.trees[0].files.snapshot()
-    }
-
-    /// Adds an `-I` directory. A commit may lack it.
-    fn add_directory(&mut self, path: &Path) -> Result<()> {
-        let inside = if let Some(snapshot) = self.snapshot() {
-            snapshot.tracked_directory(path)?
-        } else {
-            // A symbolic link may lead out of the repository.
-            let real = disk::real(path)?.filter(|real| real.is_dir());
-            real.and_then(|real| self.trees[0].inside(&real))
-                .map(|_| path.to_owned())
-        };
-        if let Some(path) = inside.and_then(|path| self.trees[0].inside(&path)) {
-            self.directories.push(TreePlace { tree: 0, path });
-        } else if disk::is_dir(path)? {
-            self.directories.push(TreePlace {
-                tree: self.trees.len(),
-                path: Arc::default(),
-            });
-            self.trees.push(Tree::on_disk(
-                absolute_path(path).unwrap_or_else(|| path.to_owned()),
-                path,
-            ));
-        } else {
-            let message = format!("the import directory `{}` does not exist", path.display());
-            return Err(InputError::new(ErrorKind::Usage, &path.into(), message));
+        for path in &context.inputs.proto_paths {
+            resolver.add_import_directory(path)?;
         }
-        Ok(())
+        Ok(resolver)
     }
 
-    /// Prepares for reading these files, so that they are not looked up again.
-    pub fn prepare_to_read(&self, files: &[NamedFile]) -> Result<()> {
-        let is_large = files.len() >= MANY_FILES;
-        if let Some(snapshot) = self
-            .snapshot()
-            .filter(|it| is_large && it.repository.top.is_some())
-        {
-            let changed = snapshot.changed_in(None)?;
-            self.changed.get_or_init(|| changed);
-        }
-        self.files.borrow_mut().extend(
-            files
-                .iter()
-                .map(|file| (file.place.clone(), Some(file.place.clone()))),
-        );
-        Ok(())
-    }
-
-    /// Frees the memory of earlier lookups.
-    pub(super) fn forget_files(&self) {
-        self.files.take();
-    }
-
-    /// A file or directory of the input. Fails if its path is not UTF-8.
-    pub fn place_of(&self, path: &Path) -> Result<TreePlace> {
-        let tree = &self.trees[0];
-        let inside = tree
-            .inside(path)
-            .ok_or_else(|| disk::not_utf8(&tree.files.origin(path)))?;
-        Ok(TreePlace {
-            tree: 0,
-            path: inside,
-        })
-    }
-
-    /// The schemas in a directory that git knows, with their paths from there. `None` if git cannot tell, because the directory
-    /// is ignored or in no repository.
-    pub fn known_sources(&self, directory: &TreePlace) -> Result<Option<Vec<NamedFile>>> {
-        let Some(index) = self.index()? else {
-            return Ok(None);
-        };
-        let Some(found) = index.below(&directory.path) else {
-            return Ok(directory.path.is_empty().then(Vec::new));
-        };
-        let with_place = |(name, path): (String, &str)| NamedFile {
-            name,
-            place: TreePlace {
-                tree: 0,
-                path: path.into(),
-            },
-        };
-        Ok(Some(found.into_iter().map(with_place).collect()))
-    }
-
-    /// The name of a source that the user named: its path from the first `-I` directory that contains it, or else its file name.
-    pub fn import_name<'f>(&self, file: &'f TreePlace) -> &'f str {
-        let inside = |directory: &TreePlace| match &*directory.path {
-            _ if directory.tree != file.tree => None,
-            "" => Some(&*file.path),
-            directory => file.path.strip_prefix(directory)?.strip_prefix('/'),
-        };
-        let name = || file.path.rsplit('/').next().unwrap_or_default();
-        self.directories
-            .iter()
-            .find_map(inside)
-            .unwrap_or_else(name)
-    }
-
-    /// The file that an import in the file `from` means. Standard input and registry responses have no place. `root` is the
-    /// directory where the imports of the file probably start. Only `-I` directories can replace built-in files.
+    /// Returns the file that an import means, or `None` if there is no such file.
+    ///
+    /// `importer` is the file with the import statement; standard input and registry responses have
+    /// no place. `import_root` is the directory where the imports of that file probably start.
     pub fn find(
         &self,
         import: &str,
-        from: Option<&TreePlace>,
-        root: Option<&str>,
+        importer: Option<&TreePlace>,
+        import_root: Option<&str>,
     ) -> Result<Option<TreePlace>> {
         if !is_import_path(import) {
             return Ok(None);
         }
-        let named = self.first_file(
-            self.directories
-                .iter()
-                .map(|directory| directory.join(import)),
-            None,
-        )?;
+
+        let candidates = self
+            .import_directories
+            .iter()
+            .map(|directory| directory.join(import));
+        let in_import_directory = self.first_file(candidates, None)?;
+
+        // Only `-I` directories can replace built-in files.
         if syntax::bundled(import).is_some() {
-            return Ok(named);
+            return Ok(in_import_directory);
         }
-        let Some(named) = named else {
-            return self.find_nearest(import, from, root);
+        let Some(file) = in_import_directory else {
+            return self.find_nearest(import, importer, import_root);
         };
-        // If the file has left the repository since the commit, today's version must not replace the old one.
-        if let Some(snapshot) = self.snapshot().filter(|_| named.tree > 0)
-            && let Some(old) = self
-                .find_nearest(import, from, root)?
-                .filter(|old| old.tree == 0)
-            && snapshot.repository.work_tree_lacks(Path::new(&*old.path))?
+
+        // If the file has left the repository since the commit, today's version in the `-I`
+        // directory must not replace the old one.
+        if let Some(snapshot) = self.snapshot()
+            && !file.is_in_input_tree()
+            && let Some(old_file) = self.find_nearest(import, importer, import_root)?
+            && old_file.is_in_input_tree()
+            && snapshot
+                .repository
+                .work_tree_lacks(Path::new(&*old_file.path))?
         {
-            return Ok(Some(old));
+            return Ok(Some(old_file));
         }
-        Ok(Some(named))
+        Ok(Some(file))
     }
 
-    /// Looks in the directories around `from`, and then in the whole repository.
+    /// Returns the text of a file. A file in git is read at once. A file on disk is only read when
+    /// its text is needed, so that many can be read in parallel.
+    pub fn source_text(&self, file: &TreePlace) -> Result<SourceText> {
+        let max_size = self.context.inputs.max_size;
+        let tree = &self.trees[file.tree];
+        let path = tree.path_to_read(&file.path);
+        let origin = tree.files.editable(&path);
+
+        if let Some(snapshot) = tree.files.snapshot() {
+            if self.is_same_on_disk(file)
+                && let Some(in_work_tree) = snapshot.repository.path_on_disk(&path)
+            {
+                return Ok(text_on_disk(origin, in_work_tree, max_size));
+            }
+            let bytes = snapshot.read(Path::new(&*file.path), max_size)?;
+            return Ok(SourceText::new(origin, bytes));
+        }
+
+        if self.is_outside_sparse_checkout(file) {
+            let repository = self.context.repositories.open(&tree.top)?;
+            let git_index = Snapshot::of_index(&repository)?;
+            let bytes = git_index.read(Path::new(&*file.path), max_size)?;
+            return Ok(SourceText::new(origin, bytes));
+        }
+
+        Ok(text_on_disk(origin, path, max_size))
+    }
+
+    /// Returns the place of a file or directory of the input. Fails if its path is not UTF-8.
+    pub fn place_of(&self, path: &Path) -> Result<TreePlace> {
+        let tree = self.input_tree();
+        match tree.path_from_top(path) {
+            Some(from_top) => Ok(TreePlace::in_input_tree(from_top)),
+            None => Err(disk::not_utf8(&tree.files.origin(path))),
+        }
+    }
+
+    /// Returns the name of a source that the user named: its path from the first `-I` directory
+    /// that contains it, or else its file name.
+    pub fn import_name<'f>(&self, file: &'f TreePlace) -> &'f str {
+        for directory in &self.import_directories {
+            if let Some(name) = file.path_from(directory) {
+                return name;
+            }
+        }
+        file.path.rsplit('/').next().unwrap_or_default()
+    }
+
+    /// Lists the schemas that git knows in a directory and below it.
+    ///
+    /// Returns `None` if git cannot tell, because the directory is ignored or in no repository.
+    pub fn known_sources(&self, directory: &TreePlace) -> Result<Option<Vec<NamedFile>>> {
+        let Some(index) = self.file_index()? else {
+            return Ok(None);
+        };
+        let Some(files) = index.below(&directory.path) else {
+            // The top of a repository is never ignored, so it really has no schemas.
+            if directory.path.is_empty() {
+                return Ok(Some(Vec::new()));
+            }
+            return Ok(None);
+        };
+
+        let files = files.into_iter().map(|(name, path)| NamedFile {
+            name,
+            place: TreePlace::in_input_tree(path),
+        });
+        Ok(Some(files.collect()))
+    }
+
+    /// Prepares for reading these files, which are known to exist, so that they are not looked up
+    /// again. If they are many and in git, this also asks which of them can be read from disk.
+    pub fn prepare_to_read(&self, files: &[NamedFile]) -> Result<()> {
+        if files.len() >= MANY_FILES
+            && let Some(snapshot) = self.snapshot()
+            && snapshot.repository.top.is_some()
+        {
+            let changed = snapshot.changed_in(None)?;
+            self.changed_on_disk.get_or_init(|| changed);
+        }
+
+        let lookups = files
+            .iter()
+            .map(|file| (file.place.clone(), Some(file.place.clone())));
+        self.lookups.borrow_mut().extend(lookups);
+        Ok(())
+    }
+
+    /// Frees the memory of earlier lookups.
+    pub(super) fn forget_lookups(&self) {
+        self.lookups.take();
+    }
+
+    /// Adds an `-I` directory. If it is not part of the input's tree, as when a commit lacks it, it
+    /// becomes a tree of its own, on disk.
+    fn add_import_directory(&mut self, path: &Path) -> Result<()> {
+        if let Some(directory) = self.directory_in_input_tree(path)? {
+            self.import_directories.push(directory);
+            return Ok(());
+        }
+        if !disk::is_dir(path)? {
+            let message = format!("the import directory `{}` does not exist", path.display());
+            return Err(InputError::new(ErrorKind::Usage, &path.into(), message));
+        }
+
+        let new_tree = self.trees.len();
+        let top = absolute_path(path).unwrap_or_else(|| path.to_owned());
+        self.trees.push(ImportTree::on_disk(top, path));
+        self.import_directories.push(TreePlace::top_of(new_tree));
+        Ok(())
+    }
+
+    /// Returns the place that a directory on disk has in the input's tree, or `None` if that tree
+    /// has no such directory.
+    fn directory_in_input_tree(&self, path: &Path) -> Result<Option<TreePlace>> {
+        let tree = self.input_tree();
+        if let Some(snapshot) = self.snapshot() {
+            let Some(tracked) = snapshot.tracked_directory(path)? else {
+                return Ok(None);
+            };
+            return Ok(tree.path_from_top(&tracked).map(TreePlace::in_input_tree));
+        }
+
+        // A symbolic link may lead out of the repository.
+        let Some(real_path) = disk::real(path)? else {
+            return Ok(None);
+        };
+        if !real_path.is_dir() || tree.path_from_top(&real_path).is_none() {
+            return Ok(None);
+        }
+        Ok(tree.path_from_top(path).map(TreePlace::in_input_tree))
+    }
+
+    /// Looks for an import without the `-I` directories: in the `import_root`, then in the
+    /// directories around the `importer`, from the innermost one, and then in the whole repository.
     fn find_nearest(
         &self,
         import: &str,
-        from: Option<&TreePlace>,
-        root: Option<&str>,
+        importer: Option<&TreePlace>,
+        import_root: Option<&str>,
     ) -> Result<Option<TreePlace>> {
-        let top = TreePlace {
-            tree: 0,
-            path: Arc::default(),
-        };
-        let from = from.unwrap_or(&top);
-        let around = root
+        let top = TreePlace::top_of(INPUT_TREE);
+        let importer = importer.unwrap_or(&top);
+
+        let candidates = import_root
             .into_iter()
-            .chain(directories(&from.path))
-            .map(|it| TreePlace::new(from.tree, it, import));
-        if let Some(found) = self.first_file(around, Some(from))? {
-            return Ok(Some(found));
+            .chain(directories(&importer.path))
+            .map(|directory| TreePlace::new(importer.tree, directory, import));
+        if let Some(file) = self.first_file(candidates, Some(importer))? {
+            return Ok(Some(file));
         }
-        let index = self
-            .index()?
-            .filter(|index| from.tree > 0 || index.contains(&from.path));
-        let path = index
-            .and_then(|index| index.find(import, if from.tree == 0 { &from.path } else { "" }));
-        Ok(path.map(|path| TreePlace {
-            tree: 0,
-            path: path.into(),
-        }))
+
+        self.find_in_repository(import, importer)
     }
 
-    /// The first of some places that has a file other than `not`.
+    /// Looks for the file of the repository whose path ends with the import, and which is nearest
+    /// to the `importer`. An importer that git does not know finds nothing here, unless it is in
+    /// an `-I` directory elsewhere.
+    fn find_in_repository(&self, import: &str, importer: &TreePlace) -> Result<Option<TreePlace>> {
+        let Some(index) = self.file_index()? else {
+            return Ok(None);
+        };
+        let path = if !importer.is_in_input_tree() {
+            // The importer has no path in the repository, so distances count from the top.
+            index.find(import, "")
+        } else if index.contains(&importer.path) {
+            index.find(import, &importer.path)
+        } else {
+            None
+        };
+        Ok(path.map(TreePlace::in_input_tree))
+    }
+
+    /// Returns the file at the first of the `candidates` that has one. The file `except` does not
+    /// count, which keeps a file from importing itself.
     fn first_file(
         &self,
-        places: impl Iterator<Item = TreePlace>,
-        not: Option<&TreePlace>,
+        candidates: impl Iterator<Item = TreePlace>,
+        except: Option<&TreePlace>,
     ) -> Result<Option<TreePlace>> {
-        for place in places {
-            let found = cached(&self.files, &place, || self.file(&place))?;
-            if found.is_some() && found.as_ref() != not {
-                return Ok(found);
+        for place in candidates {
+            let file = cached(&self.lookups, &place, || self.file_at(&place))?;
+            if file.is_some() && file.as_ref() != except {
+                return Ok(file);
             }
         }
         Ok(None)
     }
 
-    /// The file at a place, if there is one. Behind a symbolic link, this is the file that it leads to: otherwise, the
-    /// file could be read twice. It must be in one of the trees.
-    fn file(&self, file: &TreePlace) -> Result<Option<TreePlace>> {
-        let tree = &self.trees[file.tree];
-        let path = tree.top.join(&*file.path);
-        let real = tree
-            .files
-            .snapshot()
-            .map_or_else(|| self.real_file(&path), |it| it.real_file(&path))?;
-        let Some(real) = real else { return Ok(None) };
-        let trees = self.trees.iter().enumerate();
-        let mut alike =
-            trees.filter(|(_, other)| other.files.0.is_some() == tree.files.0.is_some());
-        let found = alike.find_map(|(tree, other)| {
-            Some(TreePlace {
-                tree,
-                path: other.inside(&real)?,
-            })
-        });
-        Ok(found.filter(|found| !is_in_git_directory(Path::new(&*found.path))))
-    }
-
-    /// The path of a file on disk without symbolic links.
-    fn real_file(&self, path: &Path) -> Result<Option<PathBuf>> {
-        let Some(file_type) = disk::file_type(path)?.filter(|it| !it.is_dir()) else {
+    /// Returns where the file at a place really is. Symbolic links are followed, because the file
+    /// could otherwise be read twice, under two names.
+    ///
+    /// Returns `None` if there is no file, or if it is in `.git` or outside of all trees.
+    fn file_at(&self, place: &TreePlace) -> Result<Option<TreePlace>> {
+        let tree = &self.trees[place.tree];
+        let path = tree.top.join(&*place.path);
+        let real_path = match tree.files.snapshot() {
+            Some(snapshot) => snapshot.real_file(&path)?,
+            None => self.real_file_on_disk(&path)?,
+        };
+        let Some(real_path) = real_path else {
             return Ok(None);
         };
-        match path.parent().zip(path.file_name()) {
-            Some((directory, name)) if !file_type.is_symlink() => {
-                let real = cached(&self.real_directories, directory, || disk::real(directory))?;
-                Ok(real.map(|real| real.join(name)))
+
+        // A link may lead into another tree, but not from git to the disk or back.
+        for (index, other_tree) in self.trees.iter().enumerate() {
+            if other_tree.is_in_git() != tree.is_in_git() {
+                continue;
             }
-            _ => Ok(disk::real(path)?.filter(|real| !real.is_dir())),
+            let Some(path) = other_tree.path_from_top(&real_path) else {
+                continue;
+            };
+            if is_in_git_directory(Path::new(&*path)) {
+                return Ok(None);
+            }
+            return Ok(Some(TreePlace { tree: index, path }));
         }
+        Ok(None)
     }
 
-    fn index(&self) -> Result<Option<&FileIndex>> {
-        if let Some(known) = self.index.get() {
-            return Ok(known.as_deref());
-        }
-        let on_disk = || {
-            self.context
-                .repositories
-                .open_at_top(&self.trees[0].top)?
-                .map(|it| it.sources())
-                .transpose()
+    /// Returns the path of a file on disk without symbolic links, or `None` if there is nothing or
+    /// a directory at `path`.
+    fn real_file_on_disk(&self, path: &Path) -> Result<Option<PathBuf>> {
+        let Some(file_type) = disk::file_type(path)? else {
+            return Ok(None);
         };
-        let index = self
-            .snapshot()
-            .map_or_else(on_disk, |it| it.sources().map(Some))?;
-        Ok(self.index.get_or_init(|| index).as_deref())
+        if file_type.is_dir() {
+            return Ok(None);
+        }
+
+        // If the file itself is no link, only its directory must be resolved, and many files share
+        // that work.
+        if !file_type.is_symlink()
+            && let Some(directory) = path.parent()
+            && let Some(name) = path.file_name()
+        {
+            let real_directory =
+                cached(&self.real_directories, directory, || disk::real(directory))?;
+            return Ok(real_directory.map(|directory| directory.join(name)));
+        }
+
+        let real_path = disk::real(path)?;
+        Ok(real_path.filter(|path| !path.is_dir()))
     }
 
-    /// The text of a file. Files on disk are read later, in parallel.
-    pub fn source_text(&self, file: &TreePlace) -> Result<SourceText> {
-        let (tree, max_size) = (&self.trees[file.tree], self.context.inputs.max_size);
-        let path = tree.path(&file.path);
-        let origin = tree.files.editable(&path);
-        let is_unchanged = self
-            .changed
+    /// Returns the schema files that git knows, or `None` if the input is in no repository. Git is
+    /// asked when they are first needed.
+    fn file_index(&self) -> Result<Option<&FileIndex>> {
+        if let Some(index) = self.file_index.get() {
+            return Ok(index.as_deref());
+        }
+
+        let repositories = &self.context.repositories;
+        let index = if let Some(snapshot) = self.snapshot() {
+            Some(snapshot.sources()?)
+        } else if let Some(repository) = repositories.open_at_top(&self.input_tree().top)? {
+            Some(repository.sources()?)
+        } else {
+            None
+        };
+        Ok(self.file_index.get_or_init(|| index).as_deref())
+    }
+
+    /// Whether a file in git is known to have the same text in the work tree.
+    fn is_same_on_disk(&self, file: &TreePlace) -> bool {
+        self.changed_on_disk
             .get()
-            .is_some_and(|changed| !changed.contains(&*file.path));
-        let is_left_out =
-            matches!(self.index.get(), Some(Some(it)) if it.left_out.contains(&*file.path));
-        let from_git = |git: &Snapshot| git.read(Path::new(&*file.path), max_size);
-        let on_disk = match tree.files.snapshot() {
-            Some(snapshot) => match snapshot
-                .repository
-                .path_on_disk(&path)
-                .filter(|_| is_unchanged)
-            {
-                Some(on_disk) => on_disk,
-                None => return Ok(SourceText::new(origin, from_git(snapshot)?)),
-            },
-            None if file.tree == 0 && is_left_out => {
-                let index = Snapshot::of_index(&self.context.repositories.open(&tree.top)?)?;
-                return Ok(SourceText::new(origin, from_git(&index)?));
-            }
-            None => path,
+            .is_some_and(|changed| !changed.contains(&*file.path))
+    }
+
+    /// Whether a file is known to be only in the git index, because a sparse checkout leaves it
+    /// out. This does not ask git.
+    fn is_outside_sparse_checkout(&self, file: &TreePlace) -> bool {
+        let Some(Some(index)) = self.file_index.get() else {
+            return false;
         };
-        Ok(SourceText::on_demand(origin, move || {
-            disk::read(&on_disk, max_size)
-        }))
+        file.is_in_input_tree() && index.left_out.contains(&*file.path)
+    }
+
+    fn input_tree(&self) -> &ImportTree {
+        &self.trees[INPUT_TREE]
+    }
+
+    /// Returns the commit or index that the input is read from, or `None` if it is on disk.
+    fn snapshot(&self) -> Option<&Snapshot> {
+        self.input_tree().files.snapshot()
     }
 }
 
-/// The highest directory whose files can be imported: the top of the repository. Outside of a repository, it is the highest `-I`
-/// directory around `directory`, or the base, or else `directory` itself.
-fn top_of(directory: &Path, inputs: &Inputs) -> PathBuf {
+/// Returns a text that is read from `path` whenever it is needed.
+fn text_on_disk(origin: Origin, path: PathBuf, max_size: MaxSize) -> SourceText {
+    SourceText::on_demand(origin, move || disk::read(&path, max_size))
+}
+
+/// Returns the highest directory whose files an input in `directory` can import.
+///
+/// That is the top of the repository. Outside of a repository, it is the highest `-I` directory
+/// around `directory`, or else the base directory if that is around it, or else `directory` itself.
+fn highest_importable_directory(directory: &Path, inputs: &Inputs) -> PathBuf {
     if let Some(top) = repository_top(directory) {
         return top;
     }
     let directory = absolute_path(directory).unwrap_or_else(|| directory.to_owned());
-    let is_around = |above: &PathBuf| path_below(above, &directory).is_some();
-    let imports = inputs
+
+    let highest_import_directory = inputs
         .proto_paths
         .iter()
         .filter_map(|path| absolute_path(path))
-        .filter(is_around);
-    let highest = imports.min_by_key(|path| path.components().count());
-    highest
-        .or_else(|| absolute_path(&inputs.base).filter(is_around))
-        .unwrap_or(directory)
+        .filter(|path| path_below(path, &directory).is_some())
+        .min_by_key(|path| path.components().count());
+    if let Some(highest) = highest_import_directory {
+        return highest;
+    }
+
+    if let Some(base) = absolute_path(&inputs.base)
+        && path_below(&base, &directory).is_some()
+    {
+        return base;
+    }
+    directory
 }
 
-/// Whether an import path stays inside the directories.
-pub fn is_import_path(name: &str) -> bool {
-    let stays = |part| !matches!(part, "" | "." | "..");
-    name.split('/').all(stays) && !name.contains(['\\', '\0']) && !Path::new(name).is_absolute()
+/// Whether a path is allowed in an import, because it stays inside the directory where it starts.
+pub fn is_import_path(path: &str) -> bool {
+    let has_only_names = path.split('/').all(|part| !matches!(part, "" | "." | ".."));
+    has_only_names && !path.contains(['\\', '\0']) && !Path::new(path).is_absolute()
 }
 
 #[cfg(test)]

@@ -9,7 +9,7 @@ pub static RULE: Rule = rule!(
     "a changed file had errors in its old version, or belongs to no subject"
 );
 
-/// A file, or all files of a version, whose old text has this error.
+/// Reports that a file, or all files of a version, were skipped because the old text has an error.
 pub fn had_errors(name: &str, error: &InputError) -> FileChange {
     let message = format!(
         "`{name}` was not compared, because its old version has errors: {}",
@@ -22,10 +22,9 @@ pub fn had_errors(name: &str, error: &InputError) -> FileChange {
     }
 }
 
-/// A file that no subject checks.
+/// Reports that a file changed, but that no subject checks it.
 pub fn has_no_subject(file: &Origin) -> FileChange {
+    let message = format!("`{file}` changed, but belongs to no subject");
     let help = "add a `[[subject]]` for it or one without `proposed`, or `exclude` it";
-    let description =
-        Description::new(format!("`{file}` changed, but belongs to no subject"), help);
-    FileChange::new(&RULE, file.path(), description).in_file(file)
+    FileChange::new(&RULE, file.path(), Description::new(message, help)).in_file(file)
 }

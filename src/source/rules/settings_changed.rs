@@ -1,44 +1,58 @@
 //! The branch edits the settings. `SETTINGS_CHANGED.md` explains it to users.
 
+use std::ops::Range;
+
 use crate::model::{Description, FileChange, Location, Origin, Rule, rule};
 
 /// The rule.
 pub static RULE: Rule = rule!(SETTINGS_CHANGED, Warning, "the branch edits the settings");
 
-/// The settings file with its text in a commit and now. `None` if it has the same lines: git may convert their endings.
+/// Reports that a settings file differs between a commit and now. `old` and `new` are its texts,
+/// or `None` where it does not exist.
+///
+/// Returns `None` if both have the same lines. Line endings do not count, as git may convert them.
 pub fn compare(
     file: &Origin,
     commit: &str,
     old: Option<&[u8]>,
     new: Option<&[u8]>,
 ) -> Option<FileChange> {
-    let [was, is] = [old, new].map(|text| String::from_utf8_lossy(text.unwrap_or_default()));
-    if was.lines().eq(is.lines()) {
+    let old_text = String::from_utf8_lossy(old.unwrap_or_default());
+    let new_text = String::from_utf8_lossy(new.unwrap_or_default());
+    if old_text.lines().eq(new_text.lines()) {
         return None;
     }
-    let same = was
-        .lines()
-        .zip(is.lines())
-        .take_while(|(was, is)| was == is)
-        .count();
-    let start: usize = is.split_inclusive('\n').take(same).map(str::len).sum();
-    let line = is[start..]
-        .lines()
-        .next()
-        .map(|it| Location::in_text(file, is.as_bytes(), start..start + it.len()));
-    let verb = old.map_or(
-        "added",
-        |_| if new.is_some() { "edited" } else { "deleted" },
-    );
+
+    let verb = match (old, new) {
+        (None, _) => "added",
+        (Some(_), Some(_)) => "edited",
+        (Some(_), None) => "deleted",
+    };
     let message =
         format!("`{file}` was {verb} since {commit}, and this check already follows that");
-    let description = Description::new(
-        message,
-        "review it together with the schemas: settings can hide a break",
-    );
-    let change = FileChange::new(&RULE, file.path(), description).in_file(file);
-    Some(FileChange {
-        location: line.or(change.location),
-        ..change
-    })
+    let help = "review it together with the schemas: settings can hide a break";
+    let mut change =
+        FileChange::new(&RULE, file.path(), Description::new(message, help)).in_file(file);
+
+    if let Some(line) = first_changed_line(&old_text, &new_text) {
+        change.location = Some(Location::in_text(file, new_text.as_bytes(), line));
+    }
+    Some(change)
+}
+
+/// Returns the byte range of the first line of `new` that differs from `old`, without its line
+/// ending. Returns `None` if there is no such line, because `new` only lacks lines at its end.
+fn first_changed_line(old: &str, new: &str) -> Option<Range<usize>> {
+    let equal_lines = old
+        .lines()
+        .zip(new.lines())
+        .take_while(|(old_line, new_line)| old_line == new_line)
+        .count();
+    let start: usize = new
+        .split_inclusive('\n')
+        .take(equal_lines)
+        .map(str::len)
+        .sum();
+    let line = new[start..].lines().next()?;
+    Some(start..start + line.len())
 }
