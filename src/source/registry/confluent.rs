@@ -1,20 +1,21 @@
-//! Registries with Confluent's interface. Their rules are not imitated: the registry is asked whether it would accept a schema.
+//! Asks registries with Confluent's interface for subjects, their versions and their strategies.
+//!
+//! The rules of these registries are not imitated. Instead, the registry itself is asked whether it
+//! would accept a proposed schema.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use clap::ValueEnum;
 use foldhash::HashSet;
-use itertools::Itertools;
 use serde::Deserialize;
 use serde_json::json;
 use serde_json::value::RawValue;
 
-use super::history;
-use super::response::{Reference, Response, in_language};
+use super::history::{self, BuiltInFile};
+use super::response::{Reference, Response, parse_confluent_text};
 use crate::avro::AvroNames;
 use crate::model::{ErrorKind, FileChange, InputError, Origin, Result, Strategy, Version};
-use crate::protobuf::FileSet;
 use crate::protobuf::rules::not_compared;
 use crate::pulsar::rules::registry_rejects;
 use crate::source::context::Context;
@@ -25,364 +26,560 @@ use crate::source::input::{History, Input};
 use crate::source::locator::is_name;
 use crate::{parallel, wording};
 
-/// How many versions and references one subject can have, and how many pages of subjects a registry.
+/// How many versions and references one subject can have.
 const MAX_SCHEMAS: usize = 10_000;
+
+/// How many pages the list of subjects can have.
 const MAX_PAGES: usize = 1_000;
 
-/// The `error_code` for a subject that does not exist. Any other 404 means that the address is wrong.
-const NO_SUBJECT: u64 = 40_401;
+/// How many subjects are asked for in one page.
+const PAGE_SIZE: usize = 1_000;
 
-/// Imports that the registry has built in, and does not list as references.
-const BUILT_IN: [&str; 3] = ["google/protobuf/", "google/type/", "confluent/"];
+/// The `error_code` for a subject that does not exist. Any other 404 means that the address is
+/// wrong.
+const SUBJECT_NOT_FOUND: u64 = 40_401;
+
+/// How the imports start that the registry has built in, and does not list as references.
+const BUILT_IN_PREFIXES: [&str; 3] = ["google/protobuf/", "google/type/", "confluent/"];
 
 /// A subject in a live registry.
-pub(super) struct Subject<'a> {
+pub(super) struct ConfluentSubject<'a> {
     pub(super) context: &'a Context<'a>,
     pub(super) server: &'a Server,
     pub(super) name: &'a str,
     pub(super) origin: &'a Origin,
 }
 
-/// One version, as the registry returns it.
+/// Names one version of a subject.
+#[derive(Clone, PartialEq, Eq, Hash)]
+struct SubjectVersion {
+    subject: String,
+    /// `None` means the latest version.
+    number: Option<u64>,
+}
+
+/// The registry's answer with one version.
 #[derive(Deserialize)]
 #[serde(expecting = "an object with a schema")]
-struct Schema {
+struct VersionAnswer {
     #[serde(rename = "schema")]
     text: String,
     #[serde(rename = "schemaType")]
     language: Option<String>,
     references: Option<Vec<Reference>>,
+    /// The size of the whole answer in bytes.
+    #[serde(skip)]
+    size: usize,
 }
 
+/// The registry's answer with the settings of a subject, or with its own.
 #[derive(Deserialize)]
 #[serde(
     rename_all = "camelCase",
     expecting = "an object with a compatibility level"
 )]
-struct Config {
+struct ConfigAnswer {
     compatibility_level: Option<String>,
 }
 
+/// The registry's answer to the question whether it accepts a schema.
 #[derive(Deserialize)]
 #[serde(expecting = "an object with a verdict")]
-struct Answer {
+struct CompatibilityAnswer {
     is_compatible: bool,
     messages: Option<Vec<String>>,
 }
 
-impl Subject<'_> {
-    /// The versions with their references and, if a schema is proposed, what the registry says about it.
-    pub(super) fn fetch(
+/// Some versions of a subject, and all that they reference.
+#[derive(Default)]
+struct FetchedVersions {
+    /// The Protobuf and Avro schemas. Those that were asked for come before their references.
+    responses: Vec<Response>,
+    /// One finding for each schema in another language, which cannot be compared.
+    unsupported: Vec<FileChange>,
+}
+
+/// What the registry says about a proposed schema.
+enum RegistryVerdict {
+    Accepted,
+    Refused { reasons: String },
+    NotAsked { why: &'static str },
+}
+
+impl ConfluentSubject<'_> {
+    /// Fetches the versions of the subject with their references, and its strategy unless a
+    /// `strategy` is given.
+    ///
+    /// If a schema is `proposed`, only the versions that the strategy compares it with are fetched,
+    /// and the history also tells what the registry itself says about that schema.
+    pub(super) fn fetch_history(
         &self,
         strategy: Option<Strategy>,
         proposed: Option<&Input>,
     ) -> Result<History> {
-        let fail = |failure: RequestFailure| failure.into_input_error(self.origin);
-        let mut numbers = self.numbers().map_err(fail)?;
-        if numbers.is_empty() {
-            let all = subjects(self.server, "*").unwrap_or_default();
-            let similar = wording::nearest(self.name, all.iter().map(String::as_str));
-            return Ok(history::unknown(
-                self.origin,
-                "subject",
-                similar.map(str::to_owned),
-            ));
-        }
-        let policy = strategy
-            .is_none()
-            .then(|| self.policy())
-            .transpose()
-            .map_err(fail)?;
-        if proposed.is_some() && !strategy.or(policy).is_some_and(Strategy::is_transitive) {
-            numbers = numbers.pop_last().into_iter().collect();
+        let to_error = |failure: RequestFailure| failure.into_input_error(self.origin);
+
+        let mut numbers = self.fetch_version_numbers().map_err(to_error)?;
+        let Some(&latest_number) = numbers.last() else {
+            return Ok(self.history_of_unknown_subject());
+        };
+
+        let registry_strategy = match strategy {
+            Some(_) => None,
+            None => Some(self.fetch_strategy().map_err(to_error)?),
+        };
+        let strategy = strategy.or(registry_strategy);
+        if proposed.is_some() && !strategy.is_some_and(Strategy::is_transitive) {
+            numbers = BTreeSet::from([latest_number]);
         }
 
-        let (all, unsupported) = self.with_references(&numbers)?;
-        let own = all
-            .iter()
-            .filter(|it| it.subject.as_deref() == Some(self.name));
-        let own = own
-            .filter(|it| it.version.is_some_and(|number| numbers.contains(&number)))
-            .collect_vec();
-        let resolver = ImportResolver::new(self.context, &FileTree::DISK, "".as_ref())?;
-        let built_in = proposed
-            .and_then(Input::files)
-            .map(|files| built_in(files))
-            .unwrap_or_default();
-        let mut out = history::of_subject(&own, &all, &built_in, self.origin, &resolver)?;
-        out.may_be_first |= !unsupported.is_empty();
-        out.changes.extend(unsupported);
-        out.strategy = policy;
-        if let (Some(proposed @ Input { content: Ok(_), .. }), Some(latest)) =
-            (proposed, own.last())
-        {
-            let why = self.ask(proposed, latest, &mut out).map_err(fail)?;
-            let notice =
-                |why| format!("the registry was not asked whether it accepts the schema: {why}");
-            out.notices.extend(why.map(notice));
+        let fetched = self.fetch_with_references(&numbers)?;
+        let versions = self.select_versions(&fetched.responses, &numbers);
+        let mut history = self.read_versions(&versions, &fetched.responses, proposed)?;
+        history.strategy = registry_strategy;
+        if !fetched.unsupported.is_empty() {
+            // They are not among the versions, so there may be none to compare with.
+            history.may_be_first = true;
+            history.changes.extend(fetched.unsupported);
         }
-        Ok(out)
+
+        if let Some(proposed) = proposed
+            && proposed.content.is_ok()
+            && let Some(latest) = versions.last()
+        {
+            let verdict = self.ask_for_verdict(proposed, latest).map_err(to_error)?;
+            self.record_verdict(verdict, &mut history);
+        }
+        Ok(history)
     }
 
-    /// The numbers of all versions. There are none if the subject does not exist.
-    fn numbers(&self) -> Result<BTreeSet<u64>, RequestFailure> {
+    /// Returns a history which reports that the subject does not exist, and suggests a similar one.
+    fn history_of_unknown_subject(&self) -> History {
+        // The list only serves the suggestion, so it does not matter if it cannot be read.
+        let subjects = matching_subjects(self.server, "*").unwrap_or_default();
+        let similar = wording::nearest(self.name, subjects.iter().map(String::as_str));
+        history::of_unknown_name(self.origin, "subject", similar)
+    }
+
+    /// Fetches the numbers of all versions. There are none if the subject does not exist.
+    fn fetch_version_numbers(&self) -> Result<BTreeSet<u64>, RequestFailure> {
         let path = format!("/subjects/{}/versions", encode(self.name));
         match self.server.get::<BTreeSet<u64>>(&path) {
-            Err(RequestFailure {
-                status: Some(404),
-                code: Some(NO_SUBJECT),
-                ..
-            }) => Ok(BTreeSet::new()),
-            Ok(none) if none.is_empty() => {
+            Ok(numbers) if numbers.is_empty() => {
                 Err(self.server.unexpected(&path, "the subject has no versions"))
             }
-            answer => answer,
+            Ok(numbers) => Ok(numbers),
+            Err(RequestFailure {
+                status: Some(404),
+                code: Some(SUBJECT_NOT_FOUND),
+                ..
+            }) => Ok(BTreeSet::new()),
+            Err(failure) => Err(failure),
         }
     }
 
-    /// The strategy of the subject, or else that of the registry.
-    fn policy(&self) -> Result<Strategy, RequestFailure> {
+    /// Fetches the strategy of the subject, or else that of the registry.
+    fn fetch_strategy(&self) -> Result<Strategy, RequestFailure> {
         let path = format!("/config/{}?defaultToGlobal=true", encode(self.name));
-        let level = || match self.server.get(&path).none_if_status(&[404])? {
-            Some(Config {
-                compatibility_level: Some(level),
-            }) => Ok(level),
-            _ => Ok(self
-                .server
-                .get_shared::<Config>("/config")?
-                .compatibility_level
-                .unwrap_or_default()),
-        };
-        let level = level().map_err(|it: RequestFailure| {
-            it.with_help_if_denied("name the subject's strategy with `--strategy`")
+        let level = self.fetch_compatibility_level(&path).map_err(|failure| {
+            failure.with_help_if_denied("name the subject's strategy with `--strategy`")
         })?;
-        Strategy::from_str(
-            if level == "NONE" {
-                "ALWAYS_COMPATIBLE"
-            } else {
-                &level
-            },
-            false,
-        )
-        .map_err(|_| {
-            self.server
-                .unexpected(&path, &format!("`{level}` is not a strategy"))
+
+        // All other levels have the same names as Pulsar's strategies.
+        if level == "NONE" {
+            return Ok(Strategy::AlwaysCompatible);
+        }
+        let ignore_case = false;
+        Strategy::from_str(&level, ignore_case).map_err(|_| {
+            let why = format!("`{level}` is not a strategy");
+            self.server.unexpected(&path, &why)
         })
     }
 
-    /// Some versions, and then all that they reference. Those in other languages than Protobuf and Avro cannot be compared.
-    fn with_references(&self, numbers: &BTreeSet<u64>) -> Result<(Vec<Response>, Vec<FileChange>)> {
-        let mut open: Vec<_> = numbers
-            .iter()
-            .map(|number| (self.name.to_owned(), Some(*number)))
-            .collect();
-        let mut seen: HashSet<_> = open.iter().cloned().collect();
-        let (mut all, mut unsupported, mut size) = (Vec::new(), Vec::new(), 0);
-        while !open.is_empty() {
+    /// Fetches the name of the compatibility level from the subject's settings at `path`, or else
+    /// from those of the registry. It is empty if neither has one.
+    fn fetch_compatibility_level(&self, path: &str) -> Result<String, RequestFailure> {
+        let of_subject: Option<ConfigAnswer> = self.server.get(path).none_if_status(&[404])?;
+        if let Some(level) = of_subject.and_then(|config| config.compatibility_level) {
+            return Ok(level);
+        }
+        let of_registry: ConfigAnswer = self.server.get_shared("/config")?;
+        Ok(of_registry.compatibility_level.unwrap_or_default())
+    }
+
+    /// Fetches the versions with these numbers, and then all that they reference, directly or
+    /// indirectly. Each is fetched once, so cycles end. References that do not exist are left out.
+    ///
+    /// Fails if the schemas are too many, or too large together.
+    fn fetch_with_references(&self, numbers: &BTreeSet<u64>) -> Result<FetchedVersions> {
+        let mut queue = Vec::new();
+        for &number in numbers {
+            queue.push(SubjectVersion {
+                subject: self.name.to_owned(),
+                number: Some(number),
+            });
+        }
+        let mut seen: HashSet<SubjectVersion> = queue.iter().cloned().collect();
+
+        let mut fetched = FetchedVersions::default();
+        let mut total_size = 0;
+        while !queue.is_empty() {
             if seen.len() > MAX_SCHEMAS {
                 let message = format!("has more than {MAX_SCHEMAS} versions and references");
                 return Err(InputError::new(ErrorKind::TooLarge, self.origin, message));
             }
-            let batch: Vec<_> = open
-                .drain(..open.len().min(parallel::CONCURRENT_REQUESTS))
-                .collect();
-            let (server, own) = (self.server, self.name);
-            let answers = parallel::map_requests(batch, |it| (get(server, &it.0, it.1, own), it));
-            for (answer, (subject, version)) in answers {
-                let Some((schema, length)) =
-                    answer.map_err(|it| it.into_input_error(self.origin))?
-                else {
+
+            let batch_size = queue.len().min(parallel::CONCURRENT_REQUESTS);
+            let batch = queue.drain(..batch_size).collect();
+            for (version, answer) in fetch_batch(self.server, batch, self.name) {
+                let answer = answer.map_err(|failure| failure.into_input_error(self.origin))?;
+                let Some(answer) = answer else {
                     continue;
                 };
-                size += length as u64;
-                self.context.inputs.max_size.check(size, self.origin)?;
-                match self.response(subject, version, schema) {
+                total_size += answer.size as u64;
+                self.context
+                    .inputs
+                    .max_size
+                    .check(total_size, self.origin)?;
+
+                match self.to_response(version, answer) {
                     Ok(response) => {
-                        let references = response.references.iter();
-                        let needed =
-                            references.filter_map(|it| Some((it.subject.clone()?, it.version)));
-                        open.extend(needed.filter(|it| is_name(&it.0) && seen.insert(it.clone())));
-                        all.push(response);
+                        queue_new_references(&response, &mut seen, &mut queue);
+                        fetched.responses.push(response);
                     }
-                    Err(change) => unsupported.push(change),
+                    Err(finding) => fetched.unsupported.push(finding),
                 }
             }
         }
-        Ok((all, unsupported))
+        Ok(fetched)
     }
 
-    fn response(
+    /// Converts the answer for a version to the form that saved responses have. Returns a finding
+    /// instead if its language is neither Protobuf nor Avro.
+    fn to_response(
         &self,
-        subject: String,
-        number: Option<u64>,
-        schema: Schema,
+        version: SubjectVersion,
+        answer: VersionAnswer,
     ) -> Result<Response, FileChange> {
-        let text = schema.text.into_bytes();
+        let SubjectVersion { subject, number } = version;
+        let text = answer.text.into_bytes();
         let version = Arc::new(Version {
             origin: self.origin.clone(),
             number,
         });
-        let stored = in_language(schema.language.as_deref(), text.clone(), &subject, version)
-            .map_err(|why| {
-                not_compared::change(&subject, self.server.quote(&why), "accept this")
-            })?;
-        // A reference without a context is in that of its parent.
-        let context = subject
-            .strip_prefix(":.")
-            .and_then(|rest| rest.split_once(':'))
-            .map(|(context, _)| context);
-        let mut references = schema.references.unwrap_or_default();
-        let names = references.iter_mut().filter_map(|it| it.subject.as_mut());
-        for name in names.filter(|it| !it.starts_with(":.")) {
-            *name = context.map_or_else(|| name.clone(), |context| format!(":.{context}:{name}"));
-        }
+
+        let language = answer.language.as_deref();
+        let schema = match parse_confluent_text(language, text.clone(), &subject, version) {
+            Ok(schema) => schema,
+            Err(why) => {
+                let message = self.server.quote(&why);
+                return Err(not_compared::change(&subject, message, "accept this"));
+            }
+        };
+
+        let mut references = answer.references.unwrap_or_default();
+        inherit_context(&mut references, &subject);
         Ok(Response {
             version: number,
-            deleted: false,
+            is_deleted: false,
             text,
-            stored,
+            schema,
             subject: Some(subject),
             references,
         })
     }
 
-    /// Asks whether the registry accepts a schema, and adds its refusal to the history. Returns why it cannot be asked: only the latest version shows
-    /// which subjects the imports stand for.
-    fn ask(
+    /// Returns the responses that are versions of this subject with these numbers. The others were
+    /// only fetched as references.
+    fn select_versions<'r>(
+        &self,
+        responses: &'r [Response],
+        numbers: &BTreeSet<u64>,
+    ) -> Vec<&'r Response> {
+        let mut versions = Vec::new();
+        for response in responses {
+            if response.subject.as_deref() == Some(self.name)
+                && let Some(number) = response.version
+                && numbers.contains(&number)
+            {
+                versions.push(response);
+            }
+        }
+        versions
+    }
+
+    /// Reads the schemas of `versions`, whose references are among the `responses`. The imports
+    /// that the registry has built in are taken from the `proposed` schema.
+    fn read_versions(
+        &self,
+        versions: &[&Response],
+        responses: &[Response],
+        proposed: Option<&Input>,
+    ) -> Result<History> {
+        let resolver = ImportResolver::new(self.context, &FileTree::DISK, "".as_ref())?;
+        let built_in = proposed.map(built_in_files).unwrap_or_default();
+        history::of_subject(versions, responses, &built_in, self.origin, &resolver)
+    }
+
+    /// Asks the registry whether it would accept the `proposed` schema.
+    ///
+    /// The question must say which subjects the imports stand for, and only the `latest` version
+    /// shows that. So the registry is not asked if the imports have changed.
+    fn ask_for_verdict(
         &self,
         proposed: &Input,
         latest: &Response,
-        out: &mut History,
-    ) -> Result<Option<&str>, RequestFailure> {
-        let Some((schema_type, text, imports)) = upload(proposed) else {
-            return Ok(Some("it needs one `.proto` or `.avsc` file"));
+    ) -> Result<RegistryVerdict, RequestFailure> {
+        let Some(upload) = SchemaUpload::from_input(proposed) else {
+            let why = "it needs one `.proto` or `.avsc` file";
+            return Ok(RegistryVerdict::NotAsked { why });
         };
-        let referenced: BTreeSet<&str> = latest.references.iter().map(|it| &*it.name).collect();
-        let needed = imports
-            .iter()
-            .map(String::as_str)
-            .filter(|it| !is_built_in(it) || referenced.contains(it));
-        if needed.collect::<BTreeSet<_>>() != referenced {
-            return Ok(Some(
-                "its imports differ from the references of the latest version",
-            ));
+        if !upload.needs_exactly(&latest.references) {
+            let why = "its imports differ from the references of the latest version";
+            return Ok(RegistryVerdict::NotAsked { why });
         }
-        let (schema, references) = (String::from_utf8_lossy(&text), &latest.references);
-        let question =
-            json!({ "schemaType": schema_type, "schema": schema, "references": references });
-        let post = |latest: &str| {
-            let path = format!(
-                "/compatibility/subjects/{}/versions{latest}?verbose=true",
-                encode(self.name)
-            );
-            self.server.post::<Answer>(&path, &question)
-        };
-        // Apicurio only has the second path.
-        let reasons = match post("")
-            .none_if_status(&[404, 405])
-            .transpose()
-            .unwrap_or_else(|| post("/latest"))
-        {
-            Ok(Answer {
-                is_compatible: true,
-                ..
-            }) => return Ok(None),
-            Ok(Answer { messages, .. }) => {
-                self.server.quote(&messages.unwrap_or_default().join("; "))
+
+        let question = json!({
+            "schemaType": upload.language,
+            "schema": String::from_utf8_lossy(&upload.text),
+            "references": latest.references,
+        });
+        match self.post_compatibility(&question) {
+            Ok(answer) if answer.is_compatible => Ok(RegistryVerdict::Accepted),
+            Ok(answer) => {
+                let messages = answer.messages.unwrap_or_default();
+                let reasons = self.server.quote(&messages.join("; "));
+                Ok(RegistryVerdict::Refused { reasons })
             }
-            Err(RequestFailure {
-                status: Some(403), ..
-            }) => return Ok(Some("the credentials do not allow that")),
-            Err(RequestFailure {
-                status: Some(422),
-                why,
-                ..
-            }) if references.is_empty() => why,
-            Err(RequestFailure {
-                status: Some(422), ..
-            }) => {
-                return Ok(Some("it cannot parse it with the old references"));
+            Err(failure) => match failure.status {
+                Some(403) => Ok(RegistryVerdict::NotAsked {
+                    why: "the credentials do not allow that",
+                }),
+                // The registry cannot parse the schema. If it has references, the reason may only
+                // be that it needs newer versions of them.
+                Some(422) if latest.references.is_empty() => Ok(RegistryVerdict::Refused {
+                    reasons: failure.why,
+                }),
+                Some(422) => Ok(RegistryVerdict::NotAsked {
+                    why: "it cannot parse it with the old references",
+                }),
+                _ => Err(failure),
+            },
+        }
+    }
+
+    /// Sends a compatibility request for this subject, which changes nothing in the registry.
+    fn post_compatibility(
+        &self,
+        question: &serde_json::Value,
+    ) -> Result<CompatibilityAnswer, RequestFailure> {
+        let versions = format!("/compatibility/subjects/{}/versions", encode(self.name));
+
+        let path = format!("{versions}?verbose=true");
+        let answer = self.server.post(&path, question);
+        if let Some(answer) = answer.none_if_status(&[404, 405])? {
+            return Ok(answer);
+        }
+
+        // Apicurio only has this path.
+        let path = format!("{versions}/latest?verbose=true");
+        self.server.post(&path, question)
+    }
+
+    /// Adds a refusal to the history, or a notice if the registry was not asked.
+    fn record_verdict(&self, verdict: RegistryVerdict, history: &mut History) {
+        match verdict {
+            RegistryVerdict::Accepted => {}
+            RegistryVerdict::Refused { reasons } => {
+                history.refusal = Some(registry_rejects::subject_refusal(self.name, &reasons));
             }
-            Err(failure) => return Err(failure),
-        };
-        out.refusal = Some(registry_rejects::subject_refusal(self.name, &reasons));
-        Ok(None)
+            RegistryVerdict::NotAsked { why } => history.notices.push(format!(
+                "the registry was not asked whether it accepts the schema: {why}"
+            )),
+        }
     }
 }
 
-/// A schema and the size of the answer. `None` if it is a reference that does not exist.
-type Fetched = Option<(Schema, usize)>;
-
-/// Fetches a version of a subject, or the latest one.
-fn get(
+/// Lists the subjects that match a pattern.
+pub(super) fn matching_subjects(
     server: &Server,
-    subject: &str,
-    version: Option<u64>,
-    own: &str,
-) -> Result<Fetched, RequestFailure> {
-    let version = version.map_or_else(|| "latest".to_owned(), |number| number.to_string());
-    let path = format!("/subjects/{}/versions/{version}", encode(subject));
-    let json: Option<Box<RawValue>> = if subject == own {
-        Some(server.get(&path)?)
-    } else {
-        server.get_shared(&path).none_if_status(&[404])?
-    };
-    json.map(|json| {
-        Ok((
-            server.parse(&path, json.get().as_bytes())?,
-            json.get().len(),
-        ))
-    })
-    .transpose()
-}
-
-/// The subjects that match a pattern.
-pub(super) fn subjects(server: &Server, pattern: &str) -> Result<BTreeSet<String>, RequestFailure> {
-    let mut all = BTreeSet::new();
+    pattern: &str,
+) -> Result<BTreeSet<String>, RequestFailure> {
+    let mut subjects = BTreeSet::new();
     for _ in 0..MAX_PAGES {
-        let known = all.len();
-        all.extend(server.get::<Vec<String>>(&format!("/subjects?offset={known}&limit=1000"))?);
-        // Some registries have shorter pages, and some ignore the offset.
-        if all.len() == known {
-            all.retain(|name| is_name(name) && wording::matches(pattern, name));
-            return Ok(all);
+        let offset = subjects.len();
+        let path = format!("/subjects?offset={offset}&limit={PAGE_SIZE}");
+        let page: Vec<String> = server.get(&path)?;
+        subjects.extend(page);
+
+        // Some registries have shorter pages, and some ignore the offset. So the list only ends
+        // with a page that adds nothing.
+        if subjects.len() == offset {
+            subjects.retain(|name| is_name(name) && wording::matches(pattern, name));
+            return Ok(subjects);
         }
     }
     Err(server.unexpected("/subjects", "the list does not end"))
 }
 
-fn is_built_in(import: &str) -> bool {
-    BUILT_IN.iter().any(|start| import.starts_with(start))
+/// Fetches versions in parallel, and returns each with the result of [`fetch_version`].
+fn fetch_batch(
+    server: &Server,
+    batch: Vec<SubjectVersion>,
+    checked_subject: &str,
+) -> Vec<(
+    SubjectVersion,
+    Result<Option<VersionAnswer>, RequestFailure>,
+)> {
+    parallel::map_requests(batch, |version| {
+        let answer = fetch_version(server, &version, checked_subject);
+        (version, answer)
+    })
 }
 
-/// The proposed schema's copies of built-in files, by import path. They serve the registered versions, too.
-fn built_in(files: &FileSet) -> Vec<(String, Vec<u8>)> {
-    let imports = files
-        .pool()
-        .files
-        .iter()
-        .flat_map(|file| &file.imports)
-        .filter(|it| is_built_in(&it.written));
-    imports
-        .filter_map(|it| Some((it.written.to_string(), files.text(&it.path)?.into_owned())))
-        .collect()
-}
-
-/// What a client would upload: the type, the text, and the names of the files or Avro types that it needs.
-fn upload(proposed: &Input) -> Option<(&'static str, Vec<u8>, Vec<String>)> {
-    if let Some(schema) = proposed.stored() {
-        let text = *schema.avro_texts().first()?;
-        return Some(("AVRO", text.to_vec(), AvroNames::parse(text)?.missing));
-    }
-    let files = proposed.files()?;
-    let [top] = files.top_files()[..] else {
-        return None;
+/// Fetches one version. Those of the `checked_subject` must exist. Those of other subjects are
+/// references, and `None` if they do not exist.
+fn fetch_version(
+    server: &Server,
+    version: &SubjectVersion,
+    checked_subject: &str,
+) -> Result<Option<VersionAnswer>, RequestFailure> {
+    let subject = encode(&version.subject);
+    let path = match version.number {
+        Some(number) => format!("/subjects/{subject}/versions/{number}"),
+        None => format!("/subjects/{subject}/versions/latest"),
     };
-    let file = &files.pool()[top];
-    let imports = file
-        .imports
+
+    let json: Box<RawValue> = if version.subject == checked_subject {
+        server.get(&path)?
+    } else {
+        // Many subjects may have the same reference, which is only fetched once.
+        match server.get_shared(&path).none_if_status(&[404])? {
+            Some(json) => json,
+            None => return Ok(None),
+        }
+    };
+
+    let mut answer: VersionAnswer = server.parse(&path, json.get().as_bytes())?;
+    answer.size = json.get().len();
+    Ok(Some(answer))
+}
+
+/// Adds the versions that a response references to the `queue`, unless they were `seen` before or
+/// have no name that can be part of a URL.
+fn queue_new_references(
+    response: &Response,
+    seen: &mut HashSet<SubjectVersion>,
+    queue: &mut Vec<SubjectVersion>,
+) {
+    for reference in &response.references {
+        let Some(subject) = &reference.subject else {
+            continue;
+        };
+        let version = SubjectVersion {
+            subject: subject.clone(),
+            number: reference.version,
+        };
+        if is_name(subject) && seen.insert(version.clone()) {
+            queue.push(version);
+        }
+    }
+}
+
+/// Puts references without a context into the context of their `parent` subject, as the registry
+/// does. For the parent `:.shop:orders`, a reference to `money` means `:.shop:money`.
+fn inherit_context(references: &mut [Reference], parent: &str) {
+    let Some(qualified) = parent.strip_prefix(":.") else {
+        return;
+    };
+    let Some((context, _name)) = qualified.split_once(':') else {
+        return;
+    };
+
+    for reference in references {
+        if let Some(subject) = &mut reference.subject
+            && !subject.starts_with(":.")
+        {
+            *subject = format!(":.{context}:{subject}");
+        }
+    }
+}
+
+/// Returns the proposed schema's copies of the files that the registry has built in. The registry
+/// does not list these as references, so the copies serve the registered versions, too.
+fn built_in_files(proposed: &Input) -> Vec<BuiltInFile> {
+    let Some(files) = proposed.files() else {
+        return Vec::new();
+    };
+
+    let mut built_in = Vec::new();
+    for import in files.pool().files.iter().flat_map(|file| &file.imports) {
+        if is_built_in(&import.written)
+            && let Some(text) = files.text(&import.path)
+        {
+            built_in.push(BuiltInFile {
+                import: import.written.to_string(),
+                text: text.into_owned(),
+            });
+        }
+    }
+    built_in
+}
+
+fn is_built_in(import: &str) -> bool {
+    BUILT_IN_PREFIXES
         .iter()
-        .map(|it| it.written.to_string())
-        .collect();
-    Some(("PROTOBUF", files.text(&file.name)?.into_owned(), imports))
+        .any(|prefix| import.starts_with(prefix))
+}
+
+/// What a client would upload to register a schema.
+struct SchemaUpload {
+    /// The `schemaType`.
+    language: &'static str,
+    text: Vec<u8>,
+    /// The files that it imports, or the Avro types that it uses without defining them.
+    imports: Vec<String>,
+}
+
+impl SchemaUpload {
+    /// Returns the upload for a proposed schema, or `None` unless that is one `.proto` or `.avsc`
+    /// file with its imports.
+    fn from_input(proposed: &Input) -> Option<Self> {
+        if let Some(schema) = proposed.stored() {
+            let text = *schema.avro_texts().first()?;
+            return Some(Self {
+                language: "AVRO",
+                text: text.to_vec(),
+                imports: AvroNames::parse(text)?.missing,
+            });
+        }
+
+        let files = proposed.files()?;
+        let [only_file] = files.top_files()[..] else {
+            return None;
+        };
+        let file = &files.pool()[only_file];
+        let imports = file.imports.iter().map(|import| import.written.to_string());
+        Some(Self {
+            language: "PROTOBUF",
+            text: files.text(&file.name)?.into_owned(),
+            imports: imports.collect(),
+        })
+    }
+
+    /// Whether there is a reference for each import, and an import for each reference. Imports that
+    /// the registry has built in may have a reference, but need none.
+    fn needs_exactly(&self, references: &[Reference]) -> bool {
+        let referenced: BTreeSet<&str> = references
+            .iter()
+            .map(|reference| reference.name.as_str())
+            .collect();
+        let needed: BTreeSet<&str> = self
+            .imports
+            .iter()
+            .map(String::as_str)
+            .filter(|import| !is_built_in(import) || referenced.contains(import))
+            .collect();
+        needed == referenced
+    }
 }

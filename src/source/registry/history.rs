@@ -1,12 +1,16 @@
-//! Turns registry responses into a history: leaves out deleted versions, and follows references to other subjects.
+//! Turns registry responses into a history.
+//!
+//! Not every response is a version of the schema. Some were deleted, and others are only there
+//! because a version references them, as a registry's way to import a file.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+use std::fmt::Display;
 use std::sync::Arc;
 
 use itertools::Itertools;
 use serde_json::value::RawValue;
 
-use super::response::{Reference, Response, parse_list, parse_versions};
+use super::response::{Reference, Response, ResponseSchema, parse_list, parse_versions};
 use crate::model::{ErrorKind, FileChange, InputError, Origin, Result, Version};
 use crate::protobuf::descriptor::decode::{MAX_DECLARED, TOO_MANY};
 use crate::protobuf::rules::not_compared;
@@ -16,335 +20,433 @@ use crate::source::imports::{self, ImportResolver, InputSources, is_import_path}
 use crate::source::input::{Content, History, Input};
 use crate::wording;
 
-/// Responses by their subject and version. Without a version, it is the latest one.
-type ByVersion<'r> = HashMap<(Option<&'r str>, Option<u64>), &'r Response>;
+/// A copy of a file that a registry has built in, and so does not list as a reference.
+pub(super) struct BuiltInFile {
+    /// The path with which it is imported.
+    pub(super) import: String,
+    pub(super) text: Vec<u8>,
+}
 
-/// Responses by import path.
-type Files<'r> = BTreeMap<String, &'r Response>;
-
-/// Reads the versions in a response, oldest first. `resolver` finds the imports that the response does not contain.
+/// Reads the versions in a file with saved responses, oldest first.
+///
+/// `new_resolver` is only called if the schemas can have imports. Its resolver finds those that the
+/// responses do not contain.
 pub fn read<'r>(
     json: &[u8],
     file: &Version,
-    resolver: impl Fn() -> Result<ImportResolver<'r>>,
+    new_resolver: impl Fn() -> Result<ImportResolver<'r>>,
 ) -> Result<History> {
-    let (text, origin) = (envelope::to_utf8(json), &file.origin);
+    let origin = &file.origin;
+    let text = envelope::to_utf8(json);
     let mut responses = parse_versions(&text, file)
         .map_err(|why| invalid(origin, format!("cannot read this registry response: {why}")))?;
+    // Responses without a number come last, in their order in the file.
     responses.sort_by_key(|response| response.version.unwrap_or(u64::MAX));
-    // Deleted versions may lack their type.
-    let has = |is_source: bool| {
-        responses
-            .iter()
-            .any(|it| it.stored.is_none() == is_source && !it.deleted)
-    };
-    if has(true) && has(false) {
-        return Err(invalid(
-            origin,
-            "contains both Protobuf sources and schemas of other types",
-        ));
+
+    let has_sources = are_protobuf_sources(&responses, origin)?;
+    let has_references = responses
+        .iter()
+        .any(|response| !response.references.is_empty());
+    if has_sources || has_references {
+        let mut history = History::default();
+        let versions = select_versions(&responses, origin, &mut history)?;
+        let resolver = new_resolver()?;
+        history.append(of_subject(&versions, &responses, &[], origin, &resolver)?);
+        return Ok(history);
     }
-    if has(true)
-        || responses
-            .iter()
-            .any(|response| !response.references.is_empty())
-    {
-        let mut out = History::default();
-        let own = own(&responses, origin, &mut out)?;
-        out.append(of_subject(&own, &responses, &[], origin, &resolver()?)?);
-        return Ok(out);
+
+    ensure_one_history(&responses.iter().collect_vec(), origin)?;
+    let is_empty = responses.is_empty();
+    let mut history = of_stored_schemas(responses, origin);
+    if is_empty {
+        let notice = format!("`{origin}` contains no versions; check the name of the topic");
+        history.notices.push(notice);
     }
-    refuse_mixed(&responses.iter().collect::<Vec<_>>(), origin)?;
-    let notice = responses
-        .is_empty()
-        .then(|| format!("`{origin}` contains no versions; check the name of the topic"));
-    Ok(History {
-        notices: notice.into_iter().collect(),
-        ..without_references(responses, origin)
-    })
+    Ok(history)
 }
 
-/// Reads the versions that a running broker lists for a topic.
+/// Reads the versions that a running broker lists for a topic. The error says why a broker would
+/// not give this answer.
 pub(super) fn of_topic(versions: &[Box<RawValue>], topic: &Version) -> Result<History, String> {
-    let mut responses = parse_list(versions.iter().map(|it| &**it).collect(), topic)?;
-    if responses
+    let items: Vec<&RawValue> = versions.iter().map(|json| &**json).collect();
+    let mut responses = parse_list(&items, topic)?;
+
+    // Only a response without a `type` has a text: it is taken for one of Confluent's.
+    let is_incomplete = responses
         .iter()
-        .any(|it| it.version.is_none() || !it.text.is_empty())
-    {
+        .any(|response| response.version.is_none() || !response.text.is_empty());
+    if is_incomplete {
         return Err("a schema lacks its type or version".to_owned());
     }
+
     responses.sort_by_key(|response| response.version);
-    Ok(without_references(responses, &topic.origin))
+    Ok(of_stored_schemas(responses, &topic.origin))
 }
 
-/// The history of a name that a live registry does not know. `what` says whether it is a topic or a subject.
-pub(super) fn unknown(origin: &Origin, what: &str, similar: Option<String>) -> History {
-    let correct = similar.map_or("check the name; or if".into(), |it| {
-        format!("did you mean `{}`? Or if", wording::cut(&it))
-    });
-    let help = format!("{correct} it is yet to be created, accept this");
-    let message = format!("the {what} `{origin}` does not exist");
-    let change = not_compared::change(origin.to_string(), message, help);
+/// Reads the `versions` of a subject, each with all that it references.
+///
+/// An import is looked for among all `responses` first, then among the `built_in` files, and last
+/// with the `resolver`. A reference that no response contains becomes a finding. This only fails if
+/// the versions are too large together, for which a shared reference counts once for each version.
+pub(super) fn of_subject(
+    versions: &[&Response],
+    responses: &[Response],
+    built_in: &[BuiltInFile],
+    origin: &Origin,
+    resolver: &ImportResolver<'_>,
+) -> Result<History> {
+    let index = ResponseIndex::new(responses);
+    let mut history = History::default();
+    let mut total_size = 0;
+    let mut total_declarations = 0;
+    for response in versions {
+        let files = index.files_of(response);
+        total_size += files.size();
+        resolver.context.inputs.max_size.check(total_size, origin)?;
+
+        let version = Arc::new(Version {
+            origin: origin.clone(),
+            number: response.version,
+        });
+        let missing = index.missing_references(&files);
+        let content = files.read(built_in, &version, resolver);
+
+        // An Avro schema cannot even be read without its references, so it has no place in the
+        // history.
+        if content.is_err() && !missing.is_empty() {
+            for reference in missing {
+                history.changes.push(report_missing(reference, &version));
+            }
+            history.may_be_first = true;
+            continue;
+        }
+        for reference in missing {
+            let mut finding = report_missing(reference, &version);
+            finding.existing = Some(Arc::clone(&version));
+            history.changes.push(finding);
+        }
+
+        let input = Input::new(version, content);
+        if let Some(files) = input.files() {
+            total_declarations += files.pool().declaration_count();
+        }
+        if total_declarations > MAX_DECLARED {
+            let message = format!("its versions and their references declare {TOO_MANY}");
+            return Err(InputError::new(ErrorKind::TooLarge, origin, message));
+        }
+        history.versions.push(input);
+    }
+    Ok(history)
+}
+
+/// Returns the history of a name that a live registry does not know. It has no versions, but a
+/// finding, so that a misspelled name never passes.
+///
+/// `noun` is "topic" or "subject", and `similar` is a name that the user may have meant.
+pub(super) fn of_unknown_name(origin: &Origin, noun: &str, similar: Option<&str>) -> History {
+    let message = format!("the {noun} `{origin}` does not exist");
+    let help = match similar {
+        Some(similar) => format!(
+            "did you mean `{}`? Or if it is yet to be created, accept this",
+            wording::cut(similar)
+        ),
+        None => "check the name; or if it is yet to be created, accept this".to_owned(),
+    };
     History {
-        changes: vec![change],
+        changes: vec![not_compared::change(origin.to_string(), message, help)],
         may_be_first: true,
         ..History::default()
     }
 }
 
-fn without_references(responses: Vec<Response>, origin: &Origin) -> History {
-    let mut out = History::default();
-    for Response {
-        version,
-        deleted,
-        subject,
-        stored,
-        ..
-    } in responses
-    {
-        if deleted {
+/// Returns the history of sorted responses whose schemas are complete without any other file.
+fn of_stored_schemas(responses: Vec<Response>, origin: &Origin) -> History {
+    let mut history = History::default();
+    for response in responses {
+        if response.is_deleted {
             // In Pulsar, which has no subjects, a deleted version deletes all versions before it.
-            out.append(History {
-                restarts: subject.is_none(),
-                ..History::default()
-            });
-            out.skip(with_version(origin, version), "deleted");
-        } else if let Some(schema) = stored {
-            out.versions.push(Input::new(
-                Arc::clone(&schema.version),
-                Ok(Content::Stored(schema)),
-            ));
+            if response.subject.is_none() {
+                history.append(History {
+                    restarts: true,
+                    ..History::default()
+                });
+            }
+            history.skip(with_version(origin, response.version), "deleted");
+        } else if let ResponseSchema::Stored(schema) = response.schema {
+            let version = Arc::clone(&schema.version);
+            let input = Input::new(version, Ok(Content::Stored(schema)));
+            history.versions.push(input);
         }
     }
-    out
+    history
 }
 
-/// Reads the `own` versions of a subject. Imports are found in all `responses` first, and then among the `built_in` texts.
-pub(super) fn of_subject(
-    own: &[&Response],
-    responses: &[Response],
-    built_in: &[(String, Vec<u8>)],
-    origin: &Origin,
-    resolver: &ImportResolver<'_>,
-) -> Result<History> {
-    let mut out = History::default();
-    // Of several with the same key, the last one stays.
-    let versions = responses
-        .iter()
-        .flat_map(|it| [(None, it), (it.version, it)]);
-    let by_version: ByVersion<'_> = versions
-        .map(|(number, it)| ((it.subject.as_deref(), number), it))
-        .collect();
-
-    let (mut size, mut declared) = (0, 0);
-    for response in own {
-        let subject = response
-            .subject
-            .as_deref()
-            .filter(|subject| is_import_path(subject));
-        let extension = if response.stored.is_none() {
-            "proto"
-        } else {
-            "avsc"
-        };
-        let name = format!("{}.{extension}", subject.unwrap_or("schema"));
-        let files = with_references(&name, response, &by_version);
-        // The limits count a shared reference once for each version.
-        size += files
-            .values()
-            .map(|file| file.text.len() as u64)
-            .sum::<u64>();
-        resolver.context.inputs.max_size.check(size, origin)?;
-        let version = Arc::new(Version {
-            origin: origin.clone(),
-            number: response.version,
-        });
-        let references = files.values().flat_map(|file| &file.references);
-        let missing =
-            references.filter(|it| !by_version.contains_key(&(it.subject.as_deref(), it.version)));
-        let missing: Vec<_> = missing
-            .filter(|it| syntax::bundled(&it.name).is_none())
-            .collect();
-        let content = read_version(name, files, built_in, &version, resolver);
-        // An Avro schema cannot even be read without its references, so it has no place in the history.
-        let is_left_out = content.is_err() && !missing.is_empty();
-        let existing = (!is_left_out).then(|| Arc::clone(&version));
-        let change = |it| FileChange {
-            existing: existing.clone(),
-            ..missing_reference(it, &version)
-        };
-        out.changes.extend(missing.into_iter().map(change));
-        if is_left_out {
-            out.may_be_first = true;
-            continue;
+/// Whether the responses are Protobuf sources. Fails if only some of them are. Deleted versions do
+/// not count, because they may lack their type.
+fn are_protobuf_sources(responses: &[Response], origin: &Origin) -> Result<bool> {
+    let mut has_sources = false;
+    let mut has_other_types = false;
+    for response in responses.iter().filter(|response| !response.is_deleted) {
+        match response.schema {
+            ResponseSchema::ProtobufSource => has_sources = true,
+            ResponseSchema::Stored(_) => has_other_types = true,
         }
-        let input = Input::new(version, content);
-        declared += input
-            .files()
-            .map_or(0, |files| files.pool().declaration_count());
-        if declared > MAX_DECLARED {
-            let message = format!("its versions and their references declare {TOO_MANY}");
-            return Err(InputError::new(ErrorKind::TooLarge, origin, message));
-        }
-        out.versions.push(input);
     }
-    Ok(out)
+
+    if has_sources && has_other_types {
+        let message = "contains both Protobuf sources and schemas of other types";
+        return Err(invalid(origin, message));
+    }
+    Ok(has_sources)
 }
 
-/// The responses that are neither deleted nor referenced by another subject.
-fn own<'r>(
+/// Returns the responses that are versions of the schema: those that are neither deleted nor of a
+/// subject that another one references. The others are logged in `history` as skipped.
+///
+/// Fails unless exactly one subject remains.
+fn select_versions<'r>(
     responses: &'r [Response],
     origin: &Origin,
-    out: &mut History,
+    history: &mut History,
 ) -> Result<Vec<&'r Response>> {
-    let mut referenced = HashSet::new();
+    let mut referenced_subjects = HashSet::new();
     for response in responses {
-        let subjects = response
-            .references
-            .iter()
-            .map(|reference| &reference.subject);
-        referenced
-            .extend(subjects.filter(|subject| subject.is_some() && **subject != response.subject));
-    }
-    let (others, mut own): (Vec<_>, Vec<_>) = responses
-        .iter()
-        .partition(|it| referenced.contains(&it.subject));
-    if own.is_empty() {
-        return Err(invalid(
-            origin,
-            "its subjects reference each other in a cycle",
-        ));
-    }
-    refuse_mixed(&own, origin)?;
-    for response in others {
-        let subject = wording::cut(response.subject.as_deref().unwrap_or_default());
-        out.skip(
-            with_version(format!("{origin}#{subject}"), response.version),
-            "only a reference",
-        );
-    }
-    for response in own.extract_if(.., |response| response.deleted) {
-        out.skip(with_version(origin, response.version), "deleted");
-    }
-    Ok(own)
-}
-
-/// Reads the schema with a name. `files` contains it and everything that it references.
-fn read_version(
-    name: String,
-    files: Files<'_>,
-    built_in: &[(String, Vec<u8>)],
-    version: &Arc<Version>,
-    resolver: &ImportResolver<'_>,
-) -> Result<Content, Vec<InputError>> {
-    let origin = |name: &str| version.origin.with_suffix(&format!("#{name}"));
-    let own = files[&name];
-    if own.stored.is_some() {
-        let all = [(&name, &own)]
-            .into_iter()
-            .chain(files.iter().filter(|(other, _)| **other != name));
-        let all = all
-            .map(|(name, file)| AvroFile::new(origin(name), file.text.clone()))
-            .collect();
-        return Ok(Content::Stored(StoredSchema::from_avro_files(
-            Arc::clone(version),
-            all,
-        )?));
-    }
-    let texts = built_in.iter().cloned().chain(
-        files
-            .into_iter()
-            .map(|(name, file)| (name, file.text.clone())),
-    );
-    let texts = texts.map(|(name, text)| (name.clone(), SourceText::embedded(origin(&name), text)));
-    imports::load(
-        InputSources::Text {
-            name,
-            place: None,
-            texts: texts.collect(),
-        },
-        resolver,
-        &version.origin,
-    )
-    .map(Content::Files)
-}
-
-/// A source, and all sources that it references, directly or indirectly, by import path.
-fn with_references<'r>(
-    name: &str,
-    response: &'r Response,
-    by_version: &ByVersion<'r>,
-) -> Files<'r> {
-    let (mut files, mut open) = (Files::new(), vec![(name, response)]);
-    let found = |it: &'r Reference| {
-        Some((
-            &*it.name,
-            *by_version.get(&(it.subject.as_deref(), it.version))?,
-        ))
-    };
-    while let Some((name, response)) = open.pop() {
-        if !files.contains_key(name) {
-            files.insert(name.to_owned(), response);
-            open.extend(response.references.iter().filter_map(found));
+        for reference in &response.references {
+            if reference.subject.is_some() && reference.subject != response.subject {
+                referenced_subjects.insert(&reference.subject);
+            }
         }
     }
-    files
+
+    let (references, mut versions): (Vec<_>, Vec<_>) = responses
+        .iter()
+        .partition(|response| referenced_subjects.contains(&response.subject));
+    if versions.is_empty() {
+        let message = "its subjects reference each other in a cycle";
+        return Err(invalid(origin, message));
+    }
+    ensure_one_history(&versions, origin)?;
+
+    for response in references {
+        let subject = wording::cut(response.subject.as_deref().unwrap_or_default());
+        let name = with_version(format!("{origin}#{subject}"), response.version);
+        history.skip(name, "only a reference");
+    }
+    for response in versions.extract_if(.., |response| response.is_deleted) {
+        history.skip(with_version(origin, response.version), "deleted");
+    }
+    Ok(versions)
 }
 
-/// Fails unless the sorted responses are different versions of one subject.
-fn refuse_mixed(responses: &[&Response], origin: &Origin) -> Result<()> {
+/// Fails unless the responses are different versions of one subject.
+fn ensure_one_history(responses: &[&Response], origin: &Origin) -> Result<()> {
     let subjects: BTreeSet<&str> = responses
         .iter()
         .filter_map(|response| response.subject.as_deref())
         .collect();
     if subjects.len() > 1 {
-        let message = format!(
-            "contains several subjects: {}",
-            wording::list(subjects.into_iter())
-        );
-        return Err(
-            invalid(origin, message).help("pass one subject, and the subjects that it references")
-        );
+        let message = format!("contains several subjects: {}", wording::list(subjects));
+        let help = "pass one subject, and the subjects that it references";
+        return Err(invalid(origin, message).help(help));
     }
-    let repeated = responses
-        .iter()
-        .filter_map(|response| response.version)
-        .duplicates()
-        .next();
-    repeated.map_or(Ok(()), |it| {
-        Err(invalid(
-            origin,
-            format!("contains version {it} more than once"),
-        ))
-    })
+
+    let numbers = responses.iter().filter_map(|response| response.version);
+    if let Some(number) = numbers.duplicates().next() {
+        let message = format!("contains version {number} more than once");
+        return Err(invalid(origin, message));
+    }
+    Ok(())
 }
 
-/// No response contains a reference. A file with the same name is no substitute, because it may have changed since.
-fn missing_reference(reference: &Reference, version: &Version) -> FileChange {
-    let subject = format!(
-        "`{}`",
-        wording::cut(reference.subject.as_deref().unwrap_or(&reference.name))
-    );
-    let (name, subject) = (
-        wording::cut(&reference.name),
-        with_version(subject, reference.version),
-    );
+/// Finds the response that a reference means.
+struct ResponseIndex<'r> {
+    responses: HashMap<ResponseKey<'r>, &'r Response>,
+}
+
+/// What a reference says about the response that it means.
+#[derive(PartialEq, Eq, Hash)]
+struct ResponseKey<'r> {
+    subject: Option<&'r str>,
+    /// `None` means the latest version.
+    version: Option<u64>,
+}
+
+impl<'r> ResponseIndex<'r> {
+    /// Indexes responses. The last one of a subject counts as its latest version. If a version is
+    /// repeated, the last one counts, too.
+    fn new(all: &'r [Response]) -> Self {
+        let mut responses = HashMap::new();
+        for response in all {
+            let subject = response.subject.as_deref();
+            for version in [None, response.version] {
+                responses.insert(ResponseKey { subject, version }, response);
+            }
+        }
+        Self { responses }
+    }
+
+    fn get(&self, reference: &'r Reference) -> Option<&'r Response> {
+        let key = ResponseKey {
+            subject: reference.subject.as_deref(),
+            version: reference.version,
+        };
+        self.responses.get(&key).copied()
+    }
+
+    /// Collects a version and all responses that it references, directly or indirectly. If several
+    /// are imported with the same path, the one that is reached first counts.
+    fn files_of(&self, version: &'r Response) -> VersionFiles<'r> {
+        let main_name = file_name_of(version);
+
+        let mut by_name = BTreeMap::new();
+        let mut pending = vec![(main_name.as_str(), version)];
+        while let Some((name, response)) = pending.pop() {
+            if by_name.contains_key(name) {
+                continue;
+            }
+            by_name.insert(name.to_owned(), response);
+            for reference in &response.references {
+                if let Some(referenced) = self.get(reference) {
+                    pending.push((&reference.name, referenced));
+                }
+            }
+        }
+
+        VersionFiles {
+            main_name,
+            main: version,
+            by_name,
+        }
+    }
+
+    /// Returns the references of these files for which there is neither a response nor a file that
+    /// is built into this program.
+    fn missing_references(&self, files: &VersionFiles<'r>) -> Vec<&'r Reference> {
+        files
+            .by_name
+            .values()
+            .flat_map(|response| &response.references)
+            .filter(|reference| self.get(reference).is_none())
+            .filter(|reference| syntax::bundled(&reference.name).is_none())
+            .collect()
+    }
+}
+
+/// One version of a subject and all that it references, as if they were files.
+struct VersionFiles<'r> {
+    /// The file name that stands for the version itself.
+    main_name: String,
+    main: &'r Response,
+    /// All files, including the main one. A reference is named by its import path.
+    by_name: BTreeMap<String, &'r Response>,
+}
+
+impl VersionFiles<'_> {
+    /// Returns the size of all texts in bytes.
+    fn size(&self) -> u64 {
+        let files = self.by_name.values();
+        files.map(|file| file.text.len() as u64).sum()
+    }
+
+    /// Parses the files as one Protobuf or Avro schema.
+    fn read(
+        self,
+        built_in: &[BuiltInFile],
+        version: &Arc<Version>,
+        resolver: &ImportResolver<'_>,
+    ) -> Result<Content, Vec<InputError>> {
+        match self.main.schema {
+            ResponseSchema::ProtobufSource => self.read_protobuf(built_in, version, resolver),
+            ResponseSchema::Stored(_) => self.read_avro(version),
+        }
+    }
+
+    /// Parses and links the files as Protobuf sources.
+    fn read_protobuf(
+        self,
+        built_in: &[BuiltInFile],
+        version: &Version,
+        resolver: &ImportResolver<'_>,
+    ) -> Result<Content, Vec<InputError>> {
+        let mut texts = foldhash::HashMap::default();
+        for file in built_in {
+            let origin = origin_of_file(&file.import, version);
+            let text = SourceText::embedded(origin, file.text.clone());
+            texts.insert(file.import.clone(), text);
+        }
+        // A reference replaces a built-in file with the same name.
+        for (name, response) in self.by_name {
+            let origin = origin_of_file(&name, version);
+            texts.insert(name, SourceText::embedded(origin, response.text.clone()));
+        }
+
+        let sources = InputSources::Text {
+            name: self.main_name,
+            place: None,
+            texts,
+        };
+        let files = imports::load(sources, resolver, &version.origin)?;
+        Ok(Content::Files(files))
+    }
+
+    /// Parses the files as Avro schemas, of which the main one comes first.
+    fn read_avro(&self, version: &Arc<Version>) -> Result<Content, Vec<InputError>> {
+        let main_origin = origin_of_file(&self.main_name, version);
+        let mut files = vec![AvroFile::new(main_origin, self.main.text.clone())];
+        for (name, response) in &self.by_name {
+            if *name != self.main_name {
+                let origin = origin_of_file(name, version);
+                files.push(AvroFile::new(origin, response.text.clone()));
+            }
+        }
+
+        let schema = StoredSchema::from_avro_files(Arc::clone(version), files)?;
+        Ok(Content::Stored(schema))
+    }
+}
+
+/// Makes up a file name for a version, such as `orders-value.proto`. If its subject is not fit for
+/// a path, the name starts with `schema`.
+fn file_name_of(response: &Response) -> String {
+    let stem = match response.subject.as_deref() {
+        Some(subject) if is_import_path(subject) => subject,
+        _ => "schema",
+    };
+    match response.schema {
+        ResponseSchema::ProtobufSource => format!("{stem}.proto"),
+        ResponseSchema::Stored(_) => format!("{stem}.avsc"),
+    }
+}
+
+/// Returns how reports name a file inside a version: `responses.json#money.proto`.
+fn origin_of_file(name: &str, version: &Version) -> Origin {
+    version.origin.with_suffix(&format!("#{name}"))
+}
+
+/// Reports that no response contains a reference of a version. A file on disk with the same name is
+/// no substitute, because it may have changed since.
+fn report_missing(reference: &Reference, version: &Version) -> FileChange {
+    let name = wording::cut(&reference.name);
     let message = format!(
         "{} references `{name}`, which it does not contain",
         version.name()
     );
+
+    let subject = wording::cut(reference.subject.as_deref().unwrap_or(&reference.name));
+    let wanted = with_version(format!("`{subject}`"), reference.version);
     let help = match version.origin {
-        Origin::Registry(_) => format!("restore {subject} in the registry, or accept this"),
-        _ => format!("append the response for {subject} to those that reference it"),
+        Origin::Registry(_) => format!("restore {wanted} in the registry, or accept this"),
+        _ => format!("append the response for {wanted} to those that reference it"),
     };
     not_compared::change(name, message, help)
 }
 
-fn with_version(name: impl std::fmt::Display, number: Option<u64>) -> String {
-    number.map_or_else(
-        || name.to_string(),
-        |number| format!("{name} (version {number})"),
-    )
+/// Adds a version number to a name, if there is one: `orders (version 3)`.
+fn with_version(name: impl Display, number: Option<u64>) -> String {
+    match number {
+        Some(number) => format!("{name} (version {number})"),
+        None => name.to_string(),
+    }
 }
 
 fn invalid(origin: &Origin, message: impl Into<String>) -> InputError {

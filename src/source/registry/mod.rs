@@ -1,5 +1,9 @@
-//! Schema registries: their responses in files, and the servers themselves, which are never changed.
+//! Reads the versions of a schema from a schema registry, which is never changed.
+//!
+//! The versions come either from a running server (`pulsar`, `confluent`) or from responses that
+//! were saved to a file. In both cases, `response` parses them and `history` puts them in order.
 
+mod json;
 mod response;
 mod history;
 mod pulsar;
@@ -9,42 +13,47 @@ pub(super) use history::read;
 
 use super::argument::Source;
 use super::context::Context;
+use super::http::{RequestFailure, Server};
 use super::input::{History, Input};
 use super::inputs::Inputs;
 use super::locator::Locator;
-use crate::model::{ErrorKind, InputError, Result, Strategy};
+use crate::model::{ErrorKind, InputError, Origin, Result, Strategy};
+use confluent::ConfluentSubject;
 
-/// Asks a live registry for the versions of a topic or subject, and for its strategy unless there is one. With a proposed schema, only
-/// the versions that the strategy needs are fetched.
+/// Asks a live registry for the versions of a topic or subject.
+///
+/// Unless a `strategy` is given, the registry is also asked for its own. With a `proposed` schema,
+/// only those versions of a subject are fetched that the strategy needs.
 pub(super) fn fetch(
     context: &Context<'_>,
     locator: &Locator,
     strategy: Option<Strategy>,
     proposed: Option<&Input>,
 ) -> Result<History> {
-    let (inputs, origin) = (context.inputs, &locator.origin());
+    let origin = &locator.origin();
     if locator.is_pattern() && proposed.is_some() {
         let error = InputError::new(ErrorKind::Usage, origin, "only `audit` takes a pattern");
         return Err(error.help("name one topic or subject"));
     }
-    let server = inputs
-        .registries
-        .server(locator, &inputs.environment)
-        .map_err(|it| it.into_input_error(origin))?;
+
+    let server = server_for(locator, context.inputs, origin)?;
     match locator {
-        Locator::Topic(topic) => pulsar::fetch(server, topic, origin, strategy, proposed.is_some())
-            .map_err(|it| it.into_input_error(origin)),
-        Locator::Subject(name) => confluent::Subject {
-            context,
-            server,
-            name,
-            origin,
+        Locator::Topic(topic) => pulsar::fetch_history(server, topic, origin, strategy, proposed)
+            .map_err(|failure| failure.into_input_error(origin)),
+        Locator::Subject(name) => {
+            let subject = ConfluentSubject {
+                context,
+                server,
+                name,
+                origin,
+            };
+            subject.fetch_history(strategy, proposed)
         }
-        .fetch(strategy, proposed),
     }
 }
 
-/// The topics or subjects that a pattern matches, in the order of their names. Any other name stands for itself.
+/// Returns the topics or subjects that a pattern matches, in the order of their names. A name that
+/// is no pattern stands for itself, and the registry is not asked.
 ///
 /// # Errors
 ///
@@ -53,26 +62,38 @@ pub fn expand(locator: &Locator, inputs: &Inputs) -> Result<Vec<Source>> {
     if !locator.is_pattern() {
         return Ok(vec![Source::Registry(locator.clone())]);
     }
+
     let origin = &locator.origin();
-    let server = inputs
-        .registries
-        .server(locator, &inputs.environment)
-        .map_err(|it| it.into_input_error(origin))?;
-    let found = match locator {
-        Locator::Topic(it) => {
-            pulsar::topics(server, it).map(|all| all.into_iter().map(Locator::Topic).collect())
-        }
-        Locator::Subject(it) => confluent::subjects(server, it)
-            .map(|all| all.into_iter().map(Locator::Subject).collect()),
-    };
-    let found: Vec<Locator> = found.map_err(|it| it.into_input_error(origin))?;
-    if found.is_empty() {
-        let error = InputError::new(
-            ErrorKind::NotFound,
-            origin,
-            "nothing in the registry matches this",
-        );
+    let server = server_for(locator, inputs, origin)?;
+    let matches =
+        list_matches(server, locator).map_err(|failure| failure.into_input_error(origin))?;
+    if matches.is_empty() {
+        let message = "nothing in the registry matches this";
+        let error = InputError::new(ErrorKind::NotFound, origin, message);
         return Err(error.help("check its spelling, and the address of the registry"));
     }
-    Ok(found.into_iter().map(Source::Registry).collect())
+    Ok(matches.into_iter().map(Source::Registry).collect())
+}
+
+/// Asks a registry for its topics or subjects that match a pattern.
+fn list_matches(server: &Server, pattern: &Locator) -> Result<Vec<Locator>, RequestFailure> {
+    match pattern {
+        Locator::Topic(pattern) => {
+            let topics = pulsar::matching_topics(server, pattern)?;
+            Ok(topics.into_iter().map(Locator::Topic).collect())
+        }
+        Locator::Subject(pattern) => {
+            let subjects = confluent::matching_subjects(server, pattern)?;
+            Ok(subjects.into_iter().map(Locator::Subject).collect())
+        }
+    }
+}
+
+/// Returns the server that has a topic or subject. Fails if its address or the certificates for it
+/// are missing or invalid.
+fn server_for<'a>(locator: &Locator, inputs: &'a Inputs, origin: &Origin) -> Result<&'a Server> {
+    inputs
+        .registries
+        .server(locator, &inputs.environment)
+        .map_err(|failure| failure.into_input_error(origin))
 }

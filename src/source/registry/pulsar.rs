@@ -1,4 +1,7 @@
-//! Pulsar's admin interface. Only `GET` is used: the broker's own check needs a tenant's admin, and names only the first problem.
+//! Asks Pulsar's admin interface for topics, their schemas and their policies.
+//!
+//! Only `GET` is used. The broker can check a schema itself, but that needs a tenant's admin, and
+//! names only the first problem.
 
 use std::collections::BTreeSet;
 
@@ -10,198 +13,266 @@ use serde_json::value::RawValue;
 use super::history;
 use crate::model::{Origin, Strategy, Version};
 use crate::source::http::{OptionalAnswer, RequestFailure, Server, encode};
-use crate::source::input::History;
+use crate::source::input::{History, Input};
 use crate::source::locator::{Topic, is_name};
 use crate::{parallel, wording};
 
-type Result<T> = std::result::Result<T, RequestFailure>;
+/// The policies of a namespace that can name its strategy, in their order of precedence.
+const NAMESPACE_POLICIES: [&str; 2] = [
+    "schemaCompatibilityStrategy",
+    "schemaAutoUpdateCompatibilityStrategy",
+];
 
+/// The broker's answer with all versions of a topic.
 #[derive(Deserialize)]
 #[serde(
     rename_all = "camelCase",
     expecting = "an object with a list of schemas"
 )]
-struct Versions {
+struct TopicSchemas {
     get_schema_responses: Vec<Box<RawValue>>,
 }
 
-/// All versions of a topic. `is_check` says whether a new schema is proposed for it.
-pub(super) fn fetch(
+/// Fetches all versions of a topic, and its strategy unless a `strategy` is given.
+///
+/// If a schema is `proposed` for the topic, a notice warns if producers cannot register it.
+pub(super) fn fetch_history(
     server: &Server,
     topic: &Topic,
     origin: &Origin,
     strategy: Option<Strategy>,
-    is_check: bool,
-) -> Result<History> {
-    let path = format!("/schemas/{}/schemas", topic.path());
-    let versions = server.get::<Versions>(&path)?.get_schema_responses;
-    // The broker also has no schemas for a topic that does not exist.
-    let partitions = || {
-        server
-            .get::<IgnoredAny>(&topic.resource("partitions"))
-            .none_if_status(&[404])
-    };
-    if versions.is_empty() && partitions()?.is_none() {
-        return Ok(history::unknown(
+    proposed: Option<&Input>,
+) -> Result<History, RequestFailure> {
+    let path = format!("/schemas/{}/schemas", topic.encoded_name());
+    let schemas = server.get::<TopicSchemas>(&path)?.get_schema_responses;
+
+    // The broker also answers with an empty list for a topic that does not exist.
+    if schemas.is_empty() && !topic_exists(server, topic)? {
+        let similar = similar_topic(server, topic).map(|topic| topic.to_string());
+        return Ok(history::of_unknown_name(
             origin,
             "topic",
-            similar(server, topic).map(|it| it.to_string()),
+            similar.as_deref(),
         ));
     }
-    let file = Version {
+
+    let unnumbered = Version {
         origin: origin.clone(),
         number: None,
     };
-    let mut out =
-        history::of_topic(&versions, &file).map_err(|why| server.unexpected(&path, &why))?;
-    out.may_be_first = true;
-    out.notices.extend(
-        versions
-            .is_empty()
-            .then(|| format!("`{topic}` has no schema yet")),
-    );
+    let mut history =
+        history::of_topic(&schemas, &unnumbered).map_err(|why| server.unexpected(&path, &why))?;
+    history.may_be_first = true;
+    if schemas.is_empty() {
+        history.notices.push(format!("`{topic}` has no schema yet"));
+    }
+
     if strategy.is_none() {
-        out.strategy = policy(server, topic)
-            .map_err(|it| it.with_help_if_denied("name the topic's strategy with `--strategy`"))?;
-        let assumed = "the broker does not tell its default strategy, so FULL is assumed: set `--strategy` if it has another one";
-        out.notices
-            .extend(out.strategy.is_none().then(|| assumed.to_owned()));
+        history.strategy = fetch_strategy(server, topic).map_err(|failure| {
+            failure.with_help_if_denied("name the topic's strategy with `--strategy`")
+        })?;
+        if history.strategy.is_none() {
+            let notice = "the broker does not tell its default strategy, so FULL is assumed: \
+                          set `--strategy` if it has another one";
+            history.notices.push(notice.to_owned());
+        }
     }
-    let auto_update = || {
-        server
-            .get_shared(&topic.of_namespace("isAllowAutoUpdateSchema"))
-            .none_if_status(&[401, 403, 404])
-    };
-    if is_check && auto_update()? == Some(Some(false)) {
-        out.notices
-            .push("auto-update is off: upload a new schema before producers use it".to_owned());
+
+    if proposed.is_some() && is_auto_update_off(server, topic)? {
+        let notice = "auto-update is off: upload a new schema before producers use it";
+        history.notices.push(notice.to_owned());
     }
-    Ok(out)
+    Ok(history)
 }
 
-/// The strategy that applies to a topic. If the broker keeps no policies for topics, it only tells that of the namespace.
-fn policy(server: &Server, topic: &Topic) -> Result<Option<Strategy>> {
-    let own = topic.resource("schemaCompatibilityStrategy?applied=true");
-    let of_namespace = [
-        "schemaCompatibilityStrategy",
-        "schemaAutoUpdateCompatibilityStrategy",
-    ];
-    let inherited = of_namespace
-        .into_iter()
-        .map(|name| server.get_shared(&topic.of_namespace(name)));
-    for name in [server
-        .get(&own)
-        .none_if_status(&[404, 405])
-        .map(Option::flatten)]
-    .into_iter()
-    .chain(inherited)
-    {
-        let Some(name): Option<String> = name? else {
-            continue;
-        };
-        // The older policy has names such as `FullTransitive`.
-        let known = name
-            .replace("AutoUpdateDisabled", "AlwaysIncompatible")
-            .replace('_', "");
-        let mut all = Strategy::value_variants().iter();
-        match all.find(|it| it.to_string().replace('_', "").eq_ignore_ascii_case(&known)) {
-            Some(Strategy::Undefined) => {}
-            Some(strategy) => return Ok(Some(*strategy)),
-            None => return Err(server.unexpected(&own, &format!("`{name}` is not a strategy"))),
+/// Whether a topic exists, with or without a schema.
+fn topic_exists(server: &Server, topic: &Topic) -> Result<bool, RequestFailure> {
+    let partitions: Option<IgnoredAny> = server
+        .get(&topic.resource_path("partitions"))
+        .none_if_status(&[404])?;
+    Ok(partitions.is_some())
+}
+
+/// Whether the namespace of a topic is known to forbid producers to register new schemas. This is
+/// `false` if the credentials do not allow reading policies.
+fn is_auto_update_off(server: &Server, topic: &Topic) -> Result<bool, RequestFailure> {
+    let is_allowed: Option<bool> = server
+        .get_shared(&topic.namespace_resource_path("isAllowAutoUpdateSchema"))
+        .none_if_status(&[401, 403, 404])?
+        .flatten();
+    Ok(is_allowed == Some(false))
+}
+
+/// Fetches the strategy that applies to a topic. Returns `None` if neither the topic nor its
+/// namespace has one.
+fn fetch_strategy(server: &Server, topic: &Topic) -> Result<Option<Strategy>, RequestFailure> {
+    let path = topic.resource_path("schemaCompatibilityStrategy?applied=true");
+    let unexpected = |why: String| server.unexpected(&path, &why);
+
+    // The status is 404 for a schema without a topic, and 405 if the broker keeps no policies for
+    // topics. Then it only tells those of the namespace.
+    let name: Option<String> = server.get(&path).none_if_status(&[404, 405])?.flatten();
+    if let Some(strategy) = parse_strategy(name.as_deref()).map_err(unexpected)? {
+        return Ok(Some(strategy));
+    }
+
+    for policy in NAMESPACE_POLICIES {
+        let name: Option<String> = server.get_shared(&topic.namespace_resource_path(policy))?;
+        if let Some(strategy) = parse_strategy(name.as_deref()).map_err(unexpected)? {
+            return Ok(Some(strategy));
         }
     }
     Ok(None)
 }
 
-/// The topics that match a pattern, persistent or not, unless the pattern says that they are not.
-pub(super) fn topics(server: &Server, pattern: &Topic) -> Result<BTreeSet<Topic>> {
-    let mut namespaces = Vec::new();
-    for tenant in matching(server, "/tenants", &pattern.tenant)? {
-        let names = matching(
-            server,
-            &format!("/namespaces/{}", encode(&tenant)),
-            &pattern.namespace,
-        )?;
-        let topic = |namespace| Topic {
-            tenant: tenant.clone(),
-            namespace,
-            ..pattern.clone()
-        };
-        namespaces.extend(names.into_iter().map(topic));
+/// Parses the value of a policy. Returns `None` if the policy is not set, which the broker says
+/// with an empty answer or with `UNDEFINED`.
+fn parse_strategy(name: Option<&str>) -> Result<Option<Strategy>, String> {
+    let Some(name) = name else {
+        return Ok(None);
+    };
+
+    // The older policy spells `FULL_TRANSITIVE` as `FullTransitive`, and has one name of its own.
+    let wanted = name
+        .replace("AutoUpdateDisabled", "AlwaysIncompatible")
+        .replace('_', "");
+    let strategy = Strategy::value_variants().iter().find(|strategy| {
+        let known = strategy.to_string().replace('_', "");
+        known.eq_ignore_ascii_case(&wanted)
+    });
+
+    match strategy {
+        Some(Strategy::Undefined) => Ok(None),
+        Some(strategy) => Ok(Some(*strategy)),
+        None => Err(format!("`{name}` is not a strategy")),
     }
-    let mut found = BTreeSet::new();
-    for topics in parallel::map_requests(namespaces, |namespace| neighbors(server, &namespace)) {
-        let topics = topics?
-            .into_iter()
-            .filter(|it| pattern.is_persistent || !it.is_persistent);
-        found.extend(topics.filter(|it| wording::matches(&pattern.name, &it.name)));
-    }
-    Ok(found)
 }
 
-/// The tenants or namespaces in a list that match a pattern. Without a `*`, the list is not needed, which few may read.
-fn matching(server: &Server, path: &str, pattern: &str) -> Result<Vec<String>> {
+/// Lists the topics that match a pattern.
+///
+/// A pattern that starts with `non-persistent://` only matches such topics. Any other matches both
+/// persistent and non-persistent ones.
+pub(super) fn matching_topics(
+    server: &Server,
+    pattern: &Topic,
+) -> Result<BTreeSet<Topic>, RequestFailure> {
+    // One copy of the pattern for each namespace that it matches.
+    let mut patterns = Vec::new();
+    for tenant in matching_names(server, "/tenants", &pattern.tenant)? {
+        for namespace in matching_namespaces(server, &tenant, &pattern.namespace)? {
+            patterns.push(Topic {
+                tenant: tenant.clone(),
+                namespace,
+                ..pattern.clone()
+            });
+        }
+    }
+
+    let listings =
+        parallel::map_requests(patterns, |pattern| topics_in_namespace(server, &pattern));
+    let mut matches = BTreeSet::new();
+    for listing in listings {
+        for topic in listing? {
+            let has_wanted_persistence = pattern.is_persistent || !topic.is_persistent;
+            if has_wanted_persistence && wording::matches(&pattern.name, &topic.name) {
+                matches.insert(topic);
+            }
+        }
+    }
+    Ok(matches)
+}
+
+/// Lists the namespaces of a tenant that match a pattern.
+fn matching_namespaces(
+    server: &Server,
+    tenant: &str,
+    pattern: &str,
+) -> Result<Vec<String>, RequestFailure> {
+    matching_names(server, &format!("/namespaces/{}", encode(tenant)), pattern)
+}
+
+/// Returns the tenants or namespaces that match a pattern, among those listed at `path`.
+fn matching_names(
+    server: &Server,
+    path: &str,
+    pattern: &str,
+) -> Result<Vec<String>, RequestFailure> {
+    // Few users may read these lists, so they are only asked for if they are needed.
     if !pattern.contains('*') {
         return Ok(vec![pattern.to_owned()]);
     }
-    let names: Vec<String> = server.get_shared(path)?;
-    let names = names.iter().filter_map(|name| name.rsplit('/').next());
-    Ok(names
-        .filter(|name| is_name(name) && wording::matches(pattern, name))
-        .map(str::to_owned)
-        .collect())
-}
 
-/// The topics in the namespace of a topic, once for each partition.
-fn neighbors(server: &Server, topic: &Topic) -> Result<Vec<Topic>> {
-    let path = topic.of_namespace("topics?mode=ALL");
-    let names: Vec<String> = server.get_shared(&path)?;
-    let invalid = |name| server.unexpected(&path, &format!("`{name}` is not a topic"));
-    names
+    // A namespace is listed with its tenant: `shop/prod`.
+    let full_names: Vec<String> = server.get_shared(path)?;
+    let matches = full_names
         .iter()
-        .map(|name| name.parse().map_err(|_| invalid(name)))
-        .collect()
+        .filter_map(|full_name| full_name.rsplit('/').next())
+        .filter(|name| is_name(name) && wording::matches(pattern, name));
+    Ok(matches.map(str::to_owned).collect())
 }
 
-/// What the user may have meant: a topic in the same namespace or, if that does not exist, the same topic in another one.
-fn similar(server: &Server, topic: &Topic) -> Option<Topic> {
-    if let Some(all) = neighbors(server, topic).none_if_status(&[404]).ok()? {
-        let name = wording::nearest(&topic.name, all.iter().map(|it| &*it.name))?;
-        return all.iter().find(|it| it.name == name).cloned();
+/// Lists all topics in the same namespace as `topic`, once for each of their partitions.
+fn topics_in_namespace(server: &Server, topic: &Topic) -> Result<Vec<Topic>, RequestFailure> {
+    let path = topic.namespace_resource_path("topics?mode=ALL");
+    let names: Vec<String> = server.get_shared(&path)?;
+
+    let mut topics = Vec::with_capacity(names.len());
+    for name in &names {
+        let Ok(topic) = name.parse() else {
+            return Err(server.unexpected(&path, &format!("`{name}` is not a topic")));
+        };
+        topics.push(topic);
     }
-    let all = matching(
-        server,
-        &format!("/namespaces/{}", encode(&topic.tenant)),
-        "*",
-    )
-    .ok()?;
-    let namespace = wording::nearest(&topic.namespace, all.iter().map(String::as_str))?.to_owned();
+    Ok(topics)
+}
+
+/// Guesses what the user meant by a topic that does not exist: one with a similar name in the same
+/// namespace or, if the namespace does not exist, the same name in a similar namespace.
+///
+/// Returns `None` if nothing is similar, or if the broker does not tell.
+fn similar_topic(server: &Server, topic: &Topic) -> Option<Topic> {
+    let neighbors = topics_in_namespace(server, topic)
+        .none_if_status(&[404])
+        .ok()?;
+    if let Some(neighbors) = neighbors {
+        let names = neighbors.iter().map(|neighbor| neighbor.name.as_str());
+        let name = wording::nearest(&topic.name, names)?;
+        let nearest = neighbors.iter().find(|neighbor| neighbor.name == name);
+        return nearest.cloned();
+    }
+
+    let namespaces = matching_namespaces(server, &topic.tenant, "*").ok()?;
+    let namespace = wording::nearest(&topic.namespace, namespaces.iter().map(String::as_str))?;
     Some(Topic {
-        namespace,
+        namespace: namespace.to_owned(),
         ..topic.clone()
     })
 }
 
+/// The paths of the admin interface.
 impl Topic {
-    fn path(&self) -> String {
-        [&self.tenant, &self.namespace, &self.name]
-            .map(|name| encode(name))
-            .join("/")
+    /// Returns `TENANT/NAMESPACE/NAME`, with each part encoded for a URL.
+    fn encoded_name(&self) -> String {
+        let tenant = encode(&self.tenant);
+        let namespace = encode(&self.namespace);
+        let name = encode(&self.name);
+        format!("{tenant}/{namespace}/{name}")
     }
 
-    fn resource(&self, name: &str) -> String {
-        format!(
-            "/{}persistent/{}/{name}",
-            if self.is_persistent { "" } else { "non-" },
-            self.path()
-        )
+    /// Returns the path of something that belongs to this topic, such as its `partitions`.
+    fn resource_path(&self, resource: &str) -> String {
+        let domain = if self.is_persistent {
+            "persistent"
+        } else {
+            "non-persistent"
+        };
+        format!("/{domain}/{}/{resource}", self.encoded_name())
     }
 
-    fn of_namespace(&self, resource: &str) -> String {
-        format!(
-            "/namespaces/{}/{}/{resource}",
-            encode(&self.tenant),
-            encode(&self.namespace)
-        )
+    /// Returns the path of something that belongs to the namespace of this topic.
+    fn namespace_resource_path(&self, resource: &str) -> String {
+        let tenant = encode(&self.tenant);
+        let namespace = encode(&self.namespace);
+        format!("/namespaces/{tenant}/{namespace}/{resource}")
     }
 }
