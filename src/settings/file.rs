@@ -1,4 +1,5 @@
-//! Reads `protoward.toml`, and checks what serde cannot: which keys belong where, and which need each other.
+//! Reads `protoward.toml`, and checks what serde cannot: which keys belong where, and which need
+//! each other.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -7,7 +8,7 @@ use std::path::Path;
 use foldhash::HashSet;
 use toml::Spanned;
 
-use super::layer::{Allow, NonBlank, SUBJECT_KEYS, Settings};
+use super::layer::{Allow, NonBlank, RuleName, SUBJECT_KEYS, Settings};
 use crate::check::AcceptedBreak;
 use crate::model::{ErrorKind, InputError, Location, Operation, Origin};
 use crate::source::Source;
@@ -18,138 +19,167 @@ pub const FILE_NAME: &str = "protoward.toml";
 /// The file that `protoward init` writes.
 pub const NEW_FILE: &str = include_str!("new.toml");
 
-/// The maximum size of the file, which is enough for thousands of subjects.
-const MAX_BYTES: usize = 1 << 20;
+/// The maximum size of the file in MiB, which is enough for thousands of subjects.
+const MAX_MIB: usize = 1;
+const MAX_BYTES: usize = MAX_MIB * 1024 * 1024;
 
-/// Reads the contents of the file at a path. In the result, paths are relative to the working directory.
+const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
+
+const NEEDS_PROPOSED: &str =
+    "this subject needs `proposed`: only `git:REF` has all schemas of the repository";
+const NEEDS_REGISTER: &str = "`auto-update` has no effect without `as = \"register\"`";
+
+/// Parses the contents of the settings file at `path`, and returns its top layer, which contains
+/// the subjects. In the result, paths are relative to the working directory.
 ///
 /// # Errors
 ///
 /// The first mistake, with its position.
 pub fn parse(bytes: &[u8], path: &Path) -> Result<Settings, InputError> {
-    let bytes = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(bytes);
-    let file = File {
+    let file = SettingsText {
         origin: path.into(),
-        bytes,
-        base: path.parent().unwrap_or(Path::new("")),
+        bytes: bytes.strip_prefix(BYTE_ORDER_MARK).unwrap_or(bytes),
+        directory: path.parent().unwrap_or(Path::new("")),
     };
-    if bytes.len() > MAX_BYTES {
-        return Err(file.error(
-            None,
-            format!("larger than the maximum of {} MiB", MAX_BYTES >> 20),
-        ));
-    }
-    let text = str::from_utf8(bytes).map_err(|it| {
-        file.error(
-            Some(it.valid_up_to()..it.valid_up_to() + 1),
-            "not valid UTF-8",
-        )
-    })?;
-    let mut top: Settings =
-        toml::from_str(text).map_err(|error| file.error(error.span(), error.message()))?;
-    file.check(&top)?;
+
+    let mut top = file.deserialize()?;
+    file.check_top(&top)?;
+    file.check_subjects(&top)?;
+
     file.resolve(&mut top);
-    top.subject
-        .iter_mut()
-        .for_each(|subject| file.resolve(subject.get_mut()));
+    for subject in &mut top.subject {
+        file.resolve(subject.get_mut());
+    }
     Ok(top)
 }
 
-struct File<'a> {
+/// The text of a settings file, and where it is.
+struct SettingsText<'a> {
     origin: Origin,
     bytes: &'a [u8],
-    base: &'a Path,
+    /// The directory of the file, where its relative paths start.
+    directory: &'a Path,
 }
 
-impl File<'_> {
-    fn check(&self, top: &Settings) -> Result<(), InputError> {
-        let keys: BTreeMap<Spanned<String>, toml::Value> =
+impl SettingsText<'_> {
+    /// Parses the text as TOML with known keys and valid values.
+    fn deserialize(&self) -> Result<Settings, InputError> {
+        if self.bytes.len() > MAX_BYTES {
+            let message = format!("larger than the maximum of {MAX_MIB} MiB");
+            return Err(self.error(None, message));
+        }
+        let text = str::from_utf8(self.bytes).map_err(|error| {
+            let offset = error.valid_up_to();
+            self.error(Some(offset..offset + 1), "not valid UTF-8")
+        })?;
+        toml::from_str(text).map_err(|error| self.error(error.span(), error.message()))
+    }
+
+    /// Fails if the top of the file has a key that belongs in a subject, or that has no effect.
+    fn check_top(&self, top: &Settings) -> Result<(), InputError> {
+        // `Settings` does not say where its keys are, so the text is parsed again.
+        let table: BTreeMap<Spanned<String>, toml::Value> =
             toml::from_slice(self.bytes).unwrap_or_default();
-        let key = |names: &[&str]| {
-            keys.keys()
-                .find(|key| names.contains(&key.get_ref().as_str()))
-        };
-        if let Some(key) = key(&SUBJECT_KEYS) {
-            return Err(self.error(
-                Some(key.span()),
-                format!("`{key}` belongs in a `[[subject]]`"),
-            ));
+
+        for key in table.keys() {
+            if SUBJECT_KEYS.contains(&key.get_ref().as_str()) {
+                let message = format!("`{key}` belongs in a `[[subject]]`");
+                return Err(self.error(Some(key.span()), message));
+            }
         }
-        let registers = |it: &Settings| {
-            let default = it
-                .against
-                .iter()
-                .any(Source::is_topic)
-                .then_some(Operation::Register);
-            it.operation.or(top.operation).or(default) == Some(Operation::Register)
-        };
-        let mut layers = top.subject.iter().map(Spanned::get_ref).chain([top]);
-        if top.auto_update == Some(false) && !layers.any(registers) {
-            return Err(self.error(key(&["auto-update"]).map(Spanned::span), NEEDS_REGISTER));
-        }
-        let mut names = HashSet::default();
-        for (subject, span) in top.subject.iter().map(|it| (it.get_ref(), it.span())) {
-            let is_in_git = subject
-                .against
-                .iter()
-                .all(|it| it.bare_revision().is_some());
-            let mistake = match &subject.name {
-                None => "this subject needs a `name`".to_owned(),
-                Some(NonBlank(name)) if !names.insert(name) => {
-                    format!("there is already a subject `{name}`")
-                }
-                _ if !subject.subject.is_empty() => "a subject cannot contain subjects".to_owned(),
-                _ if subject.auto_update == Some(false) && !registers(subject) => {
-                    NEEDS_REGISTER.to_owned()
-                }
-                _ if subject.proposed.is_empty() && !is_in_git => NEEDS_PROPOSED.to_owned(),
-                _ => continue,
-            };
-            return Err(self.error(Some(span), mistake));
+
+        let mut subjects = top.subject.iter().map(Spanned::get_ref);
+        let anything_registers =
+            registers(top, top) || subjects.any(|subject| registers(subject, top));
+        if top.auto_update == Some(false) && !anything_registers {
+            let key = table.keys().find(|key| key.get_ref() == "auto-update");
+            return Err(self.error(key.map(Spanned::span), NEEDS_REGISTER));
         }
         Ok(())
     }
 
-    /// Makes a layer independent of the file.
-    fn resolve(&self, settings: &mut Settings) {
-        for source in settings.proposed.iter_mut().chain(&mut settings.against) {
-            *source = source.under(self.base);
-        }
-        for path in settings.proto_path.iter_mut().flatten() {
-            *path = self.base.join(&*path);
-        }
-        let accepted = settings.allow.drain(..).map(|entry| {
-            let location = Some(Location::in_text(&self.origin, self.bytes, entry.span()));
-            let Allow {
-                rule,
-                element: NonBlank(element),
-                from,
-                to,
-                details,
-                reason: NonBlank(reason),
-            } = entry.into_inner();
-            AcceptedBreak {
-                rule: rule.map(|it| it.0),
-                element,
-                from,
-                to,
-                details,
-                reason,
-                location,
+    /// Fails at the first `[[subject]]` that has no name of its own, or whose keys do not fit
+    /// together.
+    fn check_subjects(&self, top: &Settings) -> Result<(), InputError> {
+        let mut names = HashSet::default();
+        for table in &top.subject {
+            let subject = table.get_ref();
+            let span = Some(table.span());
+
+            let Some(NonBlank(name)) = &subject.name else {
+                return Err(self.error(span, "this subject needs a `name`"));
+            };
+            if !names.insert(name) {
+                return Err(self.error(span, format!("there is already a subject `{name}`")));
             }
-        });
-        settings.accepted = accepted.collect();
+            if !subject.subject.is_empty() {
+                return Err(self.error(span, "a subject cannot contain subjects"));
+            }
+            if subject.auto_update == Some(false) && !registers(subject, top) {
+                return Err(self.error(span, NEEDS_REGISTER));
+            }
+
+            // Without `proposed`, a subject is the whole repository, and so must its history be.
+            let is_against_whole_commits = subject
+                .against
+                .iter()
+                .all(|source| source.bare_revision().is_some());
+            if subject.proposed.is_empty() && !is_against_whole_commits {
+                return Err(self.error(span, NEEDS_PROPOSED));
+            }
+        }
+        Ok(())
     }
 
+    /// Makes a layer independent of this file: its paths then start at the working directory, and
+    /// its `[[allow]]` entries move to `accepted`, with their lines.
+    fn resolve(&self, layer: &mut Settings) {
+        for source in layer.proposed.iter_mut().chain(&mut layer.against) {
+            *source = source.under(self.directory);
+        }
+        if let Some(import_directories) = &mut layer.proto_path {
+            for path in import_directories {
+                *path = self.directory.join(&*path);
+            }
+        }
+
+        let entries = layer.allow.drain(..);
+        layer.accepted = entries.map(|entry| self.accepted_break(entry)).collect();
+    }
+
+    /// Converts an `[[allow]]` entry of this file.
+    fn accepted_break(&self, entry: Spanned<Allow>) -> AcceptedBreak {
+        let location = self.location(entry.span());
+        let entry = entry.into_inner();
+        AcceptedBreak {
+            rule: entry.rule.map(|RuleName(rule)| rule),
+            element: entry.element.0,
+            from: entry.from,
+            to: entry.to,
+            details: entry.details,
+            reason: entry.reason.0,
+            location: Some(location),
+        }
+    }
+
+    /// Returns an error in this file, which points at a range of bytes if there is one.
     fn error(&self, span: Option<Range<usize>>, message: impl Into<String>) -> InputError {
-        let location = span.map(|span| Location::in_text(&self.origin, self.bytes, span));
         InputError {
-            location,
+            location: span.map(|span| self.location(span)),
             ..InputError::new(ErrorKind::Config, &self.origin, message)
         }
     }
+
+    fn location(&self, span: Range<usize>) -> Location {
+        Location::in_text(&self.origin, self.bytes, span)
+    }
 }
 
-const NEEDS_PROPOSED: &str =
-    "this subject needs `proposed`: only `git:REF` has all schemas of the repository";
-const NEEDS_REGISTER: &str = "`auto-update` has no effect without `as = \"register\"`";
+/// Whether a layer asks the broker to register its schema: by its own `as`, by that at the `top` of
+/// the file, or by default, because it is checked against a live topic.
+fn registers(layer: &Settings, top: &Settings) -> bool {
+    match layer.operation.or(top.operation) {
+        Some(operation) => operation == Operation::Register,
+        None => layer.against.iter().any(Source::is_topic),
+    }
+}

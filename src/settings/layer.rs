@@ -1,10 +1,12 @@
 //! The keys of `protoward.toml`, and the values that they take.
+//!
+//! The published JSON schema is generated from these types, and editors show the doc comments of
+//! the keys. Each of these comments stays on one line, because editors would show line breaks, too.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use clap::ValueEnum;
-use itertools::Itertools;
 use serde::{Deserialize, Deserializer, de};
 use toml::Spanned;
 
@@ -14,7 +16,8 @@ use crate::source::Source;
 use crate::source::rules::settings_changed;
 use crate::wording;
 
-/// One layer of settings. What it does not set is left to the next one. The comments on keys are shown in editors.
+/// One layer of settings: the options, a `[[subject]]`, or the top of the file. What it does not
+/// set is left to the next one.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(
@@ -25,13 +28,13 @@ use crate::wording;
 )]
 pub struct Settings {
     /// What fails the check. By default `standard`, and `pulsar` for topics.
-    #[serde(deserialize_with = "named")]
+    #[serde(deserialize_with = "enum_value")]
     pub profile: Option<Profile>,
     /// Which readers must understand which writers. By default `FULL`, or the strategy of a live registry.
-    #[serde(deserialize_with = "named")]
+    #[serde(deserialize_with = "enum_value")]
     pub strategy: Option<Strategy>,
     /// The levels of single rules.
-    #[serde(deserialize_with = "levels")]
+    #[serde(deserialize_with = "rule_levels")]
     #[cfg_attr(test, schemars(with = "schema::Levels"))]
     pub rules: Vec<(&'static Rule, Level)>,
     /// Packages and paths to leave out. A pattern with a `/` is a path, and `*` matches any text. `@unstable` is alpha and beta versions.
@@ -39,17 +42,17 @@ pub struct Settings {
     /// Where imports are looked for first.
     pub proto_path: Option<Vec<PathBuf>>,
     /// What Pulsar's broker is asked to do.
-    #[serde(rename = "as", deserialize_with = "named")]
+    #[serde(rename = "as", deserialize_with = "enum_value")]
     pub operation: Option<Operation>,
     /// The checker of Pulsar's broker.
-    #[serde(deserialize_with = "named")]
+    #[serde(deserialize_with = "enum_value")]
     pub checker: Option<Checker>,
     /// Whether Pulsar's broker registers new schemas.
     pub auto_update: Option<bool>,
     /// Accepted breaks. Reports still show them, but they do not fail the check.
     #[cfg_attr(test, schemars(with = "Vec<Allow>"))]
     pub allow: Vec<Spanned<Allow>>,
-    /// The same, with their lines.
+    /// The entries of `allow` with their positions. Reading the file moves them here.
     #[serde(skip)]
     pub accepted: Vec<AcceptedBreak>,
 
@@ -68,12 +71,12 @@ pub struct Settings {
     #[cfg_attr(test, schemars(with = "OneOrMany"))]
     pub against: Vec<Source>,
     /// Only these messages are checked, with the types that they use.
-    #[serde(deserialize_with = "texts")]
+    #[serde(deserialize_with = "one_or_many")]
     #[cfg_attr(test, schemars(with = "OneOrMany"))]
     pub root: Vec<String>,
 }
 
-/// The keys that only a subject has.
+/// The keys that only a `[[subject]]` can have, and not the top of the file.
 pub const SUBJECT_KEYS: [&str; 4] = ["name", "proposed", "against", "root"];
 
 /// An accepted break.
@@ -95,7 +98,7 @@ pub struct Allow {
     pub reason: NonBlank,
 }
 
-/// A string that is not blank.
+/// A string with more than white space in it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Deserialize)]
 #[serde(try_from = "String")]
 pub struct NonBlank(pub String);
@@ -105,83 +108,88 @@ impl TryFrom<String> for NonBlank {
 
     fn try_from(text: String) -> Result<Self, Self::Error> {
         if text.trim().is_empty() {
-            Err("this value cannot be empty")
-        } else {
-            Ok(Self(text))
+            return Err("this value cannot be empty");
         }
+        Ok(Self(text))
     }
 }
 
-/// A rule, by its id.
+/// A rule that is written as its id, such as `TYPE_CHANGED`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct RuleName(pub &'static Rule);
 
 impl<'de> Deserialize<'de> for RuleName {
     fn deserialize<D: Deserializer<'de>>(input: D) -> Result<Self, D::Error> {
-        Rule::named(&String::deserialize(input)?)
-            .map(Self)
-            .map_err(de::Error::custom)
+        let id = String::deserialize(input)?;
+        let rule = Rule::named(&id).map_err(de::Error::custom)?;
+        Ok(Self(rule))
     }
 }
 
-/// The value of an enum with this name. Case does not matter, and `-` is the same as `_`.
+/// A value of an enum that is written as on the command line. See [`by_name`].
+struct EnumName<T>(T);
+
+impl<'de, T: ValueEnum> Deserialize<'de> for EnumName<T> {
+    fn deserialize<D: Deserializer<'de>>(input: D) -> Result<Self, D::Error> {
+        let name = String::deserialize(input)?;
+        let value = by_name(&name).map_err(de::Error::custom)?;
+        Ok(Self(value))
+    }
+}
+
+/// Returns the value of an enum with this name. Case does not matter, and `-` is the same as `_`.
 ///
 /// # Errors
 ///
-/// If there is none. The message lists the names.
+/// If there is none. The message lists the names, except for hidden ones.
 pub fn by_name<T: ValueEnum>(name: &str) -> Result<T, String> {
-    let values = || {
-        T::value_variants()
-            .iter()
-            .filter_map(|value| Some((value, value.to_possible_value()?)))
-    };
-    let found = values().find(|(_, known)| wording::is_same_name(known.get_name(), name));
-    let names = || {
-        values()
-            .filter(|(_, it)| !it.is_hide_set())
-            .map(|(_, it)| it.get_name().to_owned())
-    };
-    found
-        .map(|(value, _)| value.clone())
-        .ok_or_else(|| format!("expected one of {}", names().join(", ")))
-}
-
-/// A value of an enum, by its name.
-struct Named<T>(T);
-
-impl<'de, T: ValueEnum> Deserialize<'de> for Named<T> {
-    fn deserialize<D: Deserializer<'de>>(input: D) -> Result<Self, D::Error> {
-        by_name(&String::deserialize(input)?)
-            .map(Self)
-            .map_err(de::Error::custom)
+    let mut other_names = Vec::new();
+    for value in T::value_variants() {
+        let Some(spelling) = value.to_possible_value() else {
+            continue;
+        };
+        if wording::is_same_name(spelling.get_name(), name) {
+            return Ok(value.clone());
+        }
+        if !spelling.is_hide_set() {
+            other_names.push(spelling.get_name().to_owned());
+        }
     }
+    Err(format!("expected one of {}", other_names.join(", ")))
 }
 
-fn named<'de, D: Deserializer<'de>, T: ValueEnum>(input: D) -> Result<Option<T>, D::Error> {
-    Ok(Some(Named::deserialize(input)?.0))
+/// Deserializes a key that names a value of an enum. If the key is absent, this is not called.
+fn enum_value<'de, D: Deserializer<'de>, T: ValueEnum>(input: D) -> Result<Option<T>, D::Error> {
+    let EnumName(value) = EnumName::deserialize(input)?;
+    Ok(Some(value))
 }
 
-fn levels<'de, D: Deserializer<'de>>(input: D) -> Result<Vec<(&'static Rule, Level)>, D::Error> {
-    let levels = BTreeMap::<RuleName, Named<Level>>::deserialize(input)?.into_iter();
-    // Settings cannot hide their own edit.
-    let levels = levels.filter(|(RuleName(rule), _)| **rule != settings_changed::RULE);
-    let levels = levels
-        .map(|(RuleName(rule), Named(level))| (rule, level))
-        .collect_vec();
-    let why =
-        "because it means that something was not compared; accept its findings with `[[allow]]`";
-    match levels
-        .iter()
-        .find(|(rule, level)| rule.levels == Levels::Undecided && *level != Level::Error)
-    {
-        Some((rule, _)) => Err(de::Error::custom(format!(
-            "{} cannot be lowered, {why}",
-            rule.id
-        ))),
-        None => Ok(levels),
+/// Deserializes the table `[rules]`. Fails if it lowers a rule whose findings mean that something
+/// was not compared.
+fn rule_levels<'de, D: Deserializer<'de>>(
+    input: D,
+) -> Result<Vec<(&'static Rule, Level)>, D::Error> {
+    let table = BTreeMap::<RuleName, EnumName<Level>>::deserialize(input)?;
+
+    let mut levels = Vec::new();
+    for (RuleName(rule), EnumName(level)) in table {
+        // Settings cannot hide their own edit.
+        if *rule == settings_changed::RULE {
+            continue;
+        }
+        if rule.levels == Levels::Undecided && level != Level::Error {
+            return Err(de::Error::custom(format!(
+                "{} cannot be lowered, because it means that something was not compared; \
+                 accept its findings with `[[allow]]`",
+                rule.id
+            )));
+        }
+        levels.push((rule, level));
     }
+    Ok(levels)
 }
 
+// Either `"a"` or `["a", "b"]`. A doc comment would become part of the published schema.
 #[derive(Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(
@@ -193,7 +201,8 @@ enum OneOrMany {
     Many(Vec<NonBlank>),
 }
 
-fn texts<'de, D: Deserializer<'de>>(input: D) -> Result<Vec<String>, D::Error> {
+/// Deserializes one string, or an array with at least one.
+fn one_or_many<'de, D: Deserializer<'de>>(input: D) -> Result<Vec<String>, D::Error> {
     match OneOrMany::deserialize(input)? {
         OneOrMany::One(NonBlank(text)) => Ok(vec![text]),
         OneOrMany::Many(texts) if texts.is_empty() => {
@@ -203,8 +212,9 @@ fn texts<'de, D: Deserializer<'de>>(input: D) -> Result<Vec<String>, D::Error> {
     }
 }
 
+/// Deserializes one or more sources, which are written as on the command line: `git:main`.
 fn sources<'de, D: Deserializer<'de>>(input: D) -> Result<Vec<Source>, D::Error> {
-    texts(input)?
+    one_or_many(input)?
         .iter()
         .map(|text| text.parse().map_err(de::Error::custom))
         .collect()

@@ -1,6 +1,8 @@
-//! From `protoward.toml` and the options to subjects.
+//! Turns `protoward.toml` and the options of a run into the subjects to check.
 //!
-//! The options, a `[[subject]]` and the top of the file are three layers of the same [`Settings`], in this order of precedence.
+//! The options, a `[[subject]]` and the top of the file are three layers of the same [`Settings`],
+//! in this order of precedence. `layer` defines the keys, `file` reads them from the file, and
+//! `subjects` combines the layers.
 
 mod layer;
 mod file;

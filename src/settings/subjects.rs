@@ -1,12 +1,16 @@
 //! Finds the subjects that a command line asks for, and combines the layers of their settings.
+//!
+//! An argument such as `orders` can be the name of a `[[subject]]`, a path that a subject checks,
+//! or a schema that the settings file does not mention. [`Selection`] decides which it is, and
+//! [`SubjectLayers`] which settings then apply.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use itertools::Itertools;
 
 use super::layer::{NonBlank, Settings};
 use crate::check::{AcceptedBreak, Subject};
-use crate::model::{Broker, Operation, Outcome, Profile, Report, Status};
+use crate::model::{Broker, Level, Operation, Outcome, Profile, Report, Rule, Status, Strategy};
 use crate::source::{Inputs, Source};
 use crate::wording;
 
@@ -20,7 +24,8 @@ pub struct Selection {
     pub options: Settings,
     /// The top of the file.
     pub file: Settings,
-    /// The other options: what all subjects have in common. If it has a broker, the options ask about one.
+    /// The other options, which all subjects have in common. If it has a broker, the options ask
+    /// what the broker would do.
     pub common: Subject,
 }
 
@@ -32,239 +37,77 @@ pub struct UnusedEntry {
     pub is_obsolete: bool,
 }
 
+/// What the positional arguments of `check` ask for.
+struct CheckArguments<'a> {
+    /// The names of subjects, and schemas.
+    sources: Vec<&'a Source>,
+    /// A `git:REF` that says at which revision the subjects are checked.
+    revision: Option<&'a Source>,
+}
+
 impl Selection {
-    /// The subjects whose names or paths are on the command line, or all of them. Other arguments are schemas. A single `git:REF`
-    /// beside the names says at which revision the subjects are checked.
+    /// Returns the subjects that `check` runs on. There is at least one.
+    ///
+    /// These are the subjects of the file whose names or paths are on the command line, or all of
+    /// them if there are no arguments. All other arguments are schemas, which form one more subject
+    /// without a name.
     ///
     /// # Errors
     ///
     /// If a name is unknown, or the settings contradict each other.
     pub fn to_check(&self) -> Result<Vec<Subject>, String> {
-        let (revisions, names): (Vec<&Source>, Vec<_>) = self
-            .options
-            .proposed
-            .iter()
-            .partition(|it| it.bare_revision().is_some());
-        let is_name = |name: &&Source| self.configured().any(|it| has_name(it, name));
-        let are_names = !self.file.subject.is_empty() && names.iter().all(is_name);
-        let (revision, arguments) = match revisions[..] {
-            [only] if are_names => (Some(only), names),
-            _ => (None, self.options.proposed.iter().collect()),
-        };
-        let mut chosen: Vec<&Settings> =
-            self.configured().filter(|_| arguments.is_empty()).collect();
-        let mut schemas = Vec::new();
-        for argument in arguments {
-            let found = self.subjects_of(argument)?;
-            schemas.extend(
-                (found.is_empty() && !schemas.contains(argument)).then(|| argument.clone()),
-            );
-            chosen.extend(found);
+        let arguments = self.check_arguments();
+
+        let mut chosen: Vec<&Settings> = Vec::new();
+        if arguments.sources.is_empty() {
+            chosen.extend(self.configured_subjects());
         }
-        let others = Settings {
-            proposed: schemas,
-            ..Settings::default()
-        };
-        chosen.extend((chosen.is_empty() || !others.proposed.is_empty()).then_some(&others));
-        let chosen = chosen.into_iter().unique_by(|subject| &subject.name);
+        let mut unnamed = Settings::default();
+        for argument in arguments.sources {
+            let subjects = self.subjects_for(argument)?;
+            if subjects.is_empty() && !unnamed.proposed.contains(argument) {
+                unnamed.proposed.push(argument.clone());
+            }
+            chosen.extend(subjects);
+        }
+        // Without arguments and configured subjects, it stands for the whole repository.
+        if !unnamed.proposed.is_empty() || chosen.is_empty() {
+            chosen.push(&unnamed);
+        }
+
+        // Several arguments can mean the same subject.
         chosen
-            .map(|settings| self.subject(settings, revision, &self.options.against))
+            .into_iter()
+            .unique_by(|settings| &settings.name)
+            .map(|settings| self.build_subject(settings, arguments.revision, &self.options.against))
             .collect()
     }
 
-    /// A history, with the settings of the first subject that has it.
+    /// Returns the subject that `audit` runs on: a `history`, with the settings of the first
+    /// `[[subject]]` that is checked against it, if there is one.
     ///
     /// # Errors
     ///
-    /// If the settings contradict each other.
+    /// If the settings contradict each other, or the strategy compares nothing.
     pub fn to_audit(&self, history: &[Source]) -> Result<Subject, String> {
-        let has_history = |it: &[Source]| {
-            it.len() == history.len()
-                && it
-                    .iter()
-                    .zip(history)
-                    .all(|(one, other)| is_same(one, other))
-        };
-        let own = self.configured().find(|it| has_history(&it.against));
-        let subject = self.subject(own.unwrap_or(&Settings::default()), None, history)?;
-        if let Some(strategy) = subject.strategy.filter(|it| it.directions().is_empty()) {
+        let no_settings = Settings::default();
+        let settings = self
+            .configured_subjects()
+            .find(|subject| are_same_sources(&subject.against, history))
+            .unwrap_or(&no_settings);
+        let mut subject = self.build_subject(settings, None, history)?;
+
+        if let Some(strategy) = subject.strategy
+            && strategy.directions().is_empty()
+        {
             return Err(format!(
                 "{strategy} compares nothing: choose another strategy"
             ));
         }
-        let name = if let [Source::Registry(only)] = history {
-            Some(only.name())
-        } else {
-            subject.name
-        };
-        Ok(Subject { name, ..subject })
-    }
-
-    fn configured(&self) -> impl Iterator<Item = &Settings> {
-        self.file.subject.iter().map(toml::Spanned::get_ref)
-    }
-
-    /// The subject with a name, or else those that check a path.
-    fn subjects_of(&self, argument: &Source) -> Result<Vec<&Settings>, String> {
-        if let Some(subject) = self
-            .configured()
-            .find(|subject| has_name(subject, argument))
-        {
-            return Ok(vec![subject]);
+        if let [Source::Registry(locator)] = history {
+            subject.name = Some(locator.name());
         }
-        let has_against = !self.options.against.is_empty();
-        let whole = Source::Path(Path::new(".").join(&self.common.inputs.base));
-        let has_path = |subject: &&Settings| match &subject.proposed[..] {
-            // `--against` may need a path, which a subject for the whole repository lacks.
-            [] => !has_against && is_same(&whole, argument),
-            proposed => proposed.iter().any(|it| is_same(it, argument)),
-        };
-        let found: Vec<_> = self.configured().filter(has_path).collect();
-        // With `--against`, the path may have been deleted.
-        let is_missing = !has_against
-            && matches!(argument, Source::Path(it) if matches!(it.try_exists(), Ok(false)));
-        if found.is_empty() && !self.file.subject.is_empty() && is_missing {
-            let names = wording::list(
-                self.configured()
-                    .filter_map(|it| Some(&it.name.as_ref()?.0)),
-            );
-            return Err(format!(
-                "`{argument}` is neither a subject nor a file: the subjects are {names}"
-            ));
-        }
-        Ok(found)
-    }
-
-    /// `against` is what the command line has. A live registry replaces the strategy at the top of the file, and a topic the profile.
-    fn subject(
-        &self,
-        own: &Settings,
-        at: Option<&Source>,
-        against: &[Source],
-    ) -> Result<Subject, String> {
-        let against = if against.is_empty() {
-            &own.against
-        } else {
-            against
-        };
-        let registries = against.iter().filter_map(Source::locator).count();
-        if registries > 1 {
-            return Err(
-                "a history has one topic or subject: give each its own `[[subject]]`".to_owned(),
-            );
-        }
-        let Self {
-            options,
-            file,
-            common,
-        } = self;
-        let layers = [options, own, file];
-        let name = own.name.clone().map(|NonBlank(name)| name);
-        let of_subject = name
-            .as_ref()
-            .map_or(String::new(), |name| format!(" (subject `{name}`)"));
-        let chosen = self.asked(own, against.iter().any(Source::is_topic));
-        let (profile, broker) = chosen.map_err(|error| format!("{error}{of_subject}"))?;
-        let proposed = match (at, at.and_then(Source::bare_revision)) {
-            (Some(whole), _) if own.proposed.is_empty() => vec![whole.clone()],
-            (_, Some(revision)) => own
-                .proposed
-                .iter()
-                .map(|source| source.at_revision(revision))
-                .collect(),
-            _ => own.proposed.clone(),
-        };
-        let excluded = [
-            options.exclude.as_ref(),
-            own.exclude.as_ref().or(file.exclude.as_ref()),
-        ];
-        let inputs = Inputs {
-            proposed,
-            against: against.to_vec(),
-            exclude: excluded.into_iter().flatten().flatten().cloned().collect(),
-            proto_paths: layers
-                .iter()
-                .find_map(|it| it.proto_path.clone())
-                .unwrap_or_default(),
-            ..common.inputs.clone()
-        };
-        let roots = if options.root.is_empty() {
-            &own.root
-        } else {
-            &options.root
-        };
-        Ok(Subject {
-            name,
-            inputs,
-            roots: roots.iter().unique().cloned().collect(),
-            strategy: options
-                .strategy
-                .or(own.strategy)
-                .or(file.strategy.filter(|_| registries == 0)),
-            profile,
-            levels: layers
-                .iter()
-                .rev()
-                .flat_map(|it| it.rules.iter().copied())
-                .collect(),
-            broker,
-            accepted: [&own.accepted[..], &file.accepted].concat(),
-            ..*common
-        })
-    }
-
-    /// The broker needs the profile `pulsar`. The first layer that names a profile or asks the broker decides between them, except
-    /// that the options cannot silently change the profile of a subject.
-    fn asked(
-        &self,
-        own: &Settings,
-        is_topic: bool,
-    ) -> Result<(Option<Profile>, Option<Broker>), &str> {
-        let Self {
-            options,
-            file,
-            common,
-        } = self;
-        let layers = [options, own, file];
-        let asks = |layer: &Settings| layer.operation.is_some() || layer.checker.is_some();
-        let asks = [
-            asks(options) || common.broker.is_some(),
-            asks(own),
-            asks(file),
-        ];
-        let of_subject = own.profile.or(is_topic.then_some(Profile::Pulsar));
-        let named = [
-            options.profile.or(own.profile.filter(|_| asks[0])),
-            of_subject,
-            file.profile,
-        ];
-        let profile = match named
-            .into_iter()
-            .zip(asks)
-            .find(|(profile, asks)| profile.is_some() || *asks)
-        {
-            Some((None | Some(Profile::Pulsar), true)) => Some(Profile::Pulsar),
-            Some((_, true)) => return Err(NEEDS_PULSAR),
-            decisive => decisive.and_then(|(profile, _)| profile),
-        };
-        let operation = layers
-            .iter()
-            .find_map(|it| it.operation)
-            .or(is_topic.then_some(Operation::Register));
-        let checker = layers.iter().find_map(|it| it.checker).unwrap_or_default();
-        let no_auto_update = layers.iter().find_map(|it| it.auto_update) == Some(false);
-        let is_asked = profile == Some(Profile::Pulsar) && (is_topic || asks.contains(&true));
-        let broker = is_asked.then_some(Broker {
-            operation,
-            checker,
-            no_auto_update,
-        });
-        if options.auto_update.is_some()
-            && broker.and_then(|it| it.operation) != Some(Operation::Register)
-        {
-            return Err("--no-auto-update requires `--as register`");
-        }
-        Ok((profile, broker))
+        Ok(subject)
     }
 
     /// Whether every subject in the file is checked, and nothing else.
@@ -272,76 +115,432 @@ impl Selection {
         self.options.proposed.is_empty()
     }
 
-    /// The entries for one element that match no finding, and whether each is certain to be obsolete. With other options than the file
-    /// has, it is normal that some are unused.
+    /// Returns the `[[allow]]` entries that match no finding of a report. Entries with a pattern
+    /// are never unused, because they are meant for later breaks, too.
+    ///
+    /// There are none if the run failed, or if options made it differ from what the file describes:
+    /// then it is normal that some entries are not needed.
     pub fn unused_entries(&self, report: &Report) -> Vec<UnusedEntry> {
-        let Settings {
-            profile,
-            strategy,
-            operation,
-            checker,
-            against,
-            root,
-            proposed,
-            ..
-        } = &self.options;
-        let Settings {
-            rules,
-            exclude,
-            proto_path,
-            ..
-        } = &self.options;
-        let asks_otherwise =
-            profile.is_some() || strategy.is_some() || operation.is_some() || checker.is_some();
-        let sees_otherwise =
-            !rules.is_empty() || exclude.is_some() || proto_path.is_some() || !root.is_empty();
-        let reads_otherwise = !against.is_empty() || proposed.iter().any(|it| it.path().is_none());
-        if asks_otherwise || sees_otherwise || reads_otherwise || !report.errors.is_empty() {
+        if self.options_override_file() || !report.errors.is_empty() {
             return Vec::new();
         }
-        let top = self
-            .is_everything()
-            .then(|| (&self.file, report.outcomes.iter().collect()));
-        let own = self.configured().map(|subject| {
-            let is_its =
-                |outcome: &&Outcome| outcome.name.as_ref() == subject.name.as_ref().map(|it| &it.0);
-            (
-                subject,
-                report.outcomes.iter().filter(is_its).collect::<Vec<_>>(),
-            )
-        });
-        // An entry may be about something that could not be compared.
-        let is_complete = |it: &&Outcome| {
-            let is_decided = it
-                .findings
+
+        let mut unused = Vec::new();
+        for subject in self.configured_subjects() {
+            let outcomes: Vec<&Outcome> = report
+                .outcomes
                 .iter()
-                .all(|finding| finding.status != Status::Undecided);
-            is_decided && it.errors.is_empty() && !it.comparisons.is_empty()
-        };
-        let (checked, mut unused) = (
-            own.filter(|(_, outcomes)| !outcomes.is_empty()).chain(top),
-            Vec::new(),
-        );
-        for (settings, outcomes) in checked.filter(|(_, outcomes)| outcomes.iter().all(is_complete))
-        {
-            let entries = settings
-                .accepted
-                .iter()
-                .filter(|it| it.is_unused(&outcomes));
-            unused.extend(entries.map(|entry| UnusedEntry {
-                entry: entry.clone(),
-                is_obsolete: entry.is_obsolete(&outcomes),
-            }));
+                .filter(|outcome| outcome.name.as_deref() == name_of(subject))
+                .collect();
+            let was_checked = !outcomes.is_empty();
+            if was_checked {
+                unused.extend(unused_entries_of(subject, &outcomes));
+            }
+        }
+
+        // The entries at the top of the file apply to all subjects, so any of them may need one.
+        if self.is_everything() {
+            let outcomes: Vec<&Outcome> = report.outcomes.iter().collect();
+            unused.extend(unused_entries_of(&self.file, &outcomes));
         }
         unused
     }
+
+    /// Whether the options can lead to other findings than the settings in the file alone.
+    fn options_override_file(&self) -> bool {
+        let options = &self.options;
+        let changes_question = options.profile.is_some()
+            || options.strategy.is_some()
+            || options.operation.is_some()
+            || options.checker.is_some();
+        let changes_scope = !options.rules.is_empty()
+            || options.exclude.is_some()
+            || options.proto_path.is_some()
+            || !options.root.is_empty();
+        let changes_versions = !options.against.is_empty()
+            || options
+                .proposed
+                .iter()
+                .any(|source| source.path().is_none());
+        changes_question || changes_scope || changes_versions
+    }
+
+    /// Returns the `[[subject]]` tables of the file.
+    fn configured_subjects(&self) -> impl Iterator<Item = &Settings> {
+        self.file.subject.iter().map(toml::Spanned::get_ref)
+    }
+
+    fn has_configured_subjects(&self) -> bool {
+        !self.file.subject.is_empty()
+    }
+
+    /// Separates a revision from the other arguments, as in `protoward check orders git:v2`.
+    ///
+    /// That takes a single `git:REF`, beside nothing but names of subjects. Otherwise, a `git:REF`
+    /// is a schema like any other argument.
+    fn check_arguments(&self) -> CheckArguments<'_> {
+        let arguments = &self.options.proposed;
+        let (revisions, others): (Vec<&Source>, Vec<&Source>) = arguments
+            .iter()
+            .partition(|argument| argument.bare_revision().is_some());
+
+        if let [revision] = revisions[..]
+            && self.has_configured_subjects()
+            && others
+                .iter()
+                .all(|other| self.subject_named(other).is_some())
+        {
+            return CheckArguments {
+                sources: others,
+                revision: Some(revision),
+            };
+        }
+        CheckArguments {
+            sources: arguments.iter().collect(),
+            revision: None,
+        }
+    }
+
+    /// Returns the `[[subject]]` whose name is this argument. On the command line, a name looks
+    /// like a path.
+    fn subject_named(&self, argument: &Source) -> Option<&Settings> {
+        let Source::Path(path) = argument else {
+            return None;
+        };
+        self.configured_subjects()
+            .find(|subject| name_of(subject).is_some_and(|name| path == Path::new(name)))
+    }
+
+    /// Returns the subjects of the file that an argument means: the one with this name, or else all
+    /// that check this path. There are none if the argument is some other schema.
+    ///
+    /// Fails if the file has subjects, and the argument is neither one of them nor exists.
+    fn subjects_for(&self, argument: &Source) -> Result<Vec<&Settings>, String> {
+        if let Some(subject) = self.subject_named(argument) {
+            return Ok(vec![subject]);
+        }
+
+        let subjects: Vec<&Settings> = self
+            .configured_subjects()
+            .filter(|subject| self.checks_source(subject, argument))
+            .collect();
+        if !subjects.is_empty() || !self.has_configured_subjects() {
+            return Ok(subjects);
+        }
+
+        // With `--against`, a missing path may be a schema that was deleted.
+        if self.options.against.is_empty() && is_missing_path(argument) {
+            let names = wording::list(self.configured_subjects().filter_map(name_of));
+            return Err(format!(
+                "`{argument}` is neither a subject nor a file: the subjects are {names}"
+            ));
+        }
+        Ok(Vec::new())
+    }
+
+    /// Whether `source` is one of the schemas that a subject proposes. A subject without `proposed`
+    /// checks the whole base directory.
+    fn checks_source(&self, subject: &Settings, source: &Source) -> bool {
+        if !subject.proposed.is_empty() {
+            let mut proposed = subject.proposed.iter();
+            return proposed.any(|proposed| is_same_source(proposed, source));
+        }
+
+        // `--against` may need a path, which a subject for the whole repository lacks.
+        if !self.options.against.is_empty() {
+            return false;
+        }
+        let base = Source::Path(Path::new(".").join(&self.common.inputs.base));
+        is_same_source(&base, source)
+    }
+
+    /// Combines the `settings` of one subject with the options and the top of the file.
+    ///
+    /// `revision` is a `git:REF` at which the subject is checked. `against` is the history on the
+    /// command line, which replaces that of the subject unless it is empty.
+    fn build_subject(
+        &self,
+        settings: &Settings,
+        revision: Option<&Source>,
+        against: &[Source],
+    ) -> Result<Subject, String> {
+        let against = if against.is_empty() {
+            &settings.against
+        } else {
+            against
+        };
+        if against.iter().filter_map(Source::locator).count() > 1 {
+            let message = "a history has one topic or subject: give each its own `[[subject]]`";
+            return Err(message.to_owned());
+        }
+
+        let layers = SubjectLayers {
+            options: &self.options,
+            subject: settings,
+            file: &self.file,
+            common: &self.common,
+            against,
+        };
+        layers
+            .combine(revision)
+            .map_err(|error| match name_of(settings) {
+                Some(name) => format!("{error} (subject `{name}`)"),
+                None => error.to_owned(),
+            })
+    }
 }
 
-fn has_name(subject: &Settings, argument: &Source) -> bool {
-    matches!((&subject.name, argument), (Some(NonBlank(name)), Source::Path(path)) if *path == Path::new(name))
+/// All that decides the settings of one subject.
+struct SubjectLayers<'a> {
+    /// The first layer, which takes precedence.
+    options: &'a Settings,
+    /// The second layer.
+    subject: &'a Settings,
+    /// The last layer, which is the top of the file.
+    file: &'a Settings,
+    /// The options that have no key in the file.
+    common: &'a Subject,
+    /// The history of the subject. A live registry in it changes some defaults.
+    against: &'a [Source],
 }
 
-fn is_same(one: &Source, other: &Source) -> bool {
-    let real = |source: &Source| source.path()?.canonicalize().ok();
-    one == other || real(one).is_some_and(|path| real(other) == Some(path))
+/// What one layer says that matters for the choice of the profile.
+struct ProfileRequest {
+    profile: Option<Profile>,
+    asks_broker: bool,
+}
+
+impl SubjectLayers<'_> {
+    /// Returns the subject with all settings that apply to it, checked at a `revision` if there is
+    /// one. Fails if the settings contradict each other.
+    fn combine(&self, revision: Option<&Source>) -> Result<Subject, &'static str> {
+        let profile = self.profile()?;
+        let broker = self.broker(profile);
+
+        let operation = broker.and_then(|broker| broker.operation);
+        if self.options.auto_update.is_some() && operation != Some(Operation::Register) {
+            return Err("--no-auto-update requires `--as register`");
+        }
+
+        let proto_paths = self.first_set(|layer| layer.proto_path.clone());
+        let inputs = Inputs {
+            proposed: self.proposed(revision),
+            against: self.against.to_vec(),
+            exclude: self.exclude(),
+            proto_paths: proto_paths.unwrap_or_default(),
+            ..self.common.inputs.clone()
+        };
+        Ok(Subject {
+            name: name_of(self.subject).map(str::to_owned),
+            inputs,
+            roots: self.roots(),
+            strategy: self.strategy(),
+            profile,
+            levels: self.levels(),
+            broker,
+            accepted: [&self.subject.accepted[..], &self.file.accepted].concat(),
+            ..*self.common
+        })
+    }
+
+    /// Chooses the profile, or returns `None` if no layer has a preference.
+    ///
+    /// The first layer decides that either names a profile or asks what the broker would do. Asking
+    /// the broker implies the profile `pulsar`, so it is an error together with any other profile.
+    fn profile(&self) -> Result<Option<Profile>, &'static str> {
+        for request in self.profile_requests() {
+            if request.asks_broker {
+                return match request.profile {
+                    None | Some(Profile::Pulsar) => Ok(Some(Profile::Pulsar)),
+                    Some(_) => Err(NEEDS_PULSAR),
+                };
+            }
+            if request.profile.is_some() {
+                return Ok(request.profile);
+            }
+        }
+        Ok(None)
+    }
+
+    /// Returns what each layer says about the profile, in the order of precedence.
+    fn profile_requests(&self) -> [ProfileRequest; 3] {
+        let mut options = ProfileRequest {
+            profile: self.options.profile,
+            asks_broker: asks_broker(self.options) || self.common.broker.is_some(),
+        };
+        // By asking the broker, the options cannot silently change the profile of a subject.
+        if options.asks_broker && options.profile.is_none() {
+            options.profile = self.subject.profile;
+        }
+
+        let mut subject = ProfileRequest {
+            profile: self.subject.profile,
+            asks_broker: asks_broker(self.subject),
+        };
+        // A live topic replaces the profile at the top of the file.
+        if self.is_against_topic() && subject.profile.is_none() {
+            subject.profile = Some(Profile::Pulsar);
+        }
+
+        let file = ProfileRequest {
+            profile: self.file.profile,
+            asks_broker: asks_broker(self.file),
+        };
+        [options, subject, file]
+    }
+
+    /// Returns what Pulsar's broker is asked. It is only asked in the profile `pulsar`, and only if
+    /// a layer asks for that or the subject is checked against a live topic.
+    fn broker(&self, profile: Option<Profile>) -> Option<Broker> {
+        if profile != Some(Profile::Pulsar) {
+            return None;
+        }
+        let requests = self.profile_requests();
+        let is_requested = requests.iter().any(|request| request.asks_broker);
+        if !is_requested && !self.is_against_topic() {
+            return None;
+        }
+
+        let mut operation = self.first_set(|layer| layer.operation);
+        if operation.is_none() && self.is_against_topic() {
+            operation = Some(Operation::Register);
+        }
+        Some(Broker {
+            operation,
+            checker: self.first_set(|layer| layer.checker).unwrap_or_default(),
+            no_auto_update: self.first_set(|layer| layer.auto_update) == Some(false),
+        })
+    }
+
+    /// Returns the schemas that the subject proposes, as they are in a `git:REF` if there is one.
+    fn proposed(&self, whole_commit: Option<&Source>) -> Vec<Source> {
+        let proposed = &self.subject.proposed;
+        if let Some(whole_commit) = whole_commit
+            && let Some(revision) = whole_commit.bare_revision()
+        {
+            if proposed.is_empty() {
+                return vec![whole_commit.clone()];
+            }
+            let at_revision = proposed.iter().map(|source| source.at_revision(revision));
+            return at_revision.collect();
+        }
+        proposed.clone()
+    }
+
+    /// Returns the patterns to leave out. Those of the subject replace those at the top of the
+    /// file, but those of the options are added.
+    fn exclude(&self) -> Vec<String> {
+        let mut patterns = self.options.exclude.clone().unwrap_or_default();
+        if let Some(configured) = self.subject.exclude.as_ref().or(self.file.exclude.as_ref()) {
+            patterns.extend_from_slice(configured);
+        }
+        patterns
+    }
+
+    /// Returns the root messages of the options or else of the subject, each once.
+    fn roots(&self) -> Vec<String> {
+        let roots = if self.options.root.is_empty() {
+            &self.subject.root
+        } else {
+            &self.options.root
+        };
+        roots.iter().unique().cloned().collect()
+    }
+
+    /// Returns the strategy, if one is set. A live registry has its own, which replaces that at the
+    /// top of the file.
+    fn strategy(&self) -> Option<Strategy> {
+        let has_registry = self.against.iter().any(|source| source.locator().is_some());
+        if has_registry {
+            return self.options.strategy.or(self.subject.strategy);
+        }
+        self.first_set(|layer| layer.strategy)
+    }
+
+    /// Returns the levels of single rules from all layers. The last entry for a rule counts, so the
+    /// options come last.
+    fn levels(&self) -> Vec<(&'static Rule, Level)> {
+        let mut levels = self.file.rules.clone();
+        levels.extend_from_slice(&self.subject.rules);
+        levels.extend_from_slice(&self.options.rules);
+        levels
+    }
+
+    /// Returns the value of a key from the first layer that sets it.
+    fn first_set<T>(&self, key: impl Fn(&Settings) -> Option<T>) -> Option<T> {
+        let layers = [self.options, self.subject, self.file];
+        layers.into_iter().find_map(key)
+    }
+
+    fn is_against_topic(&self) -> bool {
+        self.against.iter().any(Source::is_topic)
+    }
+}
+
+/// Whether a layer asks what Pulsar's broker would do, by setting `as` or `checker`.
+fn asks_broker(layer: &Settings) -> bool {
+    layer.operation.is_some() || layer.checker.is_some()
+}
+
+fn name_of(subject: &Settings) -> Option<&str> {
+    subject.name.as_ref().map(|NonBlank(name)| name.as_str())
+}
+
+/// Returns the `[[allow]]` entries of a layer that match no finding in the outcomes to which the
+/// layer applies.
+fn unused_entries_of(layer: &Settings, outcomes: &[&Outcome]) -> Vec<UnusedEntry> {
+    // An entry may be about something that could not be compared.
+    if !outcomes.iter().all(|outcome| is_fully_compared(outcome)) {
+        return Vec::new();
+    }
+
+    let mut unused = Vec::new();
+    for entry in &layer.accepted {
+        if entry.is_unused(outcomes) {
+            unused.push(UnusedEntry {
+                entry: entry.clone(),
+                is_obsolete: entry.is_obsolete(outcomes),
+            });
+        }
+    }
+    unused
+}
+
+/// Whether versions were compared, without any error and without leaving anything undecided.
+fn is_fully_compared(outcome: &Outcome) -> bool {
+    let is_decided = outcome
+        .findings
+        .iter()
+        .all(|finding| finding.status != Status::Undecided);
+    is_decided && outcome.errors.is_empty() && !outcome.comparisons.is_empty()
+}
+
+/// Whether a source is a plain path that is known not to exist.
+fn is_missing_path(source: &Source) -> bool {
+    let Source::Path(path) = source else {
+        return false;
+    };
+    matches!(path.try_exists(), Ok(false))
+}
+
+/// Whether two lists have the same sources in the same order.
+fn are_same_sources(some: &[Source], others: &[Source]) -> bool {
+    let mut pairs = some.iter().zip(others);
+    some.len() == others.len() && pairs.all(|(one, other)| is_same_source(one, other))
+}
+
+/// Whether two sources are equal, or are different paths to the same file or directory on disk.
+fn is_same_source(one: &Source, other: &Source) -> bool {
+    if one == other {
+        return true;
+    }
+    match real_path(one) {
+        Some(path) => real_path(other) == Some(path),
+        None => false,
+    }
+}
+
+/// Returns the absolute path of a source without symbolic links, or `None` if it is not on disk.
+fn real_path(source: &Source) -> Option<PathBuf> {
+    source.path()?.canonicalize().ok()
 }
