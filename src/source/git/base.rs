@@ -1,13 +1,15 @@
-//! Finds the commit to compare with if the user names none: where the branch left the default branch or the target of a pull
-//! request. In CI, it is the commit before a push to that branch, or the release before a new one.
+//! Finds the commit to compare with if the user names none.
+//!
+//! Usually, that is where the branch left the default branch or the target of a pull request. In
+//! CI, it can also be the commit before a push to that branch, or the release before a new one.
 
 use itertools::Itertools;
 
-use super::ci::Build;
-use super::fetch::{fetch_branch, quote};
+use super::ci::CiBuild;
+use super::fetch::{FetchDepth, fetch_branch_command, shell_quote};
 use super::release::Release;
 use super::repository::Repository;
-use super::tags::CheckedTag;
+use super::tags::{CheckedTag, NAME_FORMAT};
 use crate::model::{InputError, Result};
 use crate::source::disk;
 
@@ -21,312 +23,425 @@ pub struct ComparisonBase {
 }
 
 /// Where the proposed schemas are.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq, Eq)]
 pub enum CheckedRevision<'a> {
     /// In the work tree or the index, on top of `HEAD`.
     WorkTree,
     /// In a commit that the user named.
     Named(&'a str),
-    /// In the commit that pre-commit is about to push.
+    /// In the commit that is about to be pushed, according to pre-commit.
     Pushed(&'a str),
 }
 
+impl<'a> CheckedRevision<'a> {
+    /// The name by which git knows the last commit that is checked.
+    fn name(self) -> &'a str {
+        match self {
+            Self::WorkTree => "HEAD",
+            Self::Named(name) | Self::Pushed(name) => name,
+        }
+    }
+}
+
 impl ComparisonBase {
-    /// Finds the base of a commit, or else of the work tree.
+    /// Finds what the checked revision should be compared with. If that is unclear, or the clone
+    /// lacks it, this fails with help on how to name or fetch it.
     pub fn find(repository: &Repository, checked: CheckedRevision<'_>) -> Result<Self> {
-        let is_named = matches!(checked, CheckedRevision::Named(_));
-        let checked = match checked {
-            CheckedRevision::WorkTree => None,
-            CheckedRevision::Named(name) | CheckedRevision::Pushed(name) => Some(name),
-        };
-        repository.prefetch();
-        if checked.is_none() && repository.commit("HEAD")?.is_none() && repository.is_unborn()? {
+        // Git can list the files of the work tree while the base is chosen.
+        repository.prefetch_files(None);
+
+        if checked == CheckedRevision::WorkTree
+            && repository.commit_id("HEAD")?.is_none()
+            && repository.is_unborn()?
+        {
             return Ok(Self::nothing("the repository has no commit yet"));
         }
-        let head = repository.require_commit(checked.unwrap_or("HEAD"), false)?;
-        let build = Build::new(&repository.environment);
+
+        let head = repository.require_commit(checked.name(), FetchDepth::OneCommit)?;
+        let build = CiBuild::new(&repository.environment);
         if build.wrong_checkout.as_ref() == Some(&head) {
+            let message = "this is the target branch, not the pull request";
             let help =
                 "check out the pull request: `ref: ${{ github.event.pull_request.head.sha }}`";
-            return Err(repository
-                .no_revision("this is the target branch, not the pull request")
-                .help(help));
+            return Err(repository.revision_error(message).help(help));
         }
-        if let Some(tag) = CheckedTag::find(repository, checked.unwrap_or("HEAD"))? {
-            return previous_release(repository, &tag.name, &head);
+
+        if let Some(tag) = CheckedTag::find(repository, checked.name())? {
+            return base_of_tag(repository, &tag.name, &head);
         }
-        Branch {
-            remote: remote_with_commits(repository)?,
+
+        let branch = CheckedBranch {
             repository,
+            remote: remote_with_commits(repository)?,
             build,
+            revision: checked,
             head,
-        }
-        .base(checked, is_named)
+        };
+        branch.base()
     }
 
-    fn at(commit: &str, why: &str) -> Self {
+    fn at_commit(commit: &str, reason: &str) -> Self {
         Self {
             commit: Some(commit.to_owned()),
-            description: format!("{commit}, {why}"),
+            description: format!("{commit}, {reason}"),
         }
     }
 
-    fn nothing(why: &str) -> Self {
+    fn nothing(reason: &str) -> Self {
         Self {
             commit: None,
-            description: format!("nothing, because {why}"),
+            description: format!("nothing, because {reason}"),
         }
     }
 }
 
-/// The base of a tag, which is usually a release. The previous one may be on another branch.
-fn previous_release(repository: &Repository, tag: &str, head: &str) -> Result<ComparisonBase> {
-    // Some projects publish each release as a commit without a parent.
-    if is_first(repository, head)?
-        && repository
-            .output(&["tag", "--no-contains", head])?
-            .is_empty()
-    {
-        return Ok(ComparisonBase::nothing("this is the first commit"));
+/// Finds the base of a tag, whose commit has the id `head`.
+///
+/// A tag is usually a release, so its base is the previous release. The version numbers decide
+/// which one that is, because it may be on another branch.
+fn base_of_tag(repository: &Repository, tag: &str, head: &str) -> Result<ComparisonBase> {
+    // Some projects publish each release as a commit without a parent. So such a commit is only the
+    // first one if no tag points elsewhere.
+    if is_root_commit(repository, head)? {
+        let unrelated_tags = repository.output(&["tag", "--no-contains", head])?;
+        if unrelated_tags.is_empty() {
+            return Ok(ComparisonBase::nothing("this is the first commit"));
+        }
     }
-    let Some(current) = Release::parse(tag) else {
+
+    let Some(release) = Release::parse(tag) else {
         let message =
             format!("the tag `{tag}` has no version number, so the previous release is unknown");
-        return Err(repository
-            .no_revision(message)
-            .help("name it: `--against git:TAG`"));
+        let help = "name it: `--against git:TAG`";
+        return Err(repository.revision_error(message).help(help));
     };
-    let tags = repository.output(&["for-each-ref", "--format=%(refname:strip=2)", "refs/tags"])?;
-    // Some projects also tag v2.1.0 as `v2` and `v2.1`.
-    let tagged = repository
-        .commit(&format!("refs/tags/{tag}"))?
-        .unwrap_or_else(|| head.to_owned());
-    let later =
-        repository.output(&["tag", "--format=%(refname:strip=2)", "--contains", &tagged])?;
-    let is_alias = |other: &str| tag.starts_with(other) && later.lines().any(|it| it == other);
-    if let Some(previous) = current.previous(tags.lines().filter(|it| !is_alias(it))) {
-        return Ok(ComparisonBase::at(previous.tag, "the previous release"));
+
+    if let Some(previous) = previous_release(repository, &release, head)? {
+        return Ok(ComparisonBase::at_commit(&previous, "the previous release"));
     }
-    let name_it =
-        "or name it with `--against git:TAG`; for the first release, use `--against git:HEAD`";
-    let help = format!("{}, {name_it}", repository.find_tags()?);
-    Err(repository
-        .no_revision(format!("cannot find the release before `{tag}`"))
-        .help(help))
+
+    let message = format!("cannot find the release before `{tag}`");
+    let help = format!(
+        "{}, or name it with `--against git:TAG`; for the first release, use `--against git:HEAD`",
+        repository.missing_tag_help()?
+    );
+    Err(repository.revision_error(message).help(help))
 }
 
-/// Whether there is no earlier commit, not even one that a shallow clone lacks.
-fn is_first(repository: &Repository, commit: &str) -> Result<bool> {
-    let commit = repository.output(&["cat-file", "commit", commit])?;
-    Ok(!commit
-        .lines()
-        .take_while(|line| !line.is_empty())
-        .any(|line| line.starts_with("parent ")))
+/// Returns the tag of the release before `release`, if the clone has one. `head` stands in for the
+/// commit of `release` if the clone lacks its tag.
+fn previous_release(
+    repository: &Repository,
+    release: &Release<'_>,
+    head: &str,
+) -> Result<Option<String>> {
+    let all_tags = repository.output(&["for-each-ref", NAME_FORMAT, "refs/tags"])?;
+
+    let tagged_commit = repository.commit_id(&format!("refs/tags/{}", release.tag))?;
+    let commit = tagged_commit.as_deref().unwrap_or(head);
+    let tags_since = repository.output(&["tag", NAME_FORMAT, "--contains", commit])?;
+
+    // Some projects also tag v2.1.0 as `v2` and `v2.1`, which only look like earlier releases.
+    let is_alias =
+        |tag: &str| release.tag.starts_with(tag) && tags_since.lines().any(|later| later == tag);
+    let candidates = all_tags.lines().filter(|tag| !is_alias(tag));
+
+    let previous = release.previous(candidates);
+    Ok(previous.map(|previous| previous.tag.to_owned()))
 }
 
-/// The remote, unless nothing was ever pushed to it or fetched from it.
+/// Whether a commit has no parent, not even one that a shallow clone lacks.
+fn is_root_commit(repository: &Repository, commit: &str) -> Result<bool> {
+    // The object itself names its parents even in a shallow clone. Its headers end at the first
+    // empty line:
+    //
+    //     tree 4b825dc…
+    //     parent 3c1f9d2…
+    //     author …
+    let object = repository.output(&["cat-file", "commit", commit])?;
+    let mut headers = object.lines().take_while(|line| !line.is_empty());
+    Ok(!headers.any(|header| header.starts_with("parent ")))
+}
+
+/// Returns the main remote, unless nothing was ever pushed to it or fetched from it.
 fn remote_with_commits(repository: &Repository) -> Result<Option<String>> {
-    let is_fetched = repository
-        .git_dir
-        .join("FETCH_HEAD")
-        .metadata()
-        .is_ok_and(|file| file.len() > 0);
-    let is_new = !repository.environment.is_ci()
-        && !is_fetched
-        && repository
-            .output(&["for-each-ref", "--count=1", "refs/remotes"])?
-            .is_empty()
-        && !repository.is_shallow()?;
-    if is_new {
-        Ok(None)
-    } else {
-        repository.main_remote()
+    if has_never_used_remote(repository)? {
+        return Ok(None);
     }
+    repository.main_remote()
+}
+
+/// Whether nothing suggests that this repository has exchanged commits with a remote.
+fn has_never_used_remote(repository: &Repository) -> Result<bool> {
+    let fetch_head = repository.git_dir.join("FETCH_HEAD");
+    let has_fetched = fetch_head.metadata().is_ok_and(|file| file.len() > 0);
+    if has_fetched || repository.environment.is_ci() {
+        return Ok(false);
+    }
+
+    let remote_branch = repository.output(&["for-each-ref", "--count=1", "refs/remotes"])?;
+    Ok(remote_branch.is_empty() && !repository.is_shallow()?)
 }
 
 /// The branch that is checked.
-struct Branch<'r> {
+///
+/// In its methods, `target` is the result of [`Self::target_branch`].
+struct CheckedBranch<'r> {
     repository: &'r Repository,
+    /// The remote that has the target branch. Without one, local branches count.
     remote: Option<String>,
-    build: Build,
+    build: CiBuild,
+    revision: CheckedRevision<'r>,
     /// The id of its last commit.
     head: String,
 }
 
-impl Branch<'_> {
-    fn base(&self, checked: Option<&str>, is_named: bool) -> Result<ComparisonBase> {
-        let Self {
-            repository, head, ..
-        } = self;
-        let target = self.target()?;
-        let (from, tip) = self.tip(target.as_deref())?;
-        let mut args = vec!["merge-base", "--end-of-options", &tip, head];
+/// The commit that the checked branch will be merged with.
+struct TargetTip {
+    /// What messages call it, such as `origin/main`.
+    name: String,
+    id: String,
+}
+
+impl CheckedBranch<'_> {
+    /// Finds the base of this branch, which is where it left its target if it has commits of its
+    /// own.
+    fn base(&self) -> Result<ComparisonBase> {
+        let target = self.target_branch()?;
+        let tip = self.target_tip(target.as_deref())?;
+
+        let Some(fork_point) = self.fork_point(&tip)? else {
+            let message = format!("cannot find where this branch left `{}`", tip.name);
+            return Err(self.repository.missing_history_error(message)?);
+        };
+        if fork_point != self.head {
+            return self.base_at(&fork_point, &format!("where this branch left {}", tip.name));
+        }
+
+        // The target contains the checked commit, which would be compared with itself.
+        if let CheckedRevision::Named(name) = self.revision
+            && !self.is_built_by_ci()?
+        {
+            let message = format!("`{}` already contains `{name}`", tip.name);
+            let help = format!("compare it with an earlier commit: `--against git:{name}~1`");
+            return Err(self.repository.revision_error(message).help(help));
+        }
+        self.base_without_own_commits(target.as_deref())
+    }
+
+    /// Returns the id of the last commit that this branch has in common with `tip`. Returns `None`
+    /// if there is none, or if a shallow clone cannot be sure of it.
+    fn fork_point(&self, tip: &TargetTip) -> Result<Option<String>> {
+        let repository = self.repository;
+
+        let mut args = vec!["merge-base", "--end-of-options", &tip.id, &self.head];
         // During a merge, the files already contain the changes of the other branch.
-        if checked.is_none() && disk::exists(&repository.git_dir.join("MERGE_HEAD"))? {
+        if self.revision == CheckedRevision::WorkTree
+            && disk::exists(&repository.git_dir.join("MERGE_HEAD"))?
+        {
             args.push("MERGE_HEAD");
         }
-        // A shallow clone may lack a later common commit.
+
         let is_shallow = repository.is_shallow()?;
-        let base = repository
-            .query(&args)?
-            .filter(|base| !is_shallow || [head, &tip].contains(&base));
-        let Some(base) = base else {
-            return Err(
-                repository.no_history(format!("cannot find where this branch left `{from}`"))?
-            );
+        let Some(commit) = repository.query(&args)? else {
+            return Ok(None);
         };
-        if base != *head {
-            return Ok(ComparisonBase::at(
-                &repository.short(&base)?,
-                &format!("where this branch left {from}"),
-            ));
+
+        // A shallow clone may lack a later common commit, unless this one ends either branch.
+        let ends_a_branch = commit == self.head || commit == tip.id;
+        if is_shallow && !ends_a_branch {
+            return Ok(None);
         }
-        if let Some(name) = checked.filter(|_| is_named)
-            && !(repository.environment.is_ci()
-                && repository.commit("HEAD")?.as_ref() == Some(head))
-        {
-            let help = format!("compare it with an earlier commit: `--against git:{name}~1`");
-            return Err(repository
-                .no_revision(format!("`{from}` already contains `{name}`"))
-                .help(help));
-        }
-        self.without_commits(target.as_deref())
+        Ok(Some(commit))
     }
 
-    /// The base if the branch has no commits of its own. The default branch never has any in CI, where it has just been pushed.
-    fn without_commits(&self, target: Option<&str>) -> Result<ComparisonBase> {
-        let Self {
-            repository,
-            head,
-            build,
-            ..
-        } = self;
-        if !repository.environment.is_ci() {
-            return Ok(ComparisonBase::at(
-                &repository.short(head)?,
-                "the last commit",
-            ));
+    /// Whether the checked commit is the one that a CI system has checked out.
+    fn is_built_by_ci(&self) -> Result<bool> {
+        if !self.repository.environment.is_ci() {
+            return Ok(false);
         }
-        if build
-            .branch
-            .as_deref()
-            .is_some_and(|branch| Some(branch) != target)
+        let checked_out = self.repository.commit_id("HEAD")?;
+        Ok(checked_out.as_ref() == Some(&self.head))
+    }
+
+    /// Finds the base of a branch that has no commits of its own.
+    fn base_without_own_commits(&self, target: Option<&str>) -> Result<ComparisonBase> {
+        if !self.repository.environment.is_ci() {
+            return self.base_at(&self.head, "the last commit");
+        }
+        if let Some(pushed) = self.build.pushed_branch.as_deref()
+            && Some(pushed) != target
         {
-            return Ok(ComparisonBase::at(
-                &repository.short(head)?,
-                "because this branch has no commit of its own",
-            ));
+            return self.base_at(&self.head, "because this branch has no commit of its own");
         }
-        let Some(before) = &build.commit_before else {
-            if is_first(repository, head)? {
+
+        // In CI, the default branch never has commits of its own, because it has just been pushed.
+        self.base_before_push(target)
+    }
+
+    /// Finds the commit that the target branch had before the push that CI builds. Fails if the CI
+    /// system does not name it, or if the clone lacks it.
+    fn base_before_push(&self, target: Option<&str>) -> Result<ComparisonBase> {
+        let repository = self.repository;
+
+        let Some(before) = &self.build.commit_before else {
+            if is_root_commit(repository, &self.head)? {
                 return Ok(ComparisonBase::nothing("this is the first commit"));
             }
-            let help = "if each push is one commit, use `--against git:HEAD~1`; for a release, name the previous tag";
-            return Err(repository
-                .no_revision("cannot tell which commits are new in this build")
-                .help(help));
+            let message = "cannot tell which commits are new in this build";
+            let help = "if each push is one commit, use `--against git:HEAD~1`; \
+                        for a release, name the previous tag";
+            return Err(repository.revision_error(message).help(help));
         };
-        if repository.commit(before)?.is_none() {
+
+        if repository.commit_id(before)?.is_none() {
             let message = format!("this clone lacks {before:.12}, the commit before this push");
-            let help = format!(
-                "fetch it with `{}`",
-                repository.fetch_command(&quote(before), false)?
-            );
-            return Err(repository.no_revision(message).help(help));
+            let command = repository.fetch_command(&shell_quote(before), FetchDepth::OneCommit)?;
+            let help = format!("fetch it with `{command}`");
+            return Err(repository.revision_error(message).help(help));
         }
-        let why = format!("{} before this push", target.unwrap_or("the branch"));
-        Ok(ComparisonBase::at(&repository.short(before)?, &why))
+
+        let branch = target.unwrap_or("the branch");
+        self.base_at(before, &format!("{branch} before this push"))
     }
 
-    /// The branch that changes are merged into, without the name of the remote.
-    fn target(&self) -> Result<Option<String>> {
-        if self.build.target.is_some() {
-            return Ok(self.build.target.clone());
+    /// Makes a commit the base, under its abbreviated id.
+    fn base_at(&self, commit: &str, reason: &str) -> Result<ComparisonBase> {
+        let short_id = self.repository.abbreviate(commit)?;
+        Ok(ComparisonBase::at_commit(&short_id, reason))
+    }
+
+    /// Returns the branch that changes are merged into, without the name of the remote: the target
+    /// of a pull request, or else the default branch. Returns `None` if neither is known.
+    fn target_branch(&self) -> Result<Option<String>> {
+        if let Some(branch) = &self.build.target_branch {
+            return Ok(Some(branch.clone()));
         }
-        if let Some(remote) = &self.remote {
-            let prefix = format!("refs/remotes/{remote}/");
-            let args = [
-                "rev-parse",
-                "--verify",
-                "--quiet",
-                "--symbolic-full-name",
-                &format!("{prefix}HEAD"),
-            ];
-            let default = self.repository.query(&args)?.unwrap_or_default();
-            if let Some(default) = default.strip_prefix(&prefix).filter(|name| *name != "HEAD") {
-                return Ok(Some(default.to_owned()));
+        if let Some(branch) = self.default_branch_of_remote()? {
+            return Ok(Some(branch));
+        }
+        if let Some(branch) = &self.build.default_branch {
+            return Ok(Some(branch.clone()));
+        }
+
+        // Nothing names the default branch, so try the usual names.
+        for branch in ["main", "master"] {
+            let name = self.with_remote(branch);
+            if self.repository.commit_id(&name)?.is_some() {
+                return Ok(Some(branch.to_owned()));
             }
         }
-        if self.build.default_branch.is_some() {
-            return Ok(self.build.default_branch.clone());
-        }
-        for name in ["main", "master"] {
-            if self.repository.commit(&self.on_remote(name))?.is_some() {
-                return Ok(Some(name.to_owned()));
-            }
-        }
+
+        // Without a remote, the only branch is the default one, whatever its name is.
         if self.remote.is_some() {
             return Ok(None);
         }
-        let branches =
-            self.repository
-                .output(&["for-each-ref", "--format=%(refname:short)", "refs/heads"])?;
+        let args = ["for-each-ref", "--format=%(refname:short)", "refs/heads"];
+        let branches = self.repository.output(&args)?;
         Ok(branches.lines().exactly_one().ok().map(str::to_owned))
     }
 
-    /// The name and the id of the commit that this branch will be merged with.
-    fn tip(&self, target: Option<&str>) -> Result<(String, String)> {
-        let Self {
-            repository, remote, ..
-        } = self;
-        let environment = &repository.environment;
-        // An explicit range. For `git push`, pre-commit also sets the name of the remote branch.
-        let is_push = environment.get("PRE_COMMIT_REMOTE_BRANCH").is_some();
-        let range = environment.get("PRE_COMMIT_FROM_REF").filter(|_| !is_push);
-        let from = range
-            .map(str::to_owned)
-            .or(target.map(|target| self.on_remote(target)));
-        let from = from.ok_or_else(|| self.no_default_branch())?;
-        // Tags and branches may have the same name.
-        let branches = if remote.is_some() {
-            "refs/remotes"
-        } else {
-            "refs/heads"
+    /// Returns the branch that the remote's `HEAD` points to, if the clone has recorded it.
+    fn default_branch_of_remote(&self) -> Result<Option<String>> {
+        let Some(remote) = &self.remote else {
+            return Ok(None);
         };
-        for name in [format!("{branches}/{from}"), from.clone()] {
-            if let Some(tip) = repository.commit(&name)? {
-                return Ok((from, tip));
+        let prefix = format!("refs/remotes/{remote}/");
+
+        // For `refs/remotes/origin/HEAD`, git prints `refs/remotes/origin/main`.
+        let full_name = self.repository.query(&[
+            "rev-parse",
+            "--verify",
+            "--quiet",
+            "--symbolic-full-name",
+            &format!("{prefix}HEAD"),
+        ])?;
+
+        match full_name.unwrap_or_default().strip_prefix(&prefix) {
+            // A `HEAD` that points straight at a commit names no branch.
+            Some("HEAD") | None => Ok(None),
+            Some(branch) => Ok(Some(branch.to_owned())),
+        }
+    }
+
+    /// Finds the commit that this branch will be merged with: the start of the range that
+    /// pre-commit checks, or else the last commit of the target branch.
+    fn target_tip(&self, target: Option<&str>) -> Result<TargetTip> {
+        if let Some(start) = self.start_of_pre_commit_range() {
+            return self
+                .find_tip(start)?
+                .ok_or_else(|| self.missing_tip_error(start));
+        }
+
+        let Some(target) = target else {
+            return Err(self.no_default_branch_error());
+        };
+        let name = self.with_remote(target);
+        if let Some(tip) = self.find_tip(&name)? {
+            return Ok(tip);
+        }
+
+        let error = self.missing_tip_error(&name);
+        let Some(remote) = &self.remote else {
+            return Err(error);
+        };
+        let command = fetch_branch_command(remote, target);
+        Err(error.help(format!("fetch it with `{command}`")))
+    }
+
+    /// Returns the start of the range that pre-commit was explicitly asked to check.
+    fn start_of_pre_commit_range(&self) -> Option<&str> {
+        let environment = &self.repository.environment;
+
+        // For `git push`, pre-commit sets a range by itself, and also names the remote branch.
+        if environment.get("PRE_COMMIT_REMOTE_BRANCH").is_some() {
+            return None;
+        }
+        environment.get("PRE_COMMIT_FROM_REF")
+    }
+
+    /// Looks up a commit by its name. Returns `None` if the clone lacks it.
+    fn find_tip(&self, name: &str) -> Result<Option<TargetTip>> {
+        // A tag may have the same name as a branch, so try the full name of the branch first.
+        let as_branch = if self.remote.is_some() {
+            format!("refs/remotes/{name}")
+        } else {
+            format!("refs/heads/{name}")
+        };
+
+        for candidate in [as_branch.as_str(), name] {
+            if let Some(id) = self.repository.commit_id(candidate)? {
+                let name = name.to_owned();
+                return Ok(Some(TargetTip { name, id }));
             }
         }
-        let help = match (remote, target, range) {
-            (Some(remote), Some(target), None) => {
-                format!("fetch it with `{}`", fetch_branch(remote, target))
-            }
-            _ => "fetch it, or name another commit with `--against git:REF`".to_owned(),
-        };
-        Err(repository
-            .no_revision(format!("this clone has no `{from}` to compare with"))
-            .help(help))
+        Ok(None)
     }
 
-    fn on_remote(&self, branch: &str) -> String {
-        self.remote
-            .as_ref()
-            .map_or_else(|| branch.to_owned(), |remote| format!("{remote}/{branch}"))
+    /// Turns `main` into `origin/main`, if there is a remote.
+    fn with_remote(&self, branch: &str) -> String {
+        match &self.remote {
+            Some(remote) => format!("{remote}/{branch}"),
+            None => branch.to_owned(),
+        }
     }
 
-    fn no_default_branch(&self) -> InputError {
-        let find = |it: &str| {
-            format!(
+    fn missing_tip_error(&self, name: &str) -> InputError {
+        let message = format!("this clone has no `{name}` to compare with");
+        let help = "fetch it, or name another commit with `--against git:REF`";
+        self.repository.revision_error(message).help(help)
+    }
+
+    fn no_default_branch_error(&self) -> InputError {
+        let help = match &self.remote {
+            Some(remote) => format!(
                 "find it with `{} && git remote set-head {} --auto`",
-                fetch_branch(it, "*"),
-                quote(it)
-            )
+                fetch_branch_command(remote, "*"),
+                shell_quote(remote)
+            ),
+            None => "name the branch to compare with: `--against git:BRANCH...`".to_owned(),
         };
-        let name = "name the branch to compare with: `--against git:BRANCH...`";
-        let help = self.remote.as_deref().map_or(name.into(), find);
-        self.repository
-            .no_revision("cannot find the default branch")
-            .help(help)
+        let message = "cannot find the default branch";
+        self.repository.revision_error(message).help(help)
     }
 }

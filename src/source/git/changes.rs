@@ -1,6 +1,6 @@
-//! How an old snapshot differs from the proposed files.
+//! Asks git how an old snapshot differs from the proposed files.
 //!
-//! `new` is the snapshot of the proposed files, or `None` for the work tree.
+//! In this file, `new` is the snapshot of the proposed files, or `None` for the work tree.
 
 use std::path::PathBuf;
 
@@ -11,110 +11,147 @@ use super::objects::EntryKind;
 use super::snapshot::Snapshot;
 use crate::model::{OldNew, Result};
 
+/// The mode that git prints for a path that does not exist on one side.
+const ABSENT_MODE: &str = "000000";
+
 /// A path that may differ. Git also lists files that were only touched.
 pub struct ChangedPath {
     pub path: String,
-    /// What is there. `None` if nothing is.
+    /// What is at the path, or `None` if nothing is.
     pub kinds: OldNew<Option<EntryKind>>,
-    /// The ids of the objects or, for a submodule, of its commits. In the work tree, the new one may be all zeros.
+    /// The ids of the objects or, for a submodule, of its commits. In the work tree, the new one
+    /// may be all zeros.
     pub ids: OldNew<String>,
 }
 
 impl ChangedPath {
-    /// Decodes what `--raw --no-renames -z` prints: `:MODE MODE ID ID STATUS`, and then the path.
-    pub(super) fn parse(facts: &str, path: &str) -> Option<Self> {
-        let [old_mode, new_mode, old, new, _] = facts
-            .trim_start()
-            .strip_prefix(':')?
-            .split(' ')
-            .collect_array()?;
-        let kind = |mode: &str| (mode != "000000").then(|| EntryKind::from_mode(mode.as_bytes()));
-        let kinds = OldNew {
-            old: kind(old_mode),
-            new: kind(new_mode),
-        };
+    /// Decodes the two fields that git prints for a path with `--raw --no-renames -z`. Returns
+    /// `None` if `details` has another form.
+    pub(super) fn parse(details: &str, path: &str) -> Option<Self> {
+        // `:100644 100644 8ab686e… 5716ca5… M`. In a log, a newline may come first.
+        let details = details.trim_start().strip_prefix(':')?;
+        let [old_mode, new_mode, old_id, new_id, _status] = details.split(' ').collect_array()?;
+
         Some(Self {
             path: path.to_owned(),
-            kinds,
-            ids: OldNew { old, new }.map(str::to_owned),
+            kinds: OldNew {
+                old: kind_if_present(old_mode),
+                new: kind_if_present(new_mode),
+            },
+            ids: OldNew {
+                old: old_id.to_owned(),
+                new: new_id.to_owned(),
+            },
         })
     }
 
-    /// Whether it is a link or a submodule, or was one.
+    /// Whether the path is a symbolic link or a submodule, or was one.
     pub fn involves_link_or_submodule(&self) -> bool {
-        [self.kinds.old, self.kinds.new]
-            .into_iter()
-            .flatten()
-            .any(|kind| kind != EntryKind::File)
+        let is_special = |kind| !matches!(kind, None | Some(EntryKind::File));
+        is_special(self.kinds.old) || is_special(self.kinds.new)
     }
 }
 
+fn kind_if_present(mode: &str) -> Option<EntryKind> {
+    if mode == ABSENT_MODE {
+        return None;
+    }
+    Some(EntryKind::from_mode(mode.as_bytes()))
+}
+
+/// A file that was moved. Both paths start at the top of the repository.
+pub(super) struct RenamedFile {
+    pub(super) from: PathBuf,
+    pub(super) to: PathBuf,
+}
+
 impl Snapshot {
-    /// The files that may differ, including those on disk that `git diff` does not look at.
+    /// Returns the files that may differ, including those on disk that `git diff` does not look at.
     pub fn changed_in(&self, new: Option<&Self>) -> Result<HashSet<String>> {
-        let mut changed: HashSet<String> = self.diff(new)?.into_iter().map(|it| it.path).collect();
+        let diff = self.diff(new)?;
+        let mut paths: HashSet<String> = diff.into_iter().map(|changed| changed.path).collect();
+
         if new.is_none() {
-            changed.extend(self.repository.files(None)?.unwatched().map(str::to_owned));
+            let work_tree = self.repository.files(None)?;
+            paths.extend(work_tree.hidden_from_diff().map(str::to_owned));
         }
-        Ok(changed)
+        Ok(paths)
     }
 
-    /// Starts listing these files and those of the work tree, which [`Self::diff`] needs.
+    /// Starts listing the files of this snapshot and of the work tree in the background, because
+    /// comparing the two needs both lists.
     pub fn prefetch(&self) {
-        self.repository
-            .start(&self.repository.files_command(Some(self)));
-        self.repository.prefetch();
+        self.repository.prefetch_files(Some(self));
+        self.repository.prefetch_files(None);
     }
 
-    /// What `git diff` lists.
+    /// Returns the paths that `git diff` lists between this snapshot and `new`.
     pub fn diff(&self, new: Option<&Self>) -> Result<Vec<ChangedPath>> {
-        // Git prints nothing until it has compared everything, so only a listing shows in time that there are billions of files.
-        for snapshot in std::iter::once(self).chain(new) {
-            self.repository.files(Some(snapshot))?;
+        // Hostile trees can contain billions of files. `git diff` prints nothing until it has
+        // compared them all, whereas a listing runs into the limit on output in time.
+        self.repository.files(Some(self))?;
+        if let Some(new) = new {
+            self.repository.files(Some(new))?;
         }
+
         let mut args = vec![
             "diff",
+            // Print modes and whole ids instead of a patch.
             "--raw",
             "--no-abbrev",
+            // A moved file is a deleted and an added one, so that each record has one path.
             "--no-renames",
+            // Untracked files alone do not make a submodule count as changed.
             "--ignore-submodules=untracked",
             "-z",
         ];
-        args.extend(self.tree());
+        args.extend(self.tree_id());
         if let Some(new) = new {
-            args.extend(new.tree());
-            args.extend((self.is_index() || new.is_index()).then_some("--cached"));
+            args.extend(new.tree_id());
+            // The index has no tree that could be named.
+            if self.is_index() || new.is_index() {
+                args.push("--cached");
+            }
         }
         args.push("--");
         let output = self.repository.output(&args)?;
-        Ok(output
-            .split('\0')
-            .tuples()
-            .filter_map(|(facts, path)| ChangedPath::parse(facts, path))
+
+        // `:100644 100644 8ab686e… 5716ca5… M\0shop/order.proto\0`
+        let records = output.split('\0').tuples();
+        Ok(records
+            .filter_map(|(details, path)| ChangedPath::parse(details, path))
             .collect())
     }
 
-    /// The old and the new path of each renamed file. In the work tree, git only knows staged renames.
-    pub(super) fn renames(&self, new: Option<&Self>) -> Result<Vec<[PathBuf; 2]>> {
-        let Some(old) = self.tree() else {
+    /// Returns the files that were moved between this snapshot and `new`.
+    ///
+    /// In the work tree, git only knows staged renames. If this snapshot is the index, there are
+    /// none.
+    pub(super) fn renames(&self, new: Option<&Self>) -> Result<Vec<RenamedFile>> {
+        let Some(old_tree) = self.tree_id() else {
             return Ok(Vec::new());
         };
-        let new = new.and_then(Self::tree).unwrap_or("--cached");
-        let args = [
+        let new_tree_or_index = new.and_then(Self::tree_id).unwrap_or("--cached");
+
+        let output = self.repository.output(&[
             "diff",
             "--find-renames",
+            // Only list renames, so that each record has two paths.
             "--diff-filter=R",
             "--name-status",
             "-z",
-            old,
-            new,
-        ];
-        let output = self.repository.output(&args)?;
-        // `RSIMILARITY NUL OLD NUL NEW NUL`
-        Ok(output
-            .split('\0')
-            .tuples()
-            .map(|(_, from, to)| [from.into(), to.into()])
-            .collect())
+            old_tree,
+            new_tree_or_index,
+        ])?;
+
+        // `R097\0old/order.proto\0new/order.proto\0`, where 97 is the similarity in percent.
+        let mut renames = Vec::new();
+        for (_status, from, to) in output.split('\0').tuples() {
+            renames.push(RenamedFile {
+                from: from.into(),
+                to: to.into(),
+            });
+        }
+        Ok(renames)
     }
 }

@@ -1,4 +1,7 @@
-//! What CI systems say about a build. They only name branches, tags and commits: git decides what these mean.
+//! Finds out what a CI system says about the current build.
+//!
+//! Each system has its own environment variables for that. They only name branches, tags and
+//! commits: git decides what these mean.
 
 use std::fs;
 
@@ -6,8 +9,8 @@ use serde_json::Value;
 
 use crate::source::environment::Environment;
 
-/// The target branch of a pull request.
-const TARGETS: [&str; 7] = [
+/// The variables that name the target branch of a pull request.
+const TARGET_VARIABLES: [&str; 7] = [
     "GITHUB_BASE_REF",
     "CI_MERGE_REQUEST_TARGET_BRANCH_NAME",
     "CI_EXTERNAL_PULL_REQUEST_TARGET_BRANCH_NAME",
@@ -17,8 +20,16 @@ const TARGETS: [&str; 7] = [
     "BUILDKITE_PULL_REQUEST_BASE_BRANCH",
 ];
 
-/// The tag that is built: a variable, and what its value has before the name.
-const TAGS: [(&str, &str); 6] = [
+/// The variables that name the default branch of the repository.
+const DEFAULT_BRANCH_VARIABLES: [&str; 2] =
+    ["CI_DEFAULT_BRANCH", "BUILDKITE_PIPELINE_DEFAULT_BRANCH"];
+
+/// The variables that name the commit before a push, or the last one that was built successfully.
+const COMMIT_BEFORE_VARIABLES: [&str; 2] =
+    ["CI_COMMIT_BEFORE_SHA", "GIT_PREVIOUS_SUCCESSFUL_COMMIT"];
+
+/// The variables that name the tag that is built, each with what its value has before the name.
+const TAG_VARIABLES: [(&str, &str); 6] = [
     ("GITHUB_REF", "refs/tags/"),
     ("CI_COMMIT_TAG", ""),
     ("BUILD_SOURCEBRANCH", "refs/tags/"),
@@ -27,66 +38,131 @@ const TAGS: [(&str, &str); 6] = [
     ("CIRCLE_TAG", ""),
 ];
 
-/// The tag that is built.
+/// Returns the name of the tag that is built, if this is the build of a tag.
 pub(super) fn built_tag(environment: &Environment) -> Option<&str> {
-    // Other scripts use `TAG_NAME`, too.
-    let in_jenkins = environment
-        .get("TAG_NAME")
-        .filter(|tag| Some(*tag) == environment.get("BRANCH_NAME"));
-    TAGS.iter()
-        .find_map(|(name, start)| environment.get(name)?.strip_prefix(start))
-        .or(in_jenkins)
+    for (variable, prefix) in TAG_VARIABLES {
+        if let Some(value) = environment.get(variable)
+            && let Some(tag) = value.strip_prefix(prefix)
+        {
+            return Some(tag);
+        }
+    }
+
+    // Jenkins sets both of these to the tag. `TAG_NAME` is not enough, as other scripts use it too.
+    let tag = environment.get("TAG_NAME")?;
+    if environment.get("BRANCH_NAME") != Some(tag) {
+        return None;
+    }
+    Some(tag)
 }
 
 /// A build of a branch. Outside of CI, nothing is known about it.
-pub(super) struct Build {
+pub(super) struct CiBuild {
     /// The branch that a pull request or a merge queue merges into.
-    pub(super) target: Option<String>,
+    pub(super) target_branch: Option<String>,
     pub(super) default_branch: Option<String>,
-    /// The branch that was pushed.
-    pub(super) branch: Option<String>,
-    /// The commit before a push, or the last one that was built successfully. A new branch has none.
+    pub(super) pushed_branch: Option<String>,
+    /// The commit before a push, or the last one that was built successfully. A new branch has
+    /// none.
     pub(super) commit_before: Option<String>,
-    /// The target of the pull request, if that is what the CI system checks out by default.
+    /// The commit of the target branch, if the CI system checks that out by default, and not the
+    /// pull request.
     pub(super) wrong_checkout: Option<String>,
 }
 
-impl Build {
+impl CiBuild {
+    /// Collects what the environment says about the build.
     pub(super) fn new(environment: &Environment) -> Self {
-        // The event that started a workflow on GitHub. A container may have its path, but not the file.
-        let text = environment
-            .get("GITHUB_EVENT_PATH")
-            .and_then(|path| fs::read(path).ok());
-        let event: Value = text
-            .and_then(|text| serde_json::from_slice(&text).ok())
-            .unwrap_or_default();
-        let in_event = |pointer: &str| Some(event.pointer(pointer)?.as_str()?.to_owned());
-        let first = |names: &[&str]| {
-            names
-                .iter()
-                .find_map(|name| environment.get(name))
-                .map(str::to_owned)
-        };
-        let is_event = |name: &str| environment.get("GITHUB_EVENT_NAME") == Some(name);
-
-        let target = first(&TARGETS)
-            .or(in_event("/pull_request/base/ref"))
-            .or(in_event("/merge_group/base_ref"));
-        let default_branch = first(&["CI_DEFAULT_BRANCH", "BUILDKITE_PIPELINE_DEFAULT_BRANCH"]);
-        let pushes_branch =
-            is_event("push") && environment.get("GITHUB_REF_TYPE") == Some("branch");
-        let before = in_event("/before").filter(|_| is_event("push"));
-        let before = before.or(first(&[
-            "CI_COMMIT_BEFORE_SHA",
-            "GIT_PREVIOUS_SUCCESSFUL_COMMIT",
-        ]));
+        let context = CiContext::read(environment);
         Self {
-            target: target.map(|name| name.trim_start_matches("refs/heads/").to_owned()),
-            default_branch: default_branch.or(in_event("/repository/default_branch")),
-            branch: first(&["CI_COMMIT_BRANCH"])
-                .or(first(&["GITHUB_REF_NAME"]).filter(|_| pushes_branch)),
-            commit_before: before.filter(|commit| commit.bytes().any(|digit| digit != b'0')),
-            wrong_checkout: first(&["GITHUB_SHA"]).filter(|_| is_event("pull_request_target")),
+            target_branch: context.target_branch().map(str::to_owned),
+            default_branch: context.default_branch().map(str::to_owned),
+            pushed_branch: context.pushed_branch().map(str::to_owned),
+            commit_before: context.commit_before().map(str::to_owned),
+            wrong_checkout: context.wrong_checkout().map(str::to_owned),
         }
     }
+}
+
+/// The places in which CI systems describe a build.
+struct CiContext<'e> {
+    environment: &'e Environment,
+    /// The event that started a workflow on GitHub, or else `null`.
+    github_event: Value,
+}
+
+impl<'e> CiContext<'e> {
+    fn read(environment: &'e Environment) -> Self {
+        Self {
+            environment,
+            github_event: read_github_event(environment).unwrap_or(Value::Null),
+        }
+    }
+
+    fn target_branch(&self) -> Option<&str> {
+        let branch = self
+            .first_variable(&TARGET_VARIABLES)
+            .or_else(|| self.event_field("/pull_request/base/ref"))
+            .or_else(|| self.event_field("/merge_group/base_ref"))?;
+        Some(branch.trim_start_matches("refs/heads/"))
+    }
+
+    fn default_branch(&self) -> Option<&str> {
+        self.first_variable(&DEFAULT_BRANCH_VARIABLES)
+            .or_else(|| self.event_field("/repository/default_branch"))
+    }
+
+    fn pushed_branch(&self) -> Option<&str> {
+        if let Some(branch) = self.environment.get("CI_COMMIT_BRANCH") {
+            return Some(branch);
+        }
+
+        let is_branch = self.environment.get("GITHUB_REF_TYPE") == Some("branch");
+        if self.is_github_event("push") && is_branch {
+            return self.environment.get("GITHUB_REF_NAME");
+        }
+        None
+    }
+
+    fn commit_before(&self) -> Option<&str> {
+        let commit = match self.event_field("/before") {
+            Some(commit) if self.is_github_event("push") => commit,
+            _ => self.first_variable(&COMMIT_BEFORE_VARIABLES)?,
+        };
+
+        // For a new branch, the id is all zeros.
+        if commit.bytes().all(|digit| digit == b'0') {
+            return None;
+        }
+        Some(commit)
+    }
+
+    fn wrong_checkout(&self) -> Option<&str> {
+        if !self.is_github_event("pull_request_target") {
+            return None;
+        }
+        self.environment.get("GITHUB_SHA")
+    }
+
+    /// Returns the value of the first of these variables that is set.
+    fn first_variable(&self, names: &[&str]) -> Option<&str> {
+        names.iter().find_map(|name| self.environment.get(name))
+    }
+
+    /// Returns the string at a JSON pointer in GitHub's event.
+    fn event_field(&self, pointer: &str) -> Option<&str> {
+        self.github_event.pointer(pointer)?.as_str()
+    }
+
+    fn is_github_event(&self, name: &str) -> bool {
+        self.environment.get("GITHUB_EVENT_NAME") == Some(name)
+    }
+}
+
+/// Reads the event that started a workflow on GitHub. It is no error if that fails: a container may
+/// have the path, but not the file.
+fn read_github_event(environment: &Environment) -> Option<Value> {
+    let path = environment.get("GITHUB_EVENT_PATH")?;
+    let json = fs::read(path).ok()?;
+    serde_json::from_slice(&json).ok()
 }

@@ -1,150 +1,206 @@
-//! Errors for commits that a clone lacks, with the `git fetch` command that gets them. Clones in CI often have a single branch,
-//! no tags and little history.
+//! Explains that a clone lacks a commit, and suggests the `git fetch` command that gets it.
+//!
+//! Clones in CI often have a single branch, no tags and little history. The commands in this file
+//! are only shown to the user, never run.
 
 use std::rc::Rc;
 
-use super::repository::{REFETCH, Repository};
+use super::repository::{REFETCH_HELP, Repository};
 use super::snapshot::Snapshot;
 use crate::model::{ErrorKind, InputError, Result};
 use crate::wording;
 
-/// Options of `git fetch` for the whole history. Unlike `--unshallow`, they work in any clone. Without the tags, a clone would look
-/// complete, but lack the releases on other branches.
-const ALL_COMMITS: &str = "--depth=2147483647 --tags";
+/// The options of `git fetch` for the whole history. Unlike `--unshallow`, they work in any clone.
+/// Without the tags, a clone would look complete, but lack the releases on other branches.
+const WHOLE_HISTORY_OPTIONS: &str = "--depth=2147483647 --tags";
+
+/// The number of hex digits from which a name is taken for the id of a commit.
+const MIN_ID_LENGTH: usize = 7;
+
+/// The number of hex digits in an id that is not abbreviated.
+const FULL_ID_LENGTH: usize = 40;
+
+/// What starts the way from a commit to one of its ancestors, as in `main~2` and `main^`.
+const ANCESTOR_OPERATORS: [char; 2] = ['~', '^'];
+
+/// How much a shallow clone has to fetch if it lacks a commit.
+#[derive(Clone, Copy)]
+pub(super) enum FetchDepth {
+    OneCommit,
+    /// The ancestors of the commit are needed, too.
+    WholeHistory,
+}
 
 impl Repository {
-    /// `origin`, or else the first remote.
-    pub(super) fn main_remote(&self) -> Result<Option<String>> {
-        let remotes = self.output(&["remote"])?;
-        let origin = remotes.lines().find(|remote| *remote == "origin");
-        Ok(origin.or_else(|| remotes.lines().next()).map(str::to_owned))
-    }
-
-    /// The command that fetches refs. In a shallow clone it fetches one commit, unless earlier ones are needed too.
-    pub(super) fn fetch_command(&self, refs: &str, needs_history: bool) -> Result<String> {
-        let depth = if needs_history {
-            "--unshallow "
-        } else {
-            "--depth=1 "
-        };
-        let depth = if self.is_shallow()? { depth } else { "" };
-        Ok(format!("git fetch {depth}{} {refs}", self.quoted_remote()?))
-    }
-
-    fn quoted_remote(&self) -> Result<String> {
-        Ok(quote(self.main_remote()?.as_deref().unwrap_or("origin")))
-    }
-
-    /// The help for a tag that cannot be found.
-    pub(super) fn find_tags(&self) -> Result<String> {
-        let fetch = format!(
-            "fetch all tags with `{}`",
-            self.fetch_command("'refs/tags/*:refs/tags/*'", false)?
-        );
-        Ok(if self.main_remote()?.is_some() {
-            fetch
-        } else {
-            "list the tags with `git tag`".to_owned()
-        })
-    }
-
-    /// The error for a commit that cannot be found.
-    pub(super) fn no_revision(&self, message: impl Into<String>) -> InputError {
-        InputError::new(ErrorKind::NoRevision, &self.origin(), message)
-    }
-
-    /// Like [`Self::no_revision`], for a commit that a shallow clone may have cut off.
-    pub(super) fn no_history(&self, message: String) -> Result<InputError> {
-        let command = format!("git fetch --unshallow --tags {}", self.quoted_remote()?);
-        let help = self
-            .is_shallow()?
-            .then(|| format!("this clone is shallow: fetch the history with `{command}`"));
-        Ok(InputError {
-            help,
-            ..self.no_revision(message)
-        })
-    }
-
-    /// The id of a commit that the user named. `needs_history` says whether its ancestors are needed, too.
-    pub(super) fn require_commit(&self, revision: &str, needs_history: bool) -> Result<String> {
-        self.commit(revision)?
-            .map_or_else(|| Err(self.unknown(revision, needs_history)?), Ok)
-    }
-
-    /// The files of a commit that the user named. `name` is what messages call it.
+    /// Returns the files of a commit that the user named. `name` is what messages call it.
     pub(super) fn snapshot(self: &Rc<Self>, name: &str, commit: &str) -> Result<Snapshot> {
         if let Some(tree) = self.object_id(&format!("{commit}^{{tree}}"))? {
             return Ok(Snapshot::of_tree(self, name, &tree));
         }
-        self.require_commit(commit, false)?;
-        Err(self
-            .no_revision(format!("this clone lacks the files of `{name}`"))
-            .help(REFETCH))
+
+        // Either the commit is unknown, or a partial clone has it without its tree.
+        self.require_commit(commit, FetchDepth::OneCommit)?;
+        let message = format!("this clone lacks the files of `{name}`");
+        Err(self.revision_error(message).help(REFETCH_HELP))
     }
 
-    fn unknown(&self, revision: &str, needs_history: bool) -> Result<InputError> {
+    /// Returns the id of a commit that the user named. If there is no such commit, the error
+    /// suggests fetching it to the given depth.
+    pub(super) fn require_commit(&self, revision: &str, depth: FetchDepth) -> Result<String> {
+        match self.commit_id(revision)? {
+            Some(id) => Ok(id),
+            None => Err(self.unknown_revision_error(revision, depth)?),
+        }
+    }
+
+    /// Builds the error for a commit that cannot be found.
+    pub(super) fn revision_error(&self, message: impl Into<String>) -> InputError {
+        InputError::new(ErrorKind::NoRevision, &self.origin(), message)
+    }
+
+    /// Like [`Self::revision_error`], for a commit that a shallow clone may have cut off.
+    pub(super) fn missing_history_error(&self, message: String) -> Result<InputError> {
+        let remote = self.quoted_remote()?;
+        let mut error = self.revision_error(message);
+        if self.is_shallow()? {
+            error.help = Some(format!(
+                "this clone is shallow: fetch the history with \
+                 `git fetch --unshallow --tags {remote}`"
+            ));
+        }
+        Ok(error)
+    }
+
+    /// Builds the error for a revision that git does not know, with help on how to get it.
+    fn unknown_revision_error(&self, revision: &str, depth: FetchDepth) -> Result<InputError> {
         let message = format!("unknown revision `{}`", wording::cut(revision));
-        let Some(remote) = self.main_remote()?.filter(|_| !revision.starts_with('-')) else {
-            return Ok(self.no_revision(message));
+        let Some(remote) = self.main_remote()? else {
+            return Ok(self.revision_error(message));
         };
-        // `main` in `main~2`
-        let name = revision.split(['~', '^']).next().unwrap_or_default();
-        let name = name.strip_prefix("refs/remotes/").unwrap_or(name);
-        // `HEAD` in `HEAD~99` exists, and so may the commit of an abbreviated id, which cannot be fetched.
-        let lacks_history = if is_id(name) {
-            name.len() < 40
+        // In a suggested command, such a name would be an option.
+        if revision.starts_with('-') {
+            return Ok(self.revision_error(message));
+        }
+
+        let name = starting_name(revision);
+        let lacks_history = if is_commit_id(name) {
+            // An abbreviated id cannot be fetched, but its commit may be in the missing history.
+            name.len() < FULL_ID_LENGTH
         } else {
+            // In `HEAD~99`, `HEAD` exists, so it is the ancestor that is missing.
             self.object_id(name)?.is_some()
         };
         if lacks_history {
-            return self.no_history(message);
+            return self.missing_history_error(message);
         }
-        let fetch =
-            |refs: &str| self.fetch_command(refs, needs_history || revision.contains(['~', '^']));
-        let help = if self.object_id(&format!("{remote}/{name}"))?.is_some() {
-            format!("did you mean `{remote}/{name}`?")
-        } else if is_id(name) {
-            format!("fetch it with `{}`", fetch(name)?)
-        } else if let Some(branch) = name.strip_prefix(&format!("{remote}/")) {
-            format!(
-                "fetch it with `{}`",
-                fetch(&quote(&format!("{branch}:refs/remotes/{name}")))?
-            )
+
+        let depth = if revision.contains(ANCESTOR_OPERATORS) {
+            FetchDepth::WholeHistory
         } else {
-            let [branch, tag] = [
-                quote(&format!("{name}:{name}")),
-                format!("tag {}", quote(name)),
-            ];
-            format!(
-                "fetch the branch with `{}`, or the tag with `{}`",
-                fetch(&branch)?,
-                fetch(&tag)?
-            )
+            depth
         };
-        Ok(self.no_revision(message).help(help))
+        let help = self.missing_name_help(name, &remote, depth)?;
+        Ok(self.revision_error(message).help(help))
+    }
+
+    /// Says how to get a branch, tag or commit that this clone lacks from `remote`.
+    fn missing_name_help(&self, name: &str, remote: &str, depth: FetchDepth) -> Result<String> {
+        if self.object_id(&format!("{remote}/{name}"))?.is_some() {
+            return Ok(format!("did you mean `{remote}/{name}`?"));
+        }
+
+        if is_commit_id(name) {
+            let command = self.fetch_command(name, depth)?;
+            return Ok(format!("fetch it with `{command}`"));
+        }
+
+        // The commands below name the ref to create. In a clone of a single branch, a plain
+        // `git fetch origin main` would set nothing but `FETCH_HEAD`.
+        if let Some(branch) = name.strip_prefix(&format!("{remote}/")) {
+            let refspec = shell_quote(&format!("{branch}:refs/remotes/{name}"));
+            let command = self.fetch_command(&refspec, depth)?;
+            return Ok(format!("fetch it with `{command}`"));
+        }
+
+        let fetch_branch = self.fetch_command(&shell_quote(&format!("{name}:{name}")), depth)?;
+        let fetch_tag = self.fetch_command(&format!("tag {}", shell_quote(name)), depth)?;
+        Ok(format!(
+            "fetch the branch with `{fetch_branch}`, or the tag with `{fetch_tag}`"
+        ))
+    }
+
+    /// Says what to do about a tag that cannot be found.
+    pub(super) fn missing_tag_help(&self) -> Result<String> {
+        let command = self.fetch_command("'refs/tags/*:refs/tags/*'", FetchDepth::OneCommit)?;
+        if self.main_remote()?.is_none() {
+            return Ok("list the tags with `git tag`".to_owned());
+        }
+        Ok(format!("fetch all tags with `{command}`"))
+    }
+
+    /// Returns the command line that fetches `refs`, which must be quoted for a shell already. The
+    /// depth only matters in a shallow clone.
+    pub(super) fn fetch_command(&self, refs: &str, depth: FetchDepth) -> Result<String> {
+        let is_shallow = self.is_shallow()?;
+        let remote = self.quoted_remote()?;
+        if !is_shallow {
+            return Ok(format!("git fetch {remote} {refs}"));
+        }
+
+        let option = match depth {
+            FetchDepth::OneCommit => "--depth=1",
+            FetchDepth::WholeHistory => "--unshallow",
+        };
+        Ok(format!("git fetch {option} {remote} {refs}"))
+    }
+
+    /// Returns `origin` if there is such a remote, and otherwise the first one, if any.
+    pub(super) fn main_remote(&self) -> Result<Option<String>> {
+        let remotes = self.output(&["remote"])?;
+        if remotes.lines().any(|remote| remote == "origin") {
+            return Ok(Some("origin".to_owned()));
+        }
+        Ok(remotes.lines().next().map(str::to_owned))
+    }
+
+    /// Returns the remote to name in a suggested command.
+    fn quoted_remote(&self) -> Result<String> {
+        let remote = self.main_remote()?;
+        Ok(shell_quote(remote.as_deref().unwrap_or("origin")))
     }
 }
 
-/// The command that fetches a branch with its history. `*` fetches all.
-pub(super) fn fetch_branch(remote: &str, branch: &str) -> String {
-    let refs = format!("+refs/heads/{branch}:refs/remotes/{remote}/{branch}");
-    format!("git fetch {ALL_COMMITS} {} {}", quote(remote), quote(&refs))
+/// Returns the command line that fetches a branch with its history. The branch `*` means all.
+pub(super) fn fetch_branch_command(remote: &str, branch: &str) -> String {
+    let refspec = format!("+refs/heads/{branch}:refs/remotes/{remote}/{branch}");
+    format!(
+        "git fetch {WHOLE_HISTORY_OPTIONS} {} {}",
+        shell_quote(remote),
+        shell_quote(&refspec)
+    )
 }
 
-/// Whether a revision is the id of a commit, or its abbreviation.
-pub(super) fn is_id(name: &str) -> bool {
-    name.len() >= 7 && name.bytes().all(|byte| byte.is_ascii_hexdigit())
+/// Returns the name that a revision starts from: `origin/main` for `refs/remotes/origin/main~2`.
+fn starting_name(revision: &str) -> &str {
+    let name = match revision.split_once(ANCESTOR_OPERATORS) {
+        Some((name, _)) => name,
+        None => revision,
+    };
+    name.strip_prefix("refs/remotes/").unwrap_or(name)
 }
 
-/// Quotes an argument for a shell.
-pub(super) fn quote(argument: &str) -> String {
+/// Whether a name looks like the id of a commit, or like its abbreviation.
+pub(super) fn is_commit_id(name: &str) -> bool {
+    name.len() >= MIN_ID_LENGTH && name.bytes().all(|byte| byte.is_ascii_hexdigit())
+}
+
+/// Quotes an argument for a shell, unless it has no special characters.
+pub(super) fn shell_quote(argument: &str) -> String {
     let is_plain = |c: char| c.is_ascii_alphanumeric() || "_./:@%+=,-".contains(c);
-    let quoted = || format!("'{}'", argument.replace('\'', r"'\''"));
     if argument.chars().all(is_plain) {
-        argument.to_owned()
-    } else {
-        quoted()
+        return argument.to_owned();
     }
+    format!("'{}'", argument.replace('\'', r"'\''"))
 }
 
 #[cfg(test)]
@@ -153,15 +209,9 @@ mod tests {
 
     #[test]
     fn shell_arguments() {
-        for (argument, expected) in [
-            (
-                "main:refs/remotes/origin/main",
-                "main:refs/remotes/origin/main",
-            ),
-            ("refs/tags/*", "'refs/tags/*'"),
-            ("a'b;c", r"'a'\''b;c'"),
-        ] {
-            assert_eq!(quote(argument), expected);
-        }
+        let plain = "main:refs/remotes/origin/main";
+        assert_eq!(shell_quote(plain), plain);
+        assert_eq!(shell_quote("refs/tags/*"), "'refs/tags/*'");
+        assert_eq!(shell_quote("a'b;c"), r"'a'\''b;c'");
     }
 }

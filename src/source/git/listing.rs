@@ -1,4 +1,5 @@
-//! Lists all files of a snapshot or of the work tree. Git does that faster than a walk, and leaves out ignored files.
+//! Lists all files of a snapshot or of the work tree. Git does that faster than a walk, and leaves
+//! out ignored files.
 
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
@@ -6,7 +7,7 @@ use std::sync::Arc;
 
 use foldhash::HashSet;
 
-use super::objects::INDEX;
+use super::objects::INDEX_ID;
 use super::repository::{LIST_INDEX, Repository};
 use super::snapshot::Snapshot;
 use crate::model::Result;
@@ -16,178 +17,246 @@ use crate::source::disk;
 use crate::source::file_index::FileIndex;
 use crate::source::paths::{is_in_git_directory, is_schema};
 
+/// The letter that `git ls-files -v` prints for an ordinary tracked file.
+const TRACKED: &str = "H";
+
+/// The letter that `git ls-files -v` prints for a file that a sparse checkout leaves out.
+const SKIP_WORKTREE: &str = "S";
+
+/// How the mode of a regular file starts: `100644`, or `100755` if it is executable.
+const FILE_MODE_PREFIX: &str = "100";
+
+/// How the mode of a symbolic link starts.
+const LINK_MODE_PREFIX: &str = "120";
+
+/// From this number of files on, their types are looked up in parallel.
+const MANY_FILES: usize = 1_000;
+
 /// Paths from the top of a repository, as git prints them.
+///
+/// The record of a file looks like this:
+///
+/// ```text
+/// in a commit:       100644 blob 8ab686e…<TAB>shop/order.proto
+/// in the index:      100644 8ab686e… 0<TAB>shop/order.proto
+/// in the work tree:  H shop/order.proto
+/// ```
 pub struct Listing {
-    /// Separated by NUL.
+    /// The records, each followed by NUL.
     text: Arc<str>,
-    /// What is between the facts about a file and its path: `MODE … TAB`, or for the work tree a letter and a space.
+    /// What comes between the details of a file and its path.
     separator: char,
+}
+
+/// One record of a [`Listing`].
+struct ListedFile<'l> {
+    /// In a snapshot, this starts with the mode. In the work tree, it is a letter for the status.
+    details: &'l str,
+    path: &'l str,
 }
 
 impl Listing {
     pub fn paths(&self) -> impl Iterator<Item = &str> {
-        self.entries().map(|(_, path)| path)
+        self.files().map(|file| file.path)
     }
 
-    /// The paths at or below a path.
-    pub fn below<'l>(&'l self, above: &'l Path) -> impl Iterator<Item = &'l str> {
-        // Comparing the text first is much faster. With other separators, that can only be done for the first part.
-        let first = above
-            .iter()
-            .next()
-            .and_then(|first| first.to_str())
-            .unwrap_or_default();
+    /// The paths at or below `ancestor`.
+    pub fn below<'l>(&'l self, ancestor: &'l Path) -> impl Iterator<Item = &'l str> {
+        // Comparing texts first is much faster than comparing paths. That only works for the first
+        // part, because `ancestor` may have other separators than `/`.
+        let first_part = ancestor.iter().next().and_then(|part| part.to_str());
+        let first_part = first_part.unwrap_or_default();
+
         self.paths()
-            .filter(move |path| path.starts_with(first) && Path::new(path).starts_with(above))
+            .filter(move |path| path.starts_with(first_part))
+            .filter(move |path| Path::new(path).starts_with(ancestor))
     }
 
-    /// The files of the work tree that `git diff` does not look at: those that are new, or marked with `--assume-unchanged` or
-    /// `--skip-worktree`.
-    pub(super) fn unwatched(&self) -> impl Iterator<Item = &str> {
-        self.entries()
-            .filter(|(letter, _)| *letter != "H")
-            .map(|(_, path)| path)
+    /// The files of the work tree that `git diff` does not look at: those that are new, or marked
+    /// with `--assume-unchanged` or `--skip-worktree`.
+    pub(super) fn hidden_from_diff(&self) -> impl Iterator<Item = &str> {
+        self.files()
+            .filter(|file| file.details != TRACKED)
+            .map(|file| file.path)
     }
 
-    fn entries(&self) -> impl Iterator<Item = (&str, &str)> {
+    fn files(&self) -> impl Iterator<Item = ListedFile<'_>> {
         self.text
             .split_terminator('\0')
-            .filter_map(|line| line.split_once(self.separator))
+            .filter_map(|record| record.split_once(self.separator))
+            .map(|(details, path)| ListedFile { details, path })
     }
 }
 
 impl Repository {
-    /// All files in a snapshot, or else in the work tree.
+    /// Lists all files in a snapshot or, for `None`, in the work tree.
     pub fn files(&self, snapshot: Option<&Snapshot>) -> Result<Listing> {
+        let text = self.output(&self.listing_command(snapshot))?;
         let separator = if snapshot.is_some() { '\t' } else { ' ' };
-        Ok(Listing {
-            text: self.output(&self.files_command(snapshot))?,
-            separator,
-        })
+        Ok(Listing { text, separator })
     }
 
-    /// Starts listing the files of the work tree.
-    pub fn prefetch(&self) {
-        self.start(&self.files_command(None));
+    /// Starts the work of [`Self::files`] in the background.
+    pub(super) fn prefetch_files(&self, snapshot: Option<&Snapshot>) {
+        self.start_in_background(&self.listing_command(snapshot));
     }
 
-    pub(super) fn files_command<'s>(&self, snapshot: Option<&'s Snapshot>) -> Vec<&'s str> {
-        match snapshot.map(Snapshot::tree) {
-            Some(Some(tree)) => vec!["ls-tree", "-r", "-z", "--full-tree", tree],
-            Some(None) => LIST_INDEX.to_vec(),
-            // New files do not belong to the commit that a hook checks.
-            None if self.environment.is_hook() => vec!["ls-files", "-z", "-v", "--cached"],
-            None => vec![
-                "ls-files",
-                "-z",
-                "-v",
-                "--cached",
-                "--others",
-                "--exclude-standard",
-            ],
+    /// Returns the arguments with which git prints a [`Listing`].
+    fn listing_command<'s>(&self, snapshot: Option<&'s Snapshot>) -> Vec<&'s str> {
+        if let Some(snapshot) = snapshot {
+            return match snapshot.tree_id() {
+                Some(tree) => vec!["ls-tree", "-r", "-z", "--full-tree", tree],
+                None => LIST_INDEX.to_vec(),
+            };
         }
+
+        // `-v` puts a letter for its status before each path.
+        let mut args = vec!["ls-files", "-z", "-v", "--cached"];
+        // New files count unless git ignores them, but they do not belong to the commit that a
+        // hook checks.
+        if !self.environment.is_hook() {
+            args.extend(["--others", "--exclude-standard"]);
+        }
+        args
     }
 
-    /// The files that a sparse checkout leaves out.
+    /// Returns the files that a sparse checkout leaves out of the work tree.
     pub fn left_out_files(&self) -> Result<HashSet<String>> {
         if !disk::exists(&self.git_dir.join("info/sparse-checkout"))? {
             return Ok(HashSet::default());
         }
-        let files = self.files(None)?;
-        Ok(files
-            .entries()
-            .filter(|(letter, _)| *letter == "S")
-            .map(|(_, path)| path.to_owned())
-            .collect())
+
+        let listing = self.files(None)?;
+        let left_out = listing.files().filter(|file| file.details == SKIP_WORKTREE);
+        Ok(left_out.map(|file| file.path.to_owned()).collect())
     }
 
-    /// The `.proto` and `.avsc` files in the work tree: those that git tracks, and new ones that it does not ignore.
+    /// Returns the `.proto` and `.avsc` files in the work tree: those that git tracks, and new ones
+    /// that it does not ignore.
     pub fn sources(&self) -> Result<Rc<FileIndex>> {
-        cached(&self.sources, "", || self.read_sources().map(Rc::new))
+        cached(&self.sources, "", || self.index_sources().map(Rc::new))
     }
 
-    fn read_sources(&self) -> Result<FileIndex> {
+    /// Builds the index of the schema files in the work tree. Git only provides their paths: the
+    /// disk says which of them exist, and which are symbolic links.
+    fn index_sources(&self) -> Result<FileIndex> {
         let top = self.directory();
-        let (listed, mut left_out) = (self.files(None)?, self.left_out_files()?);
-        let (mut files, mut links, mut not_utf8) = (Vec::new(), Vec::new(), Vec::new());
-        let paths: Vec<&str> = listed.paths().filter(|path| is_schema(path)).collect();
-        let with_type = |path| (path, disk::file_type(&top.join(path)).map_err(Box::new));
-        for (path, file_type) in parallel::map(paths, 1_000, with_type) {
-            let file_type = file_type.map_err(|error| *error)?;
-            if file_type.is_some() {
-                left_out.remove(path);
-            }
-            match file_type {
-                Some(found) if found.is_file() => files.push(path.to_owned()),
-                Some(found) if found.is_symlink() => {
-                    links.push((path.to_owned(), link_target(top, path)?))
+        let listing = self.files(None)?;
+        let mut left_out = self.left_out_files()?;
+
+        let paths: Vec<&str> = listing.paths().filter(|path| is_schema(path)).collect();
+        let file_types = parallel::map(paths, MANY_FILES, |path| {
+            (path, disk::file_type(&top.join(path)).map_err(Box::new))
+        });
+
+        let mut files = Vec::new();
+        let mut links = Vec::new();
+        let mut not_utf8 = Vec::new();
+        for (path, file_type) in file_types {
+            match file_type.map_err(|boxed| *boxed)? {
+                Some(file_type) => {
+                    // It is on disk, whatever a sparse checkout says.
+                    left_out.remove(path);
+                    if file_type.is_file() {
+                        files.push(path.to_owned());
+                    } else if file_type.is_symlink() {
+                        links.push((path.to_owned(), link_target(top, path)?));
+                    }
                 }
                 None if left_out.contains(path) => files.push(path.to_owned()),
-                None if path.contains(char::REPLACEMENT_CHARACTER) => {
-                    not_utf8.push(path.to_owned())
-                }
-                // Deleted files are still in the index.
-                _ => {}
+                // A name that is not UTF-8 was altered when git's output was decoded.
+                None if path.contains(char::REPLACEMENT_CHARACTER) => not_utf8.push(path),
+                // The file was deleted, but is still in the index.
+                None => {}
             }
         }
-        // Reading a file whose name is not UTF-8 leads to an error, so that it is not left out silently.
-        if !not_utf8.is_empty() {
-            let deleted = self.output(&["ls-files", "-z", "--deleted"])?;
-            let deleted: HashSet<&str> = deleted.split('\0').collect();
-            files.extend(
-                not_utf8
-                    .into_iter()
-                    .filter(|path| !deleted.contains(&**path)),
-            );
-        }
+
+        // Reading these files leads to an error, so that they are not left out silently.
+        files.extend(self.without_deleted(&not_utf8)?);
         Ok(FileIndex::new(files, links, left_out))
+    }
+
+    /// Returns those of `paths` that git does not report as deleted from the work tree.
+    fn without_deleted(&self, paths: &[&str]) -> Result<Vec<String>> {
+        if paths.is_empty() {
+            return Ok(Vec::new());
+        }
+
+        let output = self.output(&["ls-files", "-z", "--deleted"])?;
+        let deleted: HashSet<&str> = output.split('\0').collect();
+        let remaining = paths.iter().copied().filter(|path| !deleted.contains(path));
+        Ok(remaining.map(str::to_owned).collect())
     }
 }
 
-/// The file that a link in the work tree leads to, unless it is outside.
+/// Returns the file that a symbolic link in the work tree leads to, as a path from `top`.
+///
+/// Returns `None` if the link leads to no file, or to one outside of the work tree.
 fn link_target(top: &Path, link: &str) -> Result<Option<String>> {
-    let real = disk::real(&top.join(link))?.filter(|real| real.is_file());
-    let inside = real.as_deref().and_then(|real| real.strip_prefix(top).ok());
-    Ok(inside
-        .filter(|inside| !is_in_git_directory(inside))
-        .and_then(Path::to_str)
-        .map(str::to_owned))
+    let Some(real_path) = disk::real(&top.join(link))? else {
+        return Ok(None);
+    };
+    if !real_path.is_file() {
+        return Ok(None);
+    }
+    let Ok(target) = real_path.strip_prefix(top) else {
+        return Ok(None);
+    };
+
+    // The settings in `.git` may contain passwords, and an error could show a line of them.
+    if is_in_git_directory(target) {
+        return Ok(None);
+    }
+    Ok(target.to_str().map(str::to_owned))
 }
 
 impl Snapshot {
-    /// All `.proto` and `.avsc` files.
+    /// Returns all `.proto` and `.avsc` files of this snapshot.
     pub fn sources(&self) -> Result<Rc<FileIndex>> {
-        cached(
-            &self.repository.sources,
-            self.tree().unwrap_or(INDEX),
-            || {
-                let (mut files, mut links) = (Vec::new(), Vec::new());
-                let listed = self.repository.files(Some(self))?;
-                for (mode, path) in listed.entries().filter(|(_, path)| is_schema(path)) {
-                    if mode.starts_with("100") {
-                        files.push(path.to_owned());
-                    } else if mode.starts_with("120") {
-                        let real = self.real_file(Path::new(path))?;
-                        links.push((
-                            path.to_owned(),
-                            real.and_then(|real| Some(real.to_str()?.to_owned())),
-                        ));
-                    }
-                }
-                Ok(Rc::new(FileIndex::new(files, links, HashSet::default())))
-            },
-        )
+        let id = self.tree_id().unwrap_or(INDEX_ID);
+        cached(&self.repository.sources, id, || {
+            self.index_sources().map(Rc::new)
+        })
     }
 
-    /// The path in the repository for a directory on disk. `None` if only the disk has its files: if it is outside, in a submodule,
-    /// or ignored, as downloaded dependencies are.
+    /// Builds the index of the schema files in this snapshot, and of the symbolic links that are
+    /// named like one.
+    fn index_sources(&self) -> Result<FileIndex> {
+        let listing = self.repository.files(Some(self))?;
+
+        let mut files = Vec::new();
+        let mut links = Vec::new();
+        for file in listing.files().filter(|file| is_schema(file.path)) {
+            if file.details.starts_with(FILE_MODE_PREFIX) {
+                files.push(file.path.to_owned());
+            } else if file.details.starts_with(LINK_MODE_PREFIX) {
+                let target = self.real_file(Path::new(file.path))?;
+                let target = target.as_deref().and_then(Path::to_str);
+                links.push((file.path.to_owned(), target.map(str::to_owned)));
+            }
+        }
+        Ok(FileIndex::new(files, links, HashSet::default()))
+    }
+
+    /// Converts the path of a directory on disk to its path in the repository.
+    ///
+    /// Returns `None` if only the disk has its files: if it is outside of the repository, in a
+    /// submodule, or ignored, as downloaded dependencies are.
     pub fn tracked_directory(&self, on_disk: &Path) -> Result<Option<PathBuf>> {
         let Some(path) = self.repository.path_from_top(on_disk) else {
             return Ok(None);
         };
-        let is_ignored = !self.exists(&path)?
-            && disk::is_dir(on_disk)?
-            && self.repository.files(None)?.below(&path).next().is_none();
-        Ok((!is_ignored && self.submodule(&path)?.is_none()).then_some(path))
+
+        if !self.exists(&path)? && disk::is_dir(on_disk)? {
+            let work_tree = self.repository.files(None)?;
+            let is_ignored = work_tree.below(&path).next().is_none();
+            if is_ignored {
+                return Ok(None);
+            }
+        }
+        if self.enclosing_submodule(&path)?.is_some() {
+            return Ok(None);
+        }
+        Ok(Some(path))
     }
 }

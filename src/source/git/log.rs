@@ -1,13 +1,19 @@
-//! Reads the earlier texts of files, along the first parents of a commit.
+//! Reads the earlier texts of files, which show whether a number or a name was used before.
+//!
+//! The search goes back along the first parents of a commit. One `git log` serves many files. If
+//! one of them turns out to have been renamed, another `git log` continues with its old path.
 
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::rc::Rc;
+use std::sync::Arc;
+
+use itertools::Itertools;
 
 use super::changes::ChangedPath;
 use super::objects::EntryKind;
 use super::repository::Repository;
-use crate::model::{ErrorKind, Result};
+use crate::model::{ErrorKind, OldNew, Result};
 use crate::source::max_size::MaxSize;
 
 /// How many earlier versions of one file are read.
@@ -23,149 +29,242 @@ const MAX_PATHS: usize = 200;
 pub struct EarlierText {
     /// The path that the file has today.
     pub file: Rc<str>,
-    /// The start of the id of the commit.
+    /// The start of the id of the commit that replaced this text.
     pub commit: String,
     pub text: Vec<u8>,
 }
 
-/// A file that is followed.
-#[derive(Clone)]
-struct Followed {
-    today: Rc<str>,
-    versions: usize,
-}
-
-/// Files by their paths in one commit.
-type Files = BTreeMap<String, Followed>;
-
 impl Repository {
-    /// The versions of some files before a commit, the newest of each file first. Files are followed to their old paths. A shallow
-    /// or partial clone has fewer versions.
+    /// Reads the versions that some files had before a commit, the newest of each file first. Files
+    /// are followed to their old paths. A shallow or partial clone has fewer versions.
     pub fn earlier_versions(
         self: &Rc<Self>,
         commit: &str,
         paths: &[&str],
     ) -> Result<Vec<EarlierText>> {
-        let followed = |path: &&str| {
-            (
-                (*path).to_owned(),
-                Followed {
-                    today: (*path).into(),
-                    versions: 0,
-                },
-            )
-        };
-        let chunks = paths
+        let queries = paths
             .chunks(MAX_PATHS)
-            .map(|paths| (commit.to_owned(), paths.iter().map(followed).collect()));
-        let mut log = Log {
+            .map(|paths| LogQuery::new(commit, paths));
+        let mut search = LogSearch {
             repository: self,
-            open: chunks.collect(),
-            found: Vec::new(),
-            bytes: 0,
+            pending: queries.collect(),
+            texts: Vec::new(),
+            bytes_read: 0,
         };
-        while let Some((commit, files)) = log.open.pop() {
-            match log.read(&commit, files) {
-                Err(error) if error.kind == ErrorKind::TooLarge || self.is_partial()? => {}
-                result => result?,
+
+        while let Some(query) = search.pending.pop() {
+            if let Err(error) = search.run(query) {
+                // The known history simply ends at a limit, or at what a partial clone lacks.
+                let is_end_of_history = error.kind == ErrorKind::TooLarge || self.is_partial()?;
+                if !is_end_of_history {
+                    return Err(error);
+                }
             }
         }
-        Ok(log.found)
+        Ok(search.texts)
     }
 }
 
-struct Log<'r> {
-    repository: &'r Rc<Repository>,
-    /// The commits to start at.
-    open: Vec<(String, Files)>,
-    found: Vec<EarlierText>,
-    bytes: usize,
+/// What one run of `git log` looks for.
+struct LogQuery {
+    /// The commit to go back from.
+    start: String,
+    /// The files that are still followed, by their paths in that commit.
+    files: BTreeMap<String, FollowedFile>,
 }
 
-impl Log<'_> {
-    fn read(&mut self, commit: &str, mut files: Files) -> Result<()> {
-        let options = [
+/// A file whose earlier versions are wanted.
+struct FollowedFile {
+    path_today: Rc<str>,
+    versions_read: usize,
+}
+
+impl LogQuery {
+    /// Creates the query for files of which no version was read yet.
+    fn new(start: &str, paths: &[&str]) -> Self {
+        let mut files = BTreeMap::new();
+        for &path in paths {
+            let file = FollowedFile {
+                path_today: path.into(),
+                versions_read: 0,
+            };
+            files.insert(path.to_owned(), file);
+        }
+        Self {
+            start: start.to_owned(),
+            files,
+        }
+    }
+
+    /// Asks git for the commits that changed these files, newest first.
+    fn git_log(&self, repository: &Repository) -> Result<Arc<str>> {
+        let mut args = vec![
+            "log",
+            // A merge counts as one change to its first parent. Without `-m`, older versions of git
+            // print no changes for it.
             "--first-parent",
             "-m",
+            // Print the modes and whole ids of the changed files.
             "--raw",
             "--no-abbrev",
+            // The user's settings may turn these on, which would change the output.
             "--no-renames",
             "--no-follow",
+            "--no-show-signature",
+            "-z",
+            // Print the ids of each commit and of its parents.
+            "--format=%H %P",
+            "--end-of-options",
+            &self.start,
+            "--",
         ];
-        let format = ["--no-show-signature", "-z", "--format=%H %P"];
-        let mut args = [
-            &["log"][..],
-            &options,
-            &format,
-            &["--end-of-options", commit, "--"],
-        ]
-        .concat();
-        args.extend(files.keys().map(String::as_str));
-        let output = self.repository.output(&args)?;
-        // Each commit is a line of ids, and then the facts and the path of each file.
-        let (mut parts, mut ids) = (output.split('\0'), Vec::new());
-        while let Some(part) = parts
-            .next()
-            .filter(|_| !files.is_empty() && self.bytes < MAX_BYTES)
-        {
-            if !part.trim_start().starts_with(':') {
-                ids = part.split_whitespace().collect();
-            } else if let (Some(change), [commit, parent, ..]) = (
-                parts.next().and_then(|it| ChangedPath::parse(part, it)),
-                &ids[..],
-            ) {
-                self.add(change, [commit, parent], &mut files)?;
+        args.extend(self.files.keys().map(String::as_str));
+        repository.output(&args)
+    }
+}
+
+/// The state of a search for earlier versions.
+///
+/// In its methods, `commits` are the ids of a commit (`new`) and of its first parent (`old`).
+struct LogSearch<'r> {
+    repository: &'r Rc<Repository>,
+    /// The queries that have not run yet.
+    pending: Vec<LogQuery>,
+    texts: Vec<EarlierText>,
+    /// The length of all `texts` together.
+    bytes_read: usize,
+}
+
+impl LogSearch<'_> {
+    /// Runs `git log` for a query, and reads the text that each listed change has replaced.
+    fn run(&mut self, mut query: LogQuery) -> Result<()> {
+        let output = query.git_log(self.repository)?;
+
+        // Each commit has a header with its id and those of its parents, and then two fields for
+        // each changed file:
+        //
+        //     71aa48a… 3c1f9d2…\0
+        //     :100644 100644 8ab686e… 5716ca5… M\0shop/order.proto\0
+        let mut fields = output.split('\0');
+        let mut commits = None;
+        while let Some(field) = fields.next() {
+            if query.files.is_empty() || self.bytes_read >= MAX_BYTES {
+                break;
+            }
+
+            let is_header = !field.trim_start().starts_with(':');
+            if is_header {
+                commits = parse_commit_header(field);
+            } else if let Some(path) = fields.next()
+                && let Some(change) = ChangedPath::parse(field, path)
+                && let Some(commits) = commits
+            {
+                self.follow_change(change, commits, &mut query)?;
             }
         }
         Ok(())
     }
 
-    fn add(
+    /// Reads the version of a file before one change. The file leaves the query if there is nothing
+    /// more to find at its path.
+    fn follow_change(
         &mut self,
-        changed: ChangedPath,
-        [commit, parent]: [&str; 2],
-        files: &mut Files,
+        change: ChangedPath,
+        commits: OldNew<&str>,
+        query: &mut LogQuery,
     ) -> Result<()> {
-        let ChangedPath { path, kinds, ids } = changed;
-        let (repository, Some(mut file)) = (self.repository, files.remove(&path)) else {
+        let Some(mut file) = query.files.remove(&change.path) else {
             return Ok(());
         };
-        let (mut id, mut moved_from) = (ids.old, None);
-        if kinds.old.is_none() {
-            let [old, new] = [parent, commit].map(|commit| repository.snapshot(commit, commit));
-            let (old, renames) = (old.clone()?, old?.renames(Some(&new?))?);
-            let Some([from, _]) = renames.into_iter().find(|[_, to]| to == Path::new(&path)) else {
-                // The file may have been deleted earlier, and restored here.
-                files.insert(path, file);
-                return Ok(());
-            };
-            let Some(old_id) = old.id(&from)? else {
-                return Ok(());
-            };
-            (id, moved_from) = (
-                old_id.to_string(),
-                Some(from.to_string_lossy().into_owned()),
-            );
-        } else if kinds.old != Some(EntryKind::File) {
-            return Ok(());
+
+        match change.kinds.old {
+            Some(EntryKind::File) => {
+                self.read_version(&mut file, &change.ids.old, commits.new)?;
+                if file.versions_read < MAX_VERSIONS {
+                    query.files.insert(change.path, file);
+                }
+            }
+            None => self.follow_added_file(change.path, file, commits, query)?,
+            // The path was a symbolic link or a submodule, so the file's history ends here.
+            Some(_) => {}
         }
-        let text = repository.object(&id, || repository.origin(), MaxSize::default())?;
-        (self.bytes, file.versions) = (self.bytes + text.len(), file.versions + 1);
-        self.found.push(EarlierText {
-            file: Rc::clone(&file.today),
+        Ok(())
+    }
+
+    /// Goes on with a file that a commit has added at `path`. If the commit moved it there, this
+    /// reads its version at the old path, and follows that path from the parent on.
+    fn follow_added_file(
+        &mut self,
+        path: String,
+        mut file: FollowedFile,
+        commits: OldNew<&str>,
+        query: &mut LogQuery,
+    ) -> Result<()> {
+        let snapshots = commits.map(|commit| self.repository.snapshot(commit, commit));
+        let before = snapshots.old?;
+        let after = snapshots.new?;
+
+        let renames = before.renames(Some(&after))?;
+        let Some(rename) = renames.iter().find(|rename| rename.to == Path::new(&path)) else {
+            // The file may have been deleted earlier, and restored here.
+            query.files.insert(path, file);
+            return Ok(());
+        };
+        let Some(object_id) = before.object_id(&rename.from)? else {
+            return Ok(());
+        };
+
+        self.read_version(&mut file, &object_id, commits.new)?;
+        if file.versions_read < MAX_VERSIONS {
+            let old_path = rename.from.to_string_lossy().into_owned();
+            self.follow_later(commits.old, old_path, file);
+        }
+        Ok(())
+    }
+
+    /// Reads an object, and records it as the version of `file` that `commit` has replaced.
+    fn read_version(
+        &mut self,
+        file: &mut FollowedFile,
+        object_id: &str,
+        commit: &str,
+    ) -> Result<()> {
+        let repository = self.repository;
+        let text = repository.read_object(object_id, || repository.origin(), MaxSize::default())?;
+
+        self.bytes_read += text.len();
+        file.versions_read += 1;
+        self.texts.push(EarlierText {
+            file: Rc::clone(&file.path_today),
             commit: format!("{commit:.7}"),
             text,
         });
-        match moved_from {
-            _ if file.versions == MAX_VERSIONS => {}
-            Some(from) => match self.open.iter_mut().find(|(start, _)| start == parent) {
-                Some((_, files)) if files.len() < MAX_PATHS => _ = files.insert(from, file),
-                _ => self
-                    .open
-                    .push((parent.to_owned(), Files::from([(from, file)]))),
-            },
-            None => _ = files.insert(path, file),
-        }
         Ok(())
     }
+
+    /// Adds a file to the pending queries, to be followed from the commit `start` on. Files that
+    /// were moved together share a query while it has room.
+    fn follow_later(&mut self, start: &str, path: String, file: FollowedFile) {
+        if let Some(query) = self.pending.iter_mut().find(|query| query.start == start)
+            && query.files.len() < MAX_PATHS
+        {
+            query.files.insert(path, file);
+            return;
+        }
+
+        self.pending.push(LogQuery {
+            start: start.to_owned(),
+            files: BTreeMap::from([(path, file)]),
+        });
+    }
+}
+
+/// Decodes `COMMIT PARENT…` into the ids of the commit (`new`) and of its first parent (`old`).
+/// Returns `None` for a commit without a parent.
+fn parse_commit_header(header: &str) -> Option<OldNew<&str>> {
+    let [commit, parent] = header.split_whitespace().next_array()?;
+    Some(OldNew {
+        old: parent,
+        new: commit,
+    })
 }

@@ -1,18 +1,25 @@
-//! Reads git repositories: finds revisions and paths, and reads the files of commits and of the index.
+//! Reads git repositories, so that a schema can be compared with its earlier versions.
+//!
+//! This module finds the commits and paths that the user means, and reads the files of commits and
+//! of the index. It does so by running `git`, and never checks anything out.
 //!
 //! | file | job |
 //! |---|---|
-//! | `repository`, `objects` | run git, and read its objects |
-//! | `snapshot`, `listing`, `changes` | the files of a commit, of the index or of the work tree, and how they differ |
+//! | `command`, `repository`, `objects` | run git, and read its objects |
+//! | `discovery` | finds the repository that contains a path |
+//! | `snapshot`, `listing` | the files of a commit, of the index or of the work tree |
+//! | `changes` | how these files differ |
 //! | `revision`, `tags`, `release` | find the commits that a revision names |
 //! | `tracked` | follows a proposed schema through these commits |
-//! | `elsewhere` | the submodules and links that changed |
+//! | `submodules_and_links` | the submodules and symbolic links that changed |
 //! | `log` | the earlier texts of files |
 //! | `base`, `ci` | find the commit to compare with if the user names none |
 //! | `fetch` | the commands that get what a clone lacks |
 
+mod command;
 mod objects;
 mod repository;
+mod discovery;
 mod snapshot;
 mod listing;
 mod changes;
@@ -22,12 +29,13 @@ mod ci;
 mod tags;
 mod revision;
 mod tracked;
-mod elsewhere;
+mod submodules_and_links;
 mod log;
 mod base;
 
 pub(super) use base::{CheckedRevision, ComparisonBase};
 pub(super) use changes::ChangedPath;
-pub(super) use repository::{Repositories, Repository};
+pub(super) use discovery::Repositories;
+pub(super) use repository::Repository;
 pub(super) use snapshot::Snapshot;
 pub(super) use tracked::TrackedPath;

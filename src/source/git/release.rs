@@ -1,86 +1,131 @@
 //! Orders tags by version. Few projects follow semver exactly, so any tag with a number counts.
 
-/// A tag that contains a version number. Tags are sorted like this: `v1.9`, `v1.10-rc1`, `v1.10`, `v1.10.1`.
+/// A version whose first number is at least this large is taken for a date, such as `v20250211`.
+const SMALLEST_DATE: u64 = 10_000_000;
+
+/// A tag that contains a version number.
+///
+/// The order of the fields sorts releases like this: `v1.9`, `v1.10-rc1`, `v1.10`, `v1.10.1`.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Release<'t> {
-    /// The text before the version number: `go/v` in `go/v1.2`.
+    /// The text before the version number: `go/v` in `go/v1.2`. It tells products apart.
     prefix: &'t str,
-    /// Each number, whether a release can continue like this, and the text up to the next number.
-    parts: Vec<(u64, bool, &'t str)>,
+    /// The rest of the tag: `1.`, `10-rc` and `2` in `v1.10-rc2`. It is never empty.
+    parts: Vec<VersionPart<'t>>,
     pub(super) tag: &'t str,
 }
 
+/// A number in a version, and the text up to the next number.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct VersionPart<'t> {
+    number: u64,
+    /// Whether a final release can have this suffix. This field is compared before the suffix
+    /// itself, so that `10-rc` comes before `10`.
+    is_final: bool,
+    suffix: &'t str,
+}
+
 impl<'t> Release<'t> {
-    /// `None` if the tag contains no number.
+    /// Finds the version in a tag. Returns `None` if the tag contains no number.
     pub(super) fn parse(tag: &'t str) -> Option<Self> {
-        let digits = || {
-            tag.match_indices(|c: char| c.is_ascii_digit())
-                .map(|(at, _)| at)
-        };
-        // The number in `k8s-v1` is 1, not 8.
-        let is_start = |at: &usize| {
-            !tag[..*at]
-                .trim_end_matches('v')
-                .ends_with(char::is_alphanumeric)
-        };
-        let (prefix, mut rest) = tag.split_at(digits().find(is_start).or_else(|| digits().next())?);
+        let (prefix, mut rest) = tag.split_at(version_start(tag)?);
+
         let mut parts = Vec::new();
         while !rest.is_empty() {
-            let end = |text: &str, is_digit| text.find(|c: char| c.is_ascii_digit() != is_digit);
-            let (number, after) = rest.split_at(end(rest, true).unwrap_or(rest.len()));
-            let (text, next) = after.split_at(end(after, false).unwrap_or(after.len()));
-            let is_release = text.is_empty() || text == "." || text.starts_with('+');
-            parts.push((number.parse().unwrap_or(u64::MAX), is_release, text));
-            rest = next;
+            let (digits, after_digits) = split_before(rest, |c| !c.is_ascii_digit());
+            let (suffix, after_suffix) = split_before(after_digits, |c| c.is_ascii_digit());
+            parts.push(VersionPart::new(digits, suffix));
+            rest = after_suffix;
         }
         Some(Self { prefix, parts, tag })
     }
 
+    /// Finds the release before this one among `tags`. Pre-releases only count if this is one, too.
+    pub(super) fn previous(&self, tags: impl Iterator<Item = &'t str>) -> Option<Self> {
+        tags.filter_map(Self::parse)
+            .filter(|other| other.is_in_same_series(self) && other.parts < self.parts)
+            .filter(|other| self.is_prerelease() || !other.is_prerelease())
+            .max()
+    }
+
+    /// Whether this is a pre-release such as `v2.0-rc1`. Build metadata, as in `v2.0+linux`, does
+    /// not make it one.
     pub(super) fn is_prerelease(&self) -> bool {
-        let mut before_build = self
-            .parts
-            .iter()
-            .take_while(|(.., text)| !text.starts_with('+'));
-        before_build.any(|(_, is_release, _)| !is_release)
-    }
-
-    /// Whether the version is a date, such as `v20250211`.
-    fn is_date(&self) -> bool {
         self.parts
-            .first()
-            .is_some_and(|(number, ..)| *number >= 10_000_000)
+            .iter()
+            .take_while(|part| !part.suffix.starts_with('+'))
+            .any(|part| !part.is_final)
     }
 
-    /// The numbers of the final release, without zeros at the end: `[2]` for `v2.0.0-rc1`.
-    pub(super) fn numbers(&self) -> Vec<u64> {
-        let dots = self
-            .parts
-            .iter()
-            .take_while(|(.., text)| *text == ".")
-            .count();
-        let mut numbers: Vec<u64> = self
-            .parts
-            .iter()
-            .take(dots + 1)
-            .map(|(number, ..)| *number)
-            .collect();
-        numbers.truncate(numbers.iter().rposition(|number| *number != 0).unwrap_or(0) + 1);
-        numbers
-    }
-
-    /// Whether this is the same release or a later one of the same product.
+    /// Whether this is the same release as `other`, or a later one of the same product.
     pub(super) fn is_at_least(&self, other: &Self) -> bool {
         self.prefix == other.prefix && self.parts >= other.parts
     }
 
-    /// The release before this one. Pre-releases count only for another pre-release.
-    pub(super) fn previous(&self, tags: impl Iterator<Item = &'t str>) -> Option<Self> {
-        let is_alike = |it: &Self| (it.prefix, it.is_date()) == (self.prefix, self.is_date());
-        let alike = tags.filter_map(Self::parse).filter(is_alike);
-        alike
-            .filter(|it| it.parts < self.parts && (self.is_prerelease() || !it.is_prerelease()))
-            .max()
+    /// Whether this starts the major version after that of `other`, as `v2.0` does after `v1.9`.
+    pub(super) fn is_next_major_after(&self, other: &Self) -> bool {
+        self.final_numbers() == [other.major().saturating_add(1)]
     }
+
+    /// Returns the numbers of the final release, without zeros at the end: `[2]` for `v2.0.0-rc1`.
+    pub(super) fn final_numbers(&self) -> Vec<u64> {
+        let mut numbers = Vec::new();
+        for part in &self.parts {
+            numbers.push(part.number);
+            if part.suffix != "." {
+                break;
+            }
+        }
+
+        while numbers.len() > 1 && numbers.last() == Some(&0) {
+            numbers.pop();
+        }
+        numbers
+    }
+
+    /// Whether both belong to the same product, and either both or neither are dates.
+    fn is_in_same_series(&self, other: &Self) -> bool {
+        self.prefix == other.prefix && self.is_date() == other.is_date()
+    }
+
+    fn is_date(&self) -> bool {
+        self.major() >= SMALLEST_DATE
+    }
+
+    fn major(&self) -> u64 {
+        self.parts.first().map_or(0, |part| part.number)
+    }
+}
+
+impl<'t> VersionPart<'t> {
+    fn new(digits: &str, suffix: &'t str) -> Self {
+        Self {
+            // Parsing only fails if the number is too large.
+            number: digits.parse().unwrap_or(u64::MAX),
+            is_final: suffix.is_empty() || suffix == "." || suffix.starts_with('+'),
+            suffix,
+        }
+    }
+}
+
+/// Finds the byte offset at which the version number of a tag starts.
+///
+/// That is the first digit that is not inside a word, apart from a leading `v`: the version in
+/// `k8s-v1` is 1, not 8. If all digits are inside words, it is the first of them.
+fn version_start(tag: &str) -> Option<usize> {
+    let is_digit = |c: char| c.is_ascii_digit();
+    for (offset, _) in tag.match_indices(is_digit) {
+        let before = tag[..offset].trim_end_matches('v');
+        if !before.ends_with(char::is_alphanumeric) {
+            return Some(offset);
+        }
+    }
+    tag.find(is_digit)
+}
+
+/// Splits a text before the first character that matches, or else at its end.
+fn split_before(text: &str, is_match: impl Fn(char) -> bool) -> (&str, &str) {
+    text.split_at(text.find(is_match).unwrap_or(text.len()))
 }
 
 #[cfg(test)]
@@ -89,9 +134,10 @@ mod tests {
 
     #[test]
     fn previous_releases() {
-        let tags = "go/v0.3.0 k8s-v1.0 latest nightly-2026 v1 v1.10.0 v1.10.0-rc1 v1.10.0-rc2 v1.10.0-rc10 v1.4.9 v1.5.0 \
-                    v1.5.0+2 v1.9.0 v1.9.0.1 v2.0.0-rc1 v99999999999999999999999 1.0 rel-1_2 rel-1_10"
-            .replace(' ', "\n");
+        let tags = "go/v0.3.0 k8s-v1.0 latest nightly-2026 v1 v1.10.0 v1.10.0-rc1 v1.10.0-rc2 \
+                    v1.10.0-rc10 v1.4.9 v1.5.0 v1.5.0+2 v1.9.0 v1.9.0.1 v2.0.0-rc1 \
+                    v99999999999999999999999 1.0 rel-1_2 rel-1_10";
+
         for (tag, expected) in [
             ("v1.10.0", Some("v1.9.0.1")),
             ("v1.9.0", Some("v1.5.0+2")),
@@ -112,8 +158,8 @@ mod tests {
             ("v20250211", None),
         ] {
             let previous =
-                Release::parse(tag).and_then(|current| Some(current.previous(tags.lines())?.tag));
-            assert_eq!(previous, expected, "{tag}");
+                Release::parse(tag).and_then(|release| release.previous(tags.split(' ')));
+            assert_eq!(previous.map(|release| release.tag), expected, "{tag}");
         }
     }
 }

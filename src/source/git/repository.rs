@@ -1,347 +1,115 @@
-//! Finds repositories, and runs `git` in them.
+//! A repository, and the questions that git answers about it.
 //!
-//! Never changes a repository: git takes no optional locks, and does not fetch objects that a partial clone lacks. Names from users
-//! follow `--end-of-options` or `--`, so that git never reads them as options. A command that fails is an error, never an empty
-//! answer.
+//! Names from users follow `--end-of-options` or `--`, so that git never reads them as options. A
+//! command that fails is an error, never an empty answer. Answers are remembered, so asking the
+//! same question again starts no process.
 
 use std::cell::RefCell;
+use std::io;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use super::objects::{Folder, INDEX, ObjectReader, read_index, read_tree};
+use super::command::{
+    HOOK_VARIABLES, failure_reason, git_command, needed_unfetched_object, omission_warning,
+};
+use super::objects::{Folder, INDEX_ID, ObjectReader, parse_index, parse_tree};
 use crate::model::{ErrorKind, InputError, Origin, Result};
-use crate::source::argument::GitPath;
 use crate::source::cache::{Cache, cached};
-use crate::source::commands::{Commands, Reply};
+use crate::source::commands::Commands;
 use crate::source::disk;
 use crate::source::environment::Environment;
 use crate::source::file_index::FileIndex;
 use crate::source::max_size::MaxSize;
-use crate::source::paths::{absolute_path, path_below, relative_to_here};
+use crate::source::paths::{path_below, relative_to_here};
 
-/// Environment variables that select a repository.
-const REPOSITORY_VARIABLES: [&str; 5] = [
-    "GIT_DIR",
-    "GIT_WORK_TREE",
-    "GIT_COMMON_DIR",
-    "GIT_IMPLICIT_WORK_TREE",
-    "GIT_PREFIX",
-];
-
-/// Environment variables that point a hook to the index and to new objects.
-const HOOK_VARIABLES: [&str; 3] = [
-    "GIT_INDEX_FILE",
-    "GIT_OBJECT_DIRECTORY",
-    "GIT_ALTERNATE_OBJECT_DIRECTORIES",
-];
-
-/// Lists the files of the index, each with its mode and id.
+/// The command that lists the files of the index, each with its mode and id. With `-z`, git does
+/// not quote unusual paths.
 pub(super) const LIST_INDEX: &[&str] = &["ls-files", "--stage", "-z"];
 
-pub(super) const REFETCH: &str =
+/// The help for an object that git cannot read.
+pub(super) const REFETCH_HELP: &str =
     "if this is a partial clone, fetch the contents with `git fetch --refetch --no-filter`";
 
-/// The open repositories, by the directories from which they were found.
-#[derive(Debug)]
-pub struct Repositories {
-    environment: Environment,
-    commands: Arc<Commands>,
-    open: Cache<PathBuf, Rc<Repository>>,
-}
+/// Git's exit code if a search finds nothing.
+const EXIT_NOT_FOUND: i32 = 1;
 
-impl Repositories {
-    pub fn new(environment: &Environment) -> Self {
-        Self {
-            environment: environment.clone(),
-            commands: environment.commands(),
-            open: Cache::default(),
-        }
-    }
+/// Git's exit code after a `fatal:` message.
+const EXIT_FATAL: i32 = 128;
 
-    /// The repository that contains a directory.
-    pub fn open(&self, directory: &Path) -> Result<Rc<Repository>> {
-        cached(&self.open, directory, || {
-            let (found, open) = (self.find(directory)?, self.open.borrow());
-            let known = open
-                .values()
-                .find(|known| known.git_dir == found.git_dir && known.top == found.top);
-            Ok(known.map_or_else(|| Rc::new(found), Rc::clone))
-        })
-    }
-
-    /// The repository that contains a path, and the path from its top.
-    pub fn locate(&self, path: &GitPath) -> Result<(Rc<Repository>, PathBuf)> {
-        let path = match path {
-            GitPath::FromTop(path) => return Ok((self.open(Path::new("."))?, path.clone())),
-            GitPath::OnDisk(path) => path,
-        };
-        let absolute = absolute_path(path).unwrap_or_else(|| path.clone());
-        let repository = self.open(
-            absolute
-                .ancestors()
-                .find(|above| above.is_dir())
-                .unwrap_or(Path::new(".")),
-        )?;
-        let inside = repository.path_from_top(&absolute).ok_or_else(|| {
-            InputError::new(
-                ErrorKind::NoRepository,
-                &Origin::from(&**path),
-                "is not in a working tree",
-            )
-            .help("name the path from the top of the repository: `git:REF:PATH`")
-        })?;
-        Ok((repository, inside))
-    }
-
-    /// Like [`Self::locate`], for a path on disk that can also be read without git.
-    pub fn try_locate(&self, path: &Path) -> Result<Option<(Rc<Repository>, PathBuf)>> {
-        match self.locate(&GitPath::OnDisk(path.to_owned())) {
-            Err(error) if error.kind == ErrorKind::NoRepository => Ok(None),
-            found => found.map(Some),
-        }
-    }
-
-    /// The repository whose work tree starts at a directory.
-    pub fn open_at_top(&self, top: &Path) -> Result<Option<Rc<Repository>>> {
-        let found = if disk::exists(&top.join(".git"))? {
-            self.try_locate(top)?
-        } else {
-            None
-        };
-        Ok(found
-            .filter(|(_, inside)| inside.as_os_str().is_empty())
-            .map(|(repository, _)| repository))
-    }
-
-    /// Hooks inherit `GIT_DIR`, and git would then treat any directory as the top of the work tree. So it is ignored,
-    /// unless the directory is in `GIT_WORK_TREE`.
-    fn find(&self, directory: &Path) -> Result<Repository> {
-        let variable = |name| self.environment.get_os(name).map(Path::new);
-        let directory = canonical(directory);
-        let mut command = git(
-            &directory,
-            &["rev-parse", "--absolute-git-dir", "--show-toplevel"],
-        );
-        if let (Some(top), Some(git_dir)) = (
-            variable("GIT_WORK_TREE").map(canonical),
-            variable("GIT_DIR"),
-        ) && directory.starts_with(&top)
-        {
-            command
-                .env("GIT_DIR", canonical(git_dir))
-                .env("GIT_WORK_TREE", top);
-        }
-        let reply = self.commands.run(command)?;
-        // A bare repository has no top: git fails, but only after it printed the first line.
-        let is_complete =
-            reply.status.success() || reply.stderr.contains("must be run in a work tree");
-        let mut paths = reply.stdout.lines().map(|line| canonical(Path::new(line)));
-        let git_dir = paths
-            .next()
-            .filter(|_| is_complete)
-            .ok_or_else(|| no_repository(&directory, &reply))?;
-        let top = paths.next();
-        let root = top.as_ref().unwrap_or(&git_dir);
-        let is_current = match variable("GIT_DIR") {
-            Some(hook) => canonical(&root.join(hook)) == git_dir,
-            None => canonical(Path::new(".")).starts_with(root),
-        };
-        let (environment, commands) = (self.environment.clone(), Arc::clone(&self.commands));
-        let (objects, folders, sources) = Default::default();
-        Ok(Repository {
-            top,
-            git_dir,
-            environment,
-            is_current,
-            commands,
-            objects,
-            folders,
-            sources,
-        })
-    }
-}
-
-/// A git repository.
+/// A git repository. Paths in it start at the top of its work tree.
 #[derive(Debug)]
 pub struct Repository {
     /// The root of the work tree, unless the repository is bare.
     pub top: Option<PathBuf>,
+    /// Where git keeps its own files, which is usually `.git`.
     pub git_dir: PathBuf,
     pub(super) environment: Environment,
     /// Whether the program runs in this repository, so that [`HOOK_VARIABLES`] apply.
     is_current: bool,
     commands: Arc<Commands>,
-    objects: RefCell<Option<ObjectReader>>,
-    /// Folders of commits by the ids of their trees, and those of the index by `:` and their paths.
+    /// The process that reads objects. It starts when the first one is needed.
+    object_reader: RefCell<Option<ObjectReader>>,
+    /// The folders of commits by the ids of their trees, and those of the index by `:` and their
+    /// paths.
     folders: Cache<Rc<str>, Rc<Folder>>,
-    /// The sources of snapshots by the ids of their top folders, and those in the work tree by an empty id.
+    /// The schema files of snapshots by the ids of their top folders, and those of the work tree by
+    /// an empty id.
     pub(super) sources: Cache<String, Rc<FileIndex>>,
 }
 
 impl Repository {
-    /// Where the work tree has a file.
-    pub fn path_on_disk(&self, path: &Path) -> Option<PathBuf> {
-        Some(self.top.as_ref()?.join(path))
+    /// Creates the repository with these directories, which must be canonical.
+    pub(super) fn new(
+        top: Option<PathBuf>,
+        git_dir: PathBuf,
+        environment: &Environment,
+        commands: Arc<Commands>,
+    ) -> Self {
+        let directory = top.as_ref().unwrap_or(&git_dir);
+        let is_current = match environment.get_os("GIT_DIR") {
+            Some(hook_git_dir) => canonical(&directory.join(hook_git_dir)) == git_dir,
+            None => canonical(Path::new(".")).starts_with(directory),
+        };
+
+        Self {
+            top,
+            git_dir,
+            environment: environment.clone(),
+            is_current,
+            commands,
+            object_reader: RefCell::default(),
+            folders: Cache::default(),
+            sources: Cache::default(),
+        }
     }
 
-    /// Like [`Self::on_disk`], but relative to the working directory.
-    pub fn display_path(&self, path: &Path) -> Option<PathBuf> {
-        Some(relative_to_here(&self.path_on_disk(path)?))
-    }
-
-    /// Like [`Self::shown`], for a report.
-    pub fn origin_on_disk(&self, path: &Path) -> Origin {
-        Origin::from(self.display_path(path).as_deref().unwrap_or(path))
-    }
-
-    /// Converts a path on disk to a path in the repository.
-    pub fn path_from_top(&self, path: &Path) -> Option<PathBuf> {
-        path_below(self.top.as_ref()?, path)
-    }
-
-    /// A directory from which it is found.
+    /// The top of the work tree or, in a bare repository, the git directory.
     pub fn directory(&self) -> &Path {
         self.top.as_ref().unwrap_or(&self.git_dir)
     }
 
-    /// Whether there is a work tree, and a path does not exist in it.
-    pub fn work_tree_lacks(&self, path: &Path) -> Result<bool> {
-        self.path_on_disk(path)
-            .map_or(Ok(false), |path| Ok(!disk::exists(&path)?))
+    /// Converts a path on disk to a path in the repository. Returns `None` if it is not in the work
+    /// tree.
+    pub fn path_from_top(&self, on_disk: &Path) -> Option<PathBuf> {
+        path_below(self.top.as_ref()?, on_disk)
     }
 
-    /// Runs git in the background, because its output will be needed later.
-    pub(super) fn start(&self, args: &[&str]) {
-        self.commands.start(self.command(args));
+    /// Converts a path in the repository to an absolute path on disk. Returns `None` if there is no
+    /// work tree.
+    pub fn path_on_disk(&self, path: &Path) -> Option<PathBuf> {
+        Some(self.top.as_ref()?.join(path))
     }
 
-    /// The output of a command that has to succeed.
-    pub(super) fn output(&self, args: &[&str]) -> Result<Arc<str>> {
-        let reply = self.commands.run(self.command(args))?;
-        if let Some(warning) = reply.stderr.lines().find(|line| is_omission(line)) {
-            return Err(self.error(format!(
-                "the list from `git {}` is incomplete: {warning}",
-                args[0]
-            )));
-        }
-        if reply.status.success() {
-            return Ok(Arc::clone(&reply.stdout));
-        }
-        let error = self.error(format!("`git {}` failed: {}", args[0], reason(&reply)));
-        Err(if was_not_fetched(&reply) {
-            error.help(REFETCH)
-        } else {
-            error
-        })
+    /// Like [`Self::path_on_disk`], but relative to the working directory.
+    pub fn display_path(&self, path: &Path) -> Option<PathBuf> {
+        Some(relative_to_here(&self.path_on_disk(path)?))
     }
 
-    /// The first line from a command that exits with 1 if it finds nothing. A partial clone also has nothing if it would have to
-    /// fetch it.
-    pub(super) fn query(&self, args: &[&str]) -> Result<Option<String>> {
-        let reply = self.commands.run(self.command(args))?;
-        let is_nothing = match reply.status.code() {
-            Some(1) => !reply.stderr.contains("error: ") && !reply.stderr.lines().any(is_omission),
-            Some(128) => was_not_fetched(&reply),
-            _ => false,
-        };
-        if is_nothing {
-            Ok(None)
-        } else {
-            Ok(self.output(args)?.lines().next().map(str::to_owned))
-        }
-    }
-
-    /// The id of the object with a name such as `main^{tree}`.
-    pub(super) fn object_id(&self, name: &str) -> Result<Option<String>> {
-        self.query(&["rev-parse", "--verify", "--quiet", "--end-of-options", name])
-    }
-
-    /// The id of the commit with a name such as `main`.
-    pub(super) fn commit(&self, name: &str) -> Result<Option<String>> {
-        self.object_id(&format!("{name}^{{commit}}"))
-    }
-
-    /// Whether a name is that of a tag.
-    pub fn is_tag(&self, name: &str) -> Result<bool> {
-        Ok(self.object_id(&format!("refs/tags/{name}"))?.is_some())
-    }
-
-    /// Whether the index has a file.
-    pub fn is_tracked(&self, path: &Path) -> Result<bool> {
-        Ok(!self
-            .output(&["ls-files", "-z", "--", &path.to_string_lossy()])?
-            .is_empty())
-    }
-
-    /// Whether the clone left out objects on purpose.
-    pub(super) fn is_partial(&self) -> Result<bool> {
-        Ok(self
-            .query(&["config", "--get-regexp", r"^remote\..*\.promisor$"])?
-            .is_some())
-    }
-
-    /// Whether the current branch has no commit yet. Fails if `HEAD` is damaged, which looks the same to `git rev-parse`.
-    pub(super) fn is_unborn(&self) -> Result<bool> {
-        Ok(
-            self.object_id("HEAD")?.is_none()
-                && !self.output(&["symbolic-ref", "HEAD"])?.is_empty(),
-        )
-    }
-
-    /// The abbreviated id of a commit.
-    pub(super) fn short(&self, commit: &str) -> Result<String> {
-        Ok(self
-            .output(&["rev-parse", "--short", commit])?
-            .trim()
-            .to_owned())
-    }
-
-    /// Whether the clone lacks older commits.
-    pub(super) fn is_shallow(&self) -> Result<bool> {
-        Ok(self
-            .output(&["rev-parse", "--is-shallow-repository"])?
-            .trim()
-            == "true")
-    }
-
-    /// Reads an object by its id. Errors name `origin`.
-    pub(super) fn object(
-        &self,
-        id: &str,
-        origin: impl Fn() -> Origin,
-        max_size: MaxSize,
-    ) -> Result<Vec<u8>> {
-        let error = |message| InputError::new(ErrorKind::Git, &origin(), message).help(REFETCH);
-        let failed = |why| error(format!("cannot read the object {id}: {why}"));
-        let mut objects = self.objects.borrow_mut();
-        // After an error, the next object needs a new process.
-        let start = || ObjectReader::start(self.command(&["cat-file", "--batch"]));
-        let mut reader = objects.take().map_or_else(start, Ok).map_err(failed)?;
-        let bytes = reader.read(id, max_size.bytes()).map_err(failed)?;
-        *objects = Some(reader);
-        bytes.ok_or_else(|| max_size.exceeded(&origin()))
-    }
-
-    /// The entries of a folder; see [`Self::folders`] for the ids.
-    pub(super) fn folder(&self, id: &Rc<str>, origin: impl Fn() -> Origin) -> Result<Rc<Folder>> {
-        cached(&self.folders, id, || {
-            let folder = read_tree(&self.object(id, origin, MaxSize::default())?, id.len() / 2);
-            folder
-                .map(Rc::new)
-                .ok_or_else(|| self.error(format!("the tree {id} is corrupt")))
-        })
-    }
-
-    /// Adds the folders of the index to those that [`Self::folder`] finds.
-    pub(super) fn load_index(&self) -> Result<()> {
-        if !self.folders.borrow().contains_key(INDEX) {
-            self.folders
-                .borrow_mut()
-                .extend(read_index(&self.output(LIST_INDEX)?));
-        }
-        Ok(())
+    /// A file of the work tree as reports name it.
+    pub fn origin_on_disk(&self, path: &Path) -> Origin {
+        Origin::from(self.display_path(path).as_deref().unwrap_or(path))
     }
 
     /// The repository as errors name it.
@@ -349,90 +117,198 @@ impl Repository {
         Origin::from(&*relative_to_here(self.directory()))
     }
 
+    /// Whether there is a work tree, and a path does not exist in it.
+    pub fn work_tree_lacks(&self, path: &Path) -> Result<bool> {
+        match self.path_on_disk(path) {
+            Some(on_disk) => Ok(!disk::exists(&on_disk)?),
+            None => Ok(false),
+        }
+    }
+
+    /// Looks up the id of the object with a name such as `main^{tree}`. Returns `None` if there is
+    /// no such object.
+    pub(super) fn object_id(&self, name: &str) -> Result<Option<String>> {
+        // With `--quiet`, an unknown name is an empty answer instead of a fatal error.
+        self.query(&["rev-parse", "--verify", "--quiet", "--end-of-options", name])
+    }
+
+    /// Looks up the id of the commit with a name such as `main`. Returns `None` if there is no such
+    /// commit.
+    pub(super) fn commit_id(&self, name: &str) -> Result<Option<String>> {
+        self.object_id(&format!("{name}^{{commit}}"))
+    }
+
+    /// Shortens the id of a commit as git does, for example to `71aa48a`.
+    pub(super) fn abbreviate(&self, commit: &str) -> Result<String> {
+        let output = self.output(&["rev-parse", "--short", commit])?;
+        Ok(output.trim().to_owned())
+    }
+
+    /// Whether there is a tag with this name.
+    pub fn is_tag(&self, name: &str) -> Result<bool> {
+        Ok(self.object_id(&format!("refs/tags/{name}"))?.is_some())
+    }
+
+    /// Whether the index has a file.
+    pub fn is_tracked(&self, path: &Path) -> Result<bool> {
+        let files = self.output(&["ls-files", "-z", "--", &path.to_string_lossy()])?;
+        Ok(!files.is_empty())
+    }
+
+    /// Whether the clone left out objects on purpose, as `git clone --filter` does.
+    pub(super) fn is_partial(&self) -> Result<bool> {
+        // remote.origin.promisor true
+        let setting = self.query(&["config", "--get-regexp", r"^remote\..*\.promisor$"])?;
+        Ok(setting.is_some())
+    }
+
+    /// Whether the clone lacks older commits, as after `git clone --depth`.
+    pub(super) fn is_shallow(&self) -> Result<bool> {
+        let answer = self.output(&["rev-parse", "--is-shallow-repository"])?;
+        Ok(answer.trim() == "true")
+    }
+
+    /// Whether the current branch has no commit yet. Fails if `HEAD` is damaged.
+    pub(super) fn is_unborn(&self) -> Result<bool> {
+        if self.object_id("HEAD")?.is_some() {
+            return Ok(false);
+        }
+
+        // A damaged `HEAD` looks the same to `git rev-parse`, but makes this command fail.
+        let branch = self.output(&["symbolic-ref", "HEAD"])?;
+        Ok(!branch.is_empty())
+    }
+
+    /// Reads the content of an object by its id. `origin` is only called for an error, to name the
+    /// file that the object belongs to.
+    pub(super) fn read_object(
+        &self,
+        id: &str,
+        origin: impl Fn() -> Origin,
+        max_size: MaxSize,
+    ) -> Result<Vec<u8>> {
+        match self.ask_object_reader(id, max_size.bytes()) {
+            Ok(Some(content)) => Ok(content),
+            Ok(None) => Err(max_size.exceeded(&origin())),
+            Err(reason) => {
+                let message = format!("cannot read the object {id}: {reason}");
+                Err(InputError::new(ErrorKind::Git, &origin(), message).help(REFETCH_HELP))
+            }
+        }
+    }
+
+    /// Calls [`ObjectReader::read`], after starting the reader if none is running.
+    fn ask_object_reader(&self, id: &str, max_bytes: u64) -> io::Result<Option<Vec<u8>>> {
+        let mut reader = match self.object_reader.take() {
+            Some(reader) => reader,
+            None => ObjectReader::start(self.command(&["cat-file", "--batch"]))?,
+        };
+
+        // After an error, the next object needs a new process, so the reader is not put back.
+        let content = reader.read(id, max_bytes)?;
+        self.object_reader.replace(Some(reader));
+        Ok(content)
+    }
+
+    /// Returns the entries of a folder. See [`Self::folders`] for the ids, and
+    /// [`Self::read_object`] for `origin`.
+    pub(super) fn folder(&self, id: &Rc<str>, origin: impl Fn() -> Origin) -> Result<Rc<Folder>> {
+        cached(&self.folders, id, || {
+            let tree = self.read_object(id, origin, MaxSize::default())?;
+
+            // The ids in the tree are as long as its own, which has two hex digits for each byte.
+            let id_length = id.len() / 2;
+            match parse_tree(&tree, id_length) {
+                Some(folder) => Ok(Rc::new(folder)),
+                None => Err(self.error(format!("the tree {id} is corrupt"))),
+            }
+        })
+    }
+
+    /// Adds the folders of the index to those that [`Self::folder`] finds.
+    pub(super) fn load_index(&self) -> Result<()> {
+        if self.folders.borrow().contains_key(INDEX_ID) {
+            return Ok(());
+        }
+        let listing = self.output(LIST_INDEX)?;
+        self.folders.borrow_mut().extend(parse_index(&listing));
+        Ok(())
+    }
+
+    /// Runs git and returns what it printed. Fails if git does, or if it warns that it has left
+    /// something out.
+    pub(super) fn output(&self, args: &[&str]) -> Result<Arc<str>> {
+        let reply = self.commands.run(self.command(args))?;
+        let subcommand = args.first().copied().unwrap_or_default();
+
+        if let Some(warning) = omission_warning(&reply) {
+            let message = format!("the list from `git {subcommand}` is incomplete: {warning}");
+            return Err(self.error(message));
+        }
+        if reply.status.success() {
+            return Ok(Arc::clone(&reply.stdout));
+        }
+
+        let reason = failure_reason(&reply);
+        let error = self.error(format!("`git {subcommand}` failed: {reason}"));
+        if needed_unfetched_object(&reply) {
+            return Err(error.help(REFETCH_HELP));
+        }
+        Err(error)
+    }
+
+    /// Runs a git command that exits with 1 if it finds nothing, and returns its first line.
+    ///
+    /// Returns `None` if it finds nothing, or if a partial clone would have to fetch the answer.
+    /// Any other failure is an error.
+    pub(super) fn query(&self, args: &[&str]) -> Result<Option<String>> {
+        let reply = self.commands.run(self.command(args))?;
+        let found_nothing = match reply.status.code() {
+            Some(EXIT_NOT_FOUND) => {
+                !reply.stderr.contains("error: ") && omission_warning(&reply).is_none()
+            }
+            Some(EXIT_FATAL) => needed_unfetched_object(&reply),
+            _ => false,
+        };
+        if found_nothing {
+            return Ok(None);
+        }
+
+        // The reply is remembered, so git does not run a second time.
+        let output = self.output(args)?;
+        Ok(output.lines().next().map(str::to_owned))
+    }
+
+    /// Starts git in the background, because its output will be needed later.
+    pub(super) fn start_in_background(&self, args: &[&str]) {
+        self.commands.start(self.command(args));
+    }
+
+    /// Builds a git command for this repository.
+    fn command(&self, args: &[&str]) -> Command {
+        let mut command = git_command(self.directory(), args);
+        command.env("GIT_DIR", &self.git_dir);
+        if let Some(top) = &self.top {
+            command.env("GIT_WORK_TREE", top);
+        }
+
+        // The index and the new objects of a hook belong to the repository in which it runs.
+        if self.is_current {
+            for name in HOOK_VARIABLES {
+                if let Some(value) = self.environment.get_os(name) {
+                    command.env(name, value);
+                }
+            }
+        }
+        command
+    }
+
     fn error(&self, message: String) -> InputError {
         InputError::new(ErrorKind::Git, &self.origin(), message)
     }
-
-    fn command(&self, args: &[&str]) -> Command {
-        let mut command = git(self.directory(), args);
-        command
-            .env("GIT_DIR", &self.git_dir)
-            .envs(self.top.as_ref().map(|top| ("GIT_WORK_TREE", top)));
-        let inherited = HOOK_VARIABLES.iter().filter(|_| self.is_current);
-        command.envs(inherited.filter_map(|name| Some((name, self.environment.get_os(name)?))));
-        command
-    }
 }
 
-/// A `git` command for a directory, without the environment of a hook.
-fn git(directory: &Path, args: &[&str]) -> Command {
-    let mut command = Command::new("git");
-    command
-        .current_dir(directory)
-        .args(["--no-pager", "--literal-pathspecs"]);
-    command
-        .args([
-            "-c",
-            "core.fsmonitor=false",
-            "-c",
-            "diff.autoRefreshIndex=false",
-        ])
-        .args(args);
-    command
-        .env("GIT_OPTIONAL_LOCKS", "0")
-        .env("GIT_NO_LAZY_FETCH", "1");
-    command.env("GIT_TERMINAL_PROMPT", "0").env("LC_ALL", "C");
-    for name in REPOSITORY_VARIABLES.iter().chain(&HOOK_VARIABLES) {
-        command.env_remove(name);
-    }
-    command
-}
-
-/// Git's error message, or else how it ended.
-fn reason(reply: &Reply) -> String {
-    let message = reply.stderr.lines().find_map(|line| {
-        line.strip_prefix("fatal: ")
-            .or(line.strip_prefix("error: "))
-    });
-    message.map_or_else(|| reply.status.to_string(), str::to_owned)
-}
-
-/// With these warnings, git succeeds although its list is incomplete.
-fn is_omission(line: &str) -> bool {
-    // Not `refs/remotes/`: the default branch of a remote often dangles.
-    let is_broken_ref = ["tags", "heads"]
-        .iter()
-        .any(|it| line.contains(&format!("broken ref refs/{it}/")));
-    let warnings = ["could not open directory", "not point to a valid object"];
-    // Git also warns about its own settings, which containers often cannot read.
-    let is_unreadable_file =
-        line.ends_with(": Permission denied") && !line.starts_with("warning: ");
-    is_broken_ref || is_unreadable_file || warnings.iter().any(|warning| line.contains(warning))
-}
-
-/// Whether a command needed an object that a partial clone lacks.
-fn was_not_fetched(reply: &Reply) -> bool {
-    reply.stderr.contains("lazy fetching disabled") || reply.stderr.contains("promisor remote")
-}
-
-fn no_repository(directory: &Path, reply: &Reply) -> InputError {
-    let why = reason(reply);
-    // Git refuses the repositories of other users, but their files can still be read from disk.
-    let is_unusable =
-        why.starts_with("not a git repository") || reply.stderr.contains("safe.directory");
-    let kind = if is_unusable {
-        ErrorKind::NoRepository
-    } else {
-        ErrorKind::Git
-    };
-    InputError::new(
-        kind,
-        &Origin::from(&*relative_to_here(directory)),
-        format!("git failed: {why}"),
-    )
-    .help("run protoward inside the repository, or name the older version: `--against OLD.proto`")
-}
-
-fn canonical(path: &Path) -> PathBuf {
+/// Makes a path absolute and resolves its symbolic links. If that fails, the path stays as it is.
+pub(super) fn canonical(path: &Path) -> PathBuf {
     path.canonicalize().unwrap_or_else(|_| path.to_owned())
 }

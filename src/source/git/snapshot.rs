@@ -1,11 +1,12 @@
-//! The files of a commit or of the index.
+//! Looks at the files of a commit or of the index as if they were on disk.
 //!
-//! Paths start at the top of the repository. Symbolic links are followed as on disk, but never out of the repository.
+//! Paths start at the top of the repository. Symbolic links are followed as on disk, but never out
+//! of the repository.
 
 use std::path::{Component, Path, PathBuf};
 use std::rc::Rc;
 
-use super::objects::{Entry, EntryKind, Folder, INDEX};
+use super::objects::{EntryKind, Folder, INDEX_ID, TreeEntry};
 use super::repository::Repository;
 use crate::model::{ErrorKind, InputError, Origin, Result};
 use crate::source::max_size::MaxSize;
@@ -14,7 +15,7 @@ use crate::source::paths::with_slashes;
 /// The maximum number of symbolic links in a path, as on Linux.
 const MAX_LINKS: usize = 40;
 
-/// Symbolic links with longer targets are broken, as on Linux.
+/// Symbolic links whose targets have more bytes are broken, as on Linux.
 const MAX_LINK_LENGTH: usize = 4096;
 
 /// All files of a commit or of the index.
@@ -27,8 +28,15 @@ pub struct Snapshot {
     root: Rc<str>,
 }
 
+/// What a path leads to after all symbolic links were followed.
+struct ResolvedEntry {
+    /// The path without symbolic links.
+    real_path: PathBuf,
+    entry: TreeEntry,
+}
+
 impl Snapshot {
-    /// The files of a tree object.
+    /// Creates the snapshot of the tree object with the id `tree`. Messages call it `name`.
     pub(super) fn of_tree(repository: &Rc<Repository>, name: &str, tree: &str) -> Self {
         Self {
             repository: Rc::clone(repository),
@@ -37,198 +45,267 @@ impl Snapshot {
         }
     }
 
-    /// The files of the index.
+    /// Creates the snapshot of the staged files.
     pub fn of_index(repository: &Rc<Repository>) -> Result<Self> {
         repository.load_index()?;
-        Ok(Self::of_tree(repository, "the index", INDEX))
+        Ok(Self::of_tree(repository, "the index", INDEX_ID))
     }
 
     pub fn is_index(&self) -> bool {
-        *self.root == *INDEX
+        *self.root == *INDEX_ID
     }
 
     /// The id of the tree object, unless this is the index.
-    pub(super) fn tree(&self) -> Option<&str> {
-        (!self.is_index()).then_some(&self.root)
-    }
-
-    pub fn origin(&self, path: &Path) -> Origin {
-        let (revision, path) = (self.name.to_string(), with_slashes(path));
+    pub(super) fn tree_id(&self) -> Option<&str> {
         if self.is_index() {
-            Origin::Staged(path)
+            None
         } else {
-            Origin::Commit { revision, path }
+            Some(&self.root)
         }
     }
 
+    /// A file of this snapshot as reports name it.
+    pub fn origin(&self, path: &Path) -> Origin {
+        let path = with_slashes(path);
+        if self.is_index() {
+            return Origin::Staged(path);
+        }
+        Origin::Commit {
+            revision: self.name.to_string(),
+            path,
+        }
+    }
+
+    /// Whether a path leads to anything.
     pub fn exists(&self, path: &Path) -> Result<bool> {
-        Ok(self.follow(path)?.is_some())
+        Ok(self.resolve(path)?.is_some())
     }
 
     /// Like [`Self::exists`], for a path that the user named. Fails if it is in a submodule.
     pub fn contains(&self, path: &Path) -> Result<bool> {
-        let Some(submodule) = self.submodule(path)? else {
+        let Some(submodule) = self.enclosing_submodule(path)? else {
             return self.exists(path);
         };
+
         let message = format!(
             "`{}` is a submodule, which is another repository",
             submodule.display()
         );
-        Err(
-            InputError::new(ErrorKind::Usage, &self.origin(path), message)
-                .help("name a revision of that repository, and the path on disk: `git:REF:./PATH`"),
-        )
+        let help = "name a revision of that repository, and the path on disk: `git:REF:./PATH`";
+        Err(InputError::new(ErrorKind::Usage, &self.origin(path), message).help(help))
     }
 
-    /// The error for a path that does not exist.
+    /// Builds the error for a path that does not exist.
     pub fn missing(&self, path: &Path) -> InputError {
         let message = format!("`{}` does not exist in {}", path.display(), self.name);
         InputError::new(ErrorKind::NotFound, &self.origin(path), message)
     }
 
+    /// Whether a path leads to a folder.
     pub fn is_dir(&self, path: &Path) -> Result<bool> {
         Ok(self.kind(path)? == Some(EntryKind::Folder))
     }
 
+    /// Whether the last part of a path is a symbolic link. Fails if its folder does not exist.
     pub fn is_link(&self, path: &Path) -> Result<bool> {
         let (Some(parent), Some(name)) = (path.parent(), path.file_name()) else {
             return Ok(false);
         };
+
         let folder = self.folder_at(parent)?;
-        Ok(folder
-            .get(&*name.to_string_lossy())
-            .is_some_and(|entry| entry.kind == EntryKind::Link))
+        let entry = folder.get(&*name.to_string_lossy());
+        Ok(entry.is_some_and(|entry| entry.kind == EntryKind::Link))
     }
 
-    /// The paths in a folder, and whether each leads to a folder.
+    /// Returns the paths in a folder, and whether each leads to a folder.
     pub fn list(&self, path: &Path) -> Result<Vec<(PathBuf, bool)>> {
-        let with_kind = |path: PathBuf| self.is_dir(&path).map(|is_dir| (path, is_dir));
-        self.folder_at(path)?
-            .keys()
-            .map(|name| with_kind(path.join(name)))
-            .collect()
+        let mut children = Vec::new();
+        for name in self.folder_at(path)?.keys() {
+            let child = path.join(name);
+            let is_dir = self.is_dir(&child)?;
+            children.push((child, is_dir));
+        }
+        Ok(children)
     }
 
-    /// The content of a file.
+    /// Reads a file. Fails if the path does not lead to a regular file, or if that is too large.
     pub fn read(&self, path: &Path, max_size: MaxSize) -> Result<Vec<u8>> {
-        let (_, entry) = self.follow(path)?.ok_or_else(|| self.missing(path))?;
-        let why = match entry.kind {
-            EntryKind::File => {
-                return self
-                    .repository
-                    .object(&entry.id, || self.origin(path), max_size);
-            }
-            EntryKind::Unmerged => "has merge conflicts",
-            _ => "is not a regular file",
+        let Some(ResolvedEntry { entry, .. }) = self.resolve(path)? else {
+            return Err(self.missing(path));
         };
-        Err(InputError::new(
-            ErrorKind::Unreadable,
-            &self.origin(path),
-            why,
-        ))
+
+        let origin = || self.origin(path);
+        let problem = match entry.kind {
+            EntryKind::File => return self.repository.read_object(&entry.id, origin, max_size),
+            EntryKind::Unmerged => "has merge conflicts",
+            EntryKind::Folder | EntryKind::Link | EntryKind::Submodule => "is not a regular file",
+        };
+        Err(InputError::new(ErrorKind::Unreadable, &origin(), problem))
     }
 
-    /// The id of the object at a path.
-    pub(super) fn id(&self, path: &Path) -> Result<Option<Rc<str>>> {
-        Ok(self.follow(path)?.map(|(_, entry)| entry.id))
+    /// Returns the id of the object that a path leads to, if it exists.
+    pub(super) fn object_id(&self, path: &Path) -> Result<Option<Rc<str>>> {
+        Ok(self.resolve(path)?.map(|resolved| resolved.entry.id))
     }
 
-    /// The path of a file or folder without symbolic links, if it exists.
-    pub(super) fn real(&self, path: &Path) -> Result<Option<PathBuf>> {
-        Ok(self.follow(path)?.map(|(real, _)| real))
+    /// Returns the path of a file or folder without symbolic links, if it exists.
+    pub(super) fn real_path(&self, path: &Path) -> Result<Option<PathBuf>> {
+        Ok(self.resolve(path)?.map(|resolved| resolved.real_path))
     }
 
-    /// The path of a file without symbolic links, if there is such a file.
+    /// Like [`Self::real_path`], but returns `None` for a folder.
     pub fn real_file(&self, path: &Path) -> Result<Option<PathBuf>> {
-        Ok(self
-            .follow(path)?
-            .filter(|(_, entry)| entry.kind != EntryKind::Folder)
-            .map(|(real, _)| real))
+        match self.resolve(path)? {
+            Some(file) if file.entry.kind != EntryKind::Folder => Ok(Some(file.real_path)),
+            _ => Ok(None),
+        }
     }
 
-    /// The submodule at a path or above it. Its files are in another repository.
-    pub(super) fn submodule<'p>(&self, path: &'p Path) -> Result<Option<&'p Path>> {
-        for above in path.ancestors() {
-            if let Some(kind) = self.kind(above)? {
-                return Ok((kind == EntryKind::Submodule).then_some(above));
+    /// Finds the submodule at a path or above it. Its files are in another repository.
+    pub(super) fn enclosing_submodule<'p>(&self, path: &'p Path) -> Result<Option<&'p Path>> {
+        // Nothing exists below a submodule, so only the nearest ancestor that exists can be one.
+        for ancestor in path.ancestors() {
+            match self.kind(ancestor)? {
+                Some(EntryKind::Submodule) => return Ok(Some(ancestor)),
+                Some(_) => return Ok(None),
+                None => {}
             }
         }
         Ok(None)
     }
 
     fn kind(&self, path: &Path) -> Result<Option<EntryKind>> {
-        Ok(self.follow(path)?.map(|(_, entry)| entry.kind))
+        Ok(self.resolve(path)?.map(|resolved| resolved.entry.kind))
     }
 
+    /// Returns the entries of the folder that a path leads to. Fails if there is no such folder.
     fn folder_at(&self, path: &Path) -> Result<Rc<Folder>> {
-        let entry = self
-            .follow(path)?
-            .map(|(_, entry)| entry)
-            .filter(|it| it.kind == EntryKind::Folder);
-        self.folder(&entry.ok_or_else(|| self.missing(path))?)
+        match self.resolve(path)? {
+            Some(folder) if folder.entry.kind == EntryKind::Folder => {
+                self.read_folder(&folder.entry)
+            }
+            _ => Err(self.missing(path)),
+        }
     }
 
-    fn folder(&self, entry: &Entry) -> Result<Rc<Folder>> {
-        self.repository
-            .folder(&entry.id, || self.origin(Path::new("")))
+    fn read_folder(&self, folder: &TreeEntry) -> Result<Rc<Folder>> {
+        let origin = || self.origin(Path::new(""));
+        self.repository.folder(&folder.id, origin)
     }
 
-    /// The entry that a path leads to, and its path without symbolic links.
-    fn follow(&self, path: &Path) -> Result<Option<(PathBuf, Entry)>> {
-        let top = Entry {
-            kind: EntryKind::Folder,
-            id: Rc::clone(&self.root),
-        };
-        let (mut rest, mut links) = (reversed_parts(path), 0);
-        let (mut folders, mut real) = (vec![top.clone()], PathBuf::new());
-        while let Some(part) = rest.pop() {
+    /// Walks down a path part by part, and follows the symbolic links on the way.
+    ///
+    /// Returns `None` if the path does not exist, leaves the repository, or has a broken link.
+    fn resolve(&self, path: &Path) -> Result<Option<ResolvedEntry>> {
+        let mut remaining_parts = parts_in_reverse(path);
+        let mut position = TreePosition::at_top(&self.root);
+        let mut links_followed = 0;
+
+        while let Some(part) = remaining_parts.pop() {
             if part == ".." {
-                folders.pop();
-                real.pop();
+                position.leave_folder();
                 continue;
             }
-            let Some(folder) = folders.last() else {
+            let Some(folder) = position.folders.last() else {
                 return Ok(None);
             };
-            let Some(entry) = self.folder(folder)?.get(&part).cloned() else {
+            let Some(entry) = self.read_folder(folder)?.get(&part).cloned() else {
                 return Ok(None);
             };
+
             match entry.kind {
-                EntryKind::Folder => {
-                    folders.push(entry);
-                    real.push(part);
-                }
+                EntryKind::Folder => position.enter_folder(&part, entry),
                 EntryKind::Link => {
-                    links += 1;
-                    let target = self.repository.object(
-                        &entry.id,
-                        || self.origin(path),
-                        MaxSize::default(),
-                    )?;
-                    if links > MAX_LINKS || target.len() > MAX_LINK_LENGTH {
-                        return Ok(None);
+                    links_followed += 1;
+                    match self.follow_link(&entry, path, &mut position)? {
+                        Some(target) if links_followed <= MAX_LINKS => {
+                            remaining_parts.extend(parts_in_reverse(&target));
+                        }
+                        _ => return Ok(None),
                     }
-                    let mut target = PathBuf::from(String::from_utf8_lossy(&target).into_owned());
-                    if target.has_root() {
-                        let Some(inside) = self.repository.path_from_top(&target) else {
-                            return Ok(None);
-                        };
-                        (target, folders, real) = (inside, vec![top.clone()], PathBuf::new());
-                    }
-                    rest.extend(reversed_parts(&target));
                 }
-                _ => return Ok(rest.is_empty().then(|| (real.join(part), entry))),
+                // The path goes on below something that is not a folder.
+                _ if !remaining_parts.is_empty() => return Ok(None),
+                _ => {
+                    let real_path = position.path.join(part);
+                    return Ok(Some(ResolvedEntry { real_path, entry }));
+                }
             }
         }
-        Ok(folders.pop().map(|folder| (real, folder)))
+        Ok(position.into_current_folder())
+    }
+
+    /// Reads the target of a symbolic link, and moves `position` to the folder where that target
+    /// starts. Errors name `path`.
+    ///
+    /// Returns `None` if the target is too long, or is an absolute path outside of the work tree.
+    fn follow_link(
+        &self,
+        link: &TreeEntry,
+        path: &Path,
+        position: &mut TreePosition,
+    ) -> Result<Option<PathBuf>> {
+        let origin = || self.origin(path);
+        let content = self
+            .repository
+            .read_object(&link.id, origin, MaxSize::default())?;
+        if content.len() > MAX_LINK_LENGTH {
+            return Ok(None);
+        }
+
+        let target = PathBuf::from(String::from_utf8_lossy(&content).into_owned());
+        if target.has_root() {
+            *position = TreePosition::at_top(&self.root);
+            return Ok(self.repository.path_from_top(&target));
+        }
+        Ok(Some(target))
     }
 }
 
-/// The parts of a path without `.`, last one first.
-fn reversed_parts(path: &Path) -> Vec<String> {
-    let parts = path.components().rev();
-    let parts = parts.filter(|part| matches!(part, Component::Normal(_) | Component::ParentDir));
-    parts
+/// The folder that [`Snapshot::resolve`] has reached.
+struct TreePosition {
+    /// The folders from the top down to the current one. Empty once `..` has left the repository.
+    folders: Vec<TreeEntry>,
+    /// The path of the current folder, without symbolic links.
+    path: PathBuf,
+}
+
+impl TreePosition {
+    fn at_top(root: &Rc<str>) -> Self {
+        let top = TreeEntry {
+            kind: EntryKind::Folder,
+            id: Rc::clone(root),
+        };
+        Self {
+            folders: vec![top],
+            path: PathBuf::new(),
+        }
+    }
+
+    fn enter_folder(&mut self, name: &str, folder: TreeEntry) {
+        self.folders.push(folder);
+        self.path.push(name);
+    }
+
+    fn leave_folder(&mut self) {
+        self.folders.pop();
+        self.path.pop();
+    }
+
+    /// Returns the current folder, unless it is outside of the repository.
+    fn into_current_folder(mut self) -> Option<ResolvedEntry> {
+        Some(ResolvedEntry {
+            entry: self.folders.pop()?,
+            real_path: self.path,
+        })
+    }
+}
+
+/// Returns the parts of a path without `.`, as a stack that has the first part on top.
+fn parts_in_reverse(path: &Path) -> Vec<String> {
+    path.components()
+        .rev()
+        .filter(|part| matches!(part, Component::Normal(_) | Component::ParentDir))
         .map(|part| part.as_os_str().to_string_lossy().into_owned())
         .collect()
 }

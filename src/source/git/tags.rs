@@ -1,11 +1,12 @@
-//! Finds the releases that a pattern for tags matches: `git:v*`, or `git:v1.4..v*` to start at `v1.4`.
+//! Finds the releases that a pattern for tags matches: `git:v*`, or `git:v1.4..v*` to start at
+//! `v1.4`.
 //!
-//! If a tag is checked, it is compared with earlier releases only. Later ones have a higher version, or contain its commit.
+//! If a tag is checked, it is compared with earlier releases only. Later ones have a higher
+//! version, or contain its commit.
 
 use std::collections::HashSet;
 use std::rc::Rc;
-
-use itertools::Itertools;
+use std::sync::Arc;
 
 use super::ci::built_tag;
 use super::release::Release;
@@ -14,65 +15,13 @@ use super::snapshot::Snapshot;
 use crate::model::{InputError, Result};
 use crate::wording;
 
-/// The tag that is checked.
-pub(super) struct CheckedTag<'r> {
-    /// If `v1` is only another name for `v1.4.0`, this is the latter.
-    pub(super) name: String,
-    /// Where its files are. A clone in CI may lack the tag itself.
-    revision: &'r str,
-    /// Whether CI builds it. Otherwise, the user named it.
-    is_built: bool,
-}
+/// Makes git print the bare name of each tag: `v1.4` for `refs/tags/v1.4`.
+pub(super) const NAME_FORMAT: &str = "--format=%(refname:strip=2)";
 
-impl<'r> CheckedTag<'r> {
-    /// The checked revision if it is a tag, or else the tag that is being built.
-    pub(super) fn find(repository: &Repository, revision: &'r str) -> Result<Option<Self>> {
-        let command = ["tag", "--list", "--format=%(refname:strip=2)"];
-        let list = |args: &[&str]| repository.output(&[&command, args].concat());
-        let name = revision
-            .trim_start_matches("refs/")
-            .trim_start_matches("tags/");
-        let is_tag = revision != "HEAD" && list(&["--", name])?.trim_end() == name;
-        let (name, revision) = match built_tag(&repository.environment) {
-            _ if is_tag => (name, revision),
-            Some(built) if repository.commit(revision)? == repository.commit("HEAD")? => {
-                (built, "HEAD")
-            }
-            _ => return Ok(None),
-        };
-        let longer = list(&[
-            &format!("--points-at={revision}^{{commit}}"),
-            "--",
-            &format!("{name}.*"),
-        ])?;
-        let longest = longer
-            .lines()
-            .filter_map(Release::parse)
-            .filter(|it| !it.is_prerelease())
-            .max();
-        Ok(Some(Self {
-            name: longest.map_or(name, |it| it.tag).to_owned(),
-            revision,
-            is_built: !is_tag,
-        }))
-    }
-}
-
-/// A tag, and the id of its tree. A tag of a tag has none.
-#[derive(PartialEq, Eq, PartialOrd, Ord)]
-struct Tag<'t> {
-    release: Option<Release<'t>>,
-    name: &'t str,
-    tree: &'t str,
-}
-
-impl Tag<'_> {
-    fn is_prerelease(&self) -> bool {
-        self.release.as_ref().is_some_and(Release::is_prerelease)
-    }
-}
-
-/// The releases to compare `checked` with, in version order, starting at `first`. Fails if there is none, unless that is expected.
+/// Returns the releases that match `pattern`, in version order, starting at the tag `first`.
+///
+/// `checked` is the revision that they are compared with; an audit has none. Fails if no release is
+/// found, unless that is expected, as for the first release of a project.
 pub(super) fn releases(
     repository: &Rc<Repository>,
     first: Option<&str>,
@@ -80,162 +29,304 @@ pub(super) fn releases(
     checked: Option<&str>,
     notices: &mut Vec<String>,
 ) -> Result<Vec<Snapshot>> {
-    let unnumbered = |tag| repository.no_revision(format!("`{tag}` has no version number"));
-    let first = first
-        .map(|tag| Release::parse(tag).ok_or_else(|| unnumbered(tag)))
-        .transpose()?;
-    let checked_tag =
-        checked.map_or(Ok(None), |revision| CheckedTag::find(repository, revision))?;
-    // With the trees, git does not have to run again for each tag.
-    let mut args = vec![
-        "tag",
-        "--list",
-        "--format=%(tree)%(*tree) %(refname:strip=2)",
-    ];
-    args.extend(
-        checked_tag
-            .iter()
-            .flat_map(|tag| ["--no-contains", tag.revision]),
-    );
-    args.extend(["--", pattern]);
-    let lines = repository.output(&args)?;
-    let listed: Vec<_> = lines
-        .lines()
-        .filter_map(|line| line.split_once(' '))
-        .collect();
-    let search = Search {
-        repository,
-        pattern,
-        first,
-        has_proposed: checked.is_some(),
-        checked_tag,
-        listed,
-    };
-    let tags = search.select();
+    let search = ReleaseSearch::run(repository, first, pattern, checked)?;
+    let tags = search.selected_tags();
+
     if tags.is_empty() {
-        let Some(why) = search.why_empty()? else {
-            return Err(search.no_tag()?);
+        let Some(reason) = search.reason_to_expect_no_tag()? else {
+            return Err(search.no_tag_error()?);
         };
-        notices.push(format!("there is nothing to compare: {why}"));
-    } else if let Some(first) = &search.first
-        && repository.commit(first.tag)?.is_none()
+        notices.push(format!("there is nothing to compare: {reason}"));
+        return Ok(Vec::new());
+    }
+
+    if let Some(first) = first
+        && repository.commit_id(first)?.is_none()
     {
-        let message = format!("unknown revision `{}`", first.tag);
-        return Err(repository
-            .no_revision(message)
-            .help(repository.find_tags()?));
-    } else if repository.is_shallow()? {
+        let error = repository.revision_error(format!("unknown revision `{first}`"));
+        return Err(error.help(repository.missing_tag_help()?));
+    }
+    if repository.is_shallow()? {
+        let help = repository.missing_tag_help()?;
         notices.push(format!(
-            "this shallow clone may lack tags: unless you did, {}",
-            repository.find_tags()?
+            "this shallow clone may lack tags: unless you did, {help}"
         ));
     }
-    let snapshot = |Tag { name, tree, .. }| match tree {
-        "" => repository.snapshot(name, &format!("refs/tags/{name}")),
-        tree => Ok(Snapshot::of_tree(repository, name, tree)),
-    };
-    tags.into_iter().map(snapshot).collect()
+
+    tags.iter().map(|tag| tag.snapshot(repository)).collect()
 }
 
-/// A search for releases.
-struct Search<'a> {
+/// The tag that is checked.
+pub(super) struct CheckedTag<'r> {
+    /// The most precise name of the release. If `v1` is only another name for `v1.4.0`, this is the
+    /// latter.
+    pub(super) name: String,
+    /// The revision that has its files. A clone in CI may lack the tag itself.
+    revision: &'r str,
+    /// Whether CI builds it. Otherwise, the user named it.
+    is_built: bool,
+}
+
+impl<'r> CheckedTag<'r> {
+    /// Returns the tag that the checked revision names or, if that revision is the current commit,
+    /// the tag that CI builds. Returns `None` if no tag is checked.
+    pub(super) fn find(repository: &Repository, revision: &'r str) -> Result<Option<Self>> {
+        // Git knows the tag `v1` as `tags/v1` and `refs/tags/v1`, too.
+        let name = revision
+            .trim_start_matches("refs/")
+            .trim_start_matches("tags/");
+        if revision != "HEAD" && list_tags(repository, &["--", name])?.trim_end() == name {
+            return Ok(Some(Self {
+                name: most_precise_name(repository, name, revision)?,
+                revision,
+                is_built: false,
+            }));
+        }
+
+        if let Some(name) = built_tag(&repository.environment)
+            && repository.commit_id(revision)? == repository.commit_id("HEAD")?
+        {
+            return Ok(Some(Self {
+                name: most_precise_name(repository, name, "HEAD")?,
+                revision: "HEAD",
+                is_built: true,
+            }));
+        }
+        Ok(None)
+    }
+}
+
+/// Returns the highest final release that continues the name of `tag` and points at `revision`,
+/// such as `v1.4.0` for `v1`. If there is none, returns `tag` itself.
+fn most_precise_name(repository: &Repository, tag: &str, revision: &str) -> Result<String> {
+    let points_at = format!("--points-at={revision}^{{commit}}");
+    let longer_names = list_tags(repository, &[&points_at, "--", &format!("{tag}.*")])?;
+
+    let highest = longer_names
+        .lines()
+        .filter_map(Release::parse)
+        .filter(|release| !release.is_prerelease())
+        .max();
+    Ok(highest.map_or(tag, |release| release.tag).to_owned())
+}
+
+/// Lists the names of the tags that `filters` select, one on each line.
+fn list_tags(repository: &Repository, filters: &[&str]) -> Result<Arc<str>> {
+    let mut args = vec!["tag", "--list", NAME_FORMAT];
+    args.extend(filters);
+    repository.output(&args)
+}
+
+/// A search for releases, and the tags that git has listed for it.
+struct ReleaseSearch<'a> {
     repository: &'a Repository,
     pattern: &'a str,
+    /// The release at which the history starts, if the user named one.
     first: Option<Release<'a>>,
-    /// An audit has no proposed schema.
+    /// Whether there is a proposed schema. An audit has none.
     has_proposed: bool,
     checked_tag: Option<CheckedTag<'a>>,
-    /// The tree and the name of each tag that matches, except those that contain the checked tag.
-    listed: Vec<(&'a str, &'a str)>,
+    /// A line for each tag that matches, except those that contain the checked tag. See
+    /// [`ListedTag::parse`].
+    listing: Arc<str>,
 }
 
-impl Search<'_> {
-    /// Pre-releases count only if there is nothing else, or if they are named as the first.
-    fn select(&self) -> Vec<Tag<'_>> {
-        let current = self
-            .checked_tag
-            .as_ref()
-            .and_then(|tag| Release::parse(&tag.name));
-        let tag = |&(tree, name)| Tag {
-            release: Release::parse(name),
-            name,
-            tree,
-        };
-        let mut tags = self.listed.iter().map(tag).sorted().collect_vec();
-        // Some projects move `v1` to the latest of `v1.0`, `v1.1` and so on.
-        let mut floating = HashSet::new();
-        for Tag { name, tree, .. } in tags.iter().filter(|tag| !tag.is_prerelease()) {
-            floating.extend(
-                name.match_indices('.')
-                    .map(|(dot, _)| (&name[..dot], *tree)),
-            );
-        }
-        let is_from = |tag: &Tag<'_>, start: &Release<'_>| {
-            tag.release.as_ref().is_some_and(|it| it.is_at_least(start))
-        };
-        tags.retain(|tag| tag.tree.is_empty() || !floating.contains(&(tag.name, tag.tree)));
-        tags.retain(|tag| {
-            current
-                .as_ref()
-                .is_none_or(|current| !is_from(tag, current))
-        });
-        tags.retain(|tag| self.first.as_ref().is_none_or(|first| is_from(tag, first)));
-        if tags
-            .iter()
-            .any(|tag| tag.release.is_some() && !tag.is_prerelease())
+impl<'a> ReleaseSearch<'a> {
+    /// Asks git for the tags that match `pattern`. The parameters are those of [`releases`].
+    fn run(
+        repository: &'a Repository,
+        first: Option<&'a str>,
+        pattern: &'a str,
+        checked: Option<&'a str>,
+    ) -> Result<Self> {
+        let first_release = first.and_then(Release::parse);
+        if let Some(tag) = first
+            && first_release.is_none()
         {
+            return Err(repository.revision_error(format!("`{tag}` has no version number")));
+        }
+
+        let checked_tag = match checked {
+            Some(revision) => CheckedTag::find(repository, revision)?,
+            None => None,
+        };
+
+        // With the trees, git does not have to run again for each tag. It fills in `%(tree)` for a
+        // lightweight tag, and `%(*tree)` for an annotated one.
+        let format = "--format=%(tree)%(*tree) %(refname:strip=2)";
+        let mut args = vec!["tag", "--list", format];
+        if let Some(tag) = &checked_tag {
+            // A tag that contains the checked commit is not an earlier release.
+            args.extend(["--no-contains", tag.revision]);
+        }
+        args.extend(["--", pattern]);
+        let listing = repository.output(&args)?;
+
+        Ok(Self {
+            repository,
+            pattern,
+            first: first_release,
+            has_proposed: checked.is_some(),
+            checked_tag,
+            listing,
+        })
+    }
+
+    fn listed_tags(&self) -> impl Iterator<Item = ListedTag<'_>> {
+        self.listing.lines().filter_map(ListedTag::parse)
+    }
+
+    /// Returns the listed tags that make up the history, in version order.
+    fn selected_tags(&self) -> Vec<ListedTag<'_>> {
+        let mut tags: Vec<ListedTag<'_>> = self.listed_tags().collect();
+        tags.sort();
+        remove_floating_tags(&mut tags);
+
+        // The history runs from the first release to the one before the checked release.
+        if let Some(checked_tag) = &self.checked_tag
+            && let Some(checked_release) = Release::parse(&checked_tag.name)
+        {
+            tags.retain(|tag| !tag.is_at_least(&checked_release));
+        }
+        if let Some(first) = &self.first {
+            tags.retain(|tag| tag.is_at_least(first));
+        }
+
+        // Pre-releases only count if there is no final release, or if one is named as the first.
+        if tags.iter().any(ListedTag::is_final_release) {
             tags.retain(|tag| !tag.is_prerelease() || tag.release == self.first);
         }
         tags
     }
 
-    /// Why it is normal that no tag is left. `None` if it may be a mistake, or if tags may not have been fetched.
-    fn why_empty(&self) -> Result<Option<String>> {
-        let Self {
-            repository,
-            pattern,
-            ..
-        } = self;
-        Ok(match (&self.first, &self.checked_tag) {
-            (Some(first), Some(checked)) => {
-                let tagged = repository.commit(&format!("refs/tags/{}", first.tag))?;
-                let is_tagged =
-                    tagged.is_some() && tagged == repository.commit(checked.revision)?;
-                let is_named =
-                    Release::parse(&checked.name).is_some_and(|it| it.numbers() == first.numbers());
-                (is_tagged || is_named).then(|| format!("the history starts at `{}`", first.tag))
+    /// Says why it is normal that no tag was selected. Returns `None` if that may be a mistake, or
+    /// if the tags may not have been fetched.
+    fn reason_to_expect_no_tag(&self) -> Result<Option<String>> {
+        if let Some(first) = &self.first
+            && let Some(checked_tag) = &self.checked_tag
+        {
+            if self.is_same_release(first, checked_tag)? {
+                return Ok(Some(format!("the history starts at `{}`", first.tag)));
             }
-            _ if !self.has_proposed || repository.is_shallow()? => None,
-            (Some(first), None) => {
-                let previous = first.previous(self.listed.iter().map(|(_, name)| *name));
-                let is_next_major = previous
-                    .is_some_and(|it| first.numbers() == [it.numbers()[0].saturating_add(1)]);
-                is_next_major
-                    .then(|| format!("the history starts at `{}`, which is no tag yet", first.tag))
-            }
-            (None, Some(checked))
-                if !checked.is_built && wording::matches(pattern, &checked.name) =>
-            {
-                Some(format!("no matching tag comes before `{}`", checked.name))
-            }
-            (None, _) => None,
-        })
+            return Ok(None);
+        }
+
+        // An audit of nothing is an error, and a shallow clone may simply lack the tags.
+        if !self.has_proposed || self.repository.is_shallow()? {
+            return Ok(None);
+        }
+
+        if let Some(first) = &self.first
+            && self.is_next_major_version(first)
+        {
+            let reason = format!("the history starts at `{}`, which is no tag yet", first.tag);
+            return Ok(Some(reason));
+        }
+        if let Some(checked_tag) = &self.checked_tag
+            && !checked_tag.is_built
+            && wording::matches(self.pattern, &checked_tag.name)
+        {
+            let reason = format!("no matching tag comes before `{}`", checked_tag.name);
+            return Ok(Some(reason));
+        }
+        Ok(None)
     }
 
-    fn no_tag(&self) -> Result<InputError> {
-        let (pattern, mut help) = (wording::cut(self.pattern), self.repository.find_tags()?);
+    /// Whether the checked tag has the commit of `release`, or the same version number.
+    fn is_same_release(&self, release: &Release<'_>, checked_tag: &CheckedTag<'_>) -> Result<bool> {
+        let repository = self.repository;
+        let commit = repository.commit_id(&format!("refs/tags/{}", release.tag))?;
+        if commit.is_some() && commit == repository.commit_id(checked_tag.revision)? {
+            return Ok(true);
+        }
+
+        let checked_release = Release::parse(&checked_tag.name);
+        Ok(checked_release
+            .is_some_and(|checked| checked.final_numbers() == release.final_numbers()))
+    }
+
+    /// Whether `release` starts the major version after that of the listed tag before it.
+    fn is_next_major_version(&self, release: &Release<'_>) -> bool {
+        let names = self.listed_tags().map(|tag| tag.name);
+        release
+            .previous(names)
+            .is_some_and(|previous| release.is_next_major_after(&previous))
+    }
+
+    /// Builds the error for a search that has selected no tag.
+    fn no_tag_error(&self) -> Result<InputError> {
+        let pattern = wording::cut(self.pattern);
         let mut message = format!("no tag matches `{pattern}`");
-        message.extend(
-            self.first
-                .as_ref()
-                .map(|first| format!(" since `{}`", first.tag)),
-        );
+        let mut help = self.repository.missing_tag_help()?;
+
+        if let Some(first) = &self.first {
+            message = format!("{message} since `{}`", first.tag);
+        }
         if let Some(CheckedTag { name, .. }) = &self.checked_tag {
             message = format!("{message} before `{name}`");
             help = format!(
                 "{help}; if this is the first release, start at it: `git:{name}..{pattern}`"
             );
         }
-        Ok(self.repository.no_revision(message).help(help))
+        Ok(self.repository.revision_error(message).help(help))
     }
+}
+
+/// A tag that git has listed. The order of the fields sorts tags by version.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct ListedTag<'t> {
+    /// `None` if the name contains no number.
+    release: Option<Release<'t>>,
+    name: &'t str,
+    /// The id of its tree. For a tag of a tag, git prints none, and this is empty.
+    tree: &'t str,
+}
+
+impl<'t> ListedTag<'t> {
+    /// Decodes a line such as `4b825dc… v1.4.0`.
+    fn parse(line: &'t str) -> Option<Self> {
+        let (tree, name) = line.split_once(' ')?;
+        Some(Self {
+            release: Release::parse(name),
+            name,
+            tree,
+        })
+    }
+
+    fn is_prerelease(&self) -> bool {
+        self.release.as_ref().is_some_and(Release::is_prerelease)
+    }
+
+    fn is_final_release(&self) -> bool {
+        self.release.is_some() && !self.is_prerelease()
+    }
+
+    /// Whether this is `other` or a later release of the same product.
+    fn is_at_least(&self, other: &Release<'_>) -> bool {
+        self.release
+            .as_ref()
+            .is_some_and(|release| release.is_at_least(other))
+    }
+
+    /// Returns the files of this tag. Git only runs if it has not listed the tree.
+    fn snapshot(&self, repository: &Rc<Repository>) -> Result<Snapshot> {
+        if self.tree.is_empty() {
+            return repository.snapshot(self.name, &format!("refs/tags/{}", self.name));
+        }
+        Ok(Snapshot::of_tree(repository, self.name, self.tree))
+    }
+}
+
+/// Removes the tags that are only a shorter name for another release with the same files. Some
+/// projects move `v1` to the latest of `v1.0`, `v1.1` and so on.
+fn remove_floating_tags(tags: &mut Vec<ListedTag<'_>>) {
+    // For `v1.4.0`, these are `v1` and `v1.4`, each with the tree of `v1.4.0`.
+    let mut shorter_names = HashSet::new();
+    for tag in tags.iter().filter(|tag| !tag.is_prerelease()) {
+        for (dot, _) in tag.name.match_indices('.') {
+            shorter_names.insert((&tag.name[..dot], tag.tree));
+        }
+    }
+
+    tags.retain(|tag| tag.tree.is_empty() || !shorter_names.contains(&(tag.name, tag.tree)));
 }

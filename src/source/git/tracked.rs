@@ -1,13 +1,16 @@
-//! Follows a file or directory through git. A moved schema must not be mistaken for a new one, which always passes.
+//! Follows a file or directory through git. A moved schema must not be mistaken for a new one,
+//! which always passes.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use super::fetch::is_id;
+use super::changes::RenamedFile;
+use super::discovery::Repositories;
+use super::fetch::is_commit_id;
 use super::listing::Listing;
-use super::repository::{Repositories, Repository};
-use super::revision::{self, or_head};
+use super::repository::Repository;
+use super::revision::{self, name_or_head};
 use super::snapshot::Snapshot;
 use crate::model::{ErrorKind, InputError, Result};
 use crate::source::argument::{GitPath, Revision, Source};
@@ -16,59 +19,43 @@ use crate::source::inputs::Inputs;
 use crate::source::max_size::MaxSize;
 use crate::source::paths::{is_proto, is_schema, with_slashes};
 
-/// A file or directory in a repository. It may not exist.
+/// A file or directory in the work tree, in the index or in a commit. It may not exist.
 #[derive(Clone)]
 pub struct TrackedPath {
     pub repository: Rc<Repository>,
-    /// From the top of the repository.
+    /// The path from the top of the repository.
     pub path: PathBuf,
-    /// `None` for the work tree.
+    /// The commit or the index that has it, or `None` for the work tree.
     pub snapshot: Option<Snapshot>,
     /// The commit that is checked, or `HEAD` for the work tree and the index. An audit has none.
     checked: Option<String>,
 }
 
 impl TrackedPath {
-    /// Finds a proposed schema. Fails unless the source has a path, and names at most one commit.
+    /// Finds a proposed schema in git. Fails if the source has no path, or if it has a revision
+    /// that does not name exactly one version.
     pub fn find(source: &Source, repositories: &Repositories) -> Result<Self> {
-        let error = |message: &str| InputError::new(ErrorKind::Usage, &source.origin(), message);
-        let (revision, path) = match source {
-            Source::Path(path) | Source::Tree(path) => (None, &GitPath::OnDisk(path.clone())),
+        match source {
+            Source::Path(path) | Source::Tree(path) => {
+                Self::in_work_tree(&GitPath::OnDisk(path.clone()), Some(source), repositories)
+            }
             Source::Git {
                 revision,
                 path: Some(path),
                 ..
-            } => (Some(revision), path),
-            _ => {
-                return Err(error(
-                    "has no path in git: add one to the revision, as in `git:REF:PATH`",
-                ));
+            } => {
+                let mut tracked = Self::in_work_tree(path, Some(source), repositories)?;
+                tracked.snapshot = Some(tracked.only_snapshot(revision, source)?);
+                Ok(tracked)
             }
-        };
-        let found = Self::in_work_tree(path, Some(source), repositories)?;
-        let Some(revision) = revision else {
-            return Ok(found);
-        };
-        match &revision::find(
-            &found.repository,
-            revision,
-            &found.path,
-            None,
-            &mut Vec::new(),
-        )?[..]
-        {
-            [only] => Ok(Self {
-                snapshot: Some(only.clone()),
-                ..found
-            }),
-            all => Err(error(&format!(
-                "matches {} versions, but only one can be checked",
-                all.len()
-            ))),
+            _ => {
+                let message = "has no path in git: add one to the revision, as in `git:REF:PATH`";
+                Err(InputError::new(ErrorKind::Usage, &source.origin(), message))
+            }
         }
     }
 
-    /// A path in the work tree, whose versions are compared with `proposed`.
+    /// Finds a path in the work tree, whose versions are to be compared with `proposed`.
     pub fn in_work_tree(
         path: &GitPath,
         proposed: Option<&Source>,
@@ -84,210 +71,278 @@ impl TrackedPath {
         })
     }
 
-    /// The versions that a revision has of it, oldest first.
-    pub fn history(&self, revision: &Revision, notices: &mut Vec<String>) -> Result<Vec<Snapshot>> {
-        revision::find(
+    /// Returns the one snapshot that the revision of `source` names. Fails if it names none, or
+    /// several.
+    fn only_snapshot(&self, revision: &Revision, source: &Source) -> Result<Snapshot> {
+        let mut ignored_notices = Vec::new();
+        let snapshots = revision::snapshots(
             &self.repository,
             revision,
             &self.path,
-            self.checked.as_deref(),
-            notices,
-        )
+            None,
+            &mut ignored_notices,
+        )?;
+
+        if let [snapshot] = snapshots.as_slice() {
+            return Ok(snapshot.clone());
+        }
+        let count = snapshots.len();
+        let message = format!("matches {count} versions, but only one can be checked");
+        Err(InputError::new(ErrorKind::Usage, &source.origin(), message))
     }
 
-    /// The files of its whole snapshot or work tree.
+    /// Returns the snapshots that a revision names as the history of this path, oldest first.
+    pub fn history(&self, revision: &Revision, notices: &mut Vec<String>) -> Result<Vec<Snapshot>> {
+        let checked = self.checked.as_deref();
+        revision::snapshots(&self.repository, revision, &self.path, checked, notices)
+    }
+
+    /// Lists the files of the whole snapshot or work tree that this path is in.
     pub fn all_files(&self) -> Result<Listing> {
         self.repository.files(self.snapshot.as_ref())
     }
 
-    /// Reads any file of its snapshot or work tree.
+    /// Reads any file of the snapshot or work tree that this path is in. `file` starts at the top
+    /// of the repository.
     pub fn read(&self, file: &Path, max_size: MaxSize) -> Result<Vec<u8>> {
-        let on_disk = || disk::read(&self.repository.directory().join(file), max_size);
-        self.snapshot
-            .as_ref()
-            .map_or_else(on_disk, |snapshot| snapshot.read(file, max_size))
+        match &self.snapshot {
+            Some(snapshot) => snapshot.read(file, max_size),
+            None => disk::read(&self.repository.directory().join(file), max_size),
+        }
     }
 
-    /// The wanted files in the whole repository that were edited, added or deleted since a commit.
+    /// Returns the wanted files in the whole repository that were edited, added or deleted since
+    /// `old`.
     pub fn differing_files(
         &self,
         old: &Snapshot,
         max_size: MaxSize,
         is_wanted: impl Fn(&Path) -> bool,
     ) -> Result<BTreeSet<PathBuf>> {
-        let (mut found, left_out) = (BTreeSet::new(), self.repository.left_out_files()?);
-        for file in old
-            .changed_in(self.snapshot.as_ref())?
-            .iter()
-            .filter(|it| is_wanted(Path::new(it)))
-        {
-            // Git also lists files that were only touched. One that cannot be read counts as changed, so its check reports why.
-            let is_left_out = self.snapshot.is_none() && left_out.contains(file);
-            let (file, index) = (
-                Path::new(file),
-                is_left_out
-                    .then(|| Snapshot::of_index(&self.repository))
-                    .transpose()?,
-            );
-            let text =
-                index.map_or_else(|| self.read(file, max_size), |it| it.read(file, max_size));
-            if text.is_err() || text.ok() != old.read(file, max_size).ok() {
-                found.insert(file.to_owned());
+        let left_out = self.repository.left_out_files()?;
+
+        let mut differing = BTreeSet::new();
+        for candidate in &old.changed_in(self.snapshot.as_ref())? {
+            let file = Path::new(candidate);
+            if !is_wanted(file) {
+                continue;
+            }
+
+            // A file that a sparse checkout leaves out of the work tree is still in the index.
+            let new_text = if self.snapshot.is_none() && left_out.contains(candidate) {
+                Snapshot::of_index(&self.repository)?.read(file, max_size)
+            } else {
+                self.read(file, max_size)
+            };
+
+            // Git also lists files that were only touched, so the texts decide. A file that cannot
+            // be read counts as changed, so that its check reports why.
+            let is_unchanged = match new_text {
+                Ok(new_text) => old.read(file, max_size).ok() == Some(new_text),
+                Err(_) => false,
+            };
+            if !is_unchanged {
+                differing.insert(file.to_owned());
             }
         }
-        Ok(found)
+        Ok(differing)
     }
 
-    /// Whether `--exclude` matches the path of a file, from the top of the repository or from this directory.
+    /// Whether `--exclude` matches the path of a file, from the top of the repository or from this
+    /// directory.
     pub fn is_excluded(&self, file: &Path, inputs: &Inputs) -> bool {
-        let mut paths = [Ok(file), file.strip_prefix(&self.path)]
-            .into_iter()
-            .flatten();
-        paths.any(|path| inputs.excludes_path(&with_slashes(path)))
+        if inputs.excludes_path(&with_slashes(file)) {
+            return true;
+        }
+        file.strip_prefix(&self.path)
+            .is_ok_and(|relative| inputs.excludes_path(&with_slashes(relative)))
     }
 
-    /// Its path in each snapshot. That stays the same where it did not exist.
+    /// Returns the path that this file or directory had in each of `snapshots`, which are ordered
+    /// oldest first. Where it did not exist yet, that is today's path.
     pub fn old_paths(&self, snapshots: &[Snapshot]) -> Result<Vec<PathBuf>> {
         let mut paths = vec![self.path.clone(); snapshots.len()];
-        let mut known = self.path.clone();
+
+        // Go back in time, and look for a rename whenever the last known path disappears.
+        let mut last_known = self.path.clone();
         for (snapshot, path) in snapshots.iter().zip(&mut paths).rev() {
-            if !snapshot.exists(&known)? {
+            if !snapshot.exists(&last_known)? {
                 let renames = snapshot.renames(self.snapshot.as_ref())?;
-                let Some(found) = find_rename(&renames, &self.path) else {
+                let Some(old_path) = path_before_renames(&renames, &self.path) else {
                     break;
                 };
-                known = found;
+                last_known = old_path;
             }
-            path.clone_from(&known);
+            path.clone_from(&last_known);
         }
         Ok(paths)
     }
 
-    /// The help if a source was moved away from here since a revision. It must not count as deleted, which can pass.
+    /// Says where to look instead if a `.proto` file was moved away from this path since a
+    /// revision. It must not count as deleted, because a deletion can pass.
     pub fn help_if_moved_away(&self, revision: &Revision) -> Result<Option<String>> {
-        let Some(old) = self.history(revision, &mut Vec::new())?.pop() else {
+        let Some(latest) = self.history(revision, &mut Vec::new())?.pop() else {
             return Ok(None);
         };
-        let renames = old.renames(self.snapshot.as_ref())?;
-        let moved = renames
-            .iter()
-            .find(|[from, to]| is_proto(from) && is_proto(to) && from.starts_with(&self.path));
-        Ok(moved.map(|[from, to]| {
-            format!(
-                "check `{}`, where `{}` was moved",
-                to.display(),
-                from.display()
-            )
-        }))
-    }
 
-    /// A notice if a source may have been moved into this directory, whose old version lacks it.
-    pub fn notice_if_moved_into(&self, old: &Snapshot) -> Result<Option<String>> {
-        let (directory, new) = (&self.path, self.snapshot.as_ref());
-        if directory.as_os_str().is_empty() || !old.is_dir(directory)? {
-            return Ok(None);
-        }
-        let changed = old.diff(new)?;
-        let (files, mut deleted) = (changed.iter().map(|it| Path::new(&it.path)), HashMap::new());
-        for file in files.filter(|it| is_proto(it) && !it.starts_with(directory)) {
-            if new.map_or_else(
-                || old.repository.work_tree_lacks(file),
-                |new| Ok(!new.exists(file)?),
-            )? {
-                deleted.insert(file.file_name(), file.display());
-            }
-        }
-        for file in self.all_files()?.below(directory) {
-            if let Some(deleted) = deleted.get(&Path::new(file).file_name())
-                && !old.exists(Path::new(file))?
-            {
-                let help = "to compare moved files, check a directory that contains both";
+        for RenamedFile { from, to } in &latest.renames(self.snapshot.as_ref())? {
+            if is_proto(from) && is_proto(to) && from.starts_with(&self.path) {
                 return Ok(Some(format!(
-                    "`{file}` is new, and `{deleted}` was deleted: {help}"
+                    "check `{}`, where `{}` was moved",
+                    to.display(),
+                    from.display()
                 )));
             }
         }
         Ok(None)
     }
 
-    /// A notice if the latest version in a revision turns out to be the checked commit, which always passes.
+    /// Returns a notice if a `.proto` file may have been moved into this directory since `old`: if
+    /// one is new here, and one with the same name was deleted elsewhere.
+    pub fn notice_if_moved_into(&self, old: &Snapshot) -> Result<Option<String>> {
+        let directory = &self.path;
+        let is_whole_repository = directory.as_os_str().is_empty();
+        if is_whole_repository || !old.is_dir(directory)? {
+            return Ok(None);
+        }
+
+        let changes = old.diff(self.snapshot.as_ref())?;
+        let mut deleted_by_name = HashMap::new();
+        for change in &changes {
+            let file = Path::new(&change.path);
+            if is_proto(file) && !file.starts_with(directory) && self.is_deleted(file, old)? {
+                deleted_by_name.insert(file.file_name(), file);
+            }
+        }
+
+        for file in self.all_files()?.below(directory) {
+            if let Some(deleted) = deleted_by_name.get(&Path::new(file).file_name())
+                && !old.exists(Path::new(file))?
+            {
+                return Ok(Some(format!(
+                    "`{file}` is new, and `{}` was deleted: \
+                     to compare moved files, check a directory that contains both",
+                    deleted.display()
+                )));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Whether a file that has changed since `old` is gone from this snapshot or work tree.
+    fn is_deleted(&self, file: &Path, old: &Snapshot) -> Result<bool> {
+        match &self.snapshot {
+            Some(snapshot) => Ok(!snapshot.exists(file)?),
+            None => old.repository.work_tree_lacks(file),
+        }
+    }
+
+    /// Returns a notice if `latest`, the last version that `revision` names, turns out to be the
+    /// checked commit. Such a comparison always passes.
     pub fn notice_if_compared_with_itself(
         &self,
         revision: &Revision,
         latest: &Snapshot,
     ) -> Result<Option<String>> {
-        let Self {
-            repository,
-            checked: Some(checked),
-            ..
-        } = self
-        else {
+        let Some(checked) = &self.checked else {
             return Ok(None);
         };
-        let may_surprise = match revision {
-            Revision::Commit(name) | Revision::MergeBase(name, _) => {
-                repository.environment.is_ci() && or_head(name) != "HEAD" && !is_id(name)
-            }
-            _ => matches!(revision, Revision::Tags { .. }),
-        };
-        let is_same = may_surprise
-            && repository.commit(&latest.name)? == repository.commit(checked)?
-            && !latest
-                .diff(self.snapshot.as_ref())?
-                .iter()
-                .any(|it| is_schema(&it.path));
-        let help = "name an earlier commit or release, or let CI find it without `--against`";
+        if !self.may_name_checked_commit_by_accident(revision) {
+            return Ok(None);
+        }
+
         let name = &latest.name;
-        Ok(is_same.then(|| {
-            format!("`{name}` is the checked commit, so it is compared with itself: {help}")
-        }))
+        if self.repository.commit_id(name)? != self.repository.commit_id(checked)? {
+            return Ok(None);
+        }
+
+        // Schemas that were edited on top of the commit are something to compare.
+        let changes = latest.diff(self.snapshot.as_ref())?;
+        if changes.iter().any(|change| is_schema(&change.path)) {
+            return Ok(None);
+        }
+
+        Ok(Some(format!(
+            "`{name}` is the checked commit, so it is compared with itself: \
+             name an earlier commit or release, or let CI find it without `--against`"
+        )))
+    }
+
+    /// Whether the user may not expect a revision to be the checked commit. That goes for a pattern
+    /// for tags and, in CI, for a name such as `main`, but not for `HEAD` or an id.
+    fn may_name_checked_commit_by_accident(&self, revision: &Revision) -> bool {
+        match revision {
+            Revision::Commit(name) | Revision::MergeBase(name, _) => {
+                let is_explicit = name_or_head(name) == "HEAD" || is_commit_id(name);
+                self.repository.environment.is_ci() && !is_explicit
+            }
+            Revision::Tags { .. } => true,
+            Revision::Index | Revision::Range(..) => false,
+        }
     }
 }
 
-/// The old path of a file, or the old directory that most files of a directory came from.
-fn find_rename(renames: &[[PathBuf; 2]], path: &Path) -> Option<PathBuf> {
-    let mut counts = BTreeMap::new();
-    for [old, new] in renames {
-        if new == path {
-            return Some(old.clone());
+/// Returns the old path of a file, or the old directory that most files of a directory came from.
+/// Returns `None` if no rename leads to `path`.
+fn path_before_renames(renames: &[RenamedFile], path: &Path) -> Option<PathBuf> {
+    // Git only knows renames of files, so each of them casts a vote for a directory.
+    let mut votes = BTreeMap::new();
+    for rename in renames {
+        if rename.to == path {
+            return Some(rename.from.clone());
         }
-        // Only the folders in between must be the same. The file itself may have a new name.
-        if let Some(folders) = new.strip_prefix(path).ok().and_then(Path::parent)
-            && let Some(old_folder) = old.parent().filter(|old| old.ends_with(folders))
-            && let Some(old_path) = old_folder.ancestors().nth(folders.components().count())
-        {
-            *counts.entry(old_path).or_insert(0) += 1;
+        if let Some(old_directory) = directory_before_rename(rename, path) {
+            *votes.entry(old_directory).or_insert(0) += 1;
         }
     }
-    counts
-        .into_iter()
-        .max_by_key(|(_, count)| *count)
-        .map(|(old_path, _)| old_path.to_owned())
+
+    let (winner, _) = votes.into_iter().max_by_key(|(_, count)| *count)?;
+    Some(winner.to_owned())
+}
+
+/// Returns where `directory` was, judging by one renamed file in it. If `old/v1/a.proto` became
+/// `new/v1/b.proto`, then `new` was `old`.
+///
+/// Returns `None` if the file is not in the directory, or if the folders between the two have
+/// changed. The file itself may have a new name.
+fn directory_before_rename<'r>(rename: &'r RenamedFile, directory: &Path) -> Option<&'r Path> {
+    let folders_between = rename.to.strip_prefix(directory).ok()?.parent()?;
+    let old_folder = rename.from.parent()?;
+    if !old_folder.ends_with(folders_between) {
+        return None;
+    }
+
+    let depth = folders_between.components().count();
+    old_folder.ancestors().nth(depth)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
+    fn renamed(from: &str, to: &str) -> RenamedFile {
+        RenamedFile {
+            from: from.into(),
+            to: to.into(),
+        }
+    }
+
     #[test]
     fn renames() {
         let renames = [
-            ["p/a.proto", "q/b.proto"],
-            ["p/x/c.proto", "q/x/c.proto"],
-            ["o/d.proto", "q/d.proto"],
+            renamed("p/a.proto", "q/b.proto"),
+            renamed("p/x/c.proto", "q/x/c.proto"),
+            renamed("o/d.proto", "q/d.proto"),
         ];
-        let renames = renames.map(|paths| paths.map(PathBuf::from));
+
         for (path, expected) in [
             ("q/b.proto", Some("p/a.proto")),
             ("q", Some("p")),
             ("q/x", Some("p/x")),
             ("r", None),
         ] {
-            assert_eq!(
-                find_rename(&renames, Path::new(path)),
-                expected.map(PathBuf::from),
-                "{path}"
-            );
+            let old_path = path_before_renames(&renames, Path::new(path));
+            assert_eq!(old_path, expected.map(PathBuf::from), "{path}");
         }
     }
 }
