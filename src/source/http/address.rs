@@ -1,4 +1,5 @@
-//! Where a registry is, and the credentials for it.
+//! Finds out where a registry is, and separates its address from the credentials for it, so that
+//! errors can show the one without the other.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
@@ -10,105 +11,170 @@ use super::failure::RequestFailure;
 use crate::source::environment::Environment;
 
 /// What differs between the interfaces of registries.
-pub struct Api {
+pub struct RegistryApi {
     /// What follows the address in all paths.
-    prefix: &'static str,
-    /// The variables for the address, for `user:password` (if there is one), and for a token.
-    variables: [&'static str; 3],
+    path_prefix: &'static str,
+    /// The environment variable with the address.
+    address_variable: &'static str,
+    /// The environment variable with `user:password`, if there is one.
+    user_info_variable: Option<&'static str>,
+    /// The environment variable with a bearer token.
+    token_variable: &'static str,
     /// Whether credentials follow a redirect to another host.
     pub is_cluster: bool,
-    /// What to do if the address may be wrong, and if a request is not allowed.
+    /// What to do if the address may be wrong.
     pub address_help: &'static str,
+    /// What to do if a request is not allowed.
     pub credentials_help: &'static str,
 }
 
-/// A broker redirects to the one that owns a topic, which needs the token too.
-pub const PULSAR: Api = Api {
-    prefix: "/admin/v2",
-    variables: ["PULSAR_ADMIN_URL", "", "PULSAR_TOKEN"],
+/// The admin interface of a Pulsar broker.
+pub const PULSAR: RegistryApi = RegistryApi {
+    path_prefix: "/admin/v2",
+    address_variable: "PULSAR_ADMIN_URL",
+    user_info_variable: None,
+    token_variable: "PULSAR_TOKEN",
+    // A broker redirects to the one that owns a topic, which needs the token too.
     is_cluster: true,
-    address_help: "set PULSAR_ADMIN_URL or `--registry` to the broker's web service, such as https://pulsar.example.com:8443",
+    address_help: "set PULSAR_ADMIN_URL or `--registry` to the broker's web service, \
+                   such as https://pulsar.example.com:8443",
     credentials_help: "set PULSAR_TOKEN to a token that may read this",
 };
 
-pub const CONFLUENT: Api = Api {
-    prefix: "",
-    variables: [
-        "SCHEMA_REGISTRY_URL",
-        "SCHEMA_REGISTRY_USER_INFO",
-        "SCHEMA_REGISTRY_TOKEN",
-    ],
+/// The interface of Confluent's Schema Registry, which other registries offer too.
+pub const CONFLUENT: RegistryApi = RegistryApi {
+    path_prefix: "",
+    address_variable: "SCHEMA_REGISTRY_URL",
+    user_info_variable: Some("SCHEMA_REGISTRY_USER_INFO"),
+    token_variable: "SCHEMA_REGISTRY_TOKEN",
     is_cluster: false,
-    address_help: "set SCHEMA_REGISTRY_URL or `--registry` to the registry's address, such as https://registry.example.com",
-    credentials_help: "set SCHEMA_REGISTRY_USER_INFO (`key:secret`) or SCHEMA_REGISTRY_TOKEN to credentials that may read this",
+    address_help: "set SCHEMA_REGISTRY_URL or `--registry` to the registry's address, \
+                   such as https://registry.example.com",
+    credentials_help: "set SCHEMA_REGISTRY_USER_INFO (`key:secret`) or SCHEMA_REGISTRY_TOKEN \
+                       to credentials that may read this",
 };
 
-/// An address with its credentials taken out.
+/// The address of a registry, with its credentials taken out.
 pub struct Address {
-    pub api: &'static Api,
-    /// What all paths start with.
-    pub base: String,
+    pub api: &'static RegistryApi,
+    /// What the URLs of all requests start with: `https://pulsar.example.com/admin/v2`.
+    pub base_url: String,
     /// The value of the `Authorization` header.
     pub authorization: Option<String>,
+    /// The texts that no message may contain.
     secrets: Vec<String>,
 }
 
 impl Address {
-    /// The address from the option, or else from the environment. Errors do not repeat it, because it may contain a password.
+    /// Takes the address from the `--registry` option, or else from the environment. Errors do not
+    /// repeat it, because it may contain a password.
     pub fn new(
-        api: &'static Api,
+        api: &'static RegistryApi,
         option: Option<&str>,
         environment: &Environment,
     ) -> Result<Self, RequestFailure> {
-        let [address, user_info, token] = api
-            .variables
-            .map(|name| environment.get(name).map(str::trim));
-        let fail = |message| RequestFailure::new(message, api.address_help);
-        let address = option
-            .or(address)
-            .ok_or_else(|| fail("the address of the registry is not set"))?;
-        let (scheme, rest) = address.split_once("://").unwrap_or_default();
-        // Generated passwords often contain a `/` that nobody has encoded.
-        let (user, host) = rest.rsplit_once('@').unzip();
-        let host = host
-            .unwrap_or(rest)
-            .trim_end_matches('/')
-            .trim_end_matches(api.prefix);
-        let base = format!("{scheme}://{host}{}", api.prefix);
-        // What follows a `:` is a port, and not a password without a host.
-        let is_plain =
-            |uri: Uri| uri.port().is_some() || uri.host() == uri.authority().map(Authority::as_str);
-        let is_valid = !host.contains(['?', '#']) && base.parse().is_ok_and(is_plain);
-        if !is_valid || !["http", "https"].contains(&scheme) {
-            return Err(fail(
-                "the address of the registry is not an `http://` or `https://` URL",
-            ));
-        }
+        let variable = |name: &str| environment.get(name).map(str::trim);
 
-        let user = user.map(|user| percent_decode_str(user).decode_utf8_lossy());
-        let user = user.as_deref().or(user_info);
-        let basic = user.map(|user| STANDARD.encode(user));
-        let password = user.map(|user| user.split_once(':').map_or(user, |(_, password)| password));
-        let secrets = [basic.as_deref(), password, token]
-            .into_iter()
-            .flatten()
-            .filter(|it| !it.is_empty());
-        let authorization = basic
-            .as_ref()
-            .map(|it| format!("Basic {it}"))
-            .or(token.map(|it| format!("Bearer {it}")));
+        let Some(address) = option.or(variable(api.address_variable)) else {
+            let message = "the address of the registry is not set";
+            return Err(RequestFailure::new(message, api.address_help));
+        };
+        let Some(url) = RegistryUrl::parse(address, api.path_prefix) else {
+            let message = "the address of the registry is not an `http://` or `https://` URL";
+            return Err(RequestFailure::new(message, api.address_help));
+        };
+
+        // Credentials in the address win over those in the environment.
+        let user_info_from_variable = api.user_info_variable.and_then(variable);
+        let user_info = url.user_info.as_deref().or(user_info_from_variable);
+        let token = variable(api.token_variable);
+
         Ok(Self {
             api,
-            base,
-            secrets: secrets.map(str::to_owned).collect(),
-            authorization,
+            base_url: url.base,
+            authorization: authorization_header(user_info, token),
+            secrets: secrets(user_info, token),
         })
     }
 
-    /// A text from the server without the credentials, which it may repeat.
+    /// Hides the credentials in a text from the server, which may repeat them.
     pub fn redact(&self, text: &str) -> String {
-        self.secrets
-            .iter()
-            .fold(text.to_owned(), |text, secret| text.replace(secret, "***"))
+        let mut text = text.to_owned();
+        for secret in &self.secrets {
+            text = text.replace(secret, "***");
+        }
+        text
     }
+}
+
+/// The two parts of an address such as `https://user:password@registry.example.com`.
+struct RegistryUrl {
+    /// The address without credentials, followed by the prefix of all paths.
+    base: String,
+    /// The decoded `user:password`.
+    user_info: Option<String>,
+}
+
+impl RegistryUrl {
+    /// Splits an address, which may already end with `path_prefix`. Returns `None` unless it is an
+    /// `http://` or `https://` URL to which a path can be appended.
+    fn parse(address: &str, path_prefix: &str) -> Option<Self> {
+        let (scheme, rest) = address.split_once("://")?;
+        if !matches!(scheme, "http" | "https") {
+            return None;
+        }
+
+        // Generated passwords often contain a `/` that nobody has encoded, so the credentials are
+        // everything up to the last `@`.
+        let (user_info, location) = match rest.rsplit_once('@') {
+            Some((user_info, location)) => (Some(percent_decode(user_info)), location),
+            None => (None, rest),
+        };
+        let location = location.trim_end_matches('/').trim_end_matches(path_prefix);
+        if location.contains(['?', '#']) {
+            return None;
+        }
+
+        let base = format!("{scheme}://{location}{path_prefix}");
+        let uri: Uri = base.parse().ok()?;
+
+        // What follows a `:` must be a port, and not a password without a host.
+        let is_only_host = uri.host() == uri.authority().map(Authority::as_str);
+        if !is_only_host && uri.port().is_none() {
+            return None;
+        }
+        Some(Self { base, user_info })
+    }
+}
+
+fn percent_decode(text: &str) -> String {
+    percent_decode_str(text).decode_utf8_lossy().into_owned()
+}
+
+/// Returns the value of the `Authorization` header. `user:password` wins over a token.
+fn authorization_header(user_info: Option<&str>, token: Option<&str>) -> Option<String> {
+    if let Some(user_info) = user_info {
+        return Some(format!("Basic {}", STANDARD.encode(user_info)));
+    }
+    token.map(|token| format!("Bearer {token}"))
+}
+
+/// Returns all forms in which a server could repeat the credentials.
+fn secrets(user_info: Option<&str>, token: Option<&str>) -> Vec<String> {
+    let mut secrets = Vec::new();
+    if let Some(user_info) = user_info {
+        let password = match user_info.split_once(':') {
+            Some((_user, password)) => password,
+            None => user_info,
+        };
+        secrets.push(STANDARD.encode(user_info));
+        secrets.push(password.to_owned());
+    }
+    if let Some(token) = token {
+        secrets.push(token.to_owned());
+    }
+
+    // An empty text would be found everywhere.
+    secrets.retain(|secret| !secret.is_empty());
+    secrets
 }

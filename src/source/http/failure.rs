@@ -1,6 +1,12 @@
-//! Why a registry gave no usable answer.
+//! Says why a registry gave no usable answer.
+//!
+//! A failure keeps the HTTP status, because some statuses are answers to the caller: 404 can mean
+//! that a topic has no schema yet. Only what the caller does not handle becomes an [`InputError`].
 
 use crate::model::{ErrorKind, InputError, Origin};
+
+/// The HTTP statuses with which a server says that the credentials do not allow a request.
+pub(super) const DENIED_STATUSES: [u16; 2] = [401, 403];
 
 /// A request that failed, or could not be made.
 #[derive(Clone, Debug)]
@@ -11,11 +17,14 @@ pub struct RequestFailure {
     pub code: Option<u64>,
     /// What happened, with the server's reason.
     pub why: String,
+    /// What was requested, without credentials.
     pub(super) url: Option<String>,
+    /// What the user can do about it.
     pub(super) help: String,
 }
 
 impl RequestFailure {
+    /// Creates a failure that is not about a particular request.
     pub fn new(why: impl Into<String>, help: impl Into<String>) -> Self {
         Self {
             status: None,
@@ -26,50 +35,47 @@ impl RequestFailure {
         }
     }
 
-    pub(super) fn help(self, help: &str) -> Self {
-        Self {
-            help: help.to_owned(),
-            ..self
-        }
+    /// Replaces the help.
+    pub(super) fn with_help(mut self, help: &str) -> Self {
+        help.clone_into(&mut self.help);
+        self
     }
 
-    /// Says what else helps if the credentials do not allow the request.
-    pub fn with_help_if_denied(self, help: &str) -> Self {
-        let is_denied = matches!(self.status, Some(401 | 403));
-        if is_denied {
-            Self {
-                help: format!("{help}, or {}", self.help),
-                ..self
-            }
-        } else {
-            self
+    /// If the credentials do not allow the request, offers `help` as an alternative to getting
+    /// other ones.
+    pub fn with_help_if_denied(mut self, help: &str) -> Self {
+        if self.has_status(&DENIED_STATUSES) {
+            self.help = format!("{help}, or {}", self.help);
         }
+        self
     }
 
-    /// The error of the source that needed the answer.
+    /// Turns this into an error of `input`, the source that needed the answer.
     pub fn into_input_error(self, input: &Origin) -> InputError {
-        let request = self
-            .url
-            .map(|url| format!("cannot read {url}: "))
-            .unwrap_or_default();
-        InputError::new(ErrorKind::Registry, input, request + &self.why).help(self.help)
+        let message = match self.url {
+            Some(url) => format!("cannot read {url}: {}", self.why),
+            None => self.why,
+        };
+        InputError::new(ErrorKind::Registry, input, message).help(self.help)
+    }
+
+    fn has_status(&self, statuses: &[u16]) -> bool {
+        self.status.is_some_and(|status| statuses.contains(&status))
     }
 }
 
-/// For requests that may ask for something that does not exist.
+/// The result of a request that may ask for something that does not exist.
 pub trait OptionalAnswer<T> {
-    /// `None` if the server answered with one of these statuses.
+    /// Returns `None` instead of a failure if the server answered with one of these statuses.
     fn none_if_status(self, statuses: &[u16]) -> Result<Option<T>, RequestFailure>;
 }
 
 impl<T> OptionalAnswer<T> for Result<T, RequestFailure> {
     fn none_if_status(self, statuses: &[u16]) -> Result<Option<T>, RequestFailure> {
         match self {
-            Err(RequestFailure {
-                status: Some(status),
-                ..
-            }) if statuses.contains(&status) => Ok(None),
-            answer => answer.map(Some),
+            Ok(answer) => Ok(Some(answer)),
+            Err(failure) if failure.has_status(statuses) => Ok(None),
+            Err(failure) => Err(failure),
         }
     }
 }

@@ -1,7 +1,9 @@
-//! The only code that uses the network. Nothing is opened until a source names a registry.
+//! Talks to live registries. This is the only code that uses the network, and it opens nothing
+//! until a source names a registry.
 //!
-//! Addresses and credentials come from the options and the environment, and never from `protoward.toml`: a pull request can edit that
-//! file. No error contains a credential, or more of a server's answer than a short reason.
+//! Addresses and credentials come from the options and the environment, and never from
+//! `protoward.toml`: a pull request can edit that file. No error contains a credential, or more of
+//! a server's answer than a short reason.
 
 mod failure;
 mod address;
@@ -13,57 +15,69 @@ use std::path::PathBuf;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use address::{Address, CONFLUENT, PULSAR};
+use address::{Address, CONFLUENT, PULSAR, RegistryApi};
 pub(super) use failure::{OptionalAnswer, RequestFailure};
 pub(super) use server::{Server, encode};
 
 use super::environment::Environment;
 use super::locator::Locator;
 
+/// How long one request may take, unless the user says otherwise.
+const DEFAULT_TIMEOUT: Duration = Duration::from_secs(30);
+
 /// How to reach live registries. Clones share their connections.
 #[derive(Clone, Default)]
 pub struct Registries {
-    /// The address of the registry. By default, it is in `PULSAR_ADMIN_URL` or `SCHEMA_REGISTRY_URL`.
+    /// The address of the registry. By default, it is in `PULSAR_ADMIN_URL` or
+    /// `SCHEMA_REGISTRY_URL`.
     pub address: Option<String>,
     /// PEM files with a client certificate and its key.
     pub client_cert: Vec<PathBuf>,
     /// How long one request may take. By default, 30 seconds.
     pub timeout: Option<Duration>,
-    pub(crate) servers: Arc<[OnceLock<Result<Server, RequestFailure>>; 2]>,
+    pub(crate) servers: Arc<OpenServers>,
+}
+
+/// The server for each kind of registry, or why it cannot be used. Each is set up when it is first
+/// needed.
+#[derive(Default)]
+pub(crate) struct OpenServers {
+    pulsar: OnceLock<Result<Server, RequestFailure>>,
+    confluent: OnceLock<Result<Server, RequestFailure>>,
 }
 
 impl Registries {
-    /// The server that has a topic or subject.
+    /// Returns the server that has a topic or subject. Fails if its address or the client
+    /// certificate cannot be used.
     pub(super) fn server(
         &self,
         locator: &Locator,
         environment: &Environment,
     ) -> Result<&Server, RequestFailure> {
-        let [pulsar, confluent] = &*self.servers;
-        let (server, api) = if matches!(locator, Locator::Topic(_)) {
-            (pulsar, &PULSAR)
-        } else {
-            (confluent, &CONFLUENT)
+        let (slot, api) = match locator {
+            Locator::Topic(_) => (&self.servers.pulsar, &PULSAR),
+            Locator::Subject(_) => (&self.servers.confluent, &CONFLUENT),
         };
-        let open = || {
-            let address = Address::new(api, self.address.as_deref(), environment)?;
-            let timeout = self.timeout.unwrap_or(Duration::from_secs(30));
-            Ok(Server::new(
-                address,
-                tls::config(&self.client_cert)?,
-                timeout,
-            ))
-        };
-        server
-            .get_or_init(open)
-            .as_ref()
-            .map_err(RequestFailure::clone)
+
+        let server = slot.get_or_init(|| self.set_up_server(api, environment));
+        server.as_ref().map_err(RequestFailure::clone)
+    }
+
+    fn set_up_server(
+        &self,
+        api: &'static RegistryApi,
+        environment: &Environment,
+    ) -> Result<Server, RequestFailure> {
+        let address = Address::new(api, self.address.as_deref(), environment)?;
+        let tls = tls::config(&self.client_cert)?;
+        let timeout = self.timeout.unwrap_or(DEFAULT_TIMEOUT);
+        Ok(Server::new(address, tls, timeout))
     }
 }
 
 /// Leaves out the address, which may contain a password.
 impl fmt::Debug for Registries {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Registries").finish_non_exhaustive()
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.debug_struct("Registries").finish_non_exhaustive()
     }
 }

@@ -1,328 +1,429 @@
-//! Requests to one registry, with redirects, retries and limits.
+//! Sends requests to one registry, with redirects, retries and limits.
+//!
+//! Redirects are followed here, and not by ureq, because it depends on the registry where its
+//! credentials may go.
 
-use std::fmt::Display;
-use std::io::ErrorKind::{self, BrokenPipe, ConnectionAborted, ConnectionReset, UnexpectedEof};
-use std::sync::atomic::AtomicUsize;
-use std::sync::atomic::Ordering::Relaxed;
+use std::io;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use std::thread;
 use std::time::Duration;
 
 use foldhash::HashMap;
 use itertools::Itertools;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
-use rustls::Error::{AlertReceived, InvalidCertificate};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
-use ureq::http::request::Builder;
-use ureq::http::{Request, Response, Uri};
+use ureq::Agent;
+use ureq::http::{HeaderValue, Request, Response, Uri};
 use ureq::tls::TlsConfig;
-use ureq::{Agent, Error};
 
 use super::address::Address;
-use super::failure::RequestFailure;
+use super::failure::{DENIED_STATUSES, RequestFailure};
 use crate::parallel::CONCURRENT_REQUESTS;
 use crate::wording;
 
+/// How many redirects one request follows.
 const MAX_REDIRECTS: usize = 10;
-const MAX_BYTES: u64 = 64 << 20;
-/// The pause before each further attempt, unless the server asks for another one, which may be up to [`MAX_PAUSE`].
-const PAUSES: [Duration; 3] = [
+
+/// The maximum size of an answer, in MiB.
+const MAX_BODY_MIB: u64 = 64;
+
+/// The body of an error is only searched for a reason if it has fewer bytes than this.
+const MAX_ERROR_BODY_BYTES: usize = 1 << 20;
+
+/// The pause before each further attempt, unless the server asks for another one.
+const RETRY_PAUSES: [Duration; 3] = [
     Duration::from_millis(250),
     Duration::from_millis(750),
     Duration::from_secs(2),
 ];
-const MAX_PAUSE: Duration = Duration::from_secs(10);
-const BUSY: [u16; 4] = [429, 502, 503, 504];
-/// A server may close a connection that was kept open.
-const CLOSED: [ErrorKind; 4] = [
-    BrokenPipe,
-    ConnectionAborted,
-    ConnectionReset,
-    UnexpectedEof,
+
+/// The longest pause that a server can ask for.
+const MAX_RETRY_PAUSE: Duration = Duration::from_secs(10);
+
+/// After this many unanswered requests in a row, the server counts as down.
+const MAX_UNANSWERED: usize = 2 * CONCURRENT_REQUESTS;
+
+/// The HTTP statuses with which a server, or a proxy before it, says that it is busy.
+const BUSY_STATUSES: [u16; 4] = [429, 502, 503, 504];
+
+/// The errors that occur if a server closes a connection that was kept open.
+const CLOSED_CONNECTION_ERRORS: [io::ErrorKind; 4] = [
+    io::ErrorKind::BrokenPipe,
+    io::ErrorKind::ConnectionAborted,
+    io::ErrorKind::ConnectionReset,
+    io::ErrorKind::UnexpectedEof,
 ];
 
-type Answer = Result<Vec<u8>, RequestFailure>;
-type Reply = Response<Vec<u8>>;
-
 /// A registry. Its connections stay open, and several threads can use it at once.
+///
+/// In its methods, `path` is what follows the registry's address in a URL, such as `/subjects`.
 pub struct Server {
     address: Address,
     agent: Agent,
     timeout: Duration,
     /// The answers that several topics or subjects need, by path.
-    shared: Mutex<HashMap<String, Arc<OnceLock<Answer>>>>,
+    shared_answers: Mutex<HashMap<String, Arc<SharedAnswer>>>,
     /// How many requests in a row got no answer, or only heard that the server is busy.
     unanswered: AtomicUsize,
 }
 
-/// A name as one part of a path.
-pub fn encode(name: &str) -> String {
-    const ENCODED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'.');
-    utf8_percent_encode(name, ENCODED).to_string()
+/// An answer that the first thread to need it fetches, while the others wait.
+#[derive(Default)]
+struct SharedAnswer {
+    body: OnceLock<Result<Vec<u8>, RequestFailure>>,
+}
+
+/// A request to one URL, which may be the target of a redirect.
+struct OutgoingRequest<'a> {
+    uri: &'a Uri,
+    /// The JSON to send with `POST`. Without it, the method is `GET`.
+    body: Option<&'a str>,
+    /// The value of the `Authorization` header.
+    authorization: Option<&'a str>,
 }
 
 impl Server {
+    /// Sets up the client for a registry. This opens no connection yet.
     pub(super) fn new(address: Address, tls: TlsConfig, timeout: Duration) -> Self {
         let config = Agent::config_builder()
             .tls_config(tls)
             .timeout_global(Some(timeout))
+            // The body of an error has the server's reason.
             .http_status_as_error(false)
+            // `fetch` follows redirects itself.
             .max_redirects(0)
             .max_idle_connections(8 * CONCURRENT_REQUESTS)
             .max_idle_connections_per_host(CONCURRENT_REQUESTS)
             .accept("application/json")
-            .user_agent(concat!("protoward/", env!("CARGO_PKG_VERSION")));
-        let (shared, unanswered) = Default::default();
+            .user_agent(concat!("protoward/", env!("CARGO_PKG_VERSION")))
+            .build();
+
         Self {
             address,
-            agent: config.build().into(),
+            agent: config.into(),
             timeout,
-            shared,
-            unanswered,
+            shared_answers: Mutex::default(),
+            unanswered: AtomicUsize::new(0),
         }
     }
 
-    /// The JSON at a path. An empty answer is `null`.
+    /// Fetches and parses the JSON at a path. An empty answer is `null`.
     pub fn get<T: DeserializeOwned>(&self, path: &str) -> Result<T, RequestFailure> {
-        self.parse(path, &self.fetch(path, None)?)
+        let body = self.fetch(path, None)?;
+        self.parse(path, &body)
     }
 
-    /// The same, but the server is asked only once.
+    /// Like [`Self::get`], but the server is asked only once for each path, even if that fails.
     pub fn get_shared<T: DeserializeOwned>(&self, path: &str) -> Result<T, RequestFailure> {
-        let mut shared = self.shared.lock().unwrap_or_else(PoisonError::into_inner);
-        let answer = Arc::clone(shared.entry(path.to_owned()).or_default());
-        drop(shared);
-        self.parse(
-            path,
-            answer
-                .get_or_init(|| self.fetch(path, None))
-                .as_ref()
-                .map_err(RequestFailure::clone)?,
-        )
+        let answer = self.shared_answer(path);
+        match answer.body.get_or_init(|| self.fetch(path, None)) {
+            Ok(body) => self.parse(path, body),
+            Err(failure) => Err(failure.clone()),
+        }
     }
 
-    /// Asks a question in JSON. It may be sent more than once.
+    /// Returns the place for the answer at a path. The lock on all answers is released on return,
+    /// so that it is not held during a request.
+    fn shared_answer(&self, path: &str) -> Arc<SharedAnswer> {
+        let mut answers = self
+            .shared_answers
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner);
+        Arc::clone(answers.entry(path.to_owned()).or_default())
+    }
+
+    /// Posts a question in JSON, and parses the answer. The question may be sent more than once.
     pub fn post<T: DeserializeOwned>(
         &self,
         path: &str,
         question: &Value,
     ) -> Result<T, RequestFailure> {
-        self.parse(path, &self.fetch(path, Some(&question.to_string()))?)
+        let body = self.fetch(path, Some(&question.to_string()))?;
+        self.parse(path, &body)
     }
 
-    /// A text from the server as it can be shown: in one line, and without credentials.
-    pub fn quote(&self, text: &str) -> String {
-        wording::shorten(self.address.redact(text).split_whitespace().join(" "))
-    }
-
-    /// The failure for an answer that a registry would not give.
-    pub fn unexpected(&self, path: &str, why: &str) -> RequestFailure {
-        self.failure(
-            path,
-            &format!("this is not the answer of a registry: {why}"),
-        )
-    }
-
-    /// Unless more is known, the address may be wrong.
-    fn failure(&self, path: &str, why: &str) -> RequestFailure {
-        let Address { base, api, .. } = &self.address;
-        RequestFailure {
-            url: Some(format!("{base}{path}")),
-            ..RequestFailure::new(self.quote(why), api.address_help)
-        }
-    }
-
-    /// Reads the JSON that was fetched from a path.
+    /// Parses the JSON that was fetched from a path. An empty body is `null`.
     pub fn parse<T: DeserializeOwned>(&self, path: &str, body: &[u8]) -> Result<T, RequestFailure> {
         if body.trim_ascii_start().starts_with(b"<") {
             return Err(self.unexpected(path, "it is a web page, perhaps for logging in"));
         }
+
         let json = if body.is_empty() { b"null" } else { body };
-        serde_json::from_slice(json).map_err(|why| self.unexpected(path, &why.to_string()))
+        serde_json::from_slice(json).map_err(|error| self.unexpected(path, &error.to_string()))
     }
 
-    /// The body of a successful answer, after all redirects.
-    fn fetch(&self, path: &str, body: Option<&str>) -> Answer {
-        let fail = |why: &str| self.failure(path, why);
-        let first: Uri = format!("{}{path}", self.address.base)
-            .parse()
-            .map_err(|_| fail("the name is too long"))?;
-        let mut uri = first.clone();
+    /// Makes a text from the server fit for a message: short, in one line, and without credentials.
+    pub fn quote(&self, text: &str) -> String {
+        let one_line = self.address.redact(text).split_whitespace().join(" ");
+        wording::shorten(one_line)
+    }
+
+    /// Builds the failure for an answer that a registry would not give.
+    pub fn unexpected(&self, path: &str, why: &str) -> RequestFailure {
+        let why = format!("this is not the answer of a registry: {why}");
+        self.failure(path, &why)
+    }
+
+    /// Requests a path, follows all redirects, and returns the body of the successful answer. If
+    /// there is a `question`, it is sent with `POST`.
+    fn fetch(&self, path: &str, question: Option<&str>) -> Result<Vec<u8>, RequestFailure> {
+        let url = format!("{}{path}", self.address.base_url);
+        let Ok(first_uri) = url.parse::<Uri>() else {
+            return Err(self.failure(path, "the name is too long"));
+        };
+
+        let mut uri = first_uri.clone();
         for _ in 0..=MAX_REDIRECTS {
-            let is_trusted = self.address.api.is_cluster || origin(&uri) == origin(&first);
-            let credentials = self.address.authorization.as_deref().filter(|_| is_trusted);
-            let response = self.send(path, &uri, || self.send_once(&uri, body, credentials))?;
-            let location = response
-                .headers()
-                .get("location")
-                .filter(|_| response.status().is_redirection());
-            match location.map(|to| redirect(&uri, to.to_str().unwrap_or_default())) {
-                // At another path, the same body could register a schema.
-                Some(Ok(next)) if body.is_some() && next.path() != first.path() => {
-                    return Err(fail("the server redirects the question to another path"));
-                }
-                Some(next) => uri = next.map_err(fail)?,
-                None if response.status().is_success() => return Ok(response.into_body()),
-                None => return Err(self.refusal(path, &response)),
+            let request = OutgoingRequest {
+                uri: &uri,
+                body: question,
+                authorization: self.authorization_for(&uri, &first_uri),
+            };
+            let response = self.send_with_retries(path, &request)?;
+            if response.status().is_success() {
+                return Ok(response.into_body());
+            }
+
+            let Some(location) = redirect_location(&response) else {
+                return Err(self.status_failure(path, &response));
+            };
+            uri = redirect_target(&uri, location).map_err(|why| self.failure(path, why))?;
+
+            // At another path, the same body could register a schema.
+            if question.is_some() && uri.path() != first_uri.path() {
+                let why = "the server redirects the question to another path";
+                return Err(self.failure(path, why));
             }
         }
-        Err(fail("the server redirects in a circle"))
+        Err(self.failure(path, "the server redirects in a circle"))
     }
 
-    /// Sends a request until the server is not busy. If it seems to be down, a thousand topics do not each wait for it.
-    fn send(
+    /// Returns the credentials to send to `uri`, to which `first_uri` may have redirected. Another
+    /// host only gets them if the registry is a cluster.
+    fn authorization_for(&self, uri: &Uri, first_uri: &Uri) -> Option<&str> {
+        if self.address.api.is_cluster || origin(uri) == origin(first_uri) {
+            self.address.authorization.as_deref()
+        } else {
+            None
+        }
+    }
+
+    /// Sends a request, and repeats it a few times while the server is busy or closes the
+    /// connection. Returns the last response, whatever its status is.
+    fn send_with_retries(
         &self,
         path: &str,
-        uri: &Uri,
-        send: impl Fn() -> Result<Reply, Error>,
-    ) -> Result<Reply, RequestFailure> {
-        if self.unanswered.load(Relaxed) >= 2 * CONCURRENT_REQUESTS {
-            return Err(self
-                .failure(path, "the server has stopped answering")
-                .help("try again later"));
+        request: &OutgoingRequest<'_>,
+    ) -> Result<Response<Vec<u8>>, RequestFailure> {
+        // If the server seems to be down, a thousand topics should not each wait for it.
+        if self.unanswered.load(Ordering::Relaxed) >= MAX_UNANSWERED {
+            let failure = self.failure(path, "the server has stopped answering");
+            return Err(failure.with_help("try again later"));
         }
-        let mut pauses = PAUSES.into_iter();
-        loop {
-            let result = send();
-            let is_busy = result
-                .as_ref()
-                .is_ok_and(|it| BUSY.contains(&it.status().as_u16()));
-            let is_closed = matches!(&result, Err(Error::Io(it)) if CLOSED.contains(&it.kind()));
-            if let Some(pause) = pauses.next().filter(|_| is_busy || is_closed) {
-                std::thread::sleep(result.ok().and_then(|it| retry_after(&it)).unwrap_or(pause));
-                continue;
-            }
-            if is_busy || result.is_err() {
-                self.unanswered.fetch_add(1, Relaxed);
-            } else {
-                self.unanswered.store(0, Relaxed);
-            }
-            return result.map_err(|error| self.no_answer(path, uri, &error));
-        }
-    }
 
-    fn send_once(
-        &self,
-        uri: &Uri,
-        body: Option<&str>,
-        credentials: Option<&str>,
-    ) -> Result<Reply, Error> {
-        let mut request = Request::builder().uri(uri);
-        if let Some(credentials) = credentials {
-            request = request.header("authorization", credentials);
+        let mut result = self.send_once(request);
+        for usual_pause in RETRY_PAUSES {
+            let pause = match &result {
+                Ok(response) if is_busy(response) => retry_after(response).unwrap_or(usual_pause),
+                Err(error) if is_closed_connection(error) => usual_pause,
+                _ => break,
+            };
+            // The last response may be large, so do not keep it during the next attempt.
+            drop(result);
+            thread::sleep(pause);
+            result = self.send_once(request);
         }
-        let post = |request: Builder| {
-            request
-                .method("POST")
-                .header("content-type", "application/json")
-        };
-        let response = match body {
-            Some(body) => self.agent.run(post(request).body(body)?),
-            None => self.agent.run(request.body(())?),
-        };
-        let (head, body) = response?.into_parts();
-        Ok(Response::from_parts(
-            head,
-            body.into_with_config().limit(MAX_BYTES).read_to_vec()?,
-        ))
-    }
 
-    fn no_answer(&self, path: &str, uri: &Uri, error: &Error) -> RequestFailure {
-        let is_redirected = !self.address.base.starts_with(&origin(uri));
-        let host = if is_redirected {
-            format!("it redirects to {}: ", origin(uri))
+        let is_answered = result.as_ref().is_ok_and(|response| !is_busy(response));
+        if is_answered {
+            self.unanswered.store(0, Ordering::Relaxed);
         } else {
-            String::new()
-        };
-        let fail = |why: &dyn Display| self.failure(path, &format!("{host}{why}"));
-        match error {
-            Error::Timeout(_) => fail(&format!("no complete answer after {:?}", self.timeout))
-                .help("try again later, or raise `--timeout`"),
-            Error::BodyExceedsLimit(_) => fail(&format!(
-                "the answer is larger than {} MiB",
-                MAX_BYTES >> 20
-            )),
-            Error::Http(_) => {
-                fail(&"the credentials are not valid").help(self.address.api.credentials_help)
-            }
-            Error::Io(it) => match it.get_ref().and_then(|it| it.downcast_ref()) {
-                Some(InvalidCertificate(_)) => {
-                    fail(it).help("for a private CA, set SSL_CERT_FILE to its PEM file")
-                }
-                Some(AlertReceived(_)) => {
-                    fail(it).help("if a client certificate is needed, add `--client-cert`")
-                }
-                _ => fail(it),
-            },
-            why => fail(why),
+            self.unanswered.fetch_add(1, Ordering::Relaxed);
         }
+        result.map_err(|error| self.transport_failure(path, request.uri, &error))
     }
 
-    /// The failure for an answer with an error status. Of its body, only the reason in JSON is shown, without a stack trace.
-    fn refusal(&self, path: &str, response: &Reply) -> RequestFailure {
-        let is_small = response.body().len() < 1 << 20;
-        let json: Value = is_small
-            .then(|| serde_json::from_slice(response.body()).ok())
-            .flatten()
-            .unwrap_or_default();
-        let reason = json["reason"].as_str().or(json["message"].as_str());
-        let reason = reason.and_then(|it| it.split("Stacktrace:").next()?.split("\n\tat ").next());
+    /// Sends a request, and reads the whole response.
+    fn send_once(&self, request: &OutgoingRequest<'_>) -> Result<Response<Vec<u8>>, ureq::Error> {
+        let mut builder = Request::builder().uri(request.uri);
+        if let Some(authorization) = request.authorization {
+            builder = builder.header("authorization", authorization);
+        }
+
+        let response = match request.body {
+            Some(json) => {
+                let post = builder
+                    .method("POST")
+                    .header("content-type", "application/json");
+                self.agent.run(post.body(json)?)?
+            }
+            None => self.agent.run(builder.body(())?)?,
+        };
+
+        let (head, body) = response.into_parts();
+        let max_bytes = MAX_BODY_MIB << 20;
+        let bytes = body.into_with_config().limit(max_bytes).read_to_vec()?;
+        Ok(Response::from_parts(head, bytes))
+    }
+
+    /// Builds the failure for a request for `path` that got no complete response. `uri` is where it
+    /// was last sent.
+    fn transport_failure(&self, path: &str, uri: &Uri, error: &ureq::Error) -> RequestFailure {
+        let mut why = match error {
+            ureq::Error::Timeout(_) => format!("no complete answer after {:?}", self.timeout),
+            ureq::Error::BodyExceedsLimit(_) => {
+                format!("the answer is larger than {MAX_BODY_MIB} MiB")
+            }
+            // The request could not be built, and only its credentials have not been checked yet.
+            ureq::Error::Http(_) => "the credentials are not valid".to_owned(),
+            ureq::Error::Io(io_error) => io_error.to_string(),
+            _ => error.to_string(),
+        };
+
+        let last_origin = origin(uri);
+        let was_redirected = !self.address.base_url.starts_with(&last_origin);
+        if was_redirected {
+            why = format!("it redirects to {last_origin}: {why}");
+        }
+
+        let api = self.address.api;
+        let help = match error {
+            ureq::Error::Timeout(_) => "try again later, or raise `--timeout`",
+            ureq::Error::Http(_) => api.credentials_help,
+            ureq::Error::Io(io_error) => tls_help(io_error).unwrap_or(api.address_help),
+            _ => api.address_help,
+        };
+        self.failure(path, &why).with_help(help)
+    }
+
+    /// Builds the failure for a response with an error status. Of its body, only the reason in JSON
+    /// is shown.
+    fn status_failure(&self, path: &str, response: &Response<Vec<u8>>) -> RequestFailure {
         let status = response.status();
+        let json = parse_error_body(response.body());
+        let why = match error_reason(&json) {
+            Some(reason) => format!("{status}: {reason}"),
+            None => status.to_string(),
+        };
+
         let help = match status.as_u16() {
-            401 | 403 => self.address.api.credentials_help,
+            number if DENIED_STATUSES.contains(&number) => self.address.api.credentials_help,
             429 | 500.. => "try again later, or look into the server's log",
             _ => self.address.api.address_help,
         };
-        let why = reason.map_or_else(
-            || status.to_string(),
-            |reason| format!("{status}: {reason}"),
-        );
-        let (status, code) = (Some(status.as_u16()), json["error_code"].as_u64());
+
         RequestFailure {
-            status,
-            code,
-            ..self.failure(path, &why).help(help)
+            status: Some(status.as_u16()),
+            code: json["error_code"].as_u64(),
+            ..self.failure(path, &why).with_help(help)
+        }
+    }
+
+    /// Builds the failure of a request for `path`. Its help says that the address may be wrong;
+    /// callers that know more replace it.
+    fn failure(&self, path: &str, why: &str) -> RequestFailure {
+        RequestFailure {
+            url: Some(format!("{}{path}", self.address.base_url)),
+            ..RequestFailure::new(self.quote(why), self.address.api.address_help)
         }
     }
 }
 
-/// The scheme, the host and the port.
-fn origin(uri: &Uri) -> String {
-    let port = uri
-        .port()
-        .map(|port| format!(":{port}"))
-        .unwrap_or_default();
-    format!(
-        "{}://{}{port}",
-        uri.scheme_str().unwrap_or_default(),
-        uri.host().unwrap_or_default()
-    )
+/// Percent-encodes a name, so that it can be one segment of a URL's path.
+pub fn encode(name: &str) -> String {
+    const ENCODED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'.');
+    utf8_percent_encode(name, ENCODED).to_string()
 }
 
-/// Where a `Location` header leads.
-fn redirect(from: &Uri, location: &str) -> Result<Uri, &'static str> {
-    let absolute = if location.starts_with('/') {
-        origin(from) + location
+/// Returns the scheme, the host and the port of a URL: `https://example.com:8443`.
+fn origin(uri: &Uri) -> String {
+    let scheme = uri.scheme_str().unwrap_or_default();
+    let host = uri.host().unwrap_or_default();
+    match uri.port() {
+        Some(port) => format!("{scheme}://{host}:{port}"),
+        None => format!("{scheme}://{host}"),
+    }
+}
+
+/// Returns the `Location` header, if the response is a redirect.
+fn redirect_location(response: &Response<Vec<u8>>) -> Option<&HeaderValue> {
+    if !response.status().is_redirection() {
+        return None;
+    }
+    response.headers().get("location")
+}
+
+/// Returns the URL that a `Location` header in the response from `from` leads to. If it must not be
+/// followed, the error says why.
+fn redirect_target(from: &Uri, location: &HeaderValue) -> Result<Uri, &'static str> {
+    let location = location.to_str().unwrap_or_default();
+    let url = if location.starts_with('/') {
+        format!("{}{location}", origin(from))
     } else {
         location.to_owned()
     };
-    let to: Uri = absolute.parse().unwrap_or_default();
-    match (from.scheme_str(), to.scheme_str()) {
-        (_, Some("https")) | (Some("http"), Some("http")) => Ok(to),
-        (_, Some("http")) => {
-            Err("the server redirects from `https` to `http`, which is not encrypted")
-        }
+
+    // The default has no scheme, so an invalid URL is refused below.
+    let target: Uri = url.parse().unwrap_or_default();
+    match target.scheme_str() {
+        Some("https") => Ok(target),
+        Some("http") if from.scheme_str() == Some("http") => Ok(target),
+        Some("http") => Err("the server redirects from `https` to `http`, which is not encrypted"),
         _ => Err("the server redirects to something that is not an address"),
     }
 }
 
-fn retry_after(response: &Reply) -> Option<Duration> {
-    let seconds = response
-        .headers()
-        .get("retry-after")?
-        .to_str()
-        .ok()?
-        .parse()
-        .ok()?;
-    Some(Duration::from_secs(seconds).min(MAX_PAUSE))
+fn is_busy(response: &Response<Vec<u8>>) -> bool {
+    BUSY_STATUSES.contains(&response.status().as_u16())
+}
+
+fn is_closed_connection(error: &ureq::Error) -> bool {
+    match error {
+        ureq::Error::Io(io_error) => CLOSED_CONNECTION_ERRORS.contains(&io_error.kind()),
+        _ => false,
+    }
+}
+
+/// Returns the pause that a header such as `Retry-After: 5` asks for, up to [`MAX_RETRY_PAUSE`].
+fn retry_after(response: &Response<Vec<u8>>) -> Option<Duration> {
+    let header = response.headers().get("retry-after")?;
+    let seconds = header.to_str().ok()?.parse().ok()?;
+    Some(Duration::from_secs(seconds).min(MAX_RETRY_PAUSE))
+}
+
+/// Says what to do about an I/O error that a certificate may have caused. Returns `None` for any
+/// other error.
+fn tls_help(error: &io::Error) -> Option<&'static str> {
+    match error.get_ref()?.downcast_ref()? {
+        rustls::Error::InvalidCertificate(_) => {
+            Some("for a private CA, set SSL_CERT_FILE to its PEM file")
+        }
+        rustls::Error::AlertReceived(_) => {
+            Some("if a client certificate is needed, add `--client-cert`")
+        }
+        _ => None,
+    }
+}
+
+/// Parses the body of a response with an error status. Returns `null` if it is large, or not JSON.
+fn parse_error_body(body: &[u8]) -> Value {
+    if body.len() >= MAX_ERROR_BODY_BYTES {
+        return Value::Null;
+    }
+    serde_json::from_slice(body).unwrap_or(Value::Null)
+}
+
+/// Returns the reason in the body of an error, without a Java stack trace.
+fn error_reason(json: &Value) -> Option<&str> {
+    // Pulsar: `{"reason": "…"}`. Confluent: `{"error_code": 40401, "message": "…"}`.
+    let mut reason = json["reason"].as_str().or(json["message"].as_str())?;
+
+    for start_of_stack_trace in ["Stacktrace:", "\n\tat "] {
+        if let Some((before, _)) = reason.split_once(start_of_stack_trace) {
+            reason = before;
+        }
+    }
+    Some(reason)
 }

@@ -1,5 +1,6 @@
-//! The certificates that are trusted, and the client's own.
+//! Sets up TLS: which certificates are trusted, and with which one the client identifies itself.
 
+use std::error::Error;
 use std::path::PathBuf;
 use std::sync::Arc;
 
@@ -13,50 +14,64 @@ use super::failure::RequestFailure;
 use crate::source::disk;
 use crate::source::max_size::MaxSize;
 
-/// Trusts the system's certificates, or those in `SSL_CERT_FILE`. `client_cert` are PEM files with a certificate and its key.
-pub fn config(client_cert: &[PathBuf]) -> Result<TlsConfig, RequestFailure> {
-    let help = "name PEM files with the certificate and its unencrypted key: `--client-cert CERT --client-cert KEY`";
-    let client = (!client_cert.is_empty())
-        .then(|| read_client_cert(client_cert))
-        .transpose();
-    let client = client.map_err(|why| {
-        RequestFailure::new(format!("cannot use the client certificate: {why}"), help)
+/// Builds a configuration that trusts the system's certificates, or those in `SSL_CERT_FILE`.
+///
+/// `client_cert_files` are PEM files with a client certificate and its key, if the user has named
+/// any. Fails if they cannot be used.
+pub fn config(client_cert_files: &[PathBuf]) -> Result<TlsConfig, RequestFailure> {
+    let client_cert = read_client_cert(client_cert_files).map_err(|reason| {
+        let message = format!("cannot use the client certificate: {reason}");
+        let help = "name PEM files with the certificate and its unencrypted key: \
+                    `--client-cert CERT --client-cert KEY`";
+        RequestFailure::new(message, help)
     })?;
     let trusted = rustls_native_certs::load_native_certs().certs;
-    let config = TlsConfig::builder().unversioned_rustls_crypto_provider(Arc::new(provider()));
-    Ok(config
-        .root_certs(convert(&trusted).into())
-        .client_cert(client)
+
+    Ok(TlsConfig::builder()
+        .unversioned_rustls_crypto_provider(Arc::new(crypto_provider()))
+        .root_certs(to_ureq_certificates(&trusted).into())
+        .client_cert(client_cert)
         .build())
 }
 
-fn read_client_cert(files: &[PathBuf]) -> Result<ClientCert, Box<dyn std::error::Error>> {
-    let texts: Result<Vec<_>, _> = files
-        .iter()
-        .map(|file| disk::read(file, MaxSize::default()))
-        .collect();
-    let pem = texts?.join(&b'\n');
+/// Reads a certificate chain and its key, which can be in one PEM file or in several. Returns
+/// `None` if there are no files.
+fn read_client_cert(files: &[PathBuf]) -> Result<Option<ClientCert>, Box<dyn Error>> {
+    if files.is_empty() {
+        return Ok(None);
+    }
+
+    let mut contents = Vec::new();
+    for file in files {
+        contents.push(disk::read(file, MaxSize::default())?);
+    }
+    let pem = contents.join(&b'\n');
+
     let chain: Vec<_> = CertificateDer::pem_slice_iter(&pem)
         .filter_map(Result::ok)
         .collect();
     let key = PrivateKeyDer::from_pem_slice(&pem).map_err(|_| "there is no key")?;
-    let client = ClientCert::new_with_certs(&convert(&chain), PrivateKey::from_pem(&pem)?);
-    // ureq would panic if they do not fit together.
-    CertifiedKey::from_der(chain, key, &provider())?;
-    Ok(client)
+
+    // ureq has its own types for both.
+    let ureq_key = PrivateKey::from_pem(&pem)?;
+    let client_cert = ClientCert::new_with_certs(&to_ureq_certificates(&chain), ureq_key);
+
+    // ureq would panic if the certificate and the key do not fit together, so check that here.
+    CertifiedKey::from_der(chain, key, &crypto_provider())?;
+    Ok(Some(client_cert))
 }
 
 #[expect(
     deprecated,
     reason = "ring lacks post-quantum keys, but aws-lc takes minutes to compile"
 )]
-fn provider() -> CryptoProvider {
+fn crypto_provider() -> CryptoProvider {
     rustls::crypto::ring::default_provider()
 }
 
-fn convert(certificates: &[CertificateDer<'_>]) -> Vec<Certificate<'static>> {
+fn to_ureq_certificates(certificates: &[CertificateDer<'_>]) -> Vec<Certificate<'static>> {
     certificates
         .iter()
-        .map(|it| Certificate::from_der(it).to_owned())
+        .map(|certificate| Certificate::from_der(certificate).to_owned())
         .collect()
 }
