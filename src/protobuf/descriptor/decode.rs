@@ -1,186 +1,160 @@
 //! Decodes `google.protobuf.FileDescriptorSet` into the structs of `types.rs`.
 //!
-//! Reads what protobuf-java reads: a message field that occurs twice is merged, a known field with another wire type is
-//! ignored, and an unknown enum value counts as missing.
+//! This reads what protobuf-java reads: a message field that occurs twice is merged, a known field
+//! with another wire type is ignored, and an unknown enum value counts as missing.
 
 use std::borrow::Cow;
 
-use itertools::Itertools;
-
-use super::features::{EDITIONS, JAVA};
+use super::features::{JAVA, is_known_edition};
+use super::numbers::{
+    enum_options, enum_value, enum_value_options, enumeration, field, field_options, file,
+    file_options, message, message_options, method, method_options, oneof, oneof_options, range,
+    service, service_options, set,
+};
 use super::options::{Behavior, Behaviors, KEPT, KeptOptions, OptionTarget, WrittenOption};
 use super::types::{
     EncodedFeatures, EnumDescriptor, EnumValueDescriptor, FieldDescriptor, FileDescriptor, Kind,
     Label, MessageDescriptor, MethodDescriptor, OneofDescriptor, ServiceDescriptor,
 };
-use super::wire::{WireError, WireReader, WireValue, to_int32};
+use super::wire::WireValue::{self, Bytes, Varint};
+use super::wire::{WireError, WireReader, to_int32};
 
-type Result<T> = std::result::Result<T, WireError>;
-
-/// How many files, messages, fields and other elements a schema may declare, with everything that it imports.
+/// How many files, messages, fields and other elements a schema may declare, with everything that
+/// it imports.
 pub const MAX_DECLARED: usize = 2_000_000;
 
-/// The error for schemas that declare more.
+/// The error for schemas that declare more than [`MAX_DECLARED`] elements.
 pub const TOO_MANY: &str =
     "more than 2000000 messages, fields and values (long names count several times)";
 
-/// Reads all files of an encoded `FileDescriptorSet`, in order.
+/// Decodes all files of a `FileDescriptorSet`, in order.
 ///
 /// # Errors
 ///
-/// If the bytes are not an encoded set, or if it declares more than [`MAX_DECLARED`] elements. The position in the
-/// error counts from the start of the message that contains it.
-pub fn decode_set(bytes: &[u8]) -> Result<Vec<FileDescriptor<'_>>> {
-    let (mut files, mut left) = (Vec::new(), MAX_DECLARED);
-    let mut reader = Reader {
-        fields: WireReader::new(bytes),
-        left: &mut left,
-    };
-    while let Some((number, value)) = reader.fields.next()? {
-        if let (1, WireValue::Bytes(b)) = (number, value) {
-            let file = file(reader.nested(b)?)?;
-            reader.declare(file.cost_of_long_names())?;
-            reader.push(&mut files, number, file)?;
+/// If the bytes are not an encoded set, or if it declares more than [`MAX_DECLARED`] elements. The
+/// position in the error counts from the start of the message that contains it.
+pub fn decode_set(bytes: &[u8]) -> Result<Vec<FileDescriptor<'_>>, WireError> {
+    let mut budget = MAX_DECLARED;
+    let mut decoder = DescriptorDecoder::new(bytes, &mut budget);
+
+    let mut files = Vec::new();
+    while let Some((number, value)) = decoder.wire.next_field()? {
+        if let (set::FILE, Bytes(bytes)) = (number, value) {
+            let file = read_file(decoder.nested(bytes)?)?;
+            decoder.spend(file.cost_of_long_names())?;
+            decoder.push(&mut files, number, file)?;
         }
     }
     Ok(files)
 }
 
-/// Reads an encoded `FileDescriptorProto`, and counts what it declares.
+/// Decodes a single `FileDescriptorProto`. Also returns how much it counts towards
+/// [`MAX_DECLARED`].
 ///
 /// # Errors
 ///
 /// As for [`decode_set`].
-pub fn decode_file(bytes: &[u8]) -> Result<(FileDescriptor<'_>, usize)> {
-    let mut left = MAX_DECLARED;
-    let file = file(Reader {
-        fields: WireReader::new(bytes),
-        left: &mut left,
-    })?;
-    let declared = (MAX_DECLARED - left).saturating_add(file.cost_of_long_names());
+pub fn decode_file(bytes: &[u8]) -> Result<(FileDescriptor<'_>, usize), WireError> {
+    let mut budget = MAX_DECLARED;
+    let file = read_file(DescriptorDecoder::new(bytes, &mut budget))?;
+
+    let spent = MAX_DECLARED - budget;
+    let declared = spent.saturating_add(file.cost_of_long_names());
     Ok((file, declared))
 }
 
-/// The fields of one message.
-struct Reader<'a, 'l> {
-    fields: WireReader<'a>,
-    /// How many more elements the set may declare.
-    left: &'l mut usize,
+/// Reads the fields of one message of `descriptor.proto`, and counts the elements that it declares.
+struct DescriptorDecoder<'a, 'budget> {
+    wire: WireReader<'a>,
+    /// How many more elements may be declared. The decoders of all nested messages share this.
+    budget: &'budget mut usize,
 }
 
-/// Decodes one type of message.
-type Decode<'a, T> = fn(Reader<'a, '_>) -> Result<T>;
-
-/// Boolean options by their numbers, and where their values go.
-type Flags<'f> = [(u32, &'f mut Option<bool>)];
-
-impl<'a> Reader<'a, '_> {
-    fn nested(&mut self, bytes: &'a [u8]) -> Result<Reader<'a, '_>> {
-        Ok(Reader {
-            fields: self.fields.nested(bytes)?,
-            left: self.left,
-        })
+impl<'a, 'budget> DescriptorDecoder<'a, 'budget> {
+    fn new(bytes: &'a [u8], budget: &'budget mut usize) -> Self {
+        Self { wire: WireReader::new(bytes), budget }
     }
 
-    fn declare(&mut self, count: usize) -> Result<()> {
-        let too_many = WireError {
-            what: TOO_MANY,
-            at: self.fields.position(),
-        };
-        *self.left = self.left.checked_sub(count).ok_or(too_many)?;
+    /// Returns a decoder for a message that is the value of a field of this one.
+    fn nested(&mut self, bytes: &'a [u8]) -> Result<DescriptorDecoder<'a, '_>, WireError> {
+        Ok(DescriptorDecoder { wire: self.wire.nested(bytes)?, budget: self.budget })
+    }
+
+    /// Takes `count` elements from the budget. Fails if fewer are left.
+    fn spend(&mut self, count: usize) -> Result<(), WireError> {
+        if count > *self.budget {
+            return Err(self.wire.error(TOO_MANY));
+        }
+        *self.budget -= count;
         Ok(())
     }
 
-    /// Adds an element to the list for the field `number`. The first call counts all elements of the list, and reserves
-    /// memory only if they are within the limit: two bytes of input can take up hundreds of bytes in memory.
-    fn push<T>(&mut self, list: &mut Vec<T>, number: u32, element: T) -> Result<()> {
+    /// Adds the element that was just read to `list`, which holds the repeated field `number`.
+    ///
+    /// The first element pays for the whole list, and fails if the list exceeds the budget.
+    fn push<T>(&mut self, list: &mut Vec<T>, number: u32, element: T) -> Result<(), WireError> {
+        // Two bytes of input can take up hundreds of bytes in memory. So count the elements first,
+        // and only reserve memory if they are within the limit.
         if list.is_empty() {
-            let count = 1 + self
-                .fields
-                .clone()
-                .well_formed()
-                .filter(|(other, _)| *other == number)
-                .count();
-            self.declare(count)?;
+            let later_fields = self.wire.clone().well_formed_fields();
+            let count = 1 + later_fields.filter(|(other, _)| *other == number).count();
+            self.spend(count)?;
             list.reserve_exact(count);
         }
+
         list.push(element);
         Ok(())
     }
 
-    /// Like [`Self::push`], for an encoded message.
-    fn add<T>(
+    /// Decodes the nested message in `bytes` with `read`, and adds it to `list` as [`Self::push`]
+    /// does.
+    fn append<T>(
         &mut self,
         list: &mut Vec<T>,
         number: u32,
-        b: &'a [u8],
-        decode: Decode<'a, T>,
-    ) -> Result<()> {
-        let element = decode(self.nested(b)?)?;
+        bytes: &'a [u8],
+        read: fn(DescriptorDecoder<'a, '_>) -> Result<T, WireError>,
+    ) -> Result<(), WireError> {
+        let element = read(self.nested(bytes)?)?;
         self.push(list, number, element)
     }
-
-    /// Reads an options message. Its feature set is in the field `wanted`.
-    fn options(
-        &self,
-        b: &'a [u8],
-        wanted: u32,
-        features: &mut EncodedFeatures,
-        flags: &mut Flags<'_>,
-    ) -> Result<()> {
-        let mut options = self.fields.nested(b)?;
-        while let Some((number, value)) = options.next()? {
-            if let (true, WireValue::Bytes(b)) = (number == wanted, value) {
-                check_features(options.nested(b)?, false)?;
-                features.extend(b);
-            } else if let WireValue::Varint(v) = value
-                && let Some((_, flag)) = flags.iter_mut().find(|flag| flag.0 == number)
-            {
-                **flag = Some(v != 0);
-            }
-        }
-        Ok(())
-    }
 }
 
-/// A feature set has to be well-formed, and so do the Java features in it.
-fn check_features(mut fields: WireReader<'_>, is_java: bool) -> Result<()> {
-    while let Some(field) = fields.next()? {
-        if let (false, (JAVA, WireValue::Bytes(b))) = (is_java, field) {
-            check_features(fields.nested(b)?, true)?;
-        }
-    }
-    Ok(())
-}
-
-fn file<'a>(mut reader: Reader<'a, '_>) -> Result<FileDescriptor<'a>> {
+/// Reads a `FileDescriptorProto`, with everything that it declares.
+fn read_file<'a>(mut decoder: DescriptorDecoder<'a, '_>) -> Result<FileDescriptor<'a>, WireError> {
     let mut file = FileDescriptor::default();
-    while let Some((number, value)) = reader.fields.next()? {
+    while let Some((number, value)) = decoder.wire.next_field()? {
         match (number, value) {
-            (1, WireValue::Bytes(b)) => file.name = text(b),
-            (2, WireValue::Bytes(b)) => file.package = text(b),
-            (3, WireValue::Bytes(b)) => reader.push(&mut file.dependencies, number, text(b))?,
-            (4, WireValue::Bytes(b)) => reader.add(&mut file.messages, number, b, message)?,
-            (5, WireValue::Bytes(b)) => reader.add(&mut file.enums, number, b, enumeration)?,
-            (6, WireValue::Bytes(b)) => reader.add(&mut file.services, number, b, service)?,
-            (7, WireValue::Bytes(b)) => reader.add(&mut file.extensions, number, b, field)?,
-            (8, WireValue::Bytes(b)) => {
-                reader.options(
-                    b,
-                    50,
-                    &mut file.features,
-                    &mut [(27, &mut file.java_string_check_utf8)],
-                )?;
-                keep(b, OptionTarget::File, &mut file.options);
+            (file::NAME, Bytes(bytes)) => file.name = text(bytes),
+            (file::PACKAGE, Bytes(bytes)) => file.package = text(bytes),
+            (file::SYNTAX, Bytes(bytes)) => file.syntax = text(bytes),
+            (file::EDITION, Varint(edition)) if is_known_edition(to_int32(edition)) => {
+                file.edition = Some(to_int32(edition));
             }
-            (10, value) => add_numbers(&mut file.public_dependencies, value)?,
-            (11, value) => add_numbers(&mut file.weak_dependencies, value)?,
-            (12, WireValue::Bytes(b)) => file.syntax = text(b),
-            (14, WireValue::Varint(v)) if EDITIONS.iter().any(|it| it.0 == to_int32(v)) => {
-                file.edition = Some(to_int32(v))
+            (file::OPTIONS, Bytes(bytes)) => read_file_options(&decoder.wire, bytes, &mut file)?,
+
+            // Imports.
+            (file::DEPENDENCY, Bytes(bytes)) => {
+                decoder.push(&mut file.dependencies, number, text(bytes))?;
             }
-            (15, WireValue::Bytes(b)) => {
-                reader.push(&mut file.option_dependencies, number, text(b))?
+            (file::OPTION_DEPENDENCY, Bytes(bytes)) => {
+                decoder.push(&mut file.option_dependencies, number, text(bytes))?;
+            }
+            (file::PUBLIC_DEPENDENCY, _) => append_int32s(&mut file.public_dependencies, value)?,
+            (file::WEAK_DEPENDENCY, _) => append_int32s(&mut file.weak_dependencies, value)?,
+
+            // Declarations.
+            (file::MESSAGE_TYPE, Bytes(bytes)) => {
+                decoder.append(&mut file.messages, number, bytes, read_message)?;
+            }
+            (file::ENUM_TYPE, Bytes(bytes)) => {
+                decoder.append(&mut file.enums, number, bytes, read_enum)?;
+            }
+            (file::SERVICE, Bytes(bytes)) => {
+                decoder.append(&mut file.services, number, bytes, read_service)?;
+            }
+            (file::EXTENSION, Bytes(bytes)) => {
+                decoder.append(&mut file.extensions, number, bytes, read_field)?;
             }
             _ => {}
         }
@@ -188,127 +162,146 @@ fn file<'a>(mut reader: Reader<'a, '_>) -> Result<FileDescriptor<'a>> {
     Ok(file)
 }
 
-fn message<'a>(mut reader: Reader<'a, '_>) -> Result<MessageDescriptor<'a>> {
-    let (mut out, mut is_set, mut is_entry) = (MessageDescriptor::default(), None, None);
-    while let Some((number, value)) = reader.fields.next()? {
-        let WireValue::Bytes(b) = value else { continue };
+/// Reads a `DescriptorProto`, which describes a message and the declarations inside it.
+fn read_message<'a>(
+    mut decoder: DescriptorDecoder<'a, '_>,
+) -> Result<MessageDescriptor<'a>, WireError> {
+    let mut message = MessageDescriptor::default();
+    while let Some((number, value)) = decoder.wire.next_field()? {
+        let Bytes(bytes) = value else { continue };
         match number {
-            1 => out.name = text(b),
-            2 => reader.add(&mut out.fields, number, b, field)?,
-            3 => reader.add(&mut out.messages, number, b, message)?,
-            4 => reader.add(&mut out.enums, number, b, enumeration)?,
-            5 => reader.add(&mut out.extension_ranges, number, b, range)?,
-            6 => reader.add(&mut out.extensions, number, b, field)?,
-            7 => {
-                reader.options(
-                    b,
-                    12,
-                    &mut out.features,
-                    &mut [(1, &mut is_set), (7, &mut is_entry)],
-                )?;
-                keep(b, OptionTarget::Message, &mut out.options);
-                out.is_deprecated |= is_deprecated(b, 3);
+            message::NAME => message.name = text(bytes),
+            message::OPTIONS => read_message_options(&decoder.wire, bytes, &mut message)?,
+            message::FIELD => decoder.append(&mut message.fields, number, bytes, read_field)?,
+            message::ONEOF_DECL => {
+                decoder.append(&mut message.oneofs, number, bytes, read_oneof)?;
             }
-            8 => reader.add(&mut out.oneofs, number, b, oneof)?,
-            9 => reader.add(&mut out.reserved_ranges, number, b, range)?,
-            10 => reader.push(&mut out.reserved_names, number, text(b))?,
+            message::NESTED_TYPE => {
+                decoder.append(&mut message.messages, number, bytes, read_message)?;
+            }
+            message::ENUM_TYPE => decoder.append(&mut message.enums, number, bytes, read_enum)?,
+            message::EXTENSION => {
+                decoder.append(&mut message.extensions, number, bytes, read_field)?;
+            }
+            message::EXTENSION_RANGE => {
+                decoder.append(&mut message.extension_ranges, number, bytes, read_range)?;
+            }
+            message::RESERVED_RANGE => {
+                decoder.append(&mut message.reserved_ranges, number, bytes, read_range)?;
+            }
+            message::RESERVED_NAME => {
+                decoder.push(&mut message.reserved_names, number, text(bytes))?;
+            }
             _ => {}
         }
     }
-    out.message_set_wire_format = is_set == Some(true);
-    out.map_entry = is_entry == Some(true);
+
     // Compilers repeat the features of a map field on its key and value.
-    out.fields
-        .iter_mut()
-        .filter(|_| out.map_entry)
-        .for_each(|it| it.options = KeptOptions::NONE);
-    Ok(out)
-}
-
-fn range(mut reader: Reader<'_, '_>) -> Result<(i32, i32)> {
-    let mut ends = [0; 2];
-    while let Some(found) = reader.fields.next()? {
-        if let (number @ (1 | 2), WireValue::Varint(v)) = found {
-            ends[number as usize - 1] = to_int32(v);
+    if message.map_entry {
+        for field in &mut message.fields {
+            field.options = KeptOptions::NONE;
         }
     }
-    Ok(ends.into())
+    Ok(message)
 }
 
-fn field<'a>(mut reader: Reader<'a, '_>) -> Result<FieldDescriptor<'a>> {
-    let (mut out, mut json_name) = (FieldDescriptor::default(), None);
-    let variant = |v: u64| to_int32(v).cast_unsigned() as usize;
-    while let Some(found) = reader.fields.next()? {
-        match found {
-            (1, WireValue::Bytes(b)) => out.name = text(b),
-            (2, WireValue::Bytes(b)) => out.extendee = Some(Box::new(text(b))),
-            (3, WireValue::Varint(v)) => out.number = to_int32(v),
-            (4, WireValue::Varint(v)) => out.label = Label::from_repr(variant(v)).or(out.label),
-            (5, WireValue::Varint(v)) => out.kind = Kind::from_repr(variant(v)).or(out.kind),
-            (6, WireValue::Bytes(b)) => out.type_name = Some(text(b)),
-            (7, WireValue::Bytes(b)) => out.default = Some(Box::new(text(b))),
-            (8, WireValue::Bytes(b)) => {
-                reader.options(b, 21, &mut out.features, &mut [(2, &mut out.packed)])?;
-                keep(b, OptionTarget::Field, &mut out.options);
-                add_behaviors(b, &mut out.behaviors);
-                out.is_deprecated |= is_deprecated(b, 3);
-            }
-            (9, WireValue::Varint(v)) => out.oneof_index = Some(to_int32(v)),
-            (10, WireValue::Bytes(b)) => json_name = Some(text(b)),
-            (17, WireValue::Varint(v)) => out.proto3_optional = v != 0,
+/// Reads the start and the end of a range of reserved or extension numbers.
+fn read_range(mut decoder: DescriptorDecoder<'_, '_>) -> Result<(i32, i32), WireError> {
+    let mut start = 0;
+    let mut end = 0;
+    while let Some(record) = decoder.wire.next_field()? {
+        match record {
+            (range::START, Varint(number)) => start = to_int32(number),
+            (range::END, Varint(number)) => end = to_int32(number),
             _ => {}
         }
     }
-    out.set_json_name(json_name);
-    Ok(out)
+    Ok((start, end))
 }
 
-fn oneof<'a>(mut reader: Reader<'a, '_>) -> Result<OneofDescriptor<'a>> {
-    let mut oneof = OneofDescriptor::default();
-    while let Some(found) = reader.fields.next()? {
-        match found {
-            (1, WireValue::Bytes(b)) => oneof.name = text(b),
-            (2, WireValue::Bytes(b)) => {
-                reader.options(b, 1, &mut oneof.features, &mut [])?;
-                keep(b, OptionTarget::Oneof, &mut oneof.options);
+/// Reads a `FieldDescriptorProto`, which describes a field or an extension.
+fn read_field<'a>(
+    mut decoder: DescriptorDecoder<'a, '_>,
+) -> Result<FieldDescriptor<'a>, WireError> {
+    let mut field = FieldDescriptor::default();
+    let mut json_name = None;
+    while let Some(record) = decoder.wire.next_field()? {
+        match record {
+            (field::NAME, Bytes(bytes)) => field.name = text(bytes),
+            (field::JSON_NAME, Bytes(bytes)) => json_name = Some(text(bytes)),
+            (field::NUMBER, Varint(number)) => field.number = to_int32(number),
+            (field::TYPE_NAME, Bytes(bytes)) => field.type_name = Some(text(bytes)),
+            (field::EXTENDEE, Bytes(bytes)) => field.extendee = Some(Box::new(text(bytes))),
+            (field::DEFAULT_VALUE, Bytes(bytes)) => field.default = Some(Box::new(text(bytes))),
+            (field::ONEOF_INDEX, Varint(index)) => field.oneof_index = Some(to_int32(index)),
+            (field::PROTO3_OPTIONAL, Varint(flag)) => field.proto3_optional = flag != 0,
+            (field::OPTIONS, Bytes(bytes)) => read_field_options(&decoder.wire, bytes, &mut field)?,
+
+            // An unknown enum value counts as missing, so it does not replace an earlier one.
+            (field::LABEL, Varint(label)) => {
+                field.label = Label::from_repr(discriminant(to_int32(label))).or(field.label);
             }
+            (field::TYPE, Varint(kind)) => {
+                field.kind = Kind::from_repr(discriminant(to_int32(kind))).or(field.kind);
+            }
+            _ => {}
+        }
+    }
+
+    // Whether the JSON name is kept depends on the name and the extendee, which may come after it.
+    field.set_json_name(json_name);
+    Ok(field)
+}
+
+/// Reads a `OneofDescriptorProto`.
+fn read_oneof<'a>(
+    mut decoder: DescriptorDecoder<'a, '_>,
+) -> Result<OneofDescriptor<'a>, WireError> {
+    let mut oneof = OneofDescriptor::default();
+    while let Some(record) = decoder.wire.next_field()? {
+        match record {
+            (oneof::NAME, Bytes(bytes)) => oneof.name = text(bytes),
+            (oneof::OPTIONS, Bytes(bytes)) => read_oneof_options(&decoder.wire, bytes, &mut oneof)?,
             _ => {}
         }
     }
     Ok(oneof)
 }
 
-fn enumeration<'a>(mut reader: Reader<'a, '_>) -> Result<EnumDescriptor<'a>> {
-    let (mut out, mut allow_alias) = (EnumDescriptor::default(), None);
-    while let Some((number, value)) = reader.fields.next()? {
-        let WireValue::Bytes(b) = value else { continue };
+/// Reads an `EnumDescriptorProto`, with its values.
+fn read_enum<'a>(mut decoder: DescriptorDecoder<'a, '_>) -> Result<EnumDescriptor<'a>, WireError> {
+    let mut enumeration = EnumDescriptor::default();
+    while let Some((number, value)) = decoder.wire.next_field()? {
+        let Bytes(bytes) = value else { continue };
         match number {
-            1 => out.name = text(b),
-            2 => reader.add(&mut out.values, number, b, enum_value)?,
-            3 => {
-                reader.options(b, 7, &mut out.features, &mut [(2, &mut allow_alias)])?;
-                out.is_deprecated |= is_deprecated(b, 3);
+            enumeration::NAME => enumeration.name = text(bytes),
+            enumeration::OPTIONS => read_enum_options(&decoder.wire, bytes, &mut enumeration)?,
+            enumeration::VALUE => {
+                decoder.append(&mut enumeration.values, number, bytes, read_enum_value)?;
             }
-            4 => reader.add(&mut out.reserved_ranges, number, b, range)?,
-            5 => reader.push(&mut out.reserved_names, number, text(b))?,
+            enumeration::RESERVED_RANGE => {
+                decoder.append(&mut enumeration.reserved_ranges, number, bytes, read_range)?;
+            }
+            enumeration::RESERVED_NAME => {
+                decoder.push(&mut enumeration.reserved_names, number, text(bytes))?;
+            }
             _ => {}
         }
     }
-    Ok(EnumDescriptor {
-        allow_alias: allow_alias == Some(true),
-        ..out
-    })
+    Ok(enumeration)
 }
 
-fn enum_value<'a>(mut reader: Reader<'a, '_>) -> Result<EnumValueDescriptor<'a>> {
+/// Reads an `EnumValueDescriptorProto`.
+fn read_enum_value<'a>(
+    mut decoder: DescriptorDecoder<'a, '_>,
+) -> Result<EnumValueDescriptor<'a>, WireError> {
     let mut value = EnumValueDescriptor::default();
-    while let Some(found) = reader.fields.next()? {
-        match found {
-            (1, WireValue::Bytes(b)) => value.name = text(b),
-            (2, WireValue::Varint(v)) => value.number = to_int32(v),
-            (3, WireValue::Bytes(b)) => {
-                reader.options(b, 2, &mut value.features, &mut [])?;
-                value.is_deprecated |= is_deprecated(b, 1);
+    while let Some(record) = decoder.wire.next_field()? {
+        match record {
+            (enum_value::NAME, Bytes(bytes)) => value.name = text(bytes),
+            (enum_value::NUMBER, Varint(number)) => value.number = to_int32(number),
+            (enum_value::OPTIONS, Bytes(bytes)) => {
+                read_enum_value_options(&decoder.wire, bytes, &mut value)?;
             }
             _ => {}
         }
@@ -316,79 +309,251 @@ fn enum_value<'a>(mut reader: Reader<'a, '_>) -> Result<EnumValueDescriptor<'a>>
     Ok(value)
 }
 
-fn service<'a>(mut reader: Reader<'a, '_>) -> Result<ServiceDescriptor<'a>> {
+/// Reads a `ServiceDescriptorProto`, with its methods.
+fn read_service<'a>(
+    mut decoder: DescriptorDecoder<'a, '_>,
+) -> Result<ServiceDescriptor<'a>, WireError> {
     let mut service = ServiceDescriptor::default();
-    while let Some(found) = reader.fields.next()? {
-        match found {
-            (1, WireValue::Bytes(b)) => service.name = text(b),
-            (2, WireValue::Bytes(b)) => reader.add(&mut service.methods, 2, b, method)?,
-            (3, WireValue::Bytes(b)) => service.is_deprecated |= is_deprecated(b, 33),
+    while let Some((number, value)) = decoder.wire.next_field()? {
+        let Bytes(bytes) = value else { continue };
+        match number {
+            service::NAME => service.name = text(bytes),
+            service::METHOD => decoder.append(&mut service.methods, number, bytes, read_method)?,
+            service::OPTIONS => {
+                service.is_deprecated |= is_option_true(bytes, service_options::DEPRECATED);
+            }
             _ => {}
         }
     }
     Ok(service)
 }
 
-fn method<'a>(mut reader: Reader<'a, '_>) -> Result<MethodDescriptor<'a>> {
+/// Reads a `MethodDescriptorProto`.
+fn read_method<'a>(
+    mut decoder: DescriptorDecoder<'a, '_>,
+) -> Result<MethodDescriptor<'a>, WireError> {
     let mut method = MethodDescriptor::default();
-    while let Some(found) = reader.fields.next()? {
-        match found {
-            (1, WireValue::Bytes(b)) => method.name = text(b),
-            (2, WireValue::Bytes(b)) => method.input = text(b),
-            (3, WireValue::Bytes(b)) => method.output = text(b),
-            (4, WireValue::Bytes(b)) => {
-                method.is_deprecated |= is_deprecated(b, 33);
-                keep(b, OptionTarget::Method, &mut method.options);
+    while let Some(record) = decoder.wire.next_field()? {
+        match record {
+            (method::NAME, Bytes(bytes)) => method.name = text(bytes),
+            (method::INPUT_TYPE, Bytes(bytes)) => method.input = text(bytes),
+            (method::OUTPUT_TYPE, Bytes(bytes)) => method.output = text(bytes),
+            (method::CLIENT_STREAMING, Varint(flag)) => method.client_streaming = flag != 0,
+            (method::SERVER_STREAMING, Varint(flag)) => method.server_streaming = flag != 0,
+            (method::OPTIONS, Bytes(bytes)) => {
+                method.is_deprecated |= is_option_true(bytes, method_options::DEPRECATED);
+                keep_options(bytes, OptionTarget::Method, &mut method.options);
             }
-            (5, WireValue::Varint(v)) => method.client_streaming = v != 0,
-            (6, WireValue::Varint(v)) => method.server_streaming = v != 0,
             _ => {}
         }
     }
     Ok(method)
 }
 
-/// Adds those of the encoded options that rules look at.
-fn keep(encoded: &[u8], place: OptionTarget, options: &mut KeptOptions) {
-    let (mut fields, mut start) = (WireReader::new(encoded), 0);
-    while let Ok(Some((number, _))) = fields.next() {
-        if let Some((index, _)) = (0..)
-            .zip(&KEPT)
-            .find(|(_, it)| (it.target, it.number) == (place, number))
-        {
-            options.add(
-                index,
-                WrittenOption::Encoded(&encoded[start..fields.position()]),
-            );
+/// Merges the `FileOptions` in `encoded`, a field that `parent` just read, into `file`.
+fn read_file_options(
+    parent: &WireReader<'_>,
+    encoded: &[u8],
+    file: &mut FileDescriptor<'_>,
+) -> Result<(), WireError> {
+    let mut options = parent.nested(encoded)?;
+    while let Some(option) = options.next_field()? {
+        match option {
+            (file_options::JAVA_STRING_CHECK_UTF8, Varint(flag)) => {
+                file.java_string_check_utf8 = Some(flag != 0);
+            }
+            (file_options::FEATURES, Bytes(bytes)) => {
+                read_features(&options, bytes, &mut file.features)?;
+            }
+            _ => {}
         }
-        start = fields.position();
+    }
+
+    keep_options(encoded, OptionTarget::File, &mut file.options);
+    Ok(())
+}
+
+/// Merges the `MessageOptions` in `encoded`, a field that `parent` just read, into `message`.
+fn read_message_options(
+    parent: &WireReader<'_>,
+    encoded: &[u8],
+    message: &mut MessageDescriptor<'_>,
+) -> Result<(), WireError> {
+    let mut options = parent.nested(encoded)?;
+    while let Some(option) = options.next_field()? {
+        match option {
+            (message_options::MESSAGE_SET_WIRE_FORMAT, Varint(flag)) => {
+                message.message_set_wire_format = flag != 0;
+            }
+            (message_options::MAP_ENTRY, Varint(flag)) => message.map_entry = flag != 0,
+            (message_options::DEPRECATED, Varint(1)) => message.is_deprecated = true,
+            (message_options::FEATURES, Bytes(bytes)) => {
+                read_features(&options, bytes, &mut message.features)?;
+            }
+            _ => {}
+        }
+    }
+
+    keep_options(encoded, OptionTarget::Message, &mut message.options);
+    Ok(())
+}
+
+/// Merges the `FieldOptions` in `encoded`, a field that `parent` just read, into `field`.
+fn read_field_options(
+    parent: &WireReader<'_>,
+    encoded: &[u8],
+    field: &mut FieldDescriptor<'_>,
+) -> Result<(), WireError> {
+    let mut options = parent.nested(encoded)?;
+    while let Some(option) = options.next_field()? {
+        match option {
+            (field_options::PACKED, Varint(flag)) => field.packed = Some(flag != 0),
+            (field_options::DEPRECATED, Varint(1)) => field.is_deprecated = true,
+            (field_options::FEATURES, Bytes(bytes)) => {
+                read_features(&options, bytes, &mut field.features)?;
+            }
+            (Behaviors::OPTION_NUMBER, value) => add_behaviors(value, &mut field.behaviors),
+            _ => {}
+        }
+    }
+
+    keep_options(encoded, OptionTarget::Field, &mut field.options);
+    Ok(())
+}
+
+/// Merges the `OneofOptions` in `encoded`, a field that `parent` just read, into `oneof`.
+fn read_oneof_options(
+    parent: &WireReader<'_>,
+    encoded: &[u8],
+    oneof: &mut OneofDescriptor<'_>,
+) -> Result<(), WireError> {
+    let mut options = parent.nested(encoded)?;
+    while let Some(option) = options.next_field()? {
+        if let (oneof_options::FEATURES, Bytes(bytes)) = option {
+            read_features(&options, bytes, &mut oneof.features)?;
+        }
+    }
+
+    keep_options(encoded, OptionTarget::Oneof, &mut oneof.options);
+    Ok(())
+}
+
+/// Merges the `EnumOptions` in `encoded`, a field that `parent` just read, into `enumeration`.
+fn read_enum_options(
+    parent: &WireReader<'_>,
+    encoded: &[u8],
+    enumeration: &mut EnumDescriptor<'_>,
+) -> Result<(), WireError> {
+    let mut options = parent.nested(encoded)?;
+    while let Some(option) = options.next_field()? {
+        match option {
+            (enum_options::ALLOW_ALIAS, Varint(flag)) => enumeration.allow_alias = flag != 0,
+            (enum_options::DEPRECATED, Varint(1)) => enumeration.is_deprecated = true,
+            (enum_options::FEATURES, Bytes(bytes)) => {
+                read_features(&options, bytes, &mut enumeration.features)?;
+            }
+            _ => {}
+        }
+    }
+    Ok(())
+}
+
+/// Merges the `EnumValueOptions` in `encoded`, a field that `parent` just read, into `value`.
+fn read_enum_value_options(
+    parent: &WireReader<'_>,
+    encoded: &[u8],
+    value: &mut EnumValueDescriptor<'_>,
+) -> Result<(), WireError> {
+    let mut options = parent.nested(encoded)?;
+    while let Some(option) = options.next_field()? {
+        match option {
+            (enum_value_options::DEPRECATED, Varint(1)) => value.is_deprecated = true,
+            (enum_value_options::FEATURES, Bytes(bytes)) => {
+                read_features(&options, bytes, &mut value.features)?;
+            }
+            _ => {}
+        }
+    }
+    Ok(())
+}
+
+/// Appends the `FeatureSet` in `encoded`, a field that `parent` just read, to `features`.
+///
+/// It stays encoded, but it has to be well-formed, and so do the Java features in it.
+fn read_features(
+    parent: &WireReader<'_>,
+    encoded: &[u8],
+    features: &mut EncodedFeatures,
+) -> Result<(), WireError> {
+    let mut feature_set = parent.nested(encoded)?;
+    while let Some(feature) = feature_set.next_field()? {
+        if let (JAVA, Bytes(bytes)) = feature {
+            check_well_formed(feature_set.nested(bytes)?)?;
+        }
+    }
+
+    features.extend(encoded);
+    Ok(())
+}
+
+/// Reads all fields of a message, only to find out whether one is malformed.
+fn check_well_formed(mut message: WireReader<'_>) -> Result<(), WireError> {
+    while !message.is_at_end() {
+        message.next_field()?;
+    }
+    Ok(())
+}
+
+/// Copies the options that rules look at from an encoded options message to `kept`, each with its
+/// tag. Stops at the first malformed option.
+fn keep_options(encoded: &[u8], target: OptionTarget, kept: &mut KeptOptions) {
+    let mut options = WireReader::new(encoded);
+    let mut start = 0;
+    while let Ok(Some((number, _))) = options.next_field() {
+        let end = options.position();
+        for (index, option) in (0..).zip(&KEPT) {
+            if option.target == target && option.number == number {
+                kept.add(index, WrittenOption::Encoded(&encoded[start..end]));
+                break;
+            }
+        }
+        start = end;
     }
 }
 
-fn add_behaviors(options: &[u8], behaviors: &mut Behaviors) {
-    let records = WireReader::new(options)
-        .well_formed()
-        .filter(|(number, _)| *number == Behaviors::OPTION_NUMBER);
-    for number in records.flat_map(|(_, value)| value.numbers().map_while(Result::ok)) {
-        if let Some(behavior) = Behavior::from_repr(number.cast_unsigned() as usize) {
+/// Adds the values in one record of the option `google.api.field_behavior`, up to the first
+/// malformed one. Those that do not matter to any rule are left out.
+fn add_behaviors(record: WireValue<'_>, behaviors: &mut Behaviors) {
+    for number in record.int32_values().map_while(Result::ok) {
+        if let Some(behavior) = Behavior::from_repr(discriminant(number)) {
             behaviors.add(behavior);
         }
     }
 }
 
-/// Whether encoded options set `deprecated`, which has this number in them.
-fn is_deprecated(options: &[u8], number: u32) -> bool {
+/// Whether an encoded options message sets the option `number` to `true` anywhere before its first
+/// malformed byte.
+fn is_option_true(options: &[u8], number: u32) -> bool {
     WireReader::new(options)
-        .well_formed()
-        .any(|option| option == (number, WireValue::Varint(1)))
+        .well_formed_fields()
+        .any(|option| option == (number, Varint(1)))
 }
 
+/// Adds the values in one record of a repeated `int32` field to `list`.
+fn append_int32s(list: &mut Vec<i32>, record: WireValue<'_>) -> Result<(), WireError> {
+    for number in record.int32_values() {
+        list.push(number?);
+    }
+    Ok(())
+}
+
+/// Converts the number of an enum value for `from_repr`. A negative number becomes one that is too
+/// large for any variant.
+fn discriminant(number: i32) -> usize {
+    number.cast_unsigned() as usize
+}
+
+/// Decodes a string. Invalid UTF-8 becomes U+FFFD.
 fn text(bytes: &[u8]) -> Cow<'_, str> {
     String::from_utf8_lossy(bytes)
-}
-
-fn add_numbers(list: &mut Vec<i32>, value: WireValue<'_>) -> Result<()> {
-    value
-        .numbers()
-        .process_results(|numbers| list.extend(numbers))
 }

@@ -1,16 +1,18 @@
-//! Default values: reads their text in a descriptor as protobuf-java does, and prints them as Java does (contract,
-//! sections 3 and 6).
+//! Default values of fields, which descriptors contain as text.
+//!
+//! The broker compares and prints them, so they are read as protobuf-java reads them, and printed
+//! as Java prints them (contract, sections 3 and 6).
 
 use std::fmt;
+use std::ops::Range;
 
 use super::types::Kind;
-use super::wire::to_int32;
 
 /// The value that readers see if a singular scalar or enum field is not set.
 #[derive(Clone, Debug)]
 pub enum DefaultValue {
-    /// A 32-bit integer. Unsigned ones are kept as the signed integer with the same bits, which is how Java prints
-    /// them.
+    /// A 32-bit integer. Unsigned ones are kept as the signed integer with the same bits, which is
+    /// how Java prints them.
     Int32(i32),
     /// A 64-bit integer, signed or unsigned.
     Int64(i64),
@@ -28,44 +30,10 @@ pub enum DefaultValue {
     Enum(i32),
 }
 
-/// All NaNs are equal, and 0.0 differs from −0.0.
-impl PartialEq for DefaultValue {
-    fn eq(&self, other: &Self) -> bool {
-        match (self, other) {
-            (Self::Int32(a), Self::Int32(b)) | (Self::Enum(a), Self::Enum(b)) => a == b,
-            (Self::Int64(a), Self::Int64(b)) => a == b,
-            (Self::Float(a), Self::Float(b)) => {
-                a.to_bits() == b.to_bits() || a.is_nan() && b.is_nan()
-            }
-            (Self::Double(a), Self::Double(b)) => {
-                a.to_bits() == b.to_bits() || a.is_nan() && b.is_nan()
-            }
-            (Self::Bool(a), Self::Bool(b)) => a == b,
-            (Self::String(a), Self::String(b)) => a == b,
-            (Self::Bytes(a), Self::Bytes(b)) => a == b,
-            _ => false,
-        }
-    }
-}
-
-impl fmt::Display for DefaultValue {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Int32(v) | Self::Enum(v) => write!(f, "{v}"),
-            Self::Int64(v) => write!(f, "{v}"),
-            Self::Float(v) => f.write_str(&java_float(*v)),
-            Self::Double(v) => f.write_str(&java_float(*v)),
-            Self::Bool(v) => write!(f, "{v}"),
-            Self::String(v) => f.write_str(v),
-            Self::Bytes(v) => write!(f, "bytes[{}]", v.len()),
-        }
-    }
-}
-
 impl DefaultValue {
-    /// The zero or empty value of a type. Messages have none.
+    /// Returns the zero or empty value of a type. Messages have none.
     pub fn zero(kind: Kind) -> Option<&'static Self> {
-        Some(match kind {
+        let zero = match kind {
             Kind::Int32 | Kind::Sint32 | Kind::Sfixed32 | Kind::Uint32 | Kind::Fixed32 => {
                 &Self::Int32(0)
             }
@@ -79,125 +47,90 @@ impl DefaultValue {
             Kind::Bytes => const { &Self::Bytes(Vec::new()) },
             Kind::Enum => &Self::Enum(0),
             Kind::Group | Kind::Message => return None,
-        })
+        };
+        Some(zero)
     }
 
-    /// Reads the default value of a scalar type. Returns `None` if the text is not a value of that type.
+    /// Parses the default value of a scalar type. Returns `None` if the text is not a value of that
+    /// type, or if the type is not a scalar.
     pub fn parse(kind: Kind, text: &str) -> Option<Self> {
-        let long = |signed, bits| integer(text, signed, bits).map(u64::cast_signed);
-        Some(match kind {
+        let value = match kind {
             Kind::Int32 | Kind::Sint32 | Kind::Sfixed32 => {
-                Self::Int32(to_int32(integer(text, true, 31)?))
+                Self::Int32(i32::try_from(parse_signed(text)?).ok()?)
             }
-            Kind::Uint32 | Kind::Fixed32 => Self::Int32(to_int32(integer(text, false, 32)?)),
-            Kind::Int64 | Kind::Sint64 | Kind::Sfixed64 => Self::Int64(long(true, 63)?),
-            Kind::Uint64 | Kind::Fixed64 => Self::Int64(long(false, 64)?),
-            Kind::Float => Self::Float(float(text)?.1),
-            Kind::Double => Self::Double(float(text)?.0),
+            Kind::Int64 | Kind::Sint64 | Kind::Sfixed64 => {
+                Self::Int64(i64::try_from(parse_signed(text)?).ok()?)
+            }
+            Kind::Uint32 | Kind::Fixed32 => Self::Int32(parse_uint32(text)?.cast_signed()),
+            Kind::Uint64 | Kind::Fixed64 => Self::Int64(parse_uint64(text)?.cast_signed()),
+            Kind::Float => Self::Float(parse_float(text)?.float),
+            Kind::Double => Self::Double(parse_float(text)?.double),
             Kind::Bool => Self::Bool(text.eq_ignore_ascii_case("true")),
             Kind::String => Self::String(text.into()),
             Kind::Bytes => Self::Bytes(unescape(text.as_bytes(), EscapeSyntax::Descriptor)?),
             Kind::Group | Kind::Message | Kind::Enum => return None,
-        })
+        };
+        Some(value)
     }
 }
 
-/// Reads an integer of at most `bits` bits: decimal, hexadecimal after `0x`, or octal after `0`. Returns its two's complement.
-fn integer(text: &str, signed: bool, bits: u32) -> Option<u64> {
-    let (negative, rest) = text
-        .strip_prefix('-')
-        .filter(|_| signed)
-        .map_or((false, text), |rest| (true, rest));
-    let (radix, digits) = match rest.strip_prefix("0x") {
-        Some(digits) => (16, digits),
-        None if rest.starts_with('0') => (8, rest),
-        None => (10, rest),
-    };
-    let value = i128::from_str_radix(digits, radix).ok()?;
-    let value = if negative { -value } else { value };
-    let length = i128::BITS - if value < 0 { !value } else { value }.leading_zeros();
-    // Java accepts a second minus sign, but not in unsigned integers of 32 bits.
-    let refused =
-        length > bits || !signed && text.starts_with('-') || !signed && bits == 32 && value < 0;
-    #[expect(
-        clippy::cast_possible_truncation,
-        reason = "at most 64 bits are left, and they do not change"
-    )]
-    (!refused).then_some(value.cast_unsigned() as u64)
-}
-
-/// Reads a float in both precisions. Accepts `inf`, `-inf` and `nan`, as in descriptors, and whatever Java's `valueOf`
-/// accepts.
-fn float(text: &str) -> Option<(f64, f32)> {
-    let text = match text {
-        "inf" => "Infinity",
-        "-inf" => "-Infinity",
-        "nan" => "NaN",
-        _ => text.trim_matches(|c| c <= ' '),
-    };
-    let unsigned = text.strip_prefix(['-', '+']).unwrap_or(text);
-    let digits = unsigned
-        .strip_suffix(['f', 'F', 'd', 'D'])
-        .unwrap_or(unsigned);
-    let is_start = |c: char| c.is_ascii_digit() || c == '.';
-    let (double, float) = match digits
-        .strip_prefix("0x")
-        .or_else(|| digits.strip_prefix("0X"))
-    {
-        _ if unsigned == "NaN" => (f64::NAN, f32::NAN),
-        _ if unsigned == "Infinity" => (f64::INFINITY, f32::INFINITY),
-        Some(digits) => hexadecimal(digits)?,
-        // Rust also accepts words such as `inf`, and a second sign.
-        None if digits.starts_with(is_start) => (digits.parse().ok()?, digits.parse().ok()?),
-        None => return None,
-    };
-    Some(if text.starts_with('-') {
-        (-double, -float)
-    } else {
-        (double, float)
-    })
-}
-
-/// Reads a hexadecimal float after its `0x`. If it has more than 53 bits, it may be rounded twice, which does not matter:
-/// no compiler writes such defaults.
-#[expect(
-    clippy::cast_possible_truncation,
-    reason = "a `float` is rounded to 32 bits"
-)]
-fn hexadecimal(text: &str) -> Option<(f64, f32)> {
-    let (mantissa, exponent) = text.split_once(['p', 'P'])?;
-    let (whole, fraction) = mantissa.split_once('.').unwrap_or((mantissa, ""));
-    let mut digits = whole
-        .chars()
-        .chain(fraction.chars())
-        .map(|it| it.to_digit(16).map(f64::from));
-    let first = digits.next()??;
-    let mut value = digits.try_fold(first, |value, digit| Some(value * 16.0 + digit?))?;
-    let exponent = exponent.parse::<i32>().ok()?.clamp(-9_999, 9_999);
-    let mut power = exponent - 4 * i32::try_from(fraction.len()).ok()?;
-    while power != 0 && value != 0.0 && value.is_finite() {
-        let step = power.clamp(-1_000, 1_000);
-        value *= 2f64.powi(step);
-        power -= step;
-    }
-    Some((value, value as f32))
-}
-
-/// Prints a float like Java 19 and later: with the fewest digits that read back as the same value, but at least two,
-/// and without an exponent from 10⁻³ to 10⁷.
-fn java_float(value: impl Copy + Into<f64> + fmt::Debug + fmt::UpperExp) -> String {
-    let size = value.into().abs();
-    if size.is_infinite() {
-        return if value.into() > 0.0 {
-            "Infinity"
-        } else {
-            "-Infinity"
+/// All NaNs are equal, and 0.0 differs from −0.0.
+impl PartialEq for DefaultValue {
+    fn eq(&self, other: &Self) -> bool {
+        match (self, other) {
+            (Self::Int32(left), Self::Int32(right)) | (Self::Enum(left), Self::Enum(right)) => {
+                left == right
+            }
+            (Self::Int64(left), Self::Int64(right)) => left == right,
+            (Self::Float(left), Self::Float(right)) => {
+                is_same_float(f64::from(*left), f64::from(*right))
+            }
+            (Self::Double(left), Self::Double(right)) => is_same_float(*left, *right),
+            (Self::Bool(left), Self::Bool(right)) => left == right,
+            (Self::String(left), Self::String(right)) => left == right,
+            (Self::Bytes(left), Self::Bytes(right)) => left == right,
+            _ => false,
         }
-        .to_owned();
     }
-    if size.is_nan() || size == 0.0 || (1e-3..1e7).contains(&size) {
+}
+
+/// Whether two floats have the same bits, or are both NaN.
+fn is_same_float(left: f64, right: f64) -> bool {
+    let are_both_nan = left.is_nan() && right.is_nan();
+    are_both_nan || left.to_bits() == right.to_bits()
+}
+
+impl fmt::Display for DefaultValue {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Int32(number) | Self::Enum(number) => write!(formatter, "{number}"),
+            Self::Int64(number) => write!(formatter, "{number}"),
+            Self::Float(number) => formatter.write_str(&format_like_java(*number)),
+            Self::Double(number) => formatter.write_str(&format_like_java(*number)),
+            Self::Bool(flag) => write!(formatter, "{flag}"),
+            Self::String(text) => formatter.write_str(text),
+            Self::Bytes(bytes) => write!(formatter, "bytes[{}]", bytes.len()),
+        }
+    }
+}
+
+/// Prints a float like Java 19 and later: with the fewest digits that read back as the same value,
+/// but at least two, and without an exponent from 10⁻³ to 10⁷.
+fn format_like_java(value: impl Copy + Into<f64> + fmt::Debug + fmt::UpperExp) -> String {
+    let double: f64 = value.into();
+    if double == f64::INFINITY {
+        return "Infinity".to_owned();
+    }
+    if double == f64::NEG_INFINITY {
+        return "-Infinity".to_owned();
+    }
+
+    // Unlike `Display`, `Debug` prints `100.0` with its fraction, as Java does.
+    if double.is_nan() || double == 0.0 || (1e-3..1e7).contains(&double.abs()) {
         return format!("{value:?}");
     }
+
+    // Where Rust prints `1E10`, Java prints `1.0E10`.
     let shortest = format!("{value:E}");
     if shortest.contains('.') {
         shortest
@@ -206,88 +139,273 @@ fn java_float(value: impl Copy + Into<f64> + fmt::Debug + fmt::UpperExp) -> Stri
     }
 }
 
+/// Parses an integer that may start with a minus sign.
+fn parse_signed(text: &str) -> Option<i128> {
+    match text.strip_prefix('-') {
+        Some(rest) => parse_digits(rest)?.checked_neg(),
+        None => parse_digits(text),
+    }
+}
+
+/// Parses a `uint32`. Unlike in the other integer types, Java accepts no minus sign anywhere.
+fn parse_uint32(text: &str) -> Option<u32> {
+    if text.starts_with('-') {
+        return None;
+    }
+    u32::try_from(parse_digits(text)?).ok()
+}
+
+/// Parses a `uint64`. It must not start with a minus sign, but Java accepts one after `0x`. Such a
+/// number becomes its two's complement.
+fn parse_uint64(text: &str) -> Option<u64> {
+    if text.starts_with('-') {
+        return None;
+    }
+
+    let value = parse_digits(text)?;
+    if value < 0 {
+        u64::try_from(value + (1 << 64)).ok()
+    } else {
+        u64::try_from(value).ok()
+    }
+}
+
+/// Parses what follows the sign of an integer: decimal digits, hexadecimal ones after `0x`, or
+/// octal ones after `0`. As in Java, the digits may have a second sign, so `--1` is 1.
+fn parse_digits(text: &str) -> Option<i128> {
+    let parsed = match text.strip_prefix("0x") {
+        Some(digits) => i128::from_str_radix(digits, 16),
+        None if text.starts_with('0') => i128::from_str_radix(text, 8),
+        None => text.parse(),
+    };
+    parsed.ok()
+}
+
+/// A number, rounded to each of the two precisions.
+struct RoundedFloat {
+    double: f64,
+    float: f32,
+}
+
+/// Parses a float. Accepts `inf`, `-inf` and `nan`, as in descriptors, and whatever Java's
+/// `valueOf` accepts.
+fn parse_float(text: &str) -> Option<RoundedFloat> {
+    let text = match text {
+        "inf" => "Infinity",
+        "-inf" => "-Infinity",
+        "nan" => "NaN",
+        _ => text.trim_matches(|c| c <= ' '),
+    };
+
+    let unsigned = text.strip_prefix(['-', '+']).unwrap_or(text);
+    let magnitude = parse_unsigned_float(unsigned)?;
+    if text.starts_with('-') {
+        return Some(RoundedFloat { double: -magnitude.double, float: -magnitude.float });
+    }
+    Some(magnitude)
+}
+
+/// Parses what follows the sign of a float in Java: `NaN`, `Infinity`, or a decimal or hexadecimal
+/// number.
+fn parse_unsigned_float(text: &str) -> Option<RoundedFloat> {
+    if text == "NaN" {
+        return Some(RoundedFloat { double: f64::NAN, float: f32::NAN });
+    }
+    if text == "Infinity" {
+        return Some(RoundedFloat { double: f64::INFINITY, float: f32::INFINITY });
+    }
+
+    // A number may end with its type, as in `1.0d`.
+    let number = text.strip_suffix(['f', 'F', 'd', 'D']).unwrap_or(text);
+    if let Some(digits) = number.strip_prefix("0x").or(number.strip_prefix("0X")) {
+        let double = parse_hexadecimal_float(digits)?;
+        #[expect(clippy::cast_possible_truncation, reason = "a `float` is rounded to 32 bits")]
+        let float = double as f32;
+        return Some(RoundedFloat { double, float });
+    }
+
+    // Rust would also accept words such as `inf`, and a second sign.
+    if !number.starts_with(|c: char| c.is_ascii_digit() || c == '.') {
+        return None;
+    }
+    Some(RoundedFloat { double: number.parse().ok()?, float: number.parse().ok()? })
+}
+
+/// Parses a hexadecimal float after its `0x`: `1.8p1` is 1.5 × 2¹.
+///
+/// If it has more than 53 bits, it may be rounded twice. That does not matter, because no compiler
+/// writes such defaults.
+fn parse_hexadecimal_float(text: &str) -> Option<f64> {
+    const MAX_EXPONENT: i32 = 9_999;
+    const BITS_PER_DIGIT: i32 = 4;
+
+    let (mantissa, exponent) = text.split_once(['p', 'P'])?;
+    let (whole, fraction) = mantissa.split_once('.').unwrap_or((mantissa, ""));
+    if whole.is_empty() && fraction.is_empty() {
+        return None;
+    }
+
+    // Read the digits as if there were no point, and make up for that in the exponent.
+    let mut value = 0.0;
+    for digit in whole.chars().chain(fraction.chars()) {
+        value = value * 16.0 + f64::from(digit.to_digit(16)?);
+    }
+    let exponent: i32 = exponent.parse().ok()?;
+    let fraction_bits = BITS_PER_DIGIT * i32::try_from(fraction.len()).ok()?;
+    let exponent = exponent.clamp(-MAX_EXPONENT, MAX_EXPONENT) - fraction_bits;
+
+    Some(times_power_of_two(value, exponent))
+}
+
+/// Returns `value` × 2^`exponent`. It multiplies in steps, because the power alone may not fit into
+/// an `f64` even if the result does.
+fn times_power_of_two(mut value: f64, mut exponent: i32) -> f64 {
+    const MAX_STEP: i32 = 1_000;
+
+    while exponent != 0 && value != 0.0 && value.is_finite() {
+        let step = exponent.clamp(-MAX_STEP, MAX_STEP);
+        value *= 2f64.powi(step);
+        exponent -= step;
+    }
+    value
+}
+
 /// Where a text with escape sequences comes from.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum EscapeSyntax {
-    /// A string in a `.proto` file.
+    /// A string in a `.proto` file. It may also contain `\X41` and surrogates.
     Source,
     /// The default value of a `bytes` field in a descriptor.
     Descriptor,
 }
 
-/// Replaces C escape sequences. Returns `None` if one is invalid. Sources may also contain `\X41` and surrogates.
+/// The first halves of the pairs that UTF-16 has for characters above U+FFFF.
+const HIGH_SURROGATES: Range<u32> = 0xd800..0xdc00;
+
+/// The second halves of these pairs.
+const LOW_SURROGATES: Range<u32> = 0xdc00..0xe000;
+
+/// Replaces C escape sequences with the bytes that they stand for. Returns `None` if one is
+/// invalid.
 pub fn unescape(text: &[u8], syntax: EscapeSyntax) -> Option<Vec<u8>> {
-    let is_source = syntax == EscapeSyntax::Source;
-    let mut out = Vec::with_capacity(text.len());
+    let mut bytes = Vec::with_capacity(text.len());
     let mut rest = text;
     while let Some(&byte) = rest.split_off_first() {
         if byte != b'\\' {
-            out.push(byte);
-        } else if let Some((value, _)) = digits(&mut rest, 8, 3) {
-            out.push(value.to_le_bytes()[0]);
-        } else {
-            match *rest.split_off_first()? {
-                b'X' if !is_source => return None,
-                b'x' | b'X' => out.push(digits(&mut rest, 16, 2)?.0.to_le_bytes()[0]),
-                b'u' => unicode_escape(&mut rest, 4, is_source, &mut out)?,
-                b'U' => unicode_escape(&mut rest, 8, is_source, &mut out)?,
-                letter => out.push(simple_escape(letter)?),
-            }
+            bytes.push(byte);
+            continue;
+        }
+
+        // An octal escape has no letter: `\101`. Of a value above 255, the lowest byte counts.
+        if let Some(value) = take_digits(&mut rest, 8, 3) {
+            bytes.push(lowest_byte(value));
+            continue;
+        }
+
+        match *rest.split_off_first()? {
+            b'X' if syntax == EscapeSyntax::Descriptor => return None,
+            b'x' | b'X' => bytes.push(lowest_byte(take_digits(&mut rest, 16, 2)?)),
+            b'u' => unescape_code_point(&mut rest, 4, syntax, &mut bytes)?,
+            b'U' => unescape_code_point(&mut rest, 8, syntax, &mut bytes)?,
+            letter => bytes.push(simple_escape(letter)?),
         }
     }
-    Some(out)
+    Some(bytes)
 }
 
-/// Reads a character that is written as `length` hexadecimal digits.
-fn unicode_escape(
+/// Takes the `length` hexadecimal digits after `\u` or `\U` from `rest`, and appends the character
+/// to `bytes` in UTF-8. Returns `None` if digits are missing, or if they are not a character.
+fn unescape_code_point(
     rest: &mut &[u8],
     length: usize,
-    is_source: bool,
-    out: &mut Vec<u8>,
+    syntax: EscapeSyntax,
+    bytes: &mut Vec<u8>,
 ) -> Option<()> {
-    let (mut value, _) = digits(rest, 16, length).filter(|(_, found)| *found == length)?;
-    if is_source
-        && (0xd800..0xdc00).contains(&value)
-        && let Some(mut next) = rest.strip_prefix(b"\\u")
-        && let Some((low @ 0xdc00..0xe000, _)) = digits(&mut next, 16, 4)
-    {
-        value = 0x1_0000 + ((value - 0xd800) << 10) + (low - 0xdc00);
-        *rest = next;
-    }
-    if is_source && (0xd800..0xe000).contains(&value) {
+    let mut code_point = take_hexadecimal(rest, length)?;
+
+    if syntax == EscapeSyntax::Source {
+        // Two escapes may be the halves of one character: `\ud83d\ude00`.
+        if HIGH_SURROGATES.contains(&code_point)
+            && let Some(low) = take_low_surrogate(rest)
+        {
+            let high_bits = (code_point - HIGH_SURROGATES.start) << 10;
+            let low_bits = low - LOW_SURROGATES.start;
+            code_point = 0x1_0000 + high_bits + low_bits;
+        }
+
         // `protoc` encodes a lone surrogate like any other character.
-        let [low, high, ..] = value.to_le_bytes();
-        out.extend([0xed, 0x80 | (high & 0xf) << 2 | low >> 6, 0x80 | low & 0x3f]);
-    } else {
-        out.extend(char::from_u32(value)?.encode_utf8(&mut [0; 4]).bytes());
+        if HIGH_SURROGATES.contains(&code_point) || LOW_SURROGATES.contains(&code_point) {
+            bytes.extend(encode_surrogate(code_point));
+            return Some(());
+        }
     }
+
+    let character = char::from_u32(code_point)?;
+    bytes.extend(character.encode_utf8(&mut [0; 4]).bytes());
     Some(())
 }
 
-/// Reads from one to `most` digits. Returns their value and how many there were.
-fn digits(rest: &mut &[u8], radix: u32, most: usize) -> Option<(u32, usize)> {
+/// Takes an escape such as `\ude00` from `rest`, but only if it is a low surrogate.
+fn take_low_surrogate(rest: &mut &[u8]) -> Option<u32> {
+    let mut ahead = rest.strip_prefix(b"\\u")?;
+    let code_point = take_hexadecimal(&mut ahead, 4)?;
+    if !LOW_SURROGATES.contains(&code_point) {
+        return None;
+    }
+    *rest = ahead;
+    Some(code_point)
+}
+
+/// Encodes a surrogate with the three bytes that UTF-8 has for the characters around it. Rust's
+/// `char` cannot hold one.
+fn encode_surrogate(code_point: u32) -> [u8; 3] {
+    [
+        0xe0 | lowest_byte(code_point >> 12),
+        0x80 | lowest_byte((code_point >> 6) & 0x3f),
+        0x80 | lowest_byte(code_point & 0x3f),
+    ]
+}
+
+/// Takes exactly `length` hexadecimal digits from `rest`, and returns their value. Returns `None`
+/// if there are fewer.
+fn take_hexadecimal(rest: &mut &[u8], length: usize) -> Option<u32> {
+    let length_before = rest.len();
+    let value = take_digits(rest, 16, length)?;
+    if length_before - rest.len() < length {
+        return None;
+    }
+    Some(value)
+}
+
+/// Takes up to `max_length` digits from `rest`, and returns their value. Returns `None` if it does
+/// not start with a digit.
+fn take_digits(rest: &mut &[u8], radix: u32, max_length: usize) -> Option<u32> {
     let length = rest
         .iter()
-        .take(most)
+        .take(max_length)
         .take_while(|byte| char::from(**byte).is_digit(radix))
         .count();
     let digits = str::from_utf8(rest.split_off(..length)?).ok()?;
-    Some((u32::from_str_radix(digits, radix).ok()?, length))
+    u32::from_str_radix(digits, radix).ok()
 }
 
-/// The byte that a backslash and a letter stand for.
+fn lowest_byte(value: u32) -> u8 {
+    value.to_le_bytes()[0]
+}
+
+/// Returns the byte that a backslash and a letter stand for, or `None` if there is no such escape.
 pub fn simple_escape(letter: u8) -> Option<u8> {
-    Some(match letter {
-        b'a' => 0x07,
-        b'b' => 0x08,
-        b'f' => 0x0c,
-        b'n' => b'\n',
-        b'r' => b'\r',
-        b't' => b'\t',
-        b'v' => 0x0b,
-        b'\\' | b'\'' | b'"' | b'?' => letter,
-        _ => return None,
-    })
+    match letter {
+        b'a' => Some(0x07),
+        b'b' => Some(0x08),
+        b'f' => Some(0x0c),
+        b'n' => Some(b'\n'),
+        b'r' => Some(b'\r'),
+        b't' => Some(b'\t'),
+        b'v' => Some(0x0b),
+        b'\\' | b'\'' | b'"' | b'?' => Some(letter),
+        _ => None,
+    }
 }
 
 #[cfg(test)]
@@ -295,7 +413,10 @@ mod tests {
     use super::*;
 
     fn shown(kind: Kind, text: &str) -> String {
-        DefaultValue::parse(kind, text).map_or_else(|| "refused".to_owned(), |d| d.to_string())
+        match DefaultValue::parse(kind, text) {
+            Some(value) => value.to_string(),
+            None => "refused".to_owned(),
+        }
     }
 
     #[test]

@@ -1,6 +1,10 @@
-//! Syntaxes, editions and features: how they affect the way values are read, and which of them the contract does not
-//! cover (contract, sections 4 and 6; Protobuf specification, "Feature Settings for Editions").
+//! Syntaxes, editions and features: how they affect the way values are read, and which of them the
+//! contract does not cover.
+//!
+//! See sections 4 and 6 of the contract, and "Feature Settings for Editions" in the specification
+//! of Protobuf.
 
+use super::numbers::{feature_set, java_features};
 use super::types::FileDescriptor;
 use super::wire::{WireReader, WireValue, to_int32};
 
@@ -12,8 +16,13 @@ pub const PROTO3: i32 = 999;
 pub const EDITION_2023: i32 = 1000;
 /// The second edition.
 pub const EDITION_2024: i32 = 1001;
-/// The latest edition. `protoc` and the reference runtime build it, but the contract does not cover it.
+/// The latest edition. `protoc` and the reference runtime build it, but the contract does not cover
+/// it.
 pub const EDITION_2026: i32 = 1002;
+/// What a file without an edition has.
+const EDITION_UNKNOWN: i32 = 0;
+/// Like [`EDITION_2026`], this one is built, but not covered.
+const EDITION_UNSTABLE: i32 = 9999;
 
 /// The syntaxes and editions that the contract covers, as [`dialect`] names them.
 pub const COVERED: [&str; 4] = ["proto2", "proto3", "edition 2023", "edition 2024"];
@@ -21,7 +30,8 @@ pub const COVERED: [&str; 4] = ["proto2", "proto3", "edition 2023", "edition 202
 /// A construct that the contract does not cover. It leaves a comparison undecided.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Unsupported {
-    /// The syntax of a file as written, which may be empty, and the number of its `google.protobuf.Edition`, or 0.
+    /// The syntax of a file as written, which may be empty, and the number of its
+    /// `google.protobuf.Edition`, or 0.
     #[error("syntax={syntax}, edition={}", edition_name(*edition))]
     Language { syntax: Box<str>, edition: i32 },
     /// A message with extension ranges or the MessageSet wire format.
@@ -36,8 +46,8 @@ pub enum Unsupported {
 }
 
 /// The values of `google.protobuf.Edition` that the reference runtime knows.
-pub const EDITIONS: [(i32, &str); 14] = [
-    (0, "EDITION_UNKNOWN"),
+const EDITIONS: [(i32, &str); 14] = [
+    (EDITION_UNKNOWN, "EDITION_UNKNOWN"),
     (1, "EDITION_1_TEST_ONLY"),
     (2, "EDITION_2_TEST_ONLY"),
     (900, "EDITION_LEGACY"),
@@ -46,23 +56,28 @@ pub const EDITIONS: [(i32, &str); 14] = [
     (EDITION_2023, "EDITION_2023"),
     (EDITION_2024, "EDITION_2024"),
     (EDITION_2026, "EDITION_2026"),
-    (9999, "EDITION_UNSTABLE"),
+    (EDITION_UNSTABLE, "EDITION_UNSTABLE"),
     (99_997, "EDITION_99997_TEST_ONLY"),
     (99_998, "EDITION_99998_TEST_ONLY"),
     (99_999, "EDITION_99999_TEST_ONLY"),
     (i32::MAX, "EDITION_MAX"),
 ];
 
-/// The name of a `google.protobuf.Edition`.
-fn edition_name(number: i32) -> &'static str {
-    EDITIONS
-        .iter()
-        .find(|(known, _)| *known == number)
-        .map_or("EDITION_UNKNOWN", |(_, name)| name)
+/// Whether the reference runtime knows a value of `google.protobuf.Edition` with this number.
+pub fn is_known_edition(number: i32) -> bool {
+    EDITIONS.iter().any(|(known, _)| *known == number)
 }
 
-/// The edition whose defaults apply to a file: [`PROTO2`], [`PROTO3`] or [`EDITION_2023`]. For every feature that
-/// matters to readers, later editions have the defaults of 2023.
+/// Returns the name of a `google.protobuf.Edition`, such as `EDITION_2023`.
+fn edition_name(number: i32) -> &'static str {
+    match EDITIONS.iter().find(|(known, _)| *known == number) {
+        Some((_, name)) => name,
+        None => "EDITION_UNKNOWN",
+    }
+}
+
+/// Returns the edition whose defaults apply to a file: [`PROTO2`], [`PROTO3`] or [`EDITION_2023`].
+/// For every feature that matters to readers, later editions have the defaults of 2023.
 pub fn edition_of(file: &FileDescriptor<'_>) -> i32 {
     match (&*file.syntax, file.edition) {
         ("editions", Some(PROTO2)) => PROTO2,
@@ -72,30 +87,38 @@ pub fn edition_of(file: &FileDescriptor<'_>) -> i32 {
     }
 }
 
-/// The name of the file's edition if the reference runtime refuses to build it (contract, section 4).
+/// Returns the name of the file's edition if the reference runtime refuses to build it (contract,
+/// section 4).
 pub fn refused_edition(file: &FileDescriptor<'_>) -> Option<&'static str> {
-    let edition = file.edition.unwrap_or(0);
-    let is_built = matches!(edition, PROTO2..=EDITION_2026 | 9999);
-    (file.syntax == "editions" && !is_built).then(|| edition_name(edition))
+    if file.syntax != "editions" {
+        return None;
+    }
+    match file.edition.unwrap_or(EDITION_UNKNOWN) {
+        PROTO2..=EDITION_2026 | EDITION_UNSTABLE => None,
+        refused => Some(edition_name(refused)),
+    }
 }
 
-/// The file's syntax and edition, if the contract does not cover them.
+/// Returns the file's syntax and edition if the contract does not cover them.
 pub fn unsupported_language(file: &FileDescriptor<'_>) -> Option<Unsupported> {
     match (&*file.syntax, file.edition) {
         ("" | "proto2" | "proto3", None) | ("editions", Some(EDITION_2023 | EDITION_2024)) => None,
-        (syntax, it) => Some(Unsupported::Language {
+        (syntax, edition) => Some(Unsupported::Language {
             syntax: syntax.into(),
-            edition: it.unwrap_or(0),
+            edition: edition.unwrap_or(EDITION_UNKNOWN),
         }),
     }
 }
 
-/// The usual name of the file's syntax or edition, such as `proto3` or `edition 2023`.
+/// Returns the usual name of the file's syntax or edition, such as `proto3` or `edition 2023`.
 pub fn dialect(file: &FileDescriptor<'_>) -> String {
     match (&*file.syntax, file.edition) {
         ("editions", Some(edition)) => edition_name(edition).replace("EDITION_", "edition "),
         ("", None) => "proto2".to_owned(),
-        (syntax, _) => unsupported_language(file).map_or(syntax.to_owned(), |it| it.to_string()),
+        (syntax, _) => match unsupported_language(file) {
+            Some(language) => language.to_string(),
+            None => syntax.to_owned(),
+        },
     }
 }
 
@@ -108,8 +131,7 @@ pub struct FeatureDefinition {
     pub values: &'static [&'static str],
 }
 
-/// The features of `google.protobuf.FeatureSet`, starting with number 1, and the names of their values, starting with
-/// 0. The reference runtime does not know the values with an empty name.
+/// The features of `google.protobuf.FeatureSet`, in the order of their numbers, starting with 1.
 pub static FEATURES: [FeatureDefinition; 9] = [
     FeatureDefinition {
         name: "field_presence",
@@ -169,11 +191,14 @@ pub static FEATURES: [FeatureDefinition; 9] = [
     },
 ];
 
-/// The same for `pb.JavaFeatures`.
+/// The values of a feature that is a `bool`.
+const BOOLEAN: &[&str] = &["false", "true"];
+
+/// The features of `pb.JavaFeatures`, in the order of their numbers, starting with 1.
 pub static JAVA_FEATURES: [FeatureDefinition; 5] = [
     FeatureDefinition {
         name: "legacy_closed_enum",
-        values: &["false", "true"],
+        values: BOOLEAN,
     },
     FeatureDefinition {
         name: "utf8_validation",
@@ -181,11 +206,11 @@ pub static JAVA_FEATURES: [FeatureDefinition; 5] = [
     },
     FeatureDefinition {
         name: "large_enum",
-        values: &["false", "true"],
+        values: BOOLEAN,
     },
     FeatureDefinition {
         name: "use_old_outer_classname_default",
-        values: &["false", "true"],
+        values: BOOLEAN,
     },
     FeatureDefinition {
         name: "nest_in_file_class",
@@ -196,63 +221,21 @@ pub static JAVA_FEATURES: [FeatureDefinition; 5] = [
 /// The field of `google.protobuf.FeatureSet` that contains the Java features.
 pub const JAVA: u32 = 1001;
 
-/// The features in an encoded feature set: for each, whether it is a Java feature, its number, and its value. The value
-/// is `None` if the reference runtime does not know it.
-fn settings(features: &[u8], is_java: bool) -> Vec<(bool, u32, Option<usize>)> {
-    let known: &[FeatureDefinition] = if is_java { &JAVA_FEATURES } else { &FEATURES };
-    let mut out = Vec::new();
-    // Reading stops at malformed bytes, which no compiler writes.
-    for (number, value) in WireReader::new(features).well_formed() {
-        let names = known
-            .get(number as usize - 1)
-            .map_or(&[][..], |feature| feature.values);
-        let value = match value {
-            WireValue::Bytes(java) if number == JAVA && !is_java => {
-                out.extend(settings(java, true));
-                continue;
-            }
-            WireValue::Varint(value) if names == ["false", "true"] => Some(usize::from(value != 0)),
-            WireValue::Varint(value) => usize::try_from(to_int32(value)).ok(),
-            _ => None,
-        };
-        let is_known = |value: &usize| names.get(*value).is_some_and(|name| !name.is_empty());
-        out.push((is_java, number, value.filter(is_known)));
-    }
-    out
-}
-
-/// The first feature in an encoded feature set that the contract does not cover.
-pub fn unsupported(features: &[u8]) -> Option<Box<Unsupported>> {
-    let settings = Some(settings(features, false)).filter(|it| !it.is_empty())?;
-    let unknown = |java: bool| {
-        let unknown = settings
-            .iter()
-            .filter(|(is_java, _, value)| *is_java == java && value.is_none());
-        unknown.map(|(_, number, _)| *number).min()
-    };
-    let has_unknown_value = |java: bool, number: u32| {
-        let mut values = settings
-            .iter()
-            .filter(|it| (it.0, it.1) == (java, number))
-            .filter_map(|it| it.2);
-        values.next_back() == Some(0)
-    };
-    let found = if let Some(number) = unknown(false) {
-        format!("unknown FeatureSet field {number}")
-    } else if let Some(number) = (1..=5).find(|number| has_unknown_value(false, *number)) {
-        let FeatureDefinition { name, values } = FEATURES[number as usize - 1];
-        format!("{name}={}", values[0])
-    } else if let Some(number) = unknown(true) {
-        format!("unknown Java feature field {number}")
-    } else {
-        has_unknown_value(true, 2)
-            .then(|| "java.utf8_validation=UTF8_VALIDATION_UNKNOWN".to_owned())?
-    };
-    Some(Box::new(Unsupported::Feature(found)))
-}
+// The numbers of the values that matter to readers, which are indices in the tables above.
+// `UNKNOWN` stands for `FIELD_PRESENCE_UNKNOWN`, `ENUM_TYPE_UNKNOWN` and so on.
+const UNKNOWN: usize = 0;
+const IMPLICIT: usize = 2;
+const LEGACY_REQUIRED: usize = 3;
+const CLOSED: usize = 2;
+const PACKED: usize = 1;
+const VERIFY: usize = 2;
+const DELIMITED: usize = 2;
+const FALSE: usize = 0;
+const TRUE: usize = 1;
 
 /// The features that apply to an element.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent features")]
 pub struct Features {
     /// `field_presence` is `LEGACY_REQUIRED`.
     pub required: bool,
@@ -273,7 +256,7 @@ pub struct Features {
 }
 
 impl Features {
-    /// The defaults of [`PROTO2`], [`PROTO3`] or [`EDITION_2023`].
+    /// Returns the defaults of [`PROTO2`], [`PROTO3`] or [`EDITION_2023`].
     pub fn defaults(edition: i32) -> Self {
         let is_proto2 = edition == PROTO2;
         Self {
@@ -288,22 +271,155 @@ impl Features {
         }
     }
 
-    /// The features that apply inside an element with an encoded feature set.
+    /// Returns the features that apply inside an element that inherits these, and has the encoded
+    /// feature set `encoded`. Unknown features and values change nothing.
     #[must_use]
-    pub fn merge(mut self, features: &[u8]) -> Self {
-        for (is_java, number, value) in settings(features, false) {
-            let Some(value) = value else { continue };
-            match (is_java, number) {
-                (false, 1) => (self.required, self.explicit) = (value == 3, value != 2),
-                (false, 2) => self.closed = value == 2,
-                (false, 3) => self.packed = value == 1,
-                (false, 4) => self.utf8_validation = value == 2,
-                (false, 5) => self.delimited = value == 2,
-                (true, 1) => self.java_legacy_closed_enum = value == 1,
-                (true, 2) => self.java_utf8_validation = value == 2,
+    pub fn merge(mut self, encoded: &[u8]) -> Self {
+        use FeatureFamily::{Core, Java};
+
+        for setting in read_settings(encoded, Core) {
+            let Some(value) = setting.value else { continue };
+            match (setting.family, setting.number) {
+                (Core, feature_set::FIELD_PRESENCE) => {
+                    self.required = value == LEGACY_REQUIRED;
+                    self.explicit = value != IMPLICIT;
+                }
+                (Core, feature_set::ENUM_TYPE) => self.closed = value == CLOSED,
+                (Core, feature_set::REPEATED_FIELD_ENCODING) => self.packed = value == PACKED,
+                (Core, feature_set::UTF8_VALIDATION) => self.utf8_validation = value == VERIFY,
+                (Core, feature_set::MESSAGE_ENCODING) => self.delimited = value == DELIMITED,
+                (Java, java_features::LEGACY_CLOSED_ENUM) => {
+                    self.java_legacy_closed_enum = value == TRUE;
+                }
+                (Java, java_features::UTF8_VALIDATION) => {
+                    self.java_utf8_validation = value == VERIFY;
+                }
                 _ => {}
             }
         }
         self
     }
+}
+
+/// Returns the first feature in an encoded feature set that the contract does not cover, or `None`
+/// if it covers all of them.
+pub fn unsupported(encoded: &[u8]) -> Option<Box<Unsupported>> {
+    let settings = read_settings(encoded, FeatureFamily::Core);
+    if settings.is_empty() {
+        return None;
+    }
+    let detail = describe_unsupported(&settings)?;
+    Some(Box::new(Unsupported::Feature(detail)))
+}
+
+/// Says in the broker's words which of the settings the contract does not cover. The order of the
+/// checks is part of the contract ("Feature sets").
+fn describe_unsupported(settings: &[FeatureSetting]) -> Option<String> {
+    use FeatureFamily::{Core, Java};
+
+    if let Some(number) = smallest_unrecognized(settings, Core) {
+        return Some(format!("unknown FeatureSet field {number}"));
+    }
+
+    // The later features do not affect readers, so they may be `UNKNOWN`.
+    let affecting_readers = feature_set::FIELD_PRESENCE..=feature_set::MESSAGE_ENCODING;
+    for (number, feature) in affecting_readers.zip(&FEATURES) {
+        if last_value(settings, Core, number) == Some(UNKNOWN) {
+            return Some(format!("{}={}", feature.name, feature.values[UNKNOWN]));
+        }
+    }
+
+    if let Some(number) = smallest_unrecognized(settings, Java) {
+        return Some(format!("unknown Java feature field {number}"));
+    }
+    if last_value(settings, Java, java_features::UTF8_VALIDATION) == Some(UNKNOWN) {
+        return Some("java.utf8_validation=UTF8_VALIDATION_UNKNOWN".to_owned());
+    }
+    None
+}
+
+/// Returns the smallest number of a feature that the reference runtime does not know, or that has a
+/// value that it does not know.
+fn smallest_unrecognized(settings: &[FeatureSetting], family: FeatureFamily) -> Option<u32> {
+    settings
+        .iter()
+        .filter(|setting| setting.family == family && setting.value.is_none())
+        .map(|setting| setting.number)
+        .min()
+}
+
+/// Returns the value that counts for a feature: the last one that the reference runtime knows.
+fn last_value(settings: &[FeatureSetting], family: FeatureFamily, number: u32) -> Option<usize> {
+    settings
+        .iter()
+        .rev()
+        .filter(|setting| setting.family == family && setting.number == number)
+        .find_map(|setting| setting.value)
+}
+
+/// One feature that is set in an encoded feature set.
+struct FeatureSetting {
+    family: FeatureFamily,
+    /// The field number of the feature in the message of its family.
+    number: u32,
+    /// The number of the value. `None` if the reference runtime does not know the feature or the
+    /// value.
+    value: Option<usize>,
+}
+
+/// The message that declares a feature.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum FeatureFamily {
+    /// `google.protobuf.FeatureSet`.
+    Core,
+    /// `pb.JavaFeatures`.
+    Java,
+}
+
+impl FeatureFamily {
+    /// Returns the feature with a field number, if the reference runtime knows it.
+    fn feature(self, number: u32) -> Option<&'static FeatureDefinition> {
+        let index = number.checked_sub(1)? as usize;
+        match self {
+            Self::Core => FEATURES.get(index),
+            Self::Java => JAVA_FEATURES.get(index),
+        }
+    }
+}
+
+impl FeatureDefinition {
+    /// Returns the number of an encoded value of this feature, if the reference runtime knows it.
+    fn known_value(&self, encoded: WireValue<'_>) -> Option<usize> {
+        let WireValue::Varint(varint) = encoded else {
+            return None;
+        };
+        if self.values == BOOLEAN {
+            return Some(if varint == 0 { FALSE } else { TRUE });
+        }
+
+        let number = usize::try_from(to_int32(varint)).ok()?;
+        let name = self.values.get(number)?;
+        if name.is_empty() { None } else { Some(number) }
+    }
+}
+
+/// Lists the features that are set in an encoded message of a family, in order. This includes the
+/// Java features inside a `FeatureSet`.
+fn read_settings(encoded: &[u8], family: FeatureFamily) -> Vec<FeatureSetting> {
+    let mut settings = Vec::new();
+    // Reading stops at malformed bytes, which no compiler writes.
+    for (number, value) in WireReader::new(encoded).well_formed_fields() {
+        if family == FeatureFamily::Core
+            && number == JAVA
+            && let WireValue::Bytes(java) = value
+        {
+            settings.extend(read_settings(java, FeatureFamily::Java));
+            continue;
+        }
+
+        let feature = family.feature(number);
+        let value = feature.and_then(|feature| feature.known_value(value));
+        settings.push(FeatureSetting { family, number, value });
+    }
+    settings
 }

@@ -1,7 +1,8 @@
-//! Descriptors: what one file declares, before any name is resolved. Sources are parsed into them, and descriptor sets are
-//! decoded into them.
+//! Descriptors: what one file declares, before any name is resolved.
 //!
-//! Features and default values stay as they are encoded. `features` and `defaults` say what they mean.
+//! Sources are parsed into descriptors, and descriptor sets are decoded into them, so the linker
+//! treats both alike. Features and default values stay as they are encoded. [`features`] and
+//! [`defaults`] say what they mean.
 
 pub mod wire;
 pub mod numbers;

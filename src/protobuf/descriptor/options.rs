@@ -1,13 +1,16 @@
-//! The options that rules look at. They stay as they were written, and `protobuf::options` reads them where two versions differ.
+//! The options that rules look at.
 //!
-//! The files that define them are usually not at hand, so they are recognized by name in sources, and by number in descriptors.
+//! They stay as they were written, and `protobuf::options` only reads them where two versions
+//! differ. The files that define them are usually not at hand, so they are recognized by name in
+//! sources, and by number in descriptors.
 
 use std::fmt;
 
 use itertools::Itertools;
 use strum::{EnumString, FromRepr, IntoStaticStr, VariantArray};
 
-/// A kind of declaration, named like its options in `descriptor.proto`.
+/// A kind of declaration that has options. `File` stands for `FileOptions` in `descriptor.proto`,
+/// and so on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr)]
 pub enum OptionTarget {
     File,
@@ -30,6 +33,7 @@ pub struct OptionDefinition {
     pub number: u32,
 }
 
+/// Makes a row of [`KEPT`].
 const fn option(target: OptionTarget, name: &'static str, number: u32) -> OptionDefinition {
     OptionDefinition {
         target,
@@ -38,7 +42,7 @@ const fn option(target: OptionTarget, name: &'static str, number: u32) -> Option
     }
 }
 
-/// The options that are kept.
+/// The options that are kept. All others are skipped.
 pub static KEPT: [OptionDefinition; 31] = [
     option(OptionTarget::Method, HTTP, 72_295_728),
     option(OptionTarget::Field, "(buf.validate.field)", 1159),
@@ -75,9 +79,22 @@ pub static KEPT: [OptionDefinition; 31] = [
 ];
 
 /// The kept options of one declaration. Two are equal if they mean the same.
+///
+/// There are many, so they share one buffer. In it, each option has a header of five bytes, and
+/// then the bytes that were written:
+///
+/// - The first byte is the index in [`KEPT`], shifted left by one bit. Its lowest bit is set for
+///   text.
+/// - The other four are the length of what follows, in little-endian order.
 #[derive(Clone, Debug, Default)]
 #[expect(clippy::box_collection, reason = "most declarations have none")]
 pub struct KeptOptions(Option<Box<Vec<u8>>>);
+
+/// The size of the header of an option in [`KeptOptions`].
+const HEADER_SIZE: usize = 5;
+
+/// The bit in the first byte of a header that stands for [`WrittenOption::Text`].
+const TEXT_BIT: u8 = 1;
 
 /// How an option was written.
 #[derive(Clone, Copy, Debug)]
@@ -92,52 +109,70 @@ impl KeptOptions {
     /// No options.
     pub const NONE: Self = Self(None);
 
-    /// Adds an option, by its index in [`KEPT`]. There are many, so each takes only its bytes and a header of five.
+    /// Adds a value of the option that has the index `index` in [`KEPT`].
     pub fn add(&mut self, index: u8, written: WrittenOption<'_>) {
-        let (WrittenOption::Text(bytes) | WrittenOption::Encoded(bytes)) = written;
-        let kind = index * 2 + u8::from(matches!(written, WrittenOption::Text(_)));
-        let all = self.0.get_or_insert_default();
-        let start = all.len() + 5;
-        all.reserve(5 + bytes.len());
-        all.extend([kind, 0, 0, 0, 0]);
+        let (first_byte, bytes) = match written {
+            WrittenOption::Text(text) => ((index << 1) | TEXT_BIT, text),
+            WrittenOption::Encoded(encoded) => (index << 1, encoded),
+        };
+
+        // The length is filled in at the end, because text gets shorter while it is copied.
+        let buffer = self.0.get_or_insert_default();
+        buffer.reserve(HEADER_SIZE + bytes.len());
+        buffer.push(first_byte);
+        let length_start = buffer.len();
+        buffer.extend(0u32.to_le_bytes());
+
+        let value_start = buffer.len();
         match written {
-            // Strings do not span lines, so indentation means nothing.
-            WrittenOption::Text(_) => {
-                bytes
-                    .split_inclusive(|it| *it == b'\n')
-                    .for_each(|it| all.extend(it.trim_ascii_start()));
+            WrittenOption::Text(text) => {
+                // Strings do not span lines, so indentation means nothing.
+                for line in text.split_inclusive(|byte| *byte == b'\n') {
+                    buffer.extend(line.trim_ascii_start());
+                }
             }
-            WrittenOption::Encoded(_) => all.extend(bytes),
+            WrittenOption::Encoded(encoded) => buffer.extend(encoded),
         }
-        let length = u32::try_from(all.len() - start).unwrap_or(u32::MAX);
-        all[start - 4..start].copy_from_slice(&length.to_le_bytes());
+
+        let length = u32::try_from(buffer.len() - value_start).unwrap_or(u32::MAX);
+        buffer[length_start..value_start].copy_from_slice(&length.to_le_bytes());
     }
 
-    /// The name and value of each option, in the order in which they were written.
+    /// Returns the name and value of each option, in the order in which they were written.
     pub fn iter(&self) -> impl Iterator<Item = (&'static str, WrittenOption<'_>)> {
         let mut rest = self.as_written().unwrap_or_default();
         std::iter::from_fn(move || {
-            let (&[kind, length @ ..], after) = rest.split_first_chunk::<5>()?;
-            let bytes;
-            (bytes, rest) = after.split_at_checked(u32::from_le_bytes(length) as usize)?;
-            let written = if kind % 2 == 1 {
-                WrittenOption::Text(bytes)
+            let (header, after_header) = rest.split_first_chunk::<HEADER_SIZE>()?;
+            let [first_byte, length @ ..] = *header;
+            let length = u32::from_le_bytes(length) as usize;
+            let (value, after_value) = after_header.split_at_checked(length)?;
+            rest = after_value;
+
+            let written = if first_byte & TEXT_BIT == 0 {
+                WrittenOption::Encoded(value)
             } else {
-                WrittenOption::Encoded(bytes)
+                WrittenOption::Text(value)
             };
-            Some((KEPT[usize::from(kind / 2)].name, written))
+            Some((definition_in_header(first_byte).name, written))
         })
     }
 
-    /// The kind of declaration. `None` if there are no options.
+    /// Returns the kind of declaration that has these options, or `None` if there are no options.
     pub fn target(&self) -> Option<OptionTarget> {
-        Some(KEPT[usize::from(self.as_written()?[0] / 2)].target)
+        let first_byte = *self.as_written()?.first()?;
+        Some(definition_in_header(first_byte).target)
     }
 
-    /// Bytes that are only the same for options that were written alike. `None` if there are no options.
+    /// Returns bytes that are only the same for options that were written alike, or `None` if there
+    /// are no options.
     pub fn as_written(&self) -> Option<&[u8]> {
-        Some(self.0.as_deref()?)
+        self.0.as_deref().map(Vec::as_slice)
     }
+}
+
+/// Returns the option that the first byte of a header in [`KeptOptions`] refers to.
+fn definition_in_header(first_byte: u8) -> &'static OptionDefinition {
+    &KEPT[usize::from(first_byte >> 1)]
 }
 
 /// The value of an option, or of a field in one.
@@ -151,7 +186,7 @@ pub enum OptionValue {
     Message(Vec<(String, OptionValue)>),
 }
 
-/// A value of `google.api.field_behavior` (AIP-203).
+/// A value of `google.api.field_behavior` (AIP-203). Those that do not matter are left out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, EnumString, FromRepr, IntoStaticStr, VariantArray)]
 #[strum(serialize_all = "SCREAMING_SNAKE_CASE")]
 pub enum Behavior {
@@ -162,7 +197,15 @@ pub enum Behavior {
     Identifier = 8,
 }
 
-/// The behaviors of a field. Some APIs have them on most fields, so they are not kept as text.
+impl Behavior {
+    /// Returns the bit that stands for this behavior in [`Behaviors`].
+    fn bit(self) -> u8 {
+        1 << (self as u8 - 1)
+    }
+}
+
+/// The behaviors of a field. Some APIs have them on most fields, so they are kept as bits, and not
+/// as text.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Behaviors(u8);
 
@@ -173,25 +216,28 @@ impl Behaviors {
     /// The number of the option in `google.protobuf.FieldOptions`.
     pub const OPTION_NUMBER: u32 = 1052;
 
-    /// Adds a behavior, unless it is one that does not matter.
+    /// Adds a behavior.
     pub fn add(&mut self, behavior: Behavior) {
-        self.0 |= 1 << (behavior as u8 - 1);
+        self.0 |= behavior.bit();
     }
 
     /// Whether the field has a behavior.
     pub fn has(self, behavior: Behavior) -> bool {
-        self.0 & (1 << (behavior as u8 - 1)) != 0
+        self.0 & behavior.bit() != 0
     }
 }
 
-/// `REQUIRED, IMMUTABLE`.
+/// Prints a list such as `REQUIRED, IMMUTABLE`, or `OPTIONAL` if there are no behaviors.
 impl fmt::Display for Behaviors {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         let names = Behavior::VARIANTS
             .iter()
-            .filter(|it| self.has(**it))
+            .filter(|behavior| self.has(**behavior))
             .map(<&str>::from)
             .join(", ");
-        f.write_str(if names.is_empty() { "OPTIONAL" } else { &names })
+        if names.is_empty() {
+            return formatter.write_str("OPTIONAL");
+        }
+        formatter.write_str(&names)
     }
 }

@@ -1,8 +1,8 @@
 //! The messages of `descriptor.proto` that describe a schema, before any name is resolved.
 //!
-//! Parsed sources and decoded descriptor sets both become these structs. They keep only what can affect a verdict
-//! or an error message, and borrow from the input. A schema may have millions of them, so rarely used parts are boxed.
-//! Invalid UTF-8 becomes U+FFFD, as in the reference runtime.
+//! Parsed sources and decoded descriptor sets both become these structs. They keep only what can
+//! affect a verdict or an error message, and borrow from the input. A schema may have millions of
+//! them, so rarely used parts are boxed. Invalid UTF-8 becomes U+FFFD, as in the reference runtime.
 
 use std::borrow::Cow;
 
@@ -47,6 +47,7 @@ pub struct FileDescriptor<'a> {
 
 /// `google.protobuf.DescriptorProto`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent flags of the descriptor")]
 pub struct MessageDescriptor<'a> {
     /// The simple name.
     pub name: Cow<'a, str>,
@@ -58,11 +59,11 @@ pub struct MessageDescriptor<'a> {
     pub messages: Vec<MessageDescriptor<'a>>,
     /// Nested enums.
     pub enums: Vec<EnumDescriptor<'a>>,
-    /// Extension ranges. The end is not part of the range.
+    /// The start and end of each range of extension numbers. The end is not part of the range.
     pub extension_ranges: Vec<(i32, i32)>,
     /// Oneofs, including the synthetic ones of proto3 `optional` fields.
     pub oneofs: Vec<OneofDescriptor<'a>>,
-    /// Reserved field numbers. The end is not part of the range.
+    /// The start and end of each range of reserved numbers. The end is not part of the range.
     pub reserved_ranges: Vec<(i32, i32)>,
     /// Reserved field names.
     pub reserved_names: Vec<Cow<'a, str>>,
@@ -72,7 +73,8 @@ pub struct MessageDescriptor<'a> {
     pub map_entry: bool,
     /// The feature set of the message.
     pub features: EncodedFeatures,
-    /// Whether a source declares it as `local`. Descriptor sets are read without this, as in the reference runtime.
+    /// Whether a source declares it as `local`. Descriptor sets are read without this, as in the
+    /// reference runtime.
     pub is_local: bool,
     /// The option `deprecated`.
     pub is_deprecated: bool,
@@ -89,7 +91,8 @@ pub struct FieldDescriptor<'a> {
     pub number: i32,
     /// `optional`, `required` or `repeated`.
     pub label: Option<Label>,
-    /// The type. Sources do not say whether a type name is a message or an enum, and unknown types count as missing.
+    /// The type. Sources do not say whether a type name is a message or an enum, and unknown
+    /// types count as missing.
     pub kind: Option<Kind>,
     /// The name of a message or enum. Absolute names start with a dot.
     pub type_name: Option<Cow<'a, str>>,
@@ -116,25 +119,31 @@ pub struct FieldDescriptor<'a> {
 }
 
 impl<'a> FieldDescriptor<'a> {
-    /// Keeps a JSON name only if it is not the default. Extension fields have no JSON names of their own.
-    pub fn set_json_name(&mut self, name: Option<Cow<'a, str>>) {
-        let is_default = |name: &str| default_json_name(&self.name).eq(name.chars());
-        let name = name.filter(|name| self.extendee.is_none() && !is_default(name));
-        self.json_name = name.map(Box::new);
+    /// Sets the JSON name, but only keeps one that is not the default. Extension fields have no
+    /// JSON names of their own. So `name` and `extendee` must be set before.
+    pub fn set_json_name(&mut self, json_name: Option<Cow<'a, str>>) {
+        self.json_name = match json_name {
+            None => None,
+            Some(_) if self.extendee.is_some() => None,
+            Some(json_name) if default_json_name(&self.name).eq(json_name.chars()) => None,
+            Some(json_name) => Some(Box::new(json_name)),
+        };
     }
 }
 
-/// The JSON name of a field that does not declare one: `unitPrice` for `unit_price`.
+/// Returns the JSON name of a field that does not declare one: `unitPrice` for `unit_price`.
 pub fn default_json_name(name: &str) -> impl Iterator<Item = char> {
-    let mut is_start = false;
+    let mut follows_underscore = false;
     name.chars().filter_map(move |letter| {
-        let starts_word = std::mem::replace(&mut is_start, letter == '_');
-        let letter = if starts_word {
-            letter.to_ascii_uppercase()
+        if letter == '_' {
+            follows_underscore = true;
+            None
+        } else if follows_underscore {
+            follows_underscore = false;
+            Some(letter.to_ascii_uppercase())
         } else {
-            letter
-        };
-        (letter != '_').then_some(letter)
+            Some(letter)
+        }
     })
 }
 
@@ -156,7 +165,8 @@ pub struct EnumDescriptor<'a> {
     pub name: Cow<'a, str>,
     /// Values in declaration order.
     pub values: Vec<EnumValueDescriptor<'a>>,
-    /// Reserved numbers. Unlike in messages, the end is part of the range.
+    /// The start and end of each range of reserved numbers. Unlike in messages, the end is part of
+    /// the range.
     pub reserved_ranges: Vec<(i32, i32)>,
     /// Reserved value names.
     pub reserved_names: Vec<Cow<'a, str>>,
@@ -296,59 +306,81 @@ pub enum WireType {
     Fixed32,
 }
 
-/// An encoded `google.protobuf.FeatureSet`. In the wire format, joining the bytes of two messages merges them.
+/// An encoded `google.protobuf.FeatureSet`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[expect(clippy::box_collection, reason = "most declarations have none")]
 pub struct EncodedFeatures(Option<Box<Vec<u8>>>);
 
 impl EncodedFeatures {
-    /// Appends a feature set.
-    pub fn extend(&mut self, piece: &[u8]) {
-        if !piece.is_empty() {
-            self.0.get_or_insert_default().extend_from_slice(piece);
+    /// Merges another encoded feature set into this one. In the wire format, joining the bytes of
+    /// two messages merges them.
+    pub fn extend(&mut self, encoded: &[u8]) {
+        if !encoded.is_empty() {
+            self.0.get_or_insert_default().extend_from_slice(encoded);
         }
     }
 
-    /// The encoded message.
+    /// Returns the encoded message, which is empty if no feature is set.
     pub fn as_bytes(&self) -> &[u8] {
-        self.0.as_deref().map_or(&[], |bytes| bytes)
+        match &self.0 {
+            Some(bytes) => bytes,
+            None => &[],
+        }
     }
 }
+
+/// A declaration in a scope whose full name has this many bytes counts one extra time.
+const LONG_SCOPE: usize = 128;
+
+/// A package whose name has this many bytes counts as one extra declaration.
+const LONG_PACKAGE: usize = 32;
 
 impl FileDescriptor<'_> {
-    /// How much the long names in this file add to its number of declarations, which is limited. Each full name repeats
-    /// the names of all enclosing scopes, and each use of a name is looked up in all of them.
+    /// Returns how much the long names in this file add to its number of declarations, which is
+    /// limited. It is 0 for names of a usual length.
+    ///
+    /// Long names are expensive: each full name repeats the names of all enclosing scopes, and each
+    /// use of a name is looked up in all of them.
     pub fn cost_of_long_names(&self) -> usize {
-        let package = self.package.len();
+        let package_length = self.package.len();
+
         // Each prefix of a package is a name, too.
-        let prefixes = (package / 32).saturating_pow(2);
-        let others = self.services.len() + self.extensions.len();
-        let types = cost_of_types(&self.messages, &self.enums, package);
-        prefixes
-            .saturating_add(types)
-            .saturating_add(cost(package).saturating_mul(others))
+        let package_cost = (package_length / LONG_PACKAGE).saturating_pow(2);
+        let types_cost = cost_of_types(&self.messages, &self.enums, package_length);
+        let other_declarations = self.services.len() + self.extensions.len();
+        let others_cost = cost_in_scope(other_declarations, package_length);
+
+        package_cost.saturating_add(types_cost).saturating_add(others_cost)
     }
 }
 
-/// The cost of one declaration in a scope whose full name has `scope` bytes.
-fn cost(scope: usize) -> usize {
-    (scope / 128).saturating_pow(2)
-}
-
+/// Returns the cost of the long names of some messages and enums, and of everything inside them.
+/// They are declared in a scope whose full name has `scope_length` bytes.
 fn cost_of_types(
     messages: &[MessageDescriptor<'_>],
     enums: &[EnumDescriptor<'_>],
-    scope: usize,
+    scope_length: usize,
 ) -> usize {
-    let enums = enums
-        .iter()
-        .map(|it| cost(scope + 1 + it.name.len()).saturating_mul(1 + it.values.len()));
-    let messages = messages.iter().map(|it| {
-        let scope = scope + 1 + it.name.len();
-        let members = 1 + it.fields.len() + it.extensions.len();
-        cost(scope)
-            .saturating_mul(members)
-            .saturating_add(cost_of_types(&it.messages, &it.enums, scope))
-    });
-    enums.chain(messages).fold(0, usize::saturating_add)
+    let mut cost: usize = 0;
+
+    for enumeration in enums {
+        let name_length = scope_length + ".".len() + enumeration.name.len();
+        let declarations = 1 + enumeration.values.len();
+        cost = cost.saturating_add(cost_in_scope(declarations, name_length));
+    }
+
+    for message in messages {
+        let name_length = scope_length + ".".len() + message.name.len();
+        let declarations = 1 + message.fields.len() + message.extensions.len();
+        cost = cost.saturating_add(cost_in_scope(declarations, name_length));
+        cost = cost.saturating_add(cost_of_types(&message.messages, &message.enums, name_length));
+    }
+    cost
+}
+
+/// Returns the cost of a number of declarations in a scope whose full name has `scope_length`
+/// bytes. It grows with the square of that length.
+fn cost_in_scope(declarations: usize, scope_length: usize) -> usize {
+    let cost_of_each = (scope_length / LONG_SCOPE).saturating_pow(2);
+    cost_of_each.saturating_mul(declarations)
 }

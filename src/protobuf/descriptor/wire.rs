@@ -1,47 +1,245 @@
 //! The Protobuf wire format, read as protobuf-java reads it.
 //!
-//! [`WireReader`] yields the fields of one message in order. Generated decoders behave differently: the reference runtime
-//! ignores known fields with an unexpected wire type, and rejects messages and groups that are nested more than 100
-//! levels deep.
+//! [`WireReader`] yields the fields of one message in order. It exists because generated decoders
+//! behave differently from the reference runtime, which ignores known fields with an unexpected
+//! wire type, and rejects messages and groups that are nested more than 100 levels deep.
 
 /// How deep messages and groups may nest. This is the default limit of protobuf-java.
 const MAX_DEPTH: u32 = 100;
 
+/// A varint has seven bits in each byte, so 64 bits need ten bytes.
+const MAX_VARINT_BYTES: u32 = 10;
+
+/// The bit that is set in all bytes of a varint except the last.
+pub const CONTINUATION_BIT: u8 = 0x80;
+
+// The wire types, which are the lowest three bits of a tag.
+const VARINT: u32 = 0;
+const FIXED64: u32 = 1;
+const LENGTH_DELIMITED: u32 = 2;
+const START_GROUP: u32 = 3;
+const END_GROUP: u32 = 4;
+const FIXED32: u32 = 5;
+
 const TRUNCATED_NUMBER: &str = "the bytes end inside a number";
+
+/// Reads the fields of one encoded message, in order.
+#[derive(Clone)]
+pub struct WireReader<'a> {
+    bytes: &'a [u8],
+    /// How many of the bytes were read.
+    offset: usize,
+    /// How many messages and groups are around the next field, not counting the outermost.
+    depth: u32,
+}
 
 /// The encoded value of a field.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum WireValue<'a> {
     Varint(u64),
     Fixed64(u64),
+    /// A string, bytes, a message or a packed list, without its length.
     Bytes(&'a [u8]),
-    /// The contents of a group without its end tag.
+    /// The contents of a group, without its end tag.
     Group(&'a [u8]),
     Fixed32(u64),
 }
 
-impl WireValue<'_> {
-    /// The values in one record of a repeated `int32` field, packed or not.
-    pub fn numbers(self) -> impl Iterator<Item = Result<i32, WireError>> {
-        let single = if let Self::Varint(number) = self {
-            Some(Ok(number))
-        } else {
-            None
+/// Why bytes are not an encoded message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{problem} at byte {offset}")]
+pub struct WireError {
+    /// What is wrong with the bytes.
+    pub problem: &'static str,
+    /// The position of the error in the innermost message that contains it.
+    pub offset: usize,
+}
+
+/// What comes before the value of a field.
+#[derive(Clone, Copy)]
+struct WireTag {
+    number: u32,
+    wire_type: u32,
+}
+
+impl<'a> WireReader<'a> {
+    /// Starts to read a top-level message.
+    pub fn new(bytes: &'a [u8]) -> Self {
+        Self { bytes, offset: 0, depth: 0 }
+    }
+
+    /// Starts to read a message that is the value of a field of this one. Fails if that is nested
+    /// too deeply.
+    pub fn nested(&self, bytes: &'a [u8]) -> Result<Self, WireError> {
+        if self.depth >= MAX_DEPTH {
+            return Err(self.error("messages nested more than 100 deep"));
+        }
+        Ok(Self { bytes, offset: 0, depth: self.depth + 1 })
+    }
+
+    /// Reads the number and the value of the next field. Returns `None` at the end of the message.
+    #[expect(
+        clippy::inline_always,
+        reason = "returning its large result for millions of fields is slow"
+    )]
+    #[inline(always)]
+    pub fn next_field(&mut self) -> Result<Option<(u32, WireValue<'a>)>, WireError> {
+        if self.is_at_end() {
+            return Ok(None);
+        }
+
+        let tag = self.read_tag()?;
+        let value = match tag.wire_type {
+            VARINT => WireValue::Varint(self.read_varint()?),
+            FIXED64 => WireValue::Fixed64(self.read_fixed(8)?),
+            LENGTH_DELIMITED => WireValue::Bytes(self.read_length_delimited()?),
+            START_GROUP => WireValue::Group(self.read_group(tag.number)?),
+            FIXED32 => WireValue::Fixed32(self.read_fixed(4)?),
+            END_GROUP => return Err(self.error("a group ends without a start")),
+            _ => return Err(self.error("bad wire type")),
         };
-        let mut rest = WireReader::new(if let Self::Bytes(packed) = self {
-            packed
-        } else {
-            &[]
-        });
-        let packed = std::iter::from_fn(move || (!rest.is_at_end()).then(|| rest.varint()));
-        single
-            .into_iter()
-            .chain(packed)
-            .map(|number| number.map(to_int32))
+        Ok(Some((tag.number, value)))
+    }
+
+    /// Returns the numbers and values of the remaining fields, up to the first malformed one.
+    pub fn well_formed_fields(mut self) -> impl Iterator<Item = (u32, WireValue<'a>)> {
+        std::iter::from_fn(move || self.next_field().ok().flatten())
+    }
+
+    /// Whether all bytes were read.
+    pub fn is_at_end(&self) -> bool {
+        self.offset == self.bytes.len()
+    }
+
+    /// How many bytes were read.
+    pub fn position(&self) -> usize {
+        self.offset
+    }
+
+    /// Returns an error at the current position.
+    pub fn error(&self, problem: &'static str) -> WireError {
+        WireError { problem, offset: self.offset }
+    }
+
+    #[inline]
+    fn read_tag(&mut self) -> Result<WireTag, WireError> {
+        #[expect(
+            clippy::cast_possible_truncation,
+            reason = "the reference runtime truncates tags"
+        )]
+        let bits = self.read_varint()? as u32;
+
+        let tag = WireTag { number: bits >> 3, wire_type: bits & 0b111 };
+        if tag.number == 0 {
+            return Err(self.error("a field has the number 0"));
+        }
+        Ok(tag)
+    }
+
+    /// Reads a number of variable length that has no tag before it.
+    #[inline]
+    pub fn read_varint(&mut self) -> Result<u64, WireError> {
+        match self.bytes.get(self.offset) {
+            // Most numbers have one byte.
+            Some(&byte) if byte < CONTINUATION_BIT => {
+                self.offset += 1;
+                Ok(u64::from(byte))
+            }
+            _ => self.read_long_varint(),
+        }
+    }
+
+    /// Reads a varint of any length. Each byte has seven bits of it, the lowest ones first.
+    fn read_long_varint(&mut self) -> Result<u64, WireError> {
+        let mut value = 0;
+        for index in 0..MAX_VARINT_BYTES {
+            let byte = self.read_bytes(1, TRUNCATED_NUMBER)?[0];
+            value |= u64::from(byte & !CONTINUATION_BIT) << (7 * index);
+            if byte < CONTINUATION_BIT {
+                return Ok(value);
+            }
+        }
+        Err(self.error("a number has more than ten bytes"))
+    }
+
+    /// Reads a little-endian number of `length` bytes.
+    fn read_fixed(&mut self, length: u64) -> Result<u64, WireError> {
+        let bytes = self.read_bytes(length, TRUNCATED_NUMBER)?;
+        let mut value = 0;
+        for &byte in bytes.iter().rev() {
+            value = (value << 8) | u64::from(byte);
+        }
+        Ok(value)
+    }
+
+    /// Reads a length, and then that many bytes.
+    #[inline]
+    fn read_length_delimited(&mut self) -> Result<&'a [u8], WireError> {
+        // The reference runtime reads lengths as 32-bit integers and rejects negative ones. Here,
+        // those are simply too long.
+        let length = self.read_varint()?;
+        self.read_bytes(length, "a length goes past the end")
+    }
+
+    /// Reads `length` bytes. If there are fewer, `problem` is the error.
+    #[inline]
+    fn read_bytes(&mut self, length: u64, problem: &'static str) -> Result<&'a [u8], WireError> {
+        let length = usize::try_from(length).unwrap_or(usize::MAX);
+        let Some(bytes) = self.bytes[self.offset..].get(..length) else {
+            return Err(self.error(problem));
+        };
+        self.offset += length;
+        Ok(bytes)
+    }
+
+    /// Reads the rest of the group with the field number `number`, whose start tag was just read.
+    /// Returns its contents without the end tag.
+    fn read_group(&mut self, number: u32) -> Result<&'a [u8], WireError> {
+        if self.depth >= MAX_DEPTH {
+            return Err(self.error("groups nested more than 100 deep"));
+        }
+
+        // A group has no length, so its end is only found by reading all fields in it.
+        let group_start = self.offset;
+        self.depth += 1;
+        while !self.is_at_end() {
+            let tag_start = self.offset;
+            let tag = self.read_tag()?;
+            if tag.wire_type == END_GROUP && tag.number == number {
+                self.depth -= 1;
+                return Ok(&self.bytes[group_start..tag_start]);
+            }
+
+            // The tag belongs to a field of the group. Go back, and skip the whole field.
+            self.offset = tag_start;
+            self.next_field()?;
+        }
+        Err(self.error("the bytes end inside a group"))
     }
 }
 
-/// The value of an `int32` or enum.
+impl WireValue<'_> {
+    /// Returns the numbers in one record of a repeated `int32` field: a single one, or a packed
+    /// list. Records of other wire types have none.
+    pub fn int32_values(self) -> impl Iterator<Item = Result<i32, WireError>> {
+        let (mut single, mut packed) = match self {
+            Self::Varint(varint) => (Some(varint), WireReader::new(&[])),
+            Self::Bytes(list) => (None, WireReader::new(list)),
+            _ => (None, WireReader::new(&[])),
+        };
+        std::iter::from_fn(move || {
+            if let Some(varint) = single.take() {
+                return Some(Ok(to_int32(varint)));
+            }
+            if packed.is_at_end() {
+                return None;
+            }
+            Some(packed.read_varint().map(to_int32))
+        })
+    }
+}
+
+/// Returns the value that a varint has in a field of the type `int32`, or of an enum.
 #[expect(
     clippy::cast_possible_truncation,
     reason = "an int32 is the low 32 bits of its varint"
@@ -50,193 +248,27 @@ pub fn to_int32(varint: u64) -> i32 {
     varint as i32
 }
 
-/// The values of a repeated field with strings or messages, up to the first malformed byte.
+/// Returns the strings or messages that an encoded message has in the field with the number
+/// `wanted`, up to the first malformed byte.
 pub fn bytes_fields(message: &[u8], wanted: u32) -> impl Iterator<Item = &[u8]> {
-    WireReader::new(message)
-        .well_formed()
-        .filter_map(move |(number, value)| match value {
-            WireValue::Bytes(bytes) if number == wanted => Some(bytes),
-            _ => None,
-        })
-}
-
-/// Why bytes are not an encoded message.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("{what} at byte {at}")]
-pub struct WireError {
-    /// What is wrong with the bytes.
-    pub what: &'static str,
-    /// The position of the error in the innermost message that contains it.
-    pub at: usize,
-}
-
-/// Iterates over the fields of one message.
-#[derive(Clone)]
-pub struct WireReader<'a> {
-    bytes: &'a [u8],
-    at: usize,
-    depth: u32,
-}
-
-impl<'a> WireReader<'a> {
-    /// The fields of a top-level message.
-    pub fn new(bytes: &'a [u8]) -> Self {
-        Self {
-            bytes,
-            at: 0,
-            depth: 0,
-        }
-    }
-
-    /// The fields of a message that is nested in this one.
-    pub fn nested(&self, bytes: &'a [u8]) -> Result<Self, WireError> {
-        if self.depth >= MAX_DEPTH {
-            return Err(self.error("messages nested more than 100 deep"));
-        }
-        Ok(Self {
-            bytes,
-            at: 0,
-            depth: self.depth + 1,
-        })
-    }
-
-    /// The number and value of the next field.
-    #[expect(
-        clippy::inline_always,
-        reason = "returning its large result for millions of fields is slow"
-    )]
-    #[inline(always)]
-    pub fn next(&mut self) -> Result<Option<(u32, WireValue<'a>)>, WireError> {
-        if self.is_at_end() {
-            return Ok(None);
-        }
-        let (number, wire) = self.tag()?;
-        let value = match wire {
-            0 => WireValue::Varint(self.varint()?),
-            1 => WireValue::Fixed64(self.fixed(8)?),
-            2 => WireValue::Bytes(self.delimited()?),
-            3 => WireValue::Group(self.group(number)?),
-            5 => WireValue::Fixed32(self.fixed(4)?),
-            4 => return Err(self.error("a group ends without a start")),
-            _ => return Err(self.error("bad wire type")),
-        };
-        Ok(Some((number, value)))
-    }
-
-    /// The remaining fields, up to the first malformed one.
-    pub fn well_formed(mut self) -> impl Iterator<Item = (u32, WireValue<'a>)> {
-        std::iter::from_fn(move || self.next().ok()?)
-    }
-
-    /// Whether all bytes were read.
-    pub fn is_at_end(&self) -> bool {
-        self.at == self.bytes.len()
-    }
-
-    /// How many bytes were read.
-    pub fn position(&self) -> usize {
-        self.at
-    }
-
-    fn error(&self, what: &'static str) -> WireError {
-        WireError { what, at: self.at }
-    }
-
-    #[inline]
-    fn tag(&mut self) -> Result<(u32, u32), WireError> {
-        #[expect(
-            clippy::cast_possible_truncation,
-            reason = "the reference runtime truncates tags"
-        )]
-        let tag = self.varint()? as u32;
-        if tag >> 3 == 0 {
-            Err(self.error("a field has the number 0"))
-        } else {
-            Ok((tag >> 3, tag & 7))
-        }
-    }
-
-    /// Reads a number without a tag.
-    #[inline]
-    pub fn varint(&mut self) -> Result<u64, WireError> {
-        match self.bytes.get(self.at) {
-            // Most numbers have one byte.
-            Some(&byte) if byte < 0x80 => {
-                self.at += 1;
-                Ok(u64::from(byte))
-            }
-            _ => self.long_varint(),
-        }
-    }
-
-    fn long_varint(&mut self) -> Result<u64, WireError> {
-        let mut value = 0u64;
-        for shift in (0..70).step_by(7) {
-            let byte = self.take(1, TRUNCATED_NUMBER)?[0];
-            value |= u64::from(byte & 0x7f) << shift;
-            if byte < 0x80 {
-                return Ok(value);
-            }
-        }
-        Err(self.error("a number has more than ten bytes"))
-    }
-
-    fn fixed(&mut self, length: u64) -> Result<u64, WireError> {
-        Ok(self
-            .take(length, TRUNCATED_NUMBER)?
-            .iter()
-            .rfold(0, |value, byte| value << 8 | u64::from(*byte)))
-    }
-
-    /// Reads some bytes. `what` is the error if there are fewer.
-    #[inline]
-    fn take(&mut self, length: u64, what: &'static str) -> Result<&'a [u8], WireError> {
-        let bytes = usize::try_from(length)
-            .ok()
-            .and_then(|length| self.bytes[self.at..].get(..length));
-        let bytes = bytes.ok_or(self.error(what))?;
-        self.at += bytes.len();
-        Ok(bytes)
-    }
-
-    #[inline]
-    fn delimited(&mut self) -> Result<&'a [u8], WireError> {
-        let length = self.varint()?;
-        // The reference runtime reads lengths as 32-bit integers and rejects negative ones. Here, those are simply too long.
-        self.take(length, "a length goes past the end")
-    }
-
-    /// Reads the contents of a group and its end tag.
-    fn group(&mut self, number: u32) -> Result<&'a [u8], WireError> {
-        if self.depth >= MAX_DEPTH {
-            return Err(self.error("groups nested more than 100 deep"));
-        }
-        let start = self.at;
-        self.depth += 1;
-        while !self.is_at_end() {
-            let end = self.at;
-            if self.tag()? == (number, 4) {
-                self.depth -= 1;
-                return Ok(&self.bytes[start..end]);
-            }
-            self.at = end;
-            self.next()?;
-        }
-        Err(self.error("the bytes end inside a group"))
-    }
+    let fields = WireReader::new(message).well_formed_fields();
+    fields.filter_map(move |(number, value)| match value {
+        WireValue::Bytes(bytes) if number == wanted => Some(bytes),
+        _ => None,
+    })
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn all(bytes: &[u8]) -> Result<Vec<(u32, WireValue<'_>)>, WireError> {
-        let mut fields = WireReader::new(bytes);
-        let mut out = Vec::new();
-        while let Some((number, value)) = fields.next()? {
-            out.push((number, value));
+    fn read_all(bytes: &[u8]) -> Result<Vec<(u32, WireValue<'_>)>, WireError> {
+        let mut reader = WireReader::new(bytes);
+        let mut fields = Vec::new();
+        while let Some(field) = reader.next_field()? {
+            fields.push(field);
         }
-        Ok(out)
+        Ok(fields)
     }
 
     #[test]
@@ -249,7 +281,7 @@ mod tests {
             0x29, 2, 0, 0, 0, 0, 0, 0, 0, // 5: fixed64 2
         ];
         assert_eq!(
-            all(&bytes).expect("well formed"),
+            read_all(&bytes).expect("well formed"),
             [
                 (1, WireValue::Varint(150)),
                 (2, WireValue::Bytes(b"hi")),
@@ -262,7 +294,7 @@ mod tests {
 
     #[test]
     fn malformed_bytes_have_distinct_errors() {
-        for (bytes, what) in [
+        for (bytes, problem) in [
             (&[0x08][..], "the bytes end inside a number"),
             (
                 &[
@@ -277,14 +309,14 @@ mod tests {
             (&[0x0e], "bad wire type"),
             (&[0x00], "a field has the number 0"),
         ] {
-            assert_eq!(all(bytes).expect_err("malformed").what, what);
+            assert_eq!(read_all(bytes).expect_err("malformed").problem, problem);
         }
     }
 
     #[test]
     fn groups_nest_a_hundred_deep_and_no_deeper() {
         let nest = |depth: usize| [vec![0x0b; depth], vec![0x0c; depth]].concat();
-        assert!(all(&nest(100)).is_ok());
-        assert!(all(&nest(101)).is_err());
+        assert!(read_all(&nest(100)).is_ok());
+        assert!(read_all(&nest(101)).is_err());
     }
 }
