@@ -1,87 +1,149 @@
 //! Detects and reads descriptor sets, which `protoc -o` and `buf build -o` write.
 
-use itertools::Itertools;
+use std::sync::Arc;
 
+use super::descriptor::FileDescriptor;
 use super::descriptor::decode::{TOO_MANY, decode_set};
-use super::descriptor::wire::{WireReader, WireValue, bytes_fields};
+use super::descriptor::numbers::{file, set};
+use super::descriptor::wire::{WireError, WireReader, WireValue, bytes_fields};
 use super::file_set::FileSet;
 use super::link::{Declarations, OPTION_FILES, link};
 use super::source_info::SourceInfo;
 use crate::model::{ErrorKind, InputError, Origin, Result};
 
-/// The number of buf's extension of `FileDescriptorProto`. Its first field says whether the file is only imported.
+/// The number of buf's extension of `FileDescriptorProto`.
 const BUF_IMAGE_FILE: u32 = 8042;
 
-/// Reads and links a descriptor set. All files belong to the input, except those that buf marks as imports. It may lack the
-/// files that define common options.
+/// The field of [`BUF_IMAGE_FILE`] that says whether the file is only imported.
+const BUF_IS_IMPORT: u32 = 1;
+
+/// The first byte of a descriptor set: the tag of its field `file`.
+const FILE_TAG: u8 = 0x0a;
+
+/// Decodes and links a descriptor set. All files belong to the input, except those that buf marks
+/// as imports. The set may lack the files that define common options.
+///
+/// # Errors
+///
+/// If the bytes are not a descriptor set, or if it is empty or too large. Files that cannot be
+/// linked are not an error here, but [`FileSet::broken`].
 pub fn read(bytes: Vec<u8>, input: &Origin) -> Result<FileSet> {
-    let help = "create one with `protoc --include_imports -o FILE` or `buf build -o FILE`";
-    let invalid =
-        |message: String| InputError::new(ErrorKind::InvalidInput, input, message).help(help);
-    let files = decode_set(&bytes).map_err(|error| match error.what {
-        TOO_MANY => InputError::new(ErrorKind::TooLarge, input, format!("declares {error}")),
-        _ => invalid(format!("not a valid descriptor set: {error}")),
-    })?;
-    if files.is_empty() {
-        return Err(invalid("is a descriptor set without files".to_owned()));
+    let descriptors = decode_set(&bytes).map_err(|error| decoding_error(error, input))?;
+    if descriptors.is_empty() {
+        return Err(invalid_set("is a descriptor set without files", input));
     }
-    let mut declarations: Vec<Declarations> =
-        files.iter().map(Declarations::from_descriptor).collect();
-    let absent: Vec<&str> = OPTION_FILES
+
+    let mut declarations: Vec<Declarations> = descriptors
         .iter()
-        .map(|file| file.path)
-        .filter(|path| files.iter().all(|it| it.name != *path))
+        .map(Declarations::from_descriptor)
         .collect();
-    for import in declarations.iter_mut().flat_map(Declarations::imports_mut) {
-        import.is_missing = absent.contains(&&*import.path);
-    }
-    let is_import = |file: &[u8]| {
-        let fields = bytes_fields(file, BUF_IMAGE_FILE)
-            .flat_map(|image| WireReader::new(image).well_formed());
-        fields
-            .filter(|(number, _)| *number == 1)
-            .last()
-            .is_some_and(|(_, value)| value != WireValue::Varint(0))
-    };
-    let own = files
-        .iter()
-        .zip(bytes_fields(&bytes, 1))
-        .filter(|(_, encoded)| !is_import(encoded));
-    let own: Vec<_> = own.map(|(file, _)| file.name.as_ref().into()).collect();
-    drop(files);
+    mark_missing_option_files(&mut declarations, &descriptors);
+    let own_names = own_file_names(&descriptors, &bytes);
+    // The linker only needs the declarations, so free the memory first.
+    drop(descriptors);
+
     let (pool, errors) = link(declarations, None);
-    let mut files = FileSet::new(pool, &own);
-    (files.source_info, files.is_tree) = (Some(SourceInfo::new(bytes)), true);
+    let mut files = FileSet::new(pool, &own_names);
+    files.source_info = Some(SourceInfo::new(bytes));
+    files.is_tree = true;
     files.add_errors(Vec::new(), errors, input);
     Ok(files)
 }
 
+fn decoding_error(error: WireError, input: &Origin) -> InputError {
+    if error.problem == TOO_MANY {
+        return InputError::new(ErrorKind::TooLarge, input, format!("declares {error}"));
+    }
+    invalid_set(&format!("not a valid descriptor set: {error}"), input)
+}
+
+fn invalid_set(message: &str, input: &Origin) -> InputError {
+    InputError::new(ErrorKind::InvalidInput, input, message)
+        .help("create one with `protoc --include_imports -o FILE` or `buf build -o FILE`")
+}
+
+/// Marks the imports of those [`OPTION_FILES`] that the set lacks, so that the linker does without
+/// them.
+fn mark_missing_option_files(
+    declarations: &mut [Declarations],
+    descriptors: &[FileDescriptor<'_>],
+) {
+    let missing_paths: Vec<&str> = OPTION_FILES
+        .iter()
+        .map(|option_file| option_file.path)
+        .filter(|path| descriptors.iter().all(|file| file.name != *path))
+        .collect();
+
+    for import in declarations.iter_mut().flat_map(Declarations::imports_mut) {
+        import.is_missing = missing_paths.contains(&&*import.path);
+    }
+}
+
+/// Returns the names of the files that buf does not mark as imports. `descriptors` were decoded
+/// from `encoded_set`.
+fn own_file_names(descriptors: &[FileDescriptor<'_>], encoded_set: &[u8]) -> Vec<Arc<str>> {
+    let encoded_files = bytes_fields(encoded_set, set::FILE);
+
+    let mut names = Vec::new();
+    for (file, encoded_file) in descriptors.iter().zip(encoded_files) {
+        if !is_marked_as_import(encoded_file) {
+            names.push(Arc::from(&*file.name));
+        }
+    }
+    names
+}
+
+/// Whether buf marked an encoded file as one that is only imported. Of several marks, the last one
+/// counts.
+fn is_marked_as_import(encoded_file: &[u8]) -> bool {
+    let mut is_import = false;
+    for extension in bytes_fields(encoded_file, BUF_IMAGE_FILE) {
+        for (number, value) in WireReader::new(extension).well_formed_fields() {
+            if number == BUF_IS_IMPORT {
+                is_import = value != WireValue::Varint(0);
+            }
+        }
+    }
+    is_import
+}
+
 /// Whether the bytes are a descriptor set in which every file has a name. Text never is.
 pub fn is_descriptor_set(bytes: &[u8]) -> bool {
-    has_first_field(bytes) && bytes_fields(bytes, 1).all(has_first_field)
+    is_message_with_field(bytes, set::FILE)
+        && bytes_fields(bytes, set::FILE).all(|file| is_message_with_field(file, file::NAME))
 }
 
-/// Whether the bytes are a message with the field 1: a file of a set, or the name of a file.
-fn has_first_field(message: &[u8]) -> bool {
-    let mut fields = WireReader::new(message);
-    let all = std::iter::from_fn(|| fields.next().transpose());
-    all.process_results(|all| {
-        all.filter(|it| matches!(it, (1, WireValue::Bytes(_))))
-            .count()
-            > 0
-    }) == Ok(true)
+/// Whether the bytes are a well-formed message that has a string or a message in the field with the
+/// number `wanted`.
+fn is_message_with_field(bytes: &[u8], wanted: u32) -> bool {
+    let mut reader = WireReader::new(bytes);
+    let mut has_field = false;
+    loop {
+        match reader.next_field() {
+            Ok(Some((number, WireValue::Bytes(_)))) if number == wanted => has_field = true,
+            Ok(Some(_)) => {}
+            Ok(None) => return has_field,
+            Err(_) => return false,
+        }
+    }
 }
 
-/// Whether the bytes start like a descriptor set: with a file whose first field is a name that ends in `.proto`.
+/// Whether the bytes start like a descriptor set: with a file whose first field is a name that ends
+/// in `.proto`.
 pub fn is_truncated_set(bytes: &[u8]) -> bool {
-    let mut set = WireReader::new(bytes);
-    let (Some(0x0a), Ok(_tag), Ok(length)) = (bytes.first(), set.varint(), set.varint()) else {
+    let Some(after_tag) = bytes.strip_prefix(&[FILE_TAG]) else {
         return false;
     };
-    let Ok(Some((1, WireValue::Bytes(name)))) = set.next() else {
+
+    // The first file may be cut off, so read its length and its name without the rest of it.
+    let mut reader = WireReader::new(after_tag);
+    let Ok(file_length) = reader.read_varint() else {
         return false;
     };
-    (name.len() as u64) < length
-        && name.ends_with(b".proto")
-        && !name.iter().any(u8::is_ascii_control)
+    let Ok(Some((file::NAME, WireValue::Bytes(name)))) = reader.next_field() else {
+        return false;
+    };
+
+    let is_inside_file = (name.len() as u64) < file_length;
+    is_inside_file && name.ends_with(b".proto") && !name.iter().any(u8::is_ascii_control)
 }

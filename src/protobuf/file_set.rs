@@ -1,4 +1,8 @@
-//! Linked files: sources with their imports, or a descriptor set. Finds root messages and the positions of declarations.
+//! Linked files: sources with their imports, or a descriptor set.
+//!
+//! A [`Pool`] only has declarations. A [`FileSet`] adds what reports need to know about an input:
+//! which files it consists of, which of them have errors, where a declaration is in the text, and
+//! which message is the root.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -21,8 +25,8 @@ pub const MAX_ERRORS: usize = 100;
 pub struct FileSet {
     pool: Arc<Pool>,
     /// The files that the input consists of, sorted by name. The others are only imported.
-    own: Vec<FileId>,
-    /// For each file of the pool, whether it is in `own`.
+    own_files: Vec<FileId>,
+    /// For each file of the pool, whether it is in `own_files`.
     is_own: Vec<bool>,
     /// The texts of sources by their names in the pool. Built-in files have none.
     pub texts: HashMap<Arc<str>, SourceText>,
@@ -32,7 +36,8 @@ pub struct FileSet {
     broken: Vec<BrokenFile>,
     /// The files that were excluded, and whether each was an own file.
     excluded: HashMap<FileId, bool>,
-    /// Whether it is a directory or a descriptor set, in which the names of files say how they are imported.
+    /// Whether it is a directory or a descriptor set, in which the names of files say how they are
+    /// imported.
     pub is_tree: bool,
     /// What the paths of own files have before their names, from the top of the repository.
     pub prefix: String,
@@ -48,108 +53,117 @@ pub struct BrokenFile {
 }
 
 impl FileSet {
-    /// `own` are the import paths of the files that the input consists of.
-    pub fn new(pool: impl Into<Arc<Pool>>, own: &[Arc<str>]) -> Self {
+    /// Returns a set without errors or positions. `own_names` are the import paths of the files
+    /// that the input consists of.
+    pub fn new(pool: impl Into<Arc<Pool>>, own_names: &[Arc<str>]) -> Self {
         let pool = pool.into();
-        let wanted: HashSet<&str> = own.iter().map(|name| &**name).collect();
+        let own_names: HashSet<&str> = own_names.iter().map(|name| &**name).collect();
+
         let is_own: Vec<bool> = pool
             .files
             .iter()
-            .map(|file| wanted.contains(&*file.name))
+            .map(|file| own_names.contains(&*file.name))
             .collect();
-        let own = pool
+        let own_files = pool
             .file_ids()
             .filter(|id| is_own[id.0 as usize])
             .sorted_by_key(|id| &pool[*id].name)
             .collect();
+
         Self {
             pool,
-            own,
+            own_files,
             is_own,
             ..Self::default()
         }
     }
 
-    /// Adds the errors of files that could not be parsed or linked. Their positions must be known by now.
-    pub fn add_errors(&mut self, parsed: Vec<BrokenFile>, linked: Vec<LinkError>, input: &Origin) {
-        let mut broken: BTreeMap<_, _> = parsed
-            .into_iter()
-            .map(|file| (file.name, file.errors))
+    /// Returns all files and their declarations.
+    pub fn pool(&self) -> &Arc<Pool> {
+        &self.pool
+    }
+
+    /// Whether a file belongs to the input, rather than being imported from elsewhere.
+    pub fn is_own(&self, file: FileId) -> bool {
+        self.is_own[file.0 as usize]
+    }
+
+    /// Returns the files that the input consists of, sorted by name.
+    pub fn own_files(&self) -> &[FileId] {
+        &self.own_files
+    }
+
+    /// Returns the own files that no other own file imports. Root messages are usually in them.
+    pub fn top_files(&self) -> Vec<FileId> {
+        let imported: HashSet<&str> = self
+            .own_files
+            .iter()
+            .flat_map(|id| &self.pool[*id].imports)
+            .map(|import| &*import.path)
             .collect();
-        for error in linked {
-            // After many broken files, one error of each is enough. But none may be left out: the others are compared.
-            let has_many = broken.len() > MAX_ERRORS;
-            let errors = broken.entry(error.file.clone()).or_default();
-            if errors.is_empty() || !has_many {
-                errors.push(self.link_error(error, input));
-            }
-        }
-        for (name, mut errors) in broken {
-            errors.sort_by_key(|error| error.location.as_ref().map(|at| (at.line, at.column)));
-            self.broken.push(BrokenFile { name, errors });
-        }
-    }
 
-    fn link_error(
-        &self,
-        LinkError {
-            file,
-            path,
-            message,
-            help,
-        }: LinkError,
-        input: &Origin,
-    ) -> InputError {
-        let location = self.locate_path(&DescriptorPath {
-            file: file.clone(),
-            path,
-            map_field: None,
-        });
-        let message = if location.is_some() {
-            message
-        } else {
-            format!("{file}: {message}")
-        };
-        InputError {
-            help,
-            location,
-            ..InputError::new(ErrorKind::InvalidSchema, input, message)
-        }
-    }
+        let mut top_files: Vec<FileId> = self
+            .own_files
+            .iter()
+            .copied()
+            .filter(|id| !imported.contains(&*self.pool[*id].name))
+            .collect();
 
-    /// Treats the files of some packages and their subpackages, or those at some paths, as if they were only imported. A pattern
-    /// with a `/` is a path, and `*` matches any text.
+        // There are none if all files import each other in a cycle.
+        if top_files.is_empty()
+            && let Some(&last) = self.own_files.last()
+        {
+            top_files.push(last);
+        }
+        top_files
+    }
+}
+
+/// Excluded files.
+impl FileSet {
+    /// Treats the files that match one of the patterns as if they were only imported.
+    ///
+    /// A pattern with a `/` is a path. Any other is a package, and includes its subpackages. In
+    /// both, `*` matches any text.
     pub fn exclude(&mut self, patterns: &[String]) {
-        let Self {
-            pool,
-            own,
-            is_own,
-            broken,
-            prefix,
-            excluded,
-            ..
-        } = self;
         for pattern in patterns {
-            let (is_path, matches) = (pattern.contains('/'), wording::exclusion_matcher(pattern));
-            let has_path = |name: &str| matches(name) || matches(&format!("{prefix}{name}"));
-            let is_it = |file: &File| {
-                if is_path {
-                    has_path(&file.name)
-                } else {
-                    matches(&file.package)
-                }
-            };
-            broken.retain(|file| !(is_path && has_path(&file.name)));
-            for (id, _) in (0..).zip(&pool.files).filter(|(_, file)| is_it(file)) {
-                excluded
-                    .entry(FileId(id))
-                    .or_insert(std::mem::take(&mut is_own[id as usize]));
+            if pattern.contains('/') {
+                self.exclude_paths(pattern);
+            } else {
+                self.exclude_packages(pattern);
             }
         }
-        own.retain(|id| is_own[id.0 as usize]);
+        self.own_files.retain(|id| self.is_own[id.0 as usize]);
     }
 
-    /// How many own files were excluded.
+    /// Excludes the files whose name or path in the repository matches, and forgets their errors.
+    fn exclude_paths(&mut self, pattern: &str) {
+        let matches = wording::exclusion_matcher(pattern);
+        let prefix = self.prefix.clone();
+        let has_path = |name: &str| matches(name) || matches(&format!("{prefix}{name}"));
+
+        self.broken.retain(|file| !has_path(&file.name));
+        self.exclude_where(|file| has_path(&file.name));
+    }
+
+    /// Excludes the files whose package matches.
+    fn exclude_packages(&mut self, pattern: &str) {
+        let matches = wording::exclusion_matcher(pattern);
+        self.exclude_where(|file| matches(&file.package));
+    }
+
+    /// Marks files as excluded and no longer own. The caller has to update `own_files`.
+    fn exclude_where(&mut self, should_exclude: impl Fn(&File) -> bool) {
+        for id in self.pool.file_ids() {
+            if should_exclude(&self.pool[id]) {
+                let was_own = std::mem::replace(&mut self.is_own[id.0 as usize], false);
+                // If an earlier pattern matched the file, that one saw whether it was own.
+                self.excluded.entry(id).or_insert(was_own);
+            }
+        }
+    }
+
+    /// Returns how many own files were excluded.
     pub fn excluded_count(&self) -> usize {
         self.excluded.values().filter(|was_own| **was_own).count()
     }
@@ -158,8 +172,68 @@ impl FileSet {
     pub fn is_excluded(&self, file: FileId) -> bool {
         self.excluded.contains_key(&file)
     }
+}
 
-    /// The files that cannot be compared.
+/// Files with errors.
+impl FileSet {
+    /// Adds the errors of the files that could not be parsed or linked. Call this once the texts or
+    /// the source info are set, because it looks up the positions of the errors.
+    pub fn add_errors(
+        &mut self,
+        unparsed: Vec<BrokenFile>,
+        link_errors: Vec<LinkError>,
+        input: &Origin,
+    ) {
+        let mut errors_by_file: BTreeMap<Arc<str>, Vec<InputError>> = unparsed
+            .into_iter()
+            .map(|file| (file.name, file.errors))
+            .collect();
+
+        for error in link_errors {
+            // After many broken files, one error of each is enough. But no file may be left out,
+            // because those without errors are compared.
+            let has_many_files = errors_by_file.len() > MAX_ERRORS;
+            let errors = errors_by_file.entry(Arc::clone(&error.file)).or_default();
+            if errors.is_empty() || !has_many_files {
+                errors.push(self.to_input_error(error, input));
+            }
+        }
+
+        for (name, mut errors) in errors_by_file {
+            errors.sort_by_key(|error| {
+                let location = error.location.as_ref()?;
+                Some((location.line, location.column))
+            });
+            self.broken.push(BrokenFile { name, errors });
+        }
+    }
+
+    /// Gives an error of the linker its position. If that is not known, the message names the file.
+    fn to_input_error(&self, error: LinkError, input: &Origin) -> InputError {
+        let LinkError {
+            file,
+            path,
+            mut message,
+            help,
+        } = error;
+
+        let location = self.locate_path(&DescriptorPath {
+            file: Arc::clone(&file),
+            path,
+            map_field: None,
+        });
+        if location.is_none() {
+            message = format!("{file}: {message}");
+        }
+
+        InputError {
+            help,
+            location,
+            ..InputError::new(ErrorKind::InvalidSchema, input, message)
+        }
+    }
+
+    /// Returns the files that cannot be compared, sorted by name.
     pub fn broken(&self) -> &[BrokenFile] {
         &self.broken
     }
@@ -171,92 +245,69 @@ impl FileSet {
             .is_ok()
     }
 
-    /// The errors of all files, or the first hundred.
+    /// Returns the errors of all files. After [`MAX_ERRORS`] of them, a last one says how many more
+    /// there are.
     pub fn errors(&self) -> Vec<InputError> {
-        let mut all = self.broken.iter().flat_map(|file| &file.errors);
-        let mut errors: Vec<InputError> = all.by_ref().take(MAX_ERRORS).cloned().collect();
-        if let Some(next) = all.next() {
+        let mut remaining = self.broken.iter().flat_map(|file| &file.errors);
+        let mut errors: Vec<InputError> = remaining.by_ref().take(MAX_ERRORS).cloned().collect();
+
+        if let Some(first_omitted) = remaining.next() {
+            let message = format!("and {} more", 1 + remaining.count());
             errors.push(InputError::new(
-                next.kind,
-                &next.input,
-                format!("and {} more", 1 + all.count()),
+                first_omitted.kind,
+                &first_omitted.input,
+                message,
             ));
         }
         errors
     }
+}
 
+/// Texts and positions.
+impl FileSet {
     /// Whether these are sources, and not a descriptor set.
     pub fn has_sources(&self) -> bool {
         self.source_info.is_none()
     }
 
-    /// The text of a file. `None` for descriptor sets.
+    /// Returns the text of a file, or `None` for built-in files and descriptor sets.
     pub fn text(&self, name: &str) -> Option<Cow<'_, [u8]>> {
         self.texts.get(name).map(SourceText::read_again)
     }
 
-    /// All files and their declarations.
-    pub fn pool(&self) -> &Arc<Pool> {
-        &self.pool
+    /// Returns the position of a declaration, if it is known.
+    pub fn locate(&self, element: ElementId) -> Option<Location> {
+        self.locate_path(&self.pool.descriptor_path(element))
     }
 
-    /// Whether a file belongs to the input, rather than being imported from elsewhere.
-    pub fn is_own(&self, file: FileId) -> bool {
-        self.is_own[file.0 as usize]
-    }
-
-    /// The files that the input consists of, sorted by name.
-    pub fn own_files(&self) -> &[FileId] {
-        &self.own
-    }
-
-    /// Own files that no other own file imports. Root messages are usually in them.
-    pub fn top_files(&self) -> Vec<FileId> {
-        let imports = self.own.iter().flat_map(|id| &self.pool[*id].imports);
-        let imported: HashSet<&str> = imports.map(|import| &*import.path).collect();
-        let top = self
-            .own
-            .iter()
-            .copied()
-            .filter(|id| !imported.contains(&*self.pool[*id].name))
-            .collect_vec();
-        // There are none if all files import each other in a cycle.
-        if top.is_empty() {
-            self.own.last().copied().into_iter().collect()
-        } else {
-            top
-        }
-    }
-
-    /// The position of a declaration, if it is known.
-    pub fn locate(&self, part: ElementId) -> Option<Location> {
-        self.locate_path(&self.pool.descriptor_path(part))
-    }
-
-    /// The position of a declaration, or of the innermost declaration around it that has one.
+    /// Returns the position of a declaration, or of the innermost one around it that has one.
     fn locate_path(&self, wanted: &DescriptorPath) -> Option<Location> {
         match &self.source_info {
-            Some(info) => info.locate(wanted),
+            Some(source_info) => source_info.locate(wanted),
             None => self.texts.get(&*wanted.file)?.locate(&wanted.path),
         }
     }
 
-    /// Where a source was read. `None` for built-in files and descriptor sets.
+    /// Returns where a source was read, or `None` for built-in files and descriptor sets.
     pub fn origin(&self, file: FileId) -> Option<&Origin> {
-        Some(&self.texts.get(&*self.pool[file].name)?.origin)
+        let text = self.texts.get(&*self.pool[file].name)?;
+        Some(&text.origin)
     }
 
-    /// The path of [`Self::origin`].
+    /// Returns the path of [`Self::origin`].
     pub fn path(&self, file: FileId) -> Option<&str> {
         self.origin(file).map(Origin::path)
     }
 
-    /// Where all sources were read, in no particular order.
+    /// Returns where all sources were read, in no particular order.
     pub fn origins(&self) -> impl Iterator<Item = &Origin> {
         self.texts.values().map(|text| &text.origin)
     }
+}
 
-    /// The top-level messages that may be the root: those of files that no other file imports.
+/// Root messages.
+impl FileSet {
+    /// Returns the messages that may be the root: the top-level ones of [`Self::top_files`].
     pub fn roots(&self) -> Vec<MessageId> {
         self.top_files()
             .iter()
@@ -264,71 +315,95 @@ impl FileSet {
             .collect()
     }
 
-    /// Finds a root message by its full name, or by an alias that the broker accepts, such as `Order` or `.Order` for
-    /// `shop.Order`. Without a name, it is the only top-level message.
+    /// Finds a root message by its full name, or by an alias that the broker accepts, such as
+    /// `Order` or `.Order` for `shop.Order`. Without a name, it is the only top-level message.
     ///
     /// # Errors
     ///
-    /// If the message does not exist, or if no name is given and there are several messages.
+    /// If the message does not exist or two own files declare it, or if no name is given and there
+    /// is not exactly one message.
     pub fn root(&self, name: Option<&str>, input: &Origin) -> Result<MessageId> {
-        let pool = &*self.pool;
         let Some(name) = name else {
             return self.only_root(input);
         };
-        let named = pool
+        if let Some(message) = self.message_named(name, input)? {
+            return Ok(message);
+        }
+
+        for file in self.top_files() {
+            if let Some(message) = self.pool.find_root_in(file, name) {
+                return Ok(message);
+            }
+        }
+        Err(self.unknown_root_error(name, input))
+    }
+
+    /// Finds the message with a full name, but not the entry of a map. One in an own file is
+    /// preferred to an imported one. Fails if two own files declare it.
+    fn message_named(&self, name: &str, input: &Origin) -> Result<Option<MessageId>> {
+        let pool = &*self.pool;
+        let candidates: Vec<MessageId> = pool
             .message_ids()
             .filter(|id| *pool[*id].name == *name && !pool[*id].map_entry)
-            .collect_vec();
-        let own = named
+            .collect();
+
+        let mut in_own_files = candidates
             .iter()
             .copied()
             .filter(|id| self.is_own(pool[*id].file));
-        let file = |id| wording::cut(&pool[pool.file(ElementId::Message(id))].name);
-        if let Some([one, other]) = own.clone().map(file).next_array() {
-            let message = format!(
-                "two files declare `{}`: `{one}` and `{other}`",
-                wording::cut(name)
-            );
-            return Err(
-                InputError::new(ErrorKind::NoRoot, input, message).help("pass only one of them")
-            );
-        }
-        let aliased = || {
-            self.top_files()
-                .iter()
-                .find_map(|file| pool.find_root_in(*file, name))
+        let Some(first) = in_own_files.next() else {
+            return Ok(candidates.first().copied());
         };
-        let found = own.chain(named.first().copied()).next().or_else(aliased);
-        found.ok_or_else(|| self.unknown_root(name, input))
+        let Some(second) = in_own_files.next() else {
+            return Ok(Some(first));
+        };
+
+        let message = format!(
+            "two files declare `{}`: `{}` and `{}`",
+            wording::cut(name),
+            wording::cut(self.file_name_of(first)),
+            wording::cut(self.file_name_of(second)),
+        );
+        Err(InputError::new(ErrorKind::NoRoot, input, message).help("pass only one of them"))
     }
 
+    /// Returns the name of the file that declares a message.
+    fn file_name_of(&self, message: MessageId) -> &str {
+        let file = self.pool.file(ElementId::Message(message));
+        &self.pool[file].name
+    }
+
+    /// Returns the only message that may be the root. Fails if there are several, or none.
     fn only_root(&self, input: &Origin) -> Result<MessageId> {
-        let error = |message: &str| InputError::new(ErrorKind::NoRoot, input, message);
-        match &self.roots()[..] {
+        match self.roots().as_slice() {
             [only] => Ok(*only),
-            [] => Err(error("declares no message")),
-            roots => {
-                let list = wording::list(roots.iter().map(|id| &*self.pool[*id].name));
+            [] => Err(InputError::new(
+                ErrorKind::NoRoot,
+                input,
+                "declares no message",
+            )),
+            several => {
+                let names = wording::list(several.iter().map(|id| &*self.pool[*id].name));
+                let message = format!("declares several messages: {names}");
                 let help = "choose the root message of the topic: `--root NAME`";
-                Err(error(&format!("declares several messages: {list}")).help(help))
+                Err(InputError::new(ErrorKind::NoRoot, input, message).help(help))
             }
         }
     }
 
-    fn unknown_root(&self, name: &str, input: &Origin) -> InputError {
+    /// Returns the error for a root message that does not exist. It suggests a similar name, if
+    /// there is one.
+    fn unknown_root_error(&self, name: &str, input: &Origin) -> InputError {
+        let likely_roots_first = self.roots().into_iter().chain(self.pool.message_ids());
+        let known_names = likely_roots_first
+            .map(|id| &self.pool[id])
+            .filter(|message| !message.map_entry)
+            .map(|message| &*message.name);
+        let nearest = wording::nearest(name, known_names);
+
         let message = format!("no file declares a message `{}`", wording::cut(name));
-        let messages = self
-            .roots()
-            .into_iter()
-            .chain(self.pool.message_ids())
-            .map(|id| &self.pool[id]);
-        let nearest = wording::nearest(
-            name,
-            messages.filter(|it| !it.map_entry).map(|it| &*it.name),
-        );
-        let help = nearest.map(|name| format!("did you mean `{name}`?"));
         InputError {
-            help,
+            help: nearest.map(|nearest| format!("did you mean `{nearest}`?")),
             ..InputError::new(ErrorKind::UnknownRoot, input, message)
         }
     }

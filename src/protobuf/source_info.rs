@@ -1,40 +1,73 @@
 //! The positions of declarations in descriptor sets.
+//!
+//! Compilers can add a `SourceCodeInfo` to each file. It can have millions of locations, but only a
+//! few are printed. So the set stays encoded, and each step of finding a location is done when it
+//! is first needed: finding the files, sorting the locations of a file by their top-level
+//! declaration, and decoding those of one declaration.
 
 use std::ops::Range;
 use std::sync::{Mutex, OnceLock};
 
 use foldhash::HashMap;
 
+use super::descriptor::numbers::{file, location, set, source_code_info};
 use super::descriptor::wire::{WireReader, bytes_fields};
 use super::schema::{DescriptorPath, hash_path, to_u32};
 use crate::model::{Location, Origin};
 
+/// Stands for a number that is malformed or missing. No valid path or span contains it.
+const INVALID: i32 = -1;
+
 /// The source info of a descriptor set. Nothing is read before the first position is needed.
 #[derive(Debug)]
 pub struct SourceInfo {
+    /// The encoded `FileDescriptorSet`.
     set: Vec<u8>,
     /// The files by import path. If a path occurs twice, the last file counts.
-    files: OnceLock<HashMap<Box<str>, FileInfo>>,
+    files: OnceLock<HashMap<Box<str>, FileSourceInfo>>,
+}
+
+/// The source info of one file.
+#[derive(Debug, Default)]
+struct FileSourceInfo {
+    /// Where the encoded file is in the set.
+    range: Range<u32>,
+    /// All its locations, sorted by their top-level declaration.
+    locations: OnceLock<Vec<EncodedLocation>>,
+    /// For each top-level declaration that was decoded, the spans in it by the hashes of their
+    /// paths.
+    decoded: Mutex<HashMap<TopLevelPath, HashMap<u64, LocationSpan>>>,
+}
+
+/// A `SourceCodeInfo.Location` that is not decoded yet.
+#[derive(Debug)]
+struct EncodedLocation {
+    /// The top-level declaration that it is in.
+    top_level: TopLevelPath,
+    /// Where it is in the set.
+    range: Range<u32>,
 }
 
 /// The first two numbers of a path, which identify a top-level declaration.
-type Top = [i32; 2];
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+struct TopLevelPath {
+    /// The field of `FileDescriptorProto`, such as the list of messages.
+    field: i32,
+    /// The index in that list.
+    index: i32,
+}
 
-/// The start and end of declarations, by the hashes of their paths.
-type Positions = HashMap<u64, [u32; 4]>;
-
-/// The source info of a file. It can have millions of locations, so only those of the wanted top-level declarations are decoded.
-#[derive(Debug, Default)]
-struct FileInfo {
-    /// The bytes of the file in the set.
-    range: Range<u32>,
-    /// Where each location is in the set, sorted by its top-level declaration.
-    locations: OnceLock<Vec<(Top, Range<u32>)>>,
-    decoded: Mutex<HashMap<Top, Positions>>,
+/// The start and the end of a declaration. Lines and columns count from 0.
+#[derive(Clone, Copy, Debug)]
+struct LocationSpan {
+    line: u32,
+    column: u32,
+    end_line: u32,
+    end_column: u32,
 }
 
 impl SourceInfo {
-    /// The source info of an encoded `FileDescriptorSet`.
+    /// Returns the source info of an encoded `FileDescriptorSet`.
     pub fn new(set: Vec<u8>) -> Self {
         Self {
             set,
@@ -42,114 +75,174 @@ impl SourceInfo {
         }
     }
 
-    /// The position of a declaration, or of the innermost declaration around it that has one.
+    /// Returns the position of a declaration, or of the innermost declaration around it that has
+    /// one. Returns `None` if the set has no positions for any of them.
     pub fn locate(&self, wanted: &DescriptorPath) -> Option<Location> {
-        let file = self.files.get_or_init(|| self.files()).get(&*wanted.file)?;
-        let locations = file
-            .locations
-            .get_or_init(|| self.locations(self.bytes(&file.range)));
-        let exact = |path: &[i32]| {
-            let (top, mut decoded) = (top(path.iter().copied()), file.decoded.lock().ok()?);
-            let positions = decoded
-                .entry(top)
-                .or_insert_with(|| self.positions(locations, top));
-            positions.get(&hash_path(path.iter().copied())).copied()
+        let files = self.files.get_or_init(|| self.find_files());
+        let file = files.get(&*wanted.file)?;
+
+        let span = match &wanted.map_field {
+            // If nothing in the entry of a map has a position, the map field stands in for it.
+            Some(map_field) => self
+                .nearest_span(file, &wanted.path, map_field.entry_depth)
+                .or_else(|| self.nearest_span(file, &map_field.path, 1))?,
+            None => self.nearest_span(file, &wanted.path, 1)?,
         };
-        let nearest = |path: &[i32], shortest| {
-            (shortest..=path.len())
-                .rev()
-                .find_map(|n| exact(&path[..n]))
-        };
-        let found = match &wanted.map_field {
-            Some(field) => {
-                nearest(&wanted.path, field.entry_depth).or_else(|| nearest(&field.path, 1))
-            }
-            None => nearest(&wanted.path, 1),
-        };
-        let [line, column, end_line, end_column] = found?.map(|n| n.saturating_add(1));
-        let file = Origin::Path(wanted.file.to_string());
+
+        // Reports count lines and columns from 1.
         Some(Location {
-            file,
-            line,
-            column,
-            end_line,
-            end_column,
+            file: Origin::Path(wanted.file.to_string()),
+            line: span.line.saturating_add(1),
+            column: span.column.saturating_add(1),
+            end_line: span.end_line.saturating_add(1),
+            end_column: span.end_column.saturating_add(1),
             text: None,
         })
     }
 
-    fn files(&self) -> HashMap<Box<str>, FileInfo> {
-        let files = bytes_fields(&self.set, 1).map(|file| {
-            let name = bytes_fields(file, 1)
-                .last()
-                .map(String::from_utf8_lossy)
-                .unwrap_or_default();
-            (
-                name.into(),
-                FileInfo {
-                    range: self.range(file),
-                    ..FileInfo::default()
-                },
-            )
-        });
-        files.collect()
-    }
-
-    /// The locations in an encoded file.
-    fn locations(&self, file: &[u8]) -> Vec<(Top, Range<u32>)> {
-        let all = bytes_fields(file, 9).flat_map(|info| bytes_fields(info, 1));
-        let mut all: Vec<_> = all
-            .map(|location| (top(numbers(location, 1)), self.range(location)))
-            .collect();
-        all.sort_by_key(|(top, _)| *top);
-        all
-    }
-
-    /// Decodes the locations in a top-level declaration. If a path occurs twice, the first valid location counts.
-    fn positions(&self, locations: &[(Top, Range<u32>)], top: Top) -> Positions {
-        let [start, end] =
-            [Top::lt, Top::le].map(|is| locations.partition_point(|(it, _)| is(it, &top)));
-        let inside = locations[start..end]
-            .iter()
+    /// Returns the span of the longest prefix of `path` that has one. Prefixes of fewer than
+    /// `min_length` numbers are not tried.
+    fn nearest_span(
+        &self,
+        file: &FileSourceInfo,
+        path: &[i32],
+        min_length: usize,
+    ) -> Option<LocationSpan> {
+        (min_length..=path.len())
             .rev()
-            .map(|(_, range)| self.bytes(range));
-        inside
-            .filter_map(|location| Some((hash_path(numbers(location, 1)), position(location)?)))
-            .collect()
+            .find_map(|length| self.exact_span(file, &path[..length]))
     }
 
-    /// Where a part of the set is.
-    fn range(&self, part: &[u8]) -> Range<u32> {
+    /// Returns the span of exactly this path. Decodes its top-level declaration if that was not
+    /// done before.
+    fn exact_span(&self, file: &FileSourceInfo, path: &[i32]) -> Option<LocationSpan> {
+        let locations = file.locations.get_or_init(|| self.find_locations(file));
+        let top_level = TopLevelPath::new(path.iter().copied());
+
+        let mut decoded = file.decoded.lock().ok()?;
+        let spans = decoded
+            .entry(top_level)
+            .or_insert_with(|| self.decode_spans(locations, top_level));
+        spans.get(&hash_path(path.iter().copied())).copied()
+    }
+
+    /// Finds the name and the bytes of each file in the set.
+    fn find_files(&self) -> HashMap<Box<str>, FileSourceInfo> {
+        let mut files = HashMap::default();
+        for encoded_file in bytes_fields(&self.set, set::FILE) {
+            let name = bytes_fields(encoded_file, file::NAME)
+                .last()
+                .unwrap_or_default();
+            let info = FileSourceInfo {
+                range: self.range_of(encoded_file),
+                ..FileSourceInfo::default()
+            };
+            files.insert(String::from_utf8_lossy(name).into(), info);
+        }
+        files
+    }
+
+    /// Finds all locations of a file, and sorts them by their top-level declaration. Within one,
+    /// they keep their order.
+    fn find_locations(&self, file: &FileSourceInfo) -> Vec<EncodedLocation> {
+        let encoded_file = self.bytes_in(&file.range);
+
+        let mut locations = Vec::new();
+        for info in bytes_fields(encoded_file, file::SOURCE_CODE_INFO) {
+            for encoded in bytes_fields(info, source_code_info::LOCATION) {
+                locations.push(EncodedLocation {
+                    top_level: TopLevelPath::new(repeated_int32(encoded, location::PATH)),
+                    range: self.range_of(encoded),
+                });
+            }
+        }
+
+        locations.sort_by_key(|location| location.top_level);
+        locations
+    }
+
+    /// Decodes those of the sorted `locations` that are in one top-level declaration. Returns their
+    /// spans by the hashes of their paths. If a path occurs twice, the first valid span counts.
+    fn decode_spans(
+        &self,
+        locations: &[EncodedLocation],
+        top_level: TopLevelPath,
+    ) -> HashMap<u64, LocationSpan> {
+        let start = locations.partition_point(|location| location.top_level < top_level);
+        let end = locations.partition_point(|location| location.top_level <= top_level);
+
+        let mut spans = HashMap::default();
+        for location in &locations[start..end] {
+            let encoded = self.bytes_in(&location.range);
+            if let Some(span) = LocationSpan::decode(encoded) {
+                let path_hash = hash_path(repeated_int32(encoded, location::PATH));
+                spans.entry(path_hash).or_insert(span);
+            }
+        }
+        spans
+    }
+
+    /// Returns where `part`, which must be a slice of the set, is in the set.
+    fn range_of(&self, part: &[u8]) -> Range<u32> {
         let start = part.as_ptr().addr() - self.set.as_ptr().addr();
         to_u32(start)..to_u32(start + part.len())
     }
 
-    fn bytes(&self, range: &Range<u32>) -> &[u8] {
+    /// Returns the part of the set that [`Self::range_of`] returned `range` for.
+    fn bytes_in(&self, range: &Range<u32>) -> &[u8] {
         &self.set[range.start as usize..range.end as usize]
     }
 }
 
-fn top(mut path: impl Iterator<Item = i32>) -> Top {
-    [path.next(), path.next()].map(|number| number.unwrap_or(-1))
+impl TopLevelPath {
+    /// Takes the start of a path, which may have fewer than two numbers.
+    fn new(mut path: impl Iterator<Item = i32>) -> Self {
+        let field = path.next().unwrap_or(INVALID);
+        let index = path.next().unwrap_or(INVALID);
+        Self { field, index }
+    }
 }
 
-/// The start and end of a `SourceCodeInfo.Location`. `None` if they are invalid.
-fn position(location: &[u8]) -> Option<[u32; 4]> {
-    let span: Result<Vec<u32>, _> = numbers(location, 2).take(5).map(u32::try_from).collect();
-    let (line, column, end_line, end_column) = match span.ok()?[..] {
-        [line, column, end_column] => (line, column, line, end_column),
-        [line, column, end_line, end_column] => (line, column, end_line, end_column),
-        _ => return None,
-    };
-    ((line, column) <= (end_line, end_column)).then_some([line, column, end_line, end_column])
+impl LocationSpan {
+    /// Decodes the span of a `SourceCodeInfo.Location`. Returns `None` if it is invalid.
+    fn decode(encoded_location: &[u8]) -> Option<Self> {
+        // A span has at most four numbers, so five are enough to tell that it has too many.
+        let mut numbers = Vec::new();
+        for number in repeated_int32(encoded_location, location::SPAN).take(5) {
+            numbers.push(u32::try_from(number).ok()?);
+        }
+
+        let span = match numbers[..] {
+            // A span within one line leaves out the second line number.
+            [line, column, end_column] => Self {
+                line,
+                column,
+                end_line: line,
+                end_column,
+            },
+            [line, column, end_line, end_column] => Self {
+                line,
+                column,
+                end_line,
+                end_column,
+            },
+            _ => return None,
+        };
+
+        let ends_before_start = (span.end_line, span.end_column) < (span.line, span.column);
+        if ends_before_start {
+            return None;
+        }
+        Some(span)
+    }
 }
 
-/// The values of a repeated `int32` field. Malformed ones become −1, which no path or position contains.
-fn numbers(message: &[u8], wanted: u32) -> impl Iterator<Item = i32> {
-    let records = WireReader::new(message)
-        .well_formed()
-        .filter(move |(number, _)| *number == wanted);
-    records
-        .flat_map(|(_, value)| value.numbers())
-        .map(|number| number.unwrap_or(-1))
+/// Returns the values of the repeated `int32` field with the number `wanted` in an encoded message.
+/// Malformed ones become [`INVALID`].
+fn repeated_int32(message: &[u8], wanted: u32) -> impl Iterator<Item = i32> {
+    WireReader::new(message)
+        .well_formed_fields()
+        .filter(move |(number, _)| *number == wanted)
+        .flat_map(|(_, record)| record.int32_values())
+        .map(|value| value.unwrap_or(INVALID))
 }

@@ -1,7 +1,7 @@
 //! The text of a `.proto` file, for the few positions that are printed.
 //!
-//! Keeping all texts and positions would need more memory than the declarations. So a text is read and parsed again when a position
-//! in it is needed.
+//! Keeping all texts and positions would need more memory than the declarations. So a text is read
+//! and parsed again when a position in it is needed.
 
 use std::borrow::Cow;
 use std::fmt;
@@ -12,33 +12,42 @@ use crate::model::{Lines, Location, Origin, Result};
 
 /// The text of a source.
 pub struct SourceText {
+    /// Where it was read.
     pub origin: Origin,
     /// Whether it is only a part of its file, as in the response of a registry.
     is_embedded: bool,
-    bytes: Bytes,
+    storage: TextStorage,
     /// Boxed, because most texts are never parsed again.
-    parsed: OnceLock<Box<Parsed>>,
+    index: OnceLock<Box<PositionIndex>>,
 }
 
-type Parsed = (Arc<[u8]>, Outline, Lines);
-
-enum Bytes {
+/// How to get the bytes of a text.
+enum TextStorage {
+    /// They stay in memory.
     Kept(Box<[u8]>),
+    /// They are read each time they are needed.
     OnDemand(Box<dyn Fn() -> Result<Vec<u8>> + Send + Sync>),
 }
 
+/// A text that was parsed again, with what it takes to find positions in it.
+struct PositionIndex {
+    text: Arc<[u8]>,
+    outline: Outline,
+    lines: Lines,
+}
+
 impl SourceText {
-    /// A text that stays in memory.
+    /// Returns a text that stays in memory.
     pub fn new(origin: Origin, bytes: Vec<u8>) -> Self {
         Self {
             origin,
             is_embedded: false,
-            bytes: Bytes::Kept(bytes.into()),
-            parsed: OnceLock::new(),
+            storage: TextStorage::Kept(bytes.into()),
+            index: OnceLock::new(),
         }
     }
 
-    /// A text that is only a part of its file, and so cannot be fixed.
+    /// Returns a text that is only a part of its file, and so cannot be fixed.
     pub fn embedded(origin: Origin, bytes: Vec<u8>) -> Self {
         Self {
             is_embedded: true,
@@ -46,21 +55,28 @@ impl SourceText {
         }
     }
 
-    /// A text that is read each time it is needed.
+    /// Returns a text that calls `read` each time its bytes are needed.
     pub fn on_demand(
         origin: Origin,
         read: impl Fn() -> Result<Vec<u8>> + Send + Sync + 'static,
     ) -> Self {
         Self {
-            bytes: Bytes::OnDemand(Box::new(read)),
-            ..Self::new(origin, Vec::new())
+            origin,
+            is_embedded: false,
+            storage: TextStorage::OnDemand(Box::new(read)),
+            index: OnceLock::new(),
         }
     }
 
+    /// Returns the bytes of the text.
+    ///
+    /// # Errors
+    ///
+    /// If it is read on demand, and that fails.
     pub fn read(&self) -> Result<Cow<'_, [u8]>> {
-        match &self.bytes {
-            Bytes::Kept(bytes) => Ok(Cow::Borrowed(bytes)),
-            Bytes::OnDemand(read) => read().map(Cow::Owned),
+        match &self.storage {
+            TextStorage::Kept(bytes) => Ok(Cow::Borrowed(bytes)),
+            TextStorage::OnDemand(read) => read().map(Cow::Owned),
         }
     }
 
@@ -69,43 +85,53 @@ impl SourceText {
         self.read().unwrap_or_default()
     }
 
-    /// The position of a range of bytes.
+    /// Returns the lines and columns of a range of bytes.
     pub fn location(&self, span: Span) -> Location {
-        let (text, _, lines) = self.parsed();
-        lines.locate(&self.origin, text, span.range())
+        let index = self.index();
+        index.lines.locate(&self.origin, &index.text, span.range())
     }
 
-    /// The position of a descriptor path, or of the innermost element around it that has one.
+    /// Returns the position of the element with a descriptor path, or of the innermost element
+    /// around it that has one.
     pub(super) fn locate(&self, path: &[i32]) -> Option<Location> {
-        let (text, outline, _) = self.parsed();
-        outline.nearest(text, path).map(|span| self.location(span))
+        let index = self.index();
+        let span = index.outline.nearest(&index.text, path)?;
+        Some(self.location(span))
     }
 
-    /// The place for new statements in the declaration whose name has a path.
+    /// Returns the place for new statements in the declaration whose name has the descriptor path
+    /// `path`. Returns `None` if there is none, or if the text is embedded.
     pub(super) fn insertion(&self, path: &[i32]) -> Option<Insertion> {
-        let (text, outline, _) = self.parsed();
-        Insertion::new(
-            text,
-            outline.nearest(text, path).filter(|_| !self.is_embedded)?,
-        )
+        let index = self.index();
+        let name = index.outline.nearest(&index.text, path)?;
+        if self.is_embedded {
+            return None;
+        }
+        Insertion::new(&index.text, name)
     }
 
-    /// The text that positions refer to.
+    /// Returns the text that positions refer to. The file may have changed since it was read.
     pub(super) fn parsed_text(&self) -> Arc<[u8]> {
-        Arc::clone(&self.parsed().0)
+        Arc::clone(&self.index().text)
     }
 
-    fn parsed(&self) -> &Parsed {
-        self.parsed.get_or_init(|| {
+    /// Returns the index of the text. The first call reads and parses it.
+    fn index(&self) -> &PositionIndex {
+        self.index.get_or_init(|| {
             let text = self.read_again();
-            let (outline, lines) = (Outline::new(&text), Lines::new(&text));
-            Box::new((text.into(), outline, lines))
+            let outline = Outline::new(&text);
+            let lines = Lines::new(&text);
+            Box::new(PositionIndex {
+                text: text.into(),
+                outline,
+                lines,
+            })
         })
     }
 }
 
 impl fmt::Debug for SourceText {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.origin.fmt(f)
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.origin.fmt(formatter)
     }
 }

@@ -6,7 +6,7 @@ use super::schemas::link_root;
 use crate::model::Impact;
 use crate::protobuf::compare::{Scope, can_read_files};
 use crate::protobuf::schema::{MessageId, Pool};
-use crate::protobuf::{ProtobufEvidence, Start, syntax};
+use crate::protobuf::{PooledMessage, ProtobufEvidence, Start, syntax};
 
 const TYPES: [&str; 19] = [
     "int32", "int64", "uint32", "uint64", "sint32", "sint64", "bool", "fixed32", "fixed64",
@@ -83,10 +83,15 @@ fn no_message_shows_more_than_the_impact() {
             );
             let impacts = found.iter().filter_map(|it| it.impact);
             let impact = impacts.max().unwrap_or(Impact::None);
-            let pools = [writer, reader].map(Arc::clone);
             let evidence = ProtobufEvidence {
-                pools,
-                messages: pair,
+                writer: PooledMessage {
+                    pool: Arc::clone(writer),
+                    id: pair[0],
+                },
+                reader: PooledMessage {
+                    pool: Arc::clone(reader),
+                    id: pair[1],
+                },
                 fields: [1; 2],
                 values: Vec::new(),
                 by_name: false,

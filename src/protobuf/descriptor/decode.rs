@@ -72,12 +72,18 @@ struct DescriptorDecoder<'a, 'budget> {
 
 impl<'a, 'budget> DescriptorDecoder<'a, 'budget> {
     fn new(bytes: &'a [u8], budget: &'budget mut usize) -> Self {
-        Self { wire: WireReader::new(bytes), budget }
+        Self {
+            wire: WireReader::new(bytes),
+            budget,
+        }
     }
 
     /// Returns a decoder for a message that is the value of a field of this one.
     fn nested(&mut self, bytes: &'a [u8]) -> Result<DescriptorDecoder<'a, '_>, WireError> {
-        Ok(DescriptorDecoder { wire: self.wire.nested(bytes)?, budget: self.budget })
+        Ok(DescriptorDecoder {
+            wire: self.wire.nested(bytes)?,
+            budget: self.budget,
+        })
     }
 
     /// Takes `count` elements from the budget. Fails if fewer are left.

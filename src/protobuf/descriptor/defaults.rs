@@ -200,7 +200,10 @@ fn parse_float(text: &str) -> Option<RoundedFloat> {
     let unsigned = text.strip_prefix(['-', '+']).unwrap_or(text);
     let magnitude = parse_unsigned_float(unsigned)?;
     if text.starts_with('-') {
-        return Some(RoundedFloat { double: -magnitude.double, float: -magnitude.float });
+        return Some(RoundedFloat {
+            double: -magnitude.double,
+            float: -magnitude.float,
+        });
     }
     Some(magnitude)
 }
@@ -209,17 +212,26 @@ fn parse_float(text: &str) -> Option<RoundedFloat> {
 /// number.
 fn parse_unsigned_float(text: &str) -> Option<RoundedFloat> {
     if text == "NaN" {
-        return Some(RoundedFloat { double: f64::NAN, float: f32::NAN });
+        return Some(RoundedFloat {
+            double: f64::NAN,
+            float: f32::NAN,
+        });
     }
     if text == "Infinity" {
-        return Some(RoundedFloat { double: f64::INFINITY, float: f32::INFINITY });
+        return Some(RoundedFloat {
+            double: f64::INFINITY,
+            float: f32::INFINITY,
+        });
     }
 
     // A number may end with its type, as in `1.0d`.
     let number = text.strip_suffix(['f', 'F', 'd', 'D']).unwrap_or(text);
     if let Some(digits) = number.strip_prefix("0x").or(number.strip_prefix("0X")) {
         let double = parse_hexadecimal_float(digits)?;
-        #[expect(clippy::cast_possible_truncation, reason = "a `float` is rounded to 32 bits")]
+        #[expect(
+            clippy::cast_possible_truncation,
+            reason = "a `float` is rounded to 32 bits"
+        )]
         let float = double as f32;
         return Some(RoundedFloat { double, float });
     }
@@ -228,7 +240,10 @@ fn parse_unsigned_float(text: &str) -> Option<RoundedFloat> {
     if !number.starts_with(|c: char| c.is_ascii_digit() || c == '.') {
         return None;
     }
-    Some(RoundedFloat { double: number.parse().ok()?, float: number.parse().ok()? })
+    Some(RoundedFloat {
+        double: number.parse().ok()?,
+        float: number.parse().ok()?,
+    })
 }
 
 /// Parses a hexadecimal float after its `0x`: `1.8p1` is 1.5 × 2¹.

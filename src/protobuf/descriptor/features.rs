@@ -235,7 +235,10 @@ const TRUE: usize = 1;
 
 /// The features that apply to an element.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(clippy::struct_excessive_bools, reason = "they are independent features")]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "they are independent features"
+)]
 pub struct Features {
     /// `field_presence` is `LEGACY_REQUIRED`.
     pub required: bool,
@@ -419,7 +422,11 @@ fn read_settings(encoded: &[u8], family: FeatureFamily) -> Vec<FeatureSetting> {
 
         let feature = family.feature(number);
         let value = feature.and_then(|feature| feature.known_value(value));
-        settings.push(FeatureSetting { family, number, value });
+        settings.push(FeatureSetting {
+            family,
+            number,
+            value,
+        });
     }
     settings
 }

@@ -47,7 +47,10 @@ pub struct FileDescriptor<'a> {
 
 /// `google.protobuf.DescriptorProto`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[expect(clippy::struct_excessive_bools, reason = "they are independent flags of the descriptor")]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "they are independent flags of the descriptor"
+)]
 pub struct MessageDescriptor<'a> {
     /// The simple name.
     pub name: Cow<'a, str>,
@@ -350,7 +353,9 @@ impl FileDescriptor<'_> {
         let other_declarations = self.services.len() + self.extensions.len();
         let others_cost = cost_in_scope(other_declarations, package_length);
 
-        package_cost.saturating_add(types_cost).saturating_add(others_cost)
+        package_cost
+            .saturating_add(types_cost)
+            .saturating_add(others_cost)
     }
 }
 
@@ -373,7 +378,11 @@ fn cost_of_types(
         let name_length = scope_length + ".".len() + message.name.len();
         let declarations = 1 + message.fields.len() + message.extensions.len();
         cost = cost.saturating_add(cost_in_scope(declarations, name_length));
-        cost = cost.saturating_add(cost_of_types(&message.messages, &message.enums, name_length));
+        cost = cost.saturating_add(cost_of_types(
+            &message.messages,
+            &message.enums,
+            name_length,
+        ));
     }
     cost
 }

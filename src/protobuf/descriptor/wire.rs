@@ -65,7 +65,11 @@ struct WireTag {
 impl<'a> WireReader<'a> {
     /// Starts to read a top-level message.
     pub fn new(bytes: &'a [u8]) -> Self {
-        Self { bytes, offset: 0, depth: 0 }
+        Self {
+            bytes,
+            offset: 0,
+            depth: 0,
+        }
     }
 
     /// Starts to read a message that is the value of a field of this one. Fails if that is nested
@@ -74,7 +78,11 @@ impl<'a> WireReader<'a> {
         if self.depth >= MAX_DEPTH {
             return Err(self.error("messages nested more than 100 deep"));
         }
-        Ok(Self { bytes, offset: 0, depth: self.depth + 1 })
+        Ok(Self {
+            bytes,
+            offset: 0,
+            depth: self.depth + 1,
+        })
     }
 
     /// Reads the number and the value of the next field. Returns `None` at the end of the message.
@@ -118,7 +126,10 @@ impl<'a> WireReader<'a> {
 
     /// Returns an error at the current position.
     pub fn error(&self, problem: &'static str) -> WireError {
-        WireError { problem, offset: self.offset }
+        WireError {
+            problem,
+            offset: self.offset,
+        }
     }
 
     #[inline]
@@ -129,7 +140,10 @@ impl<'a> WireReader<'a> {
         )]
         let bits = self.read_varint()? as u32;
 
-        let tag = WireTag { number: bits >> 3, wire_type: bits & 0b111 };
+        let tag = WireTag {
+            number: bits >> 3,
+            wire_type: bits & 0b111,
+        };
         if tag.number == 0 {
             return Err(self.error("a field has the number 0"));
         }

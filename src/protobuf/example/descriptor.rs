@@ -1,4 +1,7 @@
 //! Small descriptors for prost-reflect, which contain only the declarations that an example needs.
+//!
+//! Their names are made up from ids and numbers: `M7`, `E3`, `f1`. All are declared at the top
+//! level of one file.
 
 use std::collections::{BTreeSet, HashSet};
 
@@ -20,124 +23,146 @@ pub(super) const MAX_DEPTH: usize = 2;
 /// How many fields of a nested message are described.
 const MAX_FIELDS: usize = 16;
 
-/// Describes some fields of a message, and the types of their values.
+/// Describes some fields of the message `id`, and the types of their values. Returns `None` if
+/// prost-reflect does not accept the result.
 pub(super) fn describe(pool: &Pool, id: MessageId, fields: &[&Field]) -> Option<MessageDescriptor> {
     let file = FileDescriptorProto {
         name: Some("example.proto".to_owned()),
-        ..Default::default()
+        ..FileDescriptorProto::default()
     };
-    let mut builder = Builder {
+    let mut builder = ExampleFileBuilder {
         pool,
         file,
         described: HashSet::new(),
     };
-    builder.message(id, fields, 0);
+    builder.add_message(id, fields, 0);
+
     let mut descriptors = DescriptorPool::new();
     descriptors.add_file_descriptor_proto(builder.file).ok()?;
     descriptors.get_message_by_name(ROOT)
 }
 
-/// The fields of a nested message that are described.
+/// Returns the fields of a nested message that are described.
 pub(super) fn nested_fields(pool: &Pool, id: MessageId) -> Vec<&Field> {
     pool[id].fields.iter().take(MAX_FIELDS).collect()
 }
 
-struct Builder<'a> {
+/// Collects the messages and enums of an example in a file.
+struct ExampleFileBuilder<'a> {
     pool: &'a Pool,
     file: FileDescriptorProto,
-    /// The names of messages and enums that are already in the file.
+    /// The names of the messages and enums that are in the file, or are being added to it.
     described: HashSet<String>,
 }
 
-impl Builder<'_> {
-    /// Returns its name.
-    fn message(&mut self, id: MessageId, fields: &[&Field], depth: usize) -> String {
-        // A nested message of the same type has all fields.
+impl ExampleFileBuilder<'_> {
+    /// Adds a message with `fields` and their types, unless it is already in the file. It is nested
+    /// `depth` levels below the root. Returns its name.
+    fn add_message(&mut self, id: MessageId, fields: &[&Field], depth: usize) -> String {
+        // The root has only some fields, so a nested message of the same type needs another name.
         let name = if depth == 0 {
             ROOT.to_owned()
         } else {
             format!("M{}", id.0)
         };
-        if !self.described.insert(name.clone()) {
+        let is_new = self.described.insert(name.clone());
+        if !is_new {
             return name;
         }
-        let oneofs: BTreeSet<u32> = fields.iter().filter_map(|field| field.oneof).collect();
+
         let mut message = DescriptorProto {
             name: Some(name.clone()),
             ..DescriptorProto::default()
         };
-        for field in fields
-            .iter()
-            .filter(|field| depth < MAX_DEPTH || !field.kind.is_message())
-        {
-            let oneof_index = (0..)
-                .zip(&oneofs)
-                .find(|(_, it)| Some(**it) == field.oneof)
-                .map(|(at, _)| at);
-            message.field.push(FieldDescriptorProto {
-                oneof_index,
-                ..self.field(field, depth)
-            });
-        }
-        for at in oneofs {
+
+        // Only the oneofs of these fields are declared, so they get new indices.
+        let oneofs: BTreeSet<u32> = fields.iter().filter_map(|field| field.oneof).collect();
+        for oneof in &oneofs {
             message.oneof_decl.push(OneofDescriptorProto {
-                name: Some(format!("o{at}")),
+                name: Some(format!("o{oneof}")),
                 options: None,
             });
         }
+
+        for field in fields {
+            if field.kind.is_message() && depth >= MAX_DEPTH {
+                continue;
+            }
+            let mut described = self.describe_field(field, depth);
+            described.oneof_index = field.oneof.and_then(|oneof| index_in(&oneofs, oneof));
+            message.field.push(described);
+        }
+
         self.file.message_type.push(message);
         name
     }
 
-    fn field(&mut self, field: &Field, depth: usize) -> FieldDescriptorProto {
+    /// Describes a field of a message at `depth`, and adds its type to the file.
+    fn describe_field(&mut self, field: &Field, depth: usize) -> FieldDescriptorProto {
         let type_name = match field.target {
             Target::Scalar => None,
-            Target::Message(id) => Some(self.message(id, &nested_fields(self.pool, id), depth + 1)),
-            Target::Enum(id) => Some(self.enumeration(id)),
+            Target::Message(id) => {
+                let fields = nested_fields(self.pool, id);
+                Some(self.add_message(id, &fields, depth + 1))
+            }
+            Target::Enum(id) => Some(self.add_enum(id)),
         };
-        // prost-reflect checks all strings.
-        let kind = if field.kind == Kind::String && !field.utf8_validated {
-            Kind::Bytes
-        } else {
-            field.kind
+
+        // prost-reflect checks the UTF-8 of all strings. One that is not checked is like bytes.
+        let kind = match field.kind {
+            Kind::String if !field.utf8_validated => Kind::Bytes,
+            kind => kind,
         };
         let label = if field.repeated {
             Label::Repeated
         } else {
             Label::Optional
         };
-        let options = FieldOptions {
-            packed: Some(field.packed),
-            ..FieldOptions::default()
-        };
-        FieldDescriptorProto {
+
+        let mut described = FieldDescriptorProto {
             name: Some(format!("f{}", field.number)),
             number: Some(field.number),
             label: Some(label.into()),
             r#type: Some(kind as i32),
             type_name,
-            options: field.is_packable().then_some(options),
             ..FieldDescriptorProto::default()
+        };
+        if field.is_packable() {
+            described.options = Some(FieldOptions {
+                packed: Some(field.packed),
+                ..FieldOptions::default()
+            });
         }
+        described
     }
 
-    /// Describes an enum by one value. prost-reflect accepts all numbers, and `Codec` knows which of them a reader accepts.
-    fn enumeration(&mut self, id: EnumId) -> String {
+    /// Adds an enum, unless it is already in the file. Returns its name.
+    ///
+    /// One value is enough: prost-reflect accepts all numbers, and `Codec` knows which of them a
+    /// reader accepts.
+    fn add_enum(&mut self, id: EnumId) -> String {
         let name = format!("E{}", id.0);
-        if self.described.insert(name.clone()) {
-            let value = EnumValueDescriptorProto {
-                name: Some(format!("{name}_0")),
-                number: Some(0),
-                options: None,
-            };
-            let name = Some(name.clone());
-            let declared = EnumDescriptorProto {
-                name,
-                value: vec![value],
-                ..EnumDescriptorProto::default()
-            };
-            self.file.enum_type.push(declared);
+        let is_new = self.described.insert(name.clone());
+        if !is_new {
+            return name;
         }
+
+        let zero = EnumValueDescriptorProto {
+            name: Some(format!("{name}_0")),
+            number: Some(0),
+            options: None,
+        };
+        self.file.enum_type.push(EnumDescriptorProto {
+            name: Some(name.clone()),
+            value: vec![zero],
+            ..EnumDescriptorProto::default()
+        });
         name
     }
+}
+
+/// Returns the position of `oneof` among the declared `oneofs`.
+fn index_in(oneofs: &BTreeSet<u32>, oneof: u32) -> Option<i32> {
+    let index = oneofs.iter().position(|declared| *declared == oneof)?;
+    i32::try_from(index).ok()
 }
