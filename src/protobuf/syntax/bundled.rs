@@ -2,43 +2,81 @@
 //!
 //! They have the same declarations as in `protoc` 36.2, but no comments and few options.
 
-/// The source of the file with this import path, such as `google/protobuf/any.proto`.
+/// What the import paths of all bundled files start with.
+const DIRECTORY: &str = "google/protobuf/";
+
+/// Returns the source of the bundled file with this import path, such as
+/// `google/protobuf/any.proto`.
 pub fn bundled(path: &str) -> Option<&'static str> {
-    let name = path.strip_prefix("google/protobuf/")?;
-    FILES.iter().find(|file| file.0 == name).map(|file| file.1)
+    let name = path.strip_prefix(DIRECTORY)?;
+    let file = FILES.iter().find(|file| file.name == name)?;
+    Some(file.text)
 }
 
-/// The import paths of all bundled files.
+/// Returns the import path of the bundled file that declares a top-level message or enum, such as
+/// `google.protobuf.Any`.
+pub fn bundled_path_of_type(full_name: &str) -> Option<String> {
+    let full_name = full_name.trim_start_matches('.');
+    let name = full_name.strip_prefix("google.protobuf.")?;
+    let file = FILES.iter().find(|file| file.declares(name))?;
+    Some(file.import_path())
+}
+
+/// Returns the import paths of all bundled files.
 #[cfg(test)]
 pub fn bundled_paths() -> impl Iterator<Item = String> {
-    FILES
-        .iter()
-        .map(|file| format!("google/protobuf/{}", file.0))
+    FILES.iter().map(BundledFile::import_path)
 }
 
-/// Pairs the names of files with their texts.
-macro_rules! files {
-($($name:literal)*) => { &[$((concat!($name, ".proto"), include_str!(concat!("bundled/", $name, ".proto")))),*] };
+/// A file that is compiled into the program.
+struct BundledFile {
+    /// The import path without [`DIRECTORY`].
+    name: &'static str,
+    text: &'static str,
 }
 
-static FILES: &[(&str, &str)] = files! {
-    "any" "api" "c_sharp_features" "compiler/plugin" "cpp_features" "cpp_file_options" "cpp_options"
-    "descriptor" "duration" "empty" "field_mask" "go_features" "java_features" "json_enumvalue_options"
-    "json_options" "source_context" "struct" "timestamp" "type" "wrappers"
-};
+impl BundledFile {
+    fn import_path(&self) -> String {
+        format!("{DIRECTORY}{}", self.name)
+    }
 
-/// The import path of the file that declares a top-level message or enum, such as `google.protobuf.Any`.
-pub fn bundled_path_of_type(name: &str) -> Option<String> {
-    let name = name
-        .trim_start_matches('.')
-        .strip_prefix("google.protobuf.")?;
-    let declares = |text: &str| {
-        ["message", "enum"]
-            .iter()
-            .any(|it| text.contains(&format!("\n{it} {name} {{")))
+    /// Whether the file has a top-level message or enum with this simple name. Nested ones do not
+    /// match, because they are indented.
+    fn declares(&self, name: &str) -> bool {
+        self.text.contains(&format!("\nmessage {name} {{"))
+            || self.text.contains(&format!("\nenum {name} {{"))
+    }
+}
+
+/// Includes a file of the folder `bundled`.
+macro_rules! include_proto {
+    ($name:literal) => {
+        BundledFile {
+            name: $name,
+            text: include_str!(concat!("bundled/", $name)),
+        }
     };
-    FILES
-        .iter()
-        .find(|file| declares(file.1))
-        .map(|file| format!("google/protobuf/{}", file.0))
 }
+
+static FILES: &[BundledFile] = &[
+    include_proto!("any.proto"),
+    include_proto!("api.proto"),
+    include_proto!("c_sharp_features.proto"),
+    include_proto!("compiler/plugin.proto"),
+    include_proto!("cpp_features.proto"),
+    include_proto!("cpp_file_options.proto"),
+    include_proto!("cpp_options.proto"),
+    include_proto!("descriptor.proto"),
+    include_proto!("duration.proto"),
+    include_proto!("empty.proto"),
+    include_proto!("field_mask.proto"),
+    include_proto!("go_features.proto"),
+    include_proto!("java_features.proto"),
+    include_proto!("json_enumvalue_options.proto"),
+    include_proto!("json_options.proto"),
+    include_proto!("source_context.proto"),
+    include_proto!("struct.proto"),
+    include_proto!("timestamp.proto"),
+    include_proto!("type.proto"),
+    include_proto!("wrappers.proto"),
+];

@@ -1,25 +1,27 @@
-//! The statements of a file: syntax or edition, package and imports.
+//! A whole file, and the statements that only a file has: syntax or edition, package and imports.
 
 use std::borrow::Cow;
 use std::cell::LazyCell;
+use std::mem;
 
 use super::lexer::{MAX_ERRORS, TokenKind};
-use super::options::Options;
-use super::parser::{Parser, index, lossy};
+use super::options::ElementOptions;
+use super::parser::{DescriptorList, Parser, descriptor_index};
 use super::span::{Diagnostic, Span, Spans};
+use super::tag;
 use crate::protobuf::descriptor::FileDescriptor;
 use crate::protobuf::descriptor::features::{
     EDITION_2023, EDITION_2024, EDITION_2026, PROTO2, PROTO3,
 };
-use crate::protobuf::descriptor::options::OptionTarget;
 use crate::wording;
 
+/// The words that start a top-level statement, to suggest one for a misspelled word.
 const KEYWORDS: [&str; 9] = [
     "message", "enum", "service", "extend", "import", "package", "option", "syntax", "edition",
 ];
 
 /// The longest package name that `protoc` accepts, in bytes.
-const MAX_PACKAGE: usize = 511;
+const MAX_PACKAGE_LENGTH: usize = 511;
 
 /// A parsed source.
 #[derive(Clone, Debug)]
@@ -30,212 +32,277 @@ pub struct ParsedProto<'a> {
     pub imports: Vec<Span>,
     /// What is wrong with the file, in source order.
     pub errors: Vec<Diagnostic>,
-    /// How many elements the file declares, such as messages and fields. Long names count more than once.
+    /// How many elements the file declares, such as messages and fields. Long names count more than
+    /// once.
     pub declared: usize,
 }
 
 impl<'a> Parser<'a> {
-    /// Reads the whole source.
-    pub(super) fn file(mut self, name: &'a str) -> (ParsedProto<'a>, Option<Spans>) {
+    /// Parses and checks the whole source. `name` is its import path.
+    pub(super) fn parse_file(&mut self, name: &'a str) -> ParsedProto<'a> {
         let mut file = FileDescriptor {
             name: name.into(),
             ..FileDescriptor::default()
         };
-        let mut options = Options::of(OptionTarget::File);
-        let mut read = self.syntax(&mut file);
-        while read.is_some() && self.token.kind != TokenKind::End {
-            read = self.top_level(&mut file, &mut options);
-        }
+        let mut options = ElementOptions::for_file();
+        let reached_end = self.parse_file_content(&mut file, &mut options).is_some();
+
         file.java_string_check_utf8 = options.flag;
-        (file.features, file.options) = (options.features, options.kept);
-        self.declare(file.cost_of_long_names());
-        // Names and numbers are only checked if everything could be read.
-        if self.spans.is_none() && read.is_some() && !self.lexer.is_closed {
+        file.features = options.features;
+        file.options = options.kept;
+        self.count_declarations(file.cost_of_long_names());
+
+        // Names and numbers are only checked if everything could be read, and not again when the
+        // source is parsed for its spans.
+        let is_complete = reached_end && !self.lexer.is_closed;
+        if is_complete && self.spans.is_none() {
             self.check_file(&file);
         }
-        let errors = self.errors();
-        (
-            ParsedProto {
-                file,
-                imports: self.imports.concat(),
-                errors,
-                declared: self.declared,
-            },
-            self.spans,
-        )
+
+        ParsedProto {
+            file,
+            imports: [&self.import_spans[..], &self.option_import_spans[..]].concat(),
+            errors: self.take_errors(),
+            declared: self.declared,
+        }
     }
 
-    /// All errors in source order.
-    fn errors(&mut self) -> Vec<Diagnostic> {
-        let mut errors = std::mem::take(&mut self.lexer.errors);
-        let spans = LazyCell::new(|| spans(self.lexer.text));
-        for (paths, error) in self.errors_by_path.drain(..) {
-            let span = paths
-                .iter()
-                .filter_map(|path| spans.nearest(path))
-                .max()
-                .unwrap_or_default();
-            errors.push(Diagnostic { span, ..error });
+    /// Parses all statements, up to the end of the source or the first syntax error.
+    ///
+    /// ```text
+    /// file = [ syntax | edition ] { top_level_statement }
+    /// ```
+    fn parse_file_content(
+        &mut self,
+        file: &mut FileDescriptor<'a>,
+        options: &mut ElementOptions,
+    ) -> Option<()> {
+        if matches!(self.peek_word(), b"syntax" | b"edition") {
+            self.parse_syntax_statement(file)?;
         }
+        while self.token.kind != TokenKind::End {
+            self.parse_top_level_statement(file, options)?;
+        }
+        Some(())
+    }
+
+    /// Parses `syntax = "proto3";` or `edition = "2024";`.
+    fn parse_syntax_statement(&mut self, file: &mut FileDescriptor<'a>) -> Option<()> {
+        let start = self.token.span;
+        self.edition = self.parse_edition()?;
+        self.has_syntax = true;
+
+        match self.edition {
+            PROTO2 => {}
+            PROTO3 => file.syntax = Cow::Borrowed("proto3"),
+            edition => {
+                file.syntax = Cow::Borrowed("editions");
+                file.edition = Some(edition);
+            }
+        }
+        self.expect_semicolon()?;
+
+        let part = match file.edition {
+            Some(_) => tag::file::EDITION,
+            None => tag::file::SYNTAX,
+        };
+        self.record_span(&[part], self.span_from(start));
+        Some(())
+    }
+
+    /// Parses `syntax = "…"` or `edition = "…"`, and returns the number that this language has in
+    /// `google.protobuf.Edition`.
+    fn parse_edition(&mut self) -> Option<i32> {
+        let keyword = self.parse_name("`syntax`")?;
+        self.expect(b'=', "`=`")?;
+        let value_start = self.token.span;
+        let value = self.parse_string("a string")?;
+
+        match (&*keyword, &*value) {
+            ("syntax", "proto2") => Some(PROTO2),
+            ("syntax", "proto3") => Some(PROTO3),
+            ("edition", "2023") => Some(EDITION_2023),
+            ("edition", "2024") => Some(EDITION_2024),
+            ("edition", "2026") => Some(EDITION_2026),
+            _ => {
+                let message = format!("unknown {keyword} \"{value}\"");
+                let help =
+                    "write `syntax = \"proto2\";`, `syntax = \"proto3\";` or `edition = \"2024\";`";
+                self.fail(self.span_from(value_start), message, help)
+            }
+        }
+    }
+
+    /// Parses one statement outside of all braces, and adds it to `file` or to its `options`.
+    ///
+    /// ```text
+    /// top_level_statement = message | enum | service | extend | import | package | option | ";"
+    /// ```
+    fn parse_top_level_statement(
+        &mut self,
+        file: &mut FileDescriptor<'a>,
+        options: &mut ElementOptions,
+    ) -> Option<()> {
+        self.parse_visibility()?;
+
+        let mut messages = DescriptorList::new(&mut file.messages, tag::file::MESSAGES);
+        match self.peek_word() {
+            b"message" => self.parse_message(&mut messages),
+            b"enum" => {
+                let mut enums = DescriptorList::new(&mut file.enums, tag::file::ENUMS);
+                self.parse_enum(&mut enums)
+            }
+            b"service" => self.parse_service(file),
+            b"extend" => {
+                let mut extensions =
+                    DescriptorList::new(&mut file.extensions, tag::file::EXTENSIONS);
+                self.parse_extend(&mut extensions, &mut messages)
+            }
+            b"import" => self.parse_import(file),
+            b"package" => self.parse_package(file),
+            b"option" => self.parse_option_statement(options),
+            _ if self.eat(b';') => Some(()),
+            _ => self.fail_unknown_statement(),
+        }
+    }
+
+    /// Fails because the current token starts no top-level statement, and guesses what was meant.
+    fn fail_unknown_statement(&mut self) -> Option<()> {
+        let span = self.token.span;
+        if self.token.is(b'}') {
+            return self.fail(span, "unexpected `}`", "remove it, or add the missing `{`");
+        }
+
+        let word = String::from_utf8_lossy(self.peek_word());
+        if word == "syntax" || word == "edition" {
+            let message = format!("`{word}` has to be the first statement");
+            return self.fail(span, message, "move it to the start of the file");
+        }
+
+        let help = match wording::nearest(&word, KEYWORDS.into_iter()) {
+            Some(keyword) => &format!("did you mean `{keyword}`?"),
+            None => "files contain `message`, `enum`, `service`, `import` and `option`",
+        };
+        self.fail(span, "expected a top-level statement", help)
+    }
+
+    /// Parses `package shop.v1;`.
+    fn parse_package(&mut self, file: &mut FileDescriptor<'a>) -> Option<()> {
+        let start = self.token.span;
+        self.advance();
+
+        let name_start = self.token.span;
+        if self.token.is(b'.') {
+            let message = "package names do not start with a dot";
+            return self.fail(name_start, message, "remove the dot");
+        }
+        let name = self.parse_full_name("a package name")?;
+        let name_span = self.span_from(name_start);
+        self.expect_semicolon()?;
+
+        if !file.package.is_empty() {
+            let message = format!("the package is already `{}`", file.package);
+            self.report(start.to(name_span), message, "remove this statement");
+        } else if name.len() > MAX_PACKAGE_LENGTH {
+            let message = format!("package names have at most {MAX_PACKAGE_LENGTH} bytes");
+            self.report(name_span, message, "choose a shorter name");
+        } else {
+            self.package.clone_from(&name);
+            file.package = name;
+        }
+
+        self.record_span(&[tag::file::PACKAGE], name_span);
+        Some(())
+    }
+
+    /// Parses an import, and adds it to `file`.
+    ///
+    /// ```text
+    /// import = "import" [ "public" | "weak" | "option" ] string ";"
+    /// ```
+    fn parse_import(&mut self, file: &mut FileDescriptor<'a>) -> Option<()> {
+        self.advance();
+
+        let modifier = self.peek_word();
+        if modifier == b"option" && self.edition < EDITION_2024 {
+            let message = "`import option` needs edition 2024";
+            self.report(self.token.span, message, "write `import`");
+        }
+        if matches!(modifier, b"public" | b"weak" | b"option") {
+            self.advance();
+        }
+
+        let path_start = self.token.span;
+        let path = self.parse_string("the path of a file in quotes")?;
+        let path_span = self.span_from(path_start);
+        self.expect_semicolon()?;
+        if !is_valid_import_path(&path) {
+            let help = "write the path from an import directory, with single forward slashes";
+            self.report(path_span, format!("invalid import path \"{path}\""), help);
+        }
+
+        if modifier == b"option" {
+            let index = descriptor_index(file.option_dependencies.len());
+            file.option_dependencies.push(path);
+            self.record_span(&[tag::file::OPTION_IMPORTS, index], path_span);
+            self.option_import_spans.push(path_span);
+            return Some(());
+        }
+
+        let index = descriptor_index(file.dependencies.len());
+        file.dependencies.push(path);
+        match modifier {
+            b"public" => file.public_dependencies.push(index),
+            b"weak" => file.weak_dependencies.push(index),
+            _ => {}
+        }
+        self.record_span(&[tag::file::IMPORTS, index], path_span);
+        self.import_spans.push(path_span);
+        Some(())
+    }
+
+    /// Parses the first word of `export message …` or `local enum …`, if it comes next. Before
+    /// edition 2024, these words are ordinary names.
+    pub(super) fn parse_visibility(&mut self) -> Option<()> {
+        if self.edition < EDITION_2024 || !matches!(self.peek_word(), b"export" | b"local") {
+            return Some(());
+        }
+        self.next_is_local = self.peek_word() == b"local";
+        self.advance();
+
+        if !matches!(self.peek_word(), b"message" | b"enum") {
+            let help = "if this is the name of a type, start it with a dot";
+            return self.fail(self.token.span, "expected `message` or `enum`", help);
+        }
+        Some(())
+    }
+
+    /// Returns all errors in source order, at most [`MAX_ERRORS`].
+    fn take_errors(&mut self) -> Vec<Diagnostic> {
+        let mut errors = mem::take(&mut self.lexer.errors);
+
+        // Finding the spans means parsing the source again, which most files never need.
+        let spans = LazyCell::new(|| spans(self.lexer.text));
+        for error in self.deferred_errors.drain(..) {
+            errors.push(error.locate(&spans));
+        }
+
         errors.sort_by_key(|error| error.span.start);
         // If several errors are at the same position, the first one caused the others.
         errors.dedup_by_key(|error| error.span);
         errors.truncate(MAX_ERRORS);
         errors
     }
-
-    /// Reads `syntax = "…";` or `edition = "…";`, if the file starts with one.
-    fn syntax(&mut self, file: &mut FileDescriptor<'a>) -> Option<()> {
-        let start = self.token.span;
-        if !matches!(self.word(), b"syntax" | b"edition") {
-            return Some(());
-        }
-        (self.edition, self.has_syntax) = (self.version()?, true);
-        match self.edition {
-            PROTO2 => {}
-            PROTO3 => file.syntax = Cow::Borrowed("proto3"),
-            edition => (file.syntax, file.edition) = (Cow::Borrowed("editions"), Some(edition)),
-        }
-        self.semicolon()?;
-        self.mark(
-            &[if file.edition.is_some() { 14 } else { 12 }],
-            start.to(self.last),
-        );
-        Some(())
-    }
-
-    /// Reads `syntax = "…"` or `edition = "…"`, and returns the number of the edition.
-    fn version(&mut self) -> Option<i32> {
-        let keyword = self.name("`syntax`")?;
-        self.symbol(b'=', "`=`")?;
-        let (value, span) = self.string("a string")?;
-        match (&*keyword, &*lossy(value)) {
-            ("syntax", "proto2") => Some(PROTO2),
-            ("syntax", "proto3") => Some(PROTO3),
-            ("edition", "2023") => Some(EDITION_2023),
-            ("edition", "2024") => Some(EDITION_2024),
-            ("edition", "2026") => Some(EDITION_2026),
-            (_, value) => {
-                let help =
-                    "write `syntax = \"proto2\";`, `syntax = \"proto3\";` or `edition = \"2024\";`";
-                self.error(span, format!("unknown {keyword} \"{value}\""), help)
-            }
-        }
-    }
-
-    fn top_level(&mut self, file: &mut FileDescriptor<'a>, options: &mut Options) -> Option<()> {
-        self.visibility()?;
-        let span = self.token.span;
-        match self.word() {
-            b"message" => self.message(&mut file.messages, 4),
-            b"enum" => self.enumeration(&mut file.enums, 5),
-            b"service" => self.service(file),
-            b"extend" => self.extend((&mut file.extensions, 7), (&mut file.messages, 4)),
-            b"import" => self.import(file),
-            b"package" => self.package(file),
-            b"option" => self.option_statement(b"java_string_check_utf8", options),
-            _ if self.take(b';') => Some(()),
-            _ if self.token.is(b'}') => {
-                self.error(span, "unexpected `}`", "remove it, or add the missing `{`")
-            }
-            word @ (b"syntax" | b"edition") => {
-                let message = format!(
-                    "`{}` has to be the first statement",
-                    String::from_utf8_lossy(word)
-                );
-                self.error(span, message, "move it to the start of the file")
-            }
-            word => {
-                let keyword =
-                    wording::nearest(&String::from_utf8_lossy(word), KEYWORDS.into_iter());
-                let others =
-                    "files contain `message`, `enum`, `service`, `import` and `option`".to_owned();
-                let help = keyword.map_or(others, |it| format!("did you mean `{it}`?"));
-                self.error(span, "expected a top-level statement", &help)
-            }
-        }
-    }
-
-    fn package(&mut self, file: &mut FileDescriptor<'a>) -> Option<()> {
-        let start = self.token.span;
-        self.next();
-        if self.token.is(b'.') {
-            return self.error(
-                self.token.span,
-                "package names do not start with a dot",
-                "remove the dot",
-            );
-        }
-        let (name, span) = self.full_name("a package name")?;
-        self.semicolon()?;
-        if !file.package.is_empty() {
-            let message = format!("the package is already `{}`", file.package);
-            self.report(start.to(span), message, "remove this statement");
-        } else if name.len() > MAX_PACKAGE {
-            let message = format!("package names have at most {MAX_PACKAGE} bytes");
-            self.report(span, message, "choose a shorter name");
-        } else {
-            (self.package, file.package) = (name.clone(), name);
-        }
-        self.mark(&[2], span);
-        Some(())
-    }
-
-    fn import(&mut self, file: &mut FileDescriptor<'a>) -> Option<()> {
-        self.next();
-        let kind = self.word();
-        if kind == b"option" && self.edition < EDITION_2024 {
-            self.report(
-                self.token.span,
-                "`import option` needs edition 2024",
-                "write `import`",
-            );
-        }
-        if matches!(kind, b"public" | b"weak" | b"option") {
-            self.next();
-        }
-        let (path, span) = self.string("the path of a file in quotes")?;
-        self.semicolon()?;
-        let path = lossy(path);
-        if path.contains('\\') || path.split('/').any(|part| matches!(part, "" | "." | "..")) {
-            let help = "write the path from an import directory, with single forward slashes";
-            self.report(span, format!("invalid import path \"{path}\""), help);
-        }
-        let at = index(file.dependencies.len());
-        match kind {
-            b"public" => file.public_dependencies.push(at),
-            b"weak" => file.weak_dependencies.push(at),
-            _ => {}
-        }
-        let (list, number) = match kind {
-            b"option" => (&mut file.option_dependencies, 15),
-            _ => (&mut file.dependencies, 3),
-        };
-        list.push(path);
-        self.mark(&[number, index(list.len() - 1)], span);
-        self.imports[usize::from(kind == b"option")].push(span);
-        Some(())
-    }
-
-    /// Reads `export` or `local` before a message or enum.
-    pub(super) fn visibility(&mut self) -> Option<()> {
-        if self.edition < EDITION_2024 || !matches!(self.word(), b"export" | b"local") {
-            return Some(());
-        }
-        self.is_local = self.word() == b"local";
-        self.next();
-        if matches!(self.word(), b"message" | b"enum") {
-            return Some(());
-        }
-        let help = "if this is the name of a type, start it with a dot";
-        self.error(self.token.span, "expected `message` or `enum`", help)
-    }
 }
 
-/// Finds the spans of all elements. If the file has errors, some are missing.
+/// Whether a path is relative, has only single forward slashes, and contains no `.` or `..`.
+fn is_valid_import_path(path: &str) -> bool {
+    !path.contains('\\') && !path.split('/').any(|part| matches!(part, "" | "." | ".."))
+}
+
+/// Finds the spans of all elements of a source. If it has errors, some are missing.
 pub fn spans(text: &[u8]) -> Spans {
-    Parser::new(text, Some(Spans::default()))
-        .file("")
-        .1
-        .unwrap_or_default()
+    let mut parser = Parser::recording_spans(text);
+    parser.parse_file("");
+    parser.into_spans()
 }

@@ -1,6 +1,8 @@
 //! Splits a source into tokens, and reads the values of numbers and strings.
 //!
-//! After most errors, the lexer continues.
+//! A token is only a kind and a position, so nothing is copied. After most errors, the lexer
+//! continues. If it cannot know what the rest of the source means, as after a string without an
+//! end, it *closes*: it skips the rest.
 
 use std::borrow::Cow;
 
@@ -10,23 +12,11 @@ use super::span::{Diagnostic, Span};
 use crate::protobuf::descriptor::defaults::{EscapeSyntax, simple_escape, unescape};
 use crate::protobuf::schema::is_word;
 
-/// What a token is.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) enum TokenKind {
-    /// The end of the source.
-    #[default]
-    End,
-    /// An identifier or keyword.
-    Word,
-    /// A decimal, octal or hexadecimal number without a sign.
-    Integer,
-    /// A number with a point or an exponent, without a sign.
-    Float,
-    /// A string with its quotes.
-    Text,
-    /// Any other character. Characters that are not allowed have been reported.
-    Symbol(u8),
-}
+/// How many errors of one file are reported. A hostile file could have millions.
+pub(super) const MAX_ERRORS: usize = 100;
+
+/// The byte order mark in UTF-8.
+const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
 
 /// One token.
 #[derive(Clone, Copy, Debug, Default)]
@@ -42,341 +32,404 @@ impl Token {
     }
 }
 
-/// How many errors of one file are reported. A hostile file could have millions.
-pub(super) const MAX_ERRORS: usize = 100;
+/// What a token is.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum TokenKind {
+    /// The end of the source.
+    #[default]
+    End,
+    /// An identifier or keyword.
+    Word,
+    /// A decimal, octal or hexadecimal number without a sign.
+    Integer,
+    /// A number with a point or an exponent, without a sign.
+    Float,
+    /// A string with its quotes.
+    String,
+    /// Any other character. Characters that are not allowed have been reported.
+    Symbol(u8),
+}
 
 /// Reads the tokens of one source.
 #[derive(Debug, Default)]
 pub(super) struct Lexer<'a> {
+    /// The whole source.
     pub(super) text: &'a [u8],
-    at: usize,
+    /// The first byte that has not been read.
+    offset: usize,
+    /// The errors so far. The parser adds its errors here, too.
     pub(super) errors: Vec<Diagnostic>,
     /// Whether the rest of the source is skipped. Errors at its end are only consequences.
     pub(super) is_closed: bool,
 }
 
 impl<'a> Lexer<'a> {
-    /// Starts after the byte order mark, if there is one.
+    /// Starts at the beginning of a source, after the byte order mark if there is one.
+    ///
+    /// A source that is binary or too large for a [`Span`] gets an error, and has no tokens.
     pub(super) fn new(text: &'a [u8]) -> Self {
-        let at = if text.starts_with(b"\xef\xbb\xbf") {
-            3
-        } else {
-            0
-        };
-        let mut lexer = Self {
-            text,
-            at,
-            errors: Vec::new(),
-            is_closed: false,
-        };
         if u32::try_from(text.len()).is_err() {
-            (lexer.text, lexer.at) = (&[], 0);
-            lexer.error(0, "the file is larger than 4 GiB", "");
-        } else if let Some(nul) = memchr(0, text) {
-            // `protoc` rejects this byte even in strings and comments.
+            let mut lexer = Self::default();
+            lexer.report(0, "the file is larger than 4 GiB", "");
+            return lexer;
+        }
+
+        let mut lexer = Self::starting_at(text, 0);
+        if text.starts_with(BYTE_ORDER_MARK) {
+            lexer.offset = BYTE_ORDER_MARK.len();
+        }
+
+        // `protoc` rejects this byte even in strings and comments.
+        if let Some(nul) = memchr(0, text) {
+            let message = "not a Protobuf source: it contains binary data";
             let help = "if this is text in UTF-16, save it as UTF-8";
-            lexer.last_error(
-                nul,
-                nul + 1,
-                "not a Protobuf source: it contains binary data",
-                help,
-            );
+            lexer.report_and_close(nul, nul + 1, message, help);
         }
         lexer
     }
 
     /// Starts in the middle of a source without errors.
-    pub(super) fn at(text: &'a [u8], at: usize) -> Self {
+    pub(super) fn starting_at(text: &'a [u8], offset: usize) -> Self {
         Self {
             text,
-            at,
+            offset,
             ..Self::default()
         }
     }
 
-    /// Skips the rest of the source.
-    pub(super) fn close(&mut self) {
-        self.at = self.text.len();
-        self.is_closed = true;
-    }
-
-    /// The next token. At the end of the source, this is always [`TokenKind::End`].
-    pub(super) fn next(&mut self) -> Token {
+    /// Reads the next token, after any white space and comments. At the end of the source, this is
+    /// always [`TokenKind::End`].
+    pub(super) fn next_token(&mut self) -> Token {
         loop {
-            self.skip(|byte| matches!(byte, b' ' | b'\n' | b'\t' | b'\r' | 0x0b | 0x0c));
-            let start = self.at;
-            let Some(&byte) = self.text.get(start) else {
-                return self.token(TokenKind::End, start);
+            self.skip_while(is_white_space);
+
+            let start = self.offset;
+            let Some(&first) = self.text.get(start) else {
+                return self.token_from(start, TokenKind::End);
             };
-            self.at += 1;
-            let kind = match byte {
-                b'0'..=b'9' => self.number(start, byte),
-                _ if is_word(byte) => {
-                    self.skip(is_word);
+            self.offset += 1;
+
+            let kind = match first {
+                b'0'..=b'9' => self.read_number(start, first),
+                _ if is_word(first) => {
+                    self.skip_while(is_word);
                     TokenKind::Word
                 }
-                b'"' | b'\'' => self.string(start, byte),
-                b'/' if matches!(self.peek(), b'/' | b'*') => {
-                    self.comment(start);
+                b'"' | b'\'' => self.read_string(start, first),
+                b'/' if self.peek() == b'/' => {
+                    self.skip_line_comment();
                     continue;
                 }
-                b'.' if self.peek().is_ascii_digit() => self.fraction(start),
-                _ if is_foreign(byte) => {
-                    self.skip(is_foreign);
-                    let kind = if byte.is_ascii() {
-                        "control"
-                    } else {
-                        "non-ASCII"
-                    };
-                    let message =
-                        format!("{kind} characters are only allowed in strings and comments");
-                    self.error(start, &message, "");
-                    TokenKind::Symbol(byte)
+                b'/' if self.peek() == b'*' => {
+                    self.skip_block_comment(start);
+                    continue;
                 }
-                _ => TokenKind::Symbol(byte),
+                b'.' if self.peek().is_ascii_digit() => self.read_float_with_leading_point(start),
+                _ if is_forbidden(first) => self.read_forbidden_characters(start, first),
+                _ => TokenKind::Symbol(first),
             };
-            return self.token(kind, start);
+            return self.token_from(start, kind);
         }
     }
 
-    /// The next `{` or `}` outside of strings and comments, or the end of the source.
+    /// Skips to the next `{` or `}` outside of strings and comments, and reads it. If there is
+    /// none, this returns the end of the source.
     pub(super) fn next_brace(&mut self) -> Token {
         loop {
-            self.skip(|byte| !matches!(byte, b'{' | b'}' | b'"' | b'\'' | b'/'));
-            let token = self.next();
+            // Strings and comments have to be read properly, because they may contain braces.
+            self.skip_while(|byte| !matches!(byte, b'{' | b'}' | b'"' | b'\'' | b'/'));
+            let token = self.next_token();
             if matches!(token.kind, TokenKind::Symbol(b'{' | b'}') | TokenKind::End) {
                 return token;
             }
         }
     }
 
-    /// Returns the first byte of the next token without reading it, or 0 at the end.
-    pub(super) fn peek_token(&self) -> u8 {
-        let token = Lexer {
-            errors: Vec::new(),
-            ..*self
-        }
-        .next();
-        self.text
-            .get(token.span.start as usize)
-            .copied()
-            .unwrap_or(0)
+    /// Returns the next token without reading it or reporting its errors.
+    pub(super) fn peek_token(&self) -> Token {
+        Self::starting_at(self.text, self.offset).next_token()
     }
 
-    fn token(&self, kind: TokenKind, start: usize) -> Token {
-        #[expect(
-            clippy::cast_possible_truncation,
-            reason = "`new` refuses larger sources"
-        )]
-        Token {
-            kind,
-            span: Span {
-                start: start as u32,
-                end: self.at as u32,
-            },
-        }
+    /// Skips the rest of the source.
+    pub(super) fn close(&mut self) {
+        self.offset = self.text.len();
+        self.is_closed = true;
     }
 
-    fn peek(&self) -> u8 {
-        self.text.get(self.at).copied().unwrap_or(0)
+    /// Skips the rest of `// …`, up to the line break.
+    fn skip_line_comment(&mut self) {
+        let rest = self.rest();
+        self.offset += memchr(b'\n', rest).unwrap_or(rest.len());
     }
 
-    fn skip(&mut self, skips: impl Fn(u8) -> bool) {
-        let rest = &self.text[self.at..];
-        self.at += rest
-            .iter()
-            .position(|&byte| !skips(byte))
-            .unwrap_or(rest.len());
-    }
+    /// Skips the rest of the `/* … */` that begins at `start`.
+    fn skip_block_comment(&mut self, start: usize) {
+        let content_start = start + 2;
+        let delimiter = memchr2_iter(b'*', b'/', &self.text[content_start..])
+            .map(|index| content_start + index)
+            .find(|&offset| matches!(self.text[offset..], [b'*', b'/', ..] | [b'/', b'*', ..]));
 
-    /// Skips a comment after its first slash.
-    fn comment(&mut self, start: usize) {
-        let rest = &self.text[self.at..];
-        if self.peek() == b'/' {
-            self.at += memchr(b'\n', rest).unwrap_or(rest.len());
-            return;
-        }
-        let is_mark = |at: &usize| matches!(self.text[*at..], [b'*', b'/', ..] | [b'/', b'*', ..]);
-        match memchr2_iter(b'*', b'/', &rest[1..])
-            .map(|at| start + 2 + at)
-            .find(is_mark)
-        {
-            Some(end) if self.text[end] == b'*' => self.at = end + 2,
-            Some(inner) => {
+        match delimiter {
+            Some(end) if self.text[end] == b'*' => self.offset = end + 2,
+            Some(nested) => {
                 let help = "block comments do not nest: end the first one before it, or use `//`";
                 // What follows may not be meant as a comment.
-                self.last_error(inner, inner + 2, "`/*` inside a block comment", help);
+                self.report_and_close(nested, nested + 2, "`/*` inside a block comment", help);
             }
-            None => self.last_error(
-                start,
-                start + 2,
-                "the comment is not closed",
-                "add `*/` at its end",
-            ),
+            None => {
+                let help = "add `*/` at its end";
+                self.report_and_close(start, content_start, "the comment is not closed", help);
+            }
         }
     }
 
-    fn number(&mut self, start: usize, first: u8) -> TokenKind {
-        if first == b'0' && matches!(self.peek(), b'x' | b'X') {
-            self.at += 1;
+    /// Reads the rest of a number that starts with a digit: `0x1F`, `017`, `42`, `1.5` or `1e9`.
+    fn read_number(&mut self, start: usize, first_digit: u8) -> TokenKind {
+        let is_hexadecimal = first_digit == b'0' && matches!(self.peek(), b'x' | b'X');
+        let is_octal = first_digit == b'0' && self.peek().is_ascii_digit();
+
+        if is_hexadecimal {
+            self.offset += 1;
             if !self.peek().is_ascii_hexdigit() {
-                self.error(start, "`0x` needs hexadecimal digits", "");
+                self.report(start, "`0x` needs hexadecimal digits", "");
             }
-            self.skip(|byte| byte.is_ascii_hexdigit());
-        } else if first == b'0' && self.peek().is_ascii_digit() {
-            self.skip(|byte| byte.is_ascii_digit());
-            if self.text[start..self.at].iter().any(|&digit| digit > b'7') {
+            self.skip_while(|byte| byte.is_ascii_hexdigit());
+        } else if is_octal {
+            self.skip_digits();
+            let digits = &self.text[start..self.offset];
+            if digits.iter().any(|&digit| digit > b'7') {
                 let message = "numbers with a leading zero are octal and have no 8 or 9";
-                self.error(start, message, "remove the leading zero");
+                self.report(start, message, "remove the leading zero");
             }
         } else {
-            self.skip(|byte| byte.is_ascii_digit());
-            if matches!(self.peek(), b'.' | b'e' | b'E') {
-                return self.fraction(start);
+            self.skip_digits();
+            if self.eat(b'.') || matches!(self.peek(), b'e' | b'E') {
+                return self.read_fraction_and_exponent(start);
             }
         }
-        self.end_of_number(start);
+
+        self.reject_number_suffix(start);
         TokenKind::Integer
     }
 
-    /// Reads the rest of a float, starting with its point or exponent. The point may already have been read.
-    fn fraction(&mut self, start: usize) -> TokenKind {
-        if self.text[start] != b'.' {
-            self.at += usize::from(self.peek() == b'.');
-        } else if start > 0 && is_word(self.text[start - 1]) {
-            self.error(start, "expected a space before the number", "");
+    /// Reads the rest of a float such as `.5`, after its point.
+    fn read_float_with_leading_point(&mut self, start: usize) -> TokenKind {
+        let touches_word = start > 0 && is_word(self.text[start - 1]);
+        if touches_word {
+            self.report(start, "expected a space before the number", "");
         }
-        self.skip(|byte| byte.is_ascii_digit());
-        if matches!(self.peek(), b'e' | b'E') {
-            self.at += 1;
-            self.at += usize::from(matches!(self.peek(), b'+' | b'-'));
-            if !self.peek().is_ascii_digit() {
-                self.error(self.at - 1, "the exponent has no digits", "");
+        self.read_fraction_and_exponent(start)
+    }
+
+    /// Reads the end of a float: the `25e-3` of `1.25e-3`. Both of these parts are optional.
+    fn read_fraction_and_exponent(&mut self, start: usize) -> TokenKind {
+        self.skip_digits();
+
+        if self.eat(b'e') || self.eat(b'E') {
+            if matches!(self.peek(), b'+' | b'-') {
+                self.offset += 1;
             }
-            self.skip(|byte| byte.is_ascii_digit());
+            if !self.peek().is_ascii_digit() {
+                self.report(self.offset - 1, "the exponent has no digits", "");
+            }
+            self.skip_digits();
         }
-        self.end_of_number(start);
+
+        self.reject_number_suffix(start);
         TokenKind::Float
     }
 
-    fn end_of_number(&mut self, start: usize) {
-        let next = self.peek();
-        self.skip(|byte| is_word(byte) || byte == b'.');
-        if is_word(next) {
+    /// Reports letters and points that touch the end of a number, as in `10f` or `1.2.3`. They
+    /// become part of its token.
+    fn reject_number_suffix(&mut self, start: usize) {
+        let following = self.peek();
+        self.skip_while(|byte| is_word(byte) || byte == b'.');
+
+        if is_word(following) {
             let help = "numbers have no suffix, and names do not start with a digit";
-            self.error(start, "expected a space after the number", help);
-        } else if next == b'.' {
-            self.error(start, "unexpected `.` in a number", "");
+            self.report(start, "expected a space after the number", help);
+        } else if following == b'.' {
+            self.report(start, "unexpected `.` in a number", "");
         }
     }
 
-    fn string(&mut self, start: usize, quote: u8) -> TokenKind {
-        let errors = self.errors.len();
+    /// Reads the rest of `"…"` or `'…'`, after the opening quote. A string gets at most one error.
+    fn read_string(&mut self, start: usize, quote: u8) -> TokenKind {
+        let earlier_errors = self.errors.len();
+
         loop {
-            let rest = &self.text[self.at..];
-            self.at += memchr3(quote, b'\\', b'\n', rest).unwrap_or(rest.len());
+            let rest = self.rest();
+            self.offset += memchr3(quote, b'\\', b'\n', rest).unwrap_or(rest.len());
             if self.peek() != b'\\' {
                 break;
             }
-            self.escape();
+            self.read_escape();
         }
-        if self.peek() == quote {
-            self.at += 1;
-            // A Windows path has many invalid escape sequences.
-            self.errors.truncate(errors + 1);
+
+        if self.eat(quote) {
+            // A Windows path has many invalid escape sequences, and the first one says enough.
+            self.errors.truncate(earlier_errors + 1);
         } else {
-            self.errors.truncate(errors);
+            self.errors.truncate(earlier_errors);
             let help = "strings end on the line they start on; adjacent strings are joined";
-            // The rest of the line may have closed a block.
-            self.last_error(start, self.at, "the string has no closing quote", help);
+            // We cannot go on, because the rest of the line may have closed a block.
+            self.report_and_close(start, self.offset, "the string has no closing quote", help);
         }
-        TokenKind::Text
+        TokenKind::String
     }
 
-    /// Checks an escape sequence, and reads its backslash and letter.
-    fn escape(&mut self) {
-        let start = self.at;
-        self.at += 1;
+    /// Checks an escape sequence such as `\n`, `\101`, `\x41` or `\u00e9`. This reads only its
+    /// backslash and the character after it: further digits cannot end the string.
+    fn read_escape(&mut self) {
+        let start = self.offset;
+        self.offset += 1;
+
         let letter = self.peek();
-        if simple_escape(letter).is_none() && !b"01234567xXuU".contains(&letter) {
-            return self.error(
-                start,
-                "unknown escape sequence",
-                "write `\\\\` for a backslash",
-            );
+        let is_numeric = matches!(letter, b'0'..=b'7' | b'x' | b'X' | b'u' | b'U');
+        if !is_numeric && simple_escape(letter).is_none() {
+            let help = "write `\\\\` for a backslash";
+            self.report(start, "unknown escape sequence", help);
+            return;
         }
-        self.at += 1;
-        let rest = &self.text[self.at..];
-        let digits = rest
+        self.offset += 1;
+
+        let rest = self.rest();
+        let hex_digits = rest
             .iter()
             .take(8)
             .take_while(|byte| byte.is_ascii_hexdigit())
             .count();
-        match letter {
-            b'x' | b'X' if digits == 0 => self.error(start, "`\\x` needs hexadecimal digits", ""),
-            b'u' if digits < 4 => self.error(start, "`\\u` needs four hexadecimal digits", ""),
-            b'U' if digits < 8 || !matches!(&rest[..3], b"000" | b"001") => {
-                self.error(
-                    start,
-                    "`\\U` needs eight hexadecimal digits, at most 0010ffff",
-                    "",
-                );
+        let message = match letter {
+            b'x' | b'X' if hex_digits == 0 => "`\\x` needs hexadecimal digits",
+            b'u' if hex_digits < 4 => "`\\u` needs four hexadecimal digits",
+            b'U' if hex_digits < 8 || !matches!(&rest[..3], b"000" | b"001") => {
+                "`\\U` needs eight hexadecimal digits, at most 0010ffff"
             }
-            _ => {}
+            _ => return,
+        };
+        self.report(start, message, "");
+    }
+
+    /// Reads and reports a run of characters that may only be in strings and comments.
+    fn read_forbidden_characters(&mut self, start: usize, first: u8) -> TokenKind {
+        self.skip_while(is_forbidden);
+
+        let message = if first.is_ascii() {
+            "control characters are only allowed in strings and comments"
+        } else {
+            "non-ASCII characters are only allowed in strings and comments"
+        };
+        self.report(start, message, "");
+        TokenKind::Symbol(first)
+    }
+
+    /// Returns the text that has not been read.
+    fn rest(&self) -> &'a [u8] {
+        &self.text[self.offset..]
+    }
+
+    /// Returns the next byte without reading it, or 0 at the end of the source.
+    fn peek(&self) -> u8 {
+        self.text.get(self.offset).copied().unwrap_or(0)
+    }
+
+    /// Reads `byte` if it comes next, and returns whether it did.
+    fn eat(&mut self, byte: u8) -> bool {
+        let is_next = self.text.get(self.offset) == Some(&byte);
+        if is_next {
+            self.offset += 1;
+        }
+        is_next
+    }
+
+    fn skip_digits(&mut self) {
+        self.skip_while(|byte| byte.is_ascii_digit());
+    }
+
+    fn skip_while(&mut self, predicate: impl Fn(u8) -> bool) {
+        let rest = self.rest();
+        let length = rest.iter().position(|&byte| !predicate(byte));
+        self.offset += length.unwrap_or(rest.len());
+    }
+
+    /// Makes a token of everything that was read since `start`.
+    fn token_from(&self, start: usize, kind: TokenKind) -> Token {
+        let span = self.span_from(start);
+        Token { kind, span }
+    }
+
+    /// Returns the span of everything that was read since `start`.
+    #[expect(
+        clippy::cast_possible_truncation,
+        reason = "`new` refuses larger sources"
+    )]
+    fn span_from(&self, start: usize) -> Span {
+        Span {
+            start: start as u32,
+            end: self.offset as u32,
         }
     }
 
-    /// Reports an error in the text from `start` to the current position. The help text may be empty.
+    /// Reports an error in what was read since `start`. The help text may be empty.
     #[cold]
-    fn error(&mut self, start: usize, message: &str, help: &str) {
+    fn report(&mut self, start: usize, message: &str, help: &str) {
         if self.errors.len() < MAX_ERRORS {
-            self.errors.push(Diagnostic::new(
-                self.token(TokenKind::End, start).span,
-                message,
-                help,
-            ));
+            let span = self.span_from(start);
+            self.errors.push(Diagnostic::new(span, message, help));
         }
     }
 
-    /// Reports an error, and skips the rest of the source.
-    fn last_error(&mut self, start: usize, end: usize, message: &str, help: &str) {
-        self.at = end;
-        self.error(start, message, help);
+    /// Reports an error in the text from `start` to `end`, and skips the rest of the source.
+    fn report_and_close(&mut self, start: usize, end: usize, message: &str, help: &str) {
+        self.offset = end;
+        self.report(start, message, help);
         self.close();
     }
 }
 
-/// Whether a byte may only be in strings and comments.
-fn is_foreign(byte: u8) -> bool {
+/// Whether a byte is white space. This includes the vertical tab and the form feed.
+fn is_white_space(byte: u8) -> bool {
+    matches!(byte, b' ' | b'\n' | b'\t' | b'\r' | 0x0b | 0x0c)
+}
+
+/// Whether a byte may only be in strings and comments: it is a control character other than white
+/// space, or it is not ASCII.
+fn is_forbidden(byte: u8) -> bool {
     matches!(byte, 0..=8 | 0x0e..0x20 | 0x80..)
 }
 
-/// The value of an integer, or `None` if it needs more than 64 bits.
-pub(super) fn integer(text: &[u8]) -> Option<u64> {
-    let (digits, radix) = match text {
+/// Returns the value of a [`TokenKind::Integer`], or `None` if it needs more than 64 bits.
+pub(super) fn integer_value(token: &[u8]) -> Option<u64> {
+    let (digits, radix) = match token {
         [b'0', b'x' | b'X', digits @ ..] => (digits, 16),
         [b'0', digits @ ..] => (digits, 8),
         digits => (digits, 10),
     };
-    // The lexer has already reported digits that are not allowed.
-    let mut digits = digits
-        .iter()
-        .map(|digit| char::from(*digit).to_digit(radix).unwrap_or(0));
-    digits.try_fold(0u64, |value, digit| {
-        value.checked_mul(radix.into())?.checked_add(digit.into())
-    })
+
+    let mut value = 0u64;
+    for &digit in digits {
+        // The lexer has already reported digits that are not allowed.
+        let digit = char::from(digit).to_digit(radix).unwrap_or(0);
+        value = value.checked_mul(radix.into())?.checked_add(digit.into())?;
+    }
+    Some(value)
 }
 
-/// The bytes of a string without its quotes and escape sequences.
-pub(super) fn string(text: &[u8]) -> Cow<'_, [u8]> {
-    let Some((quote, inner)) = text.split_first() else {
-        return Cow::Borrowed(text);
+/// Returns the value of a [`TokenKind::String`]: its bytes without the quotes, and with escape
+/// sequences replaced. If one of them is invalid, all stay as they are written.
+pub(super) fn string_value(token: &[u8]) -> Cow<'_, [u8]> {
+    let Some((&quote, rest)) = token.split_first() else {
+        return Cow::Borrowed(token);
     };
-    let inner = inner.strip_suffix(&[*quote]).unwrap_or(inner);
-    if !inner.contains(&b'\\') {
-        return Cow::Borrowed(inner);
+    let content = rest.strip_suffix(&[quote]).unwrap_or(rest);
+
+    if !content.contains(&b'\\') {
+        return Cow::Borrowed(content);
     }
-    unescape(inner, EscapeSyntax::Source).map_or(Cow::Borrowed(inner), Cow::Owned)
+    match unescape(content, EscapeSyntax::Source) {
+        Some(unescaped) => Cow::Owned(unescaped),
+        None => Cow::Borrowed(content),
+    }
 }
 
 #[cfg(test)]
@@ -391,12 +444,12 @@ mod tests {
             ("0x1F", Some(31)),
             ("0X1f", Some(31)),
             ("42", Some(42)),
+            ("18446744073709551615", Some(u64::MAX)),
+            ("18446744073709551616", None),
+            ("0x10000000000000000", None),
         ] {
-            assert_eq!(integer(text.as_bytes()), value, "{text}");
+            assert_eq!(integer_value(text.as_bytes()), value, "{text}");
         }
-        assert_eq!(integer(b"18446744073709551615"), Some(u64::MAX));
-        assert_eq!(integer(b"18446744073709551616"), None);
-        assert_eq!(integer(b"0x10000000000000000"), None);
     }
 
     #[test]
@@ -411,7 +464,8 @@ mod tests {
             (br#""ends in a backslash\\""#, b"ends in a backslash\\"),
         ];
         for (text, value) in cases {
-            assert_eq!(&*string(text), value, "{}", String::from_utf8_lossy(text));
+            let shown = String::from_utf8_lossy(text);
+            assert_eq!(&*string_value(text), value, "{shown}");
         }
     }
 }

@@ -1,21 +1,24 @@
 //! Reads `.proto` files in proto2, proto3 and all editions.
 //!
-//! [`parse`] turns one file into its descriptor and reports what is wrong with it. It never looks at other files: the
-//! names of types are resolved when the schema is linked. Everything that `protoc` accepts is accepted. Errors that do
-//! not affect how values are read are left to `protoc`.
+//! [`parse`] turns one file into its descriptor and reports what is wrong with it. It never looks
+//! at other files: the names of types are resolved when the schema is linked. Everything that
+//! `protoc` accepts is accepted. Errors that do not affect how values are read are left to
+//! `protoc`.
 //!
 //! | file | contents |
 //! |---|---|
 //! | `lexer` | tokens, and the values of numbers and strings |
 //! | `parser` | the parser's state, and the parts that all statements share |
-//! | `file`, `message`, `field`, `options` | the statements |
-//! | `value` | the values of options |
+//! | `file`, `message`, `field`, `enumeration`, `reserved`, `service`, `options` | the statements |
+//! | `value`, `features` | the values of options |
 //! | `checks` | duplicate and reserved names and numbers, enums without a zero value |
-//! | `span`, `outline`, `insertion` | positions |
+//! | `span`, `tag`, `outline`, `insertion` | positions |
 //! | `bundled` | `google/protobuf/*.proto` |
 
 mod bundled;
 mod checks;
+mod enumeration;
+mod features;
 mod field;
 mod file;
 mod insertion;
@@ -24,7 +27,10 @@ mod message;
 mod options;
 mod outline;
 mod parser;
+mod reserved;
+mod service;
 mod span;
+mod tag;
 mod value;
 
 #[cfg(test)]
@@ -35,7 +41,7 @@ pub use file::ParsedProto;
 pub use file::spans;
 pub use insertion::Insertion;
 pub use outline::Outline;
-use parser::Parser;
+use parser::{ParseMode, Parser};
 pub use span::{Diagnostic, Span};
 pub use value::option_value;
 
@@ -44,15 +50,13 @@ pub const PROTOC: &str = "36.2";
 
 /// Parses one file. `name` is its import path.
 pub fn parse<'a>(name: &'a str, text: &'a [u8]) -> ParsedProto<'a> {
-    Parser::new(text, None).file(name).0
+    Parser::new(text).parse_file(name)
 }
 
-/// Like [`parse`], for a text that a registry printed from a descriptor. It may spell out the entries of maps.
+/// Like [`parse`], for a text that a registry printed from a descriptor. Such a text may declare
+/// the entries of maps like other messages.
 pub fn parse_generated<'a>(name: &'a str, text: &'a [u8]) -> ParsedProto<'a> {
-    Parser {
-        allows_entries: true,
-        ..Parser::new(text, None)
-    }
-    .file(name)
-    .0
+    let mut parser = Parser::new(text);
+    parser.mode = ParseMode::Generated;
+    parser.parse_file(name)
 }

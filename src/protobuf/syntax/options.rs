@@ -1,342 +1,292 @@
-//! Options. The parser reads `deprecated` and those that affect how values are read, most of which are features. It keeps the text
-//! of those that other rules look at, and skips the rest, even if they do not exist.
+//! Options, in `option name = value;` and in `[name = value]`.
+//!
+//! The parser reads `deprecated` and the options that affect how values are read, most of which are
+//! features. It keeps the text of those that other rules look at, and skips the rest, even if they
+//! do not exist.
 
 use std::borrow::Cow;
 
-use itertools::Itertools;
-use prost_reflect::prost::encoding::{bytes, uint64};
-
 use super::lexer::TokenKind;
-use super::option_value;
-use super::parser::Parser;
-use super::span::Span;
+use super::parser::{CONFLICT_START, Parser};
+use super::tag;
 use crate::protobuf::descriptor::EncodedFeatures;
-use crate::protobuf::descriptor::features::{EDITION_2023, FEATURES, JAVA, JAVA_FEATURES};
 use crate::protobuf::descriptor::options::{
-    Behaviors, KEPT, KeptOptions, OptionTarget, OptionValue, WrittenOption,
+    Behaviors, KEPT, KeptOptions, OptionTarget, WrittenOption,
 };
 
-/// The options of one element.
+/// The options of one element, while it is parsed.
+///
+/// The default is for elements that have no flag and whose options are not kept, such as services.
 #[derive(Default)]
-pub(super) struct Options {
-    /// The value of the only other option that matters for the element, such as `packed` for a field.
+pub(super) struct ElementOptions {
+    /// What kind of element this is, or `None` if no option of such an element is kept.
+    target: Option<OptionTarget>,
+    /// The name of the element's *flag*: the only boolean option besides `deprecated` that matters
+    /// for it, such as `packed` for a field.
+    flag_name: Option<&'static [u8]>,
+
+    /// The value of the flag, if it is set.
     pub(super) flag: Option<bool>,
-    pub(super) features: EncodedFeatures,
     pub(super) is_deprecated: bool,
+    pub(super) features: EncodedFeatures,
+    /// The values of `(google.api.field_behavior)`.
     pub(super) behaviors: Behaviors,
+    /// The text of the options that rules look at.
     pub(super) kept: KeptOptions,
-    /// `None` if no option of such an element is kept.
-    place: Option<OptionTarget>,
 }
 
-impl Options {
-    pub(super) fn of(place: OptionTarget) -> Self {
+impl ElementOptions {
+    pub(super) fn for_file() -> Self {
         Self {
-            place: Some(place),
+            target: Some(OptionTarget::File),
+            flag_name: Some(b"java_string_check_utf8"),
+            ..Self::default()
+        }
+    }
+
+    pub(super) fn for_message() -> Self {
+        Self {
+            target: Some(OptionTarget::Message),
+            flag_name: Some(b"message_set_wire_format"),
+            ..Self::default()
+        }
+    }
+
+    pub(super) fn for_field() -> Self {
+        Self {
+            target: Some(OptionTarget::Field),
+            flag_name: Some(b"packed"),
+            ..Self::default()
+        }
+    }
+
+    pub(super) fn for_oneof() -> Self {
+        Self {
+            target: Some(OptionTarget::Oneof),
+            ..Self::default()
+        }
+    }
+
+    pub(super) fn for_enum() -> Self {
+        Self {
+            flag_name: Some(b"allow_alias"),
+            ..Self::default()
+        }
+    }
+
+    pub(super) fn for_method() -> Self {
+        Self {
+            target: Some(OptionTarget::Method),
             ..Self::default()
         }
     }
 }
 
 impl<'a> Parser<'a> {
-    /// Reads `option name = value;`. `flag` is the name of the option for [`Options::flag`], or empty.
-    pub(super) fn option_statement(&mut self, flag: &[u8], options: &mut Options) -> Option<()> {
-        self.next();
-        self.option(flag, options)?;
-        self.semicolon()
+    /// Parses `option name = value;` into `options`.
+    pub(super) fn parse_option_statement(&mut self, options: &mut ElementOptions) -> Option<()> {
+        self.advance();
+        self.parse_option(options)?;
+        self.expect_semicolon()
     }
 
-    /// Reads `[name = value, …]`, if there is one.
-    pub(super) fn option_list(&mut self) -> Option<Options> {
-        let mut options = Options::default();
-        if self.take(b'[') {
-            self.list(|parser| parser.option(b"", &mut options))?;
-            self.symbol(b']', "`,` or `]`")?;
+    /// Parses the `[name = value, …]` of an enum value or extension range, if it has one.
+    pub(super) fn parse_option_list(&mut self) -> Option<ElementOptions> {
+        let mut options = ElementOptions::default();
+        if self.eat(b'[') {
+            self.parse_list(|parser| parser.parse_option(&mut options))?;
+            self.expect(b']', "`,` or `]`")?;
         }
         Some(options)
     }
 
-    /// Reads `name = value`.
-    pub(super) fn option(&mut self, flag: &[u8], options: &mut Options) -> Option<()> {
-        let name = self.word();
-        if name != b"deprecated" && (name != flag || name.is_empty()) {
-            if let Some((_, message)) = MISPLACED
-                .iter()
-                .find(|(option, _)| option.as_bytes() == name)
-            {
-                self.report(self.token.span, *message, "remove it");
-            }
-            return self.other_option(options);
+    /// Parses `name = value` into `options`.
+    pub(super) fn parse_option(&mut self, options: &mut ElementOptions) -> Option<()> {
+        let name = self.peek_word();
+        if name == b"deprecated" {
+            options.is_deprecated = self.parse_boolean_option()?;
+            return Some(());
         }
-        self.assignment()?;
-        let is_on = self.boolean()? == "true";
-        if name == flag {
-            options.flag = Some(is_on);
-        } else {
-            options.is_deprecated = is_on;
+        if options.flag_name == Some(name) {
+            options.flag = Some(self.parse_boolean_option()?);
+            return Some(());
         }
-        Some(())
+
+        if let Some(message) = misplaced_option_error(name) {
+            self.report(self.token.span, message, "remove it");
+        }
+        self.parse_other_option(options)
     }
 
-    /// Reads the simple name of an option, and `=`.
-    pub(super) fn assignment(&mut self) -> Option<()> {
-        self.next();
-        self.symbol(b'=', "`=`")
+    /// Parses `name = true` or `name = false`, and returns the value.
+    pub(super) fn parse_boolean_option(&mut self) -> Option<bool> {
+        self.skip_name_and_equals_sign()?;
+        self.parse_boolean()
     }
 
-    /// Reads features or a behavior, or skips an option. Keeps its text if a rule needs it.
-    fn other_option(&mut self, options: &mut Options) -> Option<()> {
-        let (start, is_custom) = (self.token.span, self.token.is(b'('));
-        let (name, after_name) = (self.option_name()?, self.last.end as usize);
-        let package = self.package.clone();
-        let is_named =
-            |known: &str| match known.strip_prefix('(').and_then(|it| it.strip_suffix(')')) {
-                // A name may leave out what it has in common with the package.
-                Some(known) if is_custom => known.strip_suffix(&*name).map_or(
-                    name.strip_prefix('.') == Some(known),
-                    |start| {
-                        start.is_empty()
-                            || start.ends_with('.') && format!("{package}.").starts_with(start)
-                    },
-                ),
-                _ => !is_custom && name == known,
-            };
-        self.skip_option()?;
-        let text = &self.lexer.text[after_name..self.last.end as usize];
-        if is_named("features") {
-            self.features(start.to(self.last), text, &mut options.features);
+    /// Skips `name =`, where the name is one word that the caller has already seen.
+    pub(super) fn skip_name_and_equals_sign(&mut self) -> Option<()> {
+        self.advance();
+        self.expect(b'=', "`=`")
+    }
+
+    /// Parses an option that is neither `deprecated` nor the element's flag.
+    ///
+    /// Features, field behaviors and the text of options that a rule needs are added to `options`.
+    /// All other options are only skipped.
+    ///
+    /// ```proto
+    /// features.field_presence = IMPLICIT
+    /// (google.api.field_behavior) = REQUIRED
+    /// (google.api.http).get = "/v1/orders"
+    /// ```
+    fn parse_other_option(&mut self, options: &mut ElementOptions) -> Option<()> {
+        let start = self.token.span;
+        let name = self.parse_option_name()?;
+        let name_end = self.previous_span.end as usize;
+        self.skip_rest_of_option()?;
+
+        let span = self.span_from(start);
+        let text_after_name = &self.lexer.text[name_end..self.previous_span.end as usize];
+
+        // Features are encoded, and their text may be kept as well.
+        if name.refers_to("features", &self.package) {
+            self.encode_features_option(span, text_after_name, &mut options.features);
         }
-        if is_named(Behaviors::OPTION_NAME) {
-            if let Ok(behavior) = self.text(self.last).parse() {
+
+        if name.refers_to(Behaviors::OPTION_NAME, &self.package) {
+            // Only the behaviors that matter have a name that can be parsed.
+            if let Ok(behavior) = self.text(self.previous_span).parse() {
                 options.behaviors.add(behavior);
             }
-        } else if let Some((at, option)) = (0..)
-            .zip(&KEPT)
-            .find(|(_, it)| Some(it.target) == options.place && is_named(it.name))
-        {
-            options.kept.add(at, WrittenOption::Text(text));
-            if option.target == OptionTarget::File {
-                self.mark(&[8, option.number.cast_signed()], start.to(self.last));
+            return Some(());
+        }
+
+        for (index, known) in (0..).zip(&KEPT) {
+            if options.target == Some(known.target) && name.refers_to(known.name, &self.package) {
+                let written = WrittenOption::Text(text_after_name);
+                options.kept.add(index, written);
+                if known.target == OptionTarget::File {
+                    self.record_span(&[tag::file::OPTIONS, known.number.cast_signed()], span);
+                }
+                break;
             }
         }
         Some(())
     }
 
-    /// Reads `true` or `false`.
-    pub(super) fn boolean(&mut self) -> Option<Cow<'a, str>> {
-        const EXPECTED: &str = "`true` or `false`";
-        if matches!(self.word(), b"true" | b"false") {
-            self.name(EXPECTED)
-        } else {
-            self.expected(EXPECTED)
+    /// Parses one part of the name of an option: `go_package` or `(google.api.http)`.
+    fn parse_option_name(&mut self) -> Option<OptionName<'a>> {
+        if !self.eat(b'(') {
+            let name = self.parse_name("the name of an option")?;
+            return Some(OptionName::BuiltIn(name));
         }
+
+        let name = self.parse_full_name("the name of an option")?;
+        self.expect(b')', "`)`")?;
+        Some(OptionName::Custom(name))
     }
 
-    /// Reads a part of the name of an option: `go_package`, or `(google.api.http)` without its parentheses.
-    fn option_name(&mut self) -> Option<Cow<'a, str>> {
-        if !self.take(b'(') {
-            return self.name("the name of an option");
+    /// Skips what follows the first part of an option's name.
+    ///
+    /// ```text
+    /// rest  = { "." option_name } "=" value
+    /// value = [ "-" ] ( number | "inf" | "nan" ) | word | string | aggregate
+    /// ```
+    fn skip_rest_of_option(&mut self) -> Option<()> {
+        while self.eat(b'.') {
+            self.parse_option_name()?;
         }
-        let (name, _) = self.full_name("the name of an option")?;
-        self.symbol(b')', "`)`").map(|()| name)
-    }
+        self.expect(b'=', "`=`")?;
 
-    /// Skips the other parts of the name, `=`, and a number, word, string or aggregate.
-    fn skip_option(&mut self) -> Option<()> {
-        while self.take(b'.') {
-            self.option_name()?;
-        }
-        self.symbol(b'=', "`=`")?;
-        let is_negative = self.take(b'-');
+        let has_minus = self.eat(b'-');
         match self.token.kind {
-            TokenKind::Symbol(b'{') if !is_negative => return self.skip_aggregate(),
-            TokenKind::Text if !is_negative => return self.string("a value").map(drop),
-            TokenKind::Integer | TokenKind::Float => self.next(),
-            TokenKind::Word if !is_negative || matches!(self.word(), b"inf" | b"nan") => {
-                self.next()
+            TokenKind::Integer | TokenKind::Float => self.advance(),
+            TokenKind::Word if !has_minus => self.advance(),
+            TokenKind::Word if matches!(self.peek_word(), b"inf" | b"nan") => self.advance(),
+            TokenKind::String if !has_minus => {
+                self.parse_bytes("a value")?;
             }
-            _ => return self.expected("a value"),
+            TokenKind::Symbol(b'{') if !has_minus => self.skip_aggregate()?,
+            _ => return self.fail_expected("a value"),
         }
         Some(())
     }
 
-    /// Skips a message in text format. Only braces have to match, because other brackets may be in comments that start with `#`.
+    /// Skips a message in text format, such as `{ get: "/v1/orders" body: "*" }`.
+    ///
+    /// Only braces have to match, because other brackets may be in comments that start with `#`.
     fn skip_aggregate(&mut self) -> Option<()> {
-        let (start, mut depth) = (self.token.span, 0u32);
+        let opening_brace = self.token.span;
+        let mut depth = 0u32;
+
         loop {
-            let rest = &self.lexer.text[self.token.span.start as usize..];
             match self.token.kind {
                 TokenKind::Symbol(b'{') => depth += 1,
-                TokenKind::Symbol(b'}') if depth == 1 => return self.symbol(b'}', "`}`"),
                 TokenKind::Symbol(b'}') => depth -= 1,
-                TokenKind::Symbol(b'<') if rest.starts_with(b"<<<<<<<") => {
-                    return self.expected("a value");
+                TokenKind::Symbol(b'<') if self.is_at_merge_conflict() => {
+                    return self.fail_expected("a value");
                 }
-                TokenKind::End => return self.unclosed(start),
+                TokenKind::End => return self.fail_unclosed(opening_brace),
                 _ => {}
             }
-            self.next();
+            self.advance();
+
+            if depth == 0 {
+                return Some(());
+            }
         }
     }
 
-    /// Encodes what follows the name in `features.field_presence = IMPLICIT`, or in any other form of this option.
-    fn features(&mut self, option: Span, text: &[u8], features: &mut EncodedFeatures) {
-        if self.edition < EDITION_2023 {
-            let help = "start the file with `edition = \"2023\";`, or remove the option";
-            return self.report(option, "only editions have features", help);
-        }
-        let Some(values) = option_value("features", text) else {
-            return self.report(
-                option,
-                "cannot read these features",
-                "write `features.name = VALUE`",
-            );
-        };
-        for (_, value) in values {
-            match encode(&value, false) {
-                Ok(encoded) => features.extend(&encoded),
-                Err([message, help]) => self.report(option, message, &help),
-            }
+    /// Whether git's marker for the start of a merge conflict begins at the current token.
+    fn is_at_merge_conflict(&self) -> bool {
+        self.lexer.text[self.token.span.start as usize..].starts_with(CONFLICT_START)
+    }
+}
+
+/// One part of the name of an option, as it is written.
+enum OptionName<'a> {
+    /// An option of `descriptor.proto`, such as `go_package`.
+    BuiltIn(Cow<'a, str>),
+    /// An extension such as `(google.api.http)`, without its parentheses.
+    Custom(Cow<'a, str>),
+}
+
+impl OptionName<'_> {
+    /// Whether this name means the option `known` in a file of this package. `known` is a built-in
+    /// option such as `go_package`, or a full name in parentheses such as `(google.api.http)`.
+    fn refers_to(&self, known: &str, package: &str) -> bool {
+        match self {
+            Self::BuiltIn(name) => name == known,
+            Self::Custom(name) => known
+                .strip_prefix('(')
+                .and_then(|rest| rest.strip_suffix(')'))
+                .is_some_and(|full_name| resolves_to(name, full_name, package)),
         }
     }
 }
 
-/// Encodes a `google.protobuf.FeatureSet`, or the Java features in one. Unknown ones of Java are allowed, because they may be newer.
-/// The error is a message and its help.
-fn encode(features: &OptionValue, is_java: bool) -> Result<Vec<u8>, [String; 2]> {
-    let OptionValue::Message(fields) = features else {
-        return Err(["expected `{`", "write `features.name = VALUE`"].map(str::to_owned));
-    };
-    let (known, mut out) = (
-        if is_java {
-            &JAVA_FEATURES[..]
-        } else {
-            &FEATURES
-        },
-        Vec::new(),
-    );
-    for (name, value) in fields {
-        let feature = (1..).zip(known).find(|(_, it)| it.name == name);
-        let values = (0..)
-            .zip(feature.map_or(&[][..], |(_, it)| it.values))
-            .filter(|(_, it)| !it.is_empty());
-        let word = if let OptionValue::Word(word) = value {
-            &**word
-        } else {
-            ""
-        };
-        let named = values
-            .clone()
-            .find(|(_, it)| **it == word)
-            .map(|(number, _)| number);
-        match (&**name, feature, named.or(word.parse().ok())) {
-            ("(pb.java)", ..) => bytes::encode(JAVA, &encode(value, true)?, &mut out),
-            _ if name.starts_with('(') => {
-                let language = LANGUAGES
-                    .iter()
-                    .find(|it| it.0 == name)
-                    .map_or(UNKNOWN, |it| it.1);
-                bytes::encode(language, &Vec::new(), &mut out);
-            }
-            // The remaining features only matter to compilers, and are not part of descriptors.
-            (_, Some((7.., _)), _) => {}
-            (_, Some((number, _)), Some(value)) => uint64::encode(number, &value, &mut out),
-            _ if is_java => uint64::encode(UNKNOWN, &0, &mut out),
-            (_, Some(_), None) => {
-                let help = format!("write {}", values.skip(1).map(|it| it.1).join(" or "));
-                return Err([format!("unknown value of `{name}`"), help]);
-            }
-            (_, None, _) => {
-                let help = format!(
-                    "the features are {}",
-                    known[..6].iter().map(|it| it.name).join(", ")
-                );
-                return Err([format!("unknown feature `{name}`"), help]);
-            }
-        }
+/// Whether `name`, written in a file of this package, can mean `full_name`.
+///
+/// A name may leave out what it has in common with the package. In the package `google.cloud`, all
+/// of `api.http`, `google.api.http` and `.google.api.http` mean `google.api.http`.
+fn resolves_to(name: &str, full_name: &str, package: &str) -> bool {
+    match full_name.strip_suffix(name) {
+        Some("") => true,
+        Some(left_out) => left_out.ends_with('.') && format!("{package}.").starts_with(left_out),
+        None => name.strip_prefix('.') == Some(full_name),
     }
-    Ok(out)
 }
 
-/// The other languages with features, and their numbers in `google.protobuf.FeatureSet`. Their files need not be imported.
-const LANGUAGES: [(&str, u32); 3] = [("(pb.cpp)", 1000), ("(pb.go)", 1002), ("(pb.csharp)", 1004)];
-
-/// Options that affect how values are read, and what is wrong if they are set on another element.
-const MISPLACED: [(&str, &str); 5] = [
-    ("allow_alias", "`allow_alias` is an option of enums"),
-    (
-        "java_string_check_utf8",
-        "`java_string_check_utf8` is an option of files",
-    ),
-    (
-        "map_entry",
-        "`map_entry` cannot be set: declare a map field instead",
-    ),
-    (
-        "message_set_wire_format",
-        "`message_set_wire_format` is an option of messages",
-    ),
-    ("packed", "`packed` is an option of fields"),
-];
-
-/// The number that stands for unknown languages, and for unknown features and values of Java. No feature has it.
-const UNKNOWN: u32 = 10;
-
-#[cfg(test)]
-mod tests {
-    use crate::protobuf::syntax::parse;
-
-    #[test]
-    fn features_of_languages_are_known_without_their_file() {
-        for option in [
-            "features.(pb.java).utf8_validation = VERIFY",
-            "features.(.pb.java) = { utf8_validation: VERIFY }",
-            "features = { [pb . java]: < utf8_validation: 2 > }",
-        ] {
-            let text = format!(
-                "edition = \"2023\"; option {option}; message M {{ map<string, int32> m = 1 [{option}]; }}"
-            );
-            let parsed = parse("a.proto", text.as_bytes());
-            assert_eq!(parsed.errors, [], "{option}");
-            // Field 1001 with two bytes: field 2 with the value 2.
-            let expected = [0xca, 0x3e, 2, 0x10, 2];
-            assert_eq!(parsed.file.features.as_bytes(), expected, "{option}");
-            let entry = &parsed.file.messages[0].messages[0];
-            assert!(
-                entry
-                    .fields
-                    .iter()
-                    .all(|part| part.features.as_bytes() == expected),
-                "{option}"
-            );
-        }
-    }
-
-    #[test]
-    fn only_features_of_feature_set_have_to_be_known() {
-        let errors = |option: &str| {
-            let text = format!("edition = \"2024\"; option {option};");
-            parse("a.proto", text.as_bytes())
-                .errors
-                .into_iter()
-                .map(|error| error.message)
-                .collect::<Vec<_>>()
-        };
-        for option in [
-            "features.enforce_naming_style = STYLE_LEGACY",
-            "features.(pb.java).newer = 1",
-            "features.(other.language).x.y = { a: 1 }",
-            "features = { [other.language] { a: [1, 2] b < c: 'd' 'e' > }, enum_type: CLOSED }",
-        ] {
-            assert!(errors(option).is_empty(), "{option}: {:?}", errors(option));
-        }
-        assert_eq!(
-            errors("features.presence = IMPLICIT"),
-            ["unknown feature `presence`"]
-        );
-        assert_eq!(
-            errors("features.utf8_validation = MAYBE"),
-            ["unknown value of `utf8_validation`"]
-        );
+/// Returns the error for an option that affects how values are read, and is set on an element that
+/// does not have it. `None` for all other options.
+fn misplaced_option_error(name: &[u8]) -> Option<&'static str> {
+    match name {
+        b"allow_alias" => Some("`allow_alias` is an option of enums"),
+        b"java_string_check_utf8" => Some("`java_string_check_utf8` is an option of files"),
+        b"map_entry" => Some("`map_entry` cannot be set: declare a map field instead"),
+        b"message_set_wire_format" => Some("`message_set_wire_format` is an option of messages"),
+        b"packed" => Some("`packed` is an option of fields"),
+        _ => None,
     }
 }

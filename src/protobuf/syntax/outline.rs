@@ -1,73 +1,80 @@
-//! Finds positions in large sources. Parsing only the messages that are asked for is much faster than parsing all of them.
+//! Finds positions in large sources.
+//!
+//! A report needs only a few positions. Parsing only the messages that contain them is much faster
+//! than parsing all messages.
 
 use std::sync::OnceLock;
 
-use super::parser::Parser;
+use super::parser::{DescriptorList, ParseMode, Parser};
 use super::span::{Span, Spans};
-use crate::protobuf::descriptor::features::{PROTO2, PROTO3};
+use super::tag;
 
-/// The spans of a source without errors.
+/// The spans of a source without errors. Those inside a top-level message are found when the first
+/// of them is asked for.
 #[derive(Debug)]
 pub struct Outline {
     /// The spans of everything but the contents of top-level messages.
-    outside: Spans,
-    /// The spans in each top-level message, as if the file had no other.
-    messages: Vec<OnceLock<Spans>>,
+    outside_messages: Spans,
+    /// The spans in each top-level message, as if the file consisted of only that message.
+    inside_messages: Vec<OnceLock<Spans>>,
+    /// The number of the file's `google.protobuf.Edition`.
     edition: i32,
 }
 
 impl Outline {
     /// Finds the top-level messages in a source.
     pub fn new(text: &[u8]) -> Self {
-        let parser = Parser {
-            skips_messages: true,
-            ..Parser::new(text, Some(Spans::default()))
-        };
-        let (parsed, spans) = parser.file("");
-        let is_proto3 = parsed.file.syntax == "proto3";
+        let mut parser = Parser::recording_spans(text);
+        parser.mode = ParseMode::Outline;
+        let message_count = parser.parse_file("").file.messages.len();
+
         Self {
-            outside: spans.unwrap_or_default(),
-            messages: parsed
-                .file
-                .messages
-                .iter()
-                .map(|_| OnceLock::new())
-                .collect(),
-            edition: parsed
-                .file
-                .edition
-                .unwrap_or(if is_proto3 { PROTO3 } else { PROTO2 }),
+            edition: parser.edition,
+            outside_messages: parser.into_spans(),
+            inside_messages: vec![OnceLock::new(); message_count],
         }
     }
 
-    /// The span of a path, or of the innermost element around it that has one. The text must be the one that was passed to
-    /// [`Self::new`].
+    /// Returns the span of a path, or of the innermost element around it that has one. The text
+    /// must be the one that was passed to [`Self::new`].
     pub fn nearest(&self, text: &[u8], path: &[i32]) -> Option<Span> {
-        self.inside_message(text, path)
-            .or_else(|| self.outside.nearest(path))
+        self.nearest_inside_message(text, path)
+            .or_else(|| self.outside_messages.nearest(path))
     }
 
-    fn inside_message(&self, text: &[u8], path: &[i32]) -> Option<Span> {
-        let [4, message, inside @ ..] = path else {
+    /// Like [`Self::nearest`], for a path into a message whose contents were skipped. `None` for
+    /// all other paths.
+    fn nearest_inside_message(&self, text: &[u8], path: &[i32]) -> Option<Span> {
+        let &[tag::file::MESSAGES, index, ref inner_path @ ..] = path else {
             return None;
         };
-        let whole = self.outside.get(&path[..2])?;
-        let text = &text[whole.range()];
-        // The other top-level messages are those of groups.
-        if !text.starts_with(b"message") {
+        let message_span = self.outside_messages.get(&[tag::file::MESSAGES, index])?;
+        let message_text = &text[message_span.range()];
+        // The other top-level messages are those of groups, which were not skipped.
+        if !message_text.starts_with(b"message") {
             return None;
         }
-        let spans = self.messages.get(usize::try_from(*message).ok()?)?;
-        let spans = spans.get_or_init(|| {
-            let mut parser = Parser::new(text, Some(Spans::default()));
-            (parser.edition, parser.has_syntax) = (self.edition, true);
-            parser.message(&mut Vec::new(), 4);
-            parser.spans.unwrap_or_default()
-        });
-        let Span { start, end } = spans.nearest(&[&[4, 0], inside].concat())?;
+
+        let spans = self.inside_messages.get(usize::try_from(index).ok()?)?;
+        let spans = spans.get_or_init(|| self.spans_of_message(message_text));
+
+        // In these spans, the message is the first of its file, and starts at the first byte.
+        let relative_path = [&[tag::file::MESSAGES, 0], inner_path].concat();
+        let relative_span = spans.nearest(&relative_path)?;
         Some(Span {
-            start: whole.start + start,
-            end: whole.start + end,
+            start: message_span.start + relative_span.start,
+            end: message_span.start + relative_span.end,
         })
+    }
+
+    /// Parses the text of one top-level message, and returns its spans.
+    fn spans_of_message(&self, message_text: &[u8]) -> Spans {
+        let mut parser = Parser::recording_spans(message_text);
+        parser.edition = self.edition;
+        parser.has_syntax = true;
+
+        let mut messages = Vec::new();
+        parser.parse_message(&mut DescriptorList::new(&mut messages, tag::file::MESSAGES));
+        parser.into_spans()
     }
 }

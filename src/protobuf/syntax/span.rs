@@ -1,7 +1,9 @@
 //! Positions in a source.
 //!
-//! Descriptors do not contain them, because most are never needed. To report a line, [`super::Outline`] parses the
-//! source again.
+//! Descriptors do not contain them, because most are never needed. To report a line,
+//! [`super::Outline`] parses the source again.
+
+use std::ops::Range;
 
 use foldhash::HashMap;
 
@@ -17,17 +19,18 @@ pub struct Span {
 }
 
 impl Span {
-    /// From the start of this span to the end of another.
+    /// Returns the span from the start of this one to the end of `last`. It is empty if `last` ends
+    /// before this one starts.
     #[must_use]
-    pub fn to(self, end: Span) -> Span {
+    pub fn to(self, last: Span) -> Span {
         Span {
             start: self.start,
-            end: end.end.max(self.start),
+            end: last.end.max(self.start),
         }
     }
 
-    /// The span as a range, for slicing.
-    pub fn range(self) -> std::ops::Range<usize> {
+    /// Returns the span as a range, for slicing.
+    pub fn range(self) -> Range<usize> {
         self.start as usize..self.end as usize
     }
 }
@@ -44,18 +47,22 @@ pub struct Diagnostic {
 }
 
 impl Diagnostic {
-    /// The help text may be empty.
+    /// Creates an error. An empty `help` means that there is no advice.
     pub(super) fn new(span: Span, message: impl Into<String>, help: &str) -> Self {
+        let help = match help {
+            "" => None,
+            _ => Some(help.to_owned()),
+        };
         Self {
             span,
             message: message.into(),
-            help: (!help.is_empty()).then(|| help.to_owned()),
+            help,
         }
     }
 }
 
-/// The spans of a source by the paths of `google.protobuf.SourceCodeInfo`: `[4, 0, 2, 1]` is the second field of the
-/// first message, and `[4, 0, 2, 1, 3]` its number.
+/// The spans of a source by the paths of `google.protobuf.SourceCodeInfo`: `[4, 0, 2, 1]` is the
+/// second field of the first message, and `[4, 0, 2, 1, 3]` its number.
 ///
 /// These parts of an element have a span:
 ///
@@ -63,11 +70,12 @@ impl Diagnostic {
 /// |---|---|
 /// | file | `2` package, `3, N` imports, `15, N` option imports, `12` syntax, `14` edition |
 /// | any | `1` name |
-/// | field | `2` extended message, `3` number, `4` label, `5` scalar type, `6` other type, `7` default |
+/// | field | `2` extendee, `3` number, `4` label, `5` scalar type, `6` other type, `7` default |
 /// | enum value | `2` number |
 /// | method | `2` request, `3` response |
 ///
-/// The message of a map field has the span of the field, and its key and value have the spans of their types.
+/// The message of a map field has the span of the field, and its key and value have the spans of
+/// their types.
 #[derive(Clone, Debug, Default)]
 pub struct Spans {
     /// The spans by the hashes of their paths.
@@ -75,26 +83,28 @@ pub struct Spans {
 }
 
 impl Spans {
-    /// Adds the span of a path that is given in two parts. It replaces an earlier span: an element that could not be read
-    /// has the same path as the next one.
+    /// Adds the span of the path that consists of `element` and then `part`.
+    ///
+    /// This replaces an earlier span, because an element that could not be read has the same path
+    /// as the next one.
     pub(super) fn insert(&mut self, element: &[i32], part: &[i32], span: Span) {
-        self.by_path
-            .insert(hash_path(element.iter().chain(part).copied()), span);
+        let path = element.iter().chain(part).copied();
+        self.by_path.insert(hash_path(path), span);
     }
 
-    /// The span of an element or a part of it.
+    /// Returns the span of an element, or of a part of it.
     pub fn get(&self, path: &[i32]) -> Option<Span> {
         self.by_path.get(&hash_path(path.iter().copied())).copied()
     }
 
-    /// The span of a path, or of the innermost element around it that has one.
+    /// Returns the span of a path, or of the innermost element around it that has one.
     pub fn nearest(&self, path: &[i32]) -> Option<Span> {
         (1..=path.len())
             .rev()
             .find_map(|length| self.get(&path[..length]))
     }
 
-    /// All spans, in no particular order.
+    /// Returns all spans, in no particular order.
     #[cfg(any(test, fuzzing))]
     pub fn iter(&self) -> impl Iterator<Item = Span> {
         self.by_path.values().copied()

@@ -1,0 +1,242 @@
+//! The option `features` of editions.
+//!
+//! Descriptors keep features as an encoded `google.protobuf.FeatureSet`. So the parser encodes what
+//! a source says, and from then on, sources and descriptor sets are treated alike.
+
+use itertools::Itertools;
+use prost_reflect::prost::encoding::{bytes, uint64};
+
+use super::parser::Parser;
+use super::span::Span;
+use super::value::option_value;
+use crate::protobuf::descriptor::EncodedFeatures;
+use crate::protobuf::descriptor::features::{
+    EDITION_2023, FEATURES, FeatureDefinition, JAVA, JAVA_FEATURES,
+};
+use crate::protobuf::descriptor::options::OptionValue;
+
+/// How many of the [`FEATURES`] are part of descriptors. The later ones only matter to compilers.
+const RUNTIME_FEATURES: usize = 6;
+
+/// The number that stands for unknown languages, and for unknown features and values of Java. No
+/// feature has it.
+const UNKNOWN: u32 = 10;
+
+/// The help for features that are not written as names and values.
+const SYNTAX_HELP: &str = "write `features.name = VALUE`";
+
+impl Parser<'_> {
+    /// Adds the features that an option sets to `features`, or reports what is wrong with them.
+    ///
+    /// `span` is the whole option, and `text` is what follows the word `features` in it:
+    ///
+    /// ```proto
+    /// features.field_presence = IMPLICIT
+    /// features.(pb.java).utf8_validation = VERIFY
+    /// features = { enum_type: CLOSED }
+    /// ```
+    pub(super) fn encode_features_option(
+        &mut self,
+        span: Span,
+        text: &[u8],
+        features: &mut EncodedFeatures,
+    ) {
+        if self.edition < EDITION_2023 {
+            let help = "start the file with `edition = \"2023\";`, or remove the option";
+            self.report(span, "only editions have features", help);
+            return;
+        }
+        let Some(values) = option_value("features", text) else {
+            self.report(span, "cannot read these features", SYNTAX_HELP);
+            return;
+        };
+
+        for (_, value) in values {
+            match encode_features(&value, FeatureFamily::Core) {
+                Ok(encoded) => features.extend(&encoded),
+                Err(error) => self.report(span, error.message, &error.help),
+            }
+        }
+    }
+}
+
+/// The message that some features are the fields of.
+#[derive(Clone, Copy)]
+enum FeatureFamily {
+    /// `google.protobuf.FeatureSet`.
+    Core,
+    /// `pb.JavaFeatures`, which is an extension of it.
+    Java,
+}
+
+/// Why features cannot be encoded.
+struct InvalidFeature {
+    message: String,
+    help: String,
+}
+
+/// Encodes a value such as `{ enum_type: CLOSED }` as a `google.protobuf.FeatureSet`, or as the
+/// Java features in one.
+fn encode_features(value: &OptionValue, family: FeatureFamily) -> Result<Vec<u8>, InvalidFeature> {
+    let OptionValue::Message(fields) = value else {
+        return Err(InvalidFeature {
+            message: "expected `{`".to_owned(),
+            help: SYNTAX_HELP.to_owned(),
+        });
+    };
+
+    let mut encoded = Vec::new();
+    for (name, value) in fields {
+        if name == "(pb.java)" {
+            let java_features = encode_features(value, FeatureFamily::Java)?;
+            bytes::encode(JAVA, &java_features, &mut encoded);
+        } else if name.starts_with('(') {
+            // Of the other languages, we only keep that they have features.
+            bytes::encode(language_number(name), &Vec::new(), &mut encoded);
+        } else {
+            match family {
+                FeatureFamily::Core => encode_core_feature(name, value, &mut encoded)?,
+                FeatureFamily::Java => encode_java_feature(name, value, &mut encoded),
+            }
+        }
+    }
+    Ok(encoded)
+}
+
+/// Appends one field of `google.protobuf.FeatureSet`, such as `enum_type = CLOSED`, to `encoded`.
+/// An unknown name or value is an error.
+fn encode_core_feature(
+    name: &str,
+    value: &OptionValue,
+    encoded: &mut Vec<u8>,
+) -> Result<(), InvalidFeature> {
+    let Some((field_number, feature)) = find_feature(&FEATURES, name) else {
+        let runtime_features = FEATURES.iter().take(RUNTIME_FEATURES);
+        let names = runtime_features.map(|feature| feature.name).join(", ");
+        return Err(InvalidFeature {
+            message: format!("unknown feature `{name}`"),
+            help: format!("the features are {names}"),
+        });
+    };
+    if field_number as usize > RUNTIME_FEATURES {
+        return Ok(());
+    }
+
+    let Some(number) = value_number(feature, value) else {
+        let known_values = feature.values.iter().filter(|name| !name.is_empty());
+        // The first one is a placeholder, such as `ENUM_TYPE_UNKNOWN`.
+        let choices = known_values.skip(1).join(" or ");
+        return Err(InvalidFeature {
+            message: format!("unknown value of `{name}`"),
+            help: format!("write {choices}"),
+        });
+    };
+    uint64::encode(field_number, &number, encoded);
+    Ok(())
+}
+
+/// Appends one field of `pb.JavaFeatures` to `encoded`. Unknown names and values are allowed,
+/// because they may be newer than this program.
+fn encode_java_feature(name: &str, value: &OptionValue, encoded: &mut Vec<u8>) {
+    if let Some((field_number, feature)) = find_feature(&JAVA_FEATURES, name)
+        && let Some(number) = value_number(feature, value)
+    {
+        uint64::encode(field_number, &number, encoded);
+    } else {
+        uint64::encode(UNKNOWN, &0, encoded);
+    }
+}
+
+/// Returns the field number and the definition of the feature with this name.
+fn find_feature<'table>(
+    features: &'table [FeatureDefinition],
+    name: &str,
+) -> Option<(u32, &'table FeatureDefinition)> {
+    (1..)
+        .zip(features)
+        .find(|(_, feature)| feature.name == name)
+}
+
+/// Returns the number of a feature's value, which may be written as a name or as any number. `None`
+/// if it is neither.
+fn value_number(feature: &FeatureDefinition, value: &OptionValue) -> Option<u64> {
+    let OptionValue::Word(word) = value else {
+        return None;
+    };
+    for (number, name) in (0..).zip(feature.values) {
+        if !name.is_empty() && name == word {
+            return Some(number);
+        }
+    }
+    word.parse().ok()
+}
+
+/// Returns the field of `google.protobuf.FeatureSet` for the features of a language other than
+/// Java. The files that define these fields need not be imported.
+fn language_number(extension: &str) -> u32 {
+    match extension {
+        "(pb.cpp)" => 1000,
+        "(pb.go)" => 1002,
+        "(pb.csharp)" => 1004,
+        _ => UNKNOWN,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::protobuf::syntax::parse;
+
+    #[test]
+    fn features_of_languages_are_known_without_their_file() {
+        // Field 1001 with two bytes: field 2 with the value 2.
+        let expected = [0xca, 0x3e, 2, 0x10, 2];
+
+        for option in [
+            "features.(pb.java).utf8_validation = VERIFY",
+            "features.(.pb.java) = { utf8_validation: VERIFY }",
+            "features = { [pb . java]: < utf8_validation: 2 > }",
+        ] {
+            let text = format!(
+                "edition = \"2023\"; option {option}; \
+                 message M {{ map<string, int32> m = 1 [{option}]; }}"
+            );
+            let parsed = parse("a.proto", text.as_bytes());
+            assert_eq!(parsed.errors, [], "{option}");
+            assert_eq!(parsed.file.features.as_bytes(), expected, "{option}");
+
+            let map_entry = &parsed.file.messages[0].messages[0];
+            for field in &map_entry.fields {
+                assert_eq!(field.features.as_bytes(), expected, "{option}");
+            }
+        }
+    }
+
+    #[test]
+    fn only_features_of_feature_set_have_to_be_known() {
+        for option in [
+            "features.enforce_naming_style = STYLE_LEGACY",
+            "features.(pb.java).newer = 1",
+            "features.(other.language).x.y = { a: 1 }",
+            "features = { [other.language] { a: [1, 2] b < c: 'd' 'e' > }, enum_type: CLOSED }",
+        ] {
+            let errors = errors_of_file_option(option);
+            assert!(errors.is_empty(), "{option}: {errors:?}");
+        }
+
+        assert_eq!(
+            errors_of_file_option("features.presence = IMPLICIT"),
+            ["unknown feature `presence`"]
+        );
+        assert_eq!(
+            errors_of_file_option("features.utf8_validation = MAYBE"),
+            ["unknown value of `utf8_validation`"]
+        );
+    }
+
+    /// Returns the error messages for a file that has only this option.
+    fn errors_of_file_option(option: &str) -> Vec<String> {
+        let text = format!("edition = \"2024\"; option {option};");
+        let errors = parse("a.proto", text.as_bytes()).errors;
+        errors.into_iter().map(|error| error.message).collect()
+    }
+}
