@@ -1,4 +1,4 @@
-//! Collects what `inspect` shows about an input.
+//! Collects what `inspect` shows about an input, so that all formats show the same.
 
 use std::sync::Arc;
 
@@ -6,7 +6,7 @@ use itertools::Itertools;
 
 use crate::model::{ErrorKind, Fingerprint, InputError, Location, Origin, Verdict};
 use crate::protobuf::FileSet;
-use crate::protobuf::compare::{Scan, Violation};
+use crate::protobuf::compare::Scan;
 use crate::protobuf::rules::Facts;
 use crate::protobuf::schema::{ElementId, EnumId, File, FileId, MessageId, Pool, Target};
 use crate::pulsar::{self, SchemaType, StoredSchema, Unreadable};
@@ -19,199 +19,212 @@ pub struct Inspection {
     /// The full names of possible root messages.
     pub(super) candidates: Vec<String>,
     /// One for each root message, or one for each file if there is none.
-    pub(super) schemas: Vec<Schema>,
+    pub(super) schemas: Vec<InspectedSchema>,
     /// Why schemas are left out: they use other languages.
     pub(super) unsupported: Vec<String>,
     pub(super) errors: Vec<InputError>,
-    /// [`Verdict::Invalid`] if the input cannot be read, and [`Verdict::Undecided`] if a registry's data is not a schema.
+    /// [`Verdict::Invalid`] if the input cannot be read, and [`Verdict::Undecided`] if a registry's
+    /// data is not a schema.
     pub verdict: Verdict,
 }
 
 impl Inspection {
-    /// Inspects the root messages of an input. Without `roots`, these are its only candidate or else its whole files.
+    /// Inspects the messages of an input that `roots` names.
+    ///
+    /// Without `roots`, this inspects the only possible root message, or else whole files. The data
+    /// of a registry names its own root message, so `roots` does not apply to it.
     pub fn new(input: &Input, roots: &[String]) -> Self {
-        let (origin, candidates, (schemas, unsupported, errors)) = (
-            input.version.origin.clone(),
-            input.roots(),
-            Default::default(),
-        );
         let mut inspection = Self {
-            input: origin,
-            candidates,
-            schemas,
-            unsupported,
-            errors,
+            input: input.version.origin.clone(),
+            candidates: input.roots(),
+            schemas: Vec::new(),
+            unsupported: Vec::new(),
+            errors: Vec::new(),
             verdict: Verdict::Compatible,
         };
+
         match input.files() {
-            Some(_) if !roots.is_empty() => roots
-                .iter()
-                .for_each(|it| inspection.add_root(input, Some(it))),
-            Some(files) if inspection.candidates.len() != 1 => {
-                inspection.add_errors(files.errors());
-                inspection.schemas.extend(
-                    files
-                        .top_files()
-                        .into_iter()
-                        .map(|file| Schema::of_file(files, file)),
-                );
+            Some(_) if !roots.is_empty() => {
+                for root in roots {
+                    inspection.add_root(input, Some(root));
+                }
             }
+            Some(files) if inspection.candidates.len() != 1 => inspection.add_whole_files(files),
             _ => inspection.add_root(input, None),
         }
         inspection
     }
 
+    /// Returns the files of all schemas, each once. Imported files come first.
+    pub(super) fn files(&self) -> Vec<&File> {
+        // All files of a directory share a pool.
+        let pools = self
+            .schemas
+            .iter()
+            .map(|schema| &schema.pool)
+            .dedup_by(|one, other| Arc::ptr_eq(one, other));
+
+        pools
+            .flat_map(|pool| &pool.files)
+            .unique_by(|file| &*file.name)
+            .collect()
+    }
+
+    /// Adds each file that no other file imports, and the errors of all files.
+    fn add_whole_files(&mut self, files: &FileSet) {
+        self.add_errors(files.errors());
+        for file in files.top_files() {
+            self.schemas.push(InspectedSchema::from_file(files, file));
+        }
+    }
+
+    /// Adds a root message as a registry would store it. `None` stands for the input's only one.
     fn add_root(&mut self, input: &Input, root: Option<&str>) {
         match input.topic(root) {
-            Ok(stored) => pulsar::parts(&stored)
-                .into_iter()
-                .for_each(|(_, part)| self.add_stored(part)),
+            Ok(stored) => {
+                // A schema may consist of one for the key and one for the value.
+                for (_, part) in pulsar::parts(&stored) {
+                    self.add_stored_schema(part);
+                }
+            }
             Err(errors) => self.add_errors(errors),
         }
     }
 
-    fn add_stored(&mut self, stored: &StoredSchema) {
-        let found = stored.schema_type();
-        if *found != SchemaType::PROTOBUF_NATIVE {
-            let what = if found.is_avro() {
+    /// Adds a schema in the form that a registry stores, or else the reason why it cannot be shown.
+    fn add_stored_schema(&mut self, stored: &StoredSchema) {
+        let schema_type = stored.schema_type();
+        if *schema_type != SchemaType::PROTOBUF_NATIVE {
+            let description = if schema_type.is_avro() {
                 "an Avro schema"
             } else {
-                &format!("a schema of type {found}")
+                &format!("a schema of type {schema_type}")
             };
-            return self.unsupported.push(format!(
-                "this is {what}, and only Protobuf schemas can be shown"
-            ));
+            let reason = format!("this is {description}, and only Protobuf schemas can be shown");
+            self.unsupported.push(reason);
+            return;
         }
-        match Schema::of_topic(stored) {
+
+        match InspectedSchema::from_stored(stored) {
             Ok(schema) => self.schemas.push(schema),
-            Err(Unreadable {
-                unsupported: true,
-                why,
-            }) => self.unsupported.push(why),
-            Err(Unreadable { why, .. }) => {
-                let message = format!("not a valid schema: {why}");
-                self.errors.push(InputError::new(
-                    ErrorKind::InvalidSchema,
-                    &self.input,
-                    message,
-                ));
+            Err(unreadable) if unreadable.unsupported => self.unsupported.push(unreadable.why),
+            Err(unreadable) => {
+                let message = format!("not a valid schema: {}", unreadable.why);
+                let error = InputError::new(ErrorKind::InvalidSchema, &self.input, message);
+                self.errors.push(error);
                 self.verdict = self.verdict.max(Verdict::Undecided);
             }
         }
     }
 
+    /// Adds errors that make the input invalid. If there are none, the verdict stays as it is.
     fn add_errors(&mut self, errors: impl IntoIterator<Item = InputError>) {
         for error in errors {
             self.errors.push(error);
             self.verdict = Verdict::Invalid;
         }
     }
-
-    /// The files of all schemas, each once. Imported files come first.
-    pub(super) fn files(&self) -> Vec<&File> {
-        // All files of a directory share a pool.
-        let pools = self
-            .schemas
-            .iter()
-            .map(|it| &it.pool)
-            .dedup_by(|one, other| Arc::ptr_eq(one, other));
-        pools
-            .flat_map(|pool| &pool.files)
-            .unique_by(|file| &*file.name)
-            .collect()
-    }
 }
 
 /// A root message or a whole file, with all types that it uses.
 #[derive(Debug)]
-pub(super) struct Schema {
+pub(super) struct InspectedSchema {
     pub(super) pool: Arc<Pool>,
+    /// The whole file, or the one that declares the root message.
     pub(super) file: FileId,
+    /// `None` for a whole file.
     pub(super) root: Option<MessageId>,
     /// The fingerprint, if a registry stores the schema.
     pub(super) fingerprint: Option<Fingerprint>,
+    /// The messages, and how much work it is for the broker to read them.
     pub(super) scan: Scan,
-    /// In the order in which fields refer to them.
+    /// The enums, in the order in which fields refer to them.
     pub(super) enums: Vec<EnumId>,
-    pub(super) unsupported: Vec<Unsupported>,
+    pub(super) incomparable: Vec<IncomparablePart>,
 }
 
-/// Something that the broker cannot compare.
-#[derive(Debug)]
-pub(super) struct Unsupported {
-    pub(super) path: String,
-    pub(super) field: Option<i32>,
-    pub(super) detail: String,
-    pub(super) location: Option<Location>,
-}
-
-impl Schema {
-    fn of_topic(stored: &StoredSchema) -> Result<Self, Unreadable> {
+impl InspectedSchema {
+    /// Inspects the root message of a stored schema. Fails if the broker could not build it.
+    fn from_stored(stored: &StoredSchema) -> Result<Self, Unreadable> {
         let built = stored.reconstruct()?;
-        let (pool, root) = (built.pool(), built.root());
-        let schema = Self::new(pool, pool[root].file, &[root], &[], |id| stored.locate(id));
+        let pool = built.pool();
+        let root = built.root();
+        let scan = Scan::of(pool, &[root]);
+
         Ok(Self {
+            pool: Arc::clone(pool),
+            file: pool[root].file,
             root: Some(root),
             fingerprint: stored.fingerprint(),
-            ..schema
+            enums: enums_of_fields(pool, &scan.messages).unique().collect(),
+            incomparable: incomparable_parts(&scan, |element| stored.locate(element)),
+            scan,
         })
     }
 
-    fn of_file(files: &FileSet, file: FileId) -> Self {
+    /// Inspects all messages and enums of a file.
+    fn from_file(files: &FileSet, file: FileId) -> Self {
         let pool = files.pool();
-        let messages = pool.messages_of(file).collect_vec();
-        let enums = (0..).map(EnumId).take(pool.enums.len());
-        let enums: Vec<_> = enums.filter(|id| pool[*id].file == file).collect();
-        Self::new(pool, file, &messages, &enums, |id| files.locate(id))
-    }
+        let messages: Vec<_> = pool.messages_of(file).collect();
+        let scan = Scan::of(pool, &messages);
 
-    /// Some messages and enums, and all types that they use.
-    fn new(
-        pool: &Arc<Pool>,
-        file: FileId,
-        messages: &[MessageId],
-        enums: &[EnumId],
-        locate: impl Fn(ElementId) -> Option<Location>,
-    ) -> Self {
-        let scan = Scan::of(pool, messages);
-        let fields = scan.messages.iter().flat_map(|id| &pool[*id].fields);
-        let used = fields.filter_map(|it| {
-            if let Target::Enum(id) = it.target {
-                Some(id)
-            } else {
-                None
-            }
-        });
-        let enums = used.chain(enums.iter().copied()).unique().collect();
-        let unsupported = scan.violations.iter().filter_map(
-            |Violation {
-                 path,
-                 field,
-                 facts,
-                 declarations,
-                 ..
-             }| {
-                let Facts::Unsupported { detail, .. } = facts else {
-                    return None;
-                };
-                let (path, location) = (path.clone(), declarations[0].and_then(&locate));
-                Some(Unsupported {
-                    path,
-                    field: *field,
-                    detail: detail.to_string(),
-                    location,
-                })
-            },
-        );
-        let unsupported = unsupported.collect();
+        // The file's enums are shown even if no field uses them.
+        let all_enums = (0..).map(EnumId).take(pool.enums.len());
+        let declared_enums = all_enums.filter(|&id| pool[id].file == file);
+        let used_enums = enums_of_fields(pool, &scan.messages);
+
         Self {
             pool: Arc::clone(pool),
             file,
             root: None,
             fingerprint: None,
+            enums: used_enums.chain(declared_enums).unique().collect(),
+            incomparable: incomparable_parts(&scan, |element| files.locate(element)),
             scan,
-            enums,
-            unsupported,
         }
     }
+}
+
+/// Returns the type of each enum field of these messages. An enum may occur several times.
+fn enums_of_fields(pool: &Pool, messages: &[MessageId]) -> impl Iterator<Item = EnumId> {
+    let fields = messages.iter().flat_map(|&id| &pool[id].fields);
+    fields.filter_map(|field| match field.target {
+        Target::Enum(id) => Some(id),
+        Target::Scalar | Target::Message(_) => None,
+    })
+}
+
+/// Something in a schema that the broker cannot compare.
+#[derive(Debug)]
+pub(super) struct IncomparablePart {
+    /// The broker's path: the names of the fields that lead to it from the root message.
+    pub(super) path: String,
+    /// The number of the field, if this is about one.
+    pub(super) field: Option<i32>,
+    /// What the broker does not support.
+    pub(super) detail: String,
+    pub(super) location: Option<Location>,
+}
+
+/// Returns what a scan found that the broker cannot compare. `locate` finds an element in its file.
+fn incomparable_parts(
+    scan: &Scan,
+    locate: impl Fn(ElementId) -> Option<Location>,
+) -> Vec<IncomparablePart> {
+    let mut parts = Vec::new();
+    for violation in &scan.violations {
+        let Facts::Unsupported { detail, .. } = &violation.facts else {
+            continue;
+        };
+        // A scan reads its only schema as the writer's.
+        let [writer_declaration, _] = violation.declarations;
+
+        parts.push(IncomparablePart {
+            path: violation.path.clone(),
+            field: violation.field,
+            detail: detail.to_string(),
+            location: writer_declaration.and_then(&locate),
+        });
+    }
+    parts
 }

@@ -2,104 +2,131 @@
 
 use serde::Serialize;
 
-use super::inspection::{Inspection, Schema, Unsupported};
+use super::inspection::{IncomparablePart, InspectedSchema, Inspection};
 use crate::output::document::{self, array, object};
 use crate::output::json::{error, location, tool};
-use crate::protobuf::schema::{Enum, Field, File, Kind, Message};
+use crate::protobuf::schema::{Enum, Field, File, Kind, Message, Oneof, Pool};
 
-/// All inspections in one document. Within a `format_version`, keys are added, but never renamed or removed.
+/// Returns all inspections as one document. Within a `format_version`, keys are added, but never
+/// renamed or removed.
 pub fn json(inspections: &[Inspection]) -> String {
-    document::to_string(
-        &object! { format_version: 1, tool: tool(), inputs: array(inspections, input) },
-    )
+    document::to_string(&object! {
+        format_version: 1,
+        tool: tool(),
+        inputs: array(inspections, input_object),
+    })
 }
 
-fn input(inspection: &Inspection) -> impl Serialize {
+/// Describes one input of the command line, with its schemas and errors.
+fn input_object(inspection: &Inspection) -> impl Serialize {
+    let files: Vec<_> = inspection.files().into_iter().map(file_object).collect();
     object! {
         input: inspection.input.argument(),
-        files: inspection.files().into_iter().map(file).collect::<Vec<_>>(),
+        files: files,
         candidates: &inspection.candidates,
-        schemas: array(&inspection.schemas, schema),
+        schemas: array(&inspection.schemas, schema_object),
         unsupported: &inspection.unsupported,
         errors: array(&inspection.errors, error),
     }
 }
 
-fn file(file: &File) -> impl Serialize {
+/// Describes a file without its declarations.
+fn file_object(file: &File) -> impl Serialize {
     object! {
         name: &*file.name,
         dialect: &*file.dialect,
         package: &*file.package,
-        imports: array(&file.imports, |it| object! { path: &*it.path, kind: it.kind }),
+        imports: array(&file.imports, |import| object! { path: &*import.path, kind: import.kind }),
     }
 }
 
-fn schema(schema: &Schema) -> impl Serialize {
-    let Schema { pool, scan, .. } = schema;
+/// Describes a root message or a whole file, with all types that it uses.
+fn schema_object(schema: &InspectedSchema) -> impl Serialize {
+    let InspectedSchema { pool, scan, .. } = schema;
+    // The broker only compares root messages, so a whole file has no work limit.
+    let budget = match schema.root {
+        Some(_) => Some(object! { graph: scan.graph, limit: scan.limit() }),
+        None => None,
+    };
+
     object! {
         root: schema.root.map(|id| &*pool[id].name),
-        file: &*schema.pool[schema.file].name,
-        fingerprint: schema.fingerprint.map(|it| it.to_string()),
-        budget: schema.root.map(|_| object! { graph: scan.graph, limit: scan.limit() }),
-        unsupported: array(&schema.unsupported, unsupported),
-        messages: array(&scan.messages, |id| message(&pool[*id], schema)),
-        enums: array(&schema.enums, |id| enumeration(&pool[*id], schema)),
+        file: &*pool[schema.file].name,
+        fingerprint: schema.fingerprint.as_ref().map(ToString::to_string),
+        budget: budget,
+        unsupported: array(&schema.incomparable, incomparable_object),
+        messages: array(&scan.messages, |&id| message_object(&pool[id], pool)),
+        enums: array(&schema.enums, |&id| enum_object(&pool[id], pool)),
     }
 }
 
-fn unsupported(
-    Unsupported {
-        path,
-        field,
-        detail,
-        location: at,
-    }: &Unsupported,
-) -> impl Serialize {
-    object! { path: path, field: field, detail: detail, location: at.as_ref().map(location) }
+/// Describes something that the broker cannot compare.
+fn incomparable_object(part: &IncomparablePart) -> impl Serialize {
+    object! {
+        path: &part.path,
+        field: part.field,
+        detail: &part.detail,
+        location: part.location.as_ref().map(location),
+    }
 }
 
-fn message(message: &Message, schema: &Schema) -> impl Serialize {
-    let number = |at: &u32| message.fields[*at as usize].number;
+/// Describes a message with its fields and oneofs.
+fn message_object(message: &Message, pool: &Pool) -> impl Serialize {
     object! {
         name: &*message.name,
-        file: &*schema.pool[message.file].name,
+        file: &*pool[message.file].name,
         map_entry: message.map_entry,
-        fields: array(&message.fields, |it| field(it, message, schema)),
-        oneofs: array(&message.oneofs, move |oneof| object! {
-            name: &*oneof.name,
-            synthetic: oneof.synthetic,
-            members: array(&oneof.members, number),
-        }),
+        fields: array(&message.fields, |field| field_object(field, message, pool)),
+        oneofs: array(&message.oneofs, |oneof| oneof_object(oneof, message)),
     }
 }
 
-fn field(field: &Field, message: &Message, schema: &Schema) -> impl Serialize {
-    let presence = if field.has_presence {
-        "explicit"
+/// Describes a field of `message`. A property that such a field cannot have is `null`, as `packed`
+/// is for a string.
+fn field_object(field: &Field, message: &Message, pool: &Pool) -> impl Serialize {
+    let presence = if field.repeated {
+        None
+    } else if field.has_presence {
+        Some("explicit")
     } else {
-        "implicit"
+        Some("implicit")
     };
+    let is_string = field.kind == Kind::String;
+
     object! {
         number: field.number,
         name: &*field.name,
         r#type: field.kind.name(),
-        type_name: schema.pool.target_name(field.target),
+        type_name: pool.target_name(field.target),
         cardinality: if field.repeated { "repeated" } else { "singular" },
         required: field.required,
-        presence: (!field.repeated).then_some(presence),
+        presence: presence,
         packed: field.is_packable().then_some(field.packed),
-        utf8_validated: (field.kind == Kind::String).then_some(field.utf8_validated),
+        utf8_validated: is_string.then_some(field.utf8_validated),
         default: field.default_value().map(ToString::to_string),
         map: field.map,
-        oneof: field.oneof.map(|at| &*message.oneofs[at as usize].name),
+        oneof: field.oneof.map(|index| &*message.oneofs[index as usize].name),
     }
 }
 
-fn enumeration(found: &Enum, schema: &Schema) -> impl Serialize {
+/// Describes a oneof of `message`. Its members are given as field numbers.
+fn oneof_object(oneof: &Oneof, message: &Message) -> impl Serialize {
     object! {
-        name: &*found.name,
-        file: &*schema.pool[found.file].name,
-        openness: if found.closed { "closed" } else { "open" },
-        values: array(&found.values, |it| object! { number: it.number, name: &*it.name }),
+        name: &*oneof.name,
+        synthetic: oneof.synthetic,
+        members: array(&oneof.members, |&index| message.fields[index as usize].number),
+    }
+}
+
+/// Describes an enum with its values.
+fn enum_object(enumeration: &Enum, pool: &Pool) -> impl Serialize {
+    object! {
+        name: &*enumeration.name,
+        file: &*pool[enumeration.file].name,
+        openness: if enumeration.closed { "closed" } else { "open" },
+        values: array(&enumeration.values, |value| object! {
+            number: value.number,
+            name: &*value.name,
+        }),
     }
 }

@@ -1,4 +1,7 @@
-//! Reports for `inspect`: what a schema contains after linking. A `.proto` file and its descriptor set look the same.
+//! Reports for `inspect`: what a schema contains after linking.
+//!
+//! A `.proto` file and its descriptor set look the same. `inspection` collects the facts, and
+//! `text` and `json` print them.
 
 mod inspection;
 mod json;

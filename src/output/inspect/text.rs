@@ -2,158 +2,180 @@
 
 use std::sync::Arc;
 
-use super::inspection::{Inspection, Schema, Unsupported};
+use super::inspection::{IncomparablePart, InspectedSchema, Inspection};
 use crate::output::entry::Entry;
 use crate::output::printer::{BLUE, BOLD, Printer, Style, YELLOW};
 use crate::output::{diagnostic, words};
-use crate::protobuf::schema::{DefaultValue, Enum, Field, File, FileId, ImportKind, Kind, Message};
+use crate::protobuf::schema::{
+    DefaultValue, Enum, Field, File, FileId, ImportKind, Kind, Message, Pool,
+};
 
-/// All schemas, for people. A quiet style shows only what cannot be compared.
+/// The width at which lists are wrapped.
+const LINE_WIDTH: usize = 80;
+
+/// How many spaces come before each column of a table.
+const COLUMN_GAP: usize = 2;
+
+/// The width of the labels below a schema's title, such as `fingerprint`, with their padding.
+const LABEL_WIDTH: usize = 13;
+
+// The columns of tables grow up to these widths. Longer texts are not aligned.
+const MAX_FILE_NAME_WIDTH: usize = 34;
+const MAX_DIALECT_WIDTH: usize = 14;
+const MAX_NUMBER_WIDTH: usize = 10;
+const MAX_FIELD_NAME_WIDTH: usize = 24;
+const MAX_TYPE_WIDTH: usize = 16;
+
+/// The column of field numbers is at least this wide.
+const MIN_NUMBER_WIDTH: usize = 2;
+
+/// Returns all schemas as text for people. A quiet style shows only what cannot be compared.
 pub fn text(inspections: &[Inspection], style: Style) -> String {
-    let text = Style {
-        width: Some(80),
+    let style = Style {
+        width: Some(LINE_WIDTH),
         ..style
-    }
-    .render(|out| {
+    };
+
+    let text = style.render(|out| {
         for inspection in inspections {
-            let print = if style.is_quiet() {
-                print_problems
+            if style.is_quiet() {
+                print_incomparable_briefly(out, inspection);
             } else {
-                print_schemas
-            };
-            print(out, inspection);
+                print_schemas(out, inspection);
+            }
+
             for reason in &inspection.unsupported {
                 out.put(format!("{}: ", inspection.input));
                 out.paint(YELLOW, "unsupported").put(": ").line(reason);
             }
         }
     });
-    // Every section starts with an empty line.
+
+    // Every section starts with an empty line, which the first one does not need.
     text.trim_start_matches('\n').to_owned()
 }
 
-/// The text for standard error: what could not be read and, if the style is verbose, how much was read.
+/// Returns the text for standard error: what could not be read and, if the style is verbose, how
+/// much was read.
 pub fn details(inspections: &[Inspection], style: Style) -> String {
     style.render(|out| {
         for inspection in inspections {
-            let schemas = &inspection.schemas;
-            if style.is_verbose() && !schemas.is_empty() {
-                let files = words::count(inspection.files().len(), "file");
-                let messages = words::count(
-                    schemas.iter().map(|it| it.scan.messages.len()).sum(),
-                    "message",
-                );
-                let enums = words::count(schemas.iter().map(|it| it.enums.len()).sum(), "enum");
-                out.line(format!(
-                    "read: {}: {files}, {messages}, {enums}",
-                    inspection.input
-                ));
+            if style.is_verbose() && !inspection.schemas.is_empty() {
+                print_counts(out, inspection);
             }
-            inspection
-                .errors
-                .iter()
-                .for_each(|error| diagnostic::print(out, &Entry::from_error(error)));
+            for error in &inspection.errors {
+                diagnostic::print(out, &Entry::from_error(error));
+            }
         }
     })
 }
 
-fn print_problems(out: &mut Printer, inspection: &Inspection) {
-    for found in inspection
-        .schemas
-        .iter()
-        .flat_map(|schema| &schema.unsupported)
-    {
-        let place = found
-            .location
-            .as_ref()
-            .map_or_else(|| inspection.input.to_string(), words::position);
-        out.line(format!("{place}: {}: {}", path(found), found.detail));
+/// Prints a line such as `read: order.proto: 2 files, 5 messages, 1 enum`.
+fn print_counts(out: &mut Printer, inspection: &Inspection) {
+    let mut message_count = 0;
+    let mut enum_count = 0;
+    for schema in &inspection.schemas {
+        message_count += schema.scan.messages.len();
+        enum_count += schema.enums.len();
+    }
+
+    let input = &inspection.input;
+    let files = words::count(inspection.files().len(), "file");
+    let messages = words::count(message_count, "message");
+    let enums = words::count(enum_count, "enum");
+    out.line(format!("read: {input}: {files}, {messages}, {enums}"));
+}
+
+/// Prints one line for each part of the input's schemas that the broker cannot compare.
+fn print_incomparable_briefly(out: &mut Printer, inspection: &Inspection) {
+    for schema in &inspection.schemas {
+        for part in &schema.incomparable {
+            let position = match &part.location {
+                Some(location) => words::position(location),
+                None => inspection.input.to_string(),
+            };
+            let path = path_with_field(part);
+            out.line(format!("{position}: {path}: {}", part.detail));
+        }
     }
 }
 
-fn path(found: &Unsupported) -> String {
-    found.field.map_or_else(
-        || found.path.clone(),
-        |number| format!("{}, field {number}", found.path),
-    )
-}
-
+/// Prints each schema of an input: a title, an overview with its files, what cannot be compared,
+/// and then its messages and enums.
 fn print_schemas(out: &mut Printer, inspection: &Inspection) {
-    let mut last_pool = None;
+    let input = &inspection.input;
+    let mut previous_pool = None;
+
     for schema in &inspection.schemas {
-        let Schema { pool, .. } = schema;
+        let pool = &schema.pool;
         let title = match schema.root {
-            Some(root) => format!("{}: {}", inspection.input, pool[root].name),
-            None => format!(
-                "{}: all messages of {}",
-                inspection.input, pool[schema.file].name
-            ),
+            Some(root) => format!("{input}: {}", pool[root].name),
+            None => format!("{input}: all messages of {}", pool[schema.file].name),
         };
-        section(out).paint(BOLD, title).end_line();
-        // All files of a directory have the same candidates and the same list of files.
-        if !last_pool
-            .replace(pool)
-            .is_some_and(|last| Arc::ptr_eq(last, pool))
-        {
+        start_section(out).paint(BOLD, title).end_line();
+
+        // All files of a directory share a pool. They have the same candidates and the same list of
+        // files, so these are only printed once.
+        let is_same_pool = previous_pool.is_some_and(|previous| Arc::ptr_eq(previous, pool));
+        previous_pool = Some(pool);
+        if !is_same_pool {
             match schema.root {
-                Some(_) => print_size(out, schema),
-                None => print_candidates(out, inspection),
+                Some(_) => print_fingerprint_and_size(out, schema),
+                None => print_candidates(out, &inspection.candidates),
             }
             print_files(out, &pool.files);
         }
-        print_unsupported(out, &schema.unsupported);
-        schema
-            .scan
-            .messages
-            .iter()
-            .for_each(|id| print_message(out, &pool[*id], schema));
-        schema
-            .enums
-            .iter()
-            .for_each(|id| print_enum(out, &pool[*id], schema));
+
+        print_incomparable(out, &schema.incomparable);
+        for &id in &schema.scan.messages {
+            print_message(out, &pool[id], pool);
+        }
+        for &id in &schema.enums {
+            print_enum(out, &pool[id], pool);
+        }
     }
 }
 
-fn section(out: &mut Printer) -> &mut Printer {
-    out.end_line();
-    out
-}
-
-/// Starts a line with a keyword. What follows is in column 15.
-fn key<'a>(out: &'a mut Printer, key: &str) -> &'a mut Printer {
-    out.put("  ").paint(BLUE, format!("{key:13}"))
-}
-
-fn print_candidates(out: &mut Printer, Inspection { candidates, .. }: &Inspection) {
-    let Some(first) = candidates.first() else {
-        return key(out, "candidates").line("none: the schema has no messages");
-    };
-    key(out, "candidates")
-        .put(candidates.join(", "))
-        .wrap_list(15);
-    key(out, "help").line(format!("choose a root message: --root {first}"));
-}
-
-fn print_size(out: &mut Printer, schema: &Schema) {
+/// Prints the fingerprint of a root message, and its size beside the broker's work limit.
+fn print_fingerprint_and_size(out: &mut Printer, schema: &InspectedSchema) {
     if let Some(fingerprint) = schema.fingerprint {
-        key(out, "fingerprint").line(fingerprint.to_string());
+        start_labeled_line(out, "fingerprint").line(fingerprint.to_string());
     }
-    let (graph, limit) = (schema.scan.graph, schema.scan.limit());
-    key(out, "size").line(format!("{graph} work units"));
-    key(out, "limit").line(format!(
+
+    let size = schema.scan.graph;
+    let limit = schema.scan.limit();
+    start_labeled_line(out, "size").line(format!("{size} work units"));
+    start_labeled_line(out, "limit").line(format!(
         "{limit} work units for a comparison with a schema of this size"
     ));
-    if graph.saturating_mul(2) >= limit {
-        key(out, "").line("too large: reading both schemas already exceeds the limit");
+
+    if size.saturating_mul(2) >= limit {
+        let warning = "too large: reading both schemas already exceeds the limit";
+        start_labeled_line(out, "").line(warning);
     }
 }
 
+/// Prints the messages that could be the root, and how to choose one.
+fn print_candidates(out: &mut Printer, candidates: &[String]) {
+    start_labeled_line(out, "candidates");
+    let Some(first) = candidates.first() else {
+        out.line("none: the schema has no messages");
+        return;
+    };
+    out.put(candidates.join(", "));
+    out.wrap_list(COLUMN_GAP + LABEL_WIDTH);
+
+    start_labeled_line(out, "help").line(format!("choose a root message: --root {first}"));
+}
+
+/// Prints a table with the name, dialect and package of each file, and its imports below it.
 fn print_files(out: &mut Printer, files: &[File]) {
-    let name = widest(files.iter().map(|file| &file.name), 34);
-    let dialect = widest(files.iter().map(|file| &file.dialect), 14);
-    section(out)
-        .paint(BOLD, if files.len() == 1 { "file" } else { "files" })
-        .end_line();
+    let heading = if files.len() == 1 { "file" } else { "files" };
+    start_section(out).paint(BOLD, heading).end_line();
+
+    let name_width = column_width(files.iter().map(|file| &file.name), MAX_FILE_NAME_WIDTH);
+    let dialect_width = column_width(files.iter().map(|file| &file.dialect), MAX_DIALECT_WIDTH);
+
     for file in files {
         let package = if file.package.is_empty() {
             "no package"
@@ -161,110 +183,127 @@ fn print_files(out: &mut Printer, files: &[File]) {
             &file.package
         };
         out.line(format!(
-            "  {:name$}  {:dialect$}  {package}",
+            "  {:name_width$}  {:dialect_width$}  {package}",
             &*file.name, &*file.dialect
         ));
-        for (at, import) in file.imports.iter().enumerate() {
-            let kind = match import.kind {
-                ImportKind::Plain => "",
-                ImportKind::Public => " (public)",
-                ImportKind::Weak => " (weak)",
-                ImportKind::Option => " (only for options)",
-            };
-            out.line(format!(
-                "    {:7} {}{kind}",
-                if at == 0 { "imports" } else { "" },
-                import.path
-            ));
+        print_imports(out, file);
+    }
+}
+
+/// Prints a line for each import of a file. Only the first has a label.
+fn print_imports(out: &mut Printer, file: &File) {
+    for (index, import) in file.imports.iter().enumerate() {
+        let label = if index == 0 { "imports" } else { "" };
+        let remark = match import.kind {
+            ImportKind::Plain => "",
+            ImportKind::Public => " (public)",
+            ImportKind::Weak => " (weak)",
+            ImportKind::Option => " (only for options)",
+        };
+        out.line(format!("    {label:7} {}{remark}", import.path));
+    }
+}
+
+/// Prints a section with the parts of a schema that the broker cannot compare, if there are any.
+fn print_incomparable(out: &mut Printer, parts: &[IncomparablePart]) {
+    if parts.is_empty() {
+        return;
+    }
+    start_section(out);
+    out.paint(YELLOW, "cannot be compared").end_line();
+
+    for part in parts {
+        out.put("  ").line(path_with_field(part));
+        out.put("    ").line(&part.detail);
+        if let Some(location) = &part.location {
+            let position = words::position(location);
+            out.put("    ").paint(BLUE, "--> ").line(position);
         }
     }
 }
 
-fn print_unsupported(out: &mut Printer, unsupported: &[Unsupported]) {
-    if !unsupported.is_empty() {
-        section(out).paint(YELLOW, "cannot be compared").end_line();
+/// Returns the broker's path to a part, followed by the field number if it has one.
+fn path_with_field(part: &IncomparablePart) -> String {
+    match part.field {
+        Some(number) => format!("{}, field {number}", part.path),
+        None => part.path.clone(),
     }
-    for found in unsupported {
-        out.put("  ").line(path(found));
-        out.put("    ").line(&found.detail);
-        if let Some(at) = &found.location {
-            out.put("    ")
-                .paint(BLUE, "--> ")
-                .line(words::position(at));
-        }
+}
+
+/// Prints a message as a table with the number, name, type and properties of each field.
+fn print_message(out: &mut Printer, message: &Message, pool: &Pool) {
+    let noun = if message.map_entry {
+        "map entry"
+    } else {
+        "message"
+    };
+    print_heading(out, noun, &message.name, message.file, pool);
+
+    let fields = &message.fields;
+    if fields.is_empty() {
+        out.line("  no fields");
+        return;
     }
+
+    let numbers = fields.iter().map(|field| field.number.to_string());
+    let names = fields.iter().map(|field| &field.name);
+    let types: Vec<_> = fields
+        .iter()
+        .map(|field| describe_type(field, message, pool))
+        .collect();
+
+    let number_width = column_width(numbers, MAX_NUMBER_WIDTH).max(MIN_NUMBER_WIDTH);
+    let name_width = column_width(names, MAX_FIELD_NAME_WIDTH);
+    let type_width = column_width(&types, MAX_TYPE_WIDTH);
+    let properties_column = number_width + name_width + type_width + 4 * COLUMN_GAP;
+
+    for (field, field_type) in fields.iter().zip(&types) {
+        out.put(format!(
+            "  {:number_width$}  {:name_width$}  {field_type:type_width$}  ",
+            field.number, &*field.name
+        ));
+        out.put(describe_properties(field, message).join(", "));
+        out.wrap_list(properties_column);
+    }
+}
+
+/// Prints an enum with a list of its values.
+fn print_enum(out: &mut Printer, enumeration: &Enum, pool: &Pool) {
+    let noun = if enumeration.closed {
+        "closed enum"
+    } else {
+        "open enum"
+    };
+    print_heading(out, noun, &enumeration.name, enumeration.file, pool);
+
+    let values = enumeration
+        .values
+        .iter()
+        .map(|value| format!("{} = {}", value.name, value.number));
+    out.put("  ").put(words::commas(values));
+    out.wrap_list(COLUMN_GAP);
 }
 
 /// Prints the line above a message or an enum. It names the file if there are several.
-fn print_heading(
-    out: &mut Printer,
-    what: &str,
-    name: &str,
-    file: FileId,
-    Schema { pool, .. }: &Schema,
-) {
-    section(out).paint(BLUE, what).put(" ").paint(BOLD, name);
+fn print_heading(out: &mut Printer, noun: &str, name: &str, file: FileId, pool: &Pool) {
+    start_section(out);
+    out.paint(BLUE, noun).put(" ").paint(BOLD, name);
     if pool.files.len() > 1 {
         out.put(" in ").put(&pool[file].name);
     }
     out.end_line();
 }
 
-fn print_message(out: &mut Printer, message: &Message, schema: &Schema) {
-    let what = if message.map_entry {
-        "map entry"
-    } else {
-        "message"
-    };
-    print_heading(out, what, &message.name, message.file, schema);
-    if message.fields.is_empty() {
-        return out.line("  no fields");
-    }
-    let types: Vec<_> = message
-        .fields
-        .iter()
-        .map(|field| type_of(field, message, schema))
-        .collect();
-    let number = widest(
-        message.fields.iter().map(|field| field.number.to_string()),
-        10,
-    )
-    .max(2);
-    let name = widest(message.fields.iter().map(|field| &field.name), 24);
-    let kind = widest(&types, 16);
-    for (field, type_name) in message.fields.iter().zip(&types) {
-        out.put(format!(
-            "  {:number$}  {:name$}  {type_name:kind$}  ",
-            field.number, &*field.name
-        ));
-        out.put(facts(field, message).join(", "))
-            .wrap_list(number + name + kind + 8);
-    }
-}
-
-fn print_enum(out: &mut Printer, found: &Enum, schema: &Schema) {
-    let what = if found.closed {
-        "closed enum"
-    } else {
-        "open enum"
-    };
-    print_heading(out, what, &found.name, found.file, schema);
-    let values = found
-        .values
-        .iter()
-        .map(|value| format!("{} = {}", value.name, value.number));
-    out.put("  ").put(words::commas(values)).wrap_list(2);
-}
-
-/// The type of a field. Names in the same package are shown without it.
-fn type_of(field: &Field, message: &Message, schema: &Schema) -> String {
-    let package = format!("{}.", schema.pool[message.file].package);
-    let name = schema
-        .pool
+/// Describes the type of a field: `INT32`, `repeated MESSAGE Item` or `map of Order.PricesEntry`.
+/// Names in the package of `message` are shown without it.
+fn describe_type(field: &Field, message: &Message, pool: &Pool) -> String {
+    let package_prefix = format!("{}.", pool[message.file].package);
+    let type_name = pool
         .target_name(field.target)
-        .map(|name| name.strip_prefix(&package).unwrap_or(name));
+        .map(|name| name.strip_prefix(&package_prefix).unwrap_or(name));
+
     let kind = field.kind.name();
-    match name {
+    match type_name {
         Some(entry) if field.map => format!("map of {entry}"),
         Some(name) if field.repeated => format!("repeated {kind} {name}"),
         Some(name) => format!("{kind} {name}"),
@@ -273,46 +312,80 @@ fn type_of(field: &Field, message: &Message, schema: &Schema) -> String {
     }
 }
 
-fn facts(field: &Field, message: &Message) -> Vec<String> {
-    let presence = match field {
-        Field { required: true, .. } => "required",
-        Field {
-            repeated: true,
-            packed: true,
-            ..
-        } => "packed",
-        _ if field.is_packable() => "expanded",
-        Field { repeated: true, .. } => "",
-        Field {
-            has_presence: true, ..
-        } => "explicit",
-        _ => "implicit",
-    };
-    let utf8 = match field.kind {
-        Kind::String if field.utf8_validated => "UTF-8 checked",
-        Kind::String => "UTF-8 unchecked",
-        _ => "",
-    };
-    let facts = [presence, utf8].into_iter().filter(|fact| !fact.is_empty());
-    let mut facts: Vec<String> = facts.map(str::to_owned).collect();
-    // Only defaults that the schema declares.
-    let implicit = DefaultValue::zero(field.kind);
+/// Lists what affects how a field is read besides its type, such as `explicit`, `UTF-8 checked`,
+/// `default 7` and `oneof payment`.
+fn describe_properties(field: &Field, message: &Message) -> Vec<String> {
+    let mut properties = Vec::new();
+
+    if let Some(word) = presence_or_encoding(field) {
+        properties.push(word.to_owned());
+    }
+
+    if field.kind == Kind::String {
+        let validation = if field.utf8_validated {
+            "UTF-8 checked"
+        } else {
+            "UTF-8 unchecked"
+        };
+        properties.push(validation.to_owned());
+    }
+
+    // A default is not shown if the field would have it without declaring one.
+    let implicit_default = DefaultValue::zero(field.kind);
     match field.default_value() {
         Some(DefaultValue::String(text)) if !text.is_empty() => {
-            facts.push(format!("default \"{text}\""));
+            properties.push(format!("default \"{text}\""));
         }
-        Some(default) if Some(default) != implicit => facts.push(format!("default {default}")),
+        Some(default) if Some(default) != implicit_default => {
+            properties.push(format!("default {default}"));
+        }
         _ => {}
     }
-    if let Some(oneof) = field.oneof.map(|at| &message.oneofs[at as usize]) {
+
+    if let Some(index) = field.oneof {
+        let oneof = &message.oneofs[index as usize];
         let synthetic = if oneof.synthetic { "synthetic " } else { "" };
-        facts.push(format!("{synthetic}oneof {}", oneof.name));
+        properties.push(format!("{synthetic}oneof {}", oneof.name));
     }
-    facts
+    properties
 }
 
-/// The width of a column for all texts that have at most `max` characters. Longer ones are not aligned.
-fn widest(texts: impl IntoIterator<Item = impl AsRef<str>>, max: usize) -> usize {
-    let widths = texts.into_iter().map(|text| text.as_ref().chars().count());
-    widths.filter(|width| *width <= max).max().unwrap_or(0)
+/// Returns the word for the presence of a singular field, or for the encoding of a repeated one.
+/// `None` for a repeated field that cannot be packed, because it has only one encoding.
+fn presence_or_encoding(field: &Field) -> Option<&'static str> {
+    if field.required {
+        Some("required")
+    } else if field.repeated && field.packed {
+        Some("packed")
+    } else if field.is_packable() {
+        Some("expanded")
+    } else if field.repeated {
+        None
+    } else if field.has_presence {
+        Some("explicit")
+    } else {
+        Some("implicit")
+    }
+}
+
+/// Prints the empty line before a section.
+fn start_section(out: &mut Printer) -> &mut Printer {
+    out.end_line();
+    out
+}
+
+/// Starts an indented line with a label, which is padded so that the values line up.
+fn start_labeled_line<'a>(out: &'a mut Printer, label: &str) -> &'a mut Printer {
+    out.put("  ").paint(BLUE, format!("{label:LABEL_WIDTH$}"))
+}
+
+/// Returns the width of a column that fits all texts of at most `max_width` characters. Longer ones
+/// are not aligned.
+fn column_width(texts: impl IntoIterator<Item = impl AsRef<str>>, max_width: usize) -> usize {
+    texts
+        .into_iter()
+        .map(|text| text.as_ref().chars().count())
+        .filter(|&width| width <= max_width)
+        .max()
+        .unwrap_or(0)
 }
