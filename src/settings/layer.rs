@@ -166,6 +166,10 @@ fn enum_value<'de, D: Deserializer<'de>, T: ValueEnum>(input: D) -> Result<Optio
 
 /// Deserializes the table `[rules]`. Fails if it lowers a rule whose findings mean that something
 /// was not compared.
+#[expect(
+    clippy::type_complexity,
+    reason = "the levels have the type of the public `Subject::levels`"
+)]
 fn rule_levels<'de, D: Deserializer<'de>>(
     input: D,
 ) -> Result<Vec<(&'static Rule, Level)>, D::Error> {

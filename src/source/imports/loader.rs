@@ -216,28 +216,38 @@ impl ImportLoader<'_, '_> {
             return Ok(());
         }
 
-        let importer = file.place.as_ref();
+        self.resolve_imports(&mut parsed, &file.name, file.place.as_ref(), new_imports)?;
+        self.loaded.declarations.push(parsed.declarations);
+        Ok(())
+    }
+
+    /// Tells each import of a parsed file which file it means. `file_name` and `place` are those of
+    /// the parsed file. Imported files that are not known yet are pushed to `new_imports`.
+    fn resolve_imports(
+        &mut self,
+        parsed: &mut ParsedFile,
+        file_name: &Arc<str>,
+        place: Option<&TreePlace>,
+        new_imports: &mut Vec<QueuedFile>,
+    ) -> Result<()> {
         let package = parsed.declarations.package();
-        let root = importer.and_then(|place| import_root(&place.path, package));
+        let root = place.and_then(|place| import_root(&place.path, package));
+
         let imports = parsed.declarations.imports_mut();
-        for (import, span) in imports.iter_mut().zip(parsed.import_spans) {
-            let imported_name = match self.find_target(&import.written, importer, root)? {
-                ImportTarget::Missing => None,
-                ImportTarget::Known(name) => Some(name),
-                ImportTarget::New(mut imported) => {
-                    let name = Arc::clone(&imported.name);
-                    imported.imported_by = Some(ImportStatement {
-                        file: Arc::clone(&file.name),
+        for (import, &span) in imports.iter_mut().zip(&parsed.import_spans) {
+            match self.find_target(&import.written, place, root)? {
+                ImportTarget::Missing => import.resolve(None),
+                ImportTarget::Known(name) => import.resolve(Some(name)),
+                ImportTarget::New(mut target) => {
+                    import.resolve(Some(Arc::clone(&target.name)));
+                    target.imported_by = Some(ImportStatement {
+                        file: Arc::clone(file_name),
                         span,
                     });
-                    new_imports.push(imported);
-                    Some(name)
+                    new_imports.push(target);
                 }
-            };
-            import.resolve(imported_name);
+            }
         }
-
-        self.loaded.declarations.push(parsed.declarations);
         Ok(())
     }
 
@@ -382,10 +392,15 @@ impl LoadedFiles {
         if !self.taken_names.contains(&place.path) {
             return Arc::clone(&place.path);
         }
-        (2..)
-            .map(|number| Arc::from(format!("{import} ({number})")))
-            .find(|name| !self.taken_names.contains(name))
-            .unwrap_or_default()
+
+        let mut number = 2;
+        loop {
+            let name = format!("{import} ({number})");
+            if !self.taken_names.contains(name.as_str()) {
+                return name.into();
+            }
+            number += 1;
+        }
     }
 
     /// Counts a file towards the limits of the input.

@@ -230,8 +230,12 @@ impl ConfluentSubject<'_> {
             }
 
             let batch_size = queue.len().min(parallel::CONCURRENT_REQUESTS);
-            let batch = queue.drain(..batch_size).collect();
-            for (version, answer) in fetch_batch(self.server, batch, self.name) {
+            let batch: Vec<SubjectVersion> = queue.drain(..batch_size).collect();
+            let answers = parallel::map_requests(batch.iter().collect(), |version| {
+                fetch_version(self.server, version, self.name)
+            });
+
+            for (version, answer) in batch.into_iter().zip(answers) {
                 let answer = answer.map_err(|failure| failure.into_input_error(self.origin))?;
                 let Some(answer) = answer else {
                     continue;
@@ -422,21 +426,6 @@ pub(super) fn matching_subjects(
     Err(server.unexpected("/subjects", "the list does not end"))
 }
 
-/// Fetches versions in parallel, and returns each with the result of [`fetch_version`].
-fn fetch_batch(
-    server: &Server,
-    batch: Vec<SubjectVersion>,
-    checked_subject: &str,
-) -> Vec<(
-    SubjectVersion,
-    Result<Option<VersionAnswer>, RequestFailure>,
-)> {
-    parallel::map_requests(batch, |version| {
-        let answer = fetch_version(server, &version, checked_subject);
-        (version, answer)
-    })
-}
-
 /// Fetches one version. Those of the `checked_subject` must exist. Those of other subjects are
 /// references, and `None` if they do not exist.
 fn fetch_version(
@@ -570,7 +559,7 @@ impl SchemaUpload {
     /// Whether there is a reference for each import, and an import for each reference. Imports that
     /// the registry has built in may have a reference, but need none.
     fn needs_exactly(&self, references: &[Reference]) -> bool {
-        let referenced: BTreeSet<&str> = references
+        let provided: BTreeSet<&str> = references
             .iter()
             .map(|reference| reference.name.as_str())
             .collect();
@@ -578,8 +567,8 @@ impl SchemaUpload {
             .imports
             .iter()
             .map(String::as_str)
-            .filter(|import| !is_built_in(import) || referenced.contains(import))
+            .filter(|import| !is_built_in(import) || provided.contains(import))
             .collect();
-        needed == referenced
+        needed == provided
     }
 }

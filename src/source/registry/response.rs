@@ -197,8 +197,8 @@ fn parse_pulsar_schema(
     Ok(ResponseSchema::Stored(schema))
 }
 
-/// Parses the `data` of a `KEY_VALUE` schema, which is `{"key": …, "value": …}`. The properties of
-/// the `response` name the types of both.
+/// Parses the `data` of a `KEY_VALUE` schema, which is an object with a `key` and a `value`. The
+/// properties of the `response` name the types of both.
 fn parse_key_value(
     response: &RawObject<'_>,
     data: Vec<u8>,
