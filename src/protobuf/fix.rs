@@ -1,4 +1,5 @@
-//! Turns the statements that a rule suggests into fixes, and checks with two compilers that the result is still valid.
+//! Turns the statements that a rule suggests into fixes, and checks with two compilers that the
+//! fixed file is still valid.
 
 use foldhash::HashMap;
 use prost_reflect::DescriptorPool;
@@ -10,14 +11,15 @@ use prost_reflect::prost_types::{
 use super::FileSet;
 use super::descriptor::{EnumDescriptor, MessageDescriptor};
 use super::schema::{ElementId, Reserved};
-use super::syntax::{self, Insertion, ParsedProto, Span};
+use super::syntax::{self, Insertion, Span};
 use crate::model::Fix;
 
 /// Makes the fixes for one version.
 #[derive(Default)]
 pub struct Fixer {
-    /// A large message may have lost thousands of fields.
-    places: HashMap<ElementId, Option<Insertion>>,
+    /// Where statements go in each message or enum, or `None` if no place was found. This is
+    /// remembered because a large message may have lost thousands of fields.
+    insertions: HashMap<ElementId, Option<Insertion>>,
 }
 
 /// What becomes of a finding once its fix is applied.
@@ -30,7 +32,10 @@ pub enum FixEffect {
 }
 
 impl Fixer {
-    /// Adds statements to a message or enum. `None` unless it is in a source that the user named: imports may belong to others.
+    /// Returns a fix that adds statements, such as `reserved 4;`, to the message or enum `owner`.
+    ///
+    /// Returns `None` unless `owner` is in a source that the user named. Imports may belong to
+    /// others, and a descriptor set has no text to edit.
     pub fn add(
         &mut self,
         files: &FileSet,
@@ -38,135 +43,185 @@ impl Fixer {
         statements: &[String],
         effect: FixEffect,
     ) -> Option<Fix> {
-        let path = files.pool().descriptor_path(owner);
-        let text = files
-            .texts
-            .get(&path.file)
-            .filter(|_| files.is_own(files.pool().file(owner)))?;
-        let place = self
-            .places
+        let pool = files.pool();
+        let declaration = pool.descriptor_path(owner);
+        let text = files.texts.get(&declaration.file)?;
+        if !files.is_own(pool.file(owner)) {
+            return None;
+        }
+
+        let insertion = self
+            .insertions
             .entry(owner)
-            .or_insert_with(|| text.insertion(&path.path));
-        let Insertion {
-            offset: at,
-            gap,
-            before,
-            after,
-        } = place.as_ref()?;
-        let lines = statements
-            .iter()
-            .map(|statement| format!("{before}{statement}{after}"));
+            .or_insert_with(|| text.insertion(&declaration.path))
+            .as_ref()?;
+
+        let Insertion { before, after, .. } = insertion;
+        let mut parts = vec![insertion.gap.to_owned()];
+        for statement in statements {
+            parts.push(format!("{before}{statement}{after}"));
+        }
+
+        let empty_span = Span {
+            start: insertion.offset,
+            end: insertion.offset,
+        };
         Some(Fix {
             title: format!("add `{}`", statements.join(" ")),
             is_complete: effect == FixEffect::RemovesFinding,
-            location: text.location(Span {
-                start: *at,
-                end: *at,
-            }),
-            offset: *at as usize,
-            parts: [(*gap).to_owned()].into_iter().chain(lines).collect(),
+            location: text.location(empty_span),
+            offset: insertion.offset as usize,
+            parts,
             original: text.parsed_text(),
         })
     }
 }
 
-/// What our parser or protox says about an edited file, if it accepts the original. protox accepts no editions.
+/// Returns the error that an edit causes in a source, or `None` if it causes none.
+///
+/// Both our parser and protox are asked, but a compiler only counts if it accepts the original.
+/// protox accepts no editions, for example.
 pub fn objection(original: &[u8], edited: &[u8]) -> Option<String> {
-    [ours, protox]
-        .into_iter()
-        .find_map(|compile| compile(edited).filter(|_| compile(original).is_none()))
-}
-
-fn ours(text: &[u8]) -> Option<String> {
-    let ParsedProto { file, errors, .. } = syntax::parse("", text);
-    let overlap =
-        || has_overlap(&file.messages, &file.enums).then(|| "reserved ranges overlap".to_owned());
-    errors.first().map(|it| it.message.clone()).or_else(overlap)
-}
-
-/// Whether a number is reserved twice, which only `protoc` rejects. Fixes for different old versions can lead to that.
-fn has_overlap(messages: &[MessageDescriptor<'_>], enums: &[EnumDescriptor<'_>]) -> bool {
-    let overlap = |ranges: &[(i32, i32)], past_last: i32| {
-        let inclusive = ranges.iter().map(|(first, end)| (*first, end - past_last));
-        Reserved::new(inclusive, &[]).numbers().len() < ranges.len()
-    };
-    enums.iter().any(|it| overlap(&it.reserved_ranges, 0))
-        || messages
-            .iter()
-            .any(|it| overlap(&it.reserved_ranges, 1) || has_overlap(&it.messages, &it.enums))
-}
-
-/// Links only the names and numbers of the file. Reservations affect nothing else, so no imports are needed.
-fn protox(text: &[u8]) -> Option<String> {
-    // Unlike `protoc`, protox does not let a reserved name start with an underscore.
-    let text = String::from_utf8_lossy(text).replace("reserved \"_", "reserved \"x_");
-    let link = |FileDescriptorProto {
-                    name,
-                    syntax,
-                    mut message_type,
-                    mut enum_type,
-                    ..
-                }| {
-        remove_types_and_options(&mut message_type, &mut enum_type);
-        let file = FileDescriptorProto {
-            name,
-            syntax,
-            message_type,
-            enum_type,
-            ..Default::default()
-        };
-        DescriptorPool::new()
-            .add_file_descriptor_proto(file)
-            .err()
-            .map(|error| error.to_string())
-    };
-    protox_parse::parse("fixed.proto", &text).map_or_else(|error| Some(error.to_string()), link)
-}
-
-fn remove_types_and_options(messages: &mut [DescriptorProto], enums: &mut [EnumDescriptorProto]) {
-    for it in enums {
-        it.options = Some(EnumOptions {
-            allow_alias: Some(true),
-            ..EnumOptions::default()
-        });
-        it.value.iter_mut().for_each(|value| value.options = None);
-    }
-    for it in messages {
-        (it.options, it.extension) = Default::default();
-        it.extension_range
-            .iter_mut()
-            .for_each(|range| range.options = None);
-        it.oneof_decl
-            .iter_mut()
-            .for_each(|oneof| oneof.options = None);
-        for field in &mut it.field {
-            (field.type_name, field.default_value, field.options) = Default::default();
-            field.set_type(Type::Bool);
+    for compile in [compile_with_our_parser, compile_with_protox] {
+        if let Err(error) = compile(edited)
+            && compile(original).is_ok()
+        {
+            return Some(error);
         }
-        remove_types_and_options(&mut it.nested_type, &mut it.enum_type);
+    }
+    None
+}
+
+/// Checks a source with our parser. The error is the message of the first problem.
+fn compile_with_our_parser(source: &[u8]) -> Result<(), String> {
+    let parsed = syntax::parse("", source);
+    if let Some(error) = parsed.errors.first() {
+        return Err(error.message.clone());
+    }
+    if reserves_a_number_twice(&parsed.file.messages, &parsed.file.enums) {
+        return Err("reserved ranges overlap".to_owned());
+    }
+    Ok(())
+}
+
+/// Whether any of these messages and enums, or a type nested in them, reserves a number twice.
+///
+/// Only `protoc` rejects that. Fixes for different old versions can lead to it.
+fn reserves_a_number_twice(
+    messages: &[MessageDescriptor<'_>],
+    enums: &[EnumDescriptor<'_>],
+) -> bool {
+    for enumeration in enums {
+        if has_overlap(enumeration.reserved_ranges.iter().copied()) {
+            return true;
+        }
+    }
+
+    for message in messages {
+        // Unlike in enums, the end of a range is not part of it.
+        let ranges = message.reserved_ranges.iter();
+        if has_overlap(ranges.map(|&(first, end)| (first, end - 1))) {
+            return true;
+        }
+        if reserves_a_number_twice(&message.messages, &message.enums) {
+            return true;
+        }
+    }
+    false
+}
+
+/// Whether any inclusive ranges overlap, so that merging them leaves fewer.
+fn has_overlap(ranges: impl ExactSizeIterator<Item = (i32, i32)>) -> bool {
+    let range_count = ranges.len();
+    let merged = Reserved::new(ranges, &[]);
+    merged.numbers().len() < range_count
+}
+
+/// Checks a source with protox. The error is the message of the first problem.
+///
+/// Only the names and numbers in the file are linked. Reservations affect nothing else, so no
+/// imports are needed.
+fn compile_with_protox(source: &[u8]) -> Result<(), String> {
+    // Unlike `protoc`, protox does not let a reserved name start with an underscore.
+    let source = String::from_utf8_lossy(source).replace("reserved \"_", "reserved \"x_");
+    let parsed = protox_parse::parse("fixed.proto", &source).map_err(|error| error.to_string())?;
+
+    let mut file = FileDescriptorProto {
+        name: parsed.name,
+        syntax: parsed.syntax,
+        message_type: parsed.message_type,
+        enum_type: parsed.enum_type,
+        ..FileDescriptorProto::default()
+    };
+    for message in &mut file.message_type {
+        strip_message(message);
+    }
+    for enumeration in &mut file.enum_type {
+        strip_enum(enumeration);
+    }
+
+    DescriptorPool::new()
+        .add_file_descriptor_proto(file)
+        .map_err(|error| error.to_string())
+}
+
+/// Removes everything that may refer to another file from a message and its nested types: options,
+/// extensions, and the types of fields. All fields become `bool`.
+fn strip_message(message: &mut DescriptorProto) {
+    message.options = None;
+    message.extension.clear();
+    for range in &mut message.extension_range {
+        range.options = None;
+    }
+    for oneof in &mut message.oneof_decl {
+        oneof.options = None;
+    }
+
+    for field in &mut message.field {
+        field.set_type(Type::Bool);
+        field.type_name = None;
+        field.default_value = None;
+        field.options = None;
+    }
+
+    for nested in &mut message.nested_type {
+        strip_message(nested);
+    }
+    for enumeration in &mut message.enum_type {
+        strip_enum(enumeration);
+    }
+}
+
+/// Removes the options of an enum and its values, which may refer to another file.
+fn strip_enum(enumeration: &mut EnumDescriptorProto) {
+    // One of the removed options may be `allow_alias`.
+    enumeration.options = Some(EnumOptions {
+        allow_alias: Some(true),
+        ..EnumOptions::default()
+    });
+    for value in &mut enumeration.value {
+        value.options = None;
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::{ours, protox};
+    use super::{compile_with_our_parser, compile_with_protox};
+
+    /// A source that needs an import for its types and options, and whose message reserves this.
+    fn source_reserving(reserved: &str) -> Vec<u8> {
+        let enumeration = "enum E { option allow_alias = true; A = 0; B = 0 [(x) = 1]; }";
+        let fields = "oneof o { other.T a = 1 [(y) = 2]; } map<string, E> b = 2; optional E c = 3;";
+        let message = format!("message M {{ {fields} reserved {reserved}; }}");
+        format!("syntax = 'proto3'; import 'a.proto'; {enumeration} {message}").into_bytes()
+    }
 
     #[test]
     fn each_compiler_finds_a_conflict_without_the_imports() {
-        let file = |reserved| {
-            let enumeration = "enum E { option allow_alias = true; A = 0; B = 0 [(x) = 1]; }";
-            let fields =
-                "oneof o { other.T a = 1 [(y) = 2]; } map<string, E> b = 2; optional E c = 3;";
-            format!(
-                "syntax = 'proto3'; import 'a.proto'; {enumeration} message M {{ {fields} reserved {reserved}; }}"
-            )
-        };
-        for compile in [ours, protox] {
-            assert_eq!(compile(file("4; reserved \"_id\"").as_bytes()), None);
-            assert!(
-                compile(file("2").as_bytes()).is_some()
-                    && compile(file("4 5").as_bytes()).is_some()
-            );
+        for compile in [compile_with_our_parser, compile_with_protox] {
+            assert_eq!(compile(&source_reserving("4; reserved \"_id\"")), Ok(()));
+            assert!(compile(&source_reserving("2")).is_err());
+            assert!(compile(&source_reserving("4 5")).is_err());
         }
     }
 }

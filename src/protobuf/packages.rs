@@ -1,4 +1,5 @@
-//! Distinguishes a renamed package from an additional one, such as the next major version of an API.
+//! Distinguishes a renamed package from an additional one, such as the next major version of an
+//! API.
 
 use std::sync::Arc;
 
@@ -6,27 +7,40 @@ use foldhash::{HashMap, HashMapExt};
 
 use super::FileSet;
 
-/// For each package, the first and the last version of a history that has it.
+/// When each package existed in a history of versions.
 #[derive(Debug, Default)]
-pub struct PackageHistory(HashMap<Arc<str>, [usize; 2]>);
+pub struct PackageHistory(HashMap<Arc<str>, PackageLifetime>);
+
+/// The indices of the first and the last version that have a package.
+#[derive(Debug)]
+struct PackageLifetime {
+    first: usize,
+    last: usize,
+}
 
 impl PackageHistory {
-    /// Looks at versions from the oldest to the newest.
+    /// Records the packages of each version's own files. `versions` go from oldest to newest.
     pub fn new<'f>(versions: impl Iterator<Item = &'f FileSet>) -> Self {
-        let mut spans: HashMap<Arc<str>, [usize; 2]> = HashMap::new();
-        for (at, files) in versions.enumerate() {
-            for file in files.own_files() {
-                spans
-                    .entry(Arc::clone(&files.pool()[*file].package))
-                    .or_insert([at; 2])[1] = at;
+        let mut lifetimes = HashMap::new();
+        for (version, files) in versions.enumerate() {
+            for &file in files.own_files() {
+                let package = Arc::clone(&files.pool()[file].package);
+                let lifetime = lifetimes.entry(package).or_insert(PackageLifetime {
+                    first: version,
+                    last: version,
+                });
+                lifetime.last = version;
             }
         }
-        Self(spans)
+        Self(lifetimes)
     }
 
-    /// Whether two packages existed side by side, like `v1` and `v2` of an API. Then neither is a new name for the other.
+    /// Whether two packages existed side by side, like `v1` and `v2` of an API. Then neither is a
+    /// new name for the other.
     pub(super) fn existed_together(&self, one: &str, other: &str) -> bool {
-        let spans = self.0.get(one).zip(self.0.get(other));
-        spans.is_some_and(|(one, other)| one[0] <= other[1] && other[0] <= one[1])
+        match (self.0.get(one), self.0.get(other)) {
+            (Some(one), Some(other)) => one.first <= other.last && other.first <= one.last,
+            _ => false,
+        }
     }
 }

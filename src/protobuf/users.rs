@@ -1,4 +1,7 @@
-//! Finds the messages and methods that use a changed declaration, and whether any of them is more than a test or third-party code.
+//! Finds the messages and methods that use a changed declaration.
+//!
+//! A finding names them, so that the reader sees how far the change reaches. It also matters
+//! whether any of them is in *production*, that is, neither a test nor third-party code.
 
 use std::collections::BTreeSet;
 
@@ -10,153 +13,244 @@ use super::schema::{ElementId, MessageId, Pool, Target};
 use crate::model::UsedBy;
 
 /// How many names [`UsedBy`] contains.
-const FIRST_USERS: usize = 3;
+const MAX_NAMED_USERS: usize = 3;
 
 /// How many users of one declaration are counted.
 const MAX_USERS: usize = 10_000;
 
-/// How many uses are followed for all declarations together. Otherwise, cycles of messages would take quadratic time.
+/// How many uses are followed for all declarations together. Otherwise, cycles of messages would
+/// take quadratic time.
 const MAX_STEPS: usize = 10_000_000;
 
-/// Who uses which type in a set of files.
+/// An index of who uses which type in a set of files.
 pub struct Users<'p> {
     pool: &'p Pool,
     /// For each message or enum, the messages with a field of that type.
-    direct: HashMap<Target, Vec<MessageId>>,
-    /// For each message, the methods whose request it is, and those whose response it is.
-    methods: HashMap<MessageId, [Vec<ElementId>; 2]>,
-    /// For each message, whether it or a method that uses it is in a file that counts.
-    in_production: Vec<bool>,
-    /// Whether some own file is neither a test nor third-party code. Otherwise, those are what the user asks about.
+    direct_users: HashMap<Target, Vec<MessageId>>,
+    /// For each message, the methods whose request or response it is.
+    methods: HashMap<MessageId, MethodUses>,
+    /// For each message, whether it or one of those methods is declared in production.
+    is_in_production: Vec<bool>,
+    /// Whether some own file is in production. Otherwise, tests or third-party code are what the
+    /// user asks about.
     has_production: bool,
-    /// For each message, the last search that found it.
-    seen: Vec<u32>,
-    searches: u32,
+    visited: VisitedMessages,
+    /// What is left of [`MAX_STEPS`].
     steps_left: usize,
 }
 
 /// The users of one declaration.
 pub struct Usage {
-    /// The messages.
+    /// The messages that contain it, directly or indirectly.
     pub used_by: UsedBy,
     /// The methods whose requests or responses contain it.
     pub methods: UsedBy,
-    /// Those whose responses do.
+    /// The methods whose responses contain it.
     pub responses: UsedBy,
-    /// Whether any request does.
+    /// Whether the request of any method contains it.
     pub is_in_request: bool,
-    /// Whether it is, was and is only used in test or third-party files.
+    /// Whether it is and was declared in a test or third-party file, and only such files use it.
     pub is_only_for_tests: bool,
 }
 
+/// The methods that use one message.
+#[derive(Default)]
+struct MethodUses {
+    as_request: Vec<ElementId>,
+    as_response: Vec<ElementId>,
+}
+
 impl<'p> Users<'p> {
-    /// Indexes the fields of all messages.
+    /// Indexes the fields of all messages, and all methods.
     pub fn new(files: &'p FileSet) -> Self {
         let pool = &**files.pool();
-        let counts: Vec<bool> = pool.files.iter().map(|file| !file.is_test()).collect();
-        let mut in_production: Vec<bool> = pool
-            .messages
+        let is_production_file: Vec<bool> = pool.files.iter().map(|file| !file.is_test()).collect();
+        let has_production = files
+            .own_files()
             .iter()
-            .map(|it| counts[it.file.0 as usize])
-            .collect();
-        let mut methods: HashMap<MessageId, [Vec<_>; 2]> = HashMap::default();
-        for (id, method) in pool.method_ids().zip(pool.methods()) {
-            for (side, message) in [method.request, method.response].into_iter().enumerate() {
-                in_production[message.0 as usize] |= counts[pool.file(id).0 as usize];
-                methods.entry(message).or_default()[side].push(id);
-            }
-        }
-        let mut direct: HashMap<Target, Vec<MessageId>> = HashMap::default();
-        for id in pool.message_ids() {
-            for field in pool[id]
-                .fields
-                .iter()
-                .filter(|field| field.target != Target::Scalar)
-            {
-                let users = direct.entry(field.target).or_default();
-                users.extend((users.last() != Some(&id)).then_some(id));
-            }
-        }
-        let has_production = files.own_files().iter().any(|file| counts[file.0 as usize]);
-        let (seen, steps_left) = (vec![0; pool.messages.len()], MAX_STEPS);
+            .any(|file| is_production_file[file.index()]);
+
         Self {
             pool,
-            direct,
-            methods,
-            in_production,
+            direct_users: index_fields(pool),
+            methods: index_methods(pool),
+            is_in_production: messages_in_production(pool, &is_production_file),
             has_production,
-            seen,
-            searches: 0,
-            steps_left,
+            visited: VisitedMessages::new(pool.messages.len()),
+            steps_left: MAX_STEPS,
         }
     }
 
-    /// The users of a changed declaration. `old` is the version that it changed from. `None` if its file is gone, or if too many
-    /// uses were followed.
+    /// Finds the users of a changed declaration. `old` is the version that it changed from.
+    ///
+    /// Returns `None` if its file is gone, or if earlier calls have used up [`MAX_STEPS`].
     pub fn usage(&mut self, site: Site, old: &Pool) -> Option<Usage> {
-        let (pool, declaration) = (self.pool, site.new.filter(|_| self.steps_left > 0)?);
-        let (own, direct) = match pool.owner(declaration) {
-            Target::Message(own) => (Some(own), vec![own]),
-            other => (None, self.direct.get(&other).cloned().unwrap_or_default()),
-        };
-        let reaching = self.reaching(direct);
-        let is_in_production = reaching.len() >= MAX_USERS
-            || reaching.iter().any(|id| self.in_production[id.0 as usize]);
-        // The file may have been moved among the tests only now.
-        let is_in_test = pool[pool.file(declaration)].is_test()
-            && site.old.is_none_or(|it| old[old.file(it)].is_test());
-        let methods = reaching.iter().filter_map(|id| self.methods.get(id));
-        let [requests, responses] = [0, 1].map(|side| {
-            methods
-                .clone()
-                .flat_map(|it| &it[side])
-                .collect::<BTreeSet<_>>()
-        });
-        self.steps_left = self
-            .steps_left
-            .saturating_sub(requests.len() + responses.len());
-        let name = |id: &&ElementId| pool.full_name(**id);
-        let others = reaching
-            .into_iter()
-            .filter(|id| Some(*id) != own && !pool[*id].map_entry);
+        let declaration = site.new?;
+        if self.steps_left == 0 {
+            return None;
+        }
+
+        let pool = self.pool;
+        let owner = pool.owner(declaration);
+        let messages = self.messages_containing(owner);
+
+        let mut requests = BTreeSet::new();
+        let mut responses = BTreeSet::new();
+        for uses in messages.iter().filter_map(|id| self.methods.get(id)) {
+            requests.extend(&uses.as_request);
+            responses.extend(&uses.as_response);
+        }
+        let method_count = requests.len() + responses.len();
+        self.steps_left = self.steps_left.saturating_sub(method_count);
+
+        // The old place counts too, because the file may have been moved among the tests only now.
+        let is_declared_for_tests = is_in_test_file(pool, declaration)
+            && site.old.is_none_or(|element| is_in_test_file(old, element));
+        let is_only_for_tests =
+            self.has_production && is_declared_for_tests && !self.may_be_in_production(&messages);
+
+        let other_messages = messages
+            .iter()
+            .filter(|id| Target::Message(**id) != owner && !pool[**id].map_entry)
+            .map(|id| ElementId::Message(*id));
         Some(Usage {
-            used_by: used_by(others, |id| pool[id].name.to_string()),
-            methods: used_by(requests.union(&responses), name),
-            responses: used_by(responses.iter(), name),
+            used_by: summarize(pool, other_messages),
+            methods: summarize(pool, requests.union(&responses).copied()),
+            responses: summarize(pool, responses.iter().copied()),
             is_in_request: !requests.is_empty(),
-            is_only_for_tests: self.has_production && is_in_test && !is_in_production,
+            is_only_for_tests,
         })
     }
 
-    /// Some messages, and those that use them, directly or indirectly.
-    fn reaching(&mut self, mut found: Vec<MessageId>) -> Vec<MessageId> {
-        self.searches += 1;
-        let Self {
-            direct,
-            seen,
-            searches,
-            steps_left,
-            ..
-        } = self;
-        let mut is_new =
-            |id: &MessageId| std::mem::replace(&mut seen[id.0 as usize], *searches) != *searches;
-        found.retain(&mut is_new);
+    /// Returns the messages that contain a type, directly or indirectly, with the nearest first. A
+    /// message also counts as containing itself.
+    ///
+    /// The search stops once it has found [`MAX_USERS`] or more.
+    fn messages_containing(&mut self, target: Target) -> Vec<MessageId> {
+        let mut found = match target {
+            Target::Message(id) => vec![id],
+            other => self.direct_users.get(&other).cloned().unwrap_or_default(),
+        };
+        self.visited.clear();
+        found.retain(|id| self.visited.insert(*id));
+
+        // The result is also the queue of messages whose users have not been looked up yet.
         let mut next = 0;
-        while let Some(id) = found.get(next).filter(|_| found.len() < MAX_USERS) {
-            let users = direct
-                .get(&Target::Message(*id))
-                .map_or(&[][..], Vec::as_slice);
-            *steps_left = steps_left.saturating_sub(users.len() + 1);
-            found.extend(users.iter().copied().filter(&mut is_new));
+        while next < found.len() && found.len() < MAX_USERS {
+            let users = match self.direct_users.get(&Target::Message(found[next])) {
+                Some(users) => users.as_slice(),
+                None => &[],
+            };
+            self.steps_left = self.steps_left.saturating_sub(users.len() + 1);
+            for &user in users {
+                if self.visited.insert(user) {
+                    found.push(user);
+                }
+            }
             next += 1;
         }
         found
     }
+
+    /// Whether any message that a search found is in production. If the search was cut off, one
+    /// that it did not get to may be.
+    fn may_be_in_production(&self, found: &[MessageId]) -> bool {
+        found.len() >= MAX_USERS || found.iter().any(|id| self.is_in_production[id.index()])
+    }
 }
 
-fn used_by<T>(users: impl Iterator<Item = T> + Clone, name: impl Fn(T) -> String) -> UsedBy {
+/// Maps each message or enum to the messages that have a field of that type.
+fn index_fields(pool: &Pool) -> HashMap<Target, Vec<MessageId>> {
+    let mut direct_users: HashMap<Target, Vec<MessageId>> = HashMap::default();
+    for message in pool.message_ids() {
+        for field in &pool[message].fields {
+            if field.target == Target::Scalar {
+                continue;
+            }
+            // A message is listed once, even if several of its fields have the type.
+            let users = direct_users.entry(field.target).or_default();
+            if users.last() != Some(&message) {
+                users.push(message);
+            }
+        }
+    }
+    direct_users
+}
+
+/// Maps each message to the methods whose request or response it is.
+fn index_methods(pool: &Pool) -> HashMap<MessageId, MethodUses> {
+    let mut uses: HashMap<MessageId, MethodUses> = HashMap::default();
+    for (id, method) in pool.method_ids().zip(pool.methods()) {
+        uses.entry(method.request).or_default().as_request.push(id);
+        uses.entry(method.response)
+            .or_default()
+            .as_response
+            .push(id);
+    }
+    uses
+}
+
+/// Returns for each message whether a production file declares it, or declares a method whose
+/// request or response it is.
+fn messages_in_production(pool: &Pool, is_production_file: &[bool]) -> Vec<bool> {
+    let mut is_in_production: Vec<bool> = pool
+        .messages
+        .iter()
+        .map(|message| is_production_file[message.file.index()])
+        .collect();
+
+    for service in &pool.services {
+        if !is_production_file[service.file.index()] {
+            continue;
+        }
+        for method in &service.methods {
+            is_in_production[method.request.index()] = true;
+            is_in_production[method.response.index()] = true;
+        }
+    }
+    is_in_production
+}
+
+/// Whether an element is declared in a test or in third-party code.
+fn is_in_test_file(pool: &Pool, element: ElementId) -> bool {
+    pool[pool.file(element)].is_test()
+}
+
+/// Counts messages or methods, and names the first few.
+fn summarize(pool: &Pool, users: impl Iterator<Item = ElementId> + Clone) -> UsedBy {
+    let named = users.clone().take(MAX_NAMED_USERS);
     UsedBy {
-        first: users.clone().take(FIRST_USERS).map(name).collect(),
+        first: named.map(|user| pool.full_name(user)).collect(),
         count: users.count(),
+    }
+}
+
+/// The set of messages that the current search has found. There is one search for each finding, so
+/// clearing the set must not take time for each message of the pool.
+struct VisitedMessages {
+    /// For each message, the number of the last search that found it.
+    last_search: Vec<u32>,
+    current_search: u32,
+}
+
+impl VisitedMessages {
+    fn new(message_count: usize) -> Self {
+        Self {
+            last_search: vec![0; message_count],
+            current_search: 0,
+        }
+    }
+
+    /// Starts a new search. This has to be called before the first one, too.
+    fn clear(&mut self) {
+        self.current_search += 1;
+    }
+
+    /// Adds a message. Returns `false` if the current search has already found it.
+    fn insert(&mut self, id: MessageId) -> bool {
+        let last_search = &mut self.last_search[id.index()];
+        let is_new = *last_search != self.current_search;
+        *last_search = self.current_search;
+        is_new
     }
 }

@@ -1,229 +1,334 @@
 //! Determines the type, cardinality, presence and default value of fields (contract, section 6).
 //!
-//! An error has two parts: the number of the faulty field of `google.protobuf.FieldDescriptorProto`, and a text that
-//! continues the sentence "field `name` …".
+//! Much of that depends on the type, and a message or enum may be declared in another file. So
+//! [`FieldBuilder::build`] first does what the descriptor alone allows, and [`FieldType::apply_to`]
+//! does the rest once the type is known.
 
 use ecow::EcoString;
 
+use super::error::ElementError;
 use crate::protobuf::descriptor::features::{self, EDITION_2023, Features};
-use crate::protobuf::descriptor::{FieldDescriptor, Kind, Label, MessageDescriptor};
-use crate::protobuf::schema::{DefaultValue, Enum, EnumValue, Field, RareFacts, Target};
+use crate::protobuf::descriptor::{FieldDescriptor, Kind, Label, MessageDescriptor, numbers};
+use crate::protobuf::schema::{DefaultValue, Enum, Field, RareFacts, Target};
 
-/// Everything that determines the type of a field. If the type has a name, this is kept until the name is resolved.
+/// Builds the fields of one file.
+#[derive(Debug)]
+pub(super) struct FieldBuilder {
+    /// The edition whose defaults apply.
+    pub(super) edition: i32,
+    /// Whether the file imports anything.
+    pub(super) has_imports: bool,
+}
+
+/// A field that may still lack its type.
+pub(super) struct PartialField {
+    pub(super) field: Field,
+    /// The type, if it has a name that must be resolved. With `None`, the field is complete.
+    pub(super) unresolved_type: Option<FieldType>,
+}
+
+impl FieldBuilder {
+    /// Checks the descriptor of a field, and builds as much of the field as is possible without
+    /// other declarations.
+    ///
+    /// `index` is the place of the field in `message`, and `inherited` are the features that apply
+    /// inside that message.
+    pub(super) fn build(
+        &self,
+        descriptor: &FieldDescriptor<'_>,
+        index: u32,
+        message: &MessageDescriptor<'_>,
+        inherited: Features,
+    ) -> Result<PartialField, ElementError> {
+        check_field(descriptor, message)?;
+
+        let oneof = descriptor.oneof_index.map(i32::cast_unsigned);
+        let inherited = match oneof {
+            Some(oneof) => inherited.merge(message.oneofs[oneof as usize].features.as_bytes()),
+            None => inherited,
+        };
+        let features = self.effective_features(descriptor, inherited);
+        let repeated = descriptor.label == Some(Label::Repeated);
+        let validates_strings =
+            message.map_entry || features.utf8_validation || features.java_utf8_validation;
+
+        let mut field = Field {
+            name: descriptor.name.as_ref().into(),
+            number: descriptor.number,
+            repeated,
+            required: features.required,
+            // Members of a oneof, even of a synthetic one, always have presence.
+            has_presence: !repeated && (features.explicit || oneof.is_some()),
+            utf8_validated: descriptor.kind == Some(Kind::String) && validates_strings,
+            // The runtime ignores the feature in files without imports.
+            legacy_closed_enum: features.java_legacy_closed_enum && self.has_imports,
+            oneof,
+            index,
+            is_deprecated: descriptor.is_deprecated,
+            behaviors: descriptor.behaviors,
+            rare: rare_facts(descriptor),
+            // These are set when the type is applied.
+            kind: Kind::Message,
+            target: Target::Scalar,
+            packed: false,
+            map: false,
+        };
+
+        let field_type = FieldType::new(descriptor, message, features);
+        let unresolved_type = if field_type.name.is_some() {
+            Some(field_type)
+        } else {
+            field_type.apply_to(&mut field, ResolvedType::SCALAR)?;
+            None
+        };
+        Ok(PartialField {
+            field,
+            unresolved_type,
+        })
+    }
+
+    /// Returns the features of a field: the inherited ones, overridden by what its label and options
+    /// imply, overridden by those that it sets itself.
+    fn effective_features(&self, field: &FieldDescriptor<'_>, inherited: Features) -> Features {
+        let mut features = inherited;
+
+        // proto2 and proto3 say with labels and options what editions say with features.
+        if self.edition < EDITION_2023 {
+            if field.label == Some(Label::Required) {
+                features.required = true;
+                features.explicit = true;
+            }
+            if field.proto3_optional {
+                features.explicit = true;
+            }
+            if let Some(packed) = field.packed {
+                features.packed = packed;
+            }
+        }
+        features.merge(field.features.as_bytes())
+    }
+}
+
+/// Checks what does not depend on the type of a field: its number is positive, it is no extension,
+/// and its oneof exists.
+fn check_field(
+    field: &FieldDescriptor<'_>,
+    message: &MessageDescriptor<'_>,
+) -> Result<(), ElementError> {
+    if field.number <= 0 {
+        let problem = format!("has number {}, but numbers start at 1", field.number);
+        return Err(ElementError::new(numbers::field::NUMBER, problem));
+    }
+
+    if field.extendee.is_some() {
+        let problem = "is not an extension, but names a message that it extends";
+        return Err(ElementError::new(numbers::field::EXTENDEE, problem));
+    }
+
+    let oneof_count = message.oneofs.len();
+    if let Some(oneof) = field.oneof_index
+        && oneof.cast_unsigned() as usize >= oneof_count
+    {
+        let problem = format!("is in oneof number {oneof}, but the message has {oneof_count}");
+        return Err(ElementError::new(numbers::field::ONEOF_INDEX, problem));
+    }
+    Ok(())
+}
+
+/// Returns the JSON name, the unsupported feature and the options of a field, or `None` if it has
+/// none of them. The default value is added later, with the type.
+fn rare_facts(field: &FieldDescriptor<'_>) -> Option<Box<RareFacts>> {
+    let features = features::unsupported(field.features.as_bytes());
+    let has_options = field.options.target().is_some();
+    if field.json_name.is_none() && features.is_none() && !has_options {
+        return None;
+    }
+
+    let json_name = field.json_name.as_deref().map(|name| name.as_ref().into());
+    Some(Box::new(RareFacts {
+        json_name,
+        default: None,
+        features,
+        options: field.options.clone(),
+    }))
+}
+
+/// What the descriptor of a field says about its type. If the type has a name, this is kept until
+/// the name is resolved.
 #[derive(Debug)]
 pub(super) struct FieldType {
-    pub(super) name: Option<Box<str>>,
+    /// The name of a message or enum, as it is written.
+    name: Option<Box<str>>,
+    /// Sources do not say whether a name is that of a message or of an enum, so this may be unset.
     kind: Option<Kind>,
     packed_option: Option<bool>,
-    /// Boxed, because it is rare.
+    /// The default value as text. It is boxed, because it is rare.
     default: Option<Box<EcoString>>,
     features: Features,
     /// Whether the field is the key or value of a map.
     in_map_entry: bool,
 }
 
-/// What the fields of a file need to know about it.
-#[derive(Debug, Default)]
-pub(super) struct FileFacts {
-    /// The edition whose defaults apply.
-    pub(super) edition: i32,
-    pub(super) has_imports: bool,
+/// What the name of a field's type turned out to mean.
+#[derive(Clone, Copy)]
+pub(super) struct ResolvedType<'e> {
+    pub(super) target: Target,
+    /// Whether the target is the entry of a map.
+    pub(super) is_map_entry: bool,
+    /// The declaration of the target, if it is an enum.
+    pub(super) enumeration: Option<&'e Enum>,
 }
 
-/// An error has the number of the wrong part of the field's descriptor, and the rest of a sentence about the field.
-type Result<T> = std::result::Result<T, (i32, String)>;
-
-impl FileFacts {
-    /// Returns the field, and its type if that still has to be resolved. `at` is the field's index in the message.
-    pub(super) fn field(
-        &self,
-        field: &FieldDescriptor<'_>,
-        at: u32,
-        message: &MessageDescriptor<'_>,
-        features: Features,
-    ) -> Result<(Field, Option<FieldType>)> {
-        if field.number <= 0 {
-            return Err((
-                3,
-                format!("has number {}, but numbers start at 1", field.number),
-            ));
-        }
-        if field.extendee.is_some() {
-            return Err((
-                2,
-                "is not an extension, but names a message that it extends".to_owned(),
-            ));
-        }
-        let oneofs = message.oneofs.len();
-        let oneof = field.oneof_index.map(i32::cast_unsigned);
-        if let Some(at) = field
-            .oneof_index
-            .filter(|at| at.cast_unsigned() as usize >= oneofs)
-        {
-            return Err((
-                9,
-                format!("is in oneof number {at}, but the message has {oneofs}"),
-            ));
-        }
-        let of_oneof = oneof.map_or(&[][..], |at| {
-            message.oneofs[at as usize].features.as_bytes()
-        });
-        let features = self.features_of(field, features.merge(of_oneof));
-        let repeated = field.label == Some(Label::Repeated);
-        let is_rare = field.json_name.is_some()
-            || !field.features.as_bytes().is_empty()
-            || field.options.target().is_some();
-        let rare = is_rare.then(|| RareFacts {
-            json_name: field
-                .json_name
-                .as_ref()
-                .map(|name| name.as_ref().as_ref().into()),
-            default: None,
-            features: features::unsupported(field.features.as_bytes()),
-            options: field.options.clone(),
-        });
-        let mut out = Field {
-            name: field.name.as_ref().into(),
-            number: field.number,
-            kind: Kind::Message,
-            target: Target::Scalar,
-            repeated,
-            required: features.required,
-            // Members of a oneof, even of a synthetic one, always have presence.
-            has_presence: !repeated && (features.explicit || oneof.is_some()),
-            packed: false,
-            map: false,
-            utf8_validated: field.kind == Some(Kind::String)
-                && (message.map_entry || features.utf8_validation || features.java_utf8_validation),
-            // The runtime ignores the feature in files without imports.
-            legacy_closed_enum: features.java_legacy_closed_enum && self.has_imports,
-            oneof,
-            index: at,
-            is_deprecated: field.is_deprecated,
-            behaviors: field.behaviors,
-            rare: rare
-                .filter(|it| it.options.target().is_some() || *it != RareFacts::default())
-                .map(Box::new),
-        };
-        let field_type = FieldType::of(field, features, message.map_entry);
-        if field_type.name.is_some() {
-            return Ok((out, Some(field_type)));
-        }
-        field_type.complete(&mut out, Target::Scalar, false, None)?;
-        Ok((out, None))
-    }
-
-    /// Applies the features that the label and the options imply, and then the field's own.
-    fn features_of(&self, field: &FieldDescriptor<'_>, mut features: Features) -> Features {
-        if self.edition < EDITION_2023 {
-            features.required |= field.label == Some(Label::Required);
-            features.explicit |= field.label == Some(Label::Required) || field.proto3_optional;
-            features.packed = field.packed.unwrap_or(features.packed);
-        }
-        features.merge(field.features.as_bytes())
-    }
+impl ResolvedType<'_> {
+    /// The type of a field that names no message or enum.
+    const SCALAR: Self = Self {
+        target: Target::Scalar,
+        is_map_entry: false,
+        enumeration: None,
+    };
 }
 
 impl FieldType {
-    pub(super) fn of(field: &FieldDescriptor<'_>, features: Features, in_map_entry: bool) -> Self {
+    fn new(
+        field: &FieldDescriptor<'_>,
+        message: &MessageDescriptor<'_>,
+        features: Features,
+    ) -> Self {
+        let default = field.default.as_deref();
         Self {
-            name: field.type_name.as_ref().map(|name| name.as_ref().into()),
+            name: field.type_name.as_deref().map(Box::from),
             kind: field.kind,
             packed_option: field.packed,
-            default: field
-                .default
-                .as_ref()
-                .map(|text| Box::new(text.as_ref().as_ref().into())),
+            default: default.map(|text| Box::new(text.as_ref().into())),
             features,
-            in_map_entry,
+            in_map_entry: message.map_entry,
         }
     }
 
-    /// Adds everything that depends on the type to a field. `is_entry` says whether the type is a map entry, and
-    /// `enumeration` is set if it is an enum.
-    pub(super) fn complete(
+    /// The name of the message or enum as it is written. It is empty for a scalar type.
+    pub(super) fn name(&self) -> &str {
+        self.name.as_deref().unwrap_or_default()
+    }
+
+    /// Completes a field with everything that depends on its type.
+    ///
+    /// Fails, and leaves the field as it is, if the type does not fit the rest of the descriptor.
+    pub(super) fn apply_to(
         &self,
         field: &mut Field,
-        target: Target,
-        is_entry: bool,
-        enumeration: Option<&Enum>,
-    ) -> Result<()> {
-        let kind = self.kind(target)?;
-        if self.packed_option == Some(true) && !(field.repeated && kind.is_packable()) {
-            return Err((
-                8,
-                "is packed, but only repeated numbers, bools and enums can be".to_owned(),
-            ));
+        resolved: ResolvedType<'_>,
+    ) -> Result<(), ElementError> {
+        let kind = self.resolve_kind(resolved.target)?;
+        let is_packable = field.repeated && kind.is_packable();
+        if self.packed_option == Some(true) && !is_packable {
+            let problem = "is packed, but only repeated numbers, bools and enums can be";
+            return Err(ElementError::new(numbers::field::OPTIONS, problem));
         }
-        let default = self.default(kind, field.repeated, enumeration)?;
-        if let Some(default) = default.filter(|it| Some(it) != DefaultValue::zero(kind)) {
-            field.rare.get_or_insert_default().default = Some(default);
+
+        let default = match &self.default {
+            Some(text) => Some(parse_default(text, field, kind, resolved.enumeration)?),
+            None => implicit_default(field, resolved.enumeration),
+        };
+        // A default of zero is not stored, so that most fields need no rare facts.
+        if default.is_some() && default.as_ref() != DefaultValue::zero(kind) {
+            field.rare.get_or_insert_default().default = default;
         }
-        field.target = target;
-        let is_delimited =
-            kind == Kind::Message && self.features.delimited && !is_entry && !self.in_map_entry;
+
+        // The delimited encoding turns a message into a group, except in a map.
+        let belongs_to_map = resolved.is_map_entry || self.in_map_entry;
+        let is_delimited = kind == Kind::Message && self.features.delimited && !belongs_to_map;
         field.kind = if is_delimited { Kind::Group } else { kind };
-        field.has_presence |= !field.repeated && kind.is_message();
-        field.packed = field.repeated && kind.is_packable() && self.features.packed;
-        field.map = field.repeated && is_entry && kind == Kind::Message;
+
+        field.target = resolved.target;
+        field.packed = is_packable && self.features.packed;
+        field.map = field.repeated && resolved.is_map_entry && kind == Kind::Message;
+        if kind.is_message() && !field.repeated {
+            field.has_presence = true;
+        }
         Ok(())
     }
 
-    /// Determines the type from its name and its number, which have to agree.
-    fn kind(&self, target: Target) -> Result<Kind> {
-        let name = self.name.as_deref().unwrap_or_default();
-        match (self.kind, target) {
-            (None, Target::Scalar) => Err((5, "has neither a type nor a type name".to_owned())),
-            (None, Target::Message(_)) => Ok(Kind::Message),
-            (None | Some(Kind::Enum), Target::Enum(_)) => Ok(Kind::Enum),
-            (Some(kind), Target::Message(_)) if kind.is_message() => Ok(kind),
-            (Some(kind), Target::Scalar) if kind.is_message() || kind == Kind::Enum => {
-                Err((5, format!("has type {} but no type name", kind.name())))
-            }
-            (Some(kind), Target::Scalar) => Ok(kind),
-            (Some(Kind::Enum), _) => Err((6, format!("has type `{name}`, which is not an enum"))),
-            (Some(kind), _) if kind.is_message() => {
-                Err((6, format!("has type `{name}`, which is not a message")))
-            }
-            (Some(kind), _) => Err((
-                6,
-                format!("has type {}, but also type name `{name}`", kind.name()),
-            )),
+    /// Determines the kind of type from what the descriptor states and from what the name refers
+    /// to. If there are both, they have to agree.
+    fn resolve_kind(&self, target: Target) -> Result<Kind, ElementError> {
+        let Some(kind) = self.kind else {
+            return match target {
+                Target::Message(_) => Ok(Kind::Message),
+                Target::Enum(_) => Ok(Kind::Enum),
+                Target::Scalar => {
+                    let problem = "has neither a type nor a type name";
+                    Err(ElementError::new(numbers::field::TYPE, problem))
+                }
+            };
+        };
+
+        let agrees = match target {
+            Target::Message(_) => kind.is_message(),
+            Target::Enum(_) => kind == Kind::Enum,
+            Target::Scalar => !kind.is_message() && kind != Kind::Enum,
+        };
+        if agrees {
+            Ok(kind)
+        } else {
+            Err(self.mismatch_error(kind, target))
         }
     }
 
-    /// The default value that the field declares, or else the first value of its enum.
-    fn default(
-        &self,
-        kind: Kind,
-        repeated: bool,
-        target: Option<&Enum>,
-    ) -> Result<Option<DefaultValue>> {
-        let of_value = |value: &EnumValue| DefaultValue::Enum(value.number);
-        let Some(text) = &self.default else {
-            return Ok(target
-                .filter(|_| !repeated)
-                .and_then(|it| it.values.first())
-                .map(of_value));
+    /// Says how the stated kind of type contradicts what the name refers to.
+    fn mismatch_error(&self, kind: Kind, target: Target) -> ElementError {
+        if target == Target::Scalar {
+            let problem = format!("has type {} but no type name", kind.name());
+            return ElementError::new(numbers::field::TYPE, problem);
+        }
+
+        let name = self.name();
+        let problem = match kind {
+            Kind::Enum => format!("has type `{name}`, which is not an enum"),
+            Kind::Message | Kind::Group => format!("has type `{name}`, which is not a message"),
+            scalar => format!("has type {}, but also type name `{name}`", scalar.name()),
         };
-        let value = match target {
-            _ if repeated => Err("is repeated and cannot have a default value".to_owned()),
-            _ if kind.is_message() => {
-                Err("is a message and cannot have a default value".to_owned())
-            }
-            Some(target) => target.value_named(text).map(of_value).ok_or_else(|| {
-                format!(
-                    "has default value `{text}`, which `{}` does not declare",
-                    target.name
-                )
-            }),
-            None => DefaultValue::parse(kind, text).ok_or_else(|| {
-                format!(
-                    "has default value {text:?}, which is not a valid {}",
-                    kind.name()
-                )
-            }),
-        };
-        value.map(Some).map_err(|why| (7, why))
+        ElementError::new(numbers::field::TYPE_NAME, problem)
     }
+}
+
+/// Parses the default value that a field declares. `enumeration` is its type, if that is an enum.
+fn parse_default(
+    text: &str,
+    field: &Field,
+    kind: Kind,
+    enumeration: Option<&Enum>,
+) -> Result<DefaultValue, ElementError> {
+    if field.repeated {
+        let problem = "is repeated and cannot have a default value";
+        return Err(ElementError::new(numbers::field::DEFAULT_VALUE, problem));
+    }
+    if kind.is_message() {
+        let problem = "is a message and cannot have a default value";
+        return Err(ElementError::new(numbers::field::DEFAULT_VALUE, problem));
+    }
+
+    if let Some(enumeration) = enumeration {
+        let Some(value) = enumeration.value_named(text) else {
+            let name = &enumeration.name;
+            let problem = format!("has default value `{text}`, which `{name}` does not declare");
+            return Err(ElementError::new(numbers::field::DEFAULT_VALUE, problem));
+        };
+        return Ok(DefaultValue::Enum(value.number));
+    }
+
+    DefaultValue::parse(kind, text).ok_or_else(|| {
+        let kind = kind.name();
+        let problem = format!("has default value {text:?}, which is not a valid {kind}");
+        ElementError::new(numbers::field::DEFAULT_VALUE, problem)
+    })
+}
+
+/// The default of a singular enum field that declares none: the first value of the enum. `None` for
+/// any other field.
+fn implicit_default(field: &Field, enumeration: Option<&Enum>) -> Option<DefaultValue> {
+    if field.repeated {
+        return None;
+    }
+    let first = enumeration?.values.first()?;
+    Some(DefaultValue::Enum(first.number))
 }

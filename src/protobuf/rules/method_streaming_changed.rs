@@ -16,13 +16,13 @@ pub static RULE: ReadRule = ReadRule {
 
 /// Only one of the methods has a stream of requests, or of responses.
 pub fn check(existing: &Method, proposed: &Method) -> Option<Facts> {
-    let kind = |method: &Method| match method.streams {
+    let kind = |method: &Method| match [method.client_streaming, method.server_streaming] {
         [false, false] => "unary",
         [true, false] => "client streaming",
         [false, true] => "server streaming",
         [true, true] => "bidirectional streaming",
     };
-    (existing.streams != proposed.streams).then(|| Facts::change(kind(existing), kind(proposed)))
+    (kind(existing) != kind(proposed)).then(|| Facts::change(kind(existing), kind(proposed)))
 }
 
 fn describe(change: &Change<'_>, values: OldNew<&str>, _: &mut Context<'_, '_>) -> Description {

@@ -1,15 +1,10 @@
-//! Identifies the elements of a schema, and finds them in descriptors when a report needs a line.
+//! One kind of id for everything that a finding can point at, and what the pool knows about each.
 
-use std::hash::{BuildHasher as _, Hasher as _};
-use std::sync::Arc;
-
-use foldhash::fast::FixedState;
 use itertools::Itertools;
 
-use super::pool::{
-    Enum, EnumId, Field, FileId, Message, MessageId, Method, Pool, ServiceId, Target, simple_name,
-};
-use super::to_u32;
+use super::declarations::{Field, Method, Target};
+use super::names::simple_name;
+use super::pool::{EnumId, FileId, MessageId, Pool, ServiceId, to_u32};
 use crate::protobuf::descriptor::options::KeptOptions;
 
 /// An element of a schema that a finding points at.
@@ -36,7 +31,7 @@ pub enum ElementId {
 }
 
 impl ElementId {
-    /// The declaration of a message or enum.
+    /// The declaration of a message or enum. A scalar type has none.
     pub fn from_target(target: Target) -> Option<Self> {
         match target {
             Target::Scalar => None,
@@ -45,16 +40,15 @@ impl ElementId {
         }
     }
 
-    /// The whole declaration, if this is a part of a field.
+    /// The whole field if this is a part of one, and otherwise the element itself.
     pub fn whole(self) -> Self {
-        if let Self::Field(id, at, _) = self {
-            Self::Field(id, at, Aspect::Whole)
-        } else {
-            self
+        match self {
+            Self::Field(message, index, _) => Self::Field(message, index, Aspect::Whole),
+            other => other,
         }
     }
 
-    /// What sentences call it.
+    /// The word for this kind of element in a sentence.
     pub fn noun(self) -> &'static str {
         match self {
             Self::File(_) | Self::FileOption(..) => "file",
@@ -84,124 +78,64 @@ pub enum Aspect {
     Default,
 }
 
-/// Identifies a declaration, or a part of one, as `google.protobuf.SourceCodeInfo` does.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct DescriptorPath {
-    /// The import path of the file.
-    pub file: Arc<str>,
-    /// For example, `[4, 0, 2, 1, 3]` is the number of the second field of the first message.
-    pub path: Vec<i32>,
-    /// For anything inside a map entry: the length of the entry's path, and the path of the map field. Descriptor sets
-    /// have no positions for map entries, so reports point at the map field.
-    pub map_field: Option<MapFieldPath>,
-}
-
-/// The map field that stands in for an element inside its entry.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct MapFieldPath {
-    /// How many steps of the element's path lead to the entry.
-    pub entry_depth: usize,
-    /// The path of the map field.
-    pub path: Vec<i32>,
-}
-
-/// A key for a path that needs no memory of its own. A collision would only make a report point at the wrong line.
-pub fn hash_path(path: impl IntoIterator<Item = i32>) -> u64 {
-    let mut hasher = FixedState::default().build_hasher();
-    path.into_iter().for_each(|step| hasher.write_i32(step));
-    hasher.finish()
-}
-
+/// The declarations that ids refer to, and those around them.
 impl Pool {
-    /// The type of a field as a source would declare it in a file.
-    pub fn type_name(&self, file: FileId, field: &Field) -> String {
-        if let Some(entry) = field.target.message().filter(|_| field.map) {
-            // Handwritten entries may contain themselves.
-            let parts = self[entry].fields.iter().take(2).filter(|field| !field.map);
-            return format!(
-                "map<{}>",
-                parts.map(|field| self.type_name(file, field)).join(", ")
-            );
-        }
-        let Some(name) = self.target_name(field.target) else {
-            return field.kind.name().to_lowercase();
+    /// The field that an id refers to, or `None` for any other element.
+    pub fn field(&self, element: ElementId) -> Option<&Field> {
+        let ElementId::Field(message, index, _) = element else {
+            return None;
         };
-        name.strip_prefix(&*self[file].package)
-            .and_then(|it| it.strip_prefix('.'))
-            .unwrap_or(name)
-            .to_owned()
+        self[message].fields.get(index as usize)
     }
 
-    /// The full name of a declaration, or the import path of a file. Unlike in Protobuf, that of an enum value includes its enum.
-    pub fn full_name(&self, element: ElementId) -> String {
-        let owner = match element {
-            ElementId::File(id) | ElementId::FileOption(id, _) => return self[id].name.to_string(),
-            ElementId::Message(id) => return self[id].name.to_string(),
-            ElementId::Enum(id) => return self[id].name.to_string(),
-            ElementId::Service(id) => return self[id].name.to_string(),
-            ElementId::Field(id, ..) | ElementId::Oneof(id, _) => match self.field_of_entry(id) {
-                // Keys and values belong to the map field.
-                Some(map) => return self.full_name(map),
-                None => &self[id].name,
+    /// The method that an id refers to, or `None` for any other element.
+    pub fn method(&self, element: ElementId) -> Option<&Method> {
+        let ElementId::Method(service, index) = element else {
+            return None;
+        };
+        self[service].methods.get(index as usize)
+    }
+
+    /// The ids of all methods, in the order of [`Self::methods`].
+    pub fn method_ids(&self) -> impl Iterator<Item = ElementId> {
+        let services = (0..to_u32(self.services.len())).map(ServiceId);
+        services.flat_map(|service| {
+            let method_count = to_u32(self[service].methods.len());
+            (0..method_count).map(move |index| ElementId::Method(service, index))
+        })
+    }
+
+    /// The file that declares an element.
+    pub fn file(&self, element: ElementId) -> FileId {
+        match element {
+            ElementId::File(id) | ElementId::FileOption(id, _) => id,
+            ElementId::Field(id, index, _) => match self.extension_location(id, index) {
+                Some(extension) => extension.file,
+                None => self[id].file,
             },
-            ElementId::EnumValue(id, _) => &self[id].name,
-            ElementId::Method(id, _) => &self[id].name,
-        };
-        format!("{owner}.{}", self.simple_name(element))
-    }
-
-    /// The name in a declaration.
-    pub fn simple_name(&self, element: ElementId) -> &str {
-        match element {
-            ElementId::File(id) | ElementId::FileOption(id, _) => &self[id].name,
-            ElementId::Message(id) => simple_name(&self[id].name),
-            ElementId::Field(id, at, _) => &self[id].fields[at as usize].name,
-            ElementId::Oneof(id, at) => &self[id].oneofs[at as usize].name,
-            ElementId::Enum(id) => simple_name(&self[id].name),
-            ElementId::EnumValue(id, at) => &self[id].values[at as usize].name,
-            ElementId::Service(id) => simple_name(&self[id].name),
-            ElementId::Method(id, at) => &self[id].methods[at as usize].name,
+            ElementId::Message(id) | ElementId::Oneof(id, _) => self[id].file,
+            ElementId::Enum(id) | ElementId::EnumValue(id, _) => self[id].file,
+            ElementId::Service(id) | ElementId::Method(id, _) => self[id].file,
         }
     }
 
-    /// Whether a declaration has the option `deprecated`.
-    pub fn is_deprecated(&self, element: ElementId) -> bool {
-        match element {
-            ElementId::File(_) | ElementId::FileOption(..) | ElementId::Oneof(..) => false,
-            ElementId::Message(id) => self[id].is_deprecated,
-            ElementId::Field(id, at, _) => self[id].fields[at as usize].is_deprecated,
-            ElementId::Enum(id) => self[id].is_deprecated,
-            ElementId::EnumValue(id, at) => self[id].values[at as usize].is_deprecated,
-            ElementId::Service(id) => self[id].is_deprecated,
-            ElementId::Method(id, at) => self[id].methods[at as usize].is_deprecated,
-        }
-    }
-
-    /// The options of a declaration that rules look at.
-    pub fn options(&self, element: ElementId) -> &KeptOptions {
-        match element {
-            ElementId::File(id) => &self[id].options,
-            ElementId::Message(id) => &self[id].options,
-            ElementId::Field(id, at, _) => self[id].fields[at as usize].options(),
-            _ => self
-                .method(element)
-                .map_or(&KeptOptions::NONE, |it| &it.options),
-        }
-    }
-
-    /// The message or enum that an element is, or is a member of. Keys and values belong to the message with the map.
+    /// The message or enum that an element is, or is a member of. Files, services and methods have
+    /// none, so the result is [`Target::Scalar`].
+    ///
+    /// The keys and values of a map belong to the message with the map field.
     pub fn owner(&self, element: ElementId) -> Target {
         match element {
             ElementId::Enum(id) | ElementId::EnumValue(id, _) => Target::Enum(id),
             ElementId::Message(id) | ElementId::Field(id, ..) | ElementId::Oneof(id, _) => {
                 let id = self.without_extensions(id);
-                Target::Message(self[id].parent.filter(|_| self[id].map_entry).unwrap_or(id))
+                Target::Message(self.parent_of_entry(id).unwrap_or(id))
             }
             _ => Target::Scalar,
         }
     }
 
-    /// The message around the declaration of a message or enum.
+    /// The message around the declaration of a message or enum. `None` if the declaration is at the
+    /// top level, and for any other element.
     pub fn parent(&self, element: ElementId) -> Option<MessageId> {
         match element {
             ElementId::Message(id) => self[id].parent,
@@ -210,7 +144,71 @@ impl Pool {
         }
     }
 
-    /// The full name of the message or enum that a field uses.
+    /// The map field that a map entry belongs to. `None` for other messages.
+    pub fn field_of_entry(&self, entry: MessageId) -> Option<ElementId> {
+        let parent = self.parent_of_entry(entry)?;
+        let index = self[entry].map_field;
+
+        // A handwritten entry need not be used by any field of its parent.
+        let field = self[parent].fields.get(index as usize)?;
+        if field.target != Target::Message(entry) {
+            return None;
+        }
+        Some(ElementId::Field(parent, index, Aspect::Type))
+    }
+
+    /// The message around the declaration of a map entry. `None` for other messages.
+    fn parent_of_entry(&self, id: MessageId) -> Option<MessageId> {
+        let message = &self[id];
+        if message.map_entry {
+            message.parent
+        } else {
+            None
+        }
+    }
+}
+
+/// The names and options of elements.
+impl Pool {
+    /// The full name of a declaration, or the import path of a file.
+    ///
+    /// Unlike in Protobuf, the name of an enum value includes its enum. The key and the value of a
+    /// map have the name of the map field.
+    pub fn full_name(&self, element: ElementId) -> String {
+        match element {
+            ElementId::File(id) | ElementId::FileOption(id, _) => self[id].name.to_string(),
+            ElementId::Message(id) => self[id].name.to_string(),
+            ElementId::Enum(id) => self[id].name.to_string(),
+            ElementId::Service(id) => self[id].name.to_string(),
+            ElementId::Field(id, ..) | ElementId::Oneof(id, _) => match self.field_of_entry(id) {
+                Some(map_field) => self.full_name(map_field),
+                None => self.member_name(&self[id].name, element),
+            },
+            ElementId::EnumValue(id, _) => self.member_name(&self[id].name, element),
+            ElementId::Method(id, _) => self.member_name(&self[id].name, element),
+        }
+    }
+
+    /// The full name of a member of the message, enum or service that is called `owner`.
+    fn member_name(&self, owner: &str, member: ElementId) -> String {
+        format!("{owner}.{}", self.simple_name(member))
+    }
+
+    /// The name as it is written in the declaration, or the import path of a file.
+    pub fn simple_name(&self, element: ElementId) -> &str {
+        match element {
+            ElementId::File(id) | ElementId::FileOption(id, _) => &self[id].name,
+            ElementId::Message(id) => simple_name(&self[id].name),
+            ElementId::Field(id, index, _) => &self[id].fields[index as usize].name,
+            ElementId::Oneof(id, index) => &self[id].oneofs[index as usize].name,
+            ElementId::Enum(id) => simple_name(&self[id].name),
+            ElementId::EnumValue(id, index) => &self[id].values[index as usize].name,
+            ElementId::Service(id) => simple_name(&self[id].name),
+            ElementId::Method(id, index) => &self[id].methods[index as usize].name,
+        }
+    }
+
+    /// The full name of the message or enum that a field uses. `None` for a scalar type.
     pub fn target_name(&self, target: Target) -> Option<&str> {
         match target {
             Target::Scalar => None,
@@ -219,140 +217,52 @@ impl Pool {
         }
     }
 
-    /// The path of an element in the descriptor of its file.
-    pub fn descriptor_path(&self, element: ElementId) -> DescriptorPath {
-        let path = match element {
-            // The numbers of `syntax` and `edition` in a file descriptor.
-            ElementId::File(file) => vec![if self[file].dialect.starts_with("proto") {
-                12
-            } else {
-                14
-            }],
-            ElementId::FileOption(_, number) => vec![8, number],
-            ElementId::Message(id) => with(self.path(id), &[1]),
-            ElementId::Field(id, at, aspect) => {
-                let field = &self[id].fields[at as usize];
-                let own = || with(self.path(id), &[2, index(field.index)]);
-                let mut path = self
-                    .extension(id, at)
-                    .map_or_else(own, |(_, path)| path.clone());
-                path.extend(match aspect {
-                    Aspect::Whole => None,
-                    Aspect::Number => Some(3),
-                    Aspect::Label => Some(4),
-                    Aspect::Type if matches!(field.target, Target::Scalar) => Some(5),
-                    Aspect::Type => Some(6),
-                    Aspect::Default => Some(7),
-                });
-                path
-            }
-            ElementId::Oneof(id, at) => with(self.path(id), &[8, index(at), 1]),
-            ElementId::Enum(id) => with(enum_path(&self.messages, &self[id]), &[1]),
-            ElementId::EnumValue(id, at) => {
-                with(enum_path(&self.messages, &self[id]), &[2, index(at)])
-            }
-            ElementId::Service(id) => vec![6, index(self[id].index), 1],
-            ElementId::Method(id, at) => vec![6, index(self[id].index), 2, index(at)],
-        };
-        let file = self[self.file(element)].name.clone();
-        DescriptorPath {
-            file,
-            path,
-            map_field: self.map_field(element),
+    /// The type of a field as one would write it in `file`: `int32`, `map<string, Order>` or
+    /// `google.type.Date`. Types in the package of the file are named without it.
+    pub fn type_name(&self, file: FileId, field: &Field) -> String {
+        if let Some(entry) = field.map_entry() {
+            let key_and_value = self[entry].fields.iter().take(2);
+            let types = key_and_value
+                // Handwritten entries may contain themselves, and the recursion has to end.
+                .filter(|part| !part.map)
+                .map(|part| self.type_name(file, part))
+                .join(", ");
+            return format!("map<{types}>");
         }
+
+        let Some(full_name) = self.target_name(field.target) else {
+            return field.kind.name().to_lowercase();
+        };
+        let within_package = full_name
+            .strip_prefix(&*self[file].package)
+            .and_then(|rest| rest.strip_prefix('.'));
+        within_package.unwrap_or(full_name).to_owned()
     }
 
-    /// The file that declares an element.
-    pub fn file(&self, element: ElementId) -> FileId {
+    /// Whether a declaration has the option `deprecated`.
+    pub fn is_deprecated(&self, element: ElementId) -> bool {
         match element {
-            ElementId::File(id) | ElementId::FileOption(id, _) => id,
-            ElementId::Field(id, at, _) => self.extension(id, at).map_or(self[id].file, |it| it.0),
-            ElementId::Message(id) | ElementId::Oneof(id, _) => self[id].file,
-            ElementId::Enum(id) | ElementId::EnumValue(id, _) => self[id].file,
-            ElementId::Service(id) | ElementId::Method(id, _) => self[id].file,
+            ElementId::File(_) | ElementId::FileOption(..) | ElementId::Oneof(..) => false,
+            ElementId::Message(id) => self[id].is_deprecated,
+            ElementId::Field(id, index, _) => self[id].fields[index as usize].is_deprecated,
+            ElementId::Enum(id) => self[id].is_deprecated,
+            ElementId::EnumValue(id, index) => self[id].values[index as usize].is_deprecated,
+            ElementId::Service(id) => self[id].is_deprecated,
+            ElementId::Method(id, index) => self[id].methods[index as usize].is_deprecated,
         }
     }
 
-    /// The file and the path of an extension field. `None` for other fields.
-    fn extension(&self, id: MessageId, at: u32) -> Option<&(FileId, Vec<i32>)> {
-        self.extended(id)?
-            .paths
-            .get(&self[id].fields[at as usize].number)
+    /// The options that rules look at, for a file, message, field or method. For any other element,
+    /// the result is empty.
+    pub fn options(&self, element: ElementId) -> &KeptOptions {
+        match element {
+            ElementId::File(id) => &self[id].options,
+            ElementId::Message(id) => &self[id].options,
+            ElementId::Field(id, index, _) => self[id].fields[index as usize].options(),
+            _ => match self.method(element) {
+                Some(method) => &method.options,
+                None => &KeptOptions::NONE,
+            },
+        }
     }
-
-    fn map_field(&self, element: ElementId) -> Option<MapFieldPath> {
-        let (ElementId::Message(id) | ElementId::Field(id, ..) | ElementId::Oneof(id, _)) = element
-        else {
-            return None;
-        };
-        let field = self.field_of_entry(id)?;
-        Some(MapFieldPath {
-            entry_depth: self.path(id).len(),
-            path: self.descriptor_path(field).path,
-        })
-    }
-
-    /// The path of a message in its file, with or without extension fields.
-    fn path(&self, id: MessageId) -> Vec<i32> {
-        message_path(&self.messages, self.without_extensions(id))
-    }
-
-    /// The field that an id refers to, if it refers to one.
-    pub fn field(&self, element: ElementId) -> Option<&Field> {
-        let ElementId::Field(message, at, _) = element else {
-            return None;
-        };
-        self[message].fields.get(at as usize)
-    }
-
-    /// The ids of all methods.
-    pub fn method_ids(&self) -> impl Iterator<Item = ElementId> {
-        let services = (0..).map(ServiceId).zip(&self.services);
-        services.flat_map(|(id, it)| {
-            (0..to_u32(it.methods.len())).map(move |at| ElementId::Method(id, at))
-        })
-    }
-
-    /// The method that an id refers to, if it refers to one.
-    pub fn method(&self, element: ElementId) -> Option<&Method> {
-        let ElementId::Method(service, at) = element else {
-            return None;
-        };
-        self[service].methods.get(at as usize)
-    }
-
-    /// The map field that a map entry belongs to. `None` for other messages.
-    pub fn field_of_entry(&self, entry: MessageId) -> Option<ElementId> {
-        let parent = self[entry].parent.filter(|_| self[entry].map_entry)?;
-        let field = self[entry].map_field;
-        let is_used = self[parent].fields.get(field as usize)?.target == Target::Message(entry);
-        is_used.then_some(ElementId::Field(parent, field, Aspect::Type))
-    }
-}
-
-/// The path of a message in its file. `messages` contains all messages of the file or of the whole pool.
-pub fn message_path(messages: &[Box<Message>], id: MessageId) -> Vec<i32> {
-    let message = &messages[id.0 as usize];
-    let list = message
-        .parent
-        .map_or(vec![4], |parent| with(message_path(messages, parent), &[3]));
-    with(list, &[index(message.index)])
-}
-
-/// The path of an enum in its file.
-pub fn enum_path(messages: &[Box<Message>], enumeration: &Enum) -> Vec<i32> {
-    let list = enumeration
-        .parent
-        .map_or(vec![5], |parent| with(message_path(messages, parent), &[4]));
-    with(list, &[index(enumeration.index)])
-}
-
-fn with(mut path: Vec<i32>, rest: &[i32]) -> Vec<i32> {
-    path.extend_from_slice(rest);
-    path
-}
-
-/// Converts an index to the type that descriptors use.
-pub fn index(at: u32) -> i32 {
-    i32::try_from(at).unwrap_or(i32::MAX)
 }

@@ -1,113 +1,173 @@
-//! Compares pools whose declarations have different ids.
+//! Tells whether two schemas declare the same, although they were linked separately.
+//!
+//! `==` cannot do that, because the same declaration may have different ids in two pools. Here,
+//! types are compared by their names instead.
 
 use foldhash::{HashMap, HashSet};
-use itertools::Itertools;
 
-use super::pool::{Field, FileId, Message, Method, Pool, Schema, Target};
+use super::declarations::{Enum, File, Message, Method, Target};
+use super::pool::{FileId, MessageId, Pool, Schema};
 
 impl Schema {
-    /// Whether both have the same root, and their files and imports the same declarations. The names of the files do not matter.
+    /// Whether both schemas have the same root, and their files and imports the same declarations.
+    ///
+    /// The names of the files do not matter. A schema with unknown types is the same as no other.
     pub fn is_same(&self, other: &Self) -> bool {
-        let (one, another) = (self.pool(), other.pool());
-        let ids = [one.file_ids_by_name(), another.file_ids_by_name()];
-        let mut open = vec![[one[self.root()].file, another[other.root()].file]];
-        let mut seen = HashSet::default();
-        while let Some([file, same]) = open.pop() {
-            if one[file].is_well_known() && another[same].is_well_known()
-                || !seen.insert([file, same])
-            {
-                continue;
-            }
-            let [own, others] = [&one[file], &another[same]];
-            let facts = [own, others].map(|it| {
-                (
-                    &it.dialect,
-                    &it.features,
-                    it.has_extensions,
-                    it.imports.len(),
-                )
-            });
-            if facts[0] != facts[1] || !one.has_same_declarations(file, another, same) {
-                return false;
-            }
-            for (it, other) in own.imports.iter().zip(&others.imports) {
-                let pair = ids[0].get(&*it.path).zip(ids[1].get(&*other.path));
-                open.extend(pair.map(|(it, other)| [*it, *other]));
-            }
-        }
+        let pools = PoolComparison {
+            left: self.pool(),
+            right: other.pool(),
+        };
         self.root_name() == other.root_name()
-            && one
-                .unknown_types()
-                .chain(another.unknown_types())
-                .next()
-                .is_none()
+            && !self.has_unknown_types()
+            && !other.has_unknown_types()
+            && pools.is_same_with_imports(self.root_file(), other.root_file())
+    }
+
+    fn root_file(&self) -> FileId {
+        self.pool()[self.root()].file
+    }
+
+    fn has_unknown_types(&self) -> bool {
+        self.pool().unknown_types().next().is_some()
     }
 }
 
-impl Pool {
-    fn file_ids_by_name(&self) -> HashMap<&str, FileId> {
-        self.files
-            .iter()
-            .map(|file| &*file.name)
-            .zip((0..).map(FileId))
-            .collect()
+/// Two pools whose declarations are compared. Each method takes something from the left pool, and
+/// its counterpart from the right one.
+struct PoolComparison<'p> {
+    left: &'p Pool,
+    right: &'p Pool,
+}
+
+impl PoolComparison<'_> {
+    /// Whether two files are the same, and so is everything that they import, directly or
+    /// indirectly. Imports are paired by their position, so their names may differ.
+    fn is_same_with_imports(&self, left_root: FileId, right_root: FileId) -> bool {
+        let left_ids = file_ids_by_name(self.left);
+        let right_ids = file_ids_by_name(self.right);
+
+        let mut seen = HashSet::default();
+        let mut pending = vec![(left_root, right_root)];
+        while let Some((left_id, right_id)) = pending.pop() {
+            let left = &self.left[left_id];
+            let right = &self.right[right_id];
+            // Each compiler brings its own version of the files that come with Protobuf.
+            if left.is_well_known() && right.is_well_known() {
+                continue;
+            }
+            if !seen.insert((left_id, right_id)) {
+                continue;
+            }
+            if !has_same_header(left, right) || !self.has_same_declarations(left_id, right_id) {
+                return false;
+            }
+
+            for (left_import, right_import) in left.imports.iter().zip(&right.imports) {
+                if let Some(&left_imported) = left_ids.get(&*left_import.path)
+                    && let Some(&right_imported) = right_ids.get(&*right_import.path)
+                {
+                    pending.push((left_imported, right_imported));
+                }
+            }
+        }
+        true
     }
 
-    fn has_same_declarations(&self, file: FileId, other: &Self, same: FileId) -> bool {
-        self.message_facts(file).eq(other.message_facts(same))
-            && self.enum_facts(file).eq(other.enum_facts(same))
-            && self.service_facts(file).eq(other.service_facts(same))
+    /// Whether two files declare the same messages, enums and services, in the same order.
+    fn has_same_declarations(&self, left: FileId, right: FileId) -> bool {
+        self.has_same_messages(left, right)
+            && self.has_same_enums(left, right)
+            && self.has_same_services(left, right)
     }
 
-    fn message_facts(&self, file: FileId) -> impl Iterator<Item = impl PartialEq> {
-        self.messages_of(file).map(|id| {
-            let mut message = Message {
-                file: FileId(0),
-                parent: None,
-                ..self[self.with_extensions(id)].clone()
-            };
-            let take_type = |field: &mut Field| {
-                self.target_name(std::mem::replace(&mut field.target, Target::Scalar))
-            };
-            (
-                message.fields.iter_mut().map(take_type).collect::<Vec<_>>(),
-                message,
-            )
+    fn has_same_messages(&self, left: FileId, right: FileId) -> bool {
+        let left = self.left.messages_of(left);
+        let right = self.right.messages_of(right);
+        Iterator::eq(
+            left.map(|id| MessageWithoutIds::new(self.left, id)),
+            right.map(|id| MessageWithoutIds::new(self.right, id)),
+        )
+    }
+
+    fn has_same_enums(&self, left: FileId, right: FileId) -> bool {
+        let left = self.left.enums_of(left);
+        let right = self.right.enums_of(right);
+        is_same_list(left, right, is_same_enum)
+    }
+
+    fn has_same_services(&self, left: FileId, right: FileId) -> bool {
+        let left = self.left.services_of(left);
+        let right = self.right.services_of(right);
+        is_same_list(left, right, |left, right| {
+            left.name == right.name
+                && self.has_same_methods(&left.methods, &right.methods)
+                && left.is_deprecated == right.is_deprecated
         })
     }
 
-    fn enum_facts(&self, file: FileId) -> impl Iterator<Item = impl PartialEq> {
-        let enums = self.enums_of(file).iter();
-        enums.map(|it| {
-            (
-                &it.name,
-                &it.values,
-                it.closed,
-                &it.reserved,
-                &it.features,
-                it.is_deprecated,
-            )
+    fn has_same_methods(&self, left: &[Method], right: &[Method]) -> bool {
+        is_same_list(left, right, |left, right| {
+            left.name == right.name
+                && self.left[left.request].name == self.right[right.request].name
+                && self.left[left.response].name == self.right[right.response].name
+                && left.client_streaming == right.client_streaming
+                && left.server_streaming == right.server_streaming
+                && left.is_deprecated == right.is_deprecated
+                && left.options == right.options
         })
     }
+}
 
-    fn service_facts<'p>(&'p self, file: FileId) -> impl Iterator<Item = impl PartialEq> {
-        let types = |it: &Method| [it.request, it.response].map(|id| &self[id].name);
-        let facts = move |it: &'p Method| {
-            (
-                &it.name,
-                types(it),
-                it.streams,
-                it.is_deprecated,
-                &it.options,
-            )
-        };
-        let services = self.services_of(file).iter();
-        services.map(move |it| {
-            (
-                &it.name,
-                it.methods.iter().map(facts).collect_vec(),
-                it.is_deprecated,
-            )
-        })
+/// A copy of a message and its extension fields that `==` can compare with one from another pool.
+#[derive(PartialEq)]
+struct MessageWithoutIds<'p> {
+    /// The full name of the message or enum that each field uses.
+    target_names: Vec<Option<&'p str>>,
+    /// The message, with all ids in it reset.
+    message: Message,
+}
+
+impl<'p> MessageWithoutIds<'p> {
+    fn new(pool: &'p Pool, id: MessageId) -> Self {
+        let mut message = pool[pool.with_extensions(id)].clone();
+        message.file = FileId::default();
+        message.parent = None;
+
+        let mut target_names = Vec::with_capacity(message.fields.len());
+        for field in &mut message.fields {
+            target_names.push(pool.target_name(field.target));
+            field.target = Target::Scalar;
+        }
+        Self {
+            target_names,
+            message,
+        }
     }
+}
+
+fn file_ids_by_name(pool: &Pool) -> HashMap<&str, FileId> {
+    pool.file_ids().map(|id| (&*pool[id].name, id)).collect()
+}
+
+/// Whether two files agree in what matters apart from their declarations.
+fn has_same_header(left: &File, right: &File) -> bool {
+    left.dialect == right.dialect
+        && left.features == right.features
+        && left.has_extensions == right.has_extensions
+        && left.imports.len() == right.imports.len()
+}
+
+fn is_same_enum(left: &Enum, right: &Enum) -> bool {
+    left.name == right.name
+        && left.values == right.values
+        && left.closed == right.closed
+        && left.reserved == right.reserved
+        && left.features == right.features
+        && left.is_deprecated == right.is_deprecated
+}
+
+/// Whether two lists have the same length, and `is_same` holds for the items at each position.
+fn is_same_list<T>(left: &[T], right: &[T], is_same: impl Fn(&T, &T) -> bool) -> bool {
+    let mut pairs = left.iter().zip(right);
+    left.len() == right.len() && pairs.all(|(left, right)| is_same(left, right))
 }

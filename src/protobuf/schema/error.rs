@@ -2,13 +2,16 @@
 
 use std::sync::Arc;
 
+use crate::protobuf::descriptor::numbers;
+
 /// An error in a file, and where it is.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{file}: {message}")]
 pub struct LinkError {
     /// The import path of the file.
     pub file: Arc<str>,
-    /// The element, as `google.protobuf.SourceCodeInfo` identifies it; empty for the whole file.
+    /// The faulty element, as `google.protobuf.SourceCodeInfo` identifies it. An empty path stands
+    /// for the whole file.
     pub path: Vec<i32>,
     /// What is wrong.
     pub message: String,
@@ -17,29 +20,26 @@ pub struct LinkError {
 }
 
 impl LinkError {
-    /// An error without help.
-    pub fn new(file: &str, path: Vec<i32>, message: impl Into<String>) -> Self {
+    /// Creates an error without help. `path` leads to the faulty element in the file's descriptor.
+    pub fn new(file: &str, path: &[u32], message: impl Into<String>) -> Self {
         Self {
             file: file.into(),
-            path,
+            path: path.iter().copied().map(u32::cast_signed).collect(),
             message: message.into(),
             help: None,
         }
     }
 
-    /// Adds what to do.
+    /// Adds what to do about the error.
     pub fn help(self, help: &str) -> Self {
         Self {
             help: Some(help.to_owned()),
             ..self
         }
     }
-    /// Adds the name and the path of the enclosing element.
-    pub fn inside(self, element: &str, path: &[i32]) -> Self {
-        Self {
-            path: [path, &self.path].concat(),
-            message: format!("{element} {}", self.message),
-            ..self
-        }
+
+    /// Whether the error points at an `import` statement.
+    pub fn is_in_import(&self) -> bool {
+        self.path.first() == Some(&numbers::file::DEPENDENCY.cast_signed())
     }
 }

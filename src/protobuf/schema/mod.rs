@@ -1,17 +1,28 @@
 //! The model of a schema: files with their messages, fields, oneofs, enums and services.
 //!
-//! Type names are resolved and features are applied, so each field says directly how it is read and written. Nothing here reads
-//! files or knows a compatibility rule.
+//! Type names are resolved and features are applied, so each field says directly how it is read and
+//! written. Nothing here reads files or knows a compatibility rule.
+//!
+//! A [`Pool`] owns all declarations, and they refer to each other by ids. An [`ElementId`] names
+//! any one of them, and a [`DescriptorPath`] leads from there back to a position in a file.
 
+mod names;
 mod error;
 mod reserved;
+mod declarations;
 mod pool;
+mod extended;
 pub mod element;
+mod descriptor_path;
 mod equality;
 mod root;
 
-pub use element::{Aspect, DescriptorPath, ElementId, hash_path};
+pub use declarations::*;
+pub use descriptor_path::{DescriptorPath, enum_path, hash_path, message_path};
+pub use element::{Aspect, ElementId};
 pub use error::LinkError;
+pub use extended::{ExtendedMessage, ExtensionField, ExtensionLocation};
+pub use names::{is_name, is_short_for, is_word, simple_name};
 pub use pool::*;
 pub use reserved::Reserved;
 

@@ -1,4 +1,6 @@
-//! Reserved numbers and names.
+//! Reserved numbers and names, kept in order so that they can be searched.
+//!
+//! A range of numbers is a pair `(first, last)` that includes both ends.
 
 use std::borrow::Cow;
 
@@ -6,7 +8,7 @@ use std::borrow::Cow;
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Reserved(Option<Box<Reservations>>);
 
-/// Boxed, because most types reserve nothing.
+/// The content of [`Reserved`]. It is boxed, because most types reserve nothing.
 #[derive(Clone, Debug, PartialEq)]
 struct Reservations {
     numbers: Box<[(i32, i32)]>,
@@ -14,63 +16,48 @@ struct Reservations {
 }
 
 impl Reserved {
-    pub fn new(numbers: impl Iterator<Item = (i32, i32)>, names: &[Cow<'_, str>]) -> Self {
-        let mut numbers: Vec<_> = numbers.filter(|(first, last)| first <= last).collect();
-        numbers.sort_unstable();
-        numbers.dedup_by(|next, kept| {
-            let overlaps = next.0 <= kept.1;
-            kept.1 = if overlaps { kept.1.max(next.1) } else { kept.1 };
-            overlaps
-        });
-        let mut names: Vec<Box<str>> = names.iter().map(|name| name.as_ref().into()).collect();
+    /// Reserves ranges of numbers, and names. The ranges may be in any order and may overlap. One
+    /// that ends before it starts is ignored.
+    pub fn new(ranges: impl Iterator<Item = (i32, i32)>, names: &[Cow<'_, str>]) -> Self {
+        let numbers = sort_and_merge(ranges);
+        if numbers.is_empty() && names.is_empty() {
+            return Self(None);
+        }
+
+        let mut names: Box<[Box<str>]> = names.iter().map(|name| name.as_ref().into()).collect();
         names.sort_unstable();
-        let is_empty = numbers.is_empty() && names.is_empty();
-        Self((!is_empty).then(|| {
-            Box::new(Reservations {
-                numbers: numbers.into(),
-                names: names.into(),
-            })
-        }))
+        Self(Some(Box::new(Reservations {
+            numbers: numbers.into(),
+            names,
+        })))
     }
 
-    /// Inclusive ranges in ascending order, without overlaps.
+    /// The reserved ranges in ascending order, without overlaps.
     pub fn numbers(&self) -> &[(i32, i32)] {
-        self.0.as_ref().map_or(&[], |it| &it.numbers)
+        match &self.0 {
+            Some(reservations) => &reservations.numbers,
+            None => &[],
+        }
     }
 
-    /// Names in ascending order.
+    /// The reserved names in ascending order.
     pub fn names(&self) -> &[Box<str>] {
-        self.0.as_ref().map_or(&[], |it| &it.names)
+        match &self.0 {
+            Some(reservations) => &reservations.names,
+            None => &[],
+        }
     }
 
-    /// The highest reserved number.
+    /// The highest reserved number, or `None` if no number is reserved.
     pub fn highest(&self) -> Option<i32> {
         self.numbers().last().map(|(_, last)| *last)
     }
 
     /// Whether a number is reserved.
     pub fn has_number(&self, number: i32) -> bool {
-        let after = self
-            .numbers()
-            .partition_point(|(first, _)| *first <= number);
-        after
-            .checked_sub(1)
-            .is_some_and(|at| number <= self.numbers()[at].1)
-    }
-
-    /// The parts of an inclusive range that are not reserved.
-    pub fn gaps(&self, (first, last): (i32, i32)) -> Vec<(i32, i32)> {
-        let ranges = &self.numbers()[self.numbers().partition_point(|(_, end)| *end < first)..];
-        let (mut gaps, mut next) = (Vec::new(), Some(first));
-        for (start, end) in ranges.iter().take_while(|(start, _)| *start <= last) {
-            gaps.extend(
-                next.filter(|next| next < start)
-                    .map(|next| (next, start - 1)),
-            );
-            next = end.checked_add(1);
-        }
-        gaps.extend(next.filter(|next| *next <= last).map(|next| (next, last)));
-        gaps
+        self.ranges_from(number)
+            .first()
+            .is_some_and(|(first, _)| *first <= number)
     }
 
     /// Whether a name is reserved.
@@ -79,6 +66,53 @@ impl Reserved {
             .binary_search_by(|reserved| (**reserved).cmp(name))
             .is_ok()
     }
+
+    /// Returns the parts of a range that are not reserved, in ascending order.
+    ///
+    /// If 3 to 4 are reserved, the gaps in `(1, 9)` are `(1, 2)` and `(5, 9)`.
+    pub fn gaps(&self, (first, last): (i32, i32)) -> Vec<(i32, i32)> {
+        let mut gaps = Vec::new();
+        let mut gap_start = first;
+        for &(first_reserved, last_reserved) in self.ranges_from(first) {
+            if first_reserved > last {
+                break;
+            }
+            if gap_start < first_reserved {
+                gaps.push((gap_start, first_reserved - 1));
+            }
+            let Some(next_number) = last_reserved.checked_add(1) else {
+                return gaps;
+            };
+            gap_start = next_number;
+        }
+
+        if gap_start <= last {
+            gaps.push((gap_start, last));
+        }
+        gaps
+    }
+
+    /// The reserved ranges that contain `number` or come after it.
+    fn ranges_from(&self, number: i32) -> &[(i32, i32)] {
+        let ranges = self.numbers();
+        let ended_before = ranges.partition_point(|(_, last)| *last < number);
+        &ranges[ended_before..]
+    }
+}
+
+/// Sorts ranges, drops the empty ones, and joins those that overlap. Ranges that only touch, such
+/// as `(1, 2)` and `(3, 4)`, stay apart.
+fn sort_and_merge(ranges: impl Iterator<Item = (i32, i32)>) -> Vec<(i32, i32)> {
+    let mut ranges: Vec<_> = ranges.filter(|(first, last)| first <= last).collect();
+    ranges.sort_unstable();
+    ranges.dedup_by(|(first, last), (_, previous_last)| {
+        let overlaps = *first <= *previous_last;
+        if overlaps {
+            *previous_last = (*previous_last).max(*last);
+        }
+        overlaps
+    });
+    ranges
 }
 
 #[cfg(test)]
@@ -97,16 +131,19 @@ mod tests {
             (i32::MAX, i32::MAX),
         ];
         let reserved = Reserved::new(ranges.into_iter(), &["note".into(), "card".into()]);
+
         let numbers: Vec<i32> = (-9..30)
             .filter(|number| reserved.has_number(*number))
             .collect();
         assert_eq!(numbers, [-5, -4, 2, 9, 10, 11, 12, 13, 14]);
         assert!(reserved.has_number(i32::MAX));
+
         assert_eq!(reserved.gaps((2, i32::MAX)), [(3, 8), (15, i32::MAX - 1)]);
         assert_eq!(reserved.gaps((0, 10)), [(0, 1), (3, 8)]);
         assert_eq!(reserved.gaps((10, 12)), []);
-        assert!(
-            reserved.has_name("card") && reserved.has_name("note") && !reserved.has_name("not")
-        );
+
+        assert!(reserved.has_name("card"));
+        assert!(reserved.has_name("note"));
+        assert!(!reserved.has_name("not"));
     }
 }

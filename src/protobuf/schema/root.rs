@@ -1,55 +1,67 @@
-//! Finds root messages by their stored names, including the aliases of older clients (contract, section 7).
+//! Finds the root message of a stored schema by its name (contract, section 7).
+//!
+//! The name is not always the full name of the message: older clients stored aliases, which the
+//! broker still accepts.
 
-use regex_lite::Regex;
+use regex_lite::{NoExpand, Regex};
 
 use super::pool::{FileId, MessageId, Pool};
 
 impl Pool {
     /// Finds the message in a file that a stored root name refers to.
+    ///
+    /// There are two lookups: one relative to the package, and the legacy one of older clients,
+    /// which treats the package as a regular expression. If it is not a valid one, the search ends
+    /// with `None` when it gets to that lookup.
     pub fn find_root_in(&self, file: FileId, name: &str) -> Option<MessageId> {
         let package = &*self[file].package;
-        // Older clients treat the package as a regular expression. If it is not a valid one, the search ends when it
-        // gets to their lookup.
-        let pattern = || Regex::new(package).ok();
-        let without_package = match package {
-            "" => Some(name),
-            _ => name
-                .strip_prefix(package)
-                .and_then(|rest| rest.strip_prefix('.')),
-        };
-        match without_package {
-            Some(rest) => self
-                .find_relative(file, rest)
-                .or_else(|| self.find_legacy(file, name, &pattern()?)),
-            None => self
-                .find_legacy(file, name, &pattern()?)
-                .or_else(|| self.find_relative(file, name)),
+
+        // If the name starts with the package, the relative lookup comes first.
+        if let Some(relative_name) = strip_package(name, package) {
+            if let Some(root) = self.find_relative(file, relative_name) {
+                return Some(root);
+            }
+            let package_pattern = Regex::new(package).ok()?;
+            return self.find_legacy(file, name, &package_pattern);
         }
+
+        let package_pattern = Regex::new(package).ok()?;
+        self.find_legacy(file, name, &package_pattern)
+            .or_else(|| self.find_relative(file, name))
     }
 
-    /// Finds a message by the name that older clients stored: the full name without the first match of the package,
-    /// and without the first dot of the rest.
+    /// Finds a message as older clients did: they remove the first match of the package from the
+    /// name, and then the first dot of the rest.
     fn find_legacy(&self, file: FileId, name: &str, package: &Regex) -> Option<MessageId> {
-        self.find_relative(
-            file,
-            &package
-                .replace(name, regex_lite::NoExpand(""))
-                .replacen('.', "", 1),
-        )
+        let without_package = package.replace(name, NoExpand(""));
+        let relative_name = without_package.replacen('.', "", 1);
+        self.find_relative(file, &relative_name)
     }
 
-    /// Finds a message by its name within the file's package.
+    /// Finds a message of a file by its name within the package. Trailing dots are ignored.
     fn find_relative(&self, file: FileId, name: &str) -> Option<MessageId> {
         let name = name.trim_end_matches('.');
         let package = &*self[file].package;
-        let full = if package.is_empty() {
+        let full_name = if package.is_empty() {
             name.to_owned()
         } else {
             format!("{package}.{name}")
         };
-        self.message_ids()
-            .find(|id| self[*id].file == file && *self[*id].name == *full)
+
+        self.message_ids().find(|id| {
+            let message = &self[*id];
+            message.file == file && *message.name == *full_name
+        })
     }
+}
+
+/// Returns a name without the package and the dot after it, or `None` if it does not start with
+/// them. Without a package, there is nothing to remove.
+fn strip_package<'n>(name: &'n str, package: &str) -> Option<&'n str> {
+    if package.is_empty() {
+        return Some(name);
+    }
+    name.strip_prefix(package)?.strip_prefix('.')
 }
 
 #[cfg(test)]
@@ -70,6 +82,7 @@ mod tests {
         };
         let (pool, _) = link(vec![Declarations::from_descriptor(&file)], Some("a.proto"));
         let file = pool.file_named("a.proto").expect("the file");
+
         assert!(pool.find_root_in(file, "p(q.Order").is_some());
         assert_eq!(pool.find_root_in(file, "Order"), None);
     }

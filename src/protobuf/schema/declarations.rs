@@ -1,0 +1,450 @@
+//! Linked files and what they declare.
+//!
+//! A large repository has millions of these structs, and their sizes decide how much memory a check
+//! takes. That is why everything rare is boxed.
+
+use std::borrow::Cow;
+use std::sync::Arc;
+
+use ecow::EcoString;
+
+use super::error::LinkError;
+use super::pool::{EnumId, FileId, MessageId, to_u32};
+use super::reserved::Reserved;
+use crate::protobuf::descriptor::defaults::DefaultValue;
+use crate::protobuf::descriptor::features::Unsupported;
+use crate::protobuf::descriptor::options::{Behaviors, KeptOptions};
+use crate::protobuf::descriptor::{Kind, default_json_name};
+
+/// A `.proto` file.
+#[derive(Debug, Default, PartialEq)]
+pub struct File {
+    /// The import path.
+    pub name: Arc<str>,
+    /// The package, or an empty string.
+    pub package: Arc<str>,
+    /// The usual name of its syntax or edition: `proto2`, `proto3`, `edition 2023`.
+    pub dialect: EcoString,
+    /// Imports in source order, except that every `import option` comes last.
+    pub imports: Vec<Import>,
+    /// The syntax or edition, if the contract does not cover it.
+    pub language: Option<Unsupported>,
+    /// A feature of the file that the contract does not cover.
+    pub features: Option<Box<Unsupported>>,
+    /// Whether it declares extension fields.
+    pub has_extensions: bool,
+    /// Whether the file has errors. Its messages are incomplete, so only their names are compared.
+    pub is_broken: bool,
+    /// Why the reference runtime cannot build the file or one of its imports. It also rejects some
+    /// editions that `protoward` can read.
+    pub error: Option<Arc<LinkError>>,
+    /// The options that rules look at.
+    pub options: KeptOptions,
+}
+
+impl File {
+    /// Whether the file comes with Protobuf. Compilers and repositories have other versions of
+    /// these files than `protoward`.
+    pub fn is_well_known(&self) -> bool {
+        let package = &*self.package;
+        if package == "google.protobuf" {
+            return true;
+        }
+        let is_related_package = package == "pb" || package.starts_with("google.protobuf.");
+        is_related_package && self.is_in_protobuf_directory()
+    }
+
+    /// Whether the file is somewhere below a directory `google/protobuf`.
+    fn is_in_protobuf_directory(&self) -> bool {
+        self.name.starts_with("google/protobuf/") || self.name.contains("/google/protobuf/")
+    }
+}
+
+/// An import of a file.
+#[derive(Debug, PartialEq)]
+pub struct Import {
+    /// The name of the imported file.
+    pub path: Arc<str>,
+    /// The path in the import statement.
+    pub written: Arc<str>,
+    /// The keyword after `import`, if there is one.
+    pub kind: ImportKind,
+    /// Whether the file was not found or has syntax errors. Types that it may declare are known
+    /// only by their names.
+    pub is_missing: bool,
+}
+
+impl Import {
+    /// Creates an import of the file whose name is the path in the statement.
+    pub fn new(written: &str, kind: ImportKind) -> Self {
+        let written: Arc<str> = written.into();
+        Self {
+            path: Arc::clone(&written),
+            written,
+            kind,
+            is_missing: false,
+        }
+    }
+
+    /// Sets the name of the file that the import means. `None` marks the import as missing.
+    pub fn resolve(&mut self, file: Option<Arc<str>>) {
+        let Some(name) = file else {
+            self.is_missing = true;
+            return;
+        };
+
+        // Sharing the name saves memory.
+        if name == self.written {
+            self.written = Arc::clone(&name);
+        }
+        self.path = name;
+    }
+}
+
+/// How a file imports another.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum ImportKind {
+    /// `import`.
+    Plain,
+    /// `import public`: files that import this one can use the names, too.
+    Public,
+    /// `import weak`, which is treated like a plain import.
+    Weak,
+    /// `import option` (Edition 2024): only options may use the file, so it is never loaded.
+    Option,
+}
+
+/// A message.
+#[derive(Clone, Debug, Default, PartialEq)]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "they mirror independent flags of the descriptor"
+)]
+pub struct Message {
+    /// The full name, such as `shop.Order`.
+    pub name: Arc<str>,
+    /// The file that declares it.
+    pub file: FileId,
+    /// The message that contains its declaration.
+    pub parent: Option<MessageId>,
+    /// Its index among the messages of its parent or file.
+    pub index: u32,
+    /// Fields by ascending number.
+    pub fields: Vec<Field>,
+    /// Oneofs in declaration order, including synthetic ones.
+    pub oneofs: Box<[Oneof]>,
+    /// Whether it declares extension ranges or uses the MessageSet wire format.
+    pub extensible: bool,
+    /// Whether it uses the MessageSet wire format.
+    #[expect(
+        clippy::struct_field_names,
+        reason = "MessageSet is the name of the format"
+    )]
+    pub message_set: bool,
+    /// Whether it is the entry of a map field.
+    pub map_entry: bool,
+    /// If it is the entry of a map field: the index of that field in `fields` of the parent.
+    pub(in crate::protobuf) map_field: u32,
+    /// A feature of the message that the contract does not cover.
+    pub features: Option<Box<Unsupported>>,
+    /// The extension fields that are declared inside the message, ordered by name.
+    pub extensions: Box<[NestedExtension]>,
+    /// Numbers and names that fields must not use.
+    pub reserved: Reserved,
+    /// The numbers that are left to extensions.
+    pub extension_ranges: Reserved,
+    /// The option `deprecated`.
+    pub is_deprecated: bool,
+    /// The options that rules look at.
+    pub options: KeptOptions,
+}
+
+impl Message {
+    /// The index in `fields` of the field with this number.
+    pub fn position(&self, number: i32) -> Option<usize> {
+        self.fields
+            .binary_search_by_key(&number, |field| field.number)
+            .ok()
+    }
+
+    /// The field with this number.
+    pub fn field(&self, number: i32) -> Option<&Field> {
+        self.position(number).map(|index| &self.fields[index])
+    }
+
+    /// The numbers of the fields in one of its oneofs.
+    pub fn numbers_in(&self, oneof: &Oneof) -> impl Iterator<Item = i32> {
+        oneof
+            .members
+            .iter()
+            .map(|index| self.fields[*index as usize].number)
+    }
+
+    /// Returns all indices in `oneofs`, ordered by the smallest field number in each oneof. Empty
+    /// oneofs come last.
+    pub fn oneofs_by_member(&self) -> Vec<u32> {
+        let mut indices: Vec<u32> = (0..to_u32(self.oneofs.len())).collect();
+        indices.sort_by_key(|index| {
+            // Fields are sorted by number, so the first member has the smallest one.
+            let members = &self.oneofs[*index as usize].members;
+            members.first().copied().unwrap_or(u32::MAX)
+        });
+        indices
+    }
+}
+
+/// An extension field that is declared inside a message. It may extend any message.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct NestedExtension {
+    /// The simple name.
+    pub name: Box<str>,
+    /// The field number.
+    pub number: i32,
+}
+
+/// A field.
+#[derive(Clone, Debug, PartialEq)]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "they mirror the properties of a field that the contract lists"
+)]
+pub struct Field {
+    /// The simple name.
+    pub name: EcoString,
+    /// The field number.
+    pub number: i32,
+    /// The type. All messages with the delimited encoding are [`Kind::Group`].
+    pub kind: Kind,
+    /// The message or enum that the field uses, if any.
+    pub target: Target,
+    /// Whether it is repeated. This includes maps.
+    pub repeated: bool,
+    /// Whether a message without this field is invalid.
+    pub required: bool,
+    /// Whether readers can distinguish an unset field from one that is set to its default value.
+    /// Repeated fields never have presence.
+    pub has_presence: bool,
+    /// Whether writers put all values of a repeated field into one record. Readers accept both
+    /// encodings.
+    pub packed: bool,
+    /// Whether it is a map.
+    pub map: bool,
+    /// Whether readers reject strings that are not valid UTF-8.
+    pub utf8_validated: bool,
+    /// Whether the Java runtime treats the field's enum as closed.
+    pub legacy_closed_enum: bool,
+    /// The index of its oneof in the message.
+    pub oneof: Option<u32>,
+    /// Its index among the fields of the message in declaration order.
+    pub index: u32,
+    /// What few fields have. It is `None` if all of it is unset.
+    pub(in crate::protobuf) rare: Option<Box<RareFacts>>,
+    /// The option `deprecated`.
+    pub is_deprecated: bool,
+    /// The option `google.api.field_behavior`.
+    pub behaviors: Behaviors,
+}
+
+/// What few fields have. Fields take up most of the memory, so this is stored separately.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(in crate::protobuf) struct RareFacts {
+    /// The name in JSON, unless it follows from the name of the field.
+    pub json_name: Option<Box<str>>,
+    /// The default value, unless it is zero or empty.
+    pub default: Option<DefaultValue>,
+    /// A feature of the field that the contract does not cover.
+    pub features: Option<Box<Unsupported>>,
+    /// The options that rules look at.
+    pub options: KeptOptions,
+}
+
+impl Field {
+    /// The value that readers see if the field is not set. Messages and repeated fields have none.
+    pub fn default_value(&self) -> Option<&DefaultValue> {
+        if let Some(rare) = &self.rare
+            && let Some(default) = &rare.default
+        {
+            return Some(default);
+        }
+        if self.repeated {
+            return None;
+        }
+        DefaultValue::zero(self.kind)
+    }
+
+    /// A feature of the field that the contract does not cover.
+    pub fn features(&self) -> Option<&Unsupported> {
+        self.rare.as_ref()?.features.as_deref()
+    }
+
+    /// The options that rules look at.
+    pub fn options(&self) -> &KeptOptions {
+        match &self.rare {
+            Some(rare) => &rare.options,
+            None => &KeptOptions::NONE,
+        }
+    }
+
+    /// Whether it has options or behaviors that rules look at.
+    pub fn has_rules(&self) -> bool {
+        self.options().target().is_some() || self.behaviors != Behaviors::default()
+    }
+
+    /// Whether a message without this field cannot be parsed. Lists may always be empty.
+    pub fn must_be_set(&self) -> bool {
+        self.required && !self.repeated
+    }
+
+    /// Whether several values may be written as one block of bytes.
+    pub fn is_packable(&self) -> bool {
+        self.repeated && self.kind.is_packable()
+    }
+
+    /// The message that holds a key and a value of the map. `None` if the field is not a map.
+    pub fn map_entry(&self) -> Option<MessageId> {
+        if self.map {
+            self.target.message()
+        } else {
+            None
+        }
+    }
+
+    /// The name in JSON. Readers also accept [`Self::name`].
+    pub fn json_name(&self) -> Cow<'_, str> {
+        match self.custom_json_name() {
+            Some(name) => Cow::Borrowed(name),
+            None => default_json_name(&self.name).collect(),
+        }
+    }
+
+    /// Whether another field has the same name, also in JSON.
+    pub fn is_named_like(&self, other: &Self) -> bool {
+        self.name == other.name && self.custom_json_name() == other.custom_json_name()
+    }
+
+    /// The name in JSON, unless it follows from the name of the field.
+    fn custom_json_name(&self) -> Option<&str> {
+        self.rare.as_ref()?.json_name.as_deref()
+    }
+}
+
+/// The message or enum that a field uses.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Target {
+    /// Neither: the field has a scalar type.
+    Scalar,
+    /// A message or group.
+    Message(MessageId),
+    /// An enum.
+    Enum(EnumId),
+}
+
+impl Target {
+    /// The message, if it is one.
+    pub fn message(self) -> Option<MessageId> {
+        match self {
+            Self::Message(id) => Some(id),
+            Self::Scalar | Self::Enum(_) => None,
+        }
+    }
+}
+
+/// A oneof.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Oneof {
+    /// The simple name.
+    pub name: EcoString,
+    /// The indices of its fields in [`Message::fields`], in ascending order.
+    pub members: Vec<u32>,
+    /// Whether the compiler generated it for a proto3 `optional` field, its only member.
+    pub synthetic: bool,
+    /// A feature of the oneof that the contract does not cover.
+    pub features: Option<Box<Unsupported>>,
+    /// The options that rules look at.
+    pub options: KeptOptions,
+}
+
+/// An enum.
+#[derive(Debug, PartialEq)]
+pub struct Enum {
+    /// The full name.
+    pub name: Arc<str>,
+    /// The file that declares it.
+    pub file: FileId,
+    /// The message that contains its declaration.
+    pub parent: Option<MessageId>,
+    /// Its index among the enums of its parent or file.
+    pub index: u32,
+    /// Values in declaration order, including aliases.
+    pub values: Vec<EnumValue>,
+    /// Whether readers accept only the declared numbers.
+    pub closed: bool,
+    /// Numbers and names that values must not use.
+    pub reserved: Reserved,
+    /// A feature of the enum that the contract does not cover.
+    pub features: Option<Box<Unsupported>>,
+    /// Indices in `values`, ordered by name.
+    pub(in crate::protobuf) by_name: Box<[u32]>,
+    /// The option `deprecated`.
+    pub is_deprecated: bool,
+}
+
+impl Enum {
+    /// The first value with this name.
+    pub fn value_named(&self, name: &str) -> Option<&EnumValue> {
+        let smaller_names = self
+            .by_name
+            .partition_point(|index| *self.values[*index as usize].name < *name);
+        let index = *self.by_name.get(smaller_names)?;
+        let value = &self.values[index as usize];
+        (*value.name == *name).then_some(value)
+    }
+}
+
+/// A value of an enum.
+#[derive(Debug, PartialEq)]
+pub struct EnumValue {
+    /// The simple name.
+    pub name: EcoString,
+    /// The number. Aliases share one.
+    pub number: i32,
+    /// A feature of the value that the contract does not cover.
+    pub features: Option<Box<Unsupported>>,
+    /// The option `deprecated`.
+    pub is_deprecated: bool,
+}
+
+/// A service.
+#[derive(Debug, PartialEq)]
+pub struct Service {
+    /// The full name.
+    pub name: Arc<str>,
+    /// The file that declares it.
+    pub file: FileId,
+    /// Its index among the services of the file.
+    pub index: u32,
+    /// Methods in declaration order.
+    pub methods: Vec<Method>,
+    /// The option `deprecated`.
+    pub is_deprecated: bool,
+}
+
+/// A method of a service.
+#[derive(Debug, PartialEq)]
+pub struct Method {
+    /// The simple name.
+    pub name: EcoString,
+    /// The type of its requests.
+    pub request: MessageId,
+    /// The type of its responses.
+    pub response: MessageId,
+    /// Whether there is a stream of requests.
+    pub client_streaming: bool,
+    /// Whether there is a stream of responses.
+    pub server_streaming: bool,
+    /// The option `deprecated`.
+    pub is_deprecated: bool,
+    /// The options that rules look at.
+    pub options: KeptOptions,
+}
