@@ -44,9 +44,10 @@ fn file_object(file: &File) -> impl Serialize {
 fn schema_object(schema: &InspectedSchema) -> impl Serialize {
     let InspectedSchema { pool, scan, .. } = schema;
     // The broker only compares root messages, so a whole file has no work limit.
-    let budget = match schema.root {
-        Some(_) => Some(object! { graph: scan.graph, limit: scan.limit() }),
-        None => None,
+    let budget = if schema.root.is_some() {
+        Some(object! { graph: scan.graph, limit: scan.limit() })
+    } else {
+        None
     };
 
     object! {

@@ -372,7 +372,7 @@ struct FeatureSetting {
 
 /// The message that declares a feature.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum FeatureFamily {
+pub enum FeatureFamily {
     /// `google.protobuf.FeatureSet`.
     Core,
     /// `pb.JavaFeatures`.

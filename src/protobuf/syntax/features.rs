@@ -11,7 +11,7 @@ use super::span::Span;
 use super::value::option_value;
 use crate::protobuf::descriptor::EncodedFeatures;
 use crate::protobuf::descriptor::features::{
-    EDITION_2023, FEATURES, FeatureDefinition, JAVA, JAVA_FEATURES,
+    EDITION_2023, FEATURES, FeatureDefinition, FeatureFamily, JAVA, JAVA_FEATURES,
 };
 use crate::protobuf::descriptor::options::OptionValue;
 
@@ -58,15 +58,6 @@ impl Parser<'_> {
             }
         }
     }
-}
-
-/// The message that some features are the fields of.
-#[derive(Clone, Copy)]
-enum FeatureFamily {
-    /// `google.protobuf.FeatureSet`.
-    Core,
-    /// `pb.JavaFeatures`, which is an extension of it.
-    Java,
 }
 
 /// Why features cannot be encoded.

@@ -454,18 +454,18 @@ mod tests {
 
     #[test]
     fn strings_and_their_escapes() {
-        let cases: [(&[u8], &[u8]); 7] = [
-            (br#""plain""#, b"plain"),
-            (br#"'a"b\''"#, b"a\"b'"),
-            (br#""\a\b\f\n\r\t\v\\\?""#, b"\x07\x08\x0c\n\r\t\x0b\\?"),
-            (br#""\1012\0\777""#, b"A2\0\xff"),
-            (br#""\x414\X1""#, b"A4\x01"),
-            (br#""\u00e9\U0001F600""#, "é😀".as_bytes()),
-            (br#""ends in a backslash\\""#, b"ends in a backslash\\"),
-        ];
-        for (text, value) in cases {
-            let shown = String::from_utf8_lossy(text);
-            assert_eq!(&*string_value(text), value, "{shown}");
-        }
+        assert_string_value(br#""plain""#, b"plain");
+        assert_string_value(br#"'a"b\''"#, b"a\"b'");
+        assert_string_value(br#""\a\b\f\n\r\t\v\\\?""#, b"\x07\x08\x0c\n\r\t\x0b\\?");
+        assert_string_value(br#""\1012\0\777""#, b"A2\0\xff");
+        assert_string_value(br#""\x414\X1""#, b"A4\x01");
+        assert_string_value(br#""\u00e9\U0001F600""#, "é😀".as_bytes());
+        assert_string_value(br#""ends in a backslash\\""#, b"ends in a backslash\\");
+    }
+
+    #[track_caller]
+    fn assert_string_value(token: &[u8], expected: &[u8]) {
+        let shown = String::from_utf8_lossy(token);
+        assert_eq!(&*string_value(token), expected, "{shown}");
     }
 }

@@ -144,7 +144,7 @@ impl<'a> Parser<'a> {
         let start = self.token.span;
         let index = message.oneofs.len();
         let name = self.begin_declaration("a oneof name", tag::message::ONEOFS, index)?;
-        // In a descriptor, the fields belong to the message, so their paths do not contain the oneof.
+        // In a descriptor, the fields belong to the message, so the oneof is not in their paths.
         self.leave_element();
 
         let index = descriptor_index(index);

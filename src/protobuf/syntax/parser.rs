@@ -5,8 +5,8 @@
 //!
 //! - `parse_…` reads a construct that starts at the current token.
 //! - `eat…` reads a token only if it comes next, and `expect…` fails if it does not.
-//! - `fail…` reports a syntax error and returns `None`. A `None` ends the file, because what follows
-//!   a syntax error could only be guessed.
+//! - `fail…` reports a syntax error and returns `None`. A `None` ends the file, because what
+//!   follows a syntax error could only be guessed.
 //! - `report` reports any other mistake, such as a wrong label. Parsing goes on, so that these are
 //!   shown together.
 
