@@ -120,7 +120,7 @@ impl<'a> Branch<'a> {
             named.extend(match source {
                 Source::Git {
                     path: Some(path), ..
-                } => Some(context.repositories.locate(path)?.1),
+                } => Some(context.repositories.locate(path)?.path),
                 _ => source.path().and_then(inside),
             });
         }

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use super::argument::{Revision, Source};
 use super::context::Context;
-use super::git::{Repositories, TrackedPath};
+use super::git::{LocatedPath, Repositories, TrackedPath};
 use super::input::{History, Input};
 use super::reader::Reader;
 use super::{disk, registry};
@@ -54,7 +54,7 @@ fn is_left_out(path: &Path, repositories: &Repositories) -> Result<bool> {
     } else {
         repositories.try_locate(path)?
     };
-    let Some((repository, path)) = found else {
+    let Some(LocatedPath { repository, path }) = found else {
         return Ok(false);
     };
     Ok(repository

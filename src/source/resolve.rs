@@ -8,7 +8,7 @@ use super::argument::{GitPath, Revision, Source};
 use super::avro_changes::AvroChanges;
 use super::context::Context;
 use super::git::{
-    ChangedPath, CheckedRevision, ComparisonBase, Repositories, Snapshot, TrackedPath,
+    ChangedPath, CheckedRevision, ComparisonBase, LocatedPath, Repositories, Snapshot, TrackedPath,
 };
 use super::paths::{is_avro, is_proto, repository_top};
 use crate::model::{ErrorKind, FileChange, InputError, Result};
@@ -81,7 +81,7 @@ impl Plan {
             *source = source.at_revision(&Revision::Index);
         }
         for source in &mut self.against {
-            if let Some((repository, path)) = source
+            if let Some(LocatedPath { repository, path }) = source
                 .path()
                 .map_or(Ok(None), |path| repositories.try_locate(path))?
                 && Snapshot::of_index(&repository)?.exists(&path)?

@@ -8,7 +8,7 @@ use itertools::Itertools;
 use super::disk;
 use super::environment::Environment;
 use super::file_tree::FileTree;
-use super::git::{Repositories, Snapshot};
+use super::git::{LocatedPath, Repositories, Snapshot};
 use super::max_size::MaxSize;
 use super::paths::repository_top;
 use crate::model::Result;
@@ -99,7 +99,11 @@ impl SettingsFile {
 
 /// The content of a file in the index, if it is there.
 fn read_staged(path: &Path, environment: &Environment) -> Result<Option<Vec<u8>>> {
-    let Some((repository, inside)) = Repositories::new(environment).try_locate(path)? else {
+    let Some(LocatedPath {
+        repository,
+        path: inside,
+    }) = Repositories::new(environment).try_locate(path)?
+    else {
         return Ok(None);
     };
     let index = Snapshot::of_index(&repository)?;

@@ -27,6 +27,13 @@ pub struct Repositories {
     by_directory: Cache<PathBuf, Rc<Repository>>,
 }
 
+/// A path, and the repository that contains it.
+pub struct LocatedPath {
+    pub repository: Rc<Repository>,
+    /// The path from the top of the repository.
+    pub path: PathBuf,
+}
+
 impl Repositories {
     pub fn new(environment: &Environment) -> Self {
         Self {
@@ -57,32 +64,37 @@ impl Repositories {
             return Ok(None);
         }
         match self.try_locate(top)? {
-            Some((repository, path)) if path.as_os_str().is_empty() => Ok(Some(repository)),
+            Some(located) if located.path.as_os_str().is_empty() => Ok(Some(located.repository)),
             _ => Ok(None),
         }
     }
 
-    /// Returns the repository that contains a path, and the path from the top of that repository.
-    /// The path does not have to exist.
-    pub fn locate(&self, path: &GitPath) -> Result<(Rc<Repository>, PathBuf)> {
+    /// Opens the repository that contains a path. The path does not have to exist.
+    pub fn locate(&self, path: &GitPath) -> Result<LocatedPath> {
         match path {
-            GitPath::FromTop(path) => Ok((self.open(Path::new("."))?, path.clone())),
+            GitPath::FromTop(path) => Ok(LocatedPath {
+                repository: self.open(Path::new("."))?,
+                path: path.clone(),
+            }),
             GitPath::OnDisk(path) => self.locate_on_disk(path),
         }
     }
 
     /// Like [`Self::locate`], for a path on disk that can also be read without git. Returns `None`
     /// if it is in no repository.
-    pub fn try_locate(&self, path: &Path) -> Result<Option<(Rc<Repository>, PathBuf)>> {
+    pub fn try_locate(&self, path: &Path) -> Result<Option<LocatedPath>> {
         match self.locate_on_disk(path) {
-            Ok(location) => Ok(Some(location)),
+            Ok(located) => Ok(Some(located)),
             Err(error) if error.kind == ErrorKind::NoRepository => Ok(None),
             Err(error) => Err(error),
         }
     }
 
-    fn locate_on_disk(&self, path: &Path) -> Result<(Rc<Repository>, PathBuf)> {
+    /// Opens the repository around a path on disk. Fails unless the path is in its work tree.
+    fn locate_on_disk(&self, path: &Path) -> Result<LocatedPath> {
         let absolute = absolute_path(path).unwrap_or_else(|| path.to_owned());
+
+        // Git has to run in a directory that exists, but the path may have been deleted.
         let nearest_directory = absolute.ancestors().find(|ancestor| ancestor.is_dir());
         let repository = self.open(nearest_directory.unwrap_or(Path::new(".")))?;
 
@@ -91,7 +103,10 @@ impl Repositories {
             let error = InputError::new(ErrorKind::NoRepository, &Origin::from(path), message);
             return Err(error.help("name the path from the top of the repository: `git:REF:PATH`"));
         };
-        Ok((repository, from_top))
+        Ok(LocatedPath {
+            repository,
+            path: from_top,
+        })
     }
 
     /// Asks git which repository contains a directory.

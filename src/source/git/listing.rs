@@ -171,7 +171,8 @@ impl Repository {
             }
         }
 
-        // Reading these files leads to an error, so that they are not left out silently.
+        // Files whose names are not UTF-8 stay in the list. Reading them leads to an error, which
+        // is better than leaving them out silently.
         files.extend(self.without_deleted(&not_utf8)?);
         Ok(FileIndex::new(files, links, left_out))
     }

@@ -35,7 +35,7 @@ mod base;
 
 pub(super) use base::{CheckedRevision, ComparisonBase};
 pub(super) use changes::ChangedPath;
-pub(super) use discovery::Repositories;
+pub(super) use discovery::{LocatedPath, Repositories};
 pub(super) use repository::Repository;
 pub(super) use snapshot::Snapshot;
 pub(super) use tracked::TrackedPath;

@@ -120,10 +120,9 @@ pub(super) fn parse_tree(mut bytes: &[u8], id_length: usize) -> Option<Folder> {
     let mut folder = Folder::new();
     while !bytes.is_empty() {
         // `100644 order.proto\0`, and then the id in binary.
-        let (mode, rest) = split_at_separator(bytes, b' ')?;
-        let (name, rest) = split_at_separator(rest, b'\0')?;
-        let (id, rest) = rest.split_at_checked(id_length)?;
-        bytes = rest;
+        let mode = take_until(&mut bytes, b' ')?;
+        let name = take_until(&mut bytes, b'\0')?;
+        let id = bytes.split_off(..id_length)?;
 
         let entry = TreeEntry {
             kind: EntryKind::from_mode(mode),
@@ -134,10 +133,12 @@ pub(super) fn parse_tree(mut bytes: &[u8], id_length: usize) -> Option<Folder> {
     Some(folder)
 }
 
-/// Like [`str::split_once`], for bytes.
-fn split_at_separator(bytes: &[u8], separator: u8) -> Option<(&[u8], &[u8])> {
-    let mut parts = bytes.splitn(2, |byte| *byte == separator);
-    parts.next_tuple()
+/// Returns what comes before the first `separator`, and advances `bytes` past it. Returns `None` if
+/// there is no separator.
+fn take_until<'b>(bytes: &mut &'b [u8], separator: u8) -> Option<&'b [u8]> {
+    let [before, after] = bytes.splitn(2, |byte| *byte == separator).next_array()?;
+    *bytes = after;
+    Some(before)
 }
 
 fn to_hex(bytes: &[u8]) -> String {

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use super::changes::RenamedFile;
-use super::discovery::Repositories;
+use super::discovery::{LocatedPath, Repositories};
 use super::fetch::is_commit_id;
 use super::listing::Listing;
 use super::repository::Repository;
@@ -61,7 +61,7 @@ impl TrackedPath {
         proposed: Option<&Source>,
         repositories: &Repositories,
     ) -> Result<Self> {
-        let (repository, path) = repositories.locate(path)?;
+        let LocatedPath { repository, path } = repositories.locate(path)?;
         let checked = proposed.map(|source| source.commit().unwrap_or("HEAD").to_owned());
         Ok(Self {
             repository,
@@ -137,13 +137,13 @@ impl TrackedPath {
 
             // Git also lists files that were only touched, so the texts decide. A file that cannot
             // be read counts as changed, so that its check reports why.
-            let is_unchanged = match new_text {
-                Ok(new_text) => old.read(file, max_size).ok() == Some(new_text),
-                Err(_) => false,
-            };
-            if !is_unchanged {
-                differing.insert(file.to_owned());
+            if let Ok(new_text) = new_text
+                && let Ok(old_text) = old.read(file, max_size)
+                && new_text == old_text
+            {
+                continue;
             }
+            differing.insert(file.to_owned());
         }
         Ok(differing)
     }

@@ -106,10 +106,10 @@ fn index_around(
         return Ok((index, path.to_owned()));
     }
 
-    if let Some((repository, path_in_repository)) = context.repositories.try_locate(path)? {
-        let index = context.avro_in_git(&repository, None)?;
-        if index.files.contains_key(&path_in_repository) {
-            return Ok((index, path_in_repository));
+    if let Some(located) = context.repositories.try_locate(path)? {
+        let index = context.avro_in_git(&located.repository, None)?;
+        if index.files.contains_key(&located.path) {
+            return Ok((index, located.path));
         }
     }
 
