@@ -12,7 +12,7 @@ use crate::model::{
     Verdict,
 };
 use crate::parallel;
-use crate::pulsar::{self, Action, Step};
+use crate::pulsar::{self, Action, PlannedStep};
 
 /// Why the broker refuses a schema, and the line that it logs.
 type Refused = (Difference, String);
@@ -31,9 +31,10 @@ pub fn admission(timeline: &Timeline<'_>, matrix: Option<&Matrix>) -> Option<Adm
         return (history.has_no_schema() && history.changes.is_empty()).then(Admission::default);
     }
     let ask = |proposed, operation| {
-        let oldest = versions
-            .end
-            .saturating_sub(pulsar::compared(timeline.strategy, Some(operation)));
+        let oldest = versions.end.saturating_sub(pulsar::compared_version_count(
+            timeline.strategy,
+            Some(operation),
+        ));
         let question = |checker| Question {
             existing: if operation == Operation::Consume {
                 oldest
@@ -91,7 +92,7 @@ fn first_rejection(
     question: &Question,
     matrix: Option<&Matrix>,
 ) -> Option<Refused> {
-    let is_known = |step: &Step| match (&step.action, step.existing, matrix) {
+    let is_known = |step: &PlannedStep| match (&step.action, step.existing, matrix) {
         (Action::Compare(strategy), Some(old), Some(matrix)) if !question.has_other_bytes => {
             let places = OldNew {
                 old,

@@ -5,12 +5,12 @@ use super::select::Question;
 use super::timeline::Timeline;
 use crate::model::{Checker, Difference, Direction, Level, Levels, OldNew, Profile, Rule};
 use crate::protobuf::rules::{added, comparison_limit_exceeded, not_compared};
-use crate::pulsar::{self, Action, Step, StoredSchema};
+use crate::pulsar::{Action, PlannedStep, StoredSchema};
 use crate::{avro, protobuf};
 
 /// The result of each step.
-pub fn compare(timeline: &Timeline<'_>, question: &Question, steps: Vec<Step>) -> Vec<Pair> {
-    let run = |Step {
+pub fn compare(timeline: &Timeline<'_>, question: &Question, steps: Vec<PlannedStep>) -> Vec<Pair> {
+    let run = |PlannedStep {
                    existing,
                    component,
                    action,
@@ -113,7 +113,12 @@ fn of_protobuf(
     };
 
     let files = places.map(|at| timeline.files(at)).both();
-    let root = |at| pulsar::protobuf(timeline.stored(at, pair.component)?, timeline.profile).ok();
+    let root = |at| {
+        timeline
+            .stored(at, pair.component)?
+            .protobuf(timeline.profile)
+            .ok()
+    };
     let compared = match (files, places.map(root).both()) {
         (Some(files), _) if files.old.pool() == files.new.pool() => None,
         (Some(files), _) => Some(protobuf::compare_files(files, &timeline.packages, options)),

@@ -355,7 +355,8 @@ pub fn broker_line(timeline: &Timeline<'_>, pair: &Pair, found: &Found) -> Optio
         Cause::Protobuf(_) => line::for_protobuf(
             &found.difference,
             pair.strategy?,
-            (version, pair.fingerprint(timeline)),
+            version,
+            pair.fingerprint(timeline),
         ),
     })
 }

@@ -1,14 +1,12 @@
 //! What was not compared although it should have been. That is an error if the user can correct it, and otherwise a finding.
 
-use itertools::Itertools;
-
 use super::missing_types;
 use super::pair::{Gap, Pair};
 use super::select::Question;
 use super::timeline::Timeline;
 use crate::model::{ErrorKind, InputError, OldNew};
 use crate::protobuf::{BrokenFile, FileSet};
-use crate::pulsar::{self, StoredSchema};
+use crate::pulsar::StoredSchema;
 use crate::source::rules::file_skipped;
 
 /// The errors and notices of a timeline.
@@ -213,21 +211,22 @@ impl<'a> Gaps<'a> {
 fn legacy(schema: Option<&StoredSchema>) -> Option<String> {
     let notice = "a legacy PROTOBUF schema describes Protobuf data in Avro's terms, and by default, brokers accept any change to \
                   it; to find out what happens to values, compare the `.proto` files";
-    pulsar::parts(schema?)
+    schema?
+        .parts()
         .iter()
-        .any(|(_, part)| part.schema_type().is_legacy())
+        .any(|part| part.schema.schema_type().is_legacy())
         .then(|| notice.to_owned())
 }
 
 /// The broker does not notice new types of key and value if the bytes stay the same.
 fn other_components(latest: &StoredSchema, proposed: &StoredSchema) -> Option<String> {
     let types = |it: &StoredSchema| {
-        Some(
-            it.components()?
-                .iter()
-                .map(StoredSchema::schema_type)
-                .join(" / "),
-        )
+        let parts = it.components()?;
+        Some(format!(
+            "{} / {}",
+            parts.key.schema_type(),
+            parts.value.schema_type()
+        ))
     };
     let (was, is) = (types(latest)?, types(proposed)?);
     (was != is).then(|| {
@@ -243,7 +242,7 @@ fn invalid_default(timeline: &Timeline<'_>) -> Option<String> {
             .stored(at, None)
             .filter(|it| timeline.last() == 0 || it.data().is_some())?;
         let error = (schema.schema_type().is_avro() && schema.avro().is_ok())
-            .then(|| schema.parse_avro(true).err());
+            .then(|| schema.parse_avro_strictly().err());
         let (name, why) = (schema.version.name(), error??.why);
         Some(format!(
             "because of {name}, a registry may refuse to register schemas: {why}"

@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use super::timeline::{Schema, Timeline};
 use crate::model::{Broker, Operation, Strategy};
-use crate::pulsar::{self, Action, Plan, Refusal, Request};
+use crate::pulsar::{self, Action, ExistingVersion, Refusal, RegistryPlan, SchemaProposal};
 
 /// A version that is proposed after others.
 #[derive(Clone, Debug)]
@@ -60,21 +60,27 @@ impl Question {
     /// The places of the versions that the strategy selects, whether they could be read or not.
     pub fn compared(&self) -> Range<usize> {
         let Range { start, end } = self.existing;
-        end.saturating_sub(pulsar::compared(self.strategy, self.broker.operation))
-            .max(start)..end
+        end.saturating_sub(pulsar::compared_version_count(
+            self.strategy,
+            self.broker.operation,
+        ))
+        .max(start)..end
     }
 
     /// What is to be done. Nothing, if the proposed version could not be read.
-    pub fn select(&self, timeline: &Timeline<'_>) -> Plan {
+    pub fn select(&self, timeline: &Timeline<'_>) -> RegistryPlan {
         let proposed = match &timeline.schemas[self.proposed] {
             Ok(Schema::Root(proposed)) => proposed,
             Ok(Schema::Files(_)) => return self.select_files(timeline),
-            Err(_) => return Plan::default(),
+            Err(_) => return RegistryPlan::default(),
         };
-        let stored = |at| Some((at, timeline.stored(at, None)?));
+        let stored = |index| {
+            let schema = timeline.stored(index, None)?;
+            Some(ExistingVersion { index, schema })
+        };
         let registered = &self.existing.clone().filter_map(stored).collect::<Vec<_>>();
-        let compared =
-            &registered[registered.partition_point(|(at, _)| *at < self.compared().start)..];
+        let compared = &registered
+            [registered.partition_point(|version| version.index < self.compared().start)..];
         let is_first = self.existing.is_empty() && timeline.history.errors.is_empty();
         let (
             &Self {
@@ -85,7 +91,7 @@ impl Question {
             },
             profile,
         ) = (self, timeline.profile);
-        Request {
+        SchemaProposal {
             strategy,
             broker,
             profile,
@@ -99,8 +105,8 @@ impl Question {
     }
 
     /// No registry stores whole files, so only the strategy decides.
-    fn select_files(&self, timeline: &Timeline<'_>) -> Plan {
-        let mut plan = Plan::default();
+    fn select_files(&self, timeline: &Timeline<'_>) -> RegistryPlan {
+        let mut plan = RegistryPlan::default();
         match self.strategy {
             Strategy::Undefined => plan.refuse(Refusal::UnknownStrategy),
             Strategy::AlwaysIncompatible if !self.existing.is_empty() => {

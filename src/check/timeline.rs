@@ -9,7 +9,7 @@ use super::subject::Subject;
 use crate::model::{Component, ErrorKind, InputError, Profile, Strategy, Version};
 use crate::protobuf::schema::{Message, MessageId, Pool, simple_name};
 use crate::protobuf::{FileSet, PackageHistory};
-use crate::pulsar::{self, StoredSchema};
+use crate::pulsar::StoredSchema;
 use crate::source::{History, Input, Locator};
 
 /// A version, or all of its errors.
@@ -143,14 +143,12 @@ impl<'a> Timeline<'a> {
         let Ok(Schema::Root(schema)) = &self.schemas[at] else {
             return None;
         };
-        component.map_or(Some(schema), |it| {
-            Some(&schema.components()?[usize::from(it == Component::Value)])
-        })
+        component.map_or(Some(schema), |it| Some(schema.components()?.get(it)))
     }
 
     /// The Protobuf declarations of a version or a component of it.
     pub fn pool(&self, at: usize, component: Option<Component>) -> Option<Arc<Pool>> {
-        let stored = || pulsar::protobuf(self.stored(at, component)?, self.profile).ok();
+        let stored = || self.stored(at, component)?.protobuf(self.profile).ok();
         self.files(at)
             .map(|it| Arc::clone(it.pool()))
             .or_else(|| Some(Arc::clone(stored()?.pool())))
@@ -166,7 +164,11 @@ impl<'a> Timeline<'a> {
                 .unwrap_or_else(|| it.schema_type().to_string())
         };
         let name = latest.and_then(|schema| match schema.components() {
-            Some(parts) => Some(parts.each_ref().map(name_or_type).join(" / ")),
+            Some(parts) => Some(format!(
+                "{} / {}",
+                name_or_type(&parts.key),
+                name_or_type(&parts.value)
+            )),
             None => schema.root_name(),
         });
         name.or(self.root.map(str::to_owned))

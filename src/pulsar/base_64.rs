@@ -1,5 +1,7 @@
-//! Decodes base64 like the broker (contract, section 7): white space is only allowed between groups of four characters,
-//! padding is required, and text after the padding is decoded too.
+//! Decodes base64 like the broker (contract, section 7).
+//!
+//! Its decoder differs from the usual ones: white space is allowed, but only between groups of four
+//! characters. Padding is required, and text after the padding is decoded too.
 
 use base64::Engine;
 use base64::alphabet::STANDARD;
@@ -11,42 +13,69 @@ const ENGINE: GeneralPurpose = GeneralPurpose::new(
     GeneralPurposeConfig::new().with_decode_allow_trailing_bits(true),
 );
 
+/// The number of characters in a group.
+const GROUP_LENGTH: usize = 4;
+
+/// The number of bytes that a group without padding encodes.
+const BYTES_PER_GROUP: usize = 3;
+
 /// Decodes base64. The error says which character is wrong, counted from 1.
 pub fn decode(text: &[u8]) -> Result<Vec<u8>, String> {
-    // Most texts contain no white space. The others are decoded group by group, which also finds the error.
-    ENGINE.decode(text).or_else(|_| by_groups(text))
+    // Most texts contain no white space, and can be decoded at once. The others are decoded group
+    // by group, which also finds the error.
+    ENGINE.decode(text).or_else(|_| decode_by_groups(text))
 }
 
-fn by_groups(text: &[u8]) -> Result<Vec<u8>, String> {
-    let mut out = Vec::with_capacity(text.len() / 4 * 3);
-    let mut at = 0;
+/// Decodes each group of four characters on its own, and skips the white space between groups.
+fn decode_by_groups(text: &[u8]) -> Result<Vec<u8>, String> {
+    let mut decoded = Vec::with_capacity(text.len() / GROUP_LENGTH * BYTES_PER_GROUP);
+    let mut offset = 0;
     loop {
-        at += text[at..].iter().take_while(|b| **b <= b' ').count();
-        if at == text.len() {
-            return Ok(out);
+        offset += count_leading_white_space(&text[offset..]);
+        if offset == text.len() {
+            return Ok(decoded);
         }
-        let group = &text[at..text.len().min(at + 4)];
-        let mut bytes = [0; 3];
+
+        let group_end = text.len().min(offset + GROUP_LENGTH);
+        let group = &text[offset..group_end];
+        let mut bytes = [0; BYTES_PER_GROUP];
         match ENGINE.decode_slice(group, &mut bytes) {
-            Ok(length) if group.len() == 4 => out.extend_from_slice(&bytes[..length]),
-            _ => return Err(error(group, at)),
+            Ok(length) if group.len() == GROUP_LENGTH => {
+                decoded.extend_from_slice(&bytes[..length]);
+            }
+            _ => return Err(describe_invalid_group(group, offset)),
         }
-        at += 4;
+        offset = group_end;
     }
 }
 
-fn error(group: &[u8], at: usize) -> String {
-    let data = |b: u8| b.is_ascii_alphanumeric() || b == b'+' || b == b'/';
-    let Some(odd) = group.iter().position(|b| !data(*b)) else {
+/// Counts the spaces and the control characters below them at the start of a text.
+fn count_leading_white_space(text: &[u8]) -> usize {
+    text.iter().take_while(|byte| **byte <= b' ').count()
+}
+
+/// Says what is wrong with a group that cannot be decoded. `offset` is where it starts in the text.
+fn describe_invalid_group(group: &[u8], offset: usize) -> String {
+    let Some(index) = group.iter().position(|byte| !is_in_alphabet(*byte)) else {
+        // All characters are valid, so there are too few of them.
         return "the padding `=` at the end is missing".to_owned();
     };
-    let found = char::from(group[odd]).escape_default();
-    let why = if matches!(group[odd], b'-' | b'_') {
+
+    let unexpected = char::from(group[index]);
+    let hint = if matches!(unexpected, '-' | '_') {
         " (the URL alphabet is not supported)"
     } else {
         ""
     };
-    format!("unexpected `{found}` at character {}{why}", at + odd + 1)
+    format!(
+        "unexpected `{}` at character {}{hint}",
+        unexpected.escape_default(),
+        offset + index + 1
+    )
+}
+
+fn is_in_alphabet(byte: u8) -> bool {
+    byte.is_ascii_alphanumeric() || byte == b'+' || byte == b'/'
 }
 
 #[cfg(test)]
@@ -70,7 +99,7 @@ mod tests {
 
     #[test]
     fn invalid() {
-        for (text, what) in [
+        for (text, expected) in [
             ("A", "the padding `=` at the end is missing"),
             ("AQIDAQ", "the padding `=` at the end is missing"),
             ("AQI", "the padding `=` at the end is missing"),
@@ -88,7 +117,7 @@ mod tests {
             ("AQ\u{e9}", "unexpected `\\u{c3}` at character 3"),
         ] {
             let error = decode(text.as_bytes()).expect_err(text);
-            assert!(error.contains(what), "{text:?}: {error}");
+            assert!(error.contains(expected), "{text:?}: {error}");
         }
     }
 }

@@ -1,40 +1,34 @@
 //! The lines that the broker logs when it rejects a schema (contract, section 3).
+//!
+//! Reports show them exactly as the broker would, so none of this wording is ours to improve.
 
-use itertools::Itertools;
+use std::fmt::Display;
 
-use super::SchemaType;
 use super::refusal::Refusal;
-use crate::model::{BrokerFacts, Difference, Fingerprint, Strategy};
+use crate::model::{BrokerFacts, Difference, Fingerprint, Rule, Strategy};
 use crate::wording::cut_utf16;
 
-/// The number and the fingerprint of the version that was compared with.
-type Existing = (Option<u64>, Option<Fingerprint>);
+/// The length of the longest line, in UTF-16 units.
+const MAX_LINE_LENGTH: usize = 2_048;
 
-/// The longest line, in UTF-16 units.
-const MAX_LINE: usize = 2_048;
-
-/// The line for a comparison of native schemas. `version` and `fingerprint` are those of the existing one.
-pub fn for_protobuf(difference: &Difference, strategy: Strategy, existing: Existing) -> String {
-    let (version, fingerprint) = existing;
-    let start = [
-        ("strategy", Some(strategy.to_string())),
-        (
-            "direction",
-            difference.direction.map(|direction| direction.to_string()),
-        ),
-        (
-            "existingSchemaSha256",
-            fingerprint.map(|fingerprint| fingerprint.to_string()),
-        ),
-    ];
-    with_rule(
-        difference,
-        version,
-        pairs(start.into_iter().chain(facts(&difference.facts))),
-    )
+/// Returns the line for a difference between two native schemas.
+///
+/// The number and the fingerprint of the existing version are left out if they are not known.
+pub fn for_protobuf(
+    difference: &Difference,
+    strategy: Strategy,
+    existing_version: Option<u64>,
+    existing_fingerprint: Option<Fingerprint>,
+) -> String {
+    let mut line = RuleLine::new(difference.rule, existing_version);
+    line.add("strategy", strategy);
+    line.add_if_known("direction", difference.direction);
+    line.add_if_known("existingSchemaSha256", existing_fingerprint);
+    line.add_facts(&difference.facts);
+    line.finish()
 }
 
-/// The first line of the message about Avro schemas, which gives no reason.
+/// Returns the first line of the message about Avro schemas, which gives no reason.
 pub fn for_avro(strategy: Strategy) -> String {
     format!(
         "Error during schema compatibility check with strategy {strategy}: \
@@ -42,75 +36,86 @@ pub fn for_avro(strategy: Strategy) -> String {
     )
 }
 
-/// The line for a refusal. `version` is that of the existing schema, if it is about one.
-pub fn for_refusal(refusal: &Refusal, difference: &Difference, version: Option<u64>) -> String {
+/// Returns the line for a schema that is rejected without a comparison.
+///
+/// `difference` is what [`Refusal::difference`] made of the refusal. `existing_version` is the
+/// number of the version that the refusal is about, if any.
+pub fn for_refusal(
+    refusal: &Refusal,
+    difference: &Difference,
+    existing_version: Option<u64>,
+) -> String {
     match refusal {
-        Refusal::AlwaysIncompatible | Refusal::UnknownStrategy => with_rule(
-            difference,
-            None,
-            [format!("strategy={}", difference.element)],
-        ),
-        Refusal::Invalid(schema_type, _) if *schema_type != SchemaType::PROTOBUF_NATIVE => {
+        Refusal::AlwaysIncompatible | Refusal::UnknownStrategy => {
+            let mut line = RuleLine::new(difference.rule, None);
+            line.add("strategy", &difference.element);
+            line.finish()
+        }
+        Refusal::Invalid(schema_type, unreadable) if schema_type.is_native() => {
+            let mut line = RuleLine::new(difference.rule, existing_version);
+            if unreadable.unsupported {
+                line.add_facts(&difference.facts);
+            } else {
+                line.add_text("invalid native descriptor");
+            }
+            line.finish()
+        }
+        Refusal::Invalid(schema_type, _) => {
             format!("Invalid schema definition data for {schema_type} schema")
         }
-        Refusal::Invalid(_, why) if why.unsupported => {
-            with_rule(difference, version, pairs(facts(&difference.facts)))
-        }
-        Refusal::Invalid(..) => with_rule(
-            difference,
-            version,
-            ["invalid native descriptor".to_owned()],
-        ),
         Refusal::Union => "Avro schema typed [UNION] is not supported".to_owned(),
-        Refusal::Other(reason) => cut_utf16(&reason.line(), MAX_LINE),
+        Refusal::Other(reason) => cut_utf16(&reason.broker_line(), MAX_LINE_LENGTH),
     }
 }
 
-fn with_rule(
-    found: &Difference,
-    version: Option<u64>,
-    rest: impl IntoIterator<Item = String>,
-) -> String {
-    let version = version.map(|version| format!("existingSchemaVersion={version}"));
-    cut_utf16(
-        &format!(
-            "{}: {}",
-            found.rule.id,
-            version.into_iter().chain(rest).join(", ")
-        ),
-        MAX_LINE,
-    )
+/// Builds a line of the checker for native schemas: `RULE: key=value, key=value`.
+struct RuleLine {
+    rule: &'static Rule,
+    /// What follows the colon, without the commas.
+    items: Vec<String>,
 }
 
-fn pairs(
-    values: impl IntoIterator<Item = (&'static str, Option<String>)>,
-) -> impl Iterator<Item = String> {
-    values
-        .into_iter()
-        .filter_map(|(key, value)| Some(format!("{key}={}", value?)))
-}
+impl RuleLine {
+    /// Starts a line with the rule and, if it is known, the number of the existing version.
+    fn new(rule: &'static Rule, existing_version: Option<u64>) -> Self {
+        let mut line = Self {
+            rule,
+            items: Vec::new(),
+        };
+        line.add_if_known("existingSchemaVersion", existing_version);
+        line
+    }
 
-fn facts(facts: &BrokerFacts) -> [(&'static str, Option<String>); 9] {
-    let BrokerFacts {
-        schema,
-        path,
-        field,
-        writer,
-        reader,
-        side,
-        detail,
-        work,
-        limit,
-    } = facts.clone();
-    [
-        ("schema", schema.map(|schema| schema.to_string())),
-        ("path", path),
-        ("field", field.map(|field| field.to_string())),
-        ("writer", writer),
-        ("reader", reader),
-        ("side", side.map(|side| side.to_string())),
-        ("detail", detail),
-        ("work", work.map(|work| work.to_string())),
-        ("limit", limit.map(|limit| limit.to_string())),
-    ]
+    fn add(&mut self, key: &str, value: impl Display) {
+        self.items.push(format!("{key}={value}"));
+    }
+
+    fn add_if_known(&mut self, key: &str, value: Option<impl Display>) {
+        if let Some(value) = value {
+            self.add(key, value);
+        }
+    }
+
+    fn add_text(&mut self, text: &str) {
+        self.items.push(text.to_owned());
+    }
+
+    /// Adds the facts that are known, in the broker's order.
+    fn add_facts(&mut self, facts: &BrokerFacts) {
+        self.add_if_known("schema", facts.schema);
+        self.add_if_known("path", facts.path.as_ref());
+        self.add_if_known("field", facts.field);
+        self.add_if_known("writer", facts.writer.as_ref());
+        self.add_if_known("reader", facts.reader.as_ref());
+        self.add_if_known("side", facts.side);
+        self.add_if_known("detail", facts.detail.as_ref());
+        self.add_if_known("work", facts.work);
+        self.add_if_known("limit", facts.limit);
+    }
+
+    /// Returns the line, cut where the broker cuts it.
+    fn finish(self) -> String {
+        let line = format!("{}: {}", self.rule.id, self.items.join(", "));
+        cut_utf16(&line, MAX_LINE_LENGTH)
+    }
 }

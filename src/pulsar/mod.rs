@@ -1,15 +1,31 @@
-//! Everything that knows Pulsar: the schemas that its registry stores, what it does with a new one, and what its broker logs.
+//! Everything that knows Pulsar: the schemas that its registry stores, what it does with a new one,
+//! and what its broker logs.
+//!
+//! With the profile `pulsar`, `protoward` must reject exactly what the broker rejects, and for the
+//! same reason. The contract, `docs/contributing/contract.md`, describes how the broker decides.
+//!
+//! A [`StoredSchema`] is one version of a topic's schema. A [`SchemaProposal`] offers a new one to
+//! the registry, and its [`RegistryPlan`] lists the comparisons and refusals that follow. The
+//! comparisons themselves are the job of `protobuf` and `avro`.
 
 pub mod base_64;
 pub mod envelope;
 mod schema_type;
+mod key_value;
+mod unreadable;
+mod native;
+mod avro_file;
 mod stored_schema;
 pub mod rules;
 mod refusal;
 pub mod line;
+mod plan;
 mod registry;
 
+pub use avro_file::AvroFile;
+pub use plan::{Action, PlannedStep, RegistryPlan};
 pub use refusal::Refusal;
-pub use registry::{Action, Plan, Request, Step, compared, parts, protobuf};
+pub use registry::{ExistingVersion, SchemaProposal, compared_version_count};
 pub use schema_type::SchemaType;
-pub use stored_schema::{AvroFile, StoredSchema, Unreadable};
+pub use stored_schema::StoredSchema;
+pub use unreadable::Unreadable;

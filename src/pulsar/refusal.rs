@@ -1,10 +1,17 @@
 //! The reasons for rejecting a schema without comparing it.
+//!
+//! A refusal becomes a finding like any other difference, so it needs a rule and a description.
 
-use super::rules::registry_rejects::{self, Reason};
+use super::rules::registry_rejects::{self, RejectionReason};
 use super::rules::{always_incompatible, schema_reconstruction_failed, unknown_strategy};
-use super::{SchemaType, Unreadable};
-use crate::model::{BrokerFacts, Description, Difference, Edit, Role, Strategy, Version};
+use super::schema_type::SchemaType;
+use super::unreadable::Unreadable;
+use crate::model::{Description, Difference, Edit, Role, Rule, Strategy, Version};
 use crate::protobuf::rules::unsupported_feature;
+
+/// What the broker says about a schema that it cannot build, if that has an unsupported construct
+/// anywhere (contract, section 3).
+const UNSUPPORTED_DETAIL: &str = "unsupported Protobuf language or feature";
 
 /// Why a schema is rejected as a whole.
 #[derive(Clone, Debug)]
@@ -17,75 +24,86 @@ pub enum Refusal {
     Invalid(SchemaType, Unreadable),
     /// The schema of an AVRO topic is a union.
     Union,
-    /// A reason that has no rule of its own.
-    Other(Reason),
+    /// There is a reason that has no rule of its own.
+    Other(RejectionReason),
 }
-
-impl From<Reason> for Refusal {
-    fn from(reason: Reason) -> Self {
-        Self::Other(reason)
-    }
-}
-
-/// What the broker says about a schema that it cannot build, if it has an unsupported construct anywhere.
-const UNSUPPORTED: &str = "unsupported Protobuf language or feature";
 
 impl Refusal {
-    /// The refusal as a difference. `existing` is the version that it is about, if any.
+    /// Turns the refusal into a difference with the rule that reports it.
+    ///
+    /// `existing` is the version that the refusal is about. If it is `None`, the refusal is only
+    /// about the `proposed` one.
     pub fn difference(&self, existing: Option<&Version>, proposed: &Version) -> Difference {
-        let input = existing.unwrap_or(proposed).origin.to_string();
-        let role = if existing.is_some() {
-            Role::Existing
-        } else {
-            Role::Proposed
-        };
-        let (rule, element) = match self {
-            Self::AlwaysIncompatible => (
-                &always_incompatible::RULE,
-                Strategy::AlwaysIncompatible.to_string(),
-            ),
-            Self::UnknownStrategy => (&unknown_strategy::RULE, Strategy::Undefined.to_string()),
-            Self::Invalid(
-                _,
-                Unreadable {
-                    unsupported: true, ..
-                },
-            ) => (&unsupported_feature::RULE.rule, input),
-            Self::Invalid(..) | Self::Union => (&schema_reconstruction_failed::RULE, input),
-            Self::Other(_) => (&registry_rejects::RULE, proposed.origin.to_string()),
-        };
-        let detail = (*rule == unsupported_feature::RULE.rule).then(|| UNSUPPORTED.to_owned());
-        let schema = matches!(self, Self::Invalid(..) | Self::Union).then_some(role);
-        let edit = if matches!(self, Self::Other(Reason::OtherRoot(_))) {
-            Edit::Root
-        } else {
-            Edit::Other(rule.id)
-        };
-        let facts = BrokerFacts {
-            schema,
-            detail,
-            ..BrokerFacts::default()
-        };
-        Difference {
-            edit,
-            facts,
-            ..Difference::new(rule, element)
+        match self {
+            Self::AlwaysIncompatible => {
+                let strategy = Strategy::AlwaysIncompatible.to_string();
+                Difference::new(&always_incompatible::RULE, strategy)
+            }
+            Self::UnknownStrategy => {
+                let strategy = Strategy::Undefined.to_string();
+                Difference::new(&unknown_strategy::RULE, strategy)
+            }
+            Self::Invalid(_, unreadable) if unreadable.unsupported => {
+                let rule = &unsupported_feature::RULE.rule;
+                let mut difference = blame_version(rule, existing, proposed);
+                difference.facts.detail = Some(UNSUPPORTED_DETAIL.to_owned());
+                difference
+            }
+            Self::Invalid(..) | Self::Union => {
+                blame_version(&schema_reconstruction_failed::RULE, existing, proposed)
+            }
+            Self::Other(reason) => {
+                let input = proposed.origin.to_string();
+                let mut difference = Difference::new(&registry_rejects::RULE, input);
+                // The comparison also finds a changed root, and both should be one finding.
+                if matches!(reason, RejectionReason::OtherRoot(_)) {
+                    difference.edit = Edit::Root;
+                }
+                difference
+            }
         }
     }
 
-    /// Puts it into words. `version` is the existing version that it is about, or else the proposed one.
+    /// Puts the refusal into words.
+    ///
+    /// `version` is the existing version that it is about, or else the proposed one.
     pub fn describe(&self, version: &Version) -> Description {
         match self {
             Self::AlwaysIncompatible => always_incompatible::describe(),
             Self::UnknownStrategy => unknown_strategy::describe(),
-            Self::Invalid(_, it) if it.unsupported => {
-                unsupported_feature::describe_schema(version, &it.why)
+            Self::Invalid(_, unreadable) if unreadable.unsupported => {
+                unsupported_feature::describe_schema(version, &unreadable.why)
             }
-            Self::Invalid(_, it) => schema_reconstruction_failed::describe(version, &it.why),
+            Self::Invalid(_, unreadable) => {
+                schema_reconstruction_failed::describe(version, &unreadable.why)
+            }
             Self::Union => {
                 schema_reconstruction_failed::describe(version, "an AVRO schema cannot be a union")
             }
             Self::Other(reason) => reason.describe(),
         }
     }
+}
+
+impl From<RejectionReason> for Refusal {
+    fn from(reason: RejectionReason) -> Self {
+        Self::Other(reason)
+    }
+}
+
+/// Makes a difference that is about a whole version: the `existing` one if there is one, and
+/// otherwise the `proposed` one.
+fn blame_version(
+    rule: &'static Rule,
+    existing: Option<&Version>,
+    proposed: &Version,
+) -> Difference {
+    let (role, version) = match existing {
+        Some(existing) => (Role::Existing, existing),
+        None => (Role::Proposed, proposed),
+    };
+
+    let mut difference = Difference::new(rule, version.origin.to_string());
+    difference.facts.schema = Some(role);
+    difference
 }

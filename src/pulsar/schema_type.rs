@@ -5,14 +5,39 @@ use std::fmt;
 
 use crate::wording;
 
-/// A registry's name for the type of a schema.
+/// The names of all types that the broker knows.
+const KNOWN_TYPES: &[&str] = &[
+    "NONE",
+    "STRING",
+    "JSON",
+    "PROTOBUF",
+    "AVRO",
+    "BOOLEAN",
+    "INT8",
+    "INT16",
+    "INT32",
+    "INT64",
+    "FLOAT",
+    "DOUBLE",
+    "DATE",
+    "TIME",
+    "TIMESTAMP",
+    "KEY_VALUE",
+    "INSTANT",
+    "LOCAL_DATE",
+    "LOCAL_TIME",
+    "LOCAL_DATE_TIME",
+    "PROTOBUF_NATIVE",
+    "EXTERNAL",
+    "BYTES",
+    "AUTO",
+    "AUTO_CONSUME",
+    "AUTO_PUBLISH",
+];
+
+/// A registry's name for the type of a schema, such as `AVRO`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct SchemaType(Cow<'static, str>);
-
-/// All types of the broker.
-const SCHEMA_TYPES: &str = "NONE, STRING, JSON, PROTOBUF, AVRO, BOOLEAN, INT8, INT16, INT32, INT64, FLOAT, DOUBLE, DATE, \
-    TIME, TIMESTAMP, KEY_VALUE, INSTANT, LOCAL_DATE, LOCAL_TIME, LOCAL_DATE_TIME, PROTOBUF_NATIVE, EXTERNAL, BYTES, AUTO, \
-    AUTO_CONSUME, AUTO_PUBLISH";
 
 impl SchemaType {
     /// A Protobuf schema as native schema data.
@@ -24,29 +49,32 @@ impl SchemaType {
     /// Bytes without a schema.
     pub const BYTES: Self = Self(Cow::Borrowed("BYTES"));
 
-    /// The type with this name, known or not.
+    /// Returns the type with this name, whether the broker knows it or not.
     pub fn named(name: &str) -> Self {
         Self(Cow::Owned(name.to_owned()))
     }
 
-    /// The type of the broker with this name. The error lists them.
+    /// Returns the type with this name if the broker knows it. The error lists the known types.
     pub fn known(name: &str) -> Result<Self, String> {
-        let error = || {
-            format!(
-                "unknown schema type `{}`; the types are {SCHEMA_TYPES}",
-                wording::cut(name)
-            )
-        };
-        SCHEMA_TYPES
-            .split(", ")
-            .find(|known| *known == name)
-            .map(Self::named)
-            .ok_or_else(error)
+        if KNOWN_TYPES.contains(&name) {
+            return Ok(Self::named(name));
+        }
+
+        let name = wording::cut(name);
+        let types = KNOWN_TYPES.join(", ");
+        Err(format!(
+            "unknown schema type `{name}`; the types are {types}"
+        ))
     }
 
-    /// The name in the registry.
+    /// Returns the name in the registry.
     pub fn name(&self) -> &str {
         &self.0
+    }
+
+    /// Whether this is `PROTOBUF_NATIVE`, whose data contains Protobuf descriptors.
+    pub fn is_native(&self) -> bool {
+        *self == Self::PROTOBUF_NATIVE
     }
 
     /// Whether the values are JSON texts.
@@ -59,20 +87,23 @@ impl SchemaType {
         self.name() == "PROTOBUF"
     }
 
-    /// Whether schemas of this type are Avro schemas.
+    /// Whether schemas of this type are Avro schemas, however the values are encoded.
     pub fn is_avro(&self) -> bool {
-        ["AVRO", "JSON", "PROTOBUF"].contains(&self.name())
+        matches!(self.name(), "AVRO" | "JSON" | "PROTOBUF")
     }
 
-    /// Whether the type needs no schema, so that the stored data is empty.
+    /// Whether the type needs no schema, so that the stored data must be empty.
     pub fn is_primitive(&self) -> bool {
-        !self.is_avro()
-            && !["PROTOBUF_NATIVE", "KEY_VALUE", "EXTERNAL", "BYTES", "NONE"].contains(&self.name())
+        let may_have_data = matches!(
+            self.name(),
+            "PROTOBUF_NATIVE" | "KEY_VALUE" | "EXTERNAL" | "BYTES" | "NONE"
+        );
+        !self.is_avro() && !may_have_data
     }
 }
 
 impl fmt::Display for SchemaType {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.name())
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str(self.name())
     }
 }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use crate::model::{ErrorKind, FileChange, InputError, Origin, Strategy, Version};
 use crate::protobuf::schema::Pool;
 use crate::protobuf::{Earlier, FileSet};
-use crate::pulsar::{self, StoredSchema};
+use crate::pulsar::StoredSchema;
 
 /// One version of a schema. Cheap to clone.
 #[derive(Clone, Debug)]
@@ -118,9 +118,9 @@ impl Input {
 
     /// The Protobuf declarations. A pair of a key and a value may have two sets, and an Avro schema has none.
     pub fn pools(&self) -> Vec<Arc<Pool>> {
-        let parts = self.stored().into_iter().flat_map(pulsar::parts);
+        let parts = self.stored().into_iter().flat_map(StoredSchema::parts);
         let stored =
-            parts.filter_map(|(_, part)| Some(Arc::clone(part.reconstruct().ok()?.pool())));
+            parts.filter_map(|part| Some(Arc::clone(part.schema.reconstruct().ok()?.pool())));
         stored
             .chain(self.files().map(|files| Arc::clone(files.pool())))
             .collect()

@@ -9,7 +9,7 @@ use crate::protobuf::FileSet;
 use crate::protobuf::compare::Scan;
 use crate::protobuf::rules::Facts;
 use crate::protobuf::schema::{ElementId, EnumId, File, FileId, MessageId, Pool, Target};
-use crate::pulsar::{self, SchemaType, StoredSchema, Unreadable};
+use crate::pulsar::{SchemaType, StoredSchema, Unreadable};
 use crate::source::Input;
 
 /// Everything to show about an input.
@@ -83,8 +83,8 @@ impl Inspection {
         match input.topic(root) {
             Ok(stored) => {
                 // A schema may consist of one for the key and one for the value.
-                for (_, part) in pulsar::parts(&stored) {
-                    self.add_stored_schema(part);
+                for part in stored.parts() {
+                    self.add_stored_schema(part.schema);
                 }
             }
             Err(errors) => self.add_errors(errors),

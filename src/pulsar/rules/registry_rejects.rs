@@ -1,7 +1,10 @@
-//! A registry rejects the schema for a reason that is no other rule. `REGISTRY_REJECTS.md` explains it to users.
+//! A registry rejects the schema for a reason that is no other rule. `REGISTRY_REJECTS.md` explains
+//! it to users.
 
+use super::always_incompatible;
 use crate::model::{Description, FileChange, OldNew, Rule, rule};
 use crate::pulsar::SchemaType;
+use crate::pulsar::key_value::KeyValue;
 
 /// The rule.
 pub static RULE: Rule = rule!(
@@ -10,14 +13,15 @@ pub static RULE: Rule = rule!(
     "a registry rejects the schema for a reason that is no other rule"
 );
 
-/// Why the registry rejects a schema (contract, section 8).
+/// Why Pulsar's registry rejects a schema (contract, section 8).
 #[derive(Clone, Debug)]
-pub enum Reason {
+pub enum RejectionReason {
     /// An existing version has another type.
     OtherType(OldNew<SchemaType>),
-    /// Its key or its value has another type. Stored data without a key and a value has none.
-    OtherComponents(OldNew<Option<[SchemaType; 2]>>),
-    /// The root-name checker finds another name.
+    /// The key or the value of an existing version has another type. `None` stands for stored data
+    /// without a key and a value.
+    OtherComponents(OldNew<Option<KeyValue<SchemaType>>>),
+    /// The root-name checker finds that the root message has another name.
     OtherRoot(OldNew<String>),
     /// A type that needs no schema has one.
     PrimitiveWithData(SchemaType),
@@ -29,8 +33,8 @@ pub enum Reason {
     NoAutoUpdate,
 }
 
-impl Reason {
-    /// Puts it into words.
+impl RejectionReason {
+    /// Puts the reason into our own words, and says what to do about it.
     pub fn describe(&self) -> Description {
         match self {
             Self::OtherType(OldNew { old, new }) => Description::new(
@@ -38,12 +42,15 @@ impl Reason {
                 "keep the schema type, or use a new topic",
             ),
             Self::OtherComponents(types) => {
-                let OldNew { old, new } = types
-                    .as_ref()
-                    .map(|types| names(types.as_ref()).join(" / "));
+                let old = type_names(types.old.as_ref());
+                let new = type_names(types.new.as_ref());
                 Description::new(
-                    format!("the types of key and value changed from {old} to {new}"),
-                    "keep the types in `key.schema.type` and `value.schema.type`, or use a new topic",
+                    format!(
+                        "the types of key and value changed from {} / {} to {} / {}",
+                        old.key, old.value, new.key, new.value
+                    ),
+                    "keep the types in `key.schema.type` and `value.schema.type`, or use a new \
+                     topic",
                 )
             }
             Self::OtherRoot(OldNew { old, new }) => Description::new(
@@ -54,32 +61,34 @@ impl Reason {
                 format!("a {schema_type} schema cannot have a definition"),
                 "leave the definition empty",
             ),
-            Self::AlwaysIncompatible => super::always_incompatible::describe(),
+            Self::AlwaysIncompatible => always_incompatible::describe(),
             Self::NoSchema => Description::new(
                 "the topic has no schema to check the consumer against",
-                "upload a schema first; on an unused topic, the broker registers this one: check that with `--as register`",
+                "upload a schema first; on an unused topic, the broker registers this one: check \
+                 that with `--as register`",
             ),
             Self::NoAutoUpdate => Description::new(
                 "the schema is not registered, and auto-update is off",
-                "check it without `--no-auto-update`; if it is compatible, upload it, or let clients register new schemas",
+                "check it without `--no-auto-update`; if it is compatible, upload it, or let \
+                 clients register new schemas",
             ),
         }
     }
 
-    /// What the broker says.
-    pub fn line(&self) -> String {
+    /// Returns the reason in the broker's words, including their mistakes.
+    pub fn broker_line(&self) -> String {
         match self {
             Self::OtherType(OldNew { old, new }) => {
                 format!("Incompatible schema: exists schema type {old}, new schema type {new}")
             }
             Self::OtherComponents(types) => {
-                let OldNew {
-                    old: [old_key, old_value],
-                    new: [key, value],
-                } = types.as_ref().map(|it| names(it.as_ref()));
+                let old = type_names(types.old.as_ref());
+                let new = type_names(types.new.as_ref());
                 format!(
-                    "Key schemas or Value schemas are different schema type, from key schema type is {old_key} and to key \
-                     schema is {key}, from value schema is {old_value} and to value schema is {value}"
+                    "Key schemas or Value schemas are different schema type, \
+                     from key schema type is {} and to key schema is {}, \
+                     from value schema is {} and to value schema is {}",
+                    old.key, new.key, old.value, new.value
                 )
             }
             Self::OtherRoot(_) => "Protobuf root message isn't allow change!".to_owned(),
@@ -97,21 +106,34 @@ impl Reason {
     }
 }
 
-/// The refusal of a registry with Confluent's interface. Its `reasons` may be empty.
+/// Reports that a registry with Confluent's interface refuses a schema for a `subject`.
+///
+/// `reasons` is what that registry said, which may be nothing.
 pub fn subject_refusal(subject: &str, reasons: &str) -> FileChange {
-    let message = format!("the registry would refuse this schema for `{subject}`");
-    let help = "undo what the registry objects to, change the subject's compatibility level, or use a new subject";
-    let usual = "it gives no reason; removed fields and messages are common ones";
-    let reasons = if reasons.is_empty() { usual } else { reasons };
-    FileChange::new(
-        &RULE,
-        subject,
-        Description::new(format!("{message}: {reasons}"), help),
-    )
+    let reasons = if reasons.is_empty() {
+        "it gives no reason; removed fields and messages are common ones"
+    } else {
+        reasons
+    };
+
+    let description = Description::new(
+        format!("the registry would refuse this schema for `{subject}`: {reasons}"),
+        "undo what the registry objects to, change the subject's compatibility level, or use a \
+         new subject",
+    );
+    FileChange::new(&RULE, subject, description)
 }
 
-fn names(types: Option<&[SchemaType; 2]>) -> [&str; 2] {
-    types.map_or(["nothing"; 2], |types| {
-        types.each_ref().map(SchemaType::name)
-    })
+/// Returns the names of the types of a key and a value, or `nothing` twice if there are none.
+fn type_names(types: Option<&KeyValue<SchemaType>>) -> KeyValue<&str> {
+    match types {
+        Some(types) => KeyValue {
+            key: types.key.name(),
+            value: types.value.name(),
+        },
+        None => KeyValue {
+            key: "nothing",
+            value: "nothing",
+        },
+    }
 }

@@ -9,7 +9,7 @@ pub static RULE: Rule = rule!(
     "stored data is not a valid schema"
 );
 
-/// Says why a version cannot be read.
+/// Says that a version cannot be read, and why.
 pub fn describe(version: &Version, why: &str) -> Description {
     let message = format!("`{}` is not a valid schema: {why}", version.name());
     Description::new(message, "correct the schema, or generate it again")

@@ -376,13 +376,13 @@ mod tests {
             pair.data(),
             Some(&b"\0\0\0\x0d{\"b\":1,\"a\":2}\0\0\0\0"[..])
         );
-        let [key, value] = pair.components().expect("a pair");
+        let parts = pair.components().expect("a pair");
         assert_eq!(
-            (key.schema_type(), value.schema_type()),
+            (parts.key.schema_type(), parts.value.schema_type()),
             (&SchemaType::PROTOBUF_NATIVE, &SchemaType::BYTES)
         );
         assert_eq!(
-            (key.version.number, key.data()),
+            (parts.key.version.number, parts.key.data()),
             (Some(3), Some(&br#"{"b":1,"a":2}"#[..]))
         );
     }
@@ -395,13 +395,16 @@ mod tests {
         let pair = first_schema(&format!(
             r#"{{"version":2,"schemaInfo":{{"type":"KEY_VALUE","schema":{schema}}}}}"#
         ));
-        let parts = pair.components().expect("a pair").each_ref();
+        let parts = pair.components().expect("a pair");
         assert_eq!(
-            parts.map(|part| part.schema_type().name().to_owned()),
+            [
+                parts.key.schema_type().name(),
+                parts.value.schema_type().name()
+            ],
             ["STRING", "AVRO"]
         );
         assert_eq!(
-            parts.map(StoredSchema::data),
+            [parts.key.data(), parts.value.data()],
             [Some(&b""[..]), Some(br#"{"type":"record"}"#)]
         );
     }
