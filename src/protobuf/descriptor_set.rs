@@ -62,8 +62,8 @@ fn invalid_set(message: &str, input: &Origin) -> InputError {
         .help("create one with `protoc --include_imports -o FILE` or `buf build -o FILE`")
 }
 
-/// Marks the imports of those [`OPTION_FILES`] that the set lacks, so that the linker does without
-/// them.
+/// Marks the imports of those [`OPTION_FILES`] that the set lacks, so that the types in them are
+/// known only by their names.
 fn mark_missing_option_files(
     declarations: &mut [Declarations],
     descriptors: &[FileDescriptor<'_>],
@@ -98,9 +98,9 @@ fn own_file_names(descriptors: &[FileDescriptor<'_>], encoded_set: &[u8]) -> Vec
 fn is_marked_as_import(encoded_file: &[u8]) -> bool {
     let mut is_import = false;
     for extension in bytes_fields(encoded_file, BUF_IMAGE_FILE) {
-        for (number, value) in WireReader::new(extension).well_formed_fields() {
-            if number == BUF_IS_IMPORT {
-                is_import = value != WireValue::Varint(0);
+        for record in WireReader::new(extension).well_formed_fields() {
+            if record.number == BUF_IS_IMPORT {
+                is_import = record.value != WireValue::Varint(0);
             }
         }
     }
@@ -118,14 +118,15 @@ pub fn is_descriptor_set(bytes: &[u8]) -> bool {
 fn is_message_with_field(bytes: &[u8], wanted: u32) -> bool {
     let mut reader = WireReader::new(bytes);
     let mut has_field = false;
-    loop {
-        match reader.next_field() {
-            Ok(Some((number, WireValue::Bytes(_)))) if number == wanted => has_field = true,
-            Ok(Some(_)) => {}
-            Ok(None) => return has_field,
-            Err(_) => return false,
+    while !reader.is_at_end() {
+        let Ok(Some(record)) = reader.next_field() else {
+            return false;
+        };
+        if record.number == wanted && matches!(record.value, WireValue::Bytes(_)) {
+            has_field = true;
         }
     }
+    has_field
 }
 
 /// Whether the bytes start like a descriptor set: with a file whose first field is a name that ends
@@ -140,7 +141,10 @@ pub fn is_truncated_set(bytes: &[u8]) -> bool {
     let Ok(file_length) = reader.read_varint() else {
         return false;
     };
-    let Ok(Some((file::NAME, WireValue::Bytes(name)))) = reader.next_field() else {
+    let Ok(Some(first)) = reader.next_field() else {
+        return false;
+    };
+    let (file::NAME, WireValue::Bytes(name)) = (first.number, first.value) else {
         return false;
     };
 

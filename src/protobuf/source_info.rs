@@ -34,9 +34,14 @@ struct FileSourceInfo {
     range: Range<u32>,
     /// All its locations, sorted by their top-level declaration.
     locations: OnceLock<Vec<EncodedLocation>>,
-    /// For each top-level declaration that was decoded, the spans in it by the hashes of their
-    /// paths.
-    decoded: Mutex<HashMap<TopLevelPath, HashMap<u64, LocationSpan>>>,
+    /// The top-level declarations that were decoded so far.
+    decoded: Mutex<HashMap<TopLevelPath, DeclarationSpans>>,
+}
+
+/// The spans of a top-level declaration and of everything inside it.
+#[derive(Debug)]
+struct DeclarationSpans {
+    by_path_hash: HashMap<u64, LocationSpan>,
 }
 
 /// A `SourceCodeInfo.Location` that is not decoded yet.
@@ -123,7 +128,10 @@ impl SourceInfo {
         let spans = decoded
             .entry(top_level)
             .or_insert_with(|| self.decode_spans(locations, top_level));
-        spans.get(&hash_path(path.iter().copied())).copied()
+        spans
+            .by_path_hash
+            .get(&hash_path(path.iter().copied()))
+            .copied()
     }
 
     /// Finds the name and the bytes of each file in the set.
@@ -161,25 +169,25 @@ impl SourceInfo {
         locations
     }
 
-    /// Decodes those of the sorted `locations` that are in one top-level declaration. Returns their
-    /// spans by the hashes of their paths. If a path occurs twice, the first valid span counts.
+    /// Decodes those of the sorted `locations` that are in one top-level declaration. If a path
+    /// occurs twice, the first valid span counts.
     fn decode_spans(
         &self,
         locations: &[EncodedLocation],
         top_level: TopLevelPath,
-    ) -> HashMap<u64, LocationSpan> {
+    ) -> DeclarationSpans {
         let start = locations.partition_point(|location| location.top_level < top_level);
         let end = locations.partition_point(|location| location.top_level <= top_level);
 
-        let mut spans = HashMap::default();
+        let mut by_path_hash = HashMap::default();
         for location in &locations[start..end] {
             let encoded = self.bytes_in(&location.range);
             if let Some(span) = LocationSpan::decode(encoded) {
                 let path_hash = hash_path(repeated_int32(encoded, location::PATH));
-                spans.entry(path_hash).or_insert(span);
+                by_path_hash.entry(path_hash).or_insert(span);
             }
         }
-        spans
+        DeclarationSpans { by_path_hash }
     }
 
     /// Returns where `part`, which must be a slice of the set, is in the set.
@@ -242,7 +250,7 @@ impl LocationSpan {
 fn repeated_int32(message: &[u8], wanted: u32) -> impl Iterator<Item = i32> {
     WireReader::new(message)
         .well_formed_fields()
-        .filter(move |(number, _)| *number == wanted)
-        .flat_map(|(_, record)| record.int32_values())
+        .filter(move |record| record.number == wanted)
+        .flat_map(|record| record.value.int32_values())
         .map(|value| value.unwrap_or(INVALID))
 }

@@ -22,6 +22,10 @@ pub struct SourceText {
 }
 
 /// How to get the bytes of a text.
+#[expect(
+    clippy::type_complexity,
+    reason = "the type of the function says more than an alias"
+)]
 enum TextStorage {
     /// They stay in memory.
     Kept(Box<[u8]>),

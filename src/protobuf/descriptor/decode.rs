@@ -17,7 +17,7 @@ use super::types::{
     Label, MessageDescriptor, MethodDescriptor, OneofDescriptor, ServiceDescriptor,
 };
 use super::wire::WireValue::{self, Bytes, Varint};
-use super::wire::{WireError, WireReader, to_int32};
+use super::wire::{WireError, WireReader, WireRecord, to_int32};
 
 /// How many files, messages, fields and other elements a schema may declare, with everything that
 /// it imports.
@@ -38,7 +38,7 @@ pub fn decode_set(bytes: &[u8]) -> Result<Vec<FileDescriptor<'_>>, WireError> {
     let mut decoder = DescriptorDecoder::new(bytes, &mut budget);
 
     let mut files = Vec::new();
-    while let Some((number, value)) = decoder.wire.next_field()? {
+    while let Some(WireRecord { number, value }) = decoder.wire.next_field()? {
         if let (set::FILE, Bytes(bytes)) = (number, value) {
             let file = read_file(decoder.nested(bytes)?)?;
             decoder.spend(file.cost_of_long_names())?;
@@ -103,7 +103,7 @@ impl<'a, 'budget> DescriptorDecoder<'a, 'budget> {
         // and only reserve memory if they are within the limit.
         if list.is_empty() {
             let later_fields = self.wire.clone().well_formed_fields();
-            let count = 1 + later_fields.filter(|(other, _)| *other == number).count();
+            let count = 1 + later_fields.filter(|later| later.number == number).count();
             self.spend(count)?;
             list.reserve_exact(count);
         }
@@ -129,7 +129,7 @@ impl<'a, 'budget> DescriptorDecoder<'a, 'budget> {
 /// Reads a `FileDescriptorProto`, with everything that it declares.
 fn read_file<'a>(mut decoder: DescriptorDecoder<'a, '_>) -> Result<FileDescriptor<'a>, WireError> {
     let mut file = FileDescriptor::default();
-    while let Some((number, value)) = decoder.wire.next_field()? {
+    while let Some(WireRecord { number, value }) = decoder.wire.next_field()? {
         match (number, value) {
             (file::NAME, Bytes(bytes)) => file.name = text(bytes),
             (file::PACKAGE, Bytes(bytes)) => file.package = text(bytes),
@@ -173,7 +173,7 @@ fn read_message<'a>(
     mut decoder: DescriptorDecoder<'a, '_>,
 ) -> Result<MessageDescriptor<'a>, WireError> {
     let mut message = MessageDescriptor::default();
-    while let Some((number, value)) = decoder.wire.next_field()? {
+    while let Some(WireRecord { number, value }) = decoder.wire.next_field()? {
         let Bytes(bytes) = value else { continue };
         match number {
             message::NAME => message.name = text(bytes),
@@ -216,7 +216,7 @@ fn read_range(mut decoder: DescriptorDecoder<'_, '_>) -> Result<(i32, i32), Wire
     let mut start = 0;
     let mut end = 0;
     while let Some(record) = decoder.wire.next_field()? {
-        match record {
+        match (record.number, record.value) {
             (range::START, Varint(number)) => start = to_int32(number),
             (range::END, Varint(number)) => end = to_int32(number),
             _ => {}
@@ -232,7 +232,7 @@ fn read_field<'a>(
     let mut field = FieldDescriptor::default();
     let mut json_name = None;
     while let Some(record) = decoder.wire.next_field()? {
-        match record {
+        match (record.number, record.value) {
             (field::NAME, Bytes(bytes)) => field.name = text(bytes),
             (field::JSON_NAME, Bytes(bytes)) => json_name = Some(text(bytes)),
             (field::NUMBER, Varint(number)) => field.number = to_int32(number),
@@ -265,7 +265,7 @@ fn read_oneof<'a>(
 ) -> Result<OneofDescriptor<'a>, WireError> {
     let mut oneof = OneofDescriptor::default();
     while let Some(record) = decoder.wire.next_field()? {
-        match record {
+        match (record.number, record.value) {
             (oneof::NAME, Bytes(bytes)) => oneof.name = text(bytes),
             (oneof::OPTIONS, Bytes(bytes)) => read_oneof_options(&decoder.wire, bytes, &mut oneof)?,
             _ => {}
@@ -277,7 +277,7 @@ fn read_oneof<'a>(
 /// Reads an `EnumDescriptorProto`, with its values.
 fn read_enum<'a>(mut decoder: DescriptorDecoder<'a, '_>) -> Result<EnumDescriptor<'a>, WireError> {
     let mut enumeration = EnumDescriptor::default();
-    while let Some((number, value)) = decoder.wire.next_field()? {
+    while let Some(WireRecord { number, value }) = decoder.wire.next_field()? {
         let Bytes(bytes) = value else { continue };
         match number {
             enumeration::NAME => enumeration.name = text(bytes),
@@ -303,7 +303,7 @@ fn read_enum_value<'a>(
 ) -> Result<EnumValueDescriptor<'a>, WireError> {
     let mut value = EnumValueDescriptor::default();
     while let Some(record) = decoder.wire.next_field()? {
-        match record {
+        match (record.number, record.value) {
             (enum_value::NAME, Bytes(bytes)) => value.name = text(bytes),
             (enum_value::NUMBER, Varint(number)) => value.number = to_int32(number),
             (enum_value::OPTIONS, Bytes(bytes)) => {
@@ -320,7 +320,7 @@ fn read_service<'a>(
     mut decoder: DescriptorDecoder<'a, '_>,
 ) -> Result<ServiceDescriptor<'a>, WireError> {
     let mut service = ServiceDescriptor::default();
-    while let Some((number, value)) = decoder.wire.next_field()? {
+    while let Some(WireRecord { number, value }) = decoder.wire.next_field()? {
         let Bytes(bytes) = value else { continue };
         match number {
             service::NAME => service.name = text(bytes),
@@ -340,7 +340,7 @@ fn read_method<'a>(
 ) -> Result<MethodDescriptor<'a>, WireError> {
     let mut method = MethodDescriptor::default();
     while let Some(record) = decoder.wire.next_field()? {
-        match record {
+        match (record.number, record.value) {
             (method::NAME, Bytes(bytes)) => method.name = text(bytes),
             (method::INPUT_TYPE, Bytes(bytes)) => method.input = text(bytes),
             (method::OUTPUT_TYPE, Bytes(bytes)) => method.output = text(bytes),
@@ -364,7 +364,7 @@ fn read_file_options(
 ) -> Result<(), WireError> {
     let mut options = parent.nested(encoded)?;
     while let Some(option) = options.next_field()? {
-        match option {
+        match (option.number, option.value) {
             (file_options::JAVA_STRING_CHECK_UTF8, Varint(flag)) => {
                 file.java_string_check_utf8 = Some(flag != 0);
             }
@@ -387,7 +387,7 @@ fn read_message_options(
 ) -> Result<(), WireError> {
     let mut options = parent.nested(encoded)?;
     while let Some(option) = options.next_field()? {
-        match option {
+        match (option.number, option.value) {
             (message_options::MESSAGE_SET_WIRE_FORMAT, Varint(flag)) => {
                 message.message_set_wire_format = flag != 0;
             }
@@ -412,7 +412,7 @@ fn read_field_options(
 ) -> Result<(), WireError> {
     let mut options = parent.nested(encoded)?;
     while let Some(option) = options.next_field()? {
-        match option {
+        match (option.number, option.value) {
             (field_options::PACKED, Varint(flag)) => field.packed = Some(flag != 0),
             (field_options::DEPRECATED, Varint(1)) => field.is_deprecated = true,
             (field_options::FEATURES, Bytes(bytes)) => {
@@ -435,7 +435,7 @@ fn read_oneof_options(
 ) -> Result<(), WireError> {
     let mut options = parent.nested(encoded)?;
     while let Some(option) = options.next_field()? {
-        if let (oneof_options::FEATURES, Bytes(bytes)) = option {
+        if let (oneof_options::FEATURES, Bytes(bytes)) = (option.number, option.value) {
             read_features(&options, bytes, &mut oneof.features)?;
         }
     }
@@ -452,7 +452,7 @@ fn read_enum_options(
 ) -> Result<(), WireError> {
     let mut options = parent.nested(encoded)?;
     while let Some(option) = options.next_field()? {
-        match option {
+        match (option.number, option.value) {
             (enum_options::ALLOW_ALIAS, Varint(flag)) => enumeration.allow_alias = flag != 0,
             (enum_options::DEPRECATED, Varint(1)) => enumeration.is_deprecated = true,
             (enum_options::FEATURES, Bytes(bytes)) => {
@@ -472,7 +472,7 @@ fn read_enum_value_options(
 ) -> Result<(), WireError> {
     let mut options = parent.nested(encoded)?;
     while let Some(option) = options.next_field()? {
-        match option {
+        match (option.number, option.value) {
             (enum_value_options::DEPRECATED, Varint(1)) => value.is_deprecated = true,
             (enum_value_options::FEATURES, Bytes(bytes)) => {
                 read_features(&options, bytes, &mut value.features)?;
@@ -493,7 +493,7 @@ fn read_features(
 ) -> Result<(), WireError> {
     let mut feature_set = parent.nested(encoded)?;
     while let Some(feature) = feature_set.next_field()? {
-        if let (JAVA, Bytes(bytes)) = feature {
+        if let (JAVA, Bytes(bytes)) = (feature.number, feature.value) {
             check_well_formed(feature_set.nested(bytes)?)?;
         }
     }
@@ -515,10 +515,10 @@ fn check_well_formed(mut message: WireReader<'_>) -> Result<(), WireError> {
 fn keep_options(encoded: &[u8], target: OptionTarget, kept: &mut KeptOptions) {
     let mut options = WireReader::new(encoded);
     let mut start = 0;
-    while let Ok(Some((number, _))) = options.next_field() {
+    while let Ok(Some(record)) = options.next_field() {
         let end = options.position();
         for (index, option) in (0..).zip(&KEPT) {
-            if option.target == target && option.number == number {
+            if option.target == target && option.number == record.number {
                 kept.add(index, WrittenOption::Encoded(&encoded[start..end]));
                 break;
             }
@@ -542,7 +542,7 @@ fn add_behaviors(record: WireValue<'_>, behaviors: &mut Behaviors) {
 fn is_option_true(options: &[u8], number: u32) -> bool {
     WireReader::new(options)
         .well_formed_fields()
-        .any(|option| option == (number, Varint(1)))
+        .any(|option| option.number == number && option.value == Varint(1))
 }
 
 /// Adds the values in one record of a repeated `int32` field to `list`.

@@ -6,7 +6,7 @@
 
 use super::numbers::{feature_set, java_features};
 use super::types::FileDescriptor;
-use super::wire::{WireReader, WireValue, to_int32};
+use super::wire::{WireReader, WireRecord, WireValue, to_int32};
 
 /// The number of proto2 in `google.protobuf.Edition`.
 pub const PROTO2: i32 = 998;
@@ -411,7 +411,7 @@ impl FeatureDefinition {
 fn read_settings(encoded: &[u8], family: FeatureFamily) -> Vec<FeatureSetting> {
     let mut settings = Vec::new();
     // Reading stops at malformed bytes, which no compiler writes.
-    for (number, value) in WireReader::new(encoded).well_formed_fields() {
+    for WireRecord { number, value } in WireReader::new(encoded).well_formed_fields() {
         if family == FeatureFamily::Core
             && number == JAVA
             && let WireValue::Bytes(java) = value

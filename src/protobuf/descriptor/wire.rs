@@ -33,6 +33,13 @@ pub struct WireReader<'a> {
     depth: u32,
 }
 
+/// One occurrence of a field in an encoded message. A repeated field may have several.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct WireRecord<'a> {
+    pub number: u32,
+    pub value: WireValue<'a>,
+}
+
 /// The encoded value of a field.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum WireValue<'a> {
@@ -85,13 +92,13 @@ impl<'a> WireReader<'a> {
         })
     }
 
-    /// Reads the number and the value of the next field. Returns `None` at the end of the message.
+    /// Reads the next field. Returns `None` at the end of the message.
     #[expect(
         clippy::inline_always,
         reason = "returning its large result for millions of fields is slow"
     )]
     #[inline(always)]
-    pub fn next_field(&mut self) -> Result<Option<(u32, WireValue<'a>)>, WireError> {
+    pub fn next_field(&mut self) -> Result<Option<WireRecord<'a>>, WireError> {
         if self.is_at_end() {
             return Ok(None);
         }
@@ -106,11 +113,14 @@ impl<'a> WireReader<'a> {
             END_GROUP => return Err(self.error("a group ends without a start")),
             _ => return Err(self.error("bad wire type")),
         };
-        Ok(Some((tag.number, value)))
+        Ok(Some(WireRecord {
+            number: tag.number,
+            value,
+        }))
     }
 
-    /// Returns the numbers and values of the remaining fields, up to the first malformed one.
-    pub fn well_formed_fields(mut self) -> impl Iterator<Item = (u32, WireValue<'a>)> {
+    /// Returns the remaining fields, up to the first malformed one.
+    pub fn well_formed_fields(mut self) -> impl Iterator<Item = WireRecord<'a>> {
         std::iter::from_fn(move || self.next_field().ok().flatten())
     }
 
@@ -236,11 +246,14 @@ impl WireValue<'_> {
     /// Returns the numbers in one record of a repeated `int32` field: a single one, or a packed
     /// list. Records of other wire types have none.
     pub fn int32_values(self) -> impl Iterator<Item = Result<i32, WireError>> {
-        let (mut single, mut packed) = match self {
-            Self::Varint(varint) => (Some(varint), WireReader::new(&[])),
-            Self::Bytes(list) => (None, WireReader::new(list)),
-            _ => (None, WireReader::new(&[])),
-        };
+        let mut single = None;
+        let mut packed = WireReader::new(&[]);
+        match self {
+            Self::Varint(varint) => single = Some(varint),
+            Self::Bytes(list) => packed = WireReader::new(list),
+            _ => {}
+        }
+
         std::iter::from_fn(move || {
             if let Some(varint) = single.take() {
                 return Some(Ok(to_int32(varint)));
@@ -266,8 +279,8 @@ pub fn to_int32(varint: u64) -> i32 {
 /// `wanted`, up to the first malformed byte.
 pub fn bytes_fields(message: &[u8], wanted: u32) -> impl Iterator<Item = &[u8]> {
     let fields = WireReader::new(message).well_formed_fields();
-    fields.filter_map(move |(number, value)| match value {
-        WireValue::Bytes(bytes) if number == wanted => Some(bytes),
+    fields.filter_map(move |record| match record.value {
+        WireValue::Bytes(bytes) if record.number == wanted => Some(bytes),
         _ => None,
     })
 }
@@ -276,7 +289,7 @@ pub fn bytes_fields(message: &[u8], wanted: u32) -> impl Iterator<Item = &[u8]> 
 mod tests {
     use super::*;
 
-    fn read_all(bytes: &[u8]) -> Result<Vec<(u32, WireValue<'_>)>, WireError> {
+    fn read_all(bytes: &[u8]) -> Result<Vec<WireRecord<'_>>, WireError> {
         let mut reader = WireReader::new(bytes);
         let mut fields = Vec::new();
         while let Some(field) = reader.next_field()? {
@@ -294,8 +307,13 @@ mod tests {
             0x25, 1, 0, 0, 0, // 4: fixed32 1
             0x29, 2, 0, 0, 0, 0, 0, 0, 0, // 5: fixed64 2
         ];
+        let records = read_all(&bytes).expect("well formed");
+        let fields: Vec<_> = records
+            .iter()
+            .map(|record| (record.number, record.value))
+            .collect();
         assert_eq!(
-            read_all(&bytes).expect("well formed"),
+            fields,
             [
                 (1, WireValue::Varint(150)),
                 (2, WireValue::Bytes(b"hi")),

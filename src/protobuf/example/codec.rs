@@ -12,7 +12,7 @@ use super::content::MatchBy;
 use super::descriptor::{describe, nested_fields};
 use super::evidence::{PooledMessage, ProtobufEvidence};
 use crate::protobuf::descriptor::WireType;
-use crate::protobuf::descriptor::wire::{CONTINUATION_BIT, WireReader, WireValue};
+use crate::protobuf::descriptor::wire::{CONTINUATION_BIT, WireReader, WireRecord, WireValue};
 use crate::protobuf::schema::{Field, MessageId, Pool, Target};
 
 /// The schema of the writer or of the reader, reduced to what matters for an example.
@@ -90,7 +90,7 @@ impl<'a> Codec<'a> {
         let mut records = WireReader::new(bytes);
         while !records.is_at_end() {
             let start = records.position();
-            let (number, value) = records.next_field().ok()??;
+            let WireRecord { number, value } = records.next_field().ok()??;
             let record = &bytes[start..records.position()];
 
             let Some(field) = fields.iter().find(|field| wire_number(field) == number) else {
@@ -109,10 +109,7 @@ impl<'a> Codec<'a> {
                 (WireValue::Group(contents), Target::Message(id)) => {
                     let inner_fields = nested_fields(self.pool, id);
                     let known_contents = self.without_unknown_records(&inner_fields, contents)?;
-                    let (start_tag, end_tag) = tags_of_group(record, contents)?;
-                    known.extend(start_tag);
-                    known.extend(known_contents);
-                    known.extend(end_tag);
+                    copy_group(record, contents, &known_contents, &mut known)?;
                 }
                 _ => known.extend(record),
             }
@@ -121,11 +118,22 @@ impl<'a> Codec<'a> {
     }
 }
 
-/// Returns the bytes that come before and after `contents` in the record of a group.
-fn tags_of_group<'a>(record: &'a [u8], contents: &[u8]) -> Option<(&'a [u8], &'a [u8])> {
+/// Appends the record of a group to `output`, with `new_contents` in the place of its `contents`.
+/// Returns `None` if the record does not start with a tag.
+fn copy_group(
+    record: &[u8],
+    contents: &[u8],
+    new_contents: &[u8],
+    output: &mut Vec<u8>,
+) -> Option<()> {
     let last_byte_of_tag = record.iter().position(|byte| *byte < CONTINUATION_BIT)?;
     let (start_tag, rest) = record.split_at(last_byte_of_tag + 1);
-    Some((start_tag, &rest[contents.len()..]))
+    let end_tag = &rest[contents.len()..];
+
+    output.extend(start_tag);
+    output.extend(new_contents);
+    output.extend(end_tag);
+    Some(())
 }
 
 /// Whether a field reads a value that is encoded like this, alone or as a packed list.

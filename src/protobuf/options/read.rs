@@ -4,7 +4,7 @@ use std::sync::LazyLock;
 
 use crate::protobuf::descriptor::options::{KeptOptions, OptionValue, WrittenOption};
 use crate::protobuf::descriptor::wire::WireValue::{Bytes, Fixed32, Fixed64, Group, Varint};
-use crate::protobuf::descriptor::wire::{WireReader, to_int32};
+use crate::protobuf::descriptor::wire::{WireReader, WireRecord, to_int32};
 use crate::protobuf::link::{Declarations, link};
 use crate::protobuf::schema::{Field, Kind, MessageId, Pool, Target};
 use crate::protobuf::syntax;
@@ -111,7 +111,7 @@ fn decode(
     message: Option<MessageId>,
 ) -> Option<Vec<(String, OptionValue)>> {
     let mut all = Vec::new();
-    while let Some((number, value)) = encoded.next_field().ok()? {
+    while let Some(WireRecord { number, value }) = encoded.next_field().ok()? {
         let field = fields(message).find(|it| it.number.unsigned_abs() == number);
         let value = match (value, field.map(|it| it.kind)) {
             (Bytes(it), Some(Kind::Message)) => {
