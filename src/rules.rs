@@ -1,38 +1,39 @@
-//! The list of all rules. Each is a file and a page in the `rules` folder of `protobuf`, `avro`, `pulsar` or `source`.
+//! The list of all rules, for looking one up by its name and for listing them.
+//!
+//! Each rule is a file and a page in the `rules` folder of `protobuf`, `avro`, `pulsar` or
+//! `source`. This is the first module that may use all four.
 
 use crate::model::Rule;
 use crate::protobuf::rules::{DIFF_RULES, READ_RULES};
 use crate::{avro, pulsar, source, wording};
 
-/// All rules.
+/// Returns all rules, starting with those for Protobuf.
 pub fn all() -> impl Iterator<Item = &'static Rule> {
-    let protobuf = READ_RULES
-        .iter()
-        .map(|it| &it.rule)
-        .chain(DIFF_RULES.iter().map(|it| &it.rule));
-    let others = [
-        avro::rules::RULES,
-        pulsar::rules::RULES,
-        source::rules::RULES,
-    ];
-    protobuf.chain(others.into_iter().flatten().copied())
+    let read_rules = READ_RULES.iter().map(|read_rule| &read_rule.rule);
+    let diff_rules = DIFF_RULES.iter().map(|diff_rule| &diff_rule.rule);
+
+    read_rules
+        .chain(diff_rules)
+        .chain(avro::rules::RULES.iter().copied())
+        .chain(pulsar::rules::RULES.iter().copied())
+        .chain(source::rules::RULES.iter().copied())
 }
 
 impl Rule {
-    /// The rule with this id. Case does not matter, and `-` is the same as `_`.
+    /// Returns the rule with this id. Case does not matter, and `-` is the same as `_`.
     ///
     /// # Errors
     ///
-    /// If there is none. The message suggests one.
+    /// Fails if there is no such rule. The message suggests one with a similar id, if there is any.
     pub fn named(name: &str) -> Result<&'static Self, String> {
-        all()
-            .find(|rule| wording::is_same_name(rule.id, name))
-            .ok_or_else(|| {
-                let help = match wording::nearest(name, all().map(|rule| rule.id)) {
-                    Some(nearest) => format!("did you mean `{nearest}`?"),
-                    None => "`protoward explain` lists all rules".to_owned(),
-                };
-                format!("unknown rule `{}`; {help}", wording::cut(name))
-            })
+        if let Some(rule) = all().find(|rule| wording::is_same_name(rule.id, name)) {
+            return Ok(rule);
+        }
+
+        let help = match wording::nearest(name, all().map(|rule| rule.id)) {
+            Some(nearest) => format!("did you mean `{nearest}`?"),
+            None => "`protoward explain` lists all rules".to_owned(),
+        };
+        Err(format!("unknown rule `{}`; {help}", wording::cut(name)))
     }
 }

@@ -1,164 +1,213 @@
-//! Helpers for error messages: suggestions, lists, and short forms of long names.
+//! Helpers for texts that users read or write: suggestions for misspelled names, lists, patterns
+//! with `*`, and short forms of long texts.
+//!
+//! Names come from the input, so they can be very long and very many. Messages that quote them use
+//! these functions to stay short.
 
 use std::sync::LazyLock;
 
-use itertools::Itertools;
 use regex_lite::Regex;
 
-/// At most this many names are compared to find a suggestion.
-const MAX_NAMES: usize = 10_000;
+/// The pattern for `--exclude` that matches the packages of alpha, beta and test versions.
+pub const UNSTABLE: &str = "@unstable";
 
-/// The name that is most similar to `wanted`, if one is similar enough to suggest it.
+/// Returns the name that is most similar to `wanted`, if one is similar enough to suggest it.
+///
+/// Of several names that are equally similar, the first one wins.
 pub fn nearest<'a>(wanted: &str, names: impl Iterator<Item = &'a str>) -> Option<&'a str> {
-    let simple = wanted.rsplit('.').next().unwrap_or(wanted);
-    let distance = |name: &str| {
-        // The same message name in another package is more likely than a misspelling.
-        if name != wanted && name.rsplit('.').next() == Some(simple) && name.contains('.') {
-            return 0.05;
+    /// At most this many names are compared.
+    const MAX_NAMES: usize = 10_000;
+    /// A name must be closer than this to be suggested.
+    const TOO_DISTANT: f64 = 0.4;
+
+    let mut nearest = None;
+    let mut smallest_distance = TOO_DISTANT;
+    for name in names.take(MAX_NAMES) {
+        let distance = name_distance(wanted, name);
+        if distance < smallest_distance {
+            nearest = Some(name);
+            smallest_distance = distance;
         }
-        1.0 - strsim::normalized_damerau_levenshtein(&lower(wanted), &lower(name))
-    };
-    let candidates = names.take(MAX_NAMES).map(|name| (distance(name), name));
-    candidates
-        .filter(|(d, _)| *d < 0.4)
-        .min_by(|a, b| a.0.total_cmp(&b.0))
-        .map(|(_, name)| name)
+    }
+    nearest
 }
 
-/// Long names are cut, because the time to compare them grows with the square of their length.
-fn lower(name: &str) -> String {
-    name.chars()
-        .take(200)
-        .flat_map(char::to_lowercase)
-        .collect()
+/// Returns how different two names are, from 0 (at most in case) to 1 (completely).
+fn name_distance(wanted: &str, name: &str) -> f64 {
+    /// The same message name in another package is more likely than a misspelling.
+    const OTHER_PACKAGE: f64 = 0.05;
+
+    if name != wanted && name.contains('.') && simple_name(name) == simple_name(wanted) {
+        return OTHER_PACKAGE;
+    }
+    1.0 - strsim::normalized_damerau_levenshtein(&comparable(wanted), &comparable(name))
+}
+
+/// Returns the last part of a full name: `Order` for `shop.Order`.
+fn simple_name(name: &str) -> &str {
+    name.rsplit('.').next().unwrap_or(name)
+}
+
+/// Returns the start of a name, in lowercase.
+fn comparable(name: &str) -> String {
+    /// The time to compare names grows with the square of their length.
+    const MAX_CHARS: usize = 200;
+
+    let start = name.chars().take(MAX_CHARS);
+    start.flat_map(char::to_lowercase).collect()
 }
 
 /// Whether two names are the same, except for case, and for `-` instead of `_`.
 pub fn is_same_name(one: &str, other: &str) -> bool {
-    one.replace('-', "_")
-        .eq_ignore_ascii_case(&other.replace('-', "_"))
+    let one = one.replace('-', "_");
+    let other = other.replace('-', "_");
+    one.eq_ignore_ascii_case(&other)
 }
 
-/// Lists names like this: `a`, `b` and 7 more.
+/// Quotes the first few names, and counts the rest: "`a`, `b` and 7 more".
 pub fn list(names: impl IntoIterator<Item = impl AsRef<str>>) -> String {
+    const MAX_SHOWN: usize = 8;
+
     let mut names = names.into_iter().fuse();
-    let mut shown = names
-        .by_ref()
-        .take(8)
-        .map(|it| format!("`{}`", cut(it.as_ref())))
-        .collect_vec();
-    shown.extend(
-        Some(names.count())
-            .filter(|more| *more > 0)
-            .map(|more| format!("{more} more")),
-    );
-    join_with_and(&shown)
+    let mut items = Vec::new();
+    for name in names.by_ref().take(MAX_SHOWN) {
+        items.push(format!("`{}`", cut(name.as_ref())));
+    }
+
+    let hidden = names.count();
+    if hidden > 0 {
+        items.push(format!("{hidden} more"));
+    }
+    join_with_and(&items)
 }
 
-/// `a`, `a and b`, `a, b and c`.
+/// Joins items as in a sentence: `a`, `a and b`, `a, b and c`.
 pub fn join_with_and(items: &[String]) -> String {
-    match items.split_last() {
-        Some((last, first @ [_, ..])) => format!("{} and {last}", first.join(", ")),
-        _ => items.concat(),
+    match items {
+        [] => String::new(),
+        [only] => only.clone(),
+        [others @ .., last] => format!("{} and {last}", others.join(", ")),
     }
 }
 
-/// All items with a separator between them, or else `none`.
+/// Joins items with a separator. If there are no items, the result is the word `none`.
 pub fn join_or_none(items: impl IntoIterator<Item = impl ToString>, separator: &str) -> String {
-    let all: Vec<String> = items.into_iter().map(|it| it.to_string()).collect();
-    if all.is_empty() {
+    let items: Vec<String> = items.into_iter().map(|item| item.to_string()).collect();
+    if items.is_empty() {
         "none".to_owned()
     } else {
-        all.join(separator)
+        items.join(separator)
     }
 }
 
-/// Whether a text matches a pattern, in which `*` stands for any text.
+/// Whether a whole text matches a pattern, in which `*` stands for any text.
 pub fn matches(pattern: &str, text: &str) -> bool {
-    let Some((start, rest)) = pattern.split_once('*') else {
+    let Some((prefix, after_first_star)) = pattern.split_once('*') else {
         return pattern == text;
     };
-    let Some(text) = text.strip_prefix(start) else {
+    let (middle, suffix) = after_first_star
+        .rsplit_once('*')
+        .unwrap_or(("", after_first_star));
+
+    let Some(rest) = text.strip_prefix(prefix) else {
         return false;
     };
-    let (middle, end) = rest.rsplit_once('*').unwrap_or(("", rest));
-    let Some(text) = text.strip_suffix(end) else {
+    let Some(mut rest) = rest.strip_suffix(suffix) else {
         return false;
     };
-    // The first place of each part leaves the most text for the next ones.
-    middle
-        .split('*')
-        .try_fold(text, |text, part| Some(text.split_once(part)?.1))
-        .is_some()
+
+    // Taking the first occurrence of each part leaves the most text for the next ones, so there is
+    // no need to go back and try another.
+    for part in middle.split('*') {
+        let Some((_, after_part)) = rest.split_once(part) else {
+            return false;
+        };
+        rest = after_part;
+    }
+    true
 }
 
-/// The pattern for `--exclude` that matches the packages of alpha, beta and test versions.
-pub const UNSTABLE: &str = "@unstable";
+/// Returns a function that tells whether a pattern for `--exclude` excludes a path or a package.
+///
+/// A pattern with a `/` is about paths, and any other about packages. It also excludes everything
+/// below what it matches: `shop` excludes `shop.orders`.
+pub fn exclusion_matcher(pattern: &str) -> impl Fn(&str) -> bool {
+    let separator = if pattern.contains('/') { '/' } else { '.' };
+    let pattern = pattern.trim_start_matches("./").trim_end_matches('/');
+    let everything_below = format!("{pattern}{separator}*");
+
+    move |name| {
+        if pattern == UNSTABLE && is_unstable(name) {
+            return true;
+        }
+        matches(pattern, name) || matches(&everything_below, name)
+    }
+}
 
 /// Whether a package ends in a version such as `v1alpha1`, `v2p1beta` or `v1test`.
 fn is_unstable(package: &str) -> bool {
     static VERSION: LazyLock<Result<Regex, regex_lite::Error>> =
         LazyLock::new(|| Regex::new(r"(^|\.)v\d+((p\d+)?(alpha|beta)\d*|test\w*)$"));
-    VERSION.as_ref().is_ok_and(|it| it.is_match(package))
+
+    VERSION.as_ref().is_ok_and(|regex| regex.is_match(package))
 }
 
-/// Whether a pattern for `--exclude` matches a text or something above it: a directory if it has a `/`, and otherwise a package.
-pub fn exclusion_matcher(pattern: &str) -> impl Fn(&str) -> bool {
-    let separator = if pattern.contains('/') { '/' } else { '.' };
-    let pattern = pattern.trim_start_matches("./").trim_end_matches('/');
-    let below = format!("{pattern}{separator}*");
-    move |text| {
-        pattern == UNSTABLE && is_unstable(text) || matches(pattern, text) || matches(&below, text)
+/// Cuts the end off a name or a value that is too long to be quoted in a message.
+pub fn cut(text: &str) -> String {
+    const MAX_CHARS: usize = 120;
+
+    match text.char_indices().nth(MAX_CHARS) {
+        Some((end, _)) => format!("{}…", &text[..end]),
+        None => text.to_owned(),
     }
 }
 
-/// Cuts a text that is too long for a message.
-pub fn cut(text: &str) -> String {
-    const LONG: usize = 120;
-    text.char_indices()
-        .nth(LONG)
-        .map_or_else(|| text.to_owned(), |(at, _)| format!("{}…", &text[..at]))
-}
+/// Cuts a text to `max_units` UTF-16 units, as the broker does (contract, section 3).
+///
+/// A text that is too long ends in `...`, which counts towards the limit. If the cut leaves half of
+/// a surrogate pair, that half becomes `?`.
+pub fn cut_utf16(text: &str, max_units: usize) -> String {
+    const ELLIPSIS: &str = "...";
+    const MAX_BYTES_PER_UNIT: usize = 3;
 
-/// Cuts a text to `max` UTF-16 units, as the broker does: the first `max - 3` and `...`. If the cut leaves half of a surrogate pair,
-/// that half becomes `?`.
-pub fn cut_utf16(text: &str, max: usize) -> String {
-    if text.len() <= max || text.encode_utf16().count() <= max {
+    // No text has more units than bytes, so most texts need no counting.
+    if text.len() <= max_units || text.encode_utf16().count() <= max_units {
         return text.to_owned();
     }
-    let mut left = max - 3;
-    let mut out = String::with_capacity(max * 3);
+
+    let mut kept = String::with_capacity(max_units * MAX_BYTES_PER_UNIT);
+    let mut units_left = max_units - ELLIPSIS.len();
     for c in text.chars() {
-        let Some(rest) = left.checked_sub(c.len_utf16()) else {
-            out.extend((left > 0).then_some('?'));
+        if c.len_utf16() > units_left {
+            let fits_halfway = units_left > 0;
+            if fits_halfway {
+                kept.push('?');
+            }
             break;
-        };
-        left = rest;
-        out.push(c);
+        }
+        kept.push(c);
+        units_left -= c.len_utf16();
     }
-    out + "..."
+    kept + ELLIPSIS
 }
 
 /// Cuts the middle out of a long message. A message can quote the input, which can be large.
 pub fn shorten(text: String) -> String {
-    const START: usize = 600;
-    const END: usize = 300;
-    if text.len() <= START + END {
+    const HEAD_CHARS: usize = 600;
+    const TAIL_CHARS: usize = 300;
+
+    // No text has more characters than bytes, so most texts need no counting.
+    if text.len() <= HEAD_CHARS + TAIL_CHARS {
         return text;
     }
-    let start = text
-        .char_indices()
-        .nth(START)
-        .map_or(text.len(), |(at, _)| at);
-    let end = text
-        .char_indices()
-        .rev()
-        .nth(END - 1)
-        .map_or(0, |(at, _)| at);
-    if start < end {
-        format!("{}…{}", &text[..start], &text[end..])
-    } else {
-        text
+
+    let first_after_head = text.char_indices().nth(HEAD_CHARS);
+    let first_of_tail = text.char_indices().nth_back(TAIL_CHARS - 1);
+    match (first_after_head, first_of_tail) {
+        (Some((head_end, _)), Some((tail_start, _))) if head_end < tail_start => {
+            format!("{}…{}", &text[..head_end], &text[tail_start..])
+        }
+        _ => text,
     }
 }
 
@@ -196,7 +245,7 @@ mod tests {
         assert_eq!(list(["a"].into_iter()), "`a`");
         assert_eq!(list(["a", "b", "c"].into_iter()), "`a`, `b` and `c`");
         assert_eq!(
-            list("abcdefghij".split("").filter(|s| !s.is_empty())),
+            list(('a'..='j').map(String::from)),
             "`a`, `b`, `c`, `d`, `e`, `f`, `g`, `h` and 2 more"
         );
     }

@@ -1,4 +1,7 @@
 //! Whom Pulsar's broker refuses once it applies PIP-246 to a history that exists already.
+//!
+//! Before PIP-246, brokers only compare the names of root messages. So a topic may have versions
+//! that the stricter checker would never have accepted, and clients that still use them.
 
 use std::sync::Arc;
 
@@ -6,21 +9,24 @@ use super::origin::Version;
 use super::rule::Rule;
 use super::verdict::Verdict;
 
-/// What the broker refuses. A producer with a registered version never is, because that version is reused.
+/// The clients and schemas that the broker refuses on one topic.
+///
+/// A producer with a registered version is never refused, because that version is reused.
 #[derive(Debug, Default)]
 pub struct Admission {
     /// The versions with which a consumer cannot connect, oldest first.
     pub refused_consumers: Vec<Rejection>,
-    /// The latest version, if it would be refused with other bytes. Then no schema that resembles it can be registered.
+    /// The latest version, if it would be refused when it is sent with other bytes. Then no schema
+    /// that resembles it can be registered.
     pub blocked: Option<Rejection>,
 }
 
 /// The first reason for which the broker refuses a version.
 #[derive(Debug)]
 pub struct Rejection {
-    /// The version.
+    /// The version that is refused.
     pub version: Arc<Version>,
-    /// The rule.
+    /// The rule that it breaks.
     pub rule: &'static Rule,
     /// The declaration that it is about, as in a finding.
     pub element: String,
@@ -33,7 +39,7 @@ pub struct Rejection {
 }
 
 impl Admission {
-    /// The refused consumers, and then what is blocked.
+    /// Returns the refused consumers, and then the latest version if that is blocked.
     pub fn rejections(&self) -> impl Iterator<Item = &Rejection> {
         self.refused_consumers.iter().chain(&self.blocked)
     }

@@ -1,4 +1,5 @@
-//! What can be asked of Pulsar's broker, and the terms of its answers (contract, sections 3, 5 and 8).
+//! What can be asked of Pulsar's broker, and the terms of its answers (contract, sections 3, 5
+//! and 8).
 
 use std::fmt;
 
@@ -70,7 +71,9 @@ pub enum Role {
     Proposed,
 }
 
-/// The values in the broker's line, in its order and shortened as it shortens them.
+/// The values in the line that the broker logs, in its order and shortened as it shortens them.
+///
+/// Which of them a line has depends on the rule (contract, section 3).
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct BrokerFacts {
     /// The schema that is invalid, or that has an unsupported construct.
@@ -93,14 +96,14 @@ pub struct BrokerFacts {
     pub limit: Option<u64>,
 }
 
-/// The work of a comparison in the broker's units.
+/// The work of a comparison, in the units in which the broker limits it (contract, section 5).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Work {
-    /// The cost of both support scans (G).
+    /// The cost of scanning both schemas for unsupported constructs. The contract calls it G.
     pub graph: u64,
     /// The cost of the whole comparison.
     pub total: u64,
-    /// The limit.
+    /// The most that the comparison may cost.
     pub limit: u64,
 }
 
@@ -109,7 +112,10 @@ pub struct Work {
 pub struct Fingerprint(pub [u8; 32]);
 
 impl fmt::Display for Fingerprint {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.iter().try_for_each(|byte| write!(f, "{byte:02x}"))
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        for byte in self.0 {
+            write!(formatter, "{byte:02x}")?;
+        }
+        Ok(())
     }
 }

@@ -1,4 +1,7 @@
-//! What a comparison of two versions finds. Differences have no level and no prose: they become findings later.
+//! What a comparison of two versions finds.
+//!
+//! Differences have no level and no prose. `check` judges them, merges those that describe the same
+//! edit, and only then puts them into words as findings.
 
 use serde::Serialize;
 use strum::{Display, IntoStaticStr};
@@ -11,7 +14,7 @@ use super::strategy::Direction;
 /// A place where a rule applies.
 #[derive(Clone, Debug)]
 pub struct Difference {
-    /// The rule.
+    /// The rule that applies.
     pub rule: &'static Rule,
     /// The levels of the rule here. They are higher for JSON behind an HTTP route.
     pub levels: Levels,
@@ -23,20 +26,23 @@ pub struct Difference {
     pub is_undecided: bool,
     /// Which readers it affects. `None` if the rule is not about reading.
     pub direction: Option<Direction>,
-    /// Whether it was found in the response of a method. Responses go the opposite way, so it counts in any direction.
+    /// Whether it was found in the response of a method. Responses go the opposite way, so it
+    /// counts in any direction.
     pub is_in_response: bool,
     /// What happens to a value in the worst case, if that is known.
     pub impact: Option<Impact>,
-    /// What both versions have, as `from` and `to` name it in `protoward.toml`: `int32` and `string`.
+    /// The old and the new value, such as `int32` and `string`. `from` and `to` in `protoward.toml`
+    /// refer to them.
     pub values: Option<OldNew<String>>,
-    /// What the values do not say, such as a difference inside a replaced type: `shop.Payment.cents: int32 to int64`.
+    /// What the values do not say, such as a difference inside a replaced type:
+    /// `shop.Payment.cents: int32 to int64`.
     pub details: Box<[String]>,
-    /// What the broker would say.
+    /// The values in the line that the broker would log.
     pub facts: BrokerFacts,
 }
 
 impl Difference {
-    /// A difference that is an edit of its own, without any details.
+    /// Makes a difference without any details, which is not merged with those of other rules.
     pub fn new(rule: &'static Rule, element: String) -> Self {
         Self {
             rule,
@@ -53,9 +59,10 @@ impl Difference {
         }
     }
 
-    /// Whether it counts for a strategy with this direction.
+    /// Whether the difference counts for a strategy that asks about this direction.
     pub fn counts_for(&self, direction: Direction) -> bool {
-        self.is_in_response || self.direction.is_none_or(|own| own == direction)
+        let counts_in_any_direction = self.is_in_response || self.direction.is_none();
+        counts_in_any_direction || self.direction == Some(direction)
     }
 }
 

@@ -1,4 +1,7 @@
 //! Why an input cannot be checked.
+//!
+//! An error is no finding: it says nothing about compatibility. But it is never dropped either, so
+//! that a check cannot pass because it could not read something.
 
 use std::fmt;
 
@@ -25,7 +28,8 @@ pub enum ErrorKind {
     NoSchema,
     /// A schema has a syntax error, or cannot be linked.
     InvalidSchema,
-    /// A descriptor set, a registry response or a directory of versions is malformed, or the format is not supported.
+    /// A descriptor set, a registry response or a directory of versions is malformed, or the format
+    /// is not supported.
     InvalidInput,
     /// The path is in no repository that can be used, or git is not installed.
     NoRepository,
@@ -33,7 +37,8 @@ pub enum ErrorKind {
     NoRevision,
     /// A git command failed.
     Git,
-    /// A live registry cannot be reached, refuses a request, or gives an answer that cannot be used.
+    /// A live registry cannot be reached, refuses a request, or gives an answer that cannot be
+    /// used.
     Registry,
     /// No root message was named, and there is not exactly one.
     NoRoot,
@@ -54,29 +59,28 @@ pub struct InputError {
     pub message: String,
     /// What to do about it.
     pub help: Option<String>,
-    /// The file or directory.
+    /// The file or directory that cannot be checked.
     pub input: Origin,
-    /// The position in a file.
+    /// The position of the mistake in a file, if it is known.
     pub location: Option<Location>,
 }
 
 impl InputError {
+    /// Makes an error without a help text or a position. A very long message is shortened.
     pub(crate) fn new(kind: ErrorKind, input: &Origin, message: impl Into<String>) -> Self {
-        let message = wording::shorten(message.into());
         Self {
             kind,
-            message,
+            message: wording::shorten(message.into()),
             help: None,
             input: input.clone(),
             location: None,
         }
     }
 
-    pub(crate) fn help(self, help: impl Into<String>) -> Self {
-        Self {
-            help: Some(wording::shorten(help.into())),
-            ..self
-        }
+    /// Adds what to do about the error. A very long text is shortened.
+    pub(crate) fn help(mut self, help: impl Into<String>) -> Self {
+        self.help = Some(wording::shorten(help.into()));
+        self
     }
 }
 
@@ -88,10 +92,15 @@ impl From<InputError> for Vec<InputError> {
 }
 
 impl fmt::Display for InputError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let message = &self.message;
         match &self.location {
-            Some(at) => write!(f, "{}:{}:{}: {}", at.file, at.line, at.column, self.message),
-            None => write!(f, "{}: {}", self.input, self.message),
+            Some(Location {
+                file, line, column, ..
+            }) => {
+                write!(formatter, "{file}:{line}:{column}: {message}")
+            }
+            None => write!(formatter, "{}: {message}", self.input),
         }
     }
 }

@@ -1,4 +1,5 @@
-//! Changes that no comparison of declarations finds: those of whole files, links, submodules and settings.
+//! Changes that no comparison of declarations finds: those of whole files, links, submodules and
+//! settings.
 
 use std::sync::Arc;
 
@@ -18,45 +19,43 @@ pub struct FileChange {
     pub description: Description,
     /// Where to look.
     pub location: Option<Location>,
-    /// The existing version that it is about. If there is one, it only counts for a strategy that selects it.
+    /// The existing version that it is about. If there is one, it only counts for a strategy that
+    /// selects it.
     pub existing: Option<Arc<Version>>,
 }
 
 impl FileChange {
-    /// A change without a position, which always counts.
+    /// Makes a change that has no position, and that counts for every strategy.
     pub(crate) fn new(
         rule: &'static Rule,
         element: impl Into<String>,
         description: Description,
     ) -> Self {
-        let difference = Difference::new(rule, element.into());
         Self {
-            difference,
+            difference: Difference::new(rule, element.into()),
             description,
             location: None,
             existing: None,
         }
     }
 
-    /// Points at a whole file or directory.
-    pub(crate) fn in_file(self, file: &Origin) -> Self {
-        Self {
-            location: Some(Location {
-                text: None,
-                ..Location::in_text(file, &[], 0..0)
-            }),
-            ..self
-        }
+    /// Points the change at a whole file or directory.
+    pub(crate) fn in_file(mut self, file: &Origin) -> Self {
+        self.location = Some(Location {
+            file: file.clone(),
+            line: 1,
+            column: 1,
+            end_line: 1,
+            end_column: 1,
+            text: None,
+        });
+        self
     }
 
-    /// Says what both versions have, so that an entry can accept exactly this change.
-    pub(crate) fn with_values(self, values: OldNew<String>) -> Self {
-        Self {
-            difference: Difference {
-                values: Some(values),
-                ..self.difference
-            },
-            ..self
-        }
+    /// Adds the old and the new value, so that an entry in `protoward.toml` can accept exactly this
+    /// change.
+    pub(crate) fn with_values(mut self, values: OldNew<String>) -> Self {
+        self.difference.values = Some(values);
+        self
     }
 }

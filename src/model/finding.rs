@@ -16,44 +16,48 @@ use super::strategy::Direction;
 /// An edit that a rule reports.
 #[derive(Debug)]
 pub struct Finding {
-    /// The rule.
+    /// The rule that reports it.
     pub rule: &'static Rule,
     /// How much it matters. Never [`Level::Off`].
     pub level: Level,
-    /// Whether it counts.
+    /// Whether it counts, or is accepted.
     pub status: Status,
-    /// The full name of the edited declaration, such as `shop.Order.note`, or the input if it is rejected as a whole.
+    /// The full name of the edited declaration, such as `shop.Order.note`, or the input if it is
+    /// rejected as a whole.
     pub element: String,
     /// The part of a `KEY_VALUE` schema that it is in.
     pub component: Option<Component>,
     /// What happened and what to do, for people.
     pub description: Description,
-    /// What tells it from other changes with the same values, as `details` names it in `protoward.toml`.
+    /// What distinguishes it from other changes with the same values. `details` in `protoward.toml`
+    /// refers to this.
     pub details: Vec<String>,
-    /// An edit of the proposed file that helps. There is none in an audit, or for something that is accepted as it is.
+    /// An edit of the proposed file that helps. There is none in an audit, or for something that is
+    /// accepted as it is.
     pub fix: Option<Box<Fix>>,
     /// The position in the proposed schema. `None` if its file was deleted, or has no positions.
     pub location: Option<Location>,
-    /// The messages that use the element, except the one that declares it. Only known if whole files are compared.
+    /// The messages that use the element, except the one that declares it. Only known if whole
+    /// files are compared.
     pub used_by: Option<UsedBy>,
-    /// The methods that it affects. Likewise.
+    /// The methods that it affects. Only known if whole files are compared.
     pub methods: Option<UsedBy>,
-    /// The versions and directions in which it was found, in the order of the comparisons. There is at least one.
+    /// The versions and directions in which it was found, in the order of the comparisons. There is
+    /// at least one.
     pub occurrences: Vec<Occurrence>,
 }
 
 impl Finding {
-    /// Whether it fails the check.
+    /// Whether it fails the check: it is an error, and not accepted.
     pub fn fails(&self) -> bool {
         self.level == Level::Error && self.accepted().is_none()
     }
 
-    /// Why it is accepted, if it is.
+    /// Returns the reason why it is accepted, or `None` if it is not.
     pub fn accepted(&self) -> Option<&str> {
-        if let Status::Accepted(reason) = &self.status {
-            Some(reason)
-        } else {
-            None
+        match &self.status {
+            Status::Accepted(reason) => Some(reason),
+            Status::Open | Status::Undecided => None,
         }
     }
 
@@ -61,14 +65,15 @@ impl Finding {
     pub fn is_harmless(&self) -> bool {
         self.occurrences
             .iter()
-            .all(|it| it.impact == Some(Impact::None))
+            .all(|occurrence| occurrence.impact == Some(Impact::None))
     }
 
-    /// The occurrence that the description is about: the first one with the newest existing version.
+    /// Returns the occurrence that the description is about: the first one with the newest existing
+    /// version.
     pub fn newest(&self) -> &Occurrence {
         self.occurrences
             .iter()
-            .min_by_key(|it| it.age)
+            .min_by_key(|occurrence| occurrence.age)
             .unwrap_or(&self.occurrences[0])
     }
 }
@@ -84,12 +89,14 @@ pub enum Status {
     Accepted(String),
 }
 
-/// A finding in words. All texts are lowercase, without a period, and may contain any character of the input.
+/// A finding in words. All texts are lowercase, without a period, and may contain any character of
+/// the input.
 #[derive(Clone, Debug, Default)]
 pub struct Description {
     /// What changed.
     pub message: String,
-    /// Short texts beside the old and the new line, such as `int32` and `string now`. They may be empty.
+    /// Short texts beside the old and the new line, such as `int32` and `string now`. They may be
+    /// empty.
     pub labels: OldNew<String>,
     /// If the element now uses another type, the worst difference between the two.
     pub difference: Option<String>,
@@ -100,6 +107,7 @@ pub struct Description {
 }
 
 impl Description {
+    /// Says what changed and what to do about it.
     pub(crate) fn new(message: impl Into<String>, help: impl Into<String>) -> Self {
         Self {
             message: message.into(),
@@ -108,26 +116,25 @@ impl Description {
         }
     }
 
-    pub(crate) fn labels(self, old: impl Into<String>, new: impl Into<String>) -> Self {
-        Self {
-            labels: OldNew {
-                old: old.into(),
-                new: new.into(),
-            },
-            ..self
-        }
+    /// Sets the texts beside the old and the new line.
+    pub(crate) fn labels(mut self, old: impl Into<String>, new: impl Into<String>) -> Self {
+        self.labels = OldNew {
+            old: old.into(),
+            new: new.into(),
+        };
+        self
     }
 
-    /// Labels the lines with what each version has.
-    pub(crate) fn label_values(self, OldNew { old, new }: OldNew<impl fmt::Display>) -> Self {
+    /// Labels the old and the new line with the value that each has: `int32` and `string now`.
+    pub(crate) fn label_values(self, values: OldNew<impl fmt::Display>) -> Self {
+        let OldNew { old, new } = values;
         self.labels(old.to_string(), format!("{new} now"))
     }
 
-    pub(crate) fn consequence(self, text: impl Into<String>) -> Self {
-        Self {
-            consequence: Some(text.into()),
-            ..self
-        }
+    /// Says what happens to values, for a change that no example can show.
+    pub(crate) fn consequence(mut self, text: impl Into<String>) -> Self {
+        self.consequence = Some(text.into());
+        self
     }
 }
 
@@ -153,49 +160,58 @@ pub struct Occurrence {
     pub direction: Option<Direction>,
     /// The position in the existing schema, if it is known.
     pub location: Option<Location>,
-    /// What both versions have, as `from` and `to` name it in `protoward.toml`.
+    /// The old and the new value. `from` and `to` in `protoward.toml` refer to them.
     pub values: Option<OldNew<String>>,
     /// What happens to a value in the worst case, if that is known.
     pub impact: Option<Impact>,
-    /// Shows the impact.
+    /// What [`Self::example`] needs to show the impact.
     pub evidence: Option<Box<dyn Evidence>>,
     /// The fingerprint of the existing schema, if Pulsar stores it.
     pub fingerprint: Option<Fingerprint>,
     /// The values in the broker's line.
     pub facts: BrokerFacts,
-    /// The line that Pulsar's broker logs for it. `None` in other profiles, or if the broker accepts it.
+    /// The line that Pulsar's broker logs for it. `None` in other profiles, or if the broker
+    /// accepts it.
     pub broker_line: Option<String>,
 }
 
 impl Occurrence {
-    /// A small message that shows the impact. It is made on request, since that takes a while.
+    /// Returns a small message that shows the impact, if one is found.
+    ///
+    /// It is only made on request, because that takes a while.
     pub fn example(&self) -> Option<Example> {
-        self.evidence.as_ref()?.example(self.impact?)
+        let evidence = self.evidence.as_ref()?;
+        evidence.example(self.impact?)
     }
 
-    /// Where both versions are, for a sentence: `on main` and `here`.
+    /// Says where both versions are, in words that fit into a sentence: `on main` and `here`.
     pub fn places(&self) -> OldNew<String> {
         Self::places_of(self.existing.as_deref(), self.proposed.as_deref())
     }
 
+    /// Does the same as [`Self::places`], for an occurrence that is yet to be made.
+    ///
+    /// `proposed` is `None` outside of an audit, where the new version is simply `here`.
     pub(crate) fn places_of(
         existing: Option<&Version>,
         proposed: Option<&Version>,
     ) -> OldNew<String> {
-        let places = [
-            existing.and_then(Version::place),
-            proposed.map_or(Some("here".to_owned()), Version::place),
-        ];
-        let or_else = |(place, age): (Option<String>, _)| {
-            place.unwrap_or_else(|| format!("in the {age} version"))
+        let old = existing.and_then(Version::place);
+        let new = match proposed {
+            Some(version) => version.place(),
+            None => Some("here".to_owned()),
         };
-        OldNew::from(places).zip(["old", "new"].into()).map(or_else)
+
+        OldNew {
+            old: old.unwrap_or_else(|| "in the old version".to_owned()),
+            new: new.unwrap_or_else(|| "in the new version".to_owned()),
+        }
     }
 }
 
 /// Can write a message with one schema, and read it with the other.
 pub trait Evidence: fmt::Debug + Send + Sync {
-    /// The first of a few simple messages that shows an impact, if any does.
+    /// Tries a few simple messages, and returns the first one that shows the impact.
     fn example(&self, impact: Impact) -> Option<Example>;
 }
 

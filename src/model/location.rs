@@ -1,10 +1,22 @@
 //! Positions in files.
+//!
+//! Parsers only remember byte offsets. This module turns them into the lines and columns that
+//! people need, for the few offsets that end up in a finding or an error.
 
 use std::ops::Range;
 
-use memchr::{memchr_iter, memrchr};
+use memchr::{memchr_iter, memchr2, memrchr};
 
 use super::origin::Origin;
+
+/// The least distance between two checkpoints of [`Lines`], in bytes.
+const CHECKPOINT_DISTANCE: usize = 4096;
+
+/// The longest line whose text a [`Location`] keeps, in bytes. Each error in a line copies it.
+const MAX_QUOTED_LINE: usize = 4096;
+
+/// The byte order mark, in UTF-8.
+const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
 
 /// A range in a file. Lines and columns start at 1; columns count characters.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -24,30 +36,12 @@ pub struct Location {
 }
 
 impl Location {
-    /// The position of a range of bytes. This reads the whole text; use [`Lines`] for many positions.
+    /// Finds the lines and columns of a range of bytes in the text of a file.
+    ///
+    /// This reads the whole text; use [`Lines`] for many positions.
     pub fn in_text(file: &Origin, text: &[u8], range: Range<usize>) -> Self {
         Lines::new(text).locate(file, text, range)
     }
-}
-
-/// The line that contains a byte. `None` if it is very long, because each error in it would copy it.
-fn line_at(text: &[u8], at: usize) -> Option<Box<str>> {
-    const LONGEST: usize = 4096;
-    let (before, after) = text.split_at(text.len().min(at));
-    let (before, after) = (
-        &before[before.len().saturating_sub(LONGEST + 1)..],
-        &after[..after.len().min(LONGEST + 1)],
-    );
-    let before = before
-        .rsplit(|byte| *byte == b'\n')
-        .next()
-        .unwrap_or_default();
-    let after = after
-        .split(|byte| *byte == b'\n' || *byte == b'\r')
-        .next()
-        .unwrap_or_default();
-    let is_short = before.len() + after.len() <= LONGEST;
-    is_short.then(|| String::from_utf8_lossy(&[before, after].concat()).into())
 }
 
 /// A line and a column, both starting at 1.
@@ -59,99 +53,165 @@ pub struct Position {
     pub column: usize,
 }
 
-/// The position of a byte. This reads the text from its start; use [`Lines`] for many positions.
-pub fn position(text: &[u8], at: u32) -> Position {
-    Position { line: 1, column: 1 }.after(&text[..(at as usize).min(text.len())])
-}
-
-/// Counts the characters, except for a byte order mark at the start.
-fn characters(bytes: &[u8]) -> usize {
-    let bytes = bytes
-        .strip_prefix(b"\xef\xbb\xbf".as_slice())
-        .unwrap_or(bytes);
-    String::from_utf8_lossy(bytes).chars().count()
-}
-
-/// Finds many positions in one text.
-#[derive(Clone, Debug)]
-pub struct Lines {
-    /// Positions to count from.
-    known: Vec<(usize, Position)>,
-}
-
-/// The distance between known positions, in bytes.
-const STRIDE: usize = 4096;
-
-impl Lines {
-    /// Finds the lines of a text.
-    pub fn new(text: &[u8]) -> Self {
-        let (mut last, mut position) = (0, Position { line: 1, column: 1 });
-        let mut known = vec![(0, position)];
-        // An ASCII byte never continues a character.
-        while let Some(at) = (last + STRIDE..text.len()).find(|at| text[*at].is_ascii()) {
-            (last, position) = (at, position.after(&text[last..at]));
-            known.push((last, position));
-        }
-        Self { known }
-    }
-
-    fn position(&self, text: &[u8], at: usize) -> Position {
-        let (start, position) =
-            self.known[self.known.partition_point(|(start, _)| *start <= at) - 1];
-        position.after(&text[start..at.min(text.len())])
-    }
-
-    /// Does the same as [`Location::in_text`]. The text must be the one that was passed to [`Lines::new`].
-    pub fn locate(&self, file: &Origin, text: &[u8], range: Range<usize>) -> Location {
-        let [start, end] = [range.start, range.end].map(|at| self.position(text, at));
-        let [line, column, end_line, end_column] = [start.line, start.column, end.line, end.column]
-            .map(|it| u32::try_from(it).unwrap_or(u32::MAX));
-        Location {
-            file: file.clone(),
-            line,
-            column,
-            end_line,
-            end_column,
-            text: line_at(text, range.start),
-        }
-    }
+/// Finds the position of the byte at an offset, or of the end if the text is shorter.
+///
+/// This reads the text from its start; use [`Lines`] for many positions.
+pub fn position(text: &[u8], offset: u32) -> Position {
+    let end = text.len().min(offset as usize);
+    Position::START.after(&text[..end])
 }
 
 impl Position {
-    /// The position after a text that starts here.
+    const START: Self = Self { line: 1, column: 1 };
+
+    /// Returns the position after a text that starts at this one.
     fn after(self, text: &[u8]) -> Self {
-        let Some(last) = memrchr(b'\n', text) else {
-            return Self {
-                column: self.column + characters(text),
-                ..self
-            };
-        };
-        Self {
-            line: self.line + memchr_iter(b'\n', text).count(),
-            column: 1 + characters(&text[last + 1..]),
+        match memrchr(b'\n', text) {
+            Some(last_line_feed) => Self {
+                line: self.line + memchr_iter(b'\n', text).count(),
+                column: 1 + count_characters(&text[last_line_feed + 1..]),
+            },
+            None => Self {
+                line: self.line,
+                column: self.column + count_characters(text),
+            },
         }
     }
+}
+
+/// Finds many positions in one text, without counting from its start each time.
+#[derive(Clone, Debug)]
+pub struct Lines {
+    /// The positions to count from, in ascending order. The first one is the start of the text.
+    checkpoints: Vec<KnownPosition>,
+}
+
+/// A byte offset whose position has been counted already.
+#[derive(Clone, Copy, Debug)]
+struct KnownPosition {
+    offset: usize,
+    position: Position,
+}
+
+impl Lines {
+    /// Reads a text once, and remembers a position every few thousand bytes.
+    pub fn new(text: &[u8]) -> Self {
+        let mut last = KnownPosition {
+            offset: 0,
+            position: Position::START,
+        };
+        let mut checkpoints = vec![last];
+
+        while let Some(offset) = next_checkpoint_offset(text, last.offset) {
+            let position = last.position.after(&text[last.offset..offset]);
+            last = KnownPosition { offset, position };
+            checkpoints.push(last);
+        }
+        Self { checkpoints }
+    }
+
+    /// Does the same as [`Location::in_text`]. The text must be the one that was passed to
+    /// [`Lines::new`].
+    pub fn locate(&self, file: &Origin, text: &[u8], range: Range<usize>) -> Location {
+        let start = self.position(text, range.start);
+        let end = self.position(text, range.end);
+        Location {
+            file: file.clone(),
+            line: saturate(start.line),
+            column: saturate(start.column),
+            end_line: saturate(end.line),
+            end_column: saturate(end.column),
+            text: line_around(text, range.start),
+        }
+    }
+
+    /// Finds the position of an offset by counting from the last checkpoint up to it.
+    fn position(&self, text: &[u8], offset: usize) -> Position {
+        // This is at least 1, because the first checkpoint has the offset 0.
+        let passed = self
+            .checkpoints
+            .partition_point(|checkpoint| checkpoint.offset <= offset);
+        let checkpoint = self.checkpoints[passed - 1];
+
+        let end = text.len().min(offset);
+        checkpoint.position.after(&text[checkpoint.offset..end])
+    }
+}
+
+/// Returns the offset for the checkpoint after the `previous` one, or `None` if the text ends
+/// first.
+fn next_checkpoint_offset(text: &[u8], previous: usize) -> Option<usize> {
+    // A checkpoint must not split a character, and an ASCII byte never continues one.
+    let mut candidates = previous + CHECKPOINT_DISTANCE..text.len();
+    candidates.find(|offset| text[*offset].is_ascii())
+}
+
+/// Returns the line that contains the byte at an offset, or `None` if that line is very long.
+fn line_around(text: &[u8], offset: usize) -> Option<Box<str>> {
+    // One byte more than the limit is enough to tell that a line is too long.
+    const WINDOW: usize = MAX_QUOTED_LINE + 1;
+
+    let (before, after) = text.split_at(text.len().min(offset));
+    let before = &before[before.len().saturating_sub(WINDOW)..];
+    let after = &after[..after.len().min(WINDOW)];
+
+    let line_start = match memrchr(b'\n', before) {
+        Some(line_feed) => &before[line_feed + 1..],
+        None => before,
+    };
+    let line_end = match memchr2(b'\n', b'\r', after) {
+        Some(line_break) => &after[..line_break],
+        None => after,
+    };
+    if line_start.len() + line_end.len() > MAX_QUOTED_LINE {
+        return None;
+    }
+
+    let line = [line_start, line_end].concat();
+    Some(String::from_utf8_lossy(&line).into())
+}
+
+/// Counts the characters in UTF-8, except for a byte order mark at the start.
+fn count_characters(bytes: &[u8]) -> usize {
+    let bytes = bytes.strip_prefix(BYTE_ORDER_MARK).unwrap_or(bytes);
+    String::from_utf8_lossy(bytes).chars().count()
+}
+
+/// Converts a line or a column to the type that a [`Location`] has, or to its maximum.
+fn saturate(number: usize) -> u32 {
+    u32::try_from(number).unwrap_or(u32::MAX)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
+    /// Checks that counting from a checkpoint gives the same as counting from the start.
+    #[track_caller]
+    fn assert_same_position(lines: &Lines, text: &[u8], offset: usize) {
+        let expected = position(text, saturate(offset));
+        assert_eq!(lines.position(text, offset), expected, "{offset}");
+    }
+
     #[test]
     fn columns_count_characters_and_lines_count_line_feeds() {
-        let text = "\u{feff}ab\r\n\té😀x\rz".as_bytes();
-        let at = |needle: &str| {
-            let offset = String::from_utf8_lossy(text).find(needle).unwrap_or(0);
-            let place = position(text, u32::try_from(offset).unwrap_or(0));
-            (place.line, place.column)
-        };
-        assert_eq!(at("a"), (1, 1));
-        assert_eq!(at("b"), (1, 2));
-        assert_eq!(at("é"), (2, 2));
-        assert_eq!(at("x"), (2, 4));
-        assert_eq!(at("z"), (2, 6));
-        let lines = Lines::new(text);
-        assert!((0..=40).all(|at| lines.position(text, at as usize) == position(text, at)));
+        let text = "\u{feff}ab\r\n\té😀x\rz";
+        for (needle, line, column) in [
+            ('a', 1, 1),
+            ('b', 1, 2),
+            ('é', 2, 2),
+            ('x', 2, 4),
+            ('z', 2, 6),
+        ] {
+            let offset = text.find(needle).expect("a character of the text");
+            let found = position(text.as_bytes(), saturate(offset));
+            assert_eq!(found, Position { line, column }, "{needle}");
+        }
+
+        let lines = Lines::new(text.as_bytes());
+        for offset in 0..=40 {
+            assert_same_position(&lines, text.as_bytes(), offset);
+        }
     }
 
     #[test]
@@ -163,19 +223,16 @@ mod tests {
             b"xyz",
         ]
         .concat();
+        let one_line = piece.repeat(1_500);
         let two_lines = [&b"\n"[..], &piece.repeat(700), b"\n", &piece.repeat(900)].concat();
-        for text in [piece.repeat(1_500), two_lines] {
+
+        for text in [one_line, two_lines] {
             let lines = Lines::new(&text);
-            assert!(lines.known.len() >= 4, "{}", lines.known.len());
-            for at in (0..text.len() + 9)
-                .step_by(97)
-                .filter_map(|at| u32::try_from(at).ok())
-            {
-                assert_eq!(
-                    lines.position(&text, at as usize),
-                    position(&text, at),
-                    "{at}"
-                );
+            let checkpoints = lines.checkpoints.len();
+            assert!(checkpoints >= 4, "{checkpoints}");
+
+            for offset in (0..text.len() + 9).step_by(97) {
+                assert_same_position(&lines, &text, offset);
             }
         }
     }

@@ -1,6 +1,5 @@
 //! Which versions of a history can read which others, and the strategies that follow from it.
 
-use std::cmp::Reverse;
 use std::sync::Arc;
 
 use clap::ValueEnum;
@@ -13,15 +12,82 @@ use super::rule::Rule;
 use super::strategy::Strategy;
 use super::verdict::Verdict;
 
-/// The result for each pair of versions. It depends on the profile, but not on single levels or accepted breaks.
+/// The result of an audit for each pair of versions.
+///
+/// It depends on the profile, but not on the levels of single rules or on accepted breaks.
 #[derive(Debug)]
 pub struct Matrix {
     /// All versions, oldest first.
     pub versions: Vec<Arc<Version>>,
     /// A row for each writer, with a cell for each reader.
     pub cells: Vec<Vec<Cell>>,
-    /// By the indices of writer and reader, the first [`Obstacle::MAX_PER_CELL`] reasons for a cell, if the subject asks for them.
+    /// The first [`Obstacle::MAX_PER_CELL`] reasons for the verdict of each cell, if the subject
+    /// asks for them. The keys are the indices of the writer and the reader.
     pub obstacles: HashMap<[usize; 2], Vec<Obstacle>>,
+}
+
+impl Matrix {
+    /// Returns the strategies that compare versions.
+    pub fn strategies() -> impl Iterator<Item = Strategy> {
+        Strategy::value_variants()
+            .iter()
+            .copied()
+            .filter(|strategy| !strategy.directions().is_empty())
+    }
+
+    /// Returns the indices of the writer and the reader that violate a strategy the most, or `None`
+    /// if the history satisfies the strategy.
+    ///
+    /// Of several pairs that are equally bad, it is the one that the history ran into first.
+    pub fn worst_pair(&self, strategy: Strategy) -> Option<[usize; 2]> {
+        let mut worst_pair = None;
+        let mut worst_cell = None;
+
+        for versions in self.compared_versions(strategy) {
+            for direction in strategy.directions() {
+                let [writer, reader] = direction.writer_reader(versions);
+                let cell = self.cells[writer][reader];
+                if cell.verdict == Verdict::Compatible {
+                    continue;
+                }
+                if worst_cell.is_none_or(|worst| cell.is_worse_than(worst)) {
+                    worst_pair = Some([writer, reader]);
+                    worst_cell = Some(cell);
+                }
+            }
+        }
+        worst_pair
+    }
+
+    /// Returns the indices of the versions that a strategy compares as the history grows: each
+    /// version with the one before it and, if the strategy is transitive, with ever older ones.
+    fn compared_versions(&self, strategy: Strategy) -> impl Iterator<Item = OldNew<usize>> {
+        (1..self.versions.len()).flat_map(move |new| {
+            let oldest = if strategy.is_transitive() { 0 } else { new - 1 };
+            (oldest..new).rev().map(move |old| OldNew { old, new })
+        })
+    }
+
+    /// Returns the strictest strategies that the history satisfies.
+    ///
+    /// There may be two of which neither implies the other, such as `BACKWARD_TRANSITIVE` and
+    /// `FULL`.
+    pub fn strictest(&self) -> Vec<Strategy> {
+        let satisfied: Vec<Strategy> = Self::strategies()
+            .filter(|strategy| self.worst_pair(*strategy).is_none())
+            .collect();
+
+        let mut strictest = Vec::new();
+        for &strategy in &satisfied {
+            let is_implied = satisfied
+                .iter()
+                .any(|&other| other != strategy && other.implies(strategy));
+            if !is_implied {
+                strictest.push(strategy);
+            }
+        }
+        strictest
+    }
 }
 
 /// One reason why a version cannot read another one.
@@ -31,80 +97,42 @@ pub struct Obstacle {
     pub rule: &'static str,
     /// The declaration, as in a finding.
     pub element: String,
-    /// What the earlier and the later version have.
+    /// The values in the earlier and in the later version.
     pub values: Option<OldNew<String>>,
     /// What happens to a value in the worst case, if that is known.
     pub impact: Option<Impact>,
 }
 
 impl Obstacle {
-    /// How many a cell lists.
+    /// How many obstacles are kept for one cell.
     pub const MAX_PER_CELL: usize = 40;
 }
 
 /// Whether one version can read what another one wrote.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Cell {
-    /// [`Verdict::Invalid`] if one of the two versions could not be read.
+    /// The answer. It is [`Verdict::Invalid`] if one of the two versions could not be loaded.
     pub verdict: Verdict,
-    /// The worst that happens to a value, if it is known. If it is none although the verdict is incompatible, only a conservative
-    /// rule objects.
+    /// The worst that happens to a value, if it is known. If it is none although the verdict is
+    /// incompatible, only a conservative rule objects.
     pub impact: Option<Impact>,
     /// The rule behind the verdict, unless that is compatible.
     pub rule: Option<&'static Rule>,
 }
 
-impl Matrix {
-    /// The strategies that compare versions.
-    pub fn strategies() -> impl Iterator<Item = Strategy> {
-        Strategy::value_variants()
-            .iter()
-            .copied()
-            .filter(|strategy| !strategy.directions().is_empty())
+impl Cell {
+    /// Whether this cell has a worse verdict than another one, or the same with a worse impact.
+    ///
+    /// Of the impacts, it only counts whether they are known to be harmless.
+    fn is_worse_than(self, other: Self) -> bool {
+        if self.verdict == other.verdict {
+            other.is_harmless() && !self.is_harmless()
+        } else {
+            self.verdict > other.verdict
+        }
     }
 
-    /// The indices of the worst writer and reader that a strategy asks about. `None` if the history satisfies the strategy.
-    pub fn worst_pair(&self, strategy: Strategy) -> Option<[usize; 2]> {
-        let versions = (1..self.versions.len()).flat_map(|new| {
-            let oldest = if strategy.is_transitive() { 0 } else { new - 1 };
-            (oldest..new).rev().map(move |old| [old, new])
-        });
-        let pairs = versions.flat_map(|pair| {
-            strategy
-                .directions()
-                .iter()
-                .map(move |it| it.writer_reader(pair.into()))
-        });
-        let cell = |&[writer, reader]: &[usize; 2]| self.cells[writer][reader];
-        let failing = pairs.filter(|pair| cell(pair).verdict != Verdict::Compatible);
-        failing.min_by_key(|pair| {
-            (
-                Reverse(cell(pair).verdict),
-                cell(pair).impact == Some(Impact::None),
-            )
-        })
+    fn is_harmless(self) -> bool {
+        self.impact == Some(Impact::None)
     }
-
-    /// The satisfied strategies that no other satisfied one includes. There may be two, such as `BACKWARD_TRANSITIVE` and `FULL`.
-    pub fn strictest(&self) -> Vec<Strategy> {
-        let satisfied: Vec<Strategy> = Self::strategies()
-            .filter(|it| self.worst_pair(*it).is_none())
-            .collect();
-        let is_included = |strategy| {
-            satisfied
-                .iter()
-                .any(|it| *it != strategy && includes(*it, strategy))
-        };
-        satisfied
-            .iter()
-            .copied()
-            .filter(|strategy| !is_included(*strategy))
-            .collect()
-    }
-}
-
-/// Whether a history that satisfies one strategy always satisfies the other.
-fn includes(one: Strategy, other: Strategy) -> bool {
-    let has = |direction| one.directions().contains(direction);
-    other.directions().iter().all(has) && (one.is_transitive() || !other.is_transitive())
 }

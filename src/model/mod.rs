@@ -1,4 +1,5 @@
-//! The words that all other modules share: what is asked (strategy, profile), and what is answered (findings, reports).
+//! The words that all other modules share: what is asked (a strategy, a profile), and what is
+//! answered (findings, reports).
 //!
 //! Nothing here knows Protobuf or Avro, reads a file, or prints.
 
@@ -40,12 +41,15 @@ pub use rule::{Levels, Rule};
 pub use strategy::{Direction, Strategy};
 pub use verdict::Verdict;
 
-/// Shows the values of enums as users write them.
+/// Implements `Display` for enums, so that their values are shown as users write them in options.
 macro_rules! display_as_value {
     ($($name:ty),*) => {$(
         impl std::fmt::Display for $name {
-            fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-                clap::ValueEnum::to_possible_value(self).map_or(Ok(()), |value| f.pad(value.get_name()))
+            fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                match clap::ValueEnum::to_possible_value(self) {
+                    Some(value) => formatter.pad(value.get_name()),
+                    None => Ok(()),
+                }
             }
         }
     )*};

@@ -1,4 +1,7 @@
-//! Two versions of something. Pairs of a writer and a reader are arrays instead, so that the two orders cannot be confused.
+//! Two versions of something.
+//!
+//! Either version can be the writer or the reader. Pairs of a writer and a reader are therefore
+//! arrays instead, so that the two orders cannot be confused.
 
 /// Something in the existing and in the proposed version.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
@@ -10,7 +13,7 @@ pub struct OldNew<T> {
 }
 
 impl<T> OldNew<T> {
-    /// Converts both.
+    /// Applies a function to the old value, and then to the new one.
     pub fn map<U>(self, mut convert: impl FnMut(T) -> U) -> OldNew<U> {
         OldNew {
             old: convert(self.old),
@@ -18,7 +21,7 @@ impl<T> OldNew<T> {
         }
     }
 
-    /// Pairs each with its counterpart.
+    /// Pairs the two old values, and the two new ones.
     pub fn zip<U>(self, other: OldNew<U>) -> OldNew<(T, U)> {
         OldNew {
             old: (self.old, other.old),
@@ -26,7 +29,7 @@ impl<T> OldNew<T> {
         }
     }
 
-    /// Borrows both.
+    /// Borrows both values.
     pub fn as_ref(&self) -> OldNew<&T> {
         OldNew {
             old: &self.old,
@@ -36,7 +39,7 @@ impl<T> OldNew<T> {
 }
 
 impl<T> OldNew<Option<T>> {
-    /// Both, unless one is missing.
+    /// Returns both values, or `None` if one of them is missing.
     pub fn both(self) -> Option<OldNew<T>> {
         Some(OldNew {
             old: self.old?,

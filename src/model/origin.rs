@@ -8,18 +8,20 @@ use std::path::Path;
 pub enum Origin {
     /// Standard input.
     Stdin,
-    /// A path on disk, relative to the working directory unless it is absolute, or the name of a text in memory.
+    /// A path on disk, relative to the working directory unless it is absolute, or the name of a
+    /// text in memory.
     Path(String),
     /// A path in the index of git, from the top of the repository.
     Staged(String),
-    /// A path from the top of the repository in a commit, which is named by a branch, a tag or the start of its id.
+    /// A path from the top of the repository in a commit, which is named by a branch, a tag or the
+    /// start of its id.
     Commit { revision: String, path: String },
     /// A topic or subject in a live registry, as users write it: `pulsar:shop/prod/orders`.
     Registry(String),
 }
 
 impl Origin {
-    /// The command-line argument that names it: `-`, `order.proto`, `git:main:order.proto`.
+    /// Returns the command-line argument that names it: `-`, `order.proto`, `git:main:order.proto`.
     pub fn argument(&self) -> String {
         match self {
             Self::Stdin => "-".to_owned(),
@@ -29,7 +31,7 @@ impl Origin {
         }
     }
 
-    /// The path without the revision. Empty for standard input and registries.
+    /// Returns the path without the revision. It is empty for standard input and registries.
     pub fn path(&self) -> &str {
         match self {
             Self::Stdin | Self::Registry(_) => "",
@@ -42,19 +44,19 @@ impl Origin {
         matches!(self, Self::Staged(_) | Self::Commit { .. })
     }
 
-    /// Names one of several texts in a file: `schemas.json#order.proto`, `schemas.json (item 2)`.
+    /// Appends a suffix, to name one of several texts in a file: `schemas.json#order.proto`,
+    /// `schemas.json (item 2)`.
     pub(crate) fn with_suffix(&self, suffix: &str) -> Self {
-        let mut part = self.clone();
-        match &mut part {
-            Self::Path(it)
-            | Self::Staged(it)
-            | Self::Commit { path: it, .. }
-            | Self::Registry(it) => {
-                it.push_str(suffix);
-            }
-            Self::Stdin => return Self::Path(format!("{self}{suffix}")),
+        match self {
+            Self::Stdin => Self::Path(format!("{self}{suffix}")),
+            Self::Path(path) => Self::Path(format!("{path}{suffix}")),
+            Self::Staged(path) => Self::Staged(format!("{path}{suffix}")),
+            Self::Commit { revision, path } => Self::Commit {
+                revision: revision.clone(),
+                path: format!("{path}{suffix}"),
+            },
+            Self::Registry(name) => Self::Registry(format!("{name}{suffix}")),
         }
-        part
     }
 }
 
@@ -64,16 +66,16 @@ impl From<&Path> for Origin {
     }
 }
 
-/// As people write it: `standard input`, `staged order.proto`, `main:order.proto`.
+/// Shows an origin as people write it: `standard input`, `staged order.proto`, `main:order.proto`.
 impl fmt::Display for Origin {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Stdin => f.write_str("standard input"),
-            Self::Path(path) | Self::Registry(path) => f.write_str(path),
-            Self::Staged(path) if path.is_empty() => f.write_str("staged files"),
-            Self::Staged(path) => write!(f, "staged {path}"),
-            Self::Commit { revision, path } if path.is_empty() => f.write_str(revision),
-            Self::Commit { revision, path } => write!(f, "{revision}:{path}"),
+            Self::Stdin => formatter.write_str("standard input"),
+            Self::Path(path) | Self::Registry(path) => formatter.write_str(path),
+            Self::Staged(path) if path.is_empty() => formatter.write_str("staged files"),
+            Self::Staged(path) => write!(formatter, "staged {path}"),
+            Self::Commit { revision, path } if path.is_empty() => formatter.write_str(revision),
+            Self::Commit { revision, path } => write!(formatter, "{revision}:{path}"),
         }
     }
 }
@@ -88,47 +90,66 @@ pub struct Version {
 }
 
 impl Version {
-    /// A short name: `main`, `v3.proto`, `schemas.json (version 3)`.
+    /// Returns a short name for messages: `main`, `v3.proto`, `schemas.json (version 3)`.
     pub fn name(&self) -> String {
-        match (&self.origin, self.number) {
-            (Origin::Commit { revision, .. }, None) => revision.clone(),
-            (Origin::Staged(_), None) => "the git index".to_owned(),
-            (origin, None) => origin.to_string(),
-            (Origin::Registry(_), Some(number)) => format!("version {number}"),
-            (_, Some(_)) if self.has_number_in_name() => self.file_name().to_owned(),
-            (Origin::Commit { revision: name, .. } | Origin::Staged(name), Some(number)) => {
-                format!("{name} (version {number})")
-            }
-            (origin, Some(number)) => format!("{origin} (version {number})"),
+        let Some(number) = self.number else {
+            return match &self.origin {
+                Origin::Commit { revision, .. } => revision.clone(),
+                Origin::Staged(_) => "the git index".to_owned(),
+                origin => origin.to_string(),
+            };
+        };
+
+        if self.has_number_in_name() {
+            return self.file_name().to_owned();
+        }
+        match &self.origin {
+            Origin::Registry(_) => format!("version {number}"),
+            Origin::Commit { revision, .. } => format!("{revision} (version {number})"),
+            Origin::Staged(path) => format!("{path} (version {number})"),
+            origin => format!("{origin} (version {number})"),
         }
     }
 
-    /// Whether the name of the file contains the number, as in `v3.proto`.
+    /// Whether the name of the file contains the number of the version, as in `v3.proto`.
     pub fn has_number_in_name(&self) -> bool {
+        let Some(number) = self.number else {
+            return false;
+        };
         let name = self.file_name();
-        // In `orders-1.json`, the number may belong to the name of the topic.
-        let is_topic = Path::new(name)
-            .extension()
-            .is_some_and(|it| it.eq_ignore_ascii_case("json"))
-            && !name
-                .trim_start_matches('v')
-                .starts_with(|c: char| c.is_ascii_digit());
-        let mut numbers = name
-            .split(|c: char| !c.is_ascii_digit())
-            .filter_map(|digits| digits.parse().ok());
-        !is_topic && numbers.any(|number| Some(number) == self.number)
+        if may_be_named_after_topic(name) {
+            return false;
+        }
+
+        let mut digit_runs = name.split(|c: char| !c.is_ascii_digit());
+        digit_runs.any(|digits| digits.parse() == Ok(number))
+    }
+
+    /// Says where something was, in words that fit into a sentence: `on main`, `in v3.proto`.
+    ///
+    /// Returns `None` if the name is a path with directories, which is too long for that.
+    pub fn place(&self) -> Option<String> {
+        let name = self.name();
+        match self.origin {
+            Origin::Commit { .. } => Some(format!("on {name}")),
+            _ if name.contains('/') => None,
+            _ => Some(format!("in {name}")),
+        }
     }
 
     fn file_name(&self) -> &str {
         self.origin.path().rsplit('/').next().unwrap_or_default()
     }
+}
 
-    /// Where something was, for a sentence: `on main`, `in v3.proto`. `None` if the name is too long for that.
-    pub fn place(&self) -> Option<String> {
-        let name = self.name();
-        match self.origin {
-            Origin::Commit { .. } => Some(format!("on {name}")),
-            _ => (!name.contains('/')).then(|| format!("in {name}")),
-        }
-    }
+/// Whether a number in the name of a file may belong to the name of a topic, and so be no version.
+///
+/// That is true of `orders-1.json`, but not of `v1.json`, `1.json` or `orders-1.proto`.
+fn may_be_named_after_topic(file_name: &str) -> bool {
+    let extension = Path::new(file_name).extension();
+    let is_json = extension.is_some_and(|extension| extension.eq_ignore_ascii_case("json"));
+
+    let without_prefix = file_name.trim_start_matches('v');
+    let starts_with_number = without_prefix.starts_with(|c: char| c.is_ascii_digit());
+    is_json && !starts_with_number
 }

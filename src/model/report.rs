@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use itertools::Itertools;
+use foldhash::HashMap;
 
 use super::admission::{Admission, Rejection};
 use super::broker::{Broker, Component, Fingerprint, Work};
@@ -18,7 +18,7 @@ use super::verdict::Verdict;
 /// The result of a run.
 #[derive(Debug, Default)]
 pub struct Report {
-    /// One for each proposed schema and root message.
+    /// One outcome for each proposed schema and root message.
     pub outcomes: Vec<Outcome>,
     /// Errors that belong to no schema, such as a mistake in the settings.
     pub errors: Vec<InputError>,
@@ -33,55 +33,63 @@ pub struct Report {
 }
 
 impl Report {
-    /// The worst verdict of all schemas.
+    /// Returns the worst verdict of all schemas, and of the errors that belong to none.
     pub fn verdict(&self) -> Verdict {
+        let verdict_of_errors = Verdict::of([], &self.errors);
         self.outcomes
             .iter()
             .map(Outcome::verdict)
-            .fold(Verdict::of([], &self.errors), Verdict::max)
+            .fold(verdict_of_errors, Verdict::max)
     }
 
-    /// The findings of all schemas.
+    /// Returns the findings of all schemas.
     pub fn findings(&self) -> impl Iterator<Item = &Finding> {
         self.outcomes.iter().flat_map(|outcome| &outcome.findings)
     }
 
-    /// Whether there is an error or a warning anywhere, accepted or not. Programs use several schemas, so one that is compatible
-    /// then promises nothing about the order of upgrades.
+    /// Whether there is an error or a warning anywhere, accepted or not.
+    ///
+    /// Programs use several schemas. So in that case, even a schema that is compatible promises
+    /// nothing about the order of upgrades.
     pub fn needs_attention(&self) -> bool {
-        self.verdict() != Verdict::Compatible
-            || self.findings().any(|it| it.level >= Level::Warning)
+        if self.verdict() != Verdict::Compatible {
+            return true;
+        }
+        self.findings()
+            .any(|finding| finding.level >= Level::Warning)
     }
 }
 
 /// Joins the reports of several subjects.
 impl FromIterator<Self> for Report {
     fn from_iter<I: IntoIterator<Item = Self>>(reports: I) -> Self {
-        let mut all = Self::default();
-        for Self {
-            outcomes,
-            errors,
-            notices,
-            log,
-            files,
-            is_overview,
-        } in reports
-        {
-            all.outcomes.extend(outcomes);
-            all.errors.extend(errors);
-            all.notices.extend(notices);
-            all.log.extend(log);
-            all.files.extend(files);
-            all.is_overview |= is_overview;
+        let mut joined = Self::default();
+        for report in reports {
+            let Self {
+                outcomes,
+                errors,
+                notices,
+                log,
+                files,
+                is_overview,
+            } = report;
+
+            joined.outcomes.extend(outcomes);
+            joined.errors.extend(errors);
+            joined.notices.extend(notices);
+            joined.log.extend(log);
+            joined.files.extend(files);
+            joined.is_overview |= is_overview;
         }
-        all
+        joined
     }
 }
 
 /// The result for one proposed schema and root message, or for a whole history.
 #[derive(Debug)]
 pub struct Outcome {
-    /// The name of the subject in `protoward.toml`. In an audit of a live registry, that of the topic or subject there.
+    /// The name of the subject in `protoward.toml`. In an audit of a live registry, that of the
+    /// topic or subject there.
     pub name: Option<String>,
     /// The proposed schema. In an audit, the latest version.
     pub proposed: Arc<Version>,
@@ -101,15 +109,18 @@ pub struct Outcome {
     pub size: Option<SchemaSize>,
     /// The comparisons that the strategy asked for, in the order in which they were made.
     pub comparisons: Vec<Comparison>,
-    /// Errors first. For a topic, the first occurrence of the first error is what the broker reports, unless its level was changed.
+    /// The findings, with errors first. For a topic, the first occurrence of the first error is
+    /// what the broker reports, unless its level was changed.
     pub findings: Vec<Finding>,
-    /// How many more harmless additions there are, if the subject is brief.
+    /// How many harmless additions are left out of the findings, because the subject is brief.
     pub unlisted: usize,
     /// The inputs that could not be checked, each once.
     pub errors: Vec<InputError>,
-    /// Remarks about the check, usually that less was compared than one may expect. Each is a sentence without a period.
+    /// Remarks about the check, usually that less was compared than one may expect. Each is a
+    /// sentence without a period.
     pub notices: Vec<String>,
-    /// The line that Pulsar's broker would log, if it rejects the schema. Levels and accepted breaks do not change it.
+    /// The line that Pulsar's broker would log, if it rejects the schema. Levels and accepted
+    /// breaks do not change it.
     pub broker_line: Option<String>,
     /// The version that the registry would reuse instead of adding one.
     pub reused_version: Option<u64>,
@@ -122,27 +133,37 @@ pub struct Outcome {
 }
 
 impl Outcome {
-    /// The verdict of its findings, errors and rejections.
+    /// Returns the worst verdict of its findings, errors and rejections.
     pub fn verdict(&self) -> Verdict {
+        let verdict_of_check = Verdict::of(&self.findings, &self.errors);
         self.rejections()
-            .map(|it| it.verdict)
-            .fold(Verdict::of(&self.findings, &self.errors), Verdict::max)
+            .map(|rejection| rejection.verdict)
+            .fold(verdict_of_check, Verdict::max)
     }
 
-    /// For each version in the matrix, the indices of the findings that it introduced.
+    /// Returns, for each version in the matrix, the indices of the findings that it introduced.
+    ///
+    /// The list is empty if there is no matrix, which only an audit has.
     pub fn timeline(&self) -> Vec<Vec<usize>> {
-        let versions = self
-            .findings
-            .iter()
-            .map(|it| &**it.newest().proposed.as_ref().unwrap_or(&self.proposed));
-        let mut changes = versions.zip(0..).into_group_map();
-        let versions = self.matrix.iter().flat_map(|it| &it.versions);
-        versions
-            .map(|it| changes.remove(&**it).unwrap_or_default())
-            .collect()
+        let Some(matrix) = &self.matrix else {
+            return Vec::new();
+        };
+
+        let mut findings_by_version: HashMap<&Version, Vec<usize>> = HashMap::default();
+        for (index, finding) in self.findings.iter().enumerate() {
+            let version = finding.newest().proposed.as_ref().unwrap_or(&self.proposed);
+            findings_by_version.entry(version).or_default().push(index);
+        }
+
+        let mut timeline = Vec::with_capacity(matrix.versions.len());
+        for version in &matrix.versions {
+            let introduced = findings_by_version.remove(version.as_ref());
+            timeline.push(introduced.unwrap_or_default());
+        }
+        timeline
     }
 
-    /// What an audit found that the broker refuses.
+    /// Returns the versions that the broker refuses, which only the audit of a topic finds.
     pub fn rejections(&self) -> impl Iterator<Item = &Rejection> {
         self.admission.iter().flat_map(Admission::rejections)
     }
@@ -159,7 +180,8 @@ pub struct SchemaSize {
     pub services: usize,
     /// The number of files that were excluded.
     pub excluded: usize,
-    /// How many of the files were not read, because no change can affect them. Their messages and services are not counted.
+    /// How many of the files were not read, because no change can affect them. Their messages and
+    /// services are not counted.
     pub unread: usize,
 }
 
@@ -168,7 +190,8 @@ pub struct SchemaSize {
 pub enum Remark {
     /// The breaks are accepted or lowered here, but the broker rejects them.
     BrokerRejects,
-    /// The same for a registry with Confluent's interface.
+    /// The breaks are accepted or lowered here, but a registry with Confluent's interface rejects
+    /// them.
     RegistryRejects,
     /// The strategy of the registry compares nothing.
     RegistryAcceptsAll,
@@ -183,7 +206,7 @@ pub enum Remark {
 /// What the services of a schema mean for the order of upgrades.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Calls {
-    /// There are none.
+    /// There are no services.
     None,
     /// Servers have all methods already.
     Known,

@@ -2,7 +2,8 @@
 
 use super::profile::{Level, Profile};
 
-/// A kind of change. What it looks for is in the `rules` folder of `protobuf`, `avro`, `pulsar` or `source`.
+/// A kind of change. What it looks for is in the `rules` folder of `protobuf`, `avro`, `pulsar` or
+/// `source`.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Rule {
     /// The name, such as `TYPE_CHANGED`.
@@ -15,7 +16,8 @@ pub struct Rule {
     pub levels: Levels,
 }
 
-/// Makes a [`Rule`] of its id, its [`Levels`] and its summary. Its page is `ID.md`, next to the file that calls this.
+/// Makes a [`Rule`] from its id, its [`Levels`] and its summary. Its page is `ID.md`, next to the
+/// file that calls this.
 macro_rules! rule {
     ($id:ident, $levels:ident, $summary:literal) => {
         $crate::model::Rule {
@@ -29,14 +31,18 @@ macro_rules! rule {
 
 pub(crate) use rule;
 
-/// The levels of a rule in all profiles. Of several rules with the same level that describe one edit, the first kind is reported.
+/// The levels of a rule in all profiles.
+///
+/// The order of the variants matters. If several rules describe one edit at the same level, the one
+/// whose variant comes first is reported.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Levels {
     /// An error. In `wire`, it is only an info if no value is affected.
     Break,
     /// An error, except in `pulsar`: the broker does not look for it.
     Loss,
-    /// The same, for a rule about JSON in a type that a method with an HTTP route uses. It ranks after the rules about binary data.
+    /// Like [`Self::Loss`], for a rule about JSON in a type that a method with an HTTP route uses.
+    /// It ranks after the rules about binary data.
     Route,
     /// An error in `json` and `api`, and otherwise off, unless [`Self::Route`] applies.
     Json,
@@ -53,17 +59,31 @@ pub enum Levels {
 }
 
 impl Levels {
-    /// The level of a finding that affects values and, in `pulsar`, that the broker rejects.
+    /// Returns the highest level that a finding has in a profile.
+    ///
+    /// It may be lower in `wire` if no value is affected, and in `pulsar` if the broker accepts the
+    /// change.
     pub fn in_profile(self, profile: Profile) -> Level {
-        match (self, profile) {
-            (Self::Loss | Self::Route, Profile::Pulsar) | (Self::Warning, _) => Level::Warning,
-            (Self::Info, _) => Level::Info,
-            (Self::Break | Self::Loss | Self::Route | Self::Undecided, _)
-            | (_, Profile::Api)
-            | (Self::Json, Profile::Json) => Level::Error,
-            (Self::Json, _) => Level::Off,
-            (Self::Risk, _) => Level::Warning,
-            (Self::Api, _) => Level::Info,
+        match self {
+            Self::Break | Self::Undecided => Level::Error,
+            Self::Loss | Self::Route => match profile {
+                Profile::Pulsar => Level::Warning,
+                _ => Level::Error,
+            },
+            Self::Json => match profile {
+                Profile::Json | Profile::Api => Level::Error,
+                _ => Level::Off,
+            },
+            Self::Risk => match profile {
+                Profile::Api => Level::Error,
+                _ => Level::Warning,
+            },
+            Self::Api => match profile {
+                Profile::Api => Level::Error,
+                _ => Level::Info,
+            },
+            Self::Warning => Level::Warning,
+            Self::Info => Level::Info,
         }
     }
 

@@ -29,7 +29,8 @@ pub enum Strategy {
 }
 
 impl Strategy {
-    /// The directions in which the proposed schema is compared with an existing one, in the broker's order.
+    /// Returns the directions in which the proposed schema is compared with an existing one, in the
+    /// broker's order.
     pub fn directions(self) -> &'static [Direction] {
         match self {
             Self::Backward | Self::BackwardTransitive => &[Direction::Backward],
@@ -46,6 +47,18 @@ impl Strategy {
             Self::BackwardTransitive | Self::ForwardTransitive | Self::FullTransitive
         )
     }
+
+    /// Whether a history that satisfies this strategy always satisfies the other one, too.
+    ///
+    /// Both must be strategies that compare versions.
+    pub(super) fn implies(self, other: Self) -> bool {
+        let covers_directions = other
+            .directions()
+            .iter()
+            .all(|direction| self.directions().contains(direction));
+        let covers_versions = self.is_transitive() || !other.is_transitive();
+        covers_directions && covers_versions
+    }
 }
 
 /// Which schema reads data of the other one.
@@ -59,30 +72,37 @@ pub enum Direction {
 }
 
 impl Direction {
-    /// Both, in the broker's order.
+    /// Both directions, in the broker's order.
     pub const BOTH: [Self; 2] = [Self::Backward, Self::Forward];
 
-    /// The other one.
+    /// Returns the other direction.
     #[must_use]
     pub fn opposite(self) -> Self {
-        if self == Self::Backward {
-            Self::Forward
-        } else {
-            Self::Backward
+        match self {
+            Self::Backward => Self::Forward,
+            Self::Forward => Self::Backward,
         }
     }
 
-    /// The writer and the reader.
+    /// Orders an old and a new value as `[writer, reader]`.
     pub fn writer_reader<T>(self, OldNew { old, new }: OldNew<T>) -> [T; 2] {
-        if self == Self::Backward {
-            [old, new]
-        } else {
-            [new, old]
+        match self {
+            Self::Backward => [old, new],
+            Self::Forward => [new, old],
         }
     }
 
-    /// The opposite of [`Self::writer_reader`].
-    pub fn old_new<T>(self, writer_reader: [T; 2]) -> OldNew<T> {
-        self.writer_reader(writer_reader.into()).into()
+    /// Tells which of a writer and a reader is the old one. This undoes [`Self::writer_reader`].
+    pub fn old_new<T>(self, [writer, reader]: [T; 2]) -> OldNew<T> {
+        match self {
+            Self::Backward => OldNew {
+                old: writer,
+                new: reader,
+            },
+            Self::Forward => OldNew {
+                old: reader,
+                new: writer,
+            },
+        }
     }
 }

@@ -17,25 +17,30 @@ pub enum Verdict {
 }
 
 impl Verdict {
-    /// The verdict of all formats and of the exit code.
+    /// Returns the worst verdict that any of the findings and errors calls for.
+    ///
+    /// All formats and the exit code get their verdict from here.
     pub fn of<'f>(findings: impl IntoIterator<Item = &'f Finding>, errors: &[InputError]) -> Self {
-        let least = if errors.is_empty() {
+        let mut worst = if errors.is_empty() {
             Self::Compatible
         } else {
             Self::Invalid
         };
-        let failing = findings.into_iter().filter(|finding| finding.fails());
-        let verdict = |it: &Finding| {
-            if it.status == Status::Undecided {
-                Self::Undecided
-            } else {
-                Self::Incompatible
+
+        for finding in findings {
+            if !finding.fails() {
+                continue;
             }
-        };
-        failing.map(verdict).fold(least, Self::max)
+            let verdict = match finding.status {
+                Status::Undecided => Self::Undecided,
+                _ => Self::Incompatible,
+            };
+            worst = worst.max(verdict);
+        }
+        worst
     }
 
-    /// The exit code of the program.
+    /// Returns the exit code of the program.
     pub fn exit_code(self) -> u8 {
         match self {
             Self::Compatible => 0,
@@ -45,7 +50,9 @@ impl Verdict {
         }
     }
 
-    /// The name in reports. They list the errors of invalid inputs separately.
+    /// Returns the name in reports.
+    ///
+    /// They call an invalid input undecided, too, and list its errors separately.
     pub fn name(self) -> &'static str {
         match self {
             Self::Compatible => "compatible",
