@@ -26,7 +26,7 @@ const MAX_STEPS: usize = 10_000_000;
 pub struct Users<'p> {
     pool: &'p Pool,
     /// For each message or enum, the messages with a field of that type.
-    direct_users: HashMap<Target, Vec<MessageId>>,
+    messages_using: HashMap<Target, Vec<MessageId>>,
     /// For each message, the methods whose request or response it is.
     methods: HashMap<MessageId, MethodUses>,
     /// For each message, whether it or one of those methods is declared in production.
@@ -60,6 +60,13 @@ struct MethodUses {
     as_response: Vec<ElementId>,
 }
 
+/// The methods whose requests contain a declaration, and those whose responses do.
+#[derive(Default)]
+struct AffectedMethods {
+    by_request: BTreeSet<ElementId>,
+    by_response: BTreeSet<ElementId>,
+}
+
 impl<'p> Users<'p> {
     /// Indexes the fields of all messages, and all methods.
     pub fn new(files: &'p FileSet) -> Self {
@@ -72,7 +79,7 @@ impl<'p> Users<'p> {
 
         Self {
             pool,
-            direct_users: index_fields(pool),
+            messages_using: index_fields(pool),
             methods: index_methods(pool),
             is_in_production: messages_in_production(pool, &is_production_file),
             has_production,
@@ -93,15 +100,7 @@ impl<'p> Users<'p> {
         let pool = self.pool;
         let owner = pool.owner(declaration);
         let messages = self.messages_containing(owner);
-
-        let mut requests = BTreeSet::new();
-        let mut responses = BTreeSet::new();
-        for uses in messages.iter().filter_map(|id| self.methods.get(id)) {
-            requests.extend(&uses.as_request);
-            responses.extend(&uses.as_response);
-        }
-        let method_count = requests.len() + responses.len();
-        self.steps_left = self.steps_left.saturating_sub(method_count);
+        let methods = self.methods_using(&messages);
 
         // The old place counts too, because the file may have been moved among the tests only now.
         let is_declared_for_tests = is_in_test_file(pool, declaration)
@@ -109,15 +108,17 @@ impl<'p> Users<'p> {
         let is_only_for_tests =
             self.has_production && is_declared_for_tests && !self.may_be_in_production(&messages);
 
+        // The search also finds the owner itself and the entries of maps, which are not users.
         let other_messages = messages
             .iter()
             .filter(|id| Target::Message(**id) != owner && !pool[**id].map_entry)
             .map(|id| ElementId::Message(*id));
+        let all_methods = methods.by_request.union(&methods.by_response);
         Some(Usage {
             used_by: summarize(pool, other_messages),
-            methods: summarize(pool, requests.union(&responses).copied()),
-            responses: summarize(pool, responses.iter().copied()),
-            is_in_request: !requests.is_empty(),
+            methods: summarize(pool, all_methods.copied()),
+            responses: summarize(pool, methods.by_response.iter().copied()),
+            is_in_request: !methods.by_request.is_empty(),
             is_only_for_tests,
         })
     }
@@ -129,7 +130,7 @@ impl<'p> Users<'p> {
     fn messages_containing(&mut self, target: Target) -> Vec<MessageId> {
         let mut found = match target {
             Target::Message(id) => vec![id],
-            other => self.direct_users.get(&other).cloned().unwrap_or_default(),
+            other => self.messages_using.get(&other).cloned().unwrap_or_default(),
         };
         self.visited.clear();
         found.retain(|id| self.visited.insert(*id));
@@ -137,7 +138,7 @@ impl<'p> Users<'p> {
         // The result is also the queue of messages whose users have not been looked up yet.
         let mut next = 0;
         while next < found.len() && found.len() < MAX_USERS {
-            let users = match self.direct_users.get(&Target::Message(found[next])) {
+            let users = match self.messages_using.get(&Target::Message(found[next])) {
                 Some(users) => users.as_slice(),
                 None => &[],
             };
@@ -152,6 +153,19 @@ impl<'p> Users<'p> {
         found
     }
 
+    /// Returns the methods whose request or response is one of these messages.
+    fn methods_using(&mut self, messages: &[MessageId]) -> AffectedMethods {
+        let mut affected = AffectedMethods::default();
+        for uses in messages.iter().filter_map(|id| self.methods.get(id)) {
+            affected.by_request.extend(&uses.as_request);
+            affected.by_response.extend(&uses.as_response);
+        }
+
+        let steps = affected.by_request.len() + affected.by_response.len();
+        self.steps_left = self.steps_left.saturating_sub(steps);
+        affected
+    }
+
     /// Whether any message that a search found is in production. If the search was cut off, one
     /// that it did not get to may be.
     fn may_be_in_production(&self, found: &[MessageId]) -> bool {
@@ -161,20 +175,20 @@ impl<'p> Users<'p> {
 
 /// Maps each message or enum to the messages that have a field of that type.
 fn index_fields(pool: &Pool) -> HashMap<Target, Vec<MessageId>> {
-    let mut direct_users: HashMap<Target, Vec<MessageId>> = HashMap::default();
+    let mut messages_using: HashMap<Target, Vec<MessageId>> = HashMap::default();
     for message in pool.message_ids() {
         for field in &pool[message].fields {
             if field.target == Target::Scalar {
                 continue;
             }
             // A message is listed once, even if several of its fields have the type.
-            let users = direct_users.entry(field.target).or_default();
+            let users = messages_using.entry(field.target).or_default();
             if users.last() != Some(&message) {
                 users.push(message);
             }
         }
     }
-    direct_users
+    messages_using
 }
 
 /// Maps each message to the methods whose request or response it is.

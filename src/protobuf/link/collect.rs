@@ -118,8 +118,8 @@ impl Collector {
         self.add_each(EXTENSION, &file.extensions, package, Self::add_extension);
     }
 
-    /// Calls `add` for each element of a list, and makes it the current element meanwhile. `list` is
-    /// the field number of that list in the descriptor around it.
+    /// Calls `add` for each element of a list, and makes it the current element meanwhile. `list`
+    /// is the field number of that list in the descriptor around it.
     fn add_each<T>(
         &mut self,
         list: u32,
@@ -153,7 +153,7 @@ impl Collector {
             features: outer.features.merge(descriptor.features.as_bytes()),
         };
         let message = self.build_message(descriptor, id, outer.message, &inner);
-        self.declarations.messages.push(message);
+        self.declarations.messages.push(Box::new(message));
         if descriptor.is_local {
             self.declarations.local_types.push(Target::Message(id));
         }
@@ -176,7 +176,7 @@ impl Collector {
         id: MessageId,
         parent: Option<MessageId>,
         scope: &EnclosingScope,
-    ) -> Box<Message> {
+    ) -> Message {
         let fields = self.build_fields(descriptor, scope);
         self.check_field_numbers(&fields);
         let fields = self.set_aside_unresolved_types(id, fields);
@@ -187,7 +187,7 @@ impl Collector {
         let reserved_ranges = to_inclusive(&descriptor.reserved_ranges);
         let extension_ranges = to_inclusive(&descriptor.extension_ranges);
         let is_message_set = descriptor.message_set_wire_format;
-        Box::new(Message {
+        Message {
             name: Arc::clone(&scope.name),
             parent,
             index: self.current_index(),
@@ -205,7 +205,7 @@ impl Collector {
             // These are set when the files are linked.
             file: FileId(0),
             map_field: 0,
-        })
+        }
     }
 
     /// Builds the fields of the current message, sorted by number. An invalid field is reported and
@@ -408,8 +408,8 @@ impl Collector {
         }
     }
 
-    /// Checks the names of the fields and extensions in the message `owner`. They must be valid, and
-    /// differ from each other and from the names of its nested types.
+    /// Checks the names of the fields and extensions in the message `owner`. They must be valid,
+    /// and differ from each other and from the names of its nested types.
     fn check_message_members(&mut self, message: &MessageDescriptor<'_>, owner: &str) {
         if self.member_names == MemberNames::CheckedByParser {
             return;
@@ -426,8 +426,8 @@ impl Collector {
         self.claim_names(numbers::message::EXTENSION, extensions, &mut taken, owner);
     }
 
-    /// Checks that the names of the values or methods of `owner` are valid and unique. `list` is the
-    /// field number of their list in its descriptor.
+    /// Checks that the names of the values or methods of `owner` are valid and unique. `list` is
+    /// the field number of their list in its descriptor.
     fn check_members<'n>(&mut self, list: u32, names: impl Iterator<Item = &'n str>, owner: &str) {
         if self.member_names == MemberNames::Unchecked {
             self.claim_names(list, names, &mut HashSet::new(), owner);

@@ -87,8 +87,8 @@ impl FieldBuilder {
         })
     }
 
-    /// Returns the features of a field: the inherited ones, overridden by what its label and options
-    /// imply, overridden by those that it sets itself.
+    /// Returns the features of a field: the inherited ones, overridden by what its label and
+    /// options imply, overridden by those that it sets itself.
     fn effective_features(&self, field: &FieldDescriptor<'_>, inherited: Features) -> Features {
         let mut features = inherited;
 

@@ -13,8 +13,8 @@ const MAX_PUBLIC_IMPORTS: usize = 5_000_000;
 /// Sorts files so that each one comes after its imports.
 ///
 /// With a `root`, only that file and what it imports, directly or indirectly, are returned. Of
-/// several files with the same name, the last one counts. A file gets an error if one of its imports
-/// is not there or closes a cycle.
+/// several files with the same name, the last one counts. A file gets an error if one of its
+/// imports is not there or closes a cycle.
 pub(super) fn sort_by_imports(
     mut files: Vec<Declarations>,
     root: Option<&str>,
@@ -194,8 +194,8 @@ pub(super) struct ImportGraph {
 }
 
 impl ImportGraph {
-    /// Follows the imports of sorted files. A file gets an error if [`MAX_PUBLIC_IMPORTS`] keeps its
-    /// list of visible files from being complete.
+    /// Follows the imports of sorted files. A file gets an error if [`MAX_PUBLIC_IMPORTS`] keeps
+    /// its list of visible files from being complete.
     pub(super) fn build(files: &mut [Declarations]) -> Self {
         let ids: HashMap<&str, FileId> = (0..)
             .zip(&*files)

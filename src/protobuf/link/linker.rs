@@ -25,7 +25,8 @@ const MIN_FILES_FOR_THREADS: usize = 64;
 
 /// Links a root file and everything that it imports, or all files if there is no root.
 ///
-/// There always is a pool. The errors of its files are returned beside it, in the order of the files.
+/// There always is a pool. The errors of its files are returned beside it, in the order of the
+/// files.
 pub fn link(files: Vec<Declarations>, root: Option<&str>) -> (Pool, Vec<LinkError>) {
     let mut files = sort_by_imports(files, root);
     let graph = ImportGraph::build(&mut files);

@@ -1,7 +1,7 @@
 //! Replaces the names of types in fields, methods and extensions with ids.
 //!
-//! Files are resolved in parallel, and each of them is changed meanwhile. So whatever one file needs
-//! to know about another is first gathered in a [`TypeResolver`], which they share.
+//! Files are resolved in parallel, and each of them is changed meanwhile. So whatever one file
+//! needs to know about another is first gathered in a [`TypeResolver`], which they share.
 
 use std::mem;
 use std::sync::Arc;
@@ -254,10 +254,10 @@ impl<'a> TypeResolver<'a> {
     ) -> Result<MessageId, ElementError> {
         let scope = &*extension.scope;
         let extendee = TypeReference::new(&extension.extendee, scope);
-        let extended = self.look_up_message(file, extendee, numbers::field::EXTENDEE)?;
+        let message = self.look_up_message(file, extendee, numbers::field::EXTENDEE)?;
 
         let field = &mut extension.field;
-        if !self.allows_extension(extended, field.number) {
+        if !self.allows_extension(message, field.number) {
             let problem = format!(
                 "has number {}, which is in no extension range of `{}`",
                 field.number, extendee.name
@@ -272,10 +272,10 @@ impl<'a> TypeResolver<'a> {
 
         // A MessageSet encodes its extensions differently, so readers of an ordinary field do not
         // see them. The same is true for groups, so they count as groups.
-        if self.is_message_set(extended) {
+        if self.is_message_set(message) {
             field.kind = Kind::Group;
         }
-        Ok(extended)
+        Ok(message)
     }
 
     /// Whether a message leaves a number to extensions. An unknown type is trusted to.
@@ -356,9 +356,9 @@ impl<'a> TypeResolver<'a> {
 
     /// Returns the path with which one file can import another. In a repository, the names of files
     /// start at its top, but imports may start further down.
-    fn import_path(&self, importer: FileId, imported: FileId) -> &str {
+    fn import_path(&self, importer: FileId, dependency: FileId) -> &str {
         let importer = &self.files[importer.index()];
-        let name = &*self.files[imported.index()].name;
+        let name = &*self.files[dependency.index()].name;
 
         if let Some(root) = import_root(&importer.name, &importer.package)
             && let Some(rest) = name.strip_prefix(root)

@@ -112,8 +112,8 @@ impl<'a> SymbolTable<'a> {
         previous_file != file
     }
 
-    /// Finds the message or enum that a name in a file refers to. Returns `None` if there is no such
-    /// type, or if something else hides it.
+    /// Finds the message or enum that a name in a file refers to. Returns `None` if there is no
+    /// such type, or if something else hides it.
     ///
     /// A relative name is looked up by its first part, from the innermost scope outwards. Inside
     /// `shop.Order`, the name `Item.Kind` means `shop.Order.Item.Kind` if there is a
@@ -176,8 +176,8 @@ impl<'a> SymbolTable<'a> {
                 .is_some()
     }
 
-    /// Whether a package has this name, and the file sees it. Packages that only a visible file sees
-    /// count, too.
+    /// Whether a package has this name, and the file sees it. Packages that only a visible file
+    /// sees count, too.
     fn has_package(&self, file: FileId, name: &str) -> bool {
         let Some(&package) = self.packages.get(name) else {
             return false;
@@ -187,8 +187,8 @@ impl<'a> SymbolTable<'a> {
             || visible_files.any(|other| self.sees_package(*other, package))
     }
 
-    /// Finds a wanted symbol with this full name. The file's own declaration is preferred to that of
-    /// a visible file, and other files do not count.
+    /// Finds a wanted symbol with this full name. The file's own declaration is preferred to that
+    /// of a visible file, and other files do not count.
     fn find_symbol(
         &self,
         file: FileId,

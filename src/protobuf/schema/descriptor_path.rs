@@ -48,8 +48,8 @@ impl Pool {
         }
     }
 
-    /// Returns the path of the part of a declaration that a finding points at. For messages, oneofs,
-    /// enums and services, that is their name.
+    /// Returns the path of the part of a declaration that a finding points at. For messages,
+    /// oneofs, enums and services, that is their name.
     fn element_path(&self, element: ElementId) -> Vec<u32> {
         use numbers::{enumeration, file, message, oneof, service};
 
@@ -114,9 +114,10 @@ impl Pool {
 
     /// Returns the map field of a map entry, or of a member of one. `None` for any other element.
     fn map_field_path(&self, element: ElementId) -> Option<MapFieldPath> {
-        let entry = match element {
-            ElementId::Message(id) | ElementId::Field(id, ..) | ElementId::Oneof(id, _) => id,
-            _ => return None,
+        let (ElementId::Message(entry) | ElementId::Field(entry, ..) | ElementId::Oneof(entry, _)) =
+            element
+        else {
+            return None;
         };
         let map_field = self.field_of_entry(entry)?;
         Some(MapFieldPath {
