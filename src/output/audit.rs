@@ -1,160 +1,265 @@
-//! Text for `audit`: what each version changed, the errors in full, who can read whom, and the strategies that the history satisfies.
+//! Text for `audit`: what each version changed, the errors in full, who can read whom, and the
+//! strategies that the history satisfies.
 
 use super::entry::{self, Entry};
-use super::history::{self, History, Sign, Statement};
+use super::history::{AuditedHistory, GridSign, VerdictSentence};
 use super::printer::{BOLD, Color, GREEN, MAGENTA, Printer, RED, YELLOW};
-use super::{diagnostic, short, summary, text, words};
-use crate::model::{Level, Report, Verdict};
+use super::{admission, diagnostic, short, summary, text, words};
+use crate::model::{Level, Outcome, Report, Verdict};
 
+/// Prints the result of an audit. With `--quiet`, that is only what fails it.
 pub(super) fn print(out: &mut Printer, report: &Report) {
     let findings = entry::distinct_findings(report);
     if out.style.is_quiet() {
         text::print_findings(out, &findings);
-        let admission = report.outcomes.iter().flat_map(history::admission);
-        let failing = admission.filter(|it| it.verdict != Verdict::Compatible);
-        return failing.for_each(|it| print_statement(out, &it));
+        print_refusals(out, report);
+        return;
     }
-    let histories: Vec<_> = report.outcomes.iter().map(History::of).collect();
-    histories
-        .iter()
-        .flatten()
-        .for_each(|history| print_timeline(out, history));
-    let (listed, others): (Vec<Entry<'_>>, _) = findings.iter().partition(|it| it.is_in_timeline());
-    let least = if out.style.is_verbose() {
-        Level::Warning
-    } else {
-        Level::Error
-    };
-    let in_full = listed.iter().filter(|it| it.kind.level() >= least);
-    in_full
-        .take(text::MAX_IN_FULL)
-        .for_each(|entry| diagnostic::print(out, entry));
-    text::print_findings(out, &others);
+
+    let histories: Vec<Option<AuditedHistory<'_>>> =
+        report.outcomes.iter().map(AuditedHistory::new).collect();
+    for history in histories.iter().flatten() {
+        print_timeline(out, history);
+    }
+
+    print_findings(out, &findings);
+
     for (outcome, history) in report.outcomes.iter().zip(&histories) {
         if let Some(history) = history {
             print_grid(out, history);
         }
-        let strategies = history.iter().flat_map(History::strategies);
-        let statements: Vec<_> = strategies.chain(history::admission(outcome)).collect();
-        for statement in &statements {
-            print_statement(out, statement);
-        }
-        if !statements.is_empty() {
-            out.end_line();
-        }
+        print_conclusions(out, outcome, history.as_ref());
     }
+
     text::print_notices(out, report);
     summary::print(out, report);
 }
 
-fn print_statement(
-    out: &mut Printer,
-    Statement {
-        verdict,
-        start,
-        rest,
-    }: &Statement,
-) {
-    out.paint(summary::color(*verdict), start).put(rest).wrap(2);
+/// Prints whom the broker refuses, but not whom it accepts.
+fn print_refusals(out: &mut Printer, report: &Report) {
+    for sentence in report.outcomes.iter().flat_map(admission::describe) {
+        if sentence.verdict != Verdict::Compatible {
+            print_sentence(out, &sentence);
+        }
+    }
 }
 
-fn name_width(history: &History<'_>) -> usize {
+/// Prints a line for each version, and below it a line for each of its changes.
+///
+/// ```text
+/// v1.proto  first version
+/// v2.proto  no new breaks, 1 harmless change
+///   info[ADDED]: field `shop.Parcel.grams` was added
+/// ```
+fn print_timeline(out: &mut Printer, history: &AuditedHistory<'_>) {
+    if let Some(root) = &history.outcome.root {
+        out.paint(BOLD, root).end_line();
+    }
+
+    let name_width = longest_name_width(history);
+    for step in &history.steps {
+        out.paint(BOLD, format!("{:name_width$}  ", step.name));
+        print_sentence(out, &step.result);
+
+        for entry in &step.entries {
+            out.put("  ");
+            short::print_without_position(out, entry);
+        }
+    }
+    out.end_line();
+}
+
+/// Prints the findings that need more than their line in a timeline, and those that have none.
+fn print_findings(out: &mut Printer, findings: &[Entry<'_>]) {
+    let (in_timeline, others): (Vec<Entry<'_>>, Vec<Entry<'_>>) =
+        findings.iter().partition(|entry| entry.is_in_timeline());
+
+    let lowest_level = if out.style.is_verbose() {
+        Level::Warning
+    } else {
+        Level::Error
+    };
+    let serious = in_timeline
+        .iter()
+        .filter(|entry| entry.severity.level() >= lowest_level);
+    for entry in serious.take(text::MAX_IN_FULL) {
+        diagnostic::print(out, entry);
+    }
+
+    text::print_findings(out, &others);
+}
+
+/// Prints which strategies a history satisfies and whom the broker refuses, followed by an empty
+/// line. Prints nothing if neither is known.
+fn print_conclusions(out: &mut Printer, outcome: &Outcome, history: Option<&AuditedHistory<'_>>) {
+    let mut sentences = match history {
+        Some(history) => history.describe_strategies(),
+        None => Vec::new(),
+    };
+    sentences.extend(admission::describe(outcome));
+    if sentences.is_empty() {
+        return;
+    }
+
+    for sentence in &sentences {
+        print_sentence(out, sentence);
+    }
+    out.end_line();
+}
+
+/// Prints a sentence whose start has the color of its verdict, and ends the line.
+fn print_sentence(out: &mut Printer, sentence: &VerdictSentence) {
+    out.paint(summary::verdict_color(sentence.verdict), &sentence.start)
+        .put(&sentence.rest)
+        .wrap(2);
+}
+
+/// Prints who can read whom. The oldest versions are left out if they do not fit.
+///
+/// ```text
+/// rows are writers, columns are readers
+///
+///             1 2 3
+/// 1 v1.proto  . . X
+/// 2 v2.proto  . . X
+/// 3 v3.proto  . . .
+///
+/// . can read   X cannot read
+/// ```
+fn print_grid(out: &mut Printer, history: &AuditedHistory<'_>) {
+    if let Some(root) = &history.outcome.root {
+        out.paint(BOLD, root).put(": ");
+    }
+    out.put("rows are writers, columns are readers")
+        .end_paragraph();
+
+    let layout = GridLayout::new(history, out.style.width);
+    print_grid_head(out, history, &layout);
+    print_grid_rows(out, history, &layout);
+    out.end_line();
+
+    print_legend(out, &history.legend(layout.first_shown));
+    if layout.first_shown > 0 {
+        let older = words::count(layout.first_shown, "older version");
+        let note = format!("{older} did not fit; `--format json` has all");
+        text::print_aside(out, "note", &note);
+    }
+    out.end_line();
+}
+
+/// The measures of a grid. All widths count characters.
+struct GridLayout {
+    /// The width of the longest version number.
+    number_width: usize,
+    /// The width of the longest version name.
+    name_width: usize,
+    /// The width of what precedes the cells of a row: a number and a name, each with a space.
+    label_width: usize,
+    /// The index of the oldest version that fits.
+    first_shown: usize,
+}
+
+impl GridLayout {
+    /// A cell is a space and a symbol.
+    const CELL_WIDTH: usize = 2;
+
+    /// Fits as many of the latest versions into the terminal as possible, but at least one.
+    fn new(history: &AuditedHistory<'_>, terminal_width: Option<usize>) -> Self {
+        let number_width = history
+            .steps
+            .iter()
+            .map(|step| step.number.to_string().len())
+            .max()
+            .unwrap_or(0);
+        let name_width = longest_name_width(history);
+        let label_width = number_width + " ".len() + name_width + " ".len();
+
+        let max_columns = match terminal_width {
+            Some(width) => (width.saturating_sub(label_width) / Self::CELL_WIDTH).max(1),
+            None => usize::MAX,
+        };
+        Self {
+            number_width,
+            name_width,
+            label_width,
+            first_shown: history.steps.len().saturating_sub(max_columns),
+        }
+    }
+}
+
+/// Prints the number of each reader above its column. The digits of a number run from top to
+/// bottom, so that columns stay narrow. These are the versions 8 to 11:
+///
+/// ```text
+///     1 1
+/// 8 9 0 1
+/// ```
+fn print_grid_head(out: &mut Printer, history: &AuditedHistory<'_>, layout: &GridLayout) {
+    let number_width = layout.number_width;
+    let numbers: Vec<String> = history.steps[layout.first_shown..]
+        .iter()
+        .map(|step| format!("{:number_width$}", step.number))
+        .collect();
+
+    for digit in 0..number_width {
+        let mut line = " ".repeat(layout.label_width);
+        for number in &numbers {
+            line += " ";
+            line += &number[digit..=digit];
+        }
+        out.paint(BOLD, line.trim_end()).end_line();
+    }
+}
+
+/// Prints a row for each writer: its number, its name, and a symbol for each reader.
+fn print_grid_rows(out: &mut Printer, history: &AuditedHistory<'_>, layout: &GridLayout) {
+    let GridLayout {
+        number_width,
+        name_width,
+        first_shown,
+        ..
+    } = *layout;
+
+    let rows = history.steps.iter().zip(&history.matrix.cells);
+    for (writer, cells) in rows.skip(first_shown) {
+        out.paint(BOLD, format!("{:number_width$}", writer.number))
+            .put(format!(" {:name_width$} ", writer.name));
+        for cell in &cells[first_shown..] {
+            let sign = GridSign::from_cell(cell);
+            out.put(" ").paint(sign_color(sign), sign.symbol());
+        }
+        out.end_line();
+    }
+}
+
+/// Prints the symbols with their meanings, all on one line.
+fn print_legend(out: &mut Printer, signs: &[GridSign]) {
+    for (index, &sign) in signs.iter().enumerate() {
+        if index > 0 {
+            out.put("   ");
+        }
+        out.paint(sign_color(sign), sign.symbol())
+            .put(" ")
+            .put(sign.meaning());
+    }
+    out.end_line();
+}
+
+fn sign_color(sign: GridSign) -> Color {
+    match sign {
+        GridSign::Reads => GREEN,
+        GridSign::Policy => YELLOW,
+        GridSign::Breaks | GridSign::Invalid => RED,
+        GridSign::Undecided => MAGENTA,
+    }
+}
+
+/// Returns the number of characters in the longest name of a version.
+fn longest_name_width(history: &AuditedHistory<'_>) -> usize {
     history
         .steps
         .iter()
         .map(|step| step.name.chars().count())
         .max()
         .unwrap_or(0)
-}
-
-fn print_timeline(out: &mut Printer, history: &History<'_>) {
-    if let Some(root) = &history.outcome.root {
-        out.paint(BOLD, root).end_line();
-    }
-    let width = name_width(history);
-    for step in &history.steps {
-        print_statement(
-            out.paint(BOLD, format!("{:width$}  ", step.name)),
-            &step.result,
-        );
-        step.entries
-            .iter()
-            .for_each(|entry| short::print_without_place(out.put("  "), entry));
-    }
-    out.end_line();
-}
-
-/// Prints a row for each writer and a column for each reader. The oldest versions are left out if they do not fit.
-fn print_grid(out: &mut Printer, history: &History<'_>) {
-    let History {
-        outcome,
-        matrix,
-        steps,
-    } = history;
-    if let Some(root) = &outcome.root {
-        out.paint(BOLD, root).put(": ");
-    }
-    out.put("rows are writers, columns are readers")
-        .end_paragraph();
-
-    let digits = steps
-        .iter()
-        .map(|step| step.number.to_string().len())
-        .max()
-        .unwrap_or(0);
-    let numbers: Vec<String> = steps
-        .iter()
-        .map(|step| format!("{:digits$}", step.number))
-        .collect();
-    let name_width = name_width(history);
-    let margin = digits + 1 + name_width + 1;
-    let columns = out.style.width.map_or(usize::MAX, |width| {
-        (width.saturating_sub(margin) / 2).max(1)
-    });
-    let first = numbers.len().saturating_sub(columns);
-    // Numbers run from top to bottom, so that columns stay narrow.
-    for digit in 0..digits {
-        let head: String = numbers[first..]
-            .iter()
-            .flat_map(|it| [" ", &it[digit..=digit]])
-            .collect();
-        out.paint(BOLD, format!("{:margin$}{head}", "").trim_end())
-            .end_line();
-    }
-    for (writer, row) in matrix.cells.iter().enumerate().skip(first) {
-        out.paint(BOLD, &numbers[writer])
-            .put(format!(" {:name_width$} ", steps[writer].name));
-        for sign in row[first..].iter().map(Sign::of) {
-            out.put(" ").paint(color(sign), sign.legend().0);
-        }
-        out.end_line();
-    }
-    out.end_line();
-
-    for (at, sign) in history.legend(first).into_iter().enumerate() {
-        let (symbol, meaning) = sign.legend();
-        out.put(if at == 0 { "" } else { "   " })
-            .paint(color(sign), symbol)
-            .put(" ")
-            .put(meaning);
-    }
-    out.end_line();
-    if first > 0 {
-        let older = words::count(first, "older version");
-        text::print_aside(
-            out,
-            "note",
-            &format!("{older} did not fit; `--format json` has all"),
-        );
-    }
-    out.end_line();
-}
-
-fn color(sign: Sign) -> Color {
-    match sign {
-        Sign::Reads => GREEN,
-        Sign::Policy => YELLOW,
-        Sign::Breaks | Sign::Invalid => RED,
-        Sign::Undecided => MAGENTA,
-    }
 }

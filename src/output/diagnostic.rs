@@ -1,193 +1,297 @@
-//! One finding or error in full, as rustc would show it: what happened, the lines of both versions, and what to do.
+//! One finding or error in full, as rustc would show it: what happened, the lines of both
+//! versions, and what to do.
 
-use annotate_snippets::{
-    AnnotationKind, Element, Level, Origin, Padding, Renderer, Snippet, Title,
-};
+use std::ops::Range;
 
-use super::entry::{Entry, Kind};
+use annotate_snippets::{AnnotationKind, Element, Level, Origin, Padding, Renderer, Snippet};
+
+use super::entry::{Entry, Severity};
 use super::printer::{self, BLUE, BOLD, CYAN, Color, Printer, Style, escape};
+use super::words::Detail;
 use crate::model::{Finding, Location};
 
-/// Something that a diagnostic points at.
-enum Place<'a> {
-    /// A range, and the label beside it.
-    Range(&'a Location, String),
-    /// An input without positions, such as the data of a registry.
-    Input(String),
-}
+/// The width to which source lines are cut if the width of the terminal is not known.
+const DEFAULT_SOURCE_WIDTH: usize = 140;
+/// Long source lines are cut around the marked range, however wide the terminal is.
+const MAX_SOURCE_WIDTH: usize = 200;
+/// The most characters of a source line that are shown after the start of the marked range.
+const MAX_CHARS_AFTER_MARK: usize = 400;
 
-impl Place<'_> {
-    /// The number of its line, if that is shown.
-    fn shown_line(&self) -> Option<u32> {
-        if let Self::Range(at, _) = self {
-            at.text.as_ref().map(|_| at.line)
-        } else {
-            None
-        }
-    }
-}
-
-/// Prints an entry and an empty line.
+/// Prints an entry in full, followed by an empty line.
+///
+/// ```text
+/// error[TYPE_CHANGED]: `shop.Order.id` changed from string to int64
+///  --> order.proto:7:3
+///   |
+/// 7 |   int64 id = 1;
+///   |   ^^^^^ int64 now
+///   |
+///  ::: main:order.proto:7:3
+///   |
+/// 7 |   string id = 1;
+///   |   ------ string on main
+///   |
+///   = lost: {"id": "abc"} written on main reads as {} here
+///   = help: keep `id`, and add a new field, for example `int64 id_int64 = 7;`
+/// ```
 pub(super) fn print(out: &mut Printer, entry: &Entry<'_>) {
-    let (word, color) = entry.kind.heading();
-    let rule = entry.finding().map(|finding| finding.rule.id);
-    let (places, details) = (places(entry), entry.details());
-    let last_line = places.iter().filter_map(Place::shown_line).max();
-    let margin = last_line.map_or(1, |line| line.to_string().len());
+    let sites = sites_to_show(entry);
+    let highest_line_number = sites.iter().filter_map(DiagnosticSite::shown_line).max();
+    let gutter_width = highest_line_number.map_or(1, |number| number.to_string().len());
 
-    // The renderer indents the further lines of a text as far as the first one.
-    let room =
-        |indent| printer::wrapping(out.style.width.map(|width| width.saturating_sub(indent)));
-    let wrap = |text: &str, indent: usize| textwrap::fill(&escape(text), room(indent));
-    let title = wrap(
-        entry.message,
-        word.len() + rule.map_or(0, |id| id.len() + "[]".len()) + ": ".len(),
-    );
-    let title_lines = title.lines().count();
-    let title = rule
-        .into_iter()
-        .fold(Level::ERROR.with_name(word).primary_title(title), Title::id);
+    let message = wrap(entry.message, heading_width(entry), out.style);
+    let title_height = message.lines().count();
+    let mut title = Level::ERROR
+        .with_name(entry.severity.word())
+        .primary_title(message);
+    if let Some(finding) = entry.finding() {
+        title = title.id(finding.rule.id);
+    }
 
-    // It also draws a gap around source lines, but not around a mere name.
-    let mut elements = Vec::new();
-    for (at, place) in places.iter().enumerate() {
-        if at > 0 && place.shown_line().is_none() {
-            elements.push(Padding.into());
+    let body = body_elements(&sites, entry.details(), gutter_width, out.style);
+    let renderer = renderer(out.style, entry.severity.color());
+    let drawing = renderer.render(&[title.elements(body)]);
+
+    for (index, line) in drawing.lines().enumerate() {
+        // Without line numbers, the arrows below the title would be in the first column.
+        if highest_line_number.is_none() && index >= title_height {
+            out.put(" ");
         }
-        let kind = if at == 0 {
-            AnnotationKind::Primary
-        } else {
-            AnnotationKind::Context
-        };
-        elements.push(element(place, kind));
-    }
-    if !details.is_empty() && places.last().and_then(Place::shown_line).is_none() {
-        elements.push(Padding.into());
-    }
-    for (key, text) in details {
-        let indent = margin + " = ".len() + key.len() + ": ".len();
-        elements.push(
-            Level::NOTE
-                .with_name(key)
-                .message(wrap(&text, indent))
-                .into(),
-        );
-    }
-
-    let rendered = renderer(out.style, color).render(&[title.elements(elements)]);
-    for (at, line) in rendered.lines().enumerate() {
-        // Without line numbers, arrows would be in the first column.
-        let indent = if last_line.is_none() && at >= title_lines {
-            " "
-        } else {
-            ""
-        };
-        out.put(indent).raw_line(line);
+        out.raw_line(line);
     }
     out.end_line();
 }
 
-/// The edited line, and the same line in the newest existing version.
-fn places<'a>(entry: &Entry<'a>) -> Vec<Place<'a>> {
-    let label = entry
-        .finding()
-        .map(|it| it.description.labels.new.clone())
-        .unwrap_or_default();
-    let new = match entry.location {
-        Some(_) if entry.is_deleted() => None,
-        Some(location) => Some(Place::Range(location, label)),
-        None => entry.input.map(|input| Place::Input(input.to_string())),
+/// Returns the width of what precedes the message: `error[TYPE_CHANGED]: ` or `error: `.
+fn heading_width(entry: &Entry<'_>) -> usize {
+    let rule_width = match entry.finding() {
+        Some(finding) => finding.rule.id.len() + "[]".len(),
+        None => 0,
     };
-    // What cannot be compared is the same in both versions, or only in one.
-    let is_enough = entry.kind == Kind::Undecided && matches!(new, Some(Place::Range(..)));
-    let old = entry.finding().filter(|_| !is_enough).and_then(old_place);
-    new.into_iter().chain(old).collect()
+    entry.severity.word().len() + rule_width + ": ".len()
 }
 
-fn old_place(finding: &Finding) -> Option<Place<'_>> {
-    let newest = finding.newest();
-    let version = newest.existing.as_ref()?;
-    let Some(location) = &newest.location else {
-        return Some(Place::Input(version.name()));
-    };
-    let label = match finding.description.labels.old.as_str() {
-        "" => String::new(),
-        label => format!("{label} {}", version.place().as_deref().unwrap_or("before")),
-    };
-    Some(Place::Range(location, label))
+/// Escapes a text that starts after `indent` columns, and breaks it into lines that fit beside
+/// them. The renderer indents the further lines as far as the first one.
+fn wrap(text: &str, indent: usize, style: Style) -> String {
+    let room = style.width.map(|width| width.saturating_sub(indent));
+    textwrap::fill(&escape(text), printer::wrap_options(room))
 }
 
-fn element(place: &Place<'_>, kind: AnnotationKind) -> Element<'static> {
-    let (at, label) = match place {
-        Place::Range(at, label) => (at, label),
-        Place::Input(name) => return Origin::path(escape(name).into_owned()).into(),
-    };
-    let file = escape(&at.file.to_string()).into_owned();
-    let Some(text) = &at.text else {
-        return Origin::path(file)
-            .line(at.line as usize)
-            .char_column(at.column as usize)
-            .into();
-    };
-    let (line, range) = marked(at, text);
-    let mark = kind
-        .span(range)
-        .label((!label.is_empty()).then(|| escape(label).into_owned()));
-    Snippet::source(line)
-        .path(file)
-        .line_start(at.line.max(1) as usize)
-        .annotation(mark)
-        .into()
-}
+/// Returns what stands below the title: the sites, and then a note for each detail.
+///
+/// `gutter_width` is the number of columns that line numbers take.
+fn body_elements(
+    sites: &[DiagnosticSite<'_>],
+    details: Vec<Detail>,
+    gutter_width: usize,
+    style: Style,
+) -> Vec<Element<'static>> {
+    let mut elements = Vec::new();
 
-/// The visible form of a line, and the bytes to mark. A descriptor set can claim any columns, so they are cut to the line.
-fn marked(at: &Location, text: &str) -> (String, std::ops::Range<usize>) {
-    /// The most characters that are shown after the start of the range.
-    const MAX_AFTER: usize = 400;
-    let [first, end] = [at.column, at.end_column].map(|column| column.saturating_sub(1) as usize);
-    let text = text.trim_start_matches('\u{feff}').trim_end();
-    let line: String = text
-        .chars()
-        .take(first.saturating_add(MAX_AFTER))
-        .map(visible)
-        .collect();
-    let byte = |column: usize| {
-        line.char_indices()
-            .nth(column)
-            .map_or(line.len(), |(at, _)| at)
-    };
-    let range = byte(first)..if at.end_line == at.line {
-        byte(end.max(first))
-    } else {
-        line.len()
-    };
-    (line, range)
-}
-
-/// Replaces a control character by a single visible one, so that columns do not change.
-fn visible(c: char) -> char {
-    match c {
-        '\t' => c,
-        '\u{7f}' => '\u{2421}',
-        '\0'..='\u{1f}' => {
-            char::from_u32(0x2400 + u32::from(c)).unwrap_or(char::REPLACEMENT_CHARACTER)
+    // The renderer draws a gap around source lines, but not around a mere name. So there, we add
+    // the padding ourselves.
+    for (index, site) in sites.iter().enumerate() {
+        if index == 0 {
+            elements.push(site.to_element(AnnotationKind::Primary));
+            continue;
         }
-        _ if printer::is_control(c) => char::REPLACEMENT_CHARACTER,
-        _ => c,
+        if site.shown_line().is_none() {
+            elements.push(Padding.into());
+        }
+        elements.push(site.to_element(AnnotationKind::Context));
     }
+    let ends_with_source = sites.last().is_some_and(|site| site.shown_line().is_some());
+    if !details.is_empty() && !ends_with_source {
+        elements.push(Padding.into());
+    }
+
+    for Detail { keyword, text } in details {
+        let indent = gutter_width + " = ".len() + keyword.len() + ": ".len();
+        let text = wrap(&text, indent, style);
+        elements.push(Level::NOTE.with_name(keyword).message(text).into());
+    }
+    elements
 }
 
-/// Draws the title and the main mark in `color`.
+/// Returns a renderer that draws the title and the main mark in `color`, if the style has colors.
 fn renderer(style: Style, color: Color) -> Renderer {
-    /// Long source lines are cut around the marked range, however wide the terminal is.
-    const MAX_WIDTH: usize = 200;
-    let plain = Renderer::plain().term_width(style.width.map_or(140, |width| width.min(MAX_WIDTH)));
-    let colored = plain
-        .clone()
+    let width = match style.width {
+        Some(width) => width.min(MAX_SOURCE_WIDTH),
+        None => DEFAULT_SOURCE_WIDTH,
+    };
+    let plain = Renderer::plain().term_width(width);
+    if !style.color {
+        return plain;
+    }
+
+    plain
         .error(color)
         .note(CYAN)
         .line_num(BLUE)
         .context(BLUE)
-        .emphasis(BOLD);
-    if style.color { colored } else { plain }
+        .emphasis(BOLD)
+}
+
+/// Something that a diagnostic points at.
+enum DiagnosticSite<'a> {
+    /// A range in a file, and the label beside it, which may be empty.
+    Range {
+        location: &'a Location,
+        label: String,
+    },
+    /// An input without positions, such as the data of a registry.
+    Input { name: String },
+}
+
+impl DiagnosticSite<'_> {
+    /// Returns the number of the source line that is shown, or `None` if there is only a name.
+    fn shown_line(&self) -> Option<u32> {
+        match self {
+            Self::Range { location, .. } if location.text.is_some() => Some(location.line),
+            _ => None,
+        }
+    }
+
+    /// Returns the source line with its mark or, if the line is not known, only where it is.
+    fn to_element(&self, kind: AnnotationKind) -> Element<'static> {
+        match self {
+            Self::Range { location, label } => range_element(location, label, kind),
+            Self::Input { name } => Origin::path(escape(name).into_owned()).into(),
+        }
+    }
+}
+
+/// Returns what an entry points at: the edited line, and the same line in the newest existing
+/// version.
+fn sites_to_show<'a>(entry: &Entry<'a>) -> Vec<DiagnosticSite<'a>> {
+    let mut sites = Vec::new();
+
+    if let Some(site) = new_site(entry) {
+        // What cannot be compared is the same in both versions, or only in one.
+        let is_enough =
+            entry.severity == Severity::Undecided && matches!(site, DiagnosticSite::Range { .. });
+        sites.push(site);
+        if is_enough {
+            return sites;
+        }
+    }
+
+    if let Some(site) = entry.finding().and_then(old_site) {
+        sites.push(site);
+    }
+    sites
+}
+
+/// Returns the site in the proposed schema, or in the input with an error. A notice has none, and
+/// neither has a finding in a deleted file.
+fn new_site<'a>(entry: &Entry<'a>) -> Option<DiagnosticSite<'a>> {
+    if entry.is_in_deleted_file() {
+        return None;
+    }
+    let Some(location) = entry.location else {
+        let name = entry.input?.to_string();
+        return Some(DiagnosticSite::Input { name });
+    };
+
+    let label = match entry.finding() {
+        Some(finding) => finding.description.labels.new.clone(),
+        None => String::new(),
+    };
+    Some(DiagnosticSite::Range { location, label })
+}
+
+/// Returns the site in the newest existing version, or `None` if the finding is about no version.
+fn old_site(finding: &Finding) -> Option<DiagnosticSite<'_>> {
+    let newest = finding.newest();
+    let version = newest.existing.as_ref()?;
+    let Some(location) = &newest.location else {
+        let name = version.name();
+        return Some(DiagnosticSite::Input { name });
+    };
+
+    // `string` becomes `string on main`, or `string before`.
+    let mut label = finding.description.labels.old.clone();
+    if !label.is_empty() {
+        label += " ";
+        label += version.place().as_deref().unwrap_or("before");
+    }
+    Some(DiagnosticSite::Range { location, label })
+}
+
+/// Returns the source line of a location, marked and labeled. If the text of the line is not
+/// known, it returns only the position.
+fn range_element(location: &Location, label: &str, kind: AnnotationKind) -> Element<'static> {
+    let file = escape(&location.file.to_string()).into_owned();
+    let Some(text) = &location.text else {
+        return Origin::path(file)
+            .line(location.line as usize)
+            .char_column(location.column as usize)
+            .into();
+    };
+
+    let line = visible_line(text, location);
+    let mut mark = kind.span(marked_bytes(&line, location));
+    if !label.is_empty() {
+        mark = mark.label(escape(label).into_owned());
+    }
+
+    Snippet::source(line)
+        .path(file)
+        .line_start(location.line.max(1) as usize)
+        .annotation(mark)
+        .into()
+}
+
+/// Returns a source line as it is shown: without a byte order mark and control characters, and cut
+/// if it goes on far beyond the location.
+fn visible_line(text: &str, location: &Location) -> String {
+    let max_chars = char_index(location.column).saturating_add(MAX_CHARS_AFTER_MARK);
+    text.trim_start_matches('\u{feff}')
+        .trim_end()
+        .chars()
+        .take(max_chars)
+        .map(visible_char)
+        .collect()
+}
+
+/// Returns the bytes of `line` that a location covers.
+///
+/// A descriptor set can claim any columns, so they are cut to the line.
+fn marked_bytes(line: &str, location: &Location) -> Range<usize> {
+    let start = byte_offset(line, location.column);
+    if location.end_line != location.line {
+        return start..line.len();
+    }
+    let end = byte_offset(line, location.end_column.max(location.column));
+    start..end
+}
+
+/// Returns the offset of the character in a column, or the length of the line if it is shorter.
+fn byte_offset(line: &str, column: u32) -> usize {
+    match line.char_indices().nth(char_index(column)) {
+        Some((offset, _)) => offset,
+        None => line.len(),
+    }
+}
+
+/// Converts a column, which counts from 1, to the index of its character.
+fn char_index(column: u32) -> usize {
+    column.saturating_sub(1) as usize
+}
+
+/// Replaces a control character by a single visible one, so that columns do not change.
+fn visible_char(c: char) -> char {
+    /// Unicode has pictures such as `␀` for the ASCII control characters, in their order.
+    const FIRST_CONTROL_PICTURE: u32 = 0x2400;
+    const DELETE_PICTURE: char = '\u{2421}';
+
+    match c {
+        '\t' => c,
+        '\u{7f}' => DELETE_PICTURE,
+        '\0'..='\u{1f}' => char::from_u32(FIRST_CONTROL_PICTURE + u32::from(c))
+            .unwrap_or(char::REPLACEMENT_CHARACTER),
+        _ if printer::is_control(c) => char::REPLACEMENT_CHARACTER,
+        _ => c,
+    }
 }

@@ -1,34 +1,278 @@
 //! Gives findings, input errors and notices one shape, for the formats that list them side by side.
 
-use std::cmp::Reverse;
-
 use foldhash::HashMap;
 use itertools::Itertools;
-use sha2::{Digest as _, Sha256};
 
+use super::impact;
 use super::printer::{CYAN, Color, MAGENTA, RED, YELLOW, escape};
-use super::{impact, words};
+use super::words::{self, Detail};
 use crate::model::{
-    Direction, Finding, Fingerprint, InputError, Level, Location, Origin, Outcome, Report, Status,
-    UsedBy,
+    Direction, Finding, InputError, Level, Location, Origin, Outcome, Report, Status, UsedBy,
 };
 use crate::source::RepoPaths;
 
-/// What an entry is, most serious first.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub(super) enum Kind {
-    /// An input that cannot be checked.
-    Invalid,
-    Error,
-    Undecided,
-    Warning,
-    Accepted,
-    Info,
+/// How many of the older versions that a finding affects are named.
+const MAX_NAMED_VERSIONS: usize = 3;
+/// How many of the messages that use an edited declaration are named.
+const MAX_NAMED_MESSAGES: usize = 2;
+/// How many of the methods that a finding affects are named.
+const MAX_NAMED_METHODS: usize = 3;
+
+/// One thing to report: a finding, an input error or a notice.
+#[derive(Clone, Copy)]
+pub(super) struct Entry<'a> {
+    pub(super) severity: Severity,
+    pub(super) message: &'a str,
+    pub(super) help: Option<&'a str>,
+    /// The proposed schema, or the input with an error. Notices have none.
+    pub(super) input: Option<&'a Origin>,
+    /// The position in the input or, if a file was deleted, in its old version.
+    pub(super) location: Option<&'a Location>,
+    pub(super) source: EntrySource<'a>,
+}
+
+/// What an entry was made from.
+#[derive(Clone, Copy)]
+pub(super) enum EntrySource<'a> {
+    Finding(&'a Outcome, &'a Finding),
+    Error(&'a InputError),
     Notice,
 }
 
-impl Kind {
-    pub(super) fn of(finding: &Finding) -> Self {
+impl<'a> Entry<'a> {
+    /// Makes the entry for one of the findings of `outcome`.
+    pub(super) fn from_finding(outcome: &'a Outcome, finding: &'a Finding) -> Self {
+        let severity = Severity::from_finding(finding);
+        let newest = finding.newest();
+        let proposed = newest.proposed.as_ref().unwrap_or(&outcome.proposed);
+
+        let help = finding.description.help.as_str();
+        let shows_help = !help.is_empty() && severity != Severity::Accepted;
+
+        let location = match &finding.location {
+            Some(location) => Some(location),
+            // The file was deleted, so point at its old version. Only a comparison of whole files,
+            // which has no root message, can find that.
+            None if outcome.root.is_none() => newest.location.as_ref(),
+            None => None,
+        };
+
+        Self {
+            severity,
+            message: &finding.description.message,
+            help: shows_help.then_some(help),
+            input: Some(&proposed.origin),
+            location,
+            source: EntrySource::Finding(outcome, finding),
+        }
+    }
+
+    /// Makes the entry for an input that cannot be checked.
+    pub(super) fn from_error(error: &'a InputError) -> Self {
+        Self {
+            severity: Severity::Invalid,
+            message: &error.message,
+            help: error.help.as_deref(),
+            input: Some(&error.input),
+            location: error.location.as_ref(),
+            source: EntrySource::Error(error),
+        }
+    }
+
+    /// Makes the entry for a remark about the run.
+    pub(super) fn from_notice(message: &'a str) -> Self {
+        Self {
+            severity: Severity::Notice,
+            message,
+            help: None,
+            input: None,
+            location: None,
+            source: EntrySource::Notice,
+        }
+    }
+
+    /// Returns the finding, or `None` for an error or a notice.
+    pub(super) fn finding(&self) -> Option<&'a Finding> {
+        match self.source {
+            EntrySource::Finding(_, finding) => Some(finding),
+            EntrySource::Error(_) | EntrySource::Notice => None,
+        }
+    }
+
+    /// Returns whether this is a finding of an audit that has a timeline, which lists it.
+    pub(super) fn is_in_timeline(&self) -> bool {
+        matches!(self.source, EntrySource::Finding(outcome, _) if outcome.matrix.is_some())
+    }
+
+    /// Returns the reason for which the finding is accepted, or `None` if it is not.
+    pub(super) fn accepted_reason(&self) -> Option<&'a str> {
+        self.finding()?.accepted()
+    }
+
+    /// Returns the id of the rule, the kind of error as JSON names it, or `note`.
+    pub(super) fn id(&self) -> String {
+        match self.source {
+            EntrySource::Finding(_, finding) => finding.rule.id.to_owned(),
+            EntrySource::Error(error) => {
+                let kind = serde_json::json!(error.kind);
+                kind.as_str().unwrap_or_default().to_owned()
+            }
+            EntrySource::Notice => "note".to_owned(),
+        }
+    }
+
+    /// Returns the edited declaration, the input with an error, or the text of a notice.
+    pub(super) fn element(&self) -> String {
+        match self.source {
+            EntrySource::Finding(_, finding) => finding.element.clone(),
+            EntrySource::Error(error) => error.input.to_string(),
+            EntrySource::Notice => self.message.to_owned(),
+        }
+    }
+
+    /// Returns the file that the location is in or, without a location, the input.
+    pub(super) fn file(&self) -> Option<&'a Origin> {
+        match self.location {
+            Some(location) => Some(&location.file),
+            None => self.input,
+        }
+    }
+
+    /// Returns the position or, without one, the name of the input. A notice has neither.
+    pub(super) fn position_or_input(&self) -> Option<String> {
+        match self.location {
+            Some(location) => Some(words::position(location)),
+            None => self.input.map(Origin::to_string),
+        }
+    }
+
+    /// Returns the path of the file that a code host should annotate, from the top of the
+    /// repository. For a deleted file, it is the old path.
+    ///
+    /// Returns `None` if there is no such file, as for a schema from a registry.
+    pub(super) fn annotated_path(&self, paths: &RepoPaths) -> Option<String> {
+        let file = self.file()?;
+        if !is_checked_out(file) && !self.is_in_deleted_file() {
+            return None;
+        }
+        paths.path(file).filter(|path| !path.is_empty())
+    }
+
+    /// Returns the range to annotate in the file at [`Self::annotated_path`], or `None` if the
+    /// code host has no such lines.
+    pub(super) fn annotated_range(&self) -> Option<&'a Location> {
+        if self.is_in_deleted_file() {
+            return None;
+        }
+        self.location
+            .filter(|location| is_checked_out(&location.file))
+    }
+
+    /// Returns whether the location is in the old version, because the new one lacks the file.
+    pub(super) fn is_in_deleted_file(&self) -> bool {
+        let Some(finding) = self.finding() else {
+            return false;
+        };
+        finding.location.is_none() && self.location.is_some()
+    }
+
+    /// Returns what there is to say besides the message and the locations.
+    ///
+    /// This makes examples, which takes a while.
+    pub(super) fn details(&self) -> Vec<Detail> {
+        let mut details = match self.source {
+            EntrySource::Finding(outcome, finding) => finding_details(outcome, finding),
+            EntrySource::Error(_) | EntrySource::Notice => Vec::new(),
+        };
+        if let Some(help) = self.help {
+            details.push(Detail::new("help", help));
+        }
+        details
+    }
+
+    /// Returns the message, with the details that one line has room for. Each of them is optional:
+    ///
+    /// ```text
+    /// MESSAGE: DIFFERENCE (in the key) (REASON FOR ACCEPTING IT)
+    /// ```
+    pub(super) fn sentence(&self) -> String {
+        let mut sentence = self.message.to_owned();
+        let Some(finding) = self.finding() else {
+            return sentence;
+        };
+
+        if let Some(difference) = &finding.description.difference {
+            sentence = format!("{sentence}: {difference}");
+        }
+        if let Some(component) = finding.component {
+            sentence = format!("{sentence} (in the {component})");
+        }
+        if let Some(reason) = finding.accepted() {
+            sentence = format!("{sentence} ({reason})");
+        }
+        sentence
+    }
+
+    /// Returns the message and a line for each detail, for formats that cannot show source lines.
+    /// Control characters are escaped.
+    ///
+    /// ```text
+    /// `shop.Order.id` changed from int64 to string
+    /// existing: history/v2.proto:5:3
+    /// lost: {"id": 500} written in v2.proto reads as {} here
+    /// help: keep `id`, and add a new field, for example `string id_text = 7;`
+    /// ```
+    pub(super) fn lines(&self) -> Vec<String> {
+        let mut details = self.details();
+        if let Some(position) = self.unannotated_position() {
+            details.insert(0, position);
+        }
+
+        let mut lines = vec![escape(self.message).into_owned()];
+        for Detail { keyword, text } in details {
+            lines.push(format!("{keyword}: {}", escape(&text)));
+        }
+        lines
+    }
+
+    /// Returns the position that an annotation does not point at: that of a finding in the
+    /// existing version, or that of an error if it has no range to annotate.
+    fn unannotated_position(&self) -> Option<Detail> {
+        match self.source {
+            EntrySource::Finding(_, finding) => {
+                let location = finding.newest().location.as_ref()?;
+                Some(Detail::new("existing", words::position(location)))
+            }
+            EntrySource::Error(_) if self.annotated_range().is_none() => {
+                Some(Detail::new("input", self.position_or_input()?))
+            }
+            EntrySource::Error(_) | EntrySource::Notice => None,
+        }
+    }
+}
+
+/// How serious an entry is. The most serious one sorts first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) enum Severity {
+    /// An input that cannot be checked.
+    Invalid,
+    /// A breaking change.
+    Error,
+    /// A finding that fails the check because something could not be compared.
+    Undecided,
+    /// A finding that is shown, but does not fail the check.
+    Warning,
+    /// A finding that the settings accept, whatever its level.
+    Accepted,
+    /// A harmless change.
+    Info,
+    /// A remark about the run.
+    Notice,
+}
+
+impl Severity {
+    /// Derives the severity of a finding from its status and its level.
+    pub(super) fn from_finding(finding: &Finding) -> Self {
         match (&finding.status, finding.level) {
             (Status::Accepted(_), _) => Self::Accepted,
             (Status::Undecided, Level::Error) => Self::Undecided,
@@ -38,7 +282,8 @@ impl Kind {
         }
     }
 
-    /// The level in formats that have only these three. The check fails exactly if there is an error.
+    /// Returns the level in formats that have only errors, warnings and infos. The check fails
+    /// exactly if there is an error.
     pub(super) fn level(self) -> Level {
         match self {
             Self::Invalid | Self::Error | Self::Undecided => Level::Error,
@@ -47,270 +292,30 @@ impl Kind {
         }
     }
 
-    /// The word that starts an entry in text, and its color.
-    pub(super) fn heading(self) -> (&'static str, Color) {
+    /// Returns the word that starts an entry in text.
+    pub(super) fn word(self) -> &'static str {
         match self {
-            Self::Invalid | Self::Error => ("error", RED),
-            Self::Undecided => ("undecided", MAGENTA),
-            Self::Warning => ("warning", YELLOW),
-            Self::Accepted => ("accepted", CYAN),
-            Self::Info => ("info", CYAN),
-            Self::Notice => ("note", CYAN),
+            Self::Invalid | Self::Error => "error",
+            Self::Undecided => "undecided",
+            Self::Warning => "warning",
+            Self::Accepted => "accepted",
+            Self::Info => "info",
+            Self::Notice => "note",
+        }
+    }
+
+    /// Returns the color of [`Self::word`].
+    pub(super) fn color(self) -> Color {
+        match self {
+            Self::Invalid | Self::Error => RED,
+            Self::Undecided => MAGENTA,
+            Self::Warning => YELLOW,
+            Self::Accepted | Self::Info | Self::Notice => CYAN,
         }
     }
 }
 
-/// One thing to report.
-#[derive(Clone, Copy)]
-pub(super) struct Entry<'a> {
-    pub(super) kind: Kind,
-    pub(super) message: &'a str,
-    pub(super) help: Option<&'a str>,
-    /// The proposed schema, or the input with an error. Notices have none.
-    pub(super) input: Option<&'a Origin>,
-    /// The position in the input or, if a file was deleted, in its old version.
-    pub(super) location: Option<&'a Location>,
-    pub(super) about: About<'a>,
-}
-
-/// What an entry was made from.
-#[derive(Clone, Copy)]
-pub(super) enum About<'a> {
-    Finding(&'a Outcome, &'a Finding),
-    Error(&'a InputError),
-    Run,
-}
-
-impl<'a> Entry<'a> {
-    pub(super) fn from_finding(outcome: &'a Outcome, finding: &'a Finding) -> Self {
-        let (kind, newest) = (Kind::of(finding), finding.newest());
-        // Only a comparison of whole files can find that one was deleted.
-        let deleted = newest.location.as_ref().filter(|_| outcome.root.is_none());
-        Self {
-            kind,
-            message: &finding.description.message,
-            help: Some(&*finding.description.help)
-                .filter(|help| !help.is_empty() && kind != Kind::Accepted),
-            input: Some(&newest.proposed.as_ref().unwrap_or(&outcome.proposed).origin),
-            location: finding.location.as_ref().or(deleted),
-            about: About::Finding(outcome, finding),
-        }
-    }
-
-    pub(super) fn from_error(error: &'a InputError) -> Self {
-        let InputError {
-            message,
-            help,
-            input,
-            location,
-            ..
-        } = error;
-        let (help, input, location) = (help.as_deref(), Some(input), location.as_ref());
-        Self {
-            kind: Kind::Invalid,
-            message,
-            help,
-            input,
-            location,
-            about: About::Error(error),
-        }
-    }
-
-    pub(super) fn from_notice(message: &'a str) -> Self {
-        Self {
-            kind: Kind::Notice,
-            message,
-            help: None,
-            input: None,
-            location: None,
-            about: About::Run,
-        }
-    }
-
-    pub(super) fn finding(&self) -> Option<&'a Finding> {
-        if let About::Finding(_, finding) = self.about {
-            Some(finding)
-        } else {
-            None
-        }
-    }
-
-    /// Whether it is a finding of an audit that has a timeline.
-    pub(super) fn is_in_timeline(&self) -> bool {
-        matches!(self.about, About::Finding(outcome, _) if outcome.matrix.is_some())
-    }
-
-    /// Why it is accepted, if it is.
-    pub(super) fn accepted(&self) -> Option<&'a str> {
-        self.finding()?.accepted()
-    }
-
-    /// The rule, or the kind of error as JSON names it.
-    pub(super) fn id(&self) -> String {
-        match self.about {
-            About::Finding(_, finding) => finding.rule.id.to_owned(),
-            About::Error(error) => serde_json::json!(error.kind)
-                .as_str()
-                .unwrap_or_default()
-                .to_owned(),
-            About::Run => "note".to_owned(),
-        }
-    }
-
-    /// The edited declaration, the input with an error, or the text of a notice.
-    pub(super) fn element(&self) -> String {
-        match self.about {
-            About::Finding(_, finding) => finding.element.clone(),
-            About::Error(error) => error.input.to_string(),
-            About::Run => self.message.to_owned(),
-        }
-    }
-
-    /// The path of the file to annotate, from the top of the repository. For a deleted file, it is the old path.
-    pub(super) fn path(&self, paths: &RepoPaths) -> Option<String> {
-        let file = self.location.map(|at| &at.file).or(self.input)?;
-        let is_annotated = is_checked_out(file) || self.is_deleted();
-        paths
-            .path(file)
-            .filter(|path| is_annotated && !path.is_empty())
-    }
-
-    /// The range to annotate in that file.
-    pub(super) fn range(&self) -> Option<&'a Location> {
-        self.location
-            .filter(|at| is_checked_out(&at.file) && !self.is_deleted())
-    }
-
-    /// Whether its location is in the old version.
-    pub(super) fn is_deleted(&self) -> bool {
-        self.location.is_some()
-            && self
-                .finding()
-                .is_some_and(|finding| finding.location.is_none())
-    }
-
-    /// What there is to say besides the message and the locations, each with a keyword. This makes examples, which takes a while.
-    pub(super) fn details(&self) -> Vec<(&'static str, String)> {
-        let mut details = Vec::new();
-        if let About::Finding(outcome, finding) = self.about {
-            details.extend(
-                finding
-                    .description
-                    .difference
-                    .clone()
-                    .map(|text| ("difference", text)),
-            );
-            details.extend(
-                finding
-                    .accepted()
-                    .map(|reason| ("accepted", reason.to_owned())),
-            );
-            details.extend(impact::lines(finding, outcome.profile));
-            details.extend(older_versions(finding).map(|text| ("also affects", text)));
-            details.extend(
-                users(finding.used_by.as_ref(), 2, "message").map(|text| ("used by", text)),
-            );
-            details
-                .extend(users(finding.methods.as_ref(), 3, "method").map(|text| ("methods", text)));
-            details.extend(
-                outcome
-                    .root
-                    .as_ref()
-                    .and(broker_path(finding))
-                    .map(|text| ("path", text)),
-            );
-        }
-        details.extend(self.help.map(|help| ("help", help.to_owned())));
-        details
-    }
-
-    /// The message, with the details that one line has room for.
-    pub(super) fn sentence(&self) -> String {
-        let Some(finding) = self.finding() else {
-            return self.message.to_owned();
-        };
-        let difference = finding
-            .description
-            .difference
-            .iter()
-            .map(|it| format!(": {it}"));
-        let component = finding.component.map(|it| format!(" (in the {it})"));
-        let reason = finding.accepted().map(|it| format!(" ({it})"));
-        [self.message.to_owned()]
-            .into_iter()
-            .chain(difference)
-            .chain(component)
-            .chain(reason)
-            .collect()
-    }
-
-    /// The message and a line `key: text` for everything else, for formats that cannot show source lines. They are escaped.
-    pub(super) fn lines(&self) -> Vec<String> {
-        let existing = self
-            .finding()
-            .and_then(|finding| finding.newest().location.as_ref());
-        let place = match self.about {
-            About::Error(error) if self.range().is_none() => Some((
-                "input",
-                self.location
-                    .map_or_else(|| error.input.to_string(), words::position),
-            )),
-            _ => existing.map(|at| ("existing", words::position(at))),
-        };
-        let details = place
-            .into_iter()
-            .chain(self.details())
-            .map(|(key, text)| format!("{key}: {text}"));
-        let lines = std::iter::once(self.message.to_owned()).chain(details);
-        lines.map(|line| escape(&line).into_owned()).collect()
-    }
-}
-
-/// Whether the lines of a file are those that a tool shows for its path.
-pub(super) fn is_checked_out(file: &Origin) -> bool {
-    matches!(file, Origin::Path(_) | Origin::Staged(_))
-}
-
-/// The existing versions of a finding except the newest: `v2.proto, v1.proto and 7 other versions`.
-fn older_versions(finding: &Finding) -> Option<String> {
-    let versions = finding
-        .occurrences
-        .iter()
-        .sorted_by_key(|it| it.age)
-        .flat_map(|it| &it.existing)
-        .unique();
-    let older = versions
-        .filter(|it| Some(*it) != finding.newest().existing.as_ref())
-        .collect_vec();
-    let names = older.iter().take(3).map(|version| version.name());
-    (!older.is_empty()).then(|| words::first_of(names, older.len(), "version"))
-}
-
-/// Up to `most` names, or fewer and the number of others.
-fn users(users: Option<&UsedBy>, most: usize, noun: &str) -> Option<String> {
-    let UsedBy { count, first } = users.filter(|it| it.count > 0)?;
-    let names = first
-        .iter()
-        .take(if *count > most { most - 1 } else { most })
-        .cloned();
-    Some(words::first_of(names, *count, noun))
-}
-
-/// What operators search the broker's log for.
-fn broker_path(finding: &Finding) -> Option<String> {
-    let facts = &finding.occurrences.first()?.facts;
-    let field = facts
-        .field
-        .map(|number| format!(", field {number}"))
-        .unwrap_or_default();
-    let component = finding
-        .component
-        .map(|it| format!(" ({it})"))
-        .unwrap_or_default();
-    Some(format!("{}{field}{component}", facts.path.as_ref()?))
-}
-
-/// The findings of one outcome.
+/// Returns the findings of one outcome.
 pub(super) fn findings(outcome: &Outcome) -> impl Iterator<Item = Entry<'_>> {
     outcome
         .findings
@@ -318,92 +323,197 @@ pub(super) fn findings(outcome: &Outcome) -> impl Iterator<Item = Entry<'_>> {
         .map(move |finding| Entry::from_finding(outcome, finding))
 }
 
-/// The input errors of a run, each once.
+/// Returns the input errors of a run, each once. Those that belong to no outcome come first.
 pub(super) fn errors(report: &Report) -> impl Iterator<Item = Entry<'_>> {
-    let all = report
+    let outcome_errors = report.outcomes.iter().flat_map(|outcome| &outcome.errors);
+    report
         .errors
         .iter()
-        .chain(report.outcomes.iter().flat_map(|outcome| &outcome.errors));
-    all.unique().map(Entry::from_error)
+        .chain(outcome_errors)
+        .unique()
+        .map(Entry::from_error)
 }
 
-/// The notices of a run, each once.
+/// Returns the notices of a run, each once. Those that belong to no outcome come last.
 pub(super) fn notices(report: &Report) -> impl Iterator<Item = Entry<'_>> {
-    // Among many topics, those with a single version are not worth a word.
-    let outcomes = report
+    report
         .outcomes
         .iter()
-        .filter(|it| !report.is_overview || !it.comparisons.is_empty());
-    let all = outcomes
+        // Among many topics, those with a single version are not worth a word.
+        .filter(|outcome| !report.is_overview || !outcome.comparisons.is_empty())
         .flat_map(|outcome| &outcome.notices)
-        .chain(&report.notices);
-    all.unique().map(|notice| Entry::from_notice(notice))
+        .chain(&report.notices)
+        .unique()
+        .map(|notice| Entry::from_notice(notice))
 }
 
-/// The findings for people, most serious first. One that several outcomes share is taken from the outcome in which it affects
-/// the most versions.
+/// Returns the findings for people, most serious first.
+///
+/// Several outcomes can have the same finding. It is then taken from the outcome in which it
+/// affects the most versions, and from the first one of those.
 pub(super) fn distinct_findings(report: &Report) -> Vec<Entry<'_>> {
-    let mut owners = HashMap::default();
-    let mut entries = Vec::new();
-    for (at, outcome) in report.outcomes.iter().enumerate() {
+    let mut owners: HashMap<FindingIdentity<'_>, FindingOwner> = HashMap::default();
+    let mut candidates = Vec::new();
+    for (outcome_index, outcome) in report.outcomes.iter().enumerate() {
         for finding in &outcome.findings {
             let entry = Entry::from_finding(outcome, finding);
-            let affects = |direction| {
-                finding
-                    .occurrences
-                    .iter()
-                    .any(|it| it.direction == Some(direction))
+            let identity = FindingIdentity::new(&entry, finding);
+            candidates.push((identity, outcome_index, entry));
+
+            let contender = FindingOwner {
+                outcome_index,
+                occurrences: finding.occurrences.len(),
             };
-            let directions = Direction::BOTH.map(affects);
-            let place = finding.location.as_ref().ok_or(entry.input);
-            let key = (
-                entry.kind,
-                finding.rule.id,
-                entry.message,
-                place,
-                directions,
-            );
-            let claim = (finding.occurrences.len(), Reverse(at));
-            owners
-                .entry(key)
-                .and_modify(|best| *best = claim.max(*best))
-                .or_insert(claim);
-            entries.push((key, at, entry));
+            let owner = owners.entry(identity).or_insert(contender);
+            if contender.occurrences > owner.occurrences {
+                *owner = contender;
+            }
         }
     }
-    entries.retain(|(key, at, _)| owners[key].1 == Reverse(*at));
-    entries
+
+    let mut entries: Vec<Entry<'_>> = candidates
         .into_iter()
-        .map(|(.., entry)| entry)
-        .sorted_by_key(|entry| entry.kind)
-        .collect()
+        .filter(|(identity, outcome_index, _)| owners[identity].outcome_index == *outcome_index)
+        .map(|(_, _, entry)| entry)
+        .collect();
+    entries.sort_by_key(|entry| entry.severity);
+    entries
 }
 
-/// All entries except harmless changes, for tools that track them from run to run. Their fingerprints do not depend on line numbers or wording.
-pub(super) fn with_fingerprints(report: &Report) -> Vec<(Entry<'_>, String)> {
-    let mut seen: HashMap<String, usize> = HashMap::default();
-    let mut fingerprint = |entry: &Entry<'_>| {
-        let scope = match entry.about {
-            About::Finding(it, finding) => [
-                it.name.clone(),
-                it.root.clone(),
-                finding.component.map(|it| it.to_string()),
-            ],
-            About::Error(_) | About::Run => Default::default(),
+/// What makes the findings of two outcomes the same to people.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+struct FindingIdentity<'a> {
+    severity: Severity,
+    rule: &'static str,
+    message: &'a str,
+    location: Option<&'a Location>,
+    /// Stands in for the location, and is `None` if there is one.
+    input: Option<&'a Origin>,
+    affects_backward: bool,
+    affects_forward: bool,
+}
+
+impl<'a> FindingIdentity<'a> {
+    fn new(entry: &Entry<'a>, finding: &'a Finding) -> Self {
+        let input = match finding.location {
+            Some(_) => None,
+            None => entry.input,
         };
-        let scope = scope.map(Option::unwrap_or_default).join("\0");
-        let key = [scope, entry.id(), entry.element()].join("\0");
-        let repeats = seen
-            .entry(key.clone())
-            .and_modify(|repeats| *repeats += 1)
-            .or_default();
-        Fingerprint(Sha256::digest(format!("{key}\0{repeats}")).into()).to_string()
-    };
-    let found = report
-        .outcomes
+        Self {
+            severity: entry.severity,
+            rule: finding.rule.id,
+            message: entry.message,
+            location: finding.location.as_ref(),
+            input,
+            affects_backward: occurs_in(finding, Direction::Backward),
+            affects_forward: occurs_in(finding, Direction::Forward),
+        }
+    }
+}
+
+/// The outcome from which a shared finding is taken.
+#[derive(Clone, Copy)]
+struct FindingOwner {
+    outcome_index: usize,
+    /// How many occurrences the finding has in that outcome.
+    occurrences: usize,
+}
+
+fn occurs_in(finding: &Finding, direction: Direction) -> bool {
+    finding
+        .occurrences
         .iter()
-        .flat_map(findings)
-        .filter(|entry| entry.kind != Kind::Info);
-    let all = found.chain(errors(report)).chain(notices(report));
-    all.map(|entry| (entry, fingerprint(&entry))).collect()
+        .any(|occurrence| occurrence.direction == Some(direction))
+}
+
+/// Returns whether the lines of a file are those that a tool shows for its path. The lines of a
+/// file in an old commit, for example, are not.
+pub(super) fn is_checked_out(file: &Origin) -> bool {
+    matches!(file, Origin::Path(_) | Origin::Staged(_))
+}
+
+/// Returns the details of a finding, except its help, in the order in which they are shown.
+fn finding_details(outcome: &Outcome, finding: &Finding) -> Vec<Detail> {
+    let mut details = Vec::new();
+
+    if let Some(difference) = &finding.description.difference {
+        details.push(Detail::new("difference", difference));
+    }
+    if let Some(reason) = finding.accepted() {
+        details.push(Detail::new("accepted", reason));
+    }
+    details.extend(impact::describe(finding, outcome.profile));
+
+    if let Some(versions) = list_older_versions(finding) {
+        details.push(Detail::new("also affects", versions));
+    }
+    if let Some(messages) = list_users(finding.used_by.as_ref(), MAX_NAMED_MESSAGES, "message") {
+        details.push(Detail::new("used by", messages));
+    }
+    if let Some(methods) = list_users(finding.methods.as_ref(), MAX_NAMED_METHODS, "method") {
+        details.push(Detail::new("methods", methods));
+    }
+
+    if outcome.root.is_some()
+        && let Some(path) = broker_path(finding)
+    {
+        details.push(Detail::new("path", path));
+    }
+    details
+}
+
+/// Lists the existing versions that a finding affects besides the newest one: `v9.proto, v8.proto,
+/// v7.proto and 6 other versions`. Returns `None` if there are none.
+fn list_older_versions(finding: &Finding) -> Option<String> {
+    let newest = finding.newest().existing.as_ref();
+    let older: Vec<_> = finding
+        .occurrences
+        .iter()
+        .sorted_by_key(|occurrence| occurrence.age)
+        .filter_map(|occurrence| occurrence.existing.as_ref())
+        .unique()
+        .filter(|version| Some(*version) != newest)
+        .collect();
+    if older.is_empty() {
+        return None;
+    }
+
+    let names = older
+        .iter()
+        .take(MAX_NAMED_VERSIONS)
+        .map(|version| version.name());
+    Some(words::abridged_list(names, older.len(), "version"))
+}
+
+/// Lists the messages or methods that use a declaration, in at most `max_items` items. Returns
+/// `None` if there are none.
+fn list_users(users: Option<&UsedBy>, max_items: usize, noun: &str) -> Option<String> {
+    let users = users?;
+    if users.count == 0 {
+        return None;
+    }
+
+    // If not all names fit, the number of the others takes the place of the last one.
+    let limit = if users.count > max_items {
+        max_items - 1
+    } else {
+        max_items
+    };
+    let names = users.first.iter().take(limit).cloned();
+    Some(words::abridged_list(names, users.count, noun))
+}
+
+/// Returns what operators search the broker's log for: `shop.Order.id, field 1 (key)`. Returns
+/// `None` if the broker's line has no path.
+fn broker_path(finding: &Finding) -> Option<String> {
+    let facts = &finding.occurrences.first()?.facts;
+
+    let mut path = facts.path.clone()?;
+    if let Some(number) = facts.field {
+        path = format!("{path}, field {number}");
+    }
+    if let Some(component) = finding.component {
+        path = format!("{path} ({component})");
+    }
+    Some(path)
 }

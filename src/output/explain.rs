@@ -1,7 +1,9 @@
-//! The list of rules, and their pages.
+//! The output of `protoward explain`: the list of rules, and their pages.
+
+use std::iter::Peekable;
+use std::str::Lines;
 
 use clap::ValueEnum;
-use itertools::Itertools;
 
 use super::printer::{BOLD, CODE, Color, DIM, Printer, Style};
 use crate::model::{Level, Levels, Profile, Rule};
@@ -9,43 +11,66 @@ use crate::rules;
 
 /// The maximum width of prose, even on wider terminals.
 const MAX_WIDTH: usize = 100;
+/// What starts and ends a block of code in Markdown.
+const CODE_FENCE: &str = "```";
 
-/// All rules, by their level in the default profile. Outside a terminal, each takes one line, which is easier to search.
+/// A section of the list of rules.
+struct RuleSection {
+    title: &'static str,
+    /// The level that its rules have in the default profile.
+    level: Level,
+    /// Whether its rules report that something cannot be compared.
+    is_undecided: bool,
+}
+
+impl RuleSection {
+    fn contains(&self, rule: &Rule) -> bool {
+        let is_undecided = rule.levels == Levels::Undecided;
+        rule.levels.in_profile(Profile::default()) == self.level
+            && is_undecided == self.is_undecided
+    }
+}
+
+const SECTIONS: [RuleSection; 5] = [
+    RuleSection {
+        title: "errors: fail the check",
+        level: Level::Error,
+        is_undecided: false,
+    },
+    RuleSection {
+        title: "undecided: fail the check, because something cannot be compared",
+        level: Level::Error,
+        is_undecided: true,
+    },
+    RuleSection {
+        title: "warnings: fail the check with --deny, and most with --profile api",
+        level: Level::Warning,
+        is_undecided: false,
+    },
+    RuleSection {
+        title: "harmless changes: counted, and listed with --verbose",
+        level: Level::Info,
+        is_undecided: false,
+    },
+    RuleSection {
+        title: "JSON: fail the check behind an HTTP route, or with --profile json or api",
+        level: Level::Off,
+        is_undecided: false,
+    },
+];
+
+/// Lists all rules with their summaries, by their level in the default profile.
+///
+/// Outside a terminal, each rule takes one line, which is easier to search.
 pub fn list(style: Style) -> String {
-    let width = rules::all().map(|rule| rule.id.len()).max().unwrap_or(0);
-    let group = |rule: &Rule| {
-        (
-            rule.levels.in_profile(Profile::default()),
-            rule.levels == Levels::Undecided,
-        )
-    };
+    let id_width = rules::all().map(|rule| rule.id.len()).max().unwrap_or(0);
+
     style.render(|out| {
-        for (level, is_undecided, title) in [
-            (Level::Error, false, "errors: fail the check"),
-            (
-                Level::Error,
-                true,
-                "undecided: fail the check, because something cannot be compared",
-            ),
-            (
-                Level::Warning,
-                false,
-                "warnings: fail the check with --deny, and most with --profile api",
-            ),
-            (
-                Level::Info,
-                false,
-                "harmless changes: counted, and listed with --verbose",
-            ),
-            (
-                Level::Off,
-                false,
-                "JSON: fail the check behind an HTTP route, or with --profile json or api",
-            ),
-        ] {
-            out.paint(BOLD, title).end_paragraph();
-            for rule in rules::all().filter(|rule| group(rule) == (level, is_undecided)) {
-                print_prose(out, &format!("  {:width$}  ", rule.id), rule.summary);
+        for section in &SECTIONS {
+            out.paint(BOLD, section.title).end_paragraph();
+            for rule in rules::all().filter(|rule| section.contains(rule)) {
+                let id_column = format!("  {:id_width$}  ", rule.id);
+                print_prose(out, &id_column, rule.summary);
             }
             out.end_line();
         }
@@ -53,26 +78,33 @@ pub fn list(style: Style) -> String {
     })
 }
 
-/// The page of a rule and its level in each profile: formatted on a terminal, and Markdown elsewhere.
+/// Returns the page of a rule, followed by its level in each profile.
+///
+/// On a terminal, the page is formatted. Elsewhere, it is Markdown.
 pub fn page(rule: &Rule, style: Style) -> String {
-    let level = |profile: &Profile| format!("- `{profile}`: {}\n", level(rule.levels, *profile));
-    let levels: String = Profile::value_variants().iter().map(level).collect();
-    let markdown = format!(
-        "{}\n\n## Level in each profile\n\n{levels}",
-        rule.page.trim_end()
-    );
-    if !style.color && style.width.is_none() {
+    let page = rule.page.trim_end();
+    let mut markdown = format!("{page}\n\n## Level in each profile\n\n");
+    for &profile in Profile::value_variants() {
+        let item = format!("- `{profile}`: {}\n", describe_level(rule.levels, profile));
+        markdown += &item;
+    }
+
+    let is_terminal = style.color || style.width.is_some();
+    if !is_terminal {
         return markdown;
     }
-    let width = style.width.map_or(MAX_WIDTH, |width| width.min(MAX_WIDTH));
-    Style {
+
+    let width = style.width.unwrap_or(MAX_WIDTH).min(MAX_WIDTH);
+    let page_style = Style {
         width: Some(width),
         ..style
-    }
-    .render(|out| print_markdown(out, &markdown))
+    };
+    page_style.render(|out| print_markdown(out, &markdown))
 }
 
-fn level(levels: Levels, profile: Profile) -> String {
+/// Says which level a rule has in a profile, and when it has another one: `off, but an error behind
+/// an HTTP route`.
+fn describe_level(levels: Levels, profile: Profile) -> String {
     let exception = match (levels, profile) {
         (Levels::Break, Profile::Wire) => ", but info if no value or call is affected",
         (Levels::Break, Profile::Pulsar) => {
@@ -85,71 +117,101 @@ fn level(levels: Levels, profile: Profile) -> String {
     format!("{}{exception}", levels.in_profile(profile))
 }
 
-/// Prints the Markdown that pages use: headings, paragraphs, lists, code, and tables of two columns.
+/// Formats Markdown for a terminal. It knows only what the pages of rules use: headings,
+/// paragraphs, lists, code, and tables of two columns.
 fn print_markdown(out: &mut Printer, markdown: &str) {
     let mut lines = markdown.lines().peekable();
     while let Some(line) = lines.next() {
-        if let Some(tag) = line.strip_prefix("```") {
-            // In `proto writer`, the language is obvious, and the rest is a caption.
-            if let Some((_, caption)) = tag.split_once(' ') {
-                out.put("  ").paint(DIM, caption).end_line();
-            }
-            for code in lines.by_ref().take_while(|line| *line != "```") {
-                out.paint(CODE, format!("    {code}").trim_end()).end_line();
-            }
+        if let Some(tag) = line.strip_prefix(CODE_FENCE) {
+            print_code_block(out, tag, &mut lines);
         } else if line.starts_with('#') {
-            out.paint(BOLD, line.trim_start_matches(['#', ' ']))
-                .end_line();
-        } else if line.starts_with('|') {
-            // A list fits any width, and needs neither the header nor the line below it.
-            for row in std::iter::from_fn(|| lines.next_if(|line| line.starts_with('|'))).skip(1) {
-                print_prose(
-                    out,
-                    "  - ",
-                    &row.trim_matches(['|', ' ']).replace(" | ", ": "),
-                );
-            }
+            let heading = line.trim_start_matches(['#', ' ']);
+            out.paint(BOLD, heading).end_line();
+        } else if is_table_row(line) {
+            print_table_as_list(out, &mut lines);
         } else if line.is_empty() {
             out.end_line();
         } else {
-            let (marker, text) = list_item(line).unwrap_or(("", line));
-            let more = std::iter::from_fn(|| lines.next_if(|line| continues_paragraph(line)));
-            let text = std::iter::once(text).chain(more).map(str::trim).join(" ");
-            let start = if marker.is_empty() {
-                String::new()
-            } else {
-                format!("{marker:>3} ")
-            };
-            print_prose(out, &start, &text);
+            print_paragraph(out, line, &mut lines);
         }
     }
 }
 
-/// The `-` or `12.` at the start of a list item, and the text after it.
-fn list_item(line: &str) -> Option<(&str, &str)> {
-    let is_number = |marker: &str| {
-        marker
-            .strip_suffix('.')
-            .is_some_and(|it| it.parse::<u32>().is_ok())
-    };
-    line.split_once(' ')
-        .filter(|(marker, _)| *marker == "-" || is_number(marker))
-}
-
-fn continues_paragraph(line: &str) -> bool {
-    !(line.is_empty()
-        || line.starts_with(['#', '|'])
-        || line.starts_with("```")
-        || list_item(line).is_some())
-}
-
-/// Prints a text after `start`, and indents its further lines as far. Backticks become color.
-fn print_prose(out: &mut Printer, start: &str, text: &str) {
-    out.put(start);
-    for (at, piece) in text.split('`').enumerate() {
-        out.paint(if at % 2 == 1 { CODE } else { Color::new() }, piece);
+/// Prints a block of code, and consumes its lines up to and including the closing fence. `tag` is
+/// what followed the opening fence.
+fn print_code_block(out: &mut Printer, tag: &str, lines: &mut Peekable<Lines<'_>>) {
+    // In `proto writer`, the language is obvious, and the rest is a caption.
+    if let Some((_language, caption)) = tag.split_once(' ') {
+        out.put("  ").paint(DIM, caption).end_line();
     }
-    out.wrap(start.len());
+
+    for line in lines.take_while(|line| *line != CODE_FENCE) {
+        let indented = format!("    {line}");
+        out.paint(CODE, indented.trim_end()).end_line();
+    }
+}
+
+/// Prints the rows of a table as a list, which fits any width: `| a | b |` becomes `- a: b`.
+/// `lines` starts after the header of the table.
+fn print_table_as_list(out: &mut Printer, lines: &mut Peekable<Lines<'_>>) {
+    // A list needs neither the header nor the line below it.
+    lines.next_if(|line| is_table_row(line));
+
+    while let Some(row) = lines.next_if(|line| is_table_row(line)) {
+        let item = row.trim_matches(['|', ' ']).replace(" | ", ": ");
+        print_prose(out, "  - ", &item);
+    }
+}
+
+/// Prints a paragraph or an item of a list, wrapped anew, and consumes the lines that continue it.
+fn print_paragraph(out: &mut Printer, first_line: &str, lines: &mut Peekable<Lines<'_>>) {
+    let (prefix, first_text) = match split_list_item(first_line) {
+        Some((marker, text)) => (format!("{marker:>3} "), text),
+        None => (String::new(), first_line),
+    };
+
+    let mut text = first_text.trim().to_owned();
+    while let Some(line) = lines.next_if(|line| continues_paragraph(line)) {
+        text += " ";
+        text += line.trim();
+    }
+    print_prose(out, &prefix, &text);
+}
+
+/// Splits the first line of a list item into its marker, such as `-` or `12.`, and the text after
+/// it. Returns `None` for any other line.
+fn split_list_item(line: &str) -> Option<(&str, &str)> {
+    let (marker, text) = line.split_once(' ')?;
+    let is_marker = match marker.strip_suffix('.') {
+        Some(number) => number.parse::<u32>().is_ok(),
+        None => marker == "-",
+    };
+    is_marker.then_some((marker, text))
+}
+
+fn is_table_row(line: &str) -> bool {
+    line.starts_with('|')
+}
+
+/// Returns whether a line belongs to the paragraph or list item before it.
+fn continues_paragraph(line: &str) -> bool {
+    let starts_block = line.starts_with('#')
+        || line.starts_with(CODE_FENCE)
+        || is_table_row(line)
+        || split_list_item(line).is_some();
+    !line.is_empty() && !starts_block
+}
+
+/// Prints a text after `prefix`, and indents its further lines as far. What stands between
+/// backticks gets a color instead of them.
+fn print_prose(out: &mut Printer, prefix: &str, text: &str) {
+    out.put(prefix);
+    for (index, piece) in text.split('`').enumerate() {
+        let is_code = index % 2 == 1;
+        let color = if is_code { CODE } else { Color::new() };
+        out.paint(color, piece);
+    }
+    out.wrap(prefix.len());
 }
 
 #[cfg(test)]
@@ -158,11 +220,24 @@ mod tests {
 
     #[test]
     fn a_page_on_a_terminal() {
-        let page = "# A\n\nOne\ntwo.\n\n- x\n  y\n1. n\n\n| a | b |\n|---|---|\n| `c` | d |\n\n```proto writer\n# no\n\n```\nend";
-        let expected = "A\n\nOne two.\n\n  - x y\n 1. n\n\n  - c: d\n\n  writer\n    # no\n\nend\n";
-        assert_eq!(
-            Style::default().render(|out| print_markdown(out, page)),
-            expected
+        let page = concat!(
+            "# A\n\n",
+            "One\ntwo.\n\n",
+            "- x\n  y\n1. n\n\n",
+            "| a | b |\n|---|---|\n| `c` | d |\n\n",
+            "```proto writer\n# no\n\n```\n",
+            "end",
         );
+        let expected = concat!(
+            "A\n\n",
+            "One two.\n\n",
+            "  - x y\n 1. n\n\n",
+            "  - c: d\n\n",
+            "  writer\n    # no\n\n",
+            "end\n",
+        );
+
+        let printed = Style::default().render(|out| print_markdown(out, page));
+        assert_eq!(printed, expected);
     }
 }

@@ -3,43 +3,63 @@
 use serde::Serialize;
 
 use super::document::{self, array, object};
-use super::entry::{self, Entry, Kind};
+use super::entry::{Entry, Severity};
 use super::printer::escape;
+use super::tracking::{self, TrackedEntry};
 use crate::model::Report;
 use crate::source::RepoPaths;
 
+/// Renders a report as JSON, with an issue for each entry except harmless changes.
 pub(super) fn render(report: &Report, paths: &RepoPaths) -> String {
-    let entries = entry::with_fingerprints(report);
-    document::to_string(&array(&entries, |(entry, fingerprint)| {
-        issue(entry, fingerprint, paths)
-    }))
+    let entries = tracking::tracked_entries(report);
+    let issues = array(&entries, |tracked| issue(tracked, paths));
+    document::to_string(&issues)
 }
 
-fn issue(entry: &Entry<'_>, fingerprint: &str, paths: &RepoPaths) -> impl Serialize {
-    let accepted = entry
-        .accepted()
-        .map(|reason| format!(" (accepted: {reason})"))
-        .unwrap_or_default();
-    // GitLab ignores issues without a path.
-    let path = entry
-        .path(paths)
-        .or_else(|| Some(entry.input?.to_string()))
-        .unwrap_or_else(|| ".".to_owned());
-    let (begin, end) = entry.range().map_or((1, 1), |at| (at.line, at.end_line));
+/// Converts an entry to an issue.
+fn issue(tracked: &TrackedEntry<'_>, paths: &RepoPaths) -> impl Serialize {
+    let TrackedEntry { entry, fingerprint } = tracked;
+
+    let message = escape(entry.message);
+    let description = match entry.accepted_reason() {
+        Some(reason) => format!("{message} (accepted: {})", escape(reason)),
+        None => message.into_owned(),
+    };
+    let (first_line, last_line) = match entry.annotated_range() {
+        Some(range) => (range.line, range.end_line),
+        None => (1, 1),
+    };
+
     object! {
-        description: format!("{}{}", escape(entry.message), escape(&accepted)),
+        description: description,
         check_name: entry.id(),
         fingerprint: fingerprint,
-        severity: severity(entry.kind),
-        location: object! { path: path, lines: object! { begin: begin, end: end } },
+        severity: severity_name(entry.severity),
+        location: object! {
+            path: issue_path(entry, paths),
+            lines: object! { begin: first_line, end: last_line },
+        },
     }
 }
 
-fn severity(kind: Kind) -> &'static str {
-    match kind {
-        Kind::Invalid => "blocker",
-        Kind::Error | Kind::Undecided => "critical",
-        Kind::Warning => "minor",
-        Kind::Accepted | Kind::Info | Kind::Notice => "info",
+/// Returns the path of an issue. GitLab ignores issues without one, so an entry without a file to
+/// annotate gets the name of its input, or `.`.
+fn issue_path(entry: &Entry<'_>, paths: &RepoPaths) -> String {
+    if let Some(path) = entry.annotated_path(paths) {
+        return path;
+    }
+    match entry.input {
+        Some(input) => input.to_string(),
+        None => ".".to_owned(),
+    }
+}
+
+/// Returns GitLab's name for a severity.
+fn severity_name(severity: Severity) -> &'static str {
+    match severity {
+        Severity::Invalid => "blocker",
+        Severity::Error | Severity::Undecided => "critical",
+        Severity::Warning => "minor",
+        Severity::Accepted | Severity::Info | Severity::Notice => "info",
     }
 }

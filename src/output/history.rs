@@ -1,258 +1,279 @@
-//! What all formats say about an audit: the timeline, the signs of the grid, and what follows from it.
+//! What all formats say about an audit: the timeline, the signs of the grid, and the strategies
+//! that follow from it.
 
 use std::fmt;
 
-use foldhash::HashSet;
+use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
-use super::entry::{Entry, Kind};
-use super::{overview, summary, words};
-use crate::model::{Admission, Cell, Finding, Impact, Matrix, Outcome, Strategy, Verdict};
+use super::entry::{Entry, Severity};
+use super::{summary, words};
+use crate::model::{Cell, Finding, Impact, Matrix, Outcome, Strategy, Verdict};
 
-/// The audit of one history.
-pub(super) struct History<'a> {
+/// The audit of one history of versions.
+pub(super) struct AuditedHistory<'a> {
     pub(super) outcome: &'a Outcome,
     pub(super) matrix: &'a Matrix,
-    /// One for each version, oldest first.
-    pub(super) steps: Vec<Step<'a>>,
+    /// The timeline: a step for each version, oldest first.
+    pub(super) steps: Vec<TimelineStep<'a>>,
+}
+
+impl<'a> AuditedHistory<'a> {
+    /// Arranges the findings of an audit by version.
+    ///
+    /// Returns `None` for a check, if the history is too large, or if no version could be read.
+    /// In the last case, the errors say all there is to say.
+    pub(super) fn new(outcome: &'a Outcome) -> Option<Self> {
+        let matrix = outcome.matrix.as_ref()?;
+        if !(0..matrix.versions.len()).any(|index| was_read(matrix, index)) {
+            return None;
+        }
+        let all_are_numbered = matrix
+            .versions
+            .iter()
+            .all(|version| version.number.is_some());
+
+        let mut steps = Vec::new();
+        for (index, finding_indices) in outcome.timeline().into_iter().enumerate() {
+            let number = match matrix.versions[index].number {
+                Some(number) if all_are_numbered => number,
+                _ => index as u64 + 1,
+            };
+            let findings: Vec<&Finding> = finding_indices
+                .into_iter()
+                .map(|finding_index| &outcome.findings[finding_index])
+                .collect();
+            steps.push(TimelineStep::new(outcome, matrix, index, number, &findings));
+        }
+
+        Some(Self {
+            outcome,
+            matrix,
+            steps,
+        })
+    }
+
+    /// Says which strategies the history satisfies, and why not the others. Those that fail
+    /// because of the same writer and reader share a sentence.
+    ///
+    /// ```text
+    /// satisfies FORWARD_TRANSITIVE
+    /// not BACKWARD, FULL: v3.proto cannot read data from v2.proto (ONEOF_CONFLICT)
+    /// ```
+    pub(super) fn describe_strategies(&self) -> Vec<VerdictSentence> {
+        let mut sentences = Vec::new();
+
+        let strictest = self.matrix.strictest();
+        if !strictest.is_empty() {
+            let names = format!(" {}", words::commas(strictest));
+            sentences.push(VerdictSentence::new(
+                Verdict::Compatible,
+                "satisfies",
+                names,
+            ));
+        }
+
+        let mut strategies_by_pair: HashMap<[usize; 2], Vec<Strategy>> = HashMap::default();
+        for strategy in Matrix::strategies() {
+            if let Some(pair) = self.matrix.worst_pair(strategy) {
+                strategies_by_pair.entry(pair).or_default().push(strategy);
+            }
+        }
+
+        // The sentences follow the order in which the strategies are declared.
+        let failures = strategies_by_pair
+            .into_iter()
+            .sorted_by_key(|(_, strategies)| strategies[0] as u8);
+        for ([writer, reader], strategies) in failures {
+            sentences.push(self.describe_failure(&strategies, writer, reader));
+        }
+        sentences
+    }
+
+    /// Says that some strategies are not satisfied because of the versions at two indices.
+    fn describe_failure(
+        &self,
+        strategies: &[Strategy],
+        writer_index: usize,
+        reader_index: usize,
+    ) -> VerdictSentence {
+        let cell = &self.matrix.cells[writer_index][reader_index];
+        let writer = &self.steps[writer_index].name;
+        let reader = &self.steps[reader_index].name;
+
+        let sign = GridSign::from_cell(cell);
+        let start = match sign {
+            GridSign::Breaks | GridSign::Policy => "not",
+            _ => "undecided",
+        };
+        let reason = match sign {
+            GridSign::Breaks => format!("{reader} cannot read data from {writer}"),
+            GridSign::Policy => {
+                format!("a conservative rule rejects {reader} as a reader of {writer}")
+            }
+            _ => format!("{reader} cannot be compared with {writer}"),
+        };
+
+        let strategies = words::commas(strategies);
+        let rest = match cell.rule {
+            Some(rule) => format!(" {strategies}: {reason} ({})", rule.id),
+            None => format!(" {strategies}: {reason}"),
+        };
+        VerdictSentence::new(cell.verdict, start, rest)
+    }
+
+    /// Returns the signs that occur in a grid that starts with the version at `first_shown`, in
+    /// the order in which its legend explains them.
+    pub(super) fn legend(&self, first_shown: usize) -> Vec<GridSign> {
+        self.matrix.cells[first_shown..]
+            .iter()
+            .flat_map(|row| &row[first_shown..])
+            .map(GridSign::from_cell)
+            .unique()
+            .sorted()
+            .collect()
+    }
 }
 
 /// A version, and the changes that it made. The grid shows whom they still affect later.
-pub(super) struct Step<'a> {
+pub(super) struct TimelineStep<'a> {
     pub(super) name: String,
-    /// Its number, or its position if not all versions have one.
+    /// The number of the version or, if not all versions have one, its position from 1.
     pub(super) number: u64,
-    /// `2 changes break v1`, and `, 1 warning`.
-    pub(super) result: Statement,
-    /// The most serious come first.
+    /// What the changes mean: `2 changes break v1, 1 warning`.
+    pub(super) result: VerdictSentence,
+    /// The changes, most serious first.
     pub(super) entries: Vec<Entry<'a>>,
 }
 
-/// A sentence whose first words have the color of a verdict.
-pub(super) struct Statement {
-    pub(super) verdict: Verdict,
-    pub(super) start: String,
-    pub(super) rest: String,
-}
+impl<'a> TimelineStep<'a> {
+    /// Makes the step for the version at `index` in the matrix, which introduced `findings`.
+    fn new(
+        outcome: &'a Outcome,
+        matrix: &Matrix,
+        index: usize,
+        number: u64,
+        findings: &[&'a Finding],
+    ) -> Self {
+        let (verdict, effect) = describe_effect(outcome, matrix, index, findings);
+        let passing = summary::describe_passing(findings.iter().copied(), 0);
+        let entries = findings
+            .iter()
+            .map(|finding| Entry::from_finding(outcome, finding))
+            .collect();
 
-impl Statement {
-    fn new(verdict: Verdict, start: impl Into<String>, rest: impl Into<String>) -> Self {
         Self {
-            verdict,
-            start: start.into(),
-            rest: rest.into(),
+            name: matrix.versions[index].name(),
+            number,
+            result: VerdictSentence::new(verdict, effect, passing),
+            entries,
         }
     }
 }
 
-impl fmt::Display for Statement {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}{}", self.start, self.rest)
-    }
+/// Returns whether the version at an index could be read.
+fn was_read(matrix: &Matrix, index: usize) -> bool {
+    matrix.cells[index][index].verdict != Verdict::Invalid
 }
 
-impl<'a> History<'a> {
-    /// `None` for a check, if the history is too large, or if no version could be read: then the errors say all there is to say.
-    pub(super) fn of(outcome: &'a Outcome) -> Option<Self> {
-        let matrix = outcome
-            .matrix
-            .as_ref()
-            .filter(|it| (0..it.versions.len()).any(|at| is_read(it, at)))?;
-        let has_numbers = matrix.versions.iter().all(|it| it.number.is_some());
-        let step = |(at, findings): (usize, Vec<usize>)| {
-            let findings: Vec<&Finding> =
-                findings.iter().map(|it| &outcome.findings[*it]).collect();
-            let (verdict, result) = result(outcome, matrix, at, &findings);
-            Step {
-                name: matrix.versions[at].name(),
-                number: matrix.versions[at]
-                    .number
-                    .filter(|_| has_numbers)
-                    .unwrap_or(at as u64 + 1),
-                result: Statement::new(
-                    verdict,
-                    result,
-                    summary::passing(findings.iter().copied(), 0),
-                ),
-                entries: findings
-                    .iter()
-                    .map(|it| Entry::from_finding(outcome, it))
-                    .collect(),
-            }
-        };
-        Some(Self {
-            outcome,
-            matrix,
-            steps: outcome
-                .timeline()
-                .into_iter()
-                .enumerate()
-                .map(step)
-                .collect(),
-        })
-    }
-
-    /// Which strategies the history satisfies, and why not the others. Those that fail because of the same pair share a sentence.
-    pub(super) fn strategies(&self) -> Vec<Statement> {
-        let failing = Matrix::strategies().filter_map(|it| Some((self.matrix.worst_pair(it)?, it)));
-        let failures = failing
-            .into_group_map()
-            .into_iter()
-            .sorted_by_key(|(_, all)| all[0] as u8);
-        let failure = |([writer, reader], strategies): ([usize; 2], Vec<Strategy>)| {
-            let cell = &self.matrix.cells[writer][reader];
-            let (writer, reader) = (&self.steps[writer].name, &self.steps[reader].name);
-            let (word, reason) = match Sign::of(cell) {
-                Sign::Breaks => ("not", format!("{reader} cannot read data from {writer}")),
-                Sign::Policy => (
-                    "not",
-                    format!("a conservative rule rejects {reader} as a reader of {writer}"),
-                ),
-                _ => (
-                    "undecided",
-                    format!("{reader} cannot be compared with {writer}"),
-                ),
-            };
-            let rule = cell
-                .rule
-                .map(|rule| format!(" ({})", rule.id))
-                .unwrap_or_default();
-            Statement::new(
-                cell.verdict,
-                word,
-                format!(" {}: {reason}{rule}", words::commas(strategies)),
-            )
-        };
-        let strictest = Some(self.matrix.strictest()).filter(|it| !it.is_empty());
-        let satisfied = |it| {
-            Statement::new(
-                Verdict::Compatible,
-                "satisfies",
-                format!(" {}", words::commas(it)),
-            )
-        };
-        strictest
-            .map(satisfied)
-            .into_iter()
-            .chain(failures.map(failure))
-            .collect()
-    }
-
-    /// The signs that the grid has from some version on.
-    pub(super) fn legend(&self, first: usize) -> Vec<Sign> {
-        let cells = self.matrix.cells[first..]
-            .iter()
-            .flat_map(|row| &row[first..]);
-        cells.map(Sign::of).unique().sorted().collect()
-    }
-}
-
-fn is_read(matrix: &Matrix, version: usize) -> bool {
-    matrix.cells[version][version].verdict != Verdict::Invalid
-}
-
-/// How the changes of a version affect the earlier ones.
-fn result(
+/// Says how the version at `index` affects the earlier ones, given the findings that it
+/// introduced: `2 changes break v1.proto`, `no new breaks`. Also returns the verdict that goes with
+/// these words.
+fn describe_effect(
     outcome: &Outcome,
     matrix: &Matrix,
-    at: usize,
+    index: usize,
     findings: &[&Finding],
 ) -> (Verdict, String) {
+    if !was_read(matrix, index) {
+        return (Verdict::Invalid, "could not be read".to_owned());
+    }
+
     let verdict = Verdict::of(findings.iter().copied(), &[]);
-    let kind = if verdict == Verdict::Incompatible {
-        Kind::Error
-    } else {
-        Kind::Undecided
-    };
-    let worst: Vec<_> = findings
+    if verdict == Verdict::Incompatible {
+        let breaks = with_severity(findings, Severity::Error);
+        let affected = list_affected_versions(matrix, &breaks);
+        return match breaks.len() {
+            1 => (verdict, format!("1 change breaks {affected}")),
+            number => (verdict, format!("{number} changes break {affected}")),
+        };
+    }
+    if verdict == Verdict::Undecided {
+        let undecided = with_severity(findings, Severity::Undecided);
+        let affected = list_affected_versions(matrix, &undecided);
+        return (verdict, format!("cannot be compared with {affected}"));
+    }
+
+    if index == 0 {
+        return (verdict, "first version".to_owned());
+    }
+    // That nothing was found only means something if there was a comparison.
+    let was_compared = was_read(matrix, index - 1) && !outcome.strategy.directions().is_empty();
+    if !was_compared {
+        let previous = matrix.versions[index - 1].name();
+        return (Verdict::Undecided, format!("not compared with {previous}"));
+    }
+    (verdict, "no new breaks".to_owned())
+}
+
+fn with_severity<'a>(findings: &[&'a Finding], severity: Severity) -> Vec<&'a Finding> {
+    findings
         .iter()
-        .filter(|finding| Kind::of(finding) == kind)
-        .collect();
-    let versions: HashSet<_> = worst
+        .copied()
+        .filter(|finding| Severity::from_finding(finding) == severity)
+        .collect()
+}
+
+/// Names the newest version that some findings affect, and counts the others: `v3.proto and 2 other
+/// versions`.
+fn list_affected_versions(matrix: &Matrix, findings: &[&Finding]) -> String {
+    let affected: HashSet<_> = findings
         .iter()
-        .flat_map(|it| &it.occurrences)
-        .flat_map(|it| &it.existing)
+        .flat_map(|finding| &finding.occurrences)
+        .filter_map(|occurrence| occurrence.existing.as_ref())
         .collect();
-    let newest = || {
-        matrix
-            .versions
-            .iter()
-            .rfind(|it| versions.contains(it))
-            .map(|it| it.name())
+
+    let newest = matrix
+        .versions
+        .iter()
+        .rfind(|version| affected.contains(version));
+    let name = match newest {
+        Some(version) => version.name(),
+        None => "earlier versions".to_owned(),
     };
-    let affected = || {
-        words::first_of(
-            [newest().unwrap_or("earlier versions".into())],
-            versions.len(),
-            "version",
-        )
-    };
-    let is_compared = || is_read(matrix, at - 1) && !outcome.strategy.directions().is_empty();
-    match (verdict, worst.len()) {
-        _ if !is_read(matrix, at) => (Verdict::Invalid, "could not be read".to_owned()),
-        (Verdict::Incompatible, 1) => (verdict, format!("1 change breaks {}", affected())),
-        (Verdict::Incompatible, n) => (verdict, format!("{n} changes break {}", affected())),
-        (Verdict::Undecided, _) => (verdict, format!("cannot be compared with {}", affected())),
-        _ if at == 0 => (verdict, "first version".to_owned()),
-        _ if is_compared() => (verdict, "no new breaks".to_owned()),
-        _ => (
-            Verdict::Undecided,
-            format!("not compared with {}", matrix.versions[at - 1].name()),
-        ),
+    words::abridged_list([name], affected.len(), "version")
+}
+
+/// A sentence whose first words have the color of a verdict.
+pub(super) struct VerdictSentence {
+    pub(super) verdict: Verdict,
+    /// The colored words.
+    pub(super) start: String,
+    /// What follows them, including the space or comma in between.
+    pub(super) rest: String,
+}
+
+impl VerdictSentence {
+    pub(super) fn new(verdict: Verdict, start: impl Into<String>, rest: String) -> Self {
+        Self {
+            verdict,
+            start: start.into(),
+            rest,
+        }
     }
 }
 
-/// Whom the broker refuses, if the history is a topic. Consecutive versions that are refused for the same cause share a sentence.
-pub(super) fn admission(outcome: &Outcome) -> Vec<Statement> {
-    let Some(Admission {
-        refused_consumers,
-        blocked,
-    }) = &outcome.admission
-    else {
-        return Vec::new();
-    };
-    let by_broker = |verdict, word, whom: String| {
-        Statement::new(verdict, word, format!(" by the broker: {whom}"))
-    };
-    if refused_consumers.is_empty() && blocked.is_none() {
-        let everyone = "consumers with any version, and new versions";
-        return vec![by_broker(
-            Verdict::Compatible,
-            "accepted",
-            everyone.to_owned(),
-        )];
+impl fmt::Display for VerdictSentence {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(formatter, "{}{}", self.start, self.rest)
     }
-    let alike =
-        refused_consumers.chunk_by(|one, other| overview::cause(one) == overview::cause(other));
-    let refused = alike.map(|alike| {
-        let (versions, cause) = (
-            overview::consumers(alike.iter()),
-            overview::cause(&alike[0]),
-        );
-        by_broker(
-            Verdict::Incompatible,
-            "refused",
-            format!("consumers with version {versions}: {cause}"),
-        )
-    });
-    let blocked = blocked.iter().map(|it| {
-        let whom = format!(
-            "new versions that resemble the latest{}",
-            overview::novelty(it)
-        );
-        by_broker(
-            Verdict::Incompatible,
-            "blocked",
-            format!("{whom}: {}", overview::cause(it)),
-        )
-    });
-    refused.chain(blocked).collect()
 }
 
-/// What a cell of the grid shows.
+/// What a cell of the grid says about its reader and its writer. It is displayed as its class in
+/// HTML.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, strum::Display)]
 #[strum(serialize_all = "lowercase")]
-pub(super) enum Sign {
+pub(super) enum GridSign {
     Reads,
     Policy,
     Breaks,
@@ -260,8 +281,8 @@ pub(super) enum Sign {
     Invalid,
 }
 
-impl Sign {
-    pub(super) fn of(cell: &Cell) -> Self {
+impl GridSign {
+    pub(super) fn from_cell(cell: &Cell) -> Self {
         match cell.verdict {
             Verdict::Compatible => Self::Reads,
             Verdict::Incompatible if cell.impact == Some(Impact::None) => Self::Policy,
@@ -271,14 +292,25 @@ impl Sign {
         }
     }
 
-    /// The symbol, and its meaning.
-    pub(super) fn legend(self) -> (&'static str, &'static str) {
+    /// Returns the character that stands for the sign in text.
+    pub(super) fn symbol(self) -> &'static str {
         match self {
-            Self::Reads => (".", "can read"),
-            Self::Policy => ("~", "can read, but a conservative rule objects"),
-            Self::Breaks => ("X", "cannot read"),
-            Self::Undecided => ("?", "undecided"),
-            Self::Invalid => ("-", "unreadable version"),
+            Self::Reads => ".",
+            Self::Policy => "~",
+            Self::Breaks => "X",
+            Self::Undecided => "?",
+            Self::Invalid => "-",
+        }
+    }
+
+    /// Returns how the legend explains the sign.
+    pub(super) fn meaning(self) -> &'static str {
+        match self {
+            Self::Reads => "can read",
+            Self::Policy => "can read, but a conservative rule objects",
+            Self::Breaks => "cannot read",
+            Self::Undecided => "undecided",
+            Self::Invalid => "unreadable version",
         }
     }
 }

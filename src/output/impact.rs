@@ -1,99 +1,107 @@
-//! What happens to values, in words and with an example.
+//! Says what a finding does to values, in words and, where possible, with an example.
 
 use std::cmp::Reverse;
 
 use serde_json::Value;
 
-use super::words;
-use crate::model::{Direction, Example, Finding, Impact, Levels, Occurrence, Profile, Status};
+use super::words::{self, Detail};
+use crate::model::{Direction, Finding, Impact, Levels, Occurrence, Profile, Status};
 
-/// Whether a finding fails only because its rule is conservative. The `wire` profile would pass it.
+/// Returns whether a finding fails only because its rule is conservative. The `wire` profile would
+/// pass it.
 pub(super) fn is_policy(finding: &Finding) -> bool {
     let is_error = finding.fails() && finding.status == Status::Open;
     is_error && finding.rule.levels == Levels::Break && finding.is_harmless()
 }
 
-/// A keyword and a sentence for each direction in which values are affected.
-pub(super) fn lines(finding: &Finding, profile: Profile) -> Vec<(&'static str, String)> {
+/// Says what a finding does to values, usually once for each direction in which they are affected.
+///
+/// ```text
+/// lost: {"id": "abc"} written on main reads as {} here
+/// lost: {"id": 500} written here reads as {} on main
+/// ```
+pub(super) fn describe(finding: &Finding, profile: Profile) -> Vec<Detail> {
     if is_policy(finding) {
-        let who = if profile == Profile::Pulsar {
-            "Pulsar's contract"
-        } else {
-            "a conservative rule"
+        let objector = match profile {
+            Profile::Pulsar => "Pulsar's contract",
+            _ => "a conservative rule",
         };
-        return vec![(
-            "policy",
-            format!("no value is affected, but {who} rejects the change"),
-        )];
+        let text = format!("no value is affected, but {objector} rejects the change");
+        return vec![Detail::new("policy", text)];
     }
-    if let Some(text) = finding
-        .description
-        .consequence
-        .as_ref()
-        .filter(|_| !finding.is_harmless())
+
+    // A rule describes the consequence itself if no example can show it.
+    if let Some(consequence) = &finding.description.consequence
+        && !finding.is_harmless()
     {
-        let impacts = finding.occurrences.iter().filter_map(|it| it.impact);
-        let worst = impacts.filter(|impact| *impact != Impact::None).max();
-        return vec![(worst.map_or("impact", Impact::into), text.clone())];
+        let keyword = worst_impact(finding).map_or("impact", Impact::into);
+        return vec![Detail::new(keyword, consequence)];
     }
-    let line = |direction| {
-        let occurrences = finding
-            .occurrences
-            .iter()
-            .filter(|it| it.direction == Some(direction));
-        let worst = occurrences.min_by_key(|it| (Reverse(it.impact), it.age))?;
-        Some((worst.impact?.into(), sentence(worst, direction)?))
-    };
-    Direction::BOTH.into_iter().filter_map(line).collect()
+
+    Direction::BOTH
+        .into_iter()
+        .filter_map(|direction| describe_direction(finding, direction))
+        .collect()
 }
 
-/// What a reader gets from a writer, unless it is what was written.
-fn sentence(occurrence: &Occurrence, direction: Direction) -> Option<String> {
-    let impact = occurrence.impact.filter(|impact| *impact != Impact::None)?;
+/// Returns the worst that happens to a value, or `None` if no value is known to be affected.
+fn worst_impact(finding: &Finding) -> Option<Impact> {
+    finding
+        .occurrences
+        .iter()
+        .filter_map(|occurrence| occurrence.impact)
+        .filter(|impact| *impact != Impact::None)
+        .max()
+}
+
+/// Describes the worst occurrence in one direction, and of equally bad ones the newest. Returns
+/// `None` if no value is known to be affected in that direction.
+fn describe_direction(finding: &Finding, direction: Direction) -> Option<Detail> {
+    let worst = finding
+        .occurrences
+        .iter()
+        .filter(|occurrence| occurrence.direction == Some(direction))
+        .min_by_key(|occurrence| (Reverse(occurrence.impact), occurrence.age))?;
+
+    let impact = worst.impact?;
+    if impact == Impact::None {
+        return None;
+    }
+    let text = describe_reading(worst, direction, impact);
+    Some(Detail::new(impact.into(), text))
+}
+
+/// Says what a reader gets from a writer, with an example if one can be made.
+fn describe_reading(occurrence: &Occurrence, direction: Direction, impact: Impact) -> String {
+    // These are phrases such as `on main` and `here`.
     let [writer, reader] = direction.writer_reader(occurrence.places());
-    Some(match (occurrence.example(), impact) {
-        (
-            Some(Example {
-                written,
-                read: Some(read),
-            }),
-            _,
-        ) => {
-            format!(
-                "{} written {writer} reads as {} {reader}",
-                inline(&written),
-                inline(&read)
-            )
-        }
-        (
-            Some(Example {
-                written,
-                read: None,
-            }),
-            _,
-        ) => {
-            format!(
-                "{} written {writer} cannot be parsed {reader}",
-                inline(&written)
-            )
-        }
-        (None, Impact::Refused) => {
-            format!("some messages written {writer} cannot be parsed {reader}")
-        }
-        (None, Impact::Misread) => {
-            format!("some values written {writer} mean something else {reader}")
-        }
-        (None, _) => format!("some values written {writer} are missing {reader}"),
-    })
+
+    let Some(example) = occurrence.example() else {
+        return match impact {
+            Impact::Refused => format!("some messages written {writer} cannot be parsed {reader}"),
+            Impact::Misread => format!("some values written {writer} mean something else {reader}"),
+            _ => format!("some values written {writer} are missing {reader}"),
+        };
+    };
+
+    let written = inline_json(&example.written);
+    match example.read.as_ref().map(inline_json) {
+        Some(read) => format!("{written} written {writer} reads as {read} {reader}"),
+        None => format!("{written} written {writer} cannot be parsed {reader}"),
+    }
 }
 
-/// JSON on one line, with a space after colons and commas.
-fn inline(value: &Value) -> String {
-    let member =
-        |(key, value): (&String, _)| format!("{}: {}", Value::from(key.as_str()), inline(value));
+/// Returns JSON on one line, with a space after colons and commas: `{"ids": [1, 2]}`.
+fn inline_json(value: &Value) -> String {
     match value {
-        Value::Array(items) => format!("[{}]", words::commas(items.iter().map(inline))),
-        Value::Object(members) => format!("{{{}}}", words::commas(members.iter().map(member))),
+        Value::Array(items) => format!("[{}]", words::commas(items.iter().map(inline_json))),
+        Value::Object(members) => {
+            let members = members.iter().map(|(key, value)| {
+                let quoted_key = Value::from(key.as_str());
+                format!("{quoted_key}: {}", inline_json(value))
+            });
+            format!("{{{}}}", words::commas(members))
+        }
         scalar => scalar.to_string(),
     }
 }

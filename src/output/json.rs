@@ -1,4 +1,8 @@
-//! JSON for programs, as `json.schema.json` documents it. Within a `format_version`, keys are added, but never renamed or removed.
+//! JSON for programs, as `json.schema.json` documents it.
+//!
+//! Within a `format_version`, keys are added, but never renamed or removed. Each function here
+//! converts a part of the report, and is named for the object that it makes. Its keys are written
+//! in the order in which the function lists them.
 
 use serde::Serialize;
 
@@ -9,9 +13,12 @@ use crate::model::{
     Operation, Outcome, Rejection, Report, Status, Strategy, UsedBy, Verdict, Version,
 };
 
+const FORMAT_VERSION: u32 = 3;
+
+/// Renders the result of a check or an audit.
 pub(super) fn render(report: &Report) -> String {
     document::to_string(&object! {
-        format_version: 3,
+        format_version: FORMAT_VERSION,
         tool: tool(),
         verdict: report.verdict().name(),
         subjects: array(&report.outcomes, subject),
@@ -25,160 +32,179 @@ pub(super) fn render(report: &Report) -> String {
     })
 }
 
+/// Returns the object with the name and the version of this program.
 pub(super) fn tool() -> impl Serialize {
-    object! { name: env!("CARGO_PKG_NAME"), version: env!("CARGO_PKG_VERSION") }
+    object! {
+        name: env!("CARGO_PKG_NAME"),
+        version: env!("CARGO_PKG_VERSION"),
+    }
 }
 
+/// Converts the result for one proposed schema, or for one history, to an item of `subjects`.
 fn subject(outcome: &Outcome) -> impl Serialize {
-    let (broker, size) = (
-        outcome.broker.unwrap_or_default(),
-        outcome.size.unwrap_or_default(),
-    );
+    let broker = outcome.broker.unwrap_or_default();
+    let size = outcome.size.unwrap_or_default();
+
     object! {
         name: &outcome.name,
         proposed: outcome.proposed.origin.argument(),
         version: outcome.proposed.number,
         roots: outcome.root.as_slice(),
+
         strategy: outcome.strategy.to_string(),
         strategy_from_registry: outcome.is_strategy_of_registry,
         profile: outcome.profile.to_string(),
         operation: broker.operation.unwrap_or(Operation::Test).to_string(),
         checker: broker.checker.to_string(),
+
         verdict: outcome.verdict().name(),
         reused_version: outcome.reused_version,
         compared_with: &outcome.compared_with,
+
         files: size.files,
         excluded: size.excluded,
         unread: size.unread,
         messages: size.messages,
         services: size.services,
+
         comparisons: array(&outcome.comparisons, comparison),
         findings: array(&outcome.findings, finding),
         notices: &outcome.notices,
         errors: array(&outcome.errors, error),
+
+        // Only an audit has these keys.
         #[serde(flatten)]
-        matrix: outcome.matrix.as_ref().map(|it| matrix(outcome, it)),
+        matrix: outcome.matrix.as_ref().map(|matrix| matrix_keys(outcome, matrix)),
         #[serde(flatten)]
-        admission: outcome.admission.as_ref().map(admission),
+        admission: outcome.admission.as_ref().map(admission_keys),
     }
 }
 
-fn admission(
-    Admission {
-        refused_consumers,
-        blocked,
-    }: &Admission,
-) -> impl Serialize {
-    let keys = |is_listed: fn(&Rejection) -> bool| {
-        let consumers = refused_consumers.iter().filter(|it| is_listed(it)).map(|it| {
-            let input = it.version.number.is_none().then(|| it.version.origin.argument());
-            object! { version: it.version.number, #[serde(flatten)] input: input.map(|it| object! { input: it }), broker: &it.broker_line }
-        });
-        object! {
-            refused_consumers: consumers.collect::<Vec<_>>(),
-            blocked: blocked.as_ref().filter(|it| is_listed(it)).map(|it| &it.broker_line),
-        }
-    };
-    object! { admission: keys(|_| true), not_new: keys(|it| !it.is_new) }
-}
-
+/// Converts the comparison with one existing version in one direction.
 fn comparison(comparison: &Comparison) -> impl Serialize {
     object! {
         version: comparison.existing.number,
         existing: comparison.existing.origin.argument(),
         #[serde(flatten)]
-        proposed: comparison.proposed.as_deref().map(later_version),
+        proposed: comparison.proposed.as_deref().map(later_version_keys),
         component: comparison.component,
         direction: comparison.direction.to_string(),
         identical: comparison.identical,
         verdict: comparison.verdict.name(),
-        fingerprint: comparison.fingerprint.map(|it| it.to_string()),
+        fingerprint: comparison.fingerprint.as_ref().map(ToString::to_string),
         work: comparison.work,
     }
 }
 
-/// The keys that only comparisons and occurrences of an audit have.
-fn later_version(version: &Version) -> impl Serialize {
-    object! { proposed_version: version.number, proposed: version.origin.argument() }
+/// Returns the keys that name the later of two versions. Only the comparisons and occurrences of
+/// an audit have them.
+fn later_version_keys(version: &Version) -> impl Serialize {
+    object! {
+        proposed_version: version.number,
+        proposed: version.origin.argument(),
+    }
 }
 
+/// Converts a finding, with all its occurrences.
 fn finding(finding: &Finding) -> impl Serialize {
+    let help = &finding.description.help;
+
     object! {
         rule: finding.rule.id,
         level: finding.level.to_string(),
         undecided: finding.status == Status::Undecided,
         element: &finding.element,
         message: &finding.description.message,
-        help: Some(&finding.description.help).filter(|help| !help.is_empty()),
+        help: if help.is_empty() { None } else { Some(help) },
         fix: finding.fix.as_deref().map(fix),
         allowed: finding.accepted(),
         used_by: finding.used_by.as_ref().map(users),
         methods: finding.methods.as_ref().map(users),
         location: finding.location.as_ref().map(location),
-        occurrences: array(&finding.occurrences, |it| occurrence(it, finding.component)),
+        occurrences: array(&finding.occurrences, |item| occurrence(item, finding.component)),
     }
 }
 
-fn fix(
-    Fix {
-        title,
-        location: at,
-        offset,
-        parts,
-        ..
-    }: &Fix,
-) -> impl Serialize {
-    object! { title: title, edits: [object! { location: location(at), start: offset, end: offset, text: parts.concat() }] }
+/// Converts a fix. It only inserts text, so it has one edit, which replaces an empty range.
+fn fix(fix: &Fix) -> impl Serialize {
+    let insertion = object! {
+        location: location(&fix.location),
+        start: fix.offset,
+        end: fix.offset,
+        text: fix.parts.concat(),
+    };
+    object! { title: &fix.title, edits: [insertion] }
 }
 
+/// Converts the messages or methods that use a declaration.
 fn users(users: &UsedBy) -> impl Serialize {
     object! { count: users.count, first: &users.first }
 }
 
+/// Converts one version and direction that a finding affects. `component` is that of the finding.
 fn occurrence(occurrence: &Occurrence, component: Option<Component>) -> impl Serialize {
-    let Occurrence {
-        existing, facts, ..
-    } = occurrence;
+    let existing = occurrence.existing.as_ref();
+    let example = occurrence
+        .example()
+        .map(|example| object! { written: example.written, read: example.read });
+
     object! {
-        version: existing.as_ref().and_then(|version| version.number),
-        existing: existing.as_ref().map(|version| version.origin.argument()),
+        version: existing.and_then(|version| version.number),
+        existing: existing.map(|version| version.origin.argument()),
         #[serde(flatten)]
-        proposed: occurrence.proposed.as_deref().map(later_version),
+        proposed: occurrence.proposed.as_deref().map(later_version_keys),
         component: component,
-        direction: occurrence.direction.map(|it| it.to_string()),
+        direction: occurrence.direction.as_ref().map(ToString::to_string),
         location: occurrence.location.as_ref().map(location),
-        fingerprint: occurrence.fingerprint.map(|it| it.to_string()),
+        fingerprint: occurrence.fingerprint.as_ref().map(ToString::to_string),
         impact: occurrence.impact,
-        example: occurrence.example().map(|it| object! { written: it.written, read: it.read }),
+        example: example,
         #[serde(flatten)]
-        facts: facts,
+        facts: &occurrence.facts,
         broker: &occurrence.broker_line,
     }
 }
 
-fn matrix<'a>(outcome: &'a Outcome, matrix: &'a Matrix) -> impl Serialize {
+/// Returns the keys of a subject that say which of its versions can read which others.
+///
+/// `readable` and `impact` have a row for each writer, with an item for each reader.
+fn matrix_keys<'a>(outcome: &'a Outcome, matrix: &'a Matrix) -> impl Serialize {
+    let strictest: Vec<String> = matrix.strictest().iter().map(Strategy::to_string).collect();
+    let strategies: Vec<_> = Matrix::strategies()
+        .map(|strategy| strategy_result(matrix, strategy))
+        .collect();
+
     object! {
-        versions: array(&matrix.versions, |it| object! { version: it.number, input: it.origin.argument() }),
+        versions: array(&matrix.versions, |version| object! {
+            version: version.number,
+            input: version.origin.argument(),
+        }),
         timeline: outcome.timeline(),
         readable: array(&matrix.cells, |row| array(row, |cell| is_compatible(cell.verdict))),
         impact: array(&matrix.cells, |row| array(row, |cell| cell.impact)),
-        strictest: matrix.strictest().iter().map(Strategy::to_string).collect::<Vec<_>>(),
-        strategies: Matrix::strategies().map(|it| strategy(matrix, it)).collect::<Vec<_>>(),
+        strictest: strictest,
+        strategies: strategies,
     }
 }
 
-fn strategy(matrix: &Matrix, strategy: Strategy) -> impl Serialize {
-    let pair = matrix.worst_pair(strategy);
-    let cell = pair.map(|[writer, reader]| matrix.cells[writer][reader]);
+/// Returns whether a history satisfies a strategy and, if it does not, the worst writer and reader
+/// with the rule that objects to them.
+fn strategy_result(matrix: &Matrix, strategy: Strategy) -> impl Serialize {
+    let worst_pair = matrix.worst_pair(strategy);
+    let worst_cell = worst_pair.map(|[writer, reader]| matrix.cells[writer][reader]);
+    let verdict = worst_cell.map_or(Verdict::Compatible, |cell| cell.verdict);
+    let rule = worst_cell.and_then(|cell| cell.rule);
+
     object! {
         strategy: strategy.to_string(),
-        satisfied: cell.map_or(Some(true), |cell| is_compatible(cell.verdict)),
-        writer: pair.map(|[writer, _]| writer),
-        reader: pair.map(|[_, reader]| reader),
-        rule: cell.and_then(|cell| Some(cell.rule?.id)),
+        satisfied: is_compatible(verdict),
+        writer: worst_pair.map(|[writer, _]| writer),
+        reader: worst_pair.map(|[_, reader]| reader),
+        rule: rule.map(|rule| rule.id),
     }
 }
 
+/// Returns whether a verdict is compatible, or `None` if that could not be found out.
 fn is_compatible(verdict: Verdict) -> Option<bool> {
     match verdict {
         Verdict::Compatible => Some(true),
@@ -187,6 +213,51 @@ fn is_compatible(verdict: Verdict) -> Option<bool> {
     }
 }
 
+/// Returns the keys of a topic that say whom the broker refuses: `admission` has all of it, and
+/// `not_new` the part that a broker also refuses without PIP-246.
+fn admission_keys(admission: &Admission) -> impl Serialize {
+    object! {
+        admission: refusals(admission, |_| true),
+        not_new: refusals(admission, |rejection| !rejection.is_new),
+    }
+}
+
+/// Converts those refused consumers and blocked versions that `is_listed` selects.
+fn refusals(admission: &Admission, is_listed: fn(&Rejection) -> bool) -> impl Serialize {
+    let refused_consumers: Vec<_> = admission
+        .refused_consumers
+        .iter()
+        .filter(|rejection| is_listed(rejection))
+        .map(refused_consumer)
+        .collect();
+    let blocked = admission
+        .blocked
+        .as_ref()
+        .filter(|rejection| is_listed(rejection))
+        .map(|rejection| &rejection.broker_line);
+
+    object! { refused_consumers: refused_consumers, blocked: blocked }
+}
+
+/// Converts a version with which a consumer cannot connect.
+fn refused_consumer(rejection: &Rejection) -> impl Serialize {
+    let version = &rejection.version;
+
+    // Only a version without a number has the key `input`.
+    let input_key = match version.number {
+        Some(_) => None,
+        None => Some(object! { input: version.origin.argument() }),
+    };
+
+    object! {
+        version: version.number,
+        #[serde(flatten)]
+        input: input_key,
+        broker: &rejection.broker_line,
+    }
+}
+
+/// Converts the error of an input that cannot be checked.
 pub(super) fn error(error: &InputError) -> impl Serialize {
     object! {
         kind: error.kind,
@@ -197,6 +268,7 @@ pub(super) fn error(error: &InputError) -> impl Serialize {
     }
 }
 
+/// Converts a range in a file.
 pub(super) fn location(location: &Location) -> impl Serialize {
     object! {
         file: location.file.argument(),

@@ -1,160 +1,220 @@
 //! JUnit's XML: a suite for each outcome, and one for what belongs to none.
 //!
-//! A breaking change is a failure, an undecided finding or an input error is an error, and an accepted finding is skipped. A suite
-//! without any of them has one case that passes. Warnings and notices are its output.
+//! A breaking change is a failure, an undecided finding or an input error is an error, and an
+//! accepted finding is skipped. A suite without any of them has one case that passes. Warnings and
+//! notices are its output.
 
 use itertools::Itertools;
 
-use super::entry::{self, Entry, Kind};
+use super::entry::{self, Entry, Severity};
 use super::printer::{Printer, escape};
 use super::summary::Summary;
 use crate::model::{InputError, Outcome, Report};
 use crate::source::RepoPaths;
 
+/// Prints a report as an XML document.
 pub(super) fn print(out: &mut Printer, report: &Report, paths: &RepoPaths) {
-    let mut suites: Vec<_> = Summary::all(report)
-        .map(|(outcome, summary)| Suite::of(outcome, &summary, paths))
-        .collect();
-    if !report.errors.is_empty() || !report.notices.is_empty() {
-        suites.push(Suite::new(
-            "protoward".to_owned(),
-            others(&report.errors, &report.notices),
-        ));
+    let mut suites = Vec::new();
+    for (outcome, summary) in Summary::for_each_outcome(report) {
+        suites.push(TestSuite::from_outcome(outcome, &summary, paths));
     }
+    if !report.errors.is_empty() || !report.notices.is_empty() {
+        let mut suite = TestSuite::new("protoward".to_owned());
+        suite.add_errors_and_notices(&report.errors, &report.notices);
+        suites.push(suite);
+    }
+
+    let counts = count_attributes(&suites);
     out.line(r#"<?xml version="1.0" encoding="UTF-8"?>"#);
-    out.line(format!(
-        r#"<testsuites name="protoward" {}>"#,
-        counts(&suites)
-    ));
+    out.line(format!(r#"<testsuites name="protoward" {counts}>"#));
     for suite in &suites {
         suite.print(out, paths);
     }
     out.line("</testsuites>");
 }
 
-fn others<'a>(errors: &'a [InputError], notices: &'a [String]) -> impl Iterator<Item = Entry<'a>> {
-    errors
-        .iter()
-        .map(Entry::from_error)
-        .chain(notices.iter().map(|notice| Entry::from_notice(notice)))
-}
-
-struct Suite<'a> {
+/// The content of a `testsuite` element.
+struct TestSuite<'a> {
     name: String,
-    /// The file of the case that passes.
+    /// The file of the case that passes, which is printed if there are no other cases.
     file: Option<String>,
-    /// Each with the element that holds its result.
-    cases: Vec<(&'static str, Entry<'a>)>,
+    /// The cases that do not pass.
+    cases: Vec<TestCase<'a>>,
     /// The lines of `system-out`.
     output: Vec<String>,
 }
 
-impl<'a> Suite<'a> {
-    fn of(outcome: &'a Outcome, summary: &Summary, paths: &RepoPaths) -> Self {
-        let proposed = &outcome.proposed.origin;
-        let name = outcome.name.clone().unwrap_or_else(|| proposed.to_string());
-        let root = outcome
-            .root
-            .as_ref()
-            .map(|root| format!(": {root}"))
-            .unwrap_or_default();
-        let entries = entry::findings(outcome).chain(others(&outcome.errors, &outcome.notices));
-        let mut suite = Self::new(name + &root, entries);
-        suite.file = paths.path(proposed).filter(|path| !path.is_empty());
-        suite.output.insert(0, summary.to_string());
-        suite
-    }
+/// An entry as a test that does not pass.
+struct TestCase<'a> {
+    status: TestStatus,
+    entry: Entry<'a>,
+}
 
-    fn new(name: String, entries: impl Iterator<Item = Entry<'a>>) -> Self {
-        let (mut cases, mut output) = (Vec::new(), Vec::new());
-        for entry in entries {
-            match entry.kind {
-                Kind::Error => cases.push(("failure", entry)),
-                Kind::Invalid | Kind::Undecided => cases.push(("error", entry)),
-                Kind::Accepted => cases.push(("skipped", entry)),
-                Kind::Warning | Kind::Notice => {
-                    let mut lines = entry.lines();
-                    lines[0] = format!("{}: {}", entry.id(), lines[0]);
-                    output.push(String::new());
-                    output.extend(lines);
-                }
-                Kind::Info => {}
-            }
-        }
+/// Why a test does not pass. It is displayed as the name of the element that says so.
+#[derive(Clone, Copy, PartialEq, Eq, strum::Display)]
+#[strum(serialize_all = "lowercase")]
+enum TestStatus {
+    Failure,
+    Error,
+    Skipped,
+}
+
+impl<'a> TestSuite<'a> {
+    fn new(name: String) -> Self {
         Self {
             name,
             file: None,
-            cases,
-            output,
+            cases: Vec::new(),
+            output: Vec::new(),
         }
     }
 
+    /// Makes the suite of an outcome. Its output starts with the summary.
+    fn from_outcome(outcome: &'a Outcome, summary: &Summary, paths: &RepoPaths) -> Self {
+        let proposed = &outcome.proposed.origin;
+        let subject = outcome.name.clone().unwrap_or_else(|| proposed.to_string());
+        let name = match &outcome.root {
+            Some(root) => format!("{subject}: {root}"),
+            None => subject,
+        };
+
+        let mut suite = Self::new(name);
+        suite.file = paths.path(proposed).filter(|path| !path.is_empty());
+        suite.output.push(summary.to_string());
+
+        for finding in entry::findings(outcome) {
+            suite.add(finding);
+        }
+        suite.add_errors_and_notices(&outcome.errors, &outcome.notices);
+        suite
+    }
+
+    fn add_errors_and_notices(&mut self, errors: &'a [InputError], notices: &'a [String]) {
+        for error in errors {
+            self.add(Entry::from_error(error));
+        }
+        for notice in notices {
+            self.add(Entry::from_notice(notice));
+        }
+    }
+
+    /// Adds an entry as a case or to the output, depending on its severity. Harmless changes are
+    /// left out.
+    fn add(&mut self, entry: Entry<'a>) {
+        match entry.severity {
+            Severity::Error => self.add_case(TestStatus::Failure, entry),
+            Severity::Invalid | Severity::Undecided => self.add_case(TestStatus::Error, entry),
+            Severity::Accepted => self.add_case(TestStatus::Skipped, entry),
+            Severity::Warning | Severity::Notice => self.add_output(&entry),
+            Severity::Info => {}
+        }
+    }
+
+    fn add_case(&mut self, status: TestStatus, entry: Entry<'a>) {
+        self.cases.push(TestCase { status, entry });
+    }
+
+    /// Adds an entry to the output, as a paragraph that starts with its id.
+    fn add_output(&mut self, entry: &Entry<'_>) {
+        let mut lines = entry.lines();
+        lines[0] = format!("{}: {}", entry.id(), lines[0]);
+
+        self.output.push(String::new());
+        self.output.extend(lines);
+    }
+
+    /// Prints the `testsuite` element.
+    ///
+    /// ```text
+    /// <testsuite name="orders" tests="1" failures="0" errors="0" skipped="0">
+    ///   <testcase name="compatible" classname="orders" file="order.proto"/>
+    ///   <system-out>orders: compatible: …</system-out>
+    /// </testsuite>
+    /// ```
     fn print(&self, out: &mut Printer, paths: &RepoPaths) {
-        let counts = counts(std::slice::from_ref(self));
-        out.line(format!(
-            r#"  <testsuite name="{}" {counts}>"#,
-            xml(&self.name)
-        ));
+        let name = escape_xml(&self.name);
+        let counts = count_attributes(std::slice::from_ref(self));
+        out.line(format!(r#"  <testsuite name="{name}" {counts}>"#));
+
         if self.cases.is_empty() {
-            out.put(self.case("compatible", self.file.as_deref()))
-                .line("/>");
+            let attributes = self.case_attributes("compatible", self.file.as_deref());
+            out.line(format!("    <testcase {attributes}/>"));
         }
-        for (element, entry) in &self.cases {
-            let (id, message) = (entry.id(), xml(entry.message));
-            out.put(self.case(
-                &format!("{id}: {}", entry.element()),
-                entry.path(paths).as_deref(),
-            ))
-            .line(">");
-            if let Some(reason) = entry.accepted() {
-                out.line(format!(
-                    r#"      <{element} message="accepted: {}"/>"#,
-                    xml(reason)
-                ));
-            } else {
-                out.put(format!(
-                    r#"      <{element} type="{id}" message="{message}">"#
-                ));
-                out.raw_line(&format!("{}</{element}>", xml_lines(&entry.lines())));
-            }
-            out.line("    </testcase>");
+        for case in &self.cases {
+            self.print_case(out, case, paths);
         }
-        out.raw_line(&format!(
-            "    <system-out>{}</system-out>",
-            xml_lines(&self.output)
-        ));
+
+        let output = escape_xml_lines(&self.output);
+        out.raw_line(&format!("    <system-out>{output}</system-out>"));
         out.line("  </testsuite>");
     }
 
-    /// The start of a `testcase` tag.
-    fn case(&self, name: &str, file: Option<&str>) -> String {
-        let file = file
-            .map(|file| format!(r#" file="{}""#, xml(file)))
-            .unwrap_or_default();
-        format!(
-            r#"    <testcase name="{}" classname="{}"{file}"#,
-            xml(name),
-            xml(&self.name)
-        )
+    /// Prints the `testcase` element of a test that does not pass.
+    ///
+    /// ```text
+    /// <testcase name="TYPE_CHANGED: shop.Order.id" classname="orders" file="order.proto">
+    ///   <failure type="TYPE_CHANGED" message="MESSAGE">MESSAGE AND DETAILS</failure>
+    /// </testcase>
+    /// ```
+    fn print_case(&self, out: &mut Printer, case: &TestCase<'_>, paths: &RepoPaths) {
+        let TestCase { status, entry } = case;
+        let id = entry.id();
+
+        let name = format!("{id}: {}", entry.element());
+        let file = entry.annotated_path(paths);
+        let attributes = self.case_attributes(&name, file.as_deref());
+        out.line(format!("    <testcase {attributes}>"));
+
+        if let Some(reason) = entry.accepted_reason() {
+            let reason = escape_xml(reason);
+            out.line(format!(r#"      <{status} message="accepted: {reason}"/>"#));
+        } else {
+            let message = escape_xml(entry.message);
+            let text = escape_xml_lines(&entry.lines());
+            out.put(format!(
+                r#"      <{status} type="{id}" message="{message}">"#
+            ));
+            out.raw_line(&format!("{text}</{status}>"));
+        }
+
+        out.line("    </testcase>");
+    }
+
+    /// Returns the attributes of a `testcase` element in this suite.
+    fn case_attributes(&self, name: &str, file: Option<&str>) -> String {
+        let name = escape_xml(name);
+        let class = escape_xml(&self.name);
+        match file.map(escape_xml) {
+            Some(file) => format!(r#"name="{name}" classname="{class}" file="{file}""#),
+            None => format!(r#"name="{name}" classname="{class}""#),
+        }
     }
 }
 
-/// The attributes that count the cases of some suites.
-fn counts(suites: &[Suite<'_>]) -> String {
+/// Returns the attributes that count the cases of some suites.
+fn count_attributes(suites: &[TestSuite<'_>]) -> String {
+    // A suite without any other case has one that passes.
     let tests: usize = suites.iter().map(|suite| suite.cases.len().max(1)).sum();
-    let number = |wanted| {
-        suites
-            .iter()
-            .flat_map(|it| &it.cases)
-            .filter(|(it, _)| *it == wanted)
-            .count()
-    };
-    let [failures, errors, skipped] = ["failure", "error", "skipped"].map(number);
+
+    let mut failures: usize = 0;
+    let mut errors: usize = 0;
+    let mut skipped: usize = 0;
+    for case in suites.iter().flat_map(|suite| &suite.cases) {
+        match case.status {
+            TestStatus::Failure => failures += 1,
+            TestStatus::Error => errors += 1,
+            TestStatus::Skipped => skipped += 1,
+        }
+    }
+
     format!(r#"tests="{tests}" failures="{failures}" errors="{errors}" skipped="{skipped}""#)
 }
 
-/// Encodes a text on one line. The characters that XML 1.0 cannot express are among those that are escaped everywhere.
-fn xml(text: &str) -> String {
+/// Escapes a text for an attribute or an element, so that it takes one line.
+///
+/// The characters that XML 1.0 cannot express are among the control characters, which [`escape`]
+/// replaces in all formats.
+fn escape_xml(text: &str) -> String {
     escape(text)
         .replace('&', "&amp;")
         .replace('<', "&lt;")
@@ -162,6 +222,7 @@ fn xml(text: &str) -> String {
         .replace('"', "&quot;")
 }
 
-fn xml_lines(lines: &[String]) -> String {
-    lines.iter().map(|line| xml(line)).join("\n")
+/// Escapes each line, and joins them with newlines.
+fn escape_xml_lines(lines: &[String]) -> String {
+    lines.iter().map(|line| escape_xml(line)).join("\n")
 }

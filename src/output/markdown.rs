@@ -1,244 +1,328 @@
-//! Markdown for reviewers and release notes, as GitHub and GitLab render it. It always fits into a comment.
+//! Markdown for reviewers and release notes, as GitHub and GitLab render it.
+//!
+//! It always fits into a comment. Whatever may quote the input goes through [`prose`] or [`code`],
+//! so that it cannot add markup or mention anyone.
 
 use itertools::Itertools;
 
-use super::entry::{self, Entry, Kind};
-use super::history::{self, History, Sign, Statement, Step};
-use super::overview::Table;
+use super::entry::{self, Entry, Severity};
+use super::history::{AuditedHistory, GridSign, TimelineStep, VerdictSentence};
+use super::overview::OverviewTable;
 use super::printer::escape;
 use super::summary::{self, Summary};
-use super::{text, words};
-use crate::model::{Level, Location, Origin, Report, Verdict};
+use super::words::{self, Detail};
+use super::{admission, text};
+use crate::model::{Cell, Level, Origin, Outcome, Report, Verdict};
 use crate::source::RepoPaths;
 use crate::wording;
 
 /// GitHub takes 65,536 characters. The rest is left to whoever posts the comment.
 const MAX_BYTES: usize = 60_000;
-/// A wider grid is hard to read.
-const MAX_COLUMNS: usize = 25;
+/// The most versions in a grid. A wider one is hard to read.
+const MAX_GRID_VERSIONS: usize = 25;
 /// About how many changes a timeline lists.
-const MAX_CHANGES: usize = 200;
+const MAX_TIMELINE_CHANGES: usize = 200;
+/// How many changes a timeline lists for each version, however many versions there are.
+const MIN_CHANGES_PER_VERSION: usize = 2;
+/// Two spaces at the end of a line keep it from being joined with the next one.
+const LINE_BREAK: &str = "  ";
 
+/// Renders the result of a check or an audit.
 pub(super) fn render(report: &Report, paths: &RepoPaths) -> String {
-    let headline = format!(
-        "### {} protoward: {}\n",
-        icon(report.verdict()),
-        summary::headline(report)
-    );
-    let mut page = Page {
-        text: headline,
-        left_out: 0,
-    };
-    let mut entries: Vec<_> = entry::errors(report).collect();
+    let icon = verdict_icon(report.verdict());
+    let headline = summary::headline(report);
+    let mut comment = MarkdownComment::new(format!("### {icon} protoward: {headline}\n"));
+
+    let mut entries: Vec<Entry<'_>> = entry::errors(report).collect();
     if report.is_overview {
-        let Table {
-            head,
-            rows,
-            summary,
-        } = Table::of(report);
-        page.add("", [prose(&summary)], "");
-        page.add(
-            &table_head(&head),
-            rows.iter()
-                .map(|(_, cells)| row(cells.iter().map(|it| prose(it)))),
-            "",
-        );
+        add_overview(&mut comment, report);
+        add_finding_tables(&mut comment, &entries, paths);
     } else {
-        page.add(
-            "",
-            Summary::all(report).map(|(_, it)| prose(&it.to_string()) + "  "),
-            "",
-        );
-        entries.extend(
-            entry::distinct_findings(report)
-                .into_iter()
-                .filter(|it| !it.is_in_timeline()),
-        );
-    }
-    let of = |is_it: fn(Kind) -> bool| entries.iter().filter(move |it| is_it(it.kind));
-    let open = of(|it| it.level() >= Level::Warning);
-    let head = table_head(&["where", "what happens"]);
-    page.add(&head, open.map(|it| finding(it, paths)), "");
-    let accepted = of(|it| it == Kind::Accepted).map(|it| finding(it, paths));
-    page.add(&format!("#### Accepted\n\n{head}"), accepted, "");
+        // The findings of an audit are listed in its timeline instead.
+        let findings = entry::distinct_findings(report).into_iter();
+        entries.extend(findings.filter(|entry| !entry.is_in_timeline()));
 
-    for outcome in report.outcomes.iter().filter(|_| !report.is_overview) {
-        if let Some(history) = History::of(outcome) {
-            add_history(&mut page, &history);
+        add_summaries(&mut comment, report);
+        add_finding_tables(&mut comment, &entries, paths);
+        for outcome in &report.outcomes {
+            add_audit(&mut comment, outcome);
         }
-        page.add(
-            "#### Pulsar\n\n",
-            history::admission(outcome).iter().map(statement),
-            "",
-        );
     }
-    let notices = entry::notices(report).map(|it| it.message);
-    let quote = |text: &str| format!("> {}  ", prose(text));
-    let hints =
-        text::hints(report).filter(|_| report.outcomes.iter().all(|it| it.matrix.is_none()));
-    page.add("", notices.map(quote).chain(hints.map(|it| quote(&it))), "");
 
-    let count = words::count(of(|it| it == Kind::Info).count(), "harmless change");
-    let harmless = of(|it| it == Kind::Info).map(|it| format!("- {}", prose(&it.sentence())));
-    page.add(
-        &format!("<details><summary>{count}</summary>\n\n"),
-        harmless,
-        "\n</details>\n",
-    );
-    let note = format!(
-        "\n{} did not fit; `--format json` has all.\n",
-        words::count(page.left_out, "more item")
-    );
-    page.text + if page.left_out == 0 { "" } else { &note }
+    add_notices_and_hints(&mut comment, report);
+    add_harmless_changes(&mut comment, &entries);
+    comment.finish()
 }
 
-/// The text so far, and how many items had no room.
-struct Page {
+/// A text that is built block by block, and leaves out items to stay within [`MAX_BYTES`].
+struct MarkdownComment {
     text: String,
+    /// How many items had no room.
     left_out: usize,
 }
 
-impl Page {
-    /// Adds a block with a line for each item, unless there are none. It leaves a third of the room to those that follow.
-    fn add(&mut self, start: &str, items: impl IntoIterator<Item = String>, end: &str) {
-        let room = MAX_BYTES.saturating_sub(self.text.len() + start.len() + end.len()) * 2 / 3;
-        let (mut items, mut lines) = (items.into_iter().peekable(), String::new());
-        while let Some(item) = items.next_if(|it| lines.len() + it.len() < room) {
-            lines.extend([&item, "\n"]);
+impl MarkdownComment {
+    fn new(headline: String) -> Self {
+        Self {
+            text: headline,
+            left_out: 0,
+        }
+    }
+
+    /// Like [`Self::add_block_with_footer`], for a block that ends with its last item.
+    fn add_block(&mut self, header: &str, items: impl IntoIterator<Item = String>) {
+        self.add_block_with_footer(header, items, "");
+    }
+
+    /// Adds a header, a line for each item that fits, and a footer. If there are no items, or none
+    /// fits, it adds nothing.
+    fn add_block_with_footer(
+        &mut self,
+        header: &str,
+        items: impl IntoIterator<Item = String>,
+        footer: &str,
+    ) {
+        // A third of the free room is left to the blocks that follow.
+        let free = MAX_BYTES.saturating_sub(self.text.len() + header.len() + footer.len());
+        let room = free * 2 / 3;
+
+        let mut items = items.into_iter().peekable();
+        let mut lines = String::new();
+        while let Some(item) = items.next_if(|item| lines.len() + item.len() < room) {
+            lines += &item;
+            lines += "\n";
         }
         self.left_out += items.count();
+
         if !lines.is_empty() {
-            self.text.extend(["\n", start, &lines, end]);
+            self.text.extend(["\n", header, &lines, footer]);
         }
+    }
+
+    /// Returns the text, with a note at its end if items were left out.
+    fn finish(self) -> String {
+        if self.left_out == 0 {
+            return self.text;
+        }
+        let left_out = words::count(self.left_out, "more item");
+        let note = format!("\n{left_out} did not fit; `--format json` has all.\n");
+        self.text + &note
     }
 }
 
-/// A row with the level and the line, and everything else. Full names are too long for more columns.
-fn finding(entry: &Entry<'_>, paths: &RepoPaths) -> String {
-    let level = format!("{}{}", kind_icon(entry.kind), entry.kind.heading().0);
-    let file = entry
-        .location
-        .map(|at| &at.file)
-        .or(entry.input)
-        .map(Origin::to_string)
-        .unwrap_or_default();
+/// Adds the summary and the table of an audit of many topics or subjects.
+fn add_overview(comment: &mut MarkdownComment, report: &Report) {
+    let table = OverviewTable::new(report);
+    comment.add_block("", [prose(&table.summary)]);
+
+    let rows = table
+        .rows
+        .iter()
+        .map(|row| table_row(row.cells.iter().map(|cell| prose(cell))));
+    comment.add_block(&table_head(&table.head), rows);
+}
+
+/// Adds a line that sums up each outcome.
+fn add_summaries(comment: &mut MarkdownComment, report: &Report) {
+    let lines = Summary::for_each_outcome(report)
+        .map(|(_, summary)| prose(&summary.to_string()) + LINE_BREAK);
+    comment.add_block("", lines);
+}
+
+/// Adds a table of the errors and warnings, and another one of the accepted findings.
+fn add_finding_tables(comment: &mut MarkdownComment, entries: &[Entry<'_>], paths: &RepoPaths) {
+    let head = table_head(&["where", "what happens"]);
+
+    let open_rows = entries
+        .iter()
+        .filter(|entry| entry.severity.level() >= Level::Warning)
+        .map(|entry| finding_row(entry, paths));
+    comment.add_block(&head, open_rows);
+
+    let accepted_rows = entries
+        .iter()
+        .filter(|entry| entry.severity == Severity::Accepted)
+        .map(|entry| finding_row(entry, paths));
+    comment.add_block(&format!("#### Accepted\n\n{head}"), accepted_rows);
+}
+
+/// Returns the row of an entry: its severity and line in one cell, and everything else in the
+/// other. Full names are too long for more columns.
+///
+/// ```text
+/// | ❌&nbsp;error<br>[a.proto:5](a.proto#L5) | MESSAGE (`TYPE_CHANGED`)<br>**help:** HELP |
+/// ```
+fn finding_row(entry: &Entry<'_>, paths: &RepoPaths) -> String {
+    let icon = severity_prefix(entry.severity);
+    let word = entry.severity.word();
+    let where_cell = format!("{icon}{word}<br>{}", file_reference(entry, paths));
+
+    let mut lines = vec![format!("{} ({})", prose(entry.message), code(&entry.id()))];
+    for Detail { keyword, text } in entry.details() {
+        lines.push(format!("**{keyword}:** {}", prose(&text)));
+    }
+    let what_cell = lines.join("<br>");
+
+    table_row([where_cell, what_cell])
+}
+
+/// Returns the name of an entry's file, without directories, and the line if it is known. It is a
+/// link if the code host can show that line.
+fn file_reference(entry: &Entry<'_>, paths: &RepoPaths) -> String {
+    let file = entry.file().map(Origin::to_string).unwrap_or_default();
     let name = prose(file.rsplit('/').next().unwrap_or_default());
-    let place = match (entry.path(paths), entry.range(), entry.location) {
-        (Some(path), Some(Location { line, .. }), _) => {
-            let address = paths.address.as_deref().unwrap_or_default();
-            format!(
-                "[{name}:{line}]({address}{}#L{line})",
-                words::encoded(&path)
-            )
-        }
-        (_, _, Some(at)) => format!("{name}:{}", at.line),
-        _ => name,
+
+    if let Some(path) = entry.annotated_path(paths)
+        && let Some(range) = entry.annotated_range()
+    {
+        let address = paths.address.as_deref().unwrap_or_default();
+        let path = words::percent_encode_path(&path);
+        let line = range.line;
+        return format!("[{name}:{line}]({address}{path}#L{line})");
+    }
+
+    match entry.location {
+        Some(location) => format!("{name}:{}", location.line),
+        None => name,
+    }
+}
+
+/// Adds the sections that only an audit has. For the outcome of a check, it adds nothing.
+fn add_audit(comment: &mut MarkdownComment, outcome: &Outcome) {
+    if let Some(history) = AuditedHistory::new(outcome) {
+        add_timeline(comment, &history);
+        add_grid(comment, &history);
+
+        let strategies = history.describe_strategies();
+        comment.add_block("#### Strategies\n\n", strategies.iter().map(sentence_item));
+    }
+
+    let refusals = admission::describe(outcome);
+    comment.add_block("#### Pulsar\n\n", refusals.iter().map(sentence_item));
+}
+
+/// Adds a list of the versions with their changes. The versions that have changes share
+/// [`MAX_TIMELINE_CHANGES`] equally.
+fn add_timeline(comment: &mut MarkdownComment, history: &AuditedHistory<'_>) {
+    let header = match &history.outcome.root {
+        Some(root) => format!("#### Timeline of {}\n\n", code(root)),
+        None => "#### Timeline\n\n".to_owned(),
     };
-    let title = format!("{} ({})", prose(entry.message), code(&entry.id()));
-    let details = entry
-        .details()
-        .into_iter()
-        .map(|(key, text)| format!("<br>**{key}:** {}", prose(&text)));
-    row([
-        format!("{level}<br>{place}"),
-        title + &details.collect::<String>(),
-    ])
-}
 
-fn add_history(page: &mut Page, history: &History<'_>) {
-    let History {
-        outcome,
-        matrix,
-        steps,
-    } = history;
-    let root = outcome
-        .root
-        .as_ref()
-        .map(|root| format!(" of {}", code(root)))
-        .unwrap_or_default();
-    let most = (MAX_CHANGES
-        / steps
-            .iter()
-            .filter(|it| !it.entries.is_empty())
-            .count()
-            .max(1))
-    .max(2);
-    page.add(
-        &format!("#### Timeline{root}\n\n"),
-        steps.iter().flat_map(|it| step(it, most)),
-        "",
-    );
-
-    let first = steps.len().saturating_sub(MAX_COLUMNS);
-    let numbers = steps[first..].iter().map(|it| it.number.to_string());
-    let head: Vec<_> = ["writer ↓ reader →".to_owned()]
-        .into_iter()
-        .chain(numbers)
-        .collect();
-    let rows = steps
+    let changed_versions = history
+        .steps
         .iter()
-        .zip(&matrix.cells)
-        .skip(first)
-        .map(|(step, cells)| {
-            let signs = cells[first..]
-                .iter()
-                .map(|cell| sign_icon(Sign::of(cell)).to_owned());
-            row([format!("**{}** {}", step.number, prose(&step.name))]
-                .into_iter()
-                .chain(signs))
-        });
-    let legend = history
-        .legend(first)
-        .into_iter()
-        .map(|it| format!("{} {}", sign_icon(it), it.legend().1));
-    let legend = legend
-        .chain((first > 0).then(|| words::count(first, "older version") + " not shown"))
-        .join(" · ");
-    page.add(
-        &format!("#### Who can read whom\n\n{}", table_head(&head)),
-        rows,
-        &format!("\n{legend}\n"),
-    );
-    page.add(
-        "#### Strategies\n\n",
-        history.strategies().iter().map(statement),
-        "",
-    );
-}
+        .filter(|step| !step.entries.is_empty())
+        .count();
+    let share = MAX_TIMELINE_CHANGES / changed_versions.max(1);
+    let max_changes = share.max(MIN_CHANGES_PER_VERSION);
 
-/// The lines of a version, with at most so many changes.
-fn step(
-    Step {
-        name,
-        result,
-        entries,
-        ..
-    }: &Step<'_>,
-    most: usize,
-) -> impl Iterator<Item = String> {
-    let title = format!(
-        "- {} **{}**: {}",
-        icon(result.verdict),
-        prose(name),
-        prose(&result.to_string())
-    );
-    let changes = entries
+    let lines = history
+        .steps
         .iter()
-        .take(most)
-        .map(|it| format!("  - {}{}", kind_icon(it.kind), prose(&it.sentence())));
-    let others = (entries.len() > most).then(|| format!("  - and {} more", entries.len() - most));
-    [title].into_iter().chain(changes).chain(others)
+        .flat_map(|step| timeline_lines(step, max_changes));
+    comment.add_block(&header, lines);
 }
 
-fn statement(statement: &Statement) -> String {
-    format!(
-        "- {} {}",
-        icon(statement.verdict),
-        prose(&statement.to_string())
-    )
+/// Returns the lines of one version in the timeline, with at most `max_changes` of its changes.
+///
+/// ```text
+/// - ❌ **v3.proto**: 4 changes break v2.proto
+///   - ❌&nbsp;`shop.Order.id` changed from int64 to string
+///   - and 3 more
+/// ```
+fn timeline_lines(step: &TimelineStep<'_>, max_changes: usize) -> Vec<String> {
+    let icon = verdict_icon(step.result.verdict);
+    let name = prose(&step.name);
+    let result = prose(&step.result.to_string());
+    let mut lines = vec![format!("- {icon} **{name}**: {result}")];
+
+    for entry in step.entries.iter().take(max_changes) {
+        let icon = severity_prefix(entry.severity);
+        lines.push(format!("  - {icon}{}", prose(&entry.sentence())));
+    }
+    if step.entries.len() > max_changes {
+        lines.push(format!("  - and {} more", step.entries.len() - max_changes));
+    }
+    lines
 }
 
-fn icon(verdict: Verdict) -> &'static str {
+/// Adds a table that shows which of the latest versions can read which others, and its legend.
+fn add_grid(comment: &mut MarkdownComment, history: &AuditedHistory<'_>) {
+    let first_shown = history.steps.len().saturating_sub(MAX_GRID_VERSIONS);
+
+    let mut titles = vec!["writer ↓ reader →".to_owned()];
+    for reader in &history.steps[first_shown..] {
+        titles.push(reader.number.to_string());
+    }
+    let header = format!("#### Who can read whom\n\n{}", table_head(&titles));
+
+    let rows = history
+        .steps
+        .iter()
+        .zip(&history.matrix.cells)
+        .skip(first_shown)
+        .map(|(writer, cells)| grid_row(writer, &cells[first_shown..]));
+
+    let mut legend = Vec::new();
+    for sign in history.legend(first_shown) {
+        legend.push(format!("{} {}", sign_icon(sign), sign.meaning()));
+    }
+    if first_shown > 0 {
+        legend.push(words::count(first_shown, "older version") + " not shown");
+    }
+    let footer = format!("\n{}\n", legend.join(" · "));
+
+    comment.add_block_with_footer(&header, rows, &footer);
+}
+
+/// Returns the row of a writer in the grid: `| **2** v2.proto | ✅ | ✅ | ❌ |`.
+fn grid_row(writer: &TimelineStep<'_>, cells: &[Cell]) -> String {
+    let mut row = vec![format!("**{}** {}", writer.number, prose(&writer.name))];
+    for cell in cells {
+        row.push(sign_icon(GridSign::from_cell(cell)).to_owned());
+    }
+    table_row(row)
+}
+
+/// Returns a sentence as an item of a list, after the icon of its verdict.
+fn sentence_item(sentence: &VerdictSentence) -> String {
+    let icon = verdict_icon(sentence.verdict);
+    format!("- {icon} {}", prose(&sentence.to_string()))
+}
+
+/// Adds a block quote with the notices and, for a check, the ways to make it pass.
+fn add_notices_and_hints(comment: &mut MarkdownComment, report: &Report) {
+    let is_audit = report
+        .outcomes
+        .iter()
+        .any(|outcome| outcome.matrix.is_some());
+    let hints = if is_audit {
+        Vec::new()
+    } else {
+        text::hints(report)
+    };
+
+    let lines = entry::notices(report)
+        .map(|notice| notice.message)
+        .chain(hints.iter().map(String::as_str))
+        .map(|text| format!("> {}{LINE_BREAK}", prose(text)));
+    comment.add_block("", lines);
+}
+
+/// Adds a collapsed list of the harmless changes.
+fn add_harmless_changes(comment: &mut MarkdownComment, entries: &[Entry<'_>]) {
+    let harmless = entries
+        .iter()
+        .filter(|entry| entry.severity == Severity::Info);
+
+    let count = words::count(harmless.clone().count(), "harmless change");
+    let header = format!("<details><summary>{count}</summary>\n\n");
+    let items = harmless.map(|entry| format!("- {}", prose(&entry.sentence())));
+    comment.add_block_with_footer(&header, items, "\n</details>\n");
+}
+
+fn verdict_icon(verdict: Verdict) -> &'static str {
     match verdict {
         Verdict::Compatible => "✅",
         Verdict::Undecided => "❓",
@@ -246,68 +330,88 @@ fn icon(verdict: Verdict) -> &'static str {
     }
 }
 
-fn kind_icon(kind: Kind) -> &'static str {
-    match kind {
-        Kind::Invalid | Kind::Error => "❌&nbsp;",
-        Kind::Undecided => "❓&nbsp;",
-        Kind::Warning => "⚠️&nbsp;",
-        Kind::Accepted => "☑️&nbsp;",
-        Kind::Info | Kind::Notice => "",
+/// Returns the icon of a severity with a non-breaking space after it, or nothing if it has none.
+fn severity_prefix(severity: Severity) -> &'static str {
+    match severity {
+        Severity::Invalid | Severity::Error => "❌&nbsp;",
+        Severity::Undecided => "❓&nbsp;",
+        Severity::Warning => "⚠️&nbsp;",
+        Severity::Accepted => "☑️&nbsp;",
+        Severity::Info | Severity::Notice => "",
     }
 }
 
-fn sign_icon(sign: Sign) -> &'static str {
+fn sign_icon(sign: GridSign) -> &'static str {
     match sign {
-        Sign::Reads => "✅",
-        Sign::Policy => "⚠️",
-        Sign::Breaks => "❌",
-        Sign::Undecided => "❓",
-        Sign::Invalid => "➖",
+        GridSign::Reads => "✅",
+        GridSign::Policy => "⚠️",
+        GridSign::Breaks => "❌",
+        GridSign::Undecided => "❓",
+        GridSign::Invalid => "➖",
     }
 }
 
-fn table_head(cells: &[impl ToString]) -> String {
-    format!(
-        "{}\n{}|\n",
-        row(cells.iter().map(ToString::to_string)),
-        "|---".repeat(cells.len())
-    )
+/// Returns the first two lines of a table: the titles, and the rule below them.
+fn table_head(titles: &[impl ToString]) -> String {
+    let row = table_row(titles.iter().map(ToString::to_string));
+    let rule = "|---".repeat(titles.len());
+    format!("{row}\n{rule}|\n")
 }
 
-fn row(cells: impl IntoIterator<Item = String>) -> String {
+/// Returns a row of a table, without a newline. The cells must be Markdown already.
+fn table_row(cells: impl IntoIterator<Item = String>) -> String {
     format!("| {} |", cells.into_iter().join(" | "))
 }
 
-/// A sentence that may quote the input. Only its backticks have a meaning.
-fn prose(text: &str) -> String {
-    let text = wording::shorten(text.to_owned());
-    words::spans(&text)
-        .map(|(text, is_code)| if is_code { code(text) } else { literal(text) })
-        .collect()
-}
+/// Converts a sentence that may quote the input to Markdown, and shortens it if it is very long.
+/// Only its backticks keep their meaning.
+fn prose(sentence: &str) -> String {
+    let sentence = wording::shorten(sentence.to_owned());
 
-fn code(text: &str) -> String {
-    let text = &wording::shorten(text.to_owned());
-    // Between backticks, nothing can be escaped. A URL can also swallow the first one, so the text must be harmless without them.
-    let is_safe = !text.is_empty() && !text.contains(['`', '|', '<', '\\', '[', '@', '$']);
-    if is_safe {
-        format!("`{}`", escape(text))
-    } else {
-        format!("<code>{}</code>", literal(text))
-    }
-}
-
-fn literal(text: &str) -> String {
-    let mut out = String::new();
-    for c in escape(text).chars() {
-        match c {
-            '<' | '>' | '&' | '|' | '`' => out.extend(format!("&#{};", u32::from(c)).chars()),
-            '_' if out.ends_with(char::is_alphanumeric) => out.push(c),
-            '\\' | '*' | '_' | '[' | ']' | '~' | '$' | '#' => out.extend(['\\', c]),
-            // A zero-width space keeps a name from notifying someone.
-            '@' => out += "@&#8203;",
-            _ => out.push(c),
+    let mut markdown = String::new();
+    for span in words::split_at_backticks(&sentence) {
+        if span.is_code {
+            markdown += &code(span.text);
+        } else {
+            markdown += &escape_markup(span.text);
         }
     }
-    out
+    markdown
+}
+
+/// Converts any text to inline code, and shortens it if it is very long.
+fn code(text: &str) -> String {
+    let text = wording::shorten(text.to_owned());
+
+    // Between backticks, nothing can be escaped. A URL can also swallow the first one, so the text
+    // must be harmless without them.
+    let is_safe = !text.is_empty() && !text.contains(['`', '|', '<', '\\', '[', '@', '$']);
+    if is_safe {
+        format!("`{}`", escape(&text))
+    } else {
+        format!("<code>{}</code>", escape_markup(&text))
+    }
+}
+
+/// Escapes a text, so that none of it is read as Markdown, as HTML or as a mention of a user.
+fn escape_markup(text: &str) -> String {
+    let mut escaped = String::new();
+    for c in escape(text).chars() {
+        match c {
+            '<' | '>' | '&' | '|' | '`' => {
+                let entity = format!("&#{};", u32::from(c));
+                escaped.push_str(&entity);
+            }
+            // After a letter or digit, as in `order_id`, an underscore cannot start emphasis.
+            '_' if escaped.ends_with(char::is_alphanumeric) => escaped.push(c),
+            '\\' | '*' | '_' | '[' | ']' | '~' | '$' | '#' => {
+                escaped.push('\\');
+                escaped.push(c);
+            }
+            // A zero-width space keeps a name from notifying someone.
+            '@' => escaped.push_str("@&#8203;"),
+            _ => escaped.push(c),
+        }
+    }
+    escaped
 }

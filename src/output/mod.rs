@@ -1,19 +1,22 @@
 //! Turns a [`Report`] into text, with one file for each format.
 //!
-//! A format only prints. It never decides a level or a verdict, and never looks into a message, a label or a help text. Each file
-//! uses only those that are declared before it.
+//! A format only prints. It never decides a level or a verdict, and never looks into a message, a
+//! label or a help text. Each file uses only those that are declared before it.
 
 mod printer;
 mod document;
 mod words;
 mod impact;
 mod entry;
+mod tracking;
 mod summary;
 mod diagnostic;
 mod short;
 mod text;
-mod overview;
+mod broker;
 mod history;
+mod admission;
+mod overview;
 mod audit;
 mod markdown;
 mod html;
@@ -74,7 +77,7 @@ pub enum Destination {
     File,
 }
 
-/// The result of a check.
+/// Renders the result of a check in the given format.
 pub fn render_check(report: &Report, format: Format, style: Style, paths: &RepoPaths) -> String {
     match format {
         Format::Text => style.render(|out| text::print(out, report)),
@@ -85,21 +88,11 @@ pub fn render_check(report: &Report, format: Format, style: Style, paths: &RepoP
         Format::Gitlab => gitlab::render(report, paths),
         Format::Sarif => sarif::render(report, paths),
         Format::Junit => style.render(|out| junit::print(out, report, paths)),
-        Format::Broker => style.render(|out| print_broker_lines(out, report)),
+        Format::Broker => style.render(|out| broker::print(out, report)),
     }
 }
 
-fn print_broker_lines(out: &mut Printer, report: &Report) {
-    for line in report
-        .outcomes
-        .iter()
-        .filter_map(|outcome| outcome.broker_line.as_ref())
-    {
-        out.line(line);
-    }
-}
-
-/// The result of an audit.
+/// Renders the result of an audit in the given format.
 pub fn render_audit(
     report: &Report,
     format: AuditFormat,
@@ -115,50 +108,48 @@ pub fn render_audit(
     }
 }
 
-/// The text for standard error: what the user must see but the result does not show, and what `--verbose` adds.
+/// Renders the text for standard error: what the user must see but the result does not show, and
+/// what `--verbose` adds.
+///
+/// `format` and `destination` describe the result that this text accompanies.
 pub fn render_details(
     report: &Report,
     format: Format,
     destination: Destination,
     style: Style,
 ) -> String {
+    let result_shows_errors =
+        matches!(format, Format::Short | Format::Github) && destination == Destination::Stdout;
+
     style.render(|out| {
         if style.is_verbose() {
             text::print_log(out, report);
         }
-        let result_shows_errors =
-            matches!(format, Format::Short | Format::Github) && destination == Destination::Stdout;
         if !result_shows_errors {
-            // The rows of a table have the other errors, which are usually alike.
-            let shown = if report.is_overview {
-                report.errors.len() + 1
-            } else {
-                usize::MAX
-            };
-            entry::errors(report)
-                .take(shown)
-                .for_each(|error| diagnostic::print(out, &error));
+            print_input_errors(out, report);
         }
+        if style.is_quiet() {
+            return;
+        }
+
         match format {
-            _ if style.is_quiet() => {}
-            Format::Short => {
-                entry::notices(report).for_each(|notice| short::print_line(out, &notice))
-            }
-            Format::Broker => {
-                let mut findings = entry::distinct_findings(report);
-                findings.retain(|entry| {
-                    entry
-                        .finding()
-                        .is_some_and(|it| it.newest().broker_line.is_none())
-                });
-                text::print_findings(out, &findings);
-                text::print_notices(out, report);
-                // The broker's lines do not name their topics.
-                if report.outcomes.len() > 1 {
-                    summary::print(out, report);
-                }
-            }
+            Format::Short => short::print_notices(out, report),
+            Format::Broker => broker::print_details(out, report),
             _ => {}
         }
     })
+}
+
+/// Prints the errors about inputs that could not be checked, each in full.
+fn print_input_errors(out: &mut Printer, report: &Report) {
+    // An overview has the errors of its subjects in the rows of its table. They are usually alike,
+    // so one of them is enough here, after the errors of the run itself.
+    let limit = if report.is_overview {
+        report.errors.len() + 1
+    } else {
+        usize::MAX
+    };
+    for error in entry::errors(report).take(limit) {
+        diagnostic::print(out, &error);
+    }
 }

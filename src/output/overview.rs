@@ -1,134 +1,222 @@
-//! Text for the audit of many topics or subjects: a table with a row for each that has a problem.
+//! The audit of many topics or subjects, as a table with a row for each one that has a problem.
+//!
+//! This file makes the table for all formats, and prints it as text.
 
 use itertools::Itertools;
 
-use super::entry::{self, Kind};
+use super::entry::Severity;
 use super::printer::{BOLD, Color, Printer};
-use super::{summary, text, words};
-use crate::model::{Admission, Outcome, Rejection, Remark, Report, Verdict};
+use super::{admission, summary, text, words};
+use crate::model::{Admission, Outcome, Remark, Report, Verdict};
 
+/// What a cell shows if its column does not apply.
+const NO_VALUE: &str = "-";
+
+/// Prints the table and, unless the style is quiet, the notices and a summary.
+///
+/// ```text
+/// subject  strategy  versions  cause
+/// orders   FULL      1-4       TYPE_CHANGED at shop.Order.id
+///
+/// 1 of 140 subjects is affected. Details: protoward audit …
+/// ```
 pub(super) fn print(out: &mut Printer, report: &Report) {
-    let table = Table::of(report);
-    let width = |column: usize| {
-        table
-            .lines()
-            .map(|cells| cells[column].chars().count())
-            .max()
-            .unwrap_or(0)
-    };
-    let widths: Vec<usize> = (0..table.head.len()).map(width).collect();
-    let mut print_line = |cells: &[String], [first, rest]: [Color; 2]| {
-        let padded: Vec<String> = cells
-            .iter()
-            .zip(&widths)
-            .map(|(cell, width)| format!("{cell:width$}"))
-            .collect();
-        out.paint(first, &padded[0])
-            .put("  ")
-            .paint(rest, padded[1..].join("  ").trim_end())
-            .end_line();
-    };
+    let table = OverviewTable::new(report);
+
     if !table.rows.is_empty() {
-        print_line(&table.head, [BOLD; 2]);
-        for (outcome, cells) in &table.rows {
-            print_line(cells, [summary::color(outcome.verdict()), Color::new()]);
+        let widths = table.column_widths();
+        print_row(out, &table.head, &widths, BOLD, BOLD);
+        for row in &table.rows {
+            let name_color = summary::verdict_color(row.outcome.verdict());
+            print_row(out, &row.cells, &widths, name_color, Color::new());
         }
         out.end_line();
     }
+
     if !out.style.is_quiet() && !report.outcomes.is_empty() {
-        entry::notices(report).for_each(|notice| text::print_aside(out, "note", notice.message));
+        text::print_notices(out, report);
         out.line(table.summary);
     }
 }
 
-/// The outcomes with a problem, those that the broker refuses something of first.
-pub(super) struct Table<'a> {
+/// Prints a line of the table, with each cell padded to the width of its column. The first cell
+/// has a color of its own.
+fn print_row(
+    out: &mut Printer,
+    cells: &[String],
+    widths: &[usize],
+    first_color: Color,
+    other_color: Color,
+) {
+    const GAP: &str = "  ";
+
+    let mut padded = cells
+        .iter()
+        .zip(widths)
+        .map(|(cell, width)| format!("{cell:width$}"));
+    let first = padded.next().unwrap_or_default();
+    let others = padded.join(GAP);
+
+    out.paint(first_color, first)
+        .put(GAP)
+        .paint(other_color, others.trim_end())
+        .end_line();
+}
+
+/// The outcomes that have a problem. Those of which the broker refuses something come first.
+pub(super) struct OverviewTable<'a> {
+    /// The titles of the columns.
     pub(super) head: Vec<String>,
-    pub(super) rows: Vec<(&'a Outcome, Vec<String>)>,
-    /// The counts, and the command that shows the details of the first row.
+    pub(super) rows: Vec<OverviewRow<'a>>,
+    /// The counts of all outcomes, and the command that shows the details of the first row.
     pub(super) summary: String,
 }
 
-impl<'a> Table<'a> {
-    pub(super) fn of(report: &'a Report) -> Self {
-        let has_topics = report
+/// A topic or subject that has a problem.
+pub(super) struct OverviewRow<'a> {
+    pub(super) outcome: &'a Outcome,
+    /// A text for each column. The first one is the name.
+    pub(super) cells: Vec<String>,
+}
+
+impl<'a> OverviewTable<'a> {
+    /// Makes the table for the audit of many topics or subjects.
+    pub(super) fn new(report: &'a Report) -> Self {
+        let kind = OverviewKind::from_report(report);
+
+        let rows: Vec<OverviewRow<'a>> = report
             .outcomes
             .iter()
-            .any(|it| it.admission.is_some() || it.broker.is_some());
-        let of_topics = [
-            "topic",
-            "strategy",
-            "versions",
-            "consumers refused",
-            "new versions",
-            "cause",
-        ];
-        let head = if has_topics {
-            &of_topics[..]
-        } else {
-            &["subject", "strategy", "versions", "cause"]
+            .filter(|outcome| SubjectHealth::from_outcome(outcome).has_row())
+            .sorted_by_key(|outcome| SubjectHealth::from_outcome(outcome))
+            .map(|outcome| OverviewRow::new(outcome, kind))
+            .collect();
+
+        let counts = describe_counts(report, kind);
+        let command = rows.first().and_then(|row| audit_command(row.outcome));
+        let summary = match command {
+            Some(command) => format!("{counts}. Details: {command}"),
+            None => counts,
         };
-        let mut outcomes = report
-            .outcomes
-            .iter()
-            .sorted_by_key(|it| State::of(it))
-            .collect_vec();
-        let counts = outcomes.chunk_by(|one, other| State::of(one) == State::of(other));
-        let others = counts
-            .filter_map(|all| Some(format!(", {} {}", all.len(), State::of(all[0]).phrase()?)));
-        let affected = outcomes
-            .iter()
-            .filter(|it| State::of(it) == State::Affected)
-            .count();
-        let all = words::count(outcomes.len(), head[0]);
-        let verb = if affected == 1 || outcomes.len() == 1 {
-            "is"
-        } else {
-            "are"
-        };
-        let counts = format!(
-            "{affected} of {all} {verb} affected{}",
-            others.collect::<String>()
-        );
-        outcomes.retain(|it| State::of(it) <= State::Unchecked);
-        let first = outcomes.first().map(|it| it.proposed.origin.argument());
-        let command = first.and_then(|it| {
-            Some(format!(
-                ". Details: protoward audit {}",
-                shlex::try_quote(&it).ok()?
-            ))
-        });
+
         Self {
-            head: head.iter().map(|&it| it.to_owned()).collect(),
-            summary: counts + &command.unwrap_or_default(),
-            rows: outcomes
-                .into_iter()
-                .map(|it| (it, row(it, has_topics)))
-                .collect(),
+            head: kind.head().iter().map(ToString::to_string).collect(),
+            rows,
+            summary,
         }
     }
 
-    fn lines(&self) -> impl Iterator<Item = &[String]> {
-        [&*self.head]
-            .into_iter()
-            .chain(self.rows.iter().map(|(_, cells)| &**cells))
+    /// Returns the number of characters in the longest cell or title of each column.
+    fn column_widths(&self) -> Vec<usize> {
+        let mut widths: Vec<usize> = self
+            .head
+            .iter()
+            .map(|title| title.chars().count())
+            .collect();
+        for row in &self.rows {
+            for (width, cell) in widths.iter_mut().zip(&row.cells) {
+                *width = cell.chars().count().max(*width);
+            }
+        }
+        widths
     }
 }
 
-/// The first three have a row.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum State {
+impl<'a> OverviewRow<'a> {
+    /// Fills in the columns that [`OverviewKind::head`] names.
+    fn new(outcome: &'a Outcome, kind: OverviewKind) -> Self {
+        let mut cells = vec![outcome.name.clone().unwrap_or_default()];
+
+        if let Some(versions) = describe_version_range(outcome) {
+            cells.push(outcome.strategy.to_string());
+            cells.push(versions);
+        } else {
+            cells.push(NO_VALUE.to_owned());
+            cells.push(NO_VALUE.to_owned());
+        }
+
+        if kind == OverviewKind::Topics {
+            if let Some(admission) = &outcome.admission {
+                cells.push(describe_refused_consumers(admission));
+                cells.push(describe_new_versions(admission));
+            } else {
+                cells.push(NO_VALUE.to_owned());
+                cells.push(NO_VALUE.to_owned());
+            }
+        }
+
+        if let Some(cause) = describe_cause(outcome) {
+            cells.push(cause);
+        }
+        Self { outcome, cells }
+    }
+}
+
+/// What an overview lists, which decides its columns.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum OverviewKind {
+    /// Pulsar's topics, of which the broker may refuse consumers and new versions.
+    Topics,
+    /// The subjects of another registry.
+    Subjects,
+}
+
+impl OverviewKind {
+    fn from_report(report: &Report) -> Self {
+        let has_topics = report
+            .outcomes
+            .iter()
+            .any(|outcome| outcome.admission.is_some() || outcome.broker.is_some());
+        if has_topics {
+            Self::Topics
+        } else {
+            Self::Subjects
+        }
+    }
+
+    fn noun(self) -> &'static str {
+        match self {
+            Self::Topics => "topic",
+            Self::Subjects => "subject",
+        }
+    }
+
+    /// Returns the titles of the columns.
+    fn head(self) -> &'static [&'static str] {
+        match self {
+            Self::Topics => &[
+                "topic",
+                "strategy",
+                "versions",
+                "consumers refused",
+                "new versions",
+                "cause",
+            ],
+            Self::Subjects => &["subject", "strategy", "versions", "cause"],
+        }
+    }
+}
+
+/// How a topic or subject is doing. The most urgent state sorts first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+enum SubjectHealth {
+    /// The broker refuses something or, if there is no broker to ask, the history has a break.
     Affected,
+    /// The history has a break, but the broker refuses nothing.
     BrokenEarlier,
+    /// Something could not be read or compared.
     Unchecked,
+    /// Nothing was compared, because the strategy of the registry accepts everything.
     AcceptsAll,
     Fine,
 }
 
-impl State {
-    fn of(outcome: &Outcome) -> Self {
+impl SubjectHealth {
+    fn from_outcome(outcome: &Outcome) -> Self {
+        if outcome.rejections().next().is_some() {
+            return Self::Affected;
+        }
         match outcome.verdict() {
-            _ if outcome.rejections().next().is_some() => Self::Affected,
             Verdict::Incompatible if outcome.admission.is_some() => Self::BrokenEarlier,
             Verdict::Incompatible => Self::Affected,
             Verdict::Invalid | Verdict::Undecided => Self::Unchecked,
@@ -139,110 +227,93 @@ impl State {
         }
     }
 
-    /// What follows their number in the summary.
-    fn phrase(self) -> Option<&'static str> {
-        match self {
-            Self::BrokenEarlier => Some("only had breaks in the past"),
-            Self::Unchecked => Some("could not be checked"),
-            Self::AcceptsAll => {
-                Some("not compared, because the registry accepts everything (set `--strategy`)")
-            }
-            Self::Affected | Self::Fine => None,
-        }
+    fn has_row(self) -> bool {
+        matches!(self, Self::Affected | Self::BrokenEarlier | Self::Unchecked)
     }
 }
 
-fn row(outcome: &Outcome, has_topics: bool) -> Vec<String> {
-    let numbers: Vec<u64> = outcome
-        .matrix
+/// Counts the topics or subjects by how they are doing.
+///
+/// ```text
+/// 2 of 140 topics are affected, 1 only had breaks in the past, 3 could not be checked
+/// ```
+fn describe_counts(report: &Report, kind: OverviewKind) -> String {
+    let counts = report
+        .outcomes
         .iter()
-        .flat_map(|it| &it.versions)
-        .filter_map(|it| it.number)
-        .collect();
-    let (strategy, versions) = match numbers[..] {
-        [] => ("-".to_owned(), "-".to_owned()),
-        [only] => (outcome.strategy.to_string(), only.to_string()),
-        [first, .., last] => (outcome.strategy.to_string(), format!("{first}-{last}")),
-    };
-    let mut cells = vec![outcome.name.clone().unwrap_or_default(), strategy, versions];
-    let admission = outcome.admission.as_ref().map(
-        |Admission {
-             refused_consumers: refused,
-             blocked,
-         }| {
-            let blocked = blocked.as_ref().map_or("possible".to_owned(), |it| {
-                format!("blocked{}", novelty(it))
-            });
-            [
-                if refused.is_empty() {
-                    "none".to_owned()
-                } else {
-                    consumers(refused.iter())
-                },
-                blocked,
-            ]
-        },
-    );
-    cells.extend(
-        admission
-            .unwrap_or(["-", "-"].map(str::to_owned))
-            .into_iter()
-            .filter(|_| has_topics),
-    );
-    let finding = outcome
+        .counts_by(SubjectHealth::from_outcome);
+
+    let affected = counts.get(&SubjectHealth::Affected).copied().unwrap_or(0);
+    let total = words::count(report.outcomes.len(), kind.noun());
+    let is_singular = affected == 1 || report.outcomes.len() == 1;
+    let verb = if is_singular { "is" } else { "are" };
+    let mut parts = vec![format!("{affected} of {total} {verb} affected")];
+
+    if let Some(number) = counts.get(&SubjectHealth::BrokenEarlier) {
+        parts.push(format!("{number} only had breaks in the past"));
+    }
+    if let Some(number) = counts.get(&SubjectHealth::Unchecked) {
+        parts.push(format!("{number} could not be checked"));
+    }
+    if let Some(number) = counts.get(&SubjectHealth::AcceptsAll) {
+        parts.push(format!(
+            "{number} not compared, because the registry accepts everything (set `--strategy`)"
+        ));
+    }
+    parts.join(", ")
+}
+
+/// Returns the command that audits one topic or subject, or `None` if its name cannot be quoted
+/// for a shell.
+fn audit_command(outcome: &Outcome) -> Option<String> {
+    let argument = outcome.proposed.origin.argument();
+    let quoted = shlex::try_quote(&argument).ok()?;
+    Some(format!("protoward audit {quoted}"))
+}
+
+/// Returns the numbers of the first and the last version: `0-3`, or `0` if there is only one.
+/// Returns `None` if no version has a number.
+fn describe_version_range(outcome: &Outcome) -> Option<String> {
+    let versions = &outcome.matrix.as_ref()?.versions;
+    let mut numbers = versions.iter().filter_map(|version| version.number);
+
+    let first = numbers.next()?;
+    match numbers.next_back() {
+        Some(last) => Some(format!("{first}-{last}")),
+        None => Some(first.to_string()),
+    }
+}
+
+/// Lists the versions with which a consumer cannot connect, or says `none`.
+fn describe_refused_consumers(admission: &Admission) -> String {
+    if admission.refused_consumers.is_empty() {
+        return "none".to_owned();
+    }
+    admission::list_consumers(&admission.refused_consumers)
+}
+
+/// Says whether new versions are `possible` or `blocked`.
+fn describe_new_versions(admission: &Admission) -> String {
+    match &admission.blocked {
+        Some(rejection) => format!("blocked{}", admission::not_new_marker(rejection)),
+        None => "possible".to_owned(),
+    }
+}
+
+/// Says why an outcome has a row: the first thing that the broker refuses, or else the first input
+/// error, or else the most serious finding. Returns `None` if it has no problem.
+fn describe_cause(outcome: &Outcome) -> Option<String> {
+    if let Some(rejection) = outcome.rejections().next() {
+        return Some(admission::describe_cause(rejection));
+    }
+    if let Some(error) = outcome.errors.first() {
+        return Some(error.message.clone());
+    }
+
+    let worst = outcome
         .findings
         .iter()
-        .filter(|it| it.fails())
-        .min_by_key(|it| Kind::of(it));
-    let cause = outcome
-        .rejections()
-        .next()
-        .map(cause)
-        .or_else(|| Some(outcome.errors.first()?.message.clone()));
-    cells.extend(cause.or_else(|| finding.map(|it| format!("{} at {}", it.rule.id, it.element))));
-    cells
-}
-
-/// The versions of refused consumers: `0 (not new), 1`, `0, 1, 2 and 9 other versions`.
-pub(super) fn consumers<'a>(refused: impl Iterator<Item = &'a Rejection>) -> String {
-    const SHOWN: usize = 8;
-    let name = |it: &Rejection| {
-        it.version
-            .number
-            .map_or_else(|| it.version.name(), |number| number.to_string())
-    };
-    let names: Vec<String> = refused.map(|it| name(it) + novelty(it)).collect();
-    match names.len() {
-        ..=SHOWN => words::commas(names),
-        all => words::first_of(names.into_iter().take(SHOWN - 1), all, "version"),
-    }
-}
-
-/// Marks what a broker also refuses without PIP-246.
-pub(super) fn novelty(rejection: &Rejection) -> &'static str {
-    if rejection.is_new { "" } else { " (not new)" }
-}
-
-/// `TYPE_CHANGED at shop.Order.id`.
-pub(super) fn cause(rejection: &Rejection) -> String {
-    let Rejection {
-        rule,
-        element,
-        verdict,
-        ..
-    } = rejection;
-    let place = if element == rule.id {
-        String::new()
-    } else {
-        format!(" at {element}")
-    };
-    format!(
-        "{}{place}{}",
-        rule.id,
-        if *verdict == Verdict::Compatible {
-            " (accepted)"
-        } else {
-            ""
-        }
-    )
+        .filter(|finding| finding.fails())
+        .min_by_key(|finding| Severity::from_finding(finding))?;
+    Some(format!("{} at {}", worst.rule.id, worst.element))
 }

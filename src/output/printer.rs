@@ -1,7 +1,7 @@
 //! Builds lines of text with colors.
 //!
-//! Names and messages quote the input, which may be hostile. The [`Printer`] escapes what it is given, so no input can control
-//! a terminal or forge a line.
+//! Names and messages quote the input, which may be hostile. The [`Printer`] escapes what it is
+//! given, so no input can control a terminal or forge a line.
 
 use std::borrow::Cow;
 
@@ -53,7 +53,7 @@ impl Style {
         self.verbosity == Verbosity::Verbose
     }
 
-    /// The text that a function prints in this style.
+    /// Calls `print` with a new printer in this style, and returns what it printed.
     pub(super) fn render(self, print: impl FnOnce(&mut Printer)) -> String {
         let mut out = Printer {
             style: self,
@@ -64,33 +64,43 @@ impl Style {
     }
 }
 
-/// Collects text. [`Self::put`] and [`Self::paint`] add to the current line, and the other methods end it.
+/// Collects text, line by line.
+///
+/// [`Self::put`] and [`Self::paint`] add to the current line, and the other methods end it.
 pub(super) struct Printer {
     pub(super) style: Style,
     text: String,
 }
 
 impl Printer {
+    /// Adds a text to the current line, with its control characters escaped.
     pub(super) fn put(&mut self, text: impl AsRef<str>) -> &mut Self {
         self.text += &escape(text.as_ref());
         self
     }
 
+    /// Like [`Self::put`], but in the given color if the style has colors.
     pub(super) fn paint(&mut self, color: Color, text: impl AsRef<str>) -> &mut Self {
         if !self.style.color {
             return self.put(text);
         }
-        self.text.extend([
-            color.to_string().into(),
-            escape(text.as_ref()),
-            format!("{color:#}").into(),
-        ]);
+
+        self.text += &color.render().to_string();
+        self.put(text);
+        self.text += &color.render_reset().to_string();
         self
     }
 
-    /// Ends the line with a text.
+    /// Adds a text like [`Self::put`], and ends the line.
     pub(super) fn line(&mut self, text: impl AsRef<str>) {
         self.put(text).end_line();
+    }
+
+    /// Adds a text that is already escaped and has its own colors, and ends the line. Whitespace
+    /// at the end of the text is dropped.
+    pub(super) fn raw_line(&mut self, text: &str) {
+        self.text += text.trim_end();
+        self.end_line();
     }
 
     /// Ends the line. At the start of a line, this prints an empty one.
@@ -103,70 +113,82 @@ impl Printer {
         self.text += "\n\n";
     }
 
-    /// Ends the line, and breaks it between words to fit the width. The new lines start after `indent` columns.
+    /// Ends the line, and breaks it between words to fit the width. The new lines start after
+    /// `indent` columns.
     pub(super) fn wrap(&mut self, indent: usize) {
-        self.break_line(indent, WordSeparator::AsciiSpace);
+        self.wrap_at(WordSeparator::AsciiSpace, indent);
     }
 
     /// Like [`Self::wrap`], but breaks only after commas.
     pub(super) fn wrap_list(&mut self, indent: usize) {
-        let items =
+        let after_commas =
             WordSeparator::Custom(|line| Box::new(line.split_inclusive(", ").map(Word::from)));
-        self.break_line(indent, items);
+        self.wrap_at(after_commas, indent);
     }
 
-    fn break_line(&mut self, indent: usize, separator: WordSeparator) {
-        let start = self.text.rfind('\n').map_or(0, |at| at + 1);
-        let line = self.text.split_off(start);
+    /// Takes the current line back, and prints it again, broken where `separator` allows it.
+    fn wrap_at(&mut self, separator: WordSeparator, indent: usize) {
+        let line_start = self.text.rfind('\n').map_or(0, |newline| newline + 1);
+        let line = self.text.split_off(line_start);
+
         let indent = " ".repeat(indent);
-        let options = wrapping(self.style.width)
+        let options = wrap_options(self.style.width)
             .word_separator(separator)
             .subsequent_indent(&indent);
         self.raw_line(&textwrap::fill(&line, options));
     }
-
-    /// Ends the line with a text that is already escaped and has its own colors.
-    pub(super) fn raw_line(&mut self, text: &str) {
-        self.text += text.trim_end();
-        self.end_line();
-    }
 }
 
-/// How all prose is wrapped. Names, paths and options are never split, so that they can be copied.
-pub(super) fn wrapping<'a>(width: Option<usize>) -> Options<'a> {
+/// Returns the options with which all prose is wrapped to `width` columns.
+///
+/// Names, paths and options are never split, so that they can be copied.
+pub(super) fn wrap_options<'a>(width: Option<usize>) -> Options<'a> {
     /// Narrower lines are harder to read than lines that the terminal breaks.
     const MIN_WIDTH: usize = 24;
-    let width = width
-        .filter(|width| *width >= MIN_WIDTH)
-        .unwrap_or(usize::MAX);
+
+    let width = match width {
+        Some(width) if width >= MIN_WIDTH => width,
+        _ => usize::MAX,
+    };
     Options::new(width)
         .break_words(false)
         .word_splitter(WordSplitter::NoHyphenation)
 }
 
-/// A text on one line, in which control characters are written as in Rust.
+/// Returns a text on one line, in which control characters are written as in Rust: `\n`, `\u{1b}`.
 pub fn escape(text: &str) -> Cow<'_, str> {
     if !text.contains(is_control) {
         return Cow::Borrowed(text);
     }
-    let visible = |c: char| {
+
+    let mut escaped = String::with_capacity(text.len());
+    for c in text.chars() {
         if is_control(c) {
-            c.escape_default().to_string()
+            escaped.extend(c.escape_default());
         } else {
-            c.to_string()
+            escaped.push(c);
         }
-    };
-    text.chars().map(visible).collect()
+    }
+    Cow::Owned(escaped)
 }
 
-/// Whether a character controls a terminal or the direction of text, is invisible, or ends a line.
+/// Returns whether a character controls a terminal or the direction of text, is invisible, or ends
+/// a line.
 pub(super) fn is_control(c: char) -> bool {
     c.is_control()
         || matches!(
             c,
-            '\u{61c}' | '\u{200b}' | '\u{200e}' | '\u{200f}' | '\u{feff}'
+            // The zero-width space and the byte order mark.
+            '\u{200b}' | '\u{feff}'
+            // Marks for the direction of text.
+            | '\u{61c}' | '\u{200e}' | '\u{200f}'
+            // Separators of lines and paragraphs, and embeddings and overrides of the direction.
+            | '\u{2028}'..='\u{202e}'
+            // The word joiner, invisible operators, and isolates of the direction.
+            | '\u{2060}'..='\u{2069}'
+            // Noncharacters, which XML cannot express.
+            | '\u{fffe}' | '\u{ffff}'
         )
-        || matches!(c, '\u{2028}'..='\u{202e}' | '\u{2060}'..='\u{2069}' | '\u{fffe}' | '\u{ffff}')
 }
 
 #[cfg(test)]
@@ -189,7 +211,7 @@ mod tests {
         let text = style.render(|out| {
             out.paint(CYAN, "help")
                 .put(": keep the field, or add --no-config")
-                .wrap(6)
+                .wrap(6);
         });
         assert_eq!(
             text,

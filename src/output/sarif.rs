@@ -1,44 +1,47 @@
-//! SARIF 2.1.0, for code scanning. Findings are results, and accepted ones are suppressed. Input errors and notices are
+//! SARIF 2.1.0, for code scanning.
+//!
+//! Findings are results, and accepted ones are suppressed. Input errors and notices are
 //! notifications.
 
+use itertools::Itertools;
 use serde_json::{Value, json};
 
 use super::entry::{self, Entry};
 use super::printer::escape;
 use super::summary::Summary;
+use super::tracking::{self, TrackedEntry};
 use super::{document, words};
-use crate::model::{Finding, Level, Location, Profile, Report, Rule};
+use crate::model::{Finding, Fix, Level, Location, Profile, Report, Rule};
 use crate::rules;
 use crate::source::RepoPaths;
 
 const SCHEMA: &str =
     "https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sarif-schema-2.1.0.json";
 
+/// Renders a report as a SARIF log with one run.
 pub(super) fn render(report: &Report, paths: &RepoPaths) -> String {
-    let (mut results, mut notifications) = (Vec::new(), Vec::new());
-    for (entry, fingerprint) in entry::with_fingerprints(report) {
+    let mut results = Vec::new();
+    let mut notifications = Vec::new();
+    for TrackedEntry { entry, fingerprint } in tracking::tracked_entries(report) {
         match entry.finding() {
             Some(finding) => results.push(result(&entry, finding, &fingerprint, paths)),
             None => notifications.push(notification(&entry, paths)),
         }
     }
-    let version = env!("CARGO_PKG_VERSION");
-    let summaries: Vec<_> = Summary::all(report)
+
+    let has_input_errors = entry::errors(report).next().is_some();
+    let summaries: Vec<String> = Summary::for_each_outcome(report)
         .map(|(_, summary)| summary.to_string())
         .collect();
+
     document::to_string(&json!({
         "$schema": SCHEMA,
         "version": "2.1.0",
         "runs": [{
-            "tool": {"driver": {
-                "name": "protoward",
-                "version": version,
-                "semanticVersion": version,
-                "rules": rules::all().map(rule).collect::<Vec<_>>(),
-            }},
+            "tool": {"driver": driver()},
             "columnKind": "unicodeCodePoints",
             "invocations": [{
-                "executionSuccessful": entry::errors(report).next().is_none(),
+                "executionSuccessful": !has_input_errors,
                 "toolExecutionNotifications": notifications,
             }],
             "results": results,
@@ -47,64 +50,112 @@ pub(super) fn render(report: &Report, paths: &RepoPaths) -> String {
     }))
 }
 
-fn rule(rule: &Rule) -> Value {
-    let below_title = rule.page.lines().skip(1).skip_while(|line| line.is_empty());
-    let first_paragraph: Vec<_> = below_title.take_while(|line| !line.is_empty()).collect();
+/// Describes this program and all its rules.
+fn driver() -> Value {
+    let version = env!("CARGO_PKG_VERSION");
+    let rules: Vec<Value> = rules::all().map(rule_descriptor).collect();
     json!({
-        "id": rule.id,
-        "shortDescription": {"text": rule.summary},
-        "fullDescription": {"text": first_paragraph.join(" ")},
-        "help": {"text": rule.page, "markdown": rule.page},
-        "defaultConfiguration": {"level": level(rule.levels.in_profile(Profile::default()))},
+        "name": "protoward",
+        "version": version,
+        "semanticVersion": version,
+        "rules": rules,
     })
 }
 
+/// Describes a rule. The first paragraph of its page is its full description.
+fn rule_descriptor(rule: &Rule) -> Value {
+    let below_title = rule.page.lines().skip(1);
+    let first_paragraph = below_title
+        .skip_while(|line| line.is_empty())
+        .take_while(|line| !line.is_empty())
+        .join(" ");
+    let default_level = rule.levels.in_profile(Profile::default());
+
+    json!({
+        "id": rule.id,
+        "shortDescription": {"text": rule.summary},
+        "fullDescription": {"text": first_paragraph},
+        "help": {"text": rule.page, "markdown": rule.page},
+        "defaultConfiguration": {"level": level_name(default_level)},
+    })
+}
+
+/// Converts a finding, whose entry is `entry`, to a SARIF result.
 fn result(entry: &Entry<'_>, finding: &Finding, fingerprint: &str, paths: &RepoPaths) -> Value {
+    // GitHub shows the first sentence if there is little space, so end it after the message.
     let mut lines = entry.lines();
-    // GitHub shows the first sentence if there is little space.
     lines[0].push('.');
-    let mut location =
-        json!({"logicalLocations": [{"fullyQualifiedName": escape(&finding.element)}]});
-    if let Some(path) = entry.path(paths) {
-        location["physicalLocation"] = physical(&path, entry.range());
+
+    let path = entry.annotated_path(paths);
+    let range = entry.annotated_range();
+    let mut location = json!({
+        "logicalLocations": [{"fullyQualifiedName": escape(&finding.element)}],
+    });
+    if let Some(path) = &path {
+        location["physicalLocation"] = physical_location(path, range);
     }
+
     let mut result = json!({
         "ruleId": finding.rule.id,
         "ruleIndex": rules::all().position(|rule| rule == finding.rule),
-        "level": level(entry.kind.level()),
+        "level": level_name(entry.severity.level()),
         "message": {"text": lines.join("\n")},
         "partialFingerprints": {"protoward/v1": fingerprint},
         "locations": [location],
-        "relatedLocations": existing(finding, paths).as_slice(),
+        "relatedLocations": existing_location(finding, paths).as_slice(),
     });
-    if let Some(reason) = finding.accepted().map(escape) {
-        result["suppressions"] =
-            json!([{"kind": "external", "status": "accepted", "justification": reason}]);
+    if let Some(reason) = finding.accepted() {
+        result["suppressions"] = json!([suppression(reason)]);
     }
-    if let Some(fix) = finding.fix.as_ref().filter(|_| entry.range().is_some()) {
-        let place = physical(&entry.path(paths).unwrap_or_default(), Some(&fix.location));
-        let replacement = json!({"deletedRegion": place["region"], "insertedContent": {"text": fix.parts.concat()}});
-        let change =
-            json!({"artifactLocation": place["artifactLocation"], "replacements": [replacement]});
-        result["fixes"] =
-            json!([{"description": {"text": fix.title}, "artifactChanges": [change]}]);
+    if let Some(fix) = &finding.fix
+        && range.is_some()
+    {
+        result["fixes"] = json!([proposed_fix(fix, &path.unwrap_or_default())]);
     }
     result
 }
 
-fn notification(entry: &Entry<'_>, paths: &RepoPaths) -> Value {
-    let location = entry
-        .path(paths)
-        .map(|path| json!({"physicalLocation": physical(&path, entry.range())}));
+/// Says that the settings accept a finding, and for which reason.
+fn suppression(reason: &str) -> Value {
     json!({
-        "descriptor": {"id": entry.id()},
-        "level": level(entry.kind.level()),
-        "message": {"text": entry.lines().join("\n")},
-        "locations": location.as_slice(),
+        "kind": "external",
+        "status": "accepted",
+        "justification": escape(reason),
     })
 }
 
-fn level(level: Level) -> &'static str {
+/// Converts a fix of the file at `path`. It inserts its text by replacing an empty region.
+fn proposed_fix(fix: &Fix, path: &str) -> Value {
+    json!({
+        "description": {"text": fix.title},
+        "artifactChanges": [{
+            "artifactLocation": {"uri": uri(path)},
+            "replacements": [{
+                "deletedRegion": region(&fix.location),
+                "insertedContent": {"text": fix.parts.concat()},
+            }],
+        }],
+    })
+}
+
+/// Converts an input error or a notice to a SARIF notification.
+fn notification(entry: &Entry<'_>, paths: &RepoPaths) -> Value {
+    let mut locations = Vec::new();
+    if let Some(path) = entry.annotated_path(paths) {
+        let location = physical_location(&path, entry.annotated_range());
+        locations.push(json!({"physicalLocation": location}));
+    }
+
+    json!({
+        "descriptor": {"id": entry.id()},
+        "level": level_name(entry.severity.level()),
+        "message": {"text": entry.lines().join("\n")},
+        "locations": locations,
+    })
+}
+
+/// Returns SARIF's name for a level.
+fn level_name(level: Level) -> &'static str {
     match level {
         Level::Error => "error",
         Level::Warning => "warning",
@@ -113,46 +164,51 @@ fn level(level: Level) -> &'static str {
     }
 }
 
-/// The line of the newest existing version, if a tool can open it.
-fn existing(finding: &Finding, paths: &RepoPaths) -> Option<Value> {
+/// Returns the line of a finding in the newest existing version, as a related location. Returns
+/// `None` if a tool cannot open that line.
+fn existing_location(finding: &Finding, paths: &RepoPaths) -> Option<Value> {
     let newest = finding.newest();
-    let at = newest
-        .location
-        .as_ref()
-        .filter(|at| entry::is_checked_out(&at.file))?;
-    let text = format!(
-        "existing schema: {}",
-        escape(&newest.existing.as_ref()?.name())
-    );
-    let location = physical(&paths.path(&at.file)?, Some(at));
-    Some(json!({"id": 1, "message": {"text": text}, "physicalLocation": location}))
+    let version = newest.existing.as_ref()?;
+    let location = newest.location.as_ref()?;
+    if !entry::is_checked_out(&location.file) {
+        return None;
+    }
+    let path = paths.path(&location.file)?;
+
+    Some(json!({
+        "id": 1,
+        "message": {"text": format!("existing schema: {}", escape(&version.name()))},
+        "physicalLocation": physical_location(&path, Some(location)),
+    }))
 }
 
-fn physical(path: &str, range: Option<&Location>) -> Value {
+/// Points at a range in the file at `path` or, without a range, at its first line.
+fn physical_location(path: &str, range: Option<&Location>) -> Value {
     let region = match range {
-        Some(Location {
-            line,
-            column,
-            end_line,
-            end_column,
-            ..
-        }) => {
-            json!({"startLine": line, "startColumn": column, "endLine": end_line, "endColumn": end_column})
-        }
+        Some(range) => region(range),
         // Code scanning needs a line.
         None => json!({"startLine": 1}),
     };
     json!({"artifactLocation": {"uri": uri(path)}, "region": region})
 }
 
-/// A path as a URI, which is relative if the path is.
+fn region(range: &Location) -> Value {
+    json!({
+        "startLine": range.line,
+        "startColumn": range.column,
+        "endLine": range.end_line,
+        "endColumn": range.end_column,
+    })
+}
+
+/// Converts a path to a URI, which is relative if the path is.
 fn uri(path: &str) -> String {
     let scheme = match path.as_bytes() {
         [b'/', ..] => "file://",
         [drive, b':', b'/', ..] if drive.is_ascii_alphabetic() => "file:///",
         _ => "",
     };
-    format!("{scheme}{}", words::encoded(path))
+    format!("{scheme}{}", words::percent_encode_path(path))
 }
 
 #[cfg(test)]

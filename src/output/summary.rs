@@ -1,11 +1,10 @@
-//! The result of each outcome in one sentence.
+//! Sums up the result of each outcome, and of a whole run, in one sentence.
 
 use std::fmt;
 
 use foldhash::HashSet;
-use itertools::Itertools;
 
-use super::entry::{self, Kind};
+use super::entry::{self, Entry, Severity};
 use super::printer::{BOLD, Color, GREEN, MAGENTA, Printer, RED};
 use super::words;
 use crate::model::{
@@ -14,48 +13,78 @@ use crate::model::{
 };
 
 /// Prints a line for each outcome, and one for all of them if that says more.
+///
+/// ```text
+/// orders: 1 breaking change (…). Details: protoward explain TYPE_CHANGED
+/// payments: compatible: 2 files, 5 messages (…), 1 warning
+/// 2 subjects: 1 incompatible, 1 compatible
+/// ```
 pub(super) fn print(out: &mut Printer, report: &Report) {
-    for (outcome, Summary { result, rest }) in Summary::all(report) {
-        out.paint(color(outcome.verdict()), result).put(rest);
-        let failing = outcome.findings.iter().filter(|finding| finding.fails());
-        if let Some(finding) = failing.min_by_key(|it| (Kind::of(it), it.rule.id)) {
+    for (outcome, summary) in Summary::for_each_outcome(report) {
+        out.paint(verdict_color(outcome.verdict()), summary.result)
+            .put(summary.rest);
+
+        let worst_failure = outcome
+            .findings
+            .iter()
+            .filter(|finding| finding.fails())
+            .min_by_key(|finding| (Severity::from_finding(finding), finding.rule.id));
+        if let Some(finding) = worst_failure {
             out.put(". Details: protoward explain ")
                 .put(finding.rule.id);
         }
         out.end_line();
     }
-    if report.outcomes.len() > 1 || (!report.outcomes.is_empty() && !report.errors.is_empty()) {
+
+    let total_says_more = match report.outcomes.len() {
+        0 => false,
+        1 => !report.errors.is_empty(),
+        _ => true,
+    };
+    if total_says_more {
         print_total(out, report);
     }
 }
 
+/// Prints how many outcomes have each verdict, and how many errors belong to none of them.
+///
+/// ```text
+/// 3 subjects: 1 incompatible, 2 compatible, 1 other error
+/// ```
 fn print_total(out: &mut Printer, report: &Report) {
-    let verdicts = [
+    let worst_first = [
         Verdict::Incompatible,
         Verdict::Invalid,
         Verdict::Undecided,
         Verdict::Compatible,
     ];
-    let totals = verdicts.into_iter().filter_map(|verdict| {
+
+    let mut totals = Vec::new();
+    for verdict in worst_first {
         let number = report
             .outcomes
             .iter()
             .filter(|outcome| outcome.verdict() == verdict)
             .count();
-        let name = if verdict == Verdict::Invalid {
-            "with errors"
-        } else {
-            verdict.name()
+        if number == 0 {
+            continue;
+        }
+        let name = match verdict {
+            Verdict::Invalid => "with errors",
+            _ => verdict.name(),
         };
-        (number > 0).then(|| format!("{number} {name}"))
-    });
+        totals.push(format!("{number} {name}"));
+    }
+
+    let other_errors = words::trailing_counts(&[(report.errors.len(), "other error")]);
     out.paint(BOLD, words::count(report.outcomes.len(), "subject"))
         .put(": ")
-        .put(words::commas(totals));
-    out.line(words::more([(report.errors.len(), "other error")]));
+        .put(words::commas(totals))
+        .line(other_errors);
 }
 
-pub(super) fn color(verdict: Verdict) -> Color {
+/// Returns the color of the words that state a verdict.
+pub(super) fn verdict_color(verdict: Verdict) -> Color {
     match verdict {
         Verdict::Compatible => GREEN,
         Verdict::Undecided => MAGENTA,
@@ -63,186 +92,244 @@ pub(super) fn color(verdict: Verdict) -> Color {
     }
 }
 
-/// A sentence without a period, in two parts.
+/// The sentence that sums up an outcome, without a period.
 pub(super) struct Summary {
-    /// `orders: compatible: shop.Order`.
+    /// The start, which has the color of the verdict: `orders: compatible: shop.Order`.
     result: String,
-    /// ` (order.proto compared with main, FULL, standard profile), 1 warning`.
+    /// What follows: ` (order.proto compared with main, FULL, standard profile), 1 warning`.
     rest: String,
 }
 
+/// Whether a summary may say in which order programs can be upgraded.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum UpgradeAdvice {
+    Shown,
+    Withheld,
+}
+
 impl Summary {
-    /// Each outcome with its summary.
-    pub(super) fn all(report: &Report) -> impl Iterator<Item = (&Outcome, Self)> {
-        let needs_attention = report.needs_attention();
+    /// Returns each outcome of a report with its summary.
+    pub(super) fn for_each_outcome(report: &Report) -> impl Iterator<Item = (&Outcome, Self)> {
+        // Programs use several schemas. So if any needs attention, one that is compatible promises
+        // nothing about the order of upgrades.
+        let advice = if report.needs_attention() {
+            UpgradeAdvice::Withheld
+        } else {
+            UpgradeAdvice::Shown
+        };
         report
             .outcomes
             .iter()
-            .map(move |outcome| (outcome, Self::of(outcome, needs_attention)))
+            .map(move |outcome| (outcome, Self::new(outcome, advice)))
     }
 
-    pub(super) fn of(outcome: &Outcome, needs_attention: bool) -> Self {
-        let name = outcome
-            .name
-            .as_ref()
-            .map(|name| format!("{name}: "))
-            .unwrap_or_default();
-        let problems = problems(
-            outcome.findings.iter(),
-            outcome.rejections(),
-            outcome.errors.len(),
-        );
-        let files = outcome.size.unwrap_or_default();
-        let result = match &outcome.root {
-            Some(root) if problems.is_empty() => format!("{name}compatible: {root}"),
-            Some(root) => format!("{name}{} in {root}", problems.join(", ")),
-            None if problems.is_empty() => format!("{name}compatible{}", size(&files)),
-            None => format!("{name}{}", problems.join(", ")),
+    /// Sums up one outcome: its result, what was compared, and what else is worth knowing.
+    pub(super) fn new(outcome: &Outcome, advice: UpgradeAdvice) -> Self {
+        let result = match &outcome.name {
+            Some(name) => format!("{name}: {}", describe_result(outcome)),
+            None => describe_result(outcome),
         };
 
-        let excluded = words::more([(files.excluded, "excluded file")]);
-        let passing = passing(outcome.findings.iter(), outcome.unlisted);
-        let fixes = outcome.findings.iter().filter_map(|it| it.fix.as_ref());
-        let fixable = fixes
-            .filter(|it| it.is_complete && entry::is_checked_out(&it.location.file))
-            .count();
-        let fixable = if fixable == 0 {
-            String::new()
-        } else {
-            format!(", {fixable} fixable with `--fix`")
+        let scope = describe_scope(outcome);
+        let excluded_files = outcome.size.unwrap_or_default().excluded;
+        let excluded = words::trailing_counts(&[(excluded_files, "excluded file")]);
+        let passing = describe_passing(outcome.findings.iter(), outcome.unlisted);
+        let fixable = match count_fixable(outcome) {
+            0 => String::new(),
+            number => format!(", {number} fixable with `--fix`"),
         };
-        let is_true = |it: &Remark| !(needs_attention && matches!(it, Remark::Order(..)));
-        let remark = outcome
-            .remark
-            .filter(is_true)
-            .map_or(String::new(), |it| format!("; {}", remark(it)));
+        let remark = match outcome.remark {
+            None => String::new(),
+            Some(Remark::Order(..)) if advice == UpgradeAdvice::Withheld => String::new(),
+            Some(remark) => format!("; {}", describe_remark(remark)),
+        };
+
         Self {
             result,
-            rest: format!(" ({}){excluded}{passing}{fixable}{remark}", scope(outcome)),
+            rest: format!(" ({scope}){excluded}{passing}{fixable}{remark}"),
         }
     }
 }
 
 impl fmt::Display for Summary {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}{}", self.result, self.rest)
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(formatter, "{}{}", self.result, self.rest)
     }
 }
 
-/// The result of a whole run in a few words: `2 breaking changes, 1 warning`.
+/// Returns the result of a whole run in a few words: `2 breaking changes, 1 warning`.
 pub(super) fn headline(report: &Report) -> String {
     let entries = entry::distinct_findings(report);
-    let findings = || entries.iter().filter_map(entry::Entry::finding);
+    let findings = entries.iter().filter_map(Entry::finding);
     let rejections = report.outcomes.iter().flat_map(Outcome::rejections);
-    let problems = problems(findings(), rejections, entry::errors(report).count());
-    let result = if problems.is_empty() {
-        "compatible".to_owned()
-    } else {
-        problems.join(", ")
-    };
-    result + &passing(findings().filter(|it| it.level >= Level::Warning), 0)
+    let errors = entry::errors(report).count();
+
+    let problems = describe_problems(findings.clone(), rejections, errors);
+    let result = problems.as_deref().unwrap_or("compatible");
+
+    let noteworthy = findings.filter(|finding| finding.level >= Level::Warning);
+    format!("{result}{}", describe_passing(noteworthy, 0))
 }
 
-/// Counts what fails the check.
-fn problems<'a>(
+/// Says what fails the check of an outcome, or else what is compatible: `1 breaking change in
+/// shop.Order`, `compatible: 2 files, 5 messages`.
+fn describe_result(outcome: &Outcome) -> String {
+    let problems = describe_problems(
+        outcome.findings.iter(),
+        outcome.rejections(),
+        outcome.errors.len(),
+    );
+    match (problems, &outcome.root) {
+        (Some(problems), Some(root)) => format!("{problems} in {root}"),
+        (Some(problems), None) => problems,
+        (None, Some(root)) => format!("compatible: {root}"),
+        (None, None) => match describe_size(outcome.size.unwrap_or_default()) {
+            Some(size) => format!("compatible: {size}"),
+            None => "compatible".to_owned(),
+        },
+    }
+}
+
+/// Counts what fails the check: `2 breaking changes, 1 error`. Returns `None` if nothing does.
+fn describe_problems<'a>(
     findings: impl Iterator<Item = &'a Finding>,
     rejections: impl Iterator<Item = &'a Rejection>,
     errors: usize,
-) -> Vec<String> {
-    let kinds = findings.map(Kind::of).counts();
-    let number = |kind| kinds.get(&kind).copied().unwrap_or(0);
-    words::counts([
-        (number(Kind::Error), "breaking change"),
-        (number(Kind::Undecided), "undecided finding"),
-        (
-            rejections
-                .filter(|it| it.verdict != Verdict::Compatible)
-                .count(),
-            "refusal",
-        ),
+) -> Option<String> {
+    let mut breaks = 0;
+    let mut undecided = 0;
+    for finding in findings {
+        match Severity::from_finding(finding) {
+            Severity::Error => breaks += 1,
+            Severity::Undecided => undecided += 1,
+            _ => {}
+        }
+    }
+    let refusals = rejections
+        .filter(|rejection| rejection.verdict != Verdict::Compatible)
+        .count();
+
+    let counts = words::nonzero_counts(&[
+        (breaks, "breaking change"),
+        (undecided, "undecided finding"),
+        (refusals, "refusal"),
         (errors, "error"),
+    ]);
+    if counts.is_empty() {
+        return None;
+    }
+    Some(counts.join(", "))
+}
+
+/// Counts the findings that do not fail the check, as the continuation of a list: `, 1 accepted
+/// break, 2 warnings`.
+///
+/// `unlisted` is the number of harmless changes that are not among the findings.
+pub(super) fn describe_passing<'a>(
+    findings: impl Iterator<Item = &'a Finding>,
+    unlisted: usize,
+) -> String {
+    let mut accepted_breaks = 0;
+    let mut warnings = 0;
+    let mut accepted_warnings = 0;
+    let mut harmless = unlisted;
+    for finding in findings {
+        match (Severity::from_finding(finding), finding.level) {
+            (Severity::Accepted, Level::Error) => accepted_breaks += 1,
+            (Severity::Warning, Level::Warning) => warnings += 1,
+            (Severity::Accepted, Level::Warning) => accepted_warnings += 1,
+            (Severity::Info, Level::Info) => harmless += 1,
+            _ => {}
+        }
+    }
+
+    words::trailing_counts(&[
+        (accepted_breaks, "accepted break"),
+        (warnings, "warning"),
+        (accepted_warnings, "accepted warning"),
+        (harmless, "harmless change"),
     ])
 }
 
-/// Counts the findings that do not fail the check: `, 1 accepted break, 2 warnings`.
-pub(super) fn passing<'a>(findings: impl Iterator<Item = &'a Finding>, unlisted: usize) -> String {
-    let nouns = [
-        (Kind::Accepted, Level::Error, "accepted break"),
-        (Kind::Warning, Level::Warning, "warning"),
-        (Kind::Accepted, Level::Warning, "accepted warning"),
-        (Kind::Info, Level::Info, "harmless change"),
-    ];
-    let unlisted = std::iter::repeat_n((Kind::Info, Level::Info), unlisted);
-    let classes: Vec<_> = findings
-        .map(|finding| (Kind::of(finding), finding.level))
-        .chain(unlisted)
-        .collect();
-    let number = |class| classes.iter().filter(|it| **it == class).count();
-    words::more(nouns.map(|(kind, level, noun)| (number((kind, level)), noun)))
+/// Counts the findings that are gone after `--fix`.
+fn count_fixable(outcome: &Outcome) -> usize {
+    outcome
+        .findings
+        .iter()
+        .filter_map(|finding| finding.fix.as_ref())
+        .filter(|fix| fix.is_complete && entry::is_checked_out(&fix.location.file))
+        .count()
 }
 
-/// `: 2 files, 5 messages`, or nothing.
-fn size(
-    &SchemaSize {
-        files,
-        messages,
-        services,
-        unread,
-        ..
-    }: &SchemaSize,
-) -> String {
-    let declared = [(messages, "message"), (services, "service")]
-        .into_iter()
-        .filter(|_| unread == 0);
-    let counts = words::counts([(files, "file")].into_iter().chain(declared));
+/// Says how large a schema is: `2 files, 5 messages`. Returns `None` if there is nothing to count.
+fn describe_size(size: SchemaSize) -> Option<String> {
+    let mut numbers = vec![(size.files, "file")];
+    // The declarations of unread files are not counted, so these numbers would be too low.
+    if size.unread == 0 {
+        numbers.push((size.messages, "message"));
+        numbers.push((size.services, "service"));
+    }
+
+    let counts = words::nonzero_counts(&numbers);
     if counts.is_empty() {
-        String::new()
+        return None;
+    }
+    Some(counts.join(", "))
+}
+
+/// Says what was compared, and how: `proto compared with main, FULL, standard profile`.
+pub(super) fn describe_scope(outcome: &Outcome) -> String {
+    let versions = describe_versions(outcome);
+    let strategy = if outcome.is_strategy_of_registry {
+        format!("{} from the registry", outcome.strategy)
     } else {
-        format!(": {}", counts.join(", "))
+        outcome.strategy.to_string()
+    };
+    format!("{versions}, {strategy}, {} profile", outcome.profile)
+}
+
+/// Says which versions were compared: `proto compared with main` or, in an audit, `4 versions`.
+fn describe_versions(outcome: &Outcome) -> String {
+    if let Some(matrix) = &outcome.matrix {
+        return words::count(matrix.versions.len(), "version");
+    }
+
+    let proposed = &outcome.proposed.origin;
+    let Some(existing) = describe_existing_versions(outcome) else {
+        return proposed.to_string();
+    };
+    match proposed {
+        Origin::Path(path) if path == "." => format!("compared with {existing}"),
+        _ => format!("{proposed} compared with {existing}"),
     }
 }
 
-/// What was compared, and how: `proto compared with main, FULL, standard profile`.
-pub(super) fn scope(outcome: &Outcome) -> String {
-    let what = match &outcome.matrix {
-        Some(matrix) => words::count(matrix.versions.len(), "version"),
-        None => match (&outcome.proposed.origin, existing(outcome)) {
-            (Origin::Path(path), Some(existing)) if path == "." => {
-                format!("compared with {existing}")
-            }
-            (proposed, Some(existing)) => format!("{proposed} compared with {existing}"),
-            (proposed, None) => proposed.to_string(),
-        },
+/// Names the existing versions that were compared: `main`, `3 versions of pulsar:shop/prod/orders`.
+/// Returns `None` if there were none.
+fn describe_existing_versions(outcome: &Outcome) -> Option<String> {
+    if let Some(commit) = &outcome.compared_with {
+        return Some(commit.clone());
+    }
+
+    let versions: HashSet<_> = outcome
+        .comparisons
+        .iter()
+        .map(|comparison| &comparison.existing)
+        .collect();
+    let any_version = versions.iter().next()?;
+    let name = match versions.len() {
+        1 => any_version.name(),
+        number => words::count(number, "version"),
     };
-    let source = if outcome.is_strategy_of_registry {
-        " from the registry"
-    } else {
-        ""
-    };
-    format!(
-        "{what}, {}{source}, {} profile",
-        outcome.strategy, outcome.profile
-    )
+
+    match &any_version.origin {
+        Origin::Registry(subject) => Some(format!("{name} of {subject}")),
+        _ => Some(name),
+    }
 }
 
-/// The existing versions that were compared: `main`, `3 versions`.
-fn existing(outcome: &Outcome) -> Option<String> {
-    outcome.compared_with.clone().or_else(|| {
-        let versions: HashSet<_> = outcome.comparisons.iter().map(|it| &it.existing).collect();
-        let any = versions.iter().next()?;
-        let name = if versions.len() == 1 {
-            any.name()
-        } else {
-            words::count(versions.len(), "version")
-        };
-        let Origin::Registry(registry) = &any.origin else {
-            return Some(name);
-        };
-        Some(format!("{name} of {registry}"))
-    })
-}
-
-pub(super) fn remark(remark: Remark) -> &'static str {
+/// Says what a compatible verdict means.
+pub(super) fn describe_remark(remark: Remark) -> &'static str {
     match remark {
         Remark::BrokerRejects => "the broker still rejects it",
         Remark::RegistryRejects => "the registry still rejects it",
@@ -251,20 +338,26 @@ pub(super) fn remark(remark: Remark) -> &'static str {
         }
         Remark::NothingCompared => "there was nothing to compare",
         Remark::Unchanged => "no declaration has changed",
-        Remark::Order(None, Calls::New) => {
-            "upgrade in any order, but servers first for new methods"
-        }
-        Remark::Order(None, _) => "upgrade in any order",
-        Remark::Order(Some(Direction::Backward), Calls::None) => "upgrade readers first",
-        Remark::Order(Some(Direction::Backward), _) => {
-            "upgrade servers first, and other readers first"
-        }
-        Remark::Order(Some(Direction::Forward), Calls::None) => "upgrade writers first",
-        Remark::Order(Some(Direction::Forward), Calls::Known) => {
-            "upgrade clients first, and other writers first"
-        }
-        Remark::Order(Some(Direction::Forward), Calls::New) => {
-            "upgrade writers first, but servers before clients call new methods"
-        }
+        Remark::Order(direction, calls) => describe_upgrade_order(direction, calls),
+    }
+}
+
+/// Says in which order programs can be upgraded. `direction` is the only direction in which the
+/// versions are known to be compatible, or `None` if they are in both.
+fn describe_upgrade_order(direction: Option<Direction>, calls: Calls) -> &'static str {
+    match direction {
+        None => match calls {
+            Calls::None | Calls::Known => "upgrade in any order",
+            Calls::New => "upgrade in any order, but servers first for new methods",
+        },
+        Some(Direction::Backward) => match calls {
+            Calls::None => "upgrade readers first",
+            Calls::Known | Calls::New => "upgrade servers first, and other readers first",
+        },
+        Some(Direction::Forward) => match calls {
+            Calls::None => "upgrade writers first",
+            Calls::Known => "upgrade clients first, and other writers first",
+            Calls::New => "upgrade writers first, but servers before clients call new methods",
+        },
     }
 }

@@ -1,4 +1,4 @@
-//! Phrases that several formats use.
+//! Phrases that several formats use, so that they all count, list and point in the same way.
 
 use std::fmt::Display;
 
@@ -6,58 +6,94 @@ use itertools::Itertools;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 
 use crate::model::Location;
+use crate::wording;
 
-/// `1 version`, `2 versions`.
+/// Something to say about a finding or an error besides its message, such as `help: keep the
+/// field`.
+pub(super) struct Detail {
+    /// What stands before the colon.
+    pub(super) keyword: &'static str,
+    pub(super) text: String,
+}
+
+impl Detail {
+    pub(super) fn new(keyword: &'static str, text: impl Into<String>) -> Self {
+        Self {
+            keyword,
+            text: text.into(),
+        }
+    }
+}
+
+/// Returns a number with its noun in the singular or plural: `1 version`, `2 versions`.
 pub fn count(number: usize, noun: &str) -> String {
-    format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
+    let ending = if number == 1 { "" } else { "s" };
+    format!("{number} {noun}{ending}")
 }
 
-/// [`count`] for each number that is not zero.
-pub(super) fn counts<'a>(numbers: impl IntoIterator<Item = (usize, &'a str)>) -> Vec<String> {
-    let present = numbers.into_iter().filter(|(number, _)| *number > 0);
-    present.map(|(number, noun)| count(number, noun)).collect()
-}
-
-/// [`counts`] that continue a list: `, 1 error, 2 warnings`.
-pub(super) fn more<'a>(numbers: impl IntoIterator<Item = (usize, &'a str)>) -> String {
-    counts(numbers)
+/// Returns a [`count`] for each number that is not zero.
+pub(super) fn nonzero_counts(numbers: &[(usize, &str)]) -> Vec<String> {
+    numbers
         .iter()
-        .flat_map(|count| [", ", count])
+        .filter(|(number, _)| *number > 0)
+        .map(|(number, noun)| count(*number, noun))
         .collect()
 }
 
-/// `a, b, c`.
+/// Returns the [`nonzero_counts`] as the continuation of a list: `, 1 error, 2 warnings`. It is
+/// empty if all numbers are zero.
+pub(super) fn trailing_counts(numbers: &[(usize, &str)]) -> String {
+    let mut text = String::new();
+    for count in nonzero_counts(numbers) {
+        text += ", ";
+        text += &count;
+    }
+    text
+}
+
+/// Joins items with commas: `a, b, c`.
 pub(super) fn commas(items: impl IntoIterator<Item = impl Display>) -> String {
     items.into_iter().join(", ")
 }
 
-/// The first names of `total` things: `a and b`, `a, b and 5 other versions`.
-pub(super) fn first_of(
-    names: impl IntoIterator<Item = String>,
+/// Lists the first of `total` things by name, and counts the others: `a and b`, or `a, b and 5
+/// other versions`.
+pub(super) fn abridged_list(
+    first_names: impl IntoIterator<Item = String>,
     total: usize,
     noun: &str,
 ) -> String {
-    let mut items: Vec<String> = names.into_iter().collect();
+    let mut items: Vec<String> = first_names.into_iter().collect();
     if total > items.len() {
         items.push(count(total - items.len(), &format!("other {noun}")));
     }
-    crate::wording::join_with_and(&items)
+    wording::join_with_and(&items)
 }
 
-/// The parts of a sentence, and whether each stands between backticks.
-pub(super) fn spans(text: &str) -> impl Iterator<Item = (&str, bool)> {
+/// A part of a sentence that is either all prose or all code.
+pub(super) struct SentenceSpan<'a> {
+    pub(super) text: &'a str,
+    /// Whether it stood between backticks.
+    pub(super) is_code: bool,
+}
+
+/// Splits a sentence into prose and code. If its backticks do not pair up, all of it is prose.
+pub(super) fn split_at_backticks(sentence: &str) -> impl Iterator<Item = SentenceSpan<'_>> {
     // After a backtick in a name or value, nobody can tell what is code.
-    let most = if text.matches('`').count().is_multiple_of(2) {
-        usize::MAX
-    } else {
-        1
-    };
-    text.splitn(most, '`')
-        .zip([false, true].into_iter().cycle())
+    let is_balanced = sentence.matches('`').count().is_multiple_of(2);
+    let max_spans = if is_balanced { usize::MAX } else { 1 };
+
+    sentence
+        .splitn(max_spans, '`')
+        .enumerate()
+        .map(|(index, text)| SentenceSpan {
+            text,
+            is_code: index % 2 == 1,
+        })
 }
 
-/// A path as it appears in a URI.
-pub(super) fn encoded(path: &str) -> impl Display {
+/// Returns a path as it appears in a URI: `proto/a%20b.proto`.
+pub(super) fn percent_encode_path(path: &str) -> impl Display {
     const ENCODED: &AsciiSet = &NON_ALPHANUMERIC
         .remove(b'-')
         .remove(b'.')
@@ -67,7 +103,7 @@ pub(super) fn encoded(path: &str) -> impl Display {
     utf8_percent_encode(path, ENCODED)
 }
 
-/// `money.proto:9:3`.
-pub(super) fn position(at: &Location) -> String {
-    format!("{}:{}:{}", at.file, at.line, at.column)
+/// Returns the file, line and column at which a location starts: `money.proto:9:3`.
+pub(super) fn position(location: &Location) -> String {
+    format!("{}:{}:{}", location.file, location.line, location.column)
 }

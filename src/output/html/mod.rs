@@ -1,97 +1,137 @@
-//! An audit as one page that loads nothing else. The template escapes all that it is given, and its script only moves elements.
+//! An audit as one HTML page that loads nothing else.
+//!
+//! This file collects the data, and `page.html` lays it out. The template escapes all that it is
+//! given, and its script only moves elements. It also uses the modules that are imported here.
 
 use askama::Template;
 use foldhash::HashMap;
 use itertools::Itertools;
 
 use super::entry::{self, Entry};
-use super::history::{self, History, Sign};
-use super::overview::Table;
+use super::history::{AuditedHistory, GridSign};
+use super::overview::OverviewTable;
 use super::printer::escape;
-use super::summary::{self, Summary};
-use super::words;
+use super::summary::{self, Summary, UpgradeAdvice};
+use super::{admission, words};
 use crate::model::{Obstacle, Outcome, Report};
 
 /// How many of the latest versions the grid has. Browsers get slow with more.
 pub const MAX_VERSIONS: usize = 150;
 
-#[derive(Template)]
-#[template(path = "page.html", config = "src/output/html/askama.toml")]
-struct Page<'a> {
-    report: &'a Report,
-    /// If there are many topics or subjects. Only those in its rows have a section.
-    table: Option<Table<'a>>,
-    sections: Vec<(&'a Outcome, Option<Grid<'a>>)>,
-    /// The errors and notices.
-    remarks: Vec<Entry<'a>>,
-}
-
-struct Grid<'a> {
-    history: History<'a>,
-    /// The index of the first version in it.
-    first: usize,
-    /// The reasons for all cells, each with its id. Most cells share them with their neighbors.
-    obstacles: Vec<&'a Obstacle>,
-    ids: HashMap<&'a Obstacle, usize>,
-}
-
+/// Renders the result of an audit, with a section for each outcome. An overview of many topics or
+/// subjects only has sections for those that have a problem.
 pub(super) fn render(report: &Report) -> String {
-    let table = report.is_overview.then(|| Table::of(report));
+    let table = if report.is_overview {
+        Some(OverviewTable::new(report))
+    } else {
+        None
+    };
     let outcomes: Vec<&Outcome> = match &table {
-        Some(table) => table.rows.iter().map(|(outcome, _)| *outcome).collect(),
+        Some(table) => table.rows.iter().map(|row| row.outcome).collect(),
         None => report.outcomes.iter().collect(),
     };
-    let sections = outcomes
-        .into_iter()
-        .map(|it| (it, History::of(it).map(Grid::new)))
-        .collect();
-    let remarks = entry::errors(report)
-        .chain(entry::notices(report))
-        .collect();
-    Page {
+
+    let page = HtmlPage {
         report,
+        errors_and_notices: entry::errors(report)
+            .chain(entry::notices(report))
+            .collect(),
         table,
-        sections,
-        remarks,
-    }
-    .to_string()
-        + "\n"
+        sections: outcomes.into_iter().map(HtmlSection::new).collect(),
+    };
+    page.to_string() + "\n"
 }
 
-impl<'a> Grid<'a> {
-    fn new(history: History<'a>) -> Self {
-        let cells = history
+/// The data of the template.
+#[derive(Template)]
+#[template(path = "page.html", config = "src/output/html/askama.toml")]
+struct HtmlPage<'a> {
+    report: &'a Report,
+    errors_and_notices: Vec<Entry<'a>>,
+    /// The overview, if there are many topics or subjects. Its rows link to the sections.
+    table: Option<OverviewTable<'a>>,
+    sections: Vec<HtmlSection<'a>>,
+}
+
+/// The part of the page that is about one outcome.
+struct HtmlSection<'a> {
+    outcome: &'a Outcome,
+    /// `None` if there is no history to show. The section then only lists the findings.
+    grid: Option<HtmlGrid<'a>>,
+}
+
+impl<'a> HtmlSection<'a> {
+    fn new(outcome: &'a Outcome) -> Self {
+        Self {
+            outcome,
+            grid: AuditedHistory::new(outcome).map(HtmlGrid::new),
+        }
+    }
+}
+
+/// The grid of who can read whom, with the reasons that are shown when a cell is selected.
+struct HtmlGrid<'a> {
+    history: AuditedHistory<'a>,
+    /// The index of the oldest version in the grid.
+    first_shown: usize,
+    /// The reasons of all cells. Most cells share them with their neighbors, so the page lists
+    /// each one once, and the cells refer to it by its index.
+    obstacles: Vec<&'a Obstacle>,
+    obstacle_indices: HashMap<&'a Obstacle, usize>,
+}
+
+/// What the grid says about one writer and one reader.
+struct HtmlCell {
+    sign: GridSign,
+    /// Its reasons, as indices into [`HtmlGrid::obstacles`].
+    reasons: Vec<usize>,
+}
+
+impl<'a> HtmlGrid<'a> {
+    fn new(history: AuditedHistory<'a>) -> Self {
+        // The cells come from a hash map, so sort them to get the same page in each run.
+        let obstacles: Vec<&Obstacle> = history
             .matrix
             .obstacles
             .iter()
-            .sorted_unstable_by_key(|(cell, _)| **cell);
-        let obstacles = cells
+            .sorted_unstable_by_key(|(pair, _)| **pair)
             .flat_map(|(_, obstacles)| obstacles)
             .unique()
-            .collect_vec();
-        let ids = obstacles.iter().copied().zip(0..).collect();
+            .collect();
+        let obstacle_indices = obstacles
+            .iter()
+            .enumerate()
+            .map(|(index, obstacle)| (*obstacle, index))
+            .collect();
+
         Self {
-            first: history.steps.len().saturating_sub(MAX_VERSIONS),
+            first_shown: history.steps.len().saturating_sub(MAX_VERSIONS),
             history,
             obstacles,
-            ids,
+            obstacle_indices,
         }
     }
 
-    /// The cells of a writer, each with the indices of its obstacles.
-    fn row(&self, writer: usize) -> impl Iterator<Item = (Sign, Vec<usize>)> {
-        let matrix = self.history.matrix;
-        matrix.cells[writer]
+    /// Returns the cells in the row of the version at index `writer`.
+    fn row(&self, writer: usize) -> impl Iterator<Item = HtmlCell> {
+        self.history.matrix.cells[writer]
             .iter()
             .enumerate()
-            .skip(self.first)
-            .map(move |(reader, cell)| {
-                let obstacles = matrix
-                    .obstacles
-                    .get(&[writer, reader])
-                    .into_iter()
-                    .flatten();
-                (Sign::of(cell), obstacles.map(|it| self.ids[it]).collect())
+            .skip(self.first_shown)
+            .map(move |(reader, cell)| HtmlCell {
+                sign: GridSign::from_cell(cell),
+                reasons: self.reasons(writer, reader),
             })
+    }
+
+    /// Returns why a reader cannot read a writer, as indices into [`Self::obstacles`].
+    fn reasons(&self, writer: usize, reader: usize) -> Vec<usize> {
+        let Some(obstacles) = self.history.matrix.obstacles.get(&[writer, reader]) else {
+            return Vec::new();
+        };
+        obstacles
+            .iter()
+            .map(|obstacle| self.obstacle_indices[obstacle])
+            .collect()
     }
 }

@@ -1,0 +1,33 @@
+//! The lines that Pulsar's broker logs when it rejects a schema.
+//!
+//! The result has only those lines. What else people need to know goes to standard error.
+
+use super::printer::Printer;
+use super::{entry, summary, text};
+use crate::model::Report;
+
+/// Prints the line that the broker would log for each schema that it rejects.
+pub(super) fn print(out: &mut Printer, report: &Report) {
+    for outcome in &report.outcomes {
+        if let Some(line) = &outcome.broker_line {
+            out.line(line);
+        }
+    }
+}
+
+/// Prints what the broker's lines leave out: the findings that it would not log, and the notices.
+pub(super) fn print_details(out: &mut Printer, report: &Report) {
+    let mut unlogged = entry::distinct_findings(report);
+    unlogged.retain(|entry| {
+        entry
+            .finding()
+            .is_some_and(|finding| finding.newest().broker_line.is_none())
+    });
+    text::print_findings(out, &unlogged);
+    text::print_notices(out, report);
+
+    // The broker's lines do not name their topics.
+    if report.outcomes.len() > 1 {
+        summary::print(out, report);
+    }
+}
