@@ -4,15 +4,15 @@ use std::collections::HashMap;
 
 use itertools::Itertools;
 
-use super::merge::{Change, identity};
-use super::pair::{Found, Pair};
+use super::merge::{MergedChange, identity};
+use super::pair::{FoundDifference, Pair};
 use super::timeline::Timeline;
 use crate::model::{Component, Direction, Edit, Impact, Level, Operation, Profile};
 
 /// The differences of each edit in both directions, whether the strategy asks about them or not.
 pub struct Advice<'a> {
     timeline: &'a Timeline<'a>,
-    by_edit: HashMap<(Option<Component>, Edit, &'a str), Vec<&'a Found>>,
+    by_edit: HashMap<(Option<Component>, Edit, &'a str), Vec<&'a FoundDifference>>,
 }
 
 impl<'a> Advice<'a> {
@@ -36,7 +36,7 @@ impl<'a> Advice<'a> {
     }
 
     /// The end of the help for an error. `is_in_request` says whether a server reads the edited declaration.
-    pub fn of(&self, change: &Change<'_>, is_in_request: bool) -> Option<String> {
+    pub fn of(&self, change: &MergedChange<'_>, is_in_request: bool) -> Option<String> {
         let (timeline, main) = (self.timeline, change.main());
         let is_consumer =
             timeline.subject.broker.and_then(|it| it.operation) == Some(Operation::Consume);
@@ -77,8 +77,9 @@ impl<'a> Advice<'a> {
         } else {
             ""
         };
-        let fails =
-            |it: &&Found| it.difference.counts_for(safe) && it.level(timeline) == Level::Error;
+        let fails = |it: &&FoundDifference| {
+            it.difference.counts_for(safe) && it.level(timeline) == Level::Error
+        };
         let how = match (all.iter().any(fails), timeline.profile) {
             (false, _) if timeline.history.strategy.is_some() => {
                 format!("set the strategy in the registry to {safe}{transitive}")

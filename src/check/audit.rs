@@ -4,7 +4,7 @@ use foldhash::HashSet;
 
 use super::compare::compare;
 use super::merge::identity;
-use super::pair::{Found, Pair};
+use super::pair::{FoundDifference, Pair};
 use super::select::Question;
 use super::timeline::Timeline;
 use crate::model::{
@@ -108,7 +108,7 @@ impl Row {
     fn new(timeline: &Timeline<'_>, old: usize, has_matrix: bool) -> Self {
         let run =
             |question: &Question| compare(timeline, question, question.select(timeline).steps);
-        let key = |pair: &Pair, found: &Found| {
+        let key = |pair: &Pair, found: &FoundDifference| {
             let (component, edit, element) = identity(pair, found);
             (
                 component,

@@ -1,6 +1,6 @@
 //! Carries out the steps of a plan: hands each pair of versions to the engine for its kind of schema.
 
-use super::pair::{Cause, Found, Gap, Pair};
+use super::pair::{EngineCause, FoundDifference, Gap, Pair};
 use super::select::Question;
 use super::timeline::Timeline;
 use crate::model::{Checker, Difference, Direction, Level, Levels, OldNew, Profile, Rule};
@@ -25,9 +25,9 @@ pub fn compare(timeline: &Timeline<'_>, question: &Question, steps: Vec<PlannedS
             (Action::Refuse(refusal), _) => {
                 let existing = existing.map(|at| &**timeline.version(at));
                 let difference = refusal.difference(existing, timeline.version(question.proposed));
-                let found = Found {
+                let found = FoundDifference {
                     difference,
-                    cause: Cause::Refusal(refusal),
+                    cause: EngineCause::Refusal(refusal),
                     is_rejected: true,
                 };
                 Pair {
@@ -145,10 +145,10 @@ fn of_protobuf(
     let found = compared
         .differences
         .into_iter()
-        .map(|(difference, cause)| Found {
+        .map(|(difference, cause)| FoundDifference {
             is_rejected: is_rejected(&difference),
             difference,
-            cause: Cause::Protobuf(cause),
+            cause: EngineCause::Protobuf(cause),
         });
     let (found, opposite) = found.partition(|it| {
         pair.directions()
@@ -197,9 +197,9 @@ fn of_avro(
                 || (is_plausible && is_wanted(timeline, question, &pair, difference.rule))
             {
                 let is_rejected = problem.kind.is_rejected() && !is_legacy;
-                found.push(Found {
+                found.push(FoundDifference {
                     difference,
-                    cause: Cause::Avro(problem),
+                    cause: EngineCause::Avro(problem),
                     is_rejected,
                 });
             }
@@ -214,16 +214,16 @@ fn of_avro(
                 direction: Some(direction),
                 ..difference
             };
-            found.push(Found {
+            found.push(FoundDifference {
                 difference,
-                cause: Cause::TooComplex,
+                cause: EngineCause::TooComplex,
                 is_rejected: false,
             });
         }
         found
     };
     // The broker looks at the other direction first.
-    let found: Vec<Found> = pair.directions().iter().rev().flat_map(read).collect();
+    let found: Vec<FoundDifference> = pair.directions().iter().rev().flat_map(read).collect();
     let is_broken = found.iter().any(|it| it.difference.direction.is_some());
     let others = Direction::BOTH
         .iter()

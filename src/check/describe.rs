@@ -6,8 +6,8 @@ use std::sync::Arc;
 
 use super::accept::{self, AcceptedBreak};
 use super::advice::Advice;
-use super::merge::{Change, Seen};
-use super::pair::{Cause, Found, Pair};
+use super::merge::{MergedChange, Seen};
+use super::pair::{EngineCause, FoundDifference, Pair};
 use super::timeline::Timeline;
 use crate::model::{
     Description, Difference, Evidence, Finding, Fix, Level, Levels, Location, Occurrence, OldNew,
@@ -60,7 +60,7 @@ impl<'a> Describer<'a> {
         &mut self,
         proposed: usize,
         pairs: &[Pair],
-        changes: &[Change<'_>],
+        changes: &[MergedChange<'_>],
     ) -> Vec<Finding> {
         let (timeline, files) = (self.timeline, self.timeline.files(proposed));
         // The first position in a file takes the longest to find.
@@ -78,7 +78,7 @@ impl<'a> Describer<'a> {
             // Who uses an addition does not matter, and those files may not have been read.
             let usage = match (&found.cause, files, self.pools(pair)) {
                 _ if found.difference.levels == Levels::Info => None,
-                (Cause::Protobuf(cause), Some(files), Some(pools)) => users
+                (EngineCause::Protobuf(cause), Some(files), Some(pools)) => users
                     .get_or_insert_with(|| Users::new(files))
                     .usage(cause.at, &pools.old),
                 _ => None,
@@ -97,7 +97,7 @@ impl<'a> Describer<'a> {
 
     fn finding(
         &mut self,
-        change: &Change<'_>,
+        change: &MergedChange<'_>,
         usage: Option<Usage>,
         advice: Option<String>,
     ) -> Finding {
@@ -180,11 +180,13 @@ impl<'a> Describer<'a> {
     }
 
     /// The fix of any rule that describes the change. The versions in an audit are not meant to be edited.
-    fn fix(&mut self, change: &Change<'_>) -> Option<Fix> {
+    fn fix(&mut self, change: &MergedChange<'_>) -> Option<Fix> {
         let (seen, cause) = change
             .all(Level::Info)
             .find_map(|seen| match &seen.found.cause {
-                Cause::Protobuf(cause) if !cause.fix.is_empty() && !self.timeline.is_audit => {
+                EngineCause::Protobuf(cause)
+                    if !cause.fix.is_empty() && !self.timeline.is_audit =>
+                {
                     Some((seen, cause))
                 }
                 _ => None,
@@ -200,36 +202,40 @@ impl<'a> Describer<'a> {
 
     fn description(&mut self, Seen { pair, found, .. }: Seen<'_>) -> Description {
         match &found.cause {
-            Cause::Protobuf(cause) => self.pools(pair).map_or_else(Description::default, |pools| {
-                let change = protobuf::Change {
-                    pools: pools.as_ref().map(|pool| &**pool),
-                    at: cause.at,
-                };
-                let existing = pair.existing.map(|at| &**self.timeline.version(at));
-                let places = Occurrence::places_of(
-                    existing,
-                    self.timeline.later_version(pair.proposed).as_deref(),
-                );
-                (cause.describe)(
-                    &change,
-                    &mut protobuf::Context {
-                        places,
-                        numbers: &mut self.numbers,
-                    },
-                )
-            }),
-            Cause::Avro(problem) => problem.describe(),
-            Cause::TooComplex => comparison_limit_exceeded::describe(&found.difference.element),
-            Cause::Refusal(refusal) => refusal.describe(
+            EngineCause::Protobuf(cause) => {
+                self.pools(pair).map_or_else(Description::default, |pools| {
+                    let change = protobuf::Change {
+                        pools: pools.as_ref().map(|pool| &**pool),
+                        at: cause.at,
+                    };
+                    let existing = pair.existing.map(|at| &**self.timeline.version(at));
+                    let places = Occurrence::places_of(
+                        existing,
+                        self.timeline.later_version(pair.proposed).as_deref(),
+                    );
+                    (cause.describe)(
+                        &change,
+                        &mut protobuf::Context {
+                            places,
+                            numbers: &mut self.numbers,
+                        },
+                    )
+                })
+            }
+            EngineCause::Avro(problem) => problem.describe(),
+            EngineCause::TooComplex => {
+                comparison_limit_exceeded::describe(&found.difference.element)
+            }
+            EngineCause::Refusal(refusal) => refusal.describe(
                 self.timeline
                     .version(pair.existing.unwrap_or(pair.proposed)),
             ),
-            Cause::File(change) => change.description.clone(),
+            EngineCause::File(change) => change.description.clone(),
         }
     }
 
     /// A rule says how to correct the proposed version. That does not help if only earlier versions are at fault.
-    fn help(&self, change: &Change<'_>, of_rule: String) -> String {
+    fn help(&self, change: &MergedChange<'_>, of_rule: String) -> String {
         let is_in_existing = change
             .seen
             .iter()
@@ -240,7 +246,7 @@ impl<'a> Describer<'a> {
             .any(|it| it.pair.existing.is_none() || it.pair.is_latest());
         match (
             is_in_existing,
-            is_recent || matches!(change.main().found.cause, Cause::File(_)),
+            is_recent || matches!(change.main().found.cause, EngineCause::File(_)),
         ) {
             (false, true) => of_rule,
             (true, true) => {
@@ -263,7 +269,7 @@ impl<'a> Describer<'a> {
 
     fn occurrence(&self, seen: Seen<'_>, with_example: bool) -> Occurrence {
         let (Seen { pair, found, worst }, timeline) = (seen, self.timeline);
-        let evidence = if let Cause::Protobuf(cause) = &worst.cause {
+        let evidence = if let EngineCause::Protobuf(cause) = &worst.cause {
             cause.evidence.clone()
         } else {
             None
@@ -293,7 +299,7 @@ impl<'a> Describer<'a> {
 }
 
 /// If entries accept the details of the main difference, one whose details they lack. That is what the user needs to see.
-fn unaccepted<'a>(change: &Change<'a>, entries: &[&AcceptedBreak]) -> Option<Seen<'a>> {
+fn unaccepted<'a>(change: &MergedChange<'a>, entries: &[&AcceptedBreak]) -> Option<Seen<'a>> {
     let is_accepted = |seen: &Seen<'_>| {
         entries
             .iter()
@@ -315,7 +321,7 @@ fn locate(timeline: &Timeline<'_>, seen: Seen<'_>, in_proposed: bool) -> Option<
     };
     let stored = || timeline.stored(at, pair.component);
     match &found.cause {
-        Cause::Protobuf(cause) => {
+        EngineCause::Protobuf(cause) => {
             let element = if in_proposed {
                 cause.at.new
             } else {
@@ -325,13 +331,13 @@ fn locate(timeline: &Timeline<'_>, seen: Seen<'_>, in_proposed: bool) -> Option<
                 .files(at)
                 .map_or_else(|| stored()?.locate(element), |files| files.locate(element))
         }
-        Cause::Avro(it) => stored()?.avro_location(if in_proposed {
+        EngineCause::Avro(it) => stored()?.avro_location(if in_proposed {
             it.offsets.new
         } else {
             it.offsets.old
         }?),
-        Cause::File(change) => change.location.clone().filter(|_| in_proposed),
-        Cause::TooComplex | Cause::Refusal(_) => None,
+        EngineCause::File(change) => change.location.clone().filter(|_| in_proposed),
+        EngineCause::TooComplex | EngineCause::Refusal(_) => None,
     }
 }
 
@@ -340,7 +346,11 @@ fn position(finding: &Finding) -> impl Ord {
 }
 
 /// The line that Pulsar's broker logs for a difference, if it is asked about a topic and rejects it.
-pub fn broker_line(timeline: &Timeline<'_>, pair: &Pair, found: &Found) -> Option<String> {
+pub fn broker_line(
+    timeline: &Timeline<'_>,
+    pair: &Pair,
+    found: &FoundDifference,
+) -> Option<String> {
     if timeline.profile != Profile::Pulsar
         || !found.is_rejected
         || timeline.files(pair.proposed).is_some()
@@ -349,10 +359,10 @@ pub fn broker_line(timeline: &Timeline<'_>, pair: &Pair, found: &Found) -> Optio
     }
     let version = pair.existing.and_then(|at| timeline.version(at).number);
     Some(match &found.cause {
-        Cause::Refusal(refusal) => line::for_refusal(refusal, &found.difference, version),
-        Cause::Avro(_) | Cause::TooComplex => line::for_avro(pair.strategy?),
-        Cause::File(_) => return None,
-        Cause::Protobuf(_) => line::for_protobuf(
+        EngineCause::Refusal(refusal) => line::for_refusal(refusal, &found.difference, version),
+        EngineCause::Avro(_) | EngineCause::TooComplex => line::for_avro(pair.strategy?),
+        EngineCause::File(_) => return None,
+        EngineCause::Protobuf(_) => line::for_protobuf(
             &found.difference,
             pair.strategy?,
             version,

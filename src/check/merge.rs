@@ -5,12 +5,12 @@ use std::cmp::Reverse;
 use foldhash::HashMap;
 use itertools::Itertools;
 
-use super::pair::{Found, Pair};
+use super::pair::{FoundDifference, Pair};
 use super::timeline::Timeline;
 use crate::model::{Component, Edit, Level, Levels};
 
 /// An edit, with the differences of the highest level that describe it.
-pub struct Change<'a> {
+pub struct MergedChange<'a> {
     /// Their level.
     pub level: Level,
     /// The differences, in the order in which they were found.
@@ -25,13 +25,13 @@ pub struct Seen<'a> {
     /// The comparison.
     pub pair: &'a Pair,
     /// The difference.
-    pub found: &'a Found,
+    pub found: &'a FoundDifference,
     /// The difference that shows the worst impact in this comparison and direction. Usually the same.
-    pub worst: &'a Found,
+    pub worst: &'a FoundDifference,
 }
 
 /// What differences have in common if they describe the same edit.
-pub fn identity<'a>(pair: &Pair, found: &'a Found) -> (Option<Component>, Edit, &'a str) {
+pub fn identity<'a>(pair: &Pair, found: &'a FoundDifference) -> (Option<Component>, Edit, &'a str) {
     let difference = &found.difference;
     (
         pair.component,
@@ -46,14 +46,14 @@ pub fn identity<'a>(pair: &Pair, found: &'a Found) -> (Option<Component>, Edit, 
 
 /// The changes that are not turned off: the highest level first, then by the kind of their rule, and otherwise in the order
 /// in which they were found.
-pub fn merge<'a>(timeline: &Timeline<'_>, pairs: &'a [Pair]) -> Vec<Change<'a>> {
+pub fn merge<'a>(timeline: &Timeline<'_>, pairs: &'a [Pair]) -> Vec<MergedChange<'a>> {
     let all = pairs
         .iter()
         .flat_map(|pair| pair.found.iter().map(move |found| (pair, found)));
     let all = all.map(|(pair, found)| (found.level(timeline), pair, found));
     let all = all.sorted_by_key(|(level, _, found)| (Reverse(*level), rank(found)));
 
-    let (mut changes, mut places) = (Vec::<Change<'_>>::new(), HashMap::default());
+    let (mut changes, mut places) = (Vec::<MergedChange<'_>>::new(), HashMap::default());
     for (level, pair, found) in all.take_while(|(level, ..)| *level > Level::Off) {
         let place = *places.entry(identity(pair, found)).or_insert(changes.len());
         let seen = Seen {
@@ -64,7 +64,7 @@ pub fn merge<'a>(timeline: &Timeline<'_>, pairs: &'a [Pair]) -> Vec<Change<'a>> 
         match changes.get_mut(place) {
             Some(it) if it.level == level && rank(it.seen[0].found) == rank(found) => it.add(seen),
             Some(change) => change.hidden.push((level, seen)),
-            None => changes.push(Change {
+            None => changes.push(MergedChange {
                 level,
                 seen: vec![seen],
                 hidden: Vec::new(),
@@ -75,13 +75,13 @@ pub fn merge<'a>(timeline: &Timeline<'_>, pairs: &'a [Pair]) -> Vec<Change<'a>> 
 }
 
 /// The broker's rules keep their order.
-fn rank(found: &Found) -> Levels {
+fn rank(found: &FoundDifference) -> Levels {
     Some(found.difference.levels)
         .filter(|it| *it != Levels::Undecided)
         .unwrap_or(Levels::Break)
 }
 
-impl<'a> Change<'a> {
+impl<'a> MergedChange<'a> {
     /// Adds a difference, unless its comparison has already said the same. An edit of an enum is seen through many fields.
     fn add(&mut self, next: Seen<'a>) {
         let new = &next.found.difference;

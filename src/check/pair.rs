@@ -29,9 +29,9 @@ pub struct Pair {
     /// The broker's work in each direction in which it finishes.
     pub work: Vec<(Direction, Work)>,
     /// What differs, in the broker's order.
-    pub found: Vec<Found>,
+    pub found: Vec<FoundDifference>,
     /// What would differ in the direction that the strategy does not ask about. It is only known if something was found.
-    pub opposite: Vec<Found>,
+    pub opposite: Vec<FoundDifference>,
     /// How many additions were only counted.
     pub unlisted: usize,
 }
@@ -48,17 +48,17 @@ pub enum Gap {
 }
 
 /// A difference, with what later steps need to know about it.
-pub struct Found {
+pub struct FoundDifference {
     /// The difference.
     pub difference: Difference,
     /// Where it is, and how to describe it.
-    pub cause: Cause,
+    pub cause: EngineCause,
     /// Whether Pulsar's broker would reject it.
     pub is_rejected: bool,
 }
 
 /// A difference in the terms of the engine that found it.
-pub enum Cause {
+pub enum EngineCause {
     /// Two Protobuf declarations.
     Protobuf(protobuf::Cause),
     /// Two Avro declarations.
@@ -71,7 +71,7 @@ pub enum Cause {
     File(Box<FileChange>),
 }
 
-impl Found {
+impl FoundDifference {
     /// Its level, with the settings.
     pub fn level(&self, timeline: &Timeline<'_>) -> Level {
         timeline.level(&self.difference, self.is_rejected)
@@ -90,10 +90,10 @@ impl Pair {
             change.difference.clone(),
             *change.difference.rule == registry_rejects::RULE,
         );
-        let found = Found {
+        let found = FoundDifference {
             difference,
             is_rejected,
-            cause: Cause::File(change.into()),
+            cause: EngineCause::File(change.into()),
         };
         Self {
             existing,
@@ -152,7 +152,7 @@ impl Pair {
 
     /// The differences that decide whether the reader of one direction can read the writer. If it is a server, its clients must also
     /// be able to read its responses.
-    fn about_reading(&self, direction: Direction) -> impl Iterator<Item = &Found> {
+    fn about_reading(&self, direction: Direction) -> impl Iterator<Item = &FoundDifference> {
         let is_about_reading =
             |it: &Difference| it.direction.is_some() || it.levels.is_about_reading();
         let found = self.found.iter();

@@ -11,7 +11,7 @@ use super::compare::compare;
 use super::describe::{Describer, broker_line};
 use super::gaps::Gaps;
 use super::merge::merge;
-use super::pair::{Found, Pair};
+use super::pair::{FoundDifference, Pair};
 use super::remark::{accepts_all, remark};
 use super::select::Question;
 use super::subject::Subject;
@@ -142,7 +142,8 @@ fn check_last(timeline: &Timeline<'_>) -> Outcome {
 /// The refusal of a live registry, unless an error explains it.
 fn refusal(timeline: &Timeline<'_>, pairs: &[Pair]) -> Option<Pair> {
     let refusal = timeline.history.refusal.clone()?;
-    let is_error = |it: &Found| !it.difference.is_undecided && it.level(timeline) == Level::Error;
+    let is_error =
+        |it: &FoundDifference| !it.difference.is_undecided && it.level(timeline) == Level::Error;
     let is_explained = pairs.iter().flat_map(|pair| &pair.found).any(is_error);
     (!is_explained).then(|| Pair::of_file(None, timeline.last(), refusal))
 }

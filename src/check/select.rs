@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use super::timeline::{Schema, Timeline};
+use super::timeline::{Timeline, TimelineSchema};
 use crate::model::{Broker, Operation, Strategy};
 use crate::pulsar::{self, Action, ExistingVersion, Refusal, RegistryPlan, SchemaProposal};
 
@@ -70,8 +70,8 @@ impl Question {
     /// What is to be done. Nothing, if the proposed version could not be read.
     pub fn select(&self, timeline: &Timeline<'_>) -> RegistryPlan {
         let proposed = match &timeline.schemas[self.proposed] {
-            Ok(Schema::Root(proposed)) => proposed,
-            Ok(Schema::Files(_)) => return self.select_files(timeline),
+            Ok(TimelineSchema::Root(proposed)) => proposed,
+            Ok(TimelineSchema::Files(_)) => return self.select_files(timeline),
             Err(_) => return RegistryPlan::default(),
         };
         let stored = |index| {

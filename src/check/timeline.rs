@@ -13,7 +13,7 @@ use crate::pulsar::StoredSchema;
 use crate::source::{History, Input, Locator};
 
 /// A version, or all of its errors.
-type Read<T> = Result<T, Vec<InputError>>;
+type VersionOrErrors<T> = Result<T, Vec<InputError>>;
 
 /// The versions of a schema, oldest first. One that cannot be read keeps its place, so that no older one counts as the latest.
 pub struct Timeline<'a> {
@@ -28,7 +28,7 @@ pub struct Timeline<'a> {
     /// The root message that the user named.
     pub root: Option<&'a str>,
     /// The schema of each version.
-    pub schemas: Vec<Read<Schema<'a>>>,
+    pub schemas: Vec<VersionOrErrors<TimelineSchema<'a>>>,
     /// Which packages existed side by side.
     pub packages: PackageHistory,
     /// Whether every version counts as proposed in its turn, and not only the last one.
@@ -36,7 +36,7 @@ pub struct Timeline<'a> {
 }
 
 /// What is compared of a version. All versions of a timeline have the same kind.
-pub enum Schema<'a> {
+pub enum TimelineSchema<'a> {
     /// All messages, enums and services of some files.
     Files(&'a FileSet),
     /// One type with all that it reaches: a Protobuf message, an Avro schema, or whatever else a registry stores.
@@ -85,13 +85,13 @@ impl<'a> Timeline<'a> {
                     .then(|| schema.invalid_in_pulsar())
                     .flatten();
                 let schema = latest.into_iter().fold(schema, StoredSchema::on_topic);
-                error.map_or(Ok(Schema::Root(schema)), |error| Err(error.into()))
+                error.map_or(Ok(TimelineSchema::Root(schema)), |error| Err(error.into()))
             };
             inputs.iter().map(schema).collect()
         } else {
             let files = |it: &'a Input| {
                 it.files()
-                    .map(|it| Schema::Files(it))
+                    .map(|it| TimelineSchema::Files(it))
                     .ok_or_else(|| it.errors().to_vec())
             };
             inputs.iter().map(files).collect()
@@ -131,7 +131,7 @@ impl<'a> Timeline<'a> {
 
     /// A version, if it could be read and whole files are compared.
     pub fn files(&self, at: usize) -> Option<&'a FileSet> {
-        if let Ok(Schema::Files(files)) = self.schemas[at] {
+        if let Ok(TimelineSchema::Files(files)) = self.schemas[at] {
             Some(files)
         } else {
             None
@@ -140,7 +140,7 @@ impl<'a> Timeline<'a> {
 
     /// A version or a component of it, if it could be read and has a root.
     pub fn stored(&self, at: usize, component: Option<Component>) -> Option<&StoredSchema> {
-        let Ok(Schema::Root(schema)) = &self.schemas[at] else {
+        let Ok(TimelineSchema::Root(schema)) = &self.schemas[at] else {
             return None;
         };
         component.map_or(Some(schema), |it| Some(schema.components()?.get(it)))
@@ -200,7 +200,11 @@ fn implied_root(inputs: &[Input]) -> Option<String> {
 }
 
 /// The schema with the wanted root message. If there is none, it may have another name than in the `proposed` version.
-fn find_root(input: &Input, wanted: Option<&str>, proposed: Option<&Input>) -> Read<StoredSchema> {
+fn find_root(
+    input: &Input,
+    wanted: Option<&str>,
+    proposed: Option<&Input>,
+) -> VersionOrErrors<StoredSchema> {
     input.topic(wanted).or_else(|errors| {
         let is_unknown = errors
             .iter()

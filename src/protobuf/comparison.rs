@@ -98,7 +98,7 @@ struct Edits {
 }
 
 /// The result of a walk.
-struct Reading {
+struct WalkResult {
     direction: Direction,
     /// Whether it started with the responses of methods only.
     is_in_response: bool,
@@ -109,7 +109,7 @@ impl Compared {
     /// Adds the results of the walks and of the diff. The broker knows no renamed fields, and looks into any message that it finds
     /// at a number.
     fn new(
-        readings: &[Reading],
+        readings: &[WalkResult],
         edits: Edits,
         pools: Pools<'_>,
         routes: &Routes<'_>,
@@ -124,7 +124,7 @@ impl Compared {
             mut differences,
         ) = (asked, Vec::new());
         let walked = readings.iter().flat_map(
-            |&Reading {
+            |&WalkResult {
                  direction,
                  is_in_response,
                  ref violations,
@@ -244,13 +244,13 @@ pub fn compare_roots(schemas: OldNew<&Schema>, options: Options<'_>) -> Compared
             });
             renamed.into_iter().chain(by_specification()).collect()
         };
-        Reading {
+        WalkResult {
             direction,
             is_in_response: false,
             violations,
         }
     };
-    let mut readings: Vec<Reading> = options.directions.iter().copied().map(&mut read).collect();
+    let mut readings: Vec<WalkResult> = options.directions.iter().copied().map(&mut read).collect();
     readings.extend(
         options
             .opposite()
@@ -327,7 +327,7 @@ pub fn compare_files(
                 .cloned()
                 .map(|it| if is_forward { it.reversed() } else { it }),
         );
-        Reading {
+        WalkResult {
             direction,
             is_in_response,
             violations,
@@ -383,7 +383,7 @@ pub fn compare_files(
     }
 }
 
-fn has_violations(readings: &[Reading]) -> bool {
+fn has_violations(readings: &[WalkResult]) -> bool {
     readings.iter().any(|it| !it.violations.is_empty())
 }
 

@@ -17,7 +17,7 @@ use crate::model::Impact;
 
 /// What a comparison has already compared. Changes there are findings of their own, so they do not make another one worse.
 #[derive(Debug, Default)]
-pub struct Compared {
+pub struct AlreadyCompared {
     /// Pairs of messages.
     pub messages: HashSet<[MessageId; 2]>,
     /// Pairs of enums.
@@ -33,7 +33,7 @@ pub struct Compared {
 pub struct Impacts<'a> {
     /// The schemas.
     pub pools: [&'a Pool; 2],
-    pub compared: Compared,
+    pub compared: AlreadyCompared,
     messages: HashMap<[MessageId; 2], Impact>,
     /// The impact, and whether the reader ignores some values.
     enums: HashMap<[EnumId; 2], (Impact, bool)>,
@@ -45,7 +45,7 @@ pub struct Impacts<'a> {
 
 impl<'a> Impacts<'a> {
     /// Starts with a new pair of schemas.
-    pub fn new(pools: [&'a Pool; 2], compared: Compared) -> Self {
+    pub fn new(pools: [&'a Pool; 2], compared: AlreadyCompared) -> Self {
         let (messages, enums, numbers) = Default::default();
         Self {
             pools,

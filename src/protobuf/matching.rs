@@ -216,7 +216,7 @@ impl Search<'_> {
         &mut self,
         old: &[&'p Named<'p>],
         new: &[&'p Named<'p>],
-    ) -> impl Iterator<Item = Pair<'p>> {
+    ) -> impl Iterator<Item = NamedPair<'p>> {
         let count = old.len().saturating_mul(new.len());
         let fits = count <= MAX_CANDIDATES - self.used;
         self.used += if fits { count } else { 0 };
@@ -233,7 +233,7 @@ type Ids = Vec<(u32, u32)>;
 type Both<'p> = [Vec<&'p Named<'p>>; 2];
 
 /// An old and a new declaration.
-type Pair<'p> = (&'p Named<'p>, &'p Named<'p>);
+type NamedPair<'p> = (&'p Named<'p>, &'p Named<'p>);
 
 /// A message, enum or service.
 struct Named<'p> {
@@ -454,7 +454,7 @@ fn match_copies<'p>(
 }
 
 /// Pairs many copies quickly, if each one kept the name of its file and directory, and no two have the same.
-fn moved_together<'p>(old: &[&'p Named<'p>], new: &[&'p Named<'p>]) -> Option<Vec<Pair<'p>>> {
+fn moved_together<'p>(old: &[&'p Named<'p>], new: &[&'p Named<'p>]) -> Option<Vec<NamedPair<'p>>> {
     (old.len() > 30 && old.len() == new.len()).then_some(())?;
     let end = |it: &Named<'p>| it.path().rsplit('/').take(2).collect::<Vec<_>>();
     let mut by_end: HashMap<_, _> = old.iter().map(|it| (end(it), *it)).collect();

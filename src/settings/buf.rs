@@ -22,7 +22,7 @@ type OtherKeys = BTreeMap<String, Option<IgnoredAny>>;
 /// Either file, in any version. A key that is empty counts as missing.
 #[derive(Default, Deserialize)]
 #[serde(default, expecting = "keys such as `version`")]
-struct File {
+struct BufFile {
     version: String,
     directories: Vec<PathBuf>,
     modules: Vec<Module>,
@@ -55,13 +55,13 @@ struct Breaking {
 }
 
 /// The levels of rules, by their ids.
-type Levels = BTreeMap<&'static str, Level>;
+type RuleLevels = BTreeMap<&'static str, Level>;
 
 /// The settings for one module.
-struct Subject {
+struct ModuleSubject {
     path: PathBuf,
     /// The profile, the levels, and whether unstable packages are left out.
-    policy: (Profile, Levels, bool),
+    policy: (Profile, RuleLevels, bool),
     excluded: Vec<PathBuf>,
 }
 
@@ -72,7 +72,7 @@ pub struct Translation {
     pub files: Vec<String>,
     /// Where it is not exact. Each is one line.
     pub notes: BTreeSet<String>,
-    subjects: Vec<Subject>,
+    subjects: Vec<ModuleSubject>,
 }
 
 impl Translation {
@@ -99,7 +99,8 @@ impl Translation {
         if bytes.len() > 64 << 10 || aliases.count() > 12 {
             return Err(invalid("has more than 64 KiB, or more than 12 aliases"));
         }
-        let file: File = yaml_serde::from_slice(bytes).map_err(|why| invalid(&why.to_string()))?;
+        let file: BufFile =
+            yaml_serde::from_slice(bytes).map_err(|why| invalid(&why.to_string()))?;
         if !["", "v1beta1", "v1", "v2"].contains(&&*file.version) {
             return Err(invalid(
                 "the known values of `version` are v1beta1, v1 and v2",
@@ -201,7 +202,7 @@ impl Translation {
         }
         self.add_levels(&mut levels, profile, [used, &breaking.except]);
         let policy = (profile, levels, breaking.ignore_unstable_packages);
-        self.subjects.push(Subject {
+        self.subjects.push(ModuleSubject {
             path,
             policy,
             excluded,
@@ -211,7 +212,7 @@ impl Translation {
     /// Adds the levels for the single rules in `use` and `except`. The former win.
     fn add_levels(
         &mut self,
-        levels: &mut Levels,
+        levels: &mut RuleLevels,
         profile: Profile,
         [used, except]: [&[String]; 2],
     ) {
@@ -331,8 +332,8 @@ impl Translation {
 }
 
 /// Writes the keys for modules with the same policy.
-fn fill(table: &mut Table, subjects: &[Subject]) {
-    let Some(Subject {
+fn fill(table: &mut Table, subjects: &[ModuleSubject]) {
+    let Some(ModuleSubject {
         policy: (profile, levels, skips_unstable),
         ..
     }) = subjects.first()

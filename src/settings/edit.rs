@@ -82,14 +82,14 @@ fn table(
         .collect()
 }
 
-type Entry = BTreeMap<String, Spanned<IgnoredAny>>;
+type EntryKeys = BTreeMap<String, Spanned<IgnoredAny>>;
 
 /// Where the entries of a file or subject and their values are.
 #[derive(Default, Deserialize)]
 #[serde(default)]
-struct Spans {
-    allow: Vec<Spanned<Entry>>,
-    subject: Vec<Spans>,
+struct EntrySpans {
+    allow: Vec<Spanned<EntryKeys>>,
+    subject: Vec<EntrySpans>,
 }
 
 /// The text without some of the entries that were read from it.
@@ -99,7 +99,7 @@ pub fn without_entries(text: &str, entries: &[&AcceptedBreak]) -> Result<String,
         let mut known = entries.iter().flat_map(|it| &it.location);
         known.any(|it| (it.line as usize, it.column as usize) == (at.line, at.column))
     };
-    let top: Spans = toml::from_str(text)?;
+    let top: EntrySpans = toml::from_str(text)?;
     let all = top
         .subject
         .iter()
@@ -107,7 +107,7 @@ pub fn without_entries(text: &str, entries: &[&AcceptedBreak]) -> Result<String,
         .flat_map(|it| &it.allow)
         .filter(|it| is_one(it.span().start));
     // The span of a table is only its header.
-    let end = |it: &Spanned<Entry>| {
+    let end = |it: &Spanned<EntryKeys>| {
         it.get_ref()
             .values()
             .map(|it| it.span().end)

@@ -9,7 +9,7 @@ use std::path::Path;
 use memchr::memmem::Finder;
 
 use super::argument::Source;
-use super::context::Context;
+use super::context::LoadContext;
 use super::file_tree::FileTree;
 use super::git::{ChangedPath, Snapshot, TrackedPath};
 use super::imports::{ImportResolver, MANY_FILES};
@@ -26,7 +26,7 @@ const MAX_NAMES: usize = 32;
 
 /// The changed files of a directory in a commit and now. `None` if more has to be read, or the directory is small.
 pub fn read(
-    context: &Context<'_>,
+    context: &LoadContext<'_>,
     source: &Source,
     against: &[Source],
 ) -> Result<Option<(History, Input)>> {
@@ -119,7 +119,7 @@ pub fn read(
 
 /// The sources of the repository that contain one of the names, or that cannot be read. `None` if links give files other names.
 fn mentioning(
-    context: &Context<'_>,
+    context: &LoadContext<'_>,
     new: &TrackedPath,
     names: &[&str],
 ) -> Result<Option<Vec<String>>> {

@@ -9,7 +9,7 @@ use itertools::Itertools;
 
 use super::avro_index::AvroIndex;
 use super::avro_sets;
-use super::context::Context;
+use super::context::LoadContext;
 use super::git::{Snapshot, TrackedPath};
 use super::paths::{is_avro, with_slashes};
 use crate::model::{FileChange, Result};
@@ -28,7 +28,7 @@ impl AvroChanges {
     /// Adds the changes since a commit. The latest one comes last.
     pub(super) fn add(
         &mut self,
-        context: &Context<'_>,
+        context: &LoadContext<'_>,
         old: &Snapshot,
         directory: &TrackedPath,
     ) -> Result<()> {
@@ -106,7 +106,7 @@ fn users<'i>(index: &'i AvroIndex, mut types: Vec<&'i String>) -> BTreeSet<&'i P
 
 /// The deleted file that defined the same type as a new one. Git does not recognize a small file that was both moved and edited.
 pub(super) fn old_path(
-    context: &Context<'_>,
+    context: &LoadContext<'_>,
     old: &Snapshot,
     new: &TrackedPath,
 ) -> Result<Option<PathBuf>> {
@@ -126,7 +126,11 @@ fn predecessor<'i>(path: &Path, was: &'i AvroIndex, is: &AvroIndex) -> Option<&'
         .map(PathBuf::as_path)
 }
 
-fn indexes(context: &Context<'_>, old: &Snapshot, new: &TrackedPath) -> Result<[Rc<AvroIndex>; 2]> {
+fn indexes(
+    context: &LoadContext<'_>,
+    old: &Snapshot,
+    new: &TrackedPath,
+) -> Result<[Rc<AvroIndex>; 2]> {
     let index = |snapshot| context.avro_in_git(&old.repository, snapshot);
     Ok([index(Some(old))?, index(new.snapshot.as_ref())?])
 }

@@ -16,7 +16,7 @@ use crate::protobuf::schema::simple_name;
 
 /// An Avro schema in one version of a directory.
 #[derive(Clone)]
-struct Member {
+struct AvroSetMember {
     /// The place of that version.
     at: usize,
     /// From the directory.
@@ -26,7 +26,7 @@ struct Member {
     input: Input,
 }
 
-impl Member {
+impl AvroSetMember {
     fn file(&self) -> (&Path, Option<&str>) {
         (Path::new(&self.path), self.name.as_deref())
     }
@@ -149,10 +149,10 @@ fn is_same(old: &Input, new: &Input) -> bool {
 }
 
 /// The Avro schemas of each version, which is a directory or such a schema itself.
-fn members(history: &History) -> Vec<Vec<Member>> {
+fn members(history: &History) -> Vec<Vec<AvroSetMember>> {
     let of_version = |(at, version): (usize, &Input)| {
         let itself = version.is_avro().then(|| (String::new(), version.clone()));
-        let member = |(path, input): (String, Input)| Member {
+        let member = |(path, input): (String, Input)| AvroSetMember {
             at,
             path,
             name: input.roots().pop(),
@@ -175,15 +175,15 @@ fn members(history: &History) -> Vec<Vec<Member>> {
 }
 
 /// The versions of each schema, newest first. They have the same full name, or else the same path or simple name.
-fn chains(versions: Vec<Vec<Member>>) -> Vec<Vec<Member>> {
-    type Key = fn(&Member) -> Option<(&str, &str)>;
+fn chains(versions: Vec<Vec<AvroSetMember>>) -> Vec<Vec<AvroSetMember>> {
+    type Key = fn(&AvroSetMember) -> Option<(&str, &str)>;
     const KEYS: [Key; 4] = [
         |it| Some((it.name.as_deref()?, &it.path)),
         |it| Some((it.name.as_deref()?, "")),
         |it| Some(("", &it.path)),
         |it| Some((simple_name(it.name.as_deref()?), "")),
     ];
-    let mut chains: Vec<Vec<Member>> = Vec::new();
+    let mut chains: Vec<Vec<AvroSetMember>> = Vec::new();
     for mut members in versions.into_iter().rev() {
         let Some(at) = members.first().map(|it| it.at) else {
             continue;

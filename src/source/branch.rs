@@ -5,7 +5,7 @@ use std::iter::repeat;
 use std::path::{Path, PathBuf};
 
 use super::argument::{GitPath, Revision, Source};
-use super::context::Context;
+use super::context::LoadContext;
 use super::git::{CheckedRevision, ComparisonBase, Snapshot, TrackedPath};
 use super::inputs::Inputs;
 use super::paths::{is_proto, is_schema, repository_top};
@@ -18,7 +18,7 @@ use crate::wording;
 
 /// The work tree or the index, and the commit that it is compared with.
 pub struct Branch<'a> {
-    context: Context<'a>,
+    context: LoadContext<'a>,
     /// The directory of the settings.
     new: TrackedPath,
     old: Snapshot,
@@ -43,7 +43,7 @@ impl<'a> Branch<'a> {
     }
 
     fn open(inputs: &'a Inputs, directory: PathBuf) -> Result<Option<Self>> {
-        let context = Context::new(inputs);
+        let context = LoadContext::new(inputs);
         let mut new =
             TrackedPath::in_work_tree(&GitPath::OnDisk(directory), None, &context.repositories)?;
         new.snapshot = inputs
@@ -133,7 +133,7 @@ impl<'a> Branch<'a> {
         files.retain(|file| !self.is_excluded(file, subjects));
         for (inputs, source) in subjects.iter().flat_map(|it| repeat(it).zip(&it.proposed)) {
             if !files.is_empty() {
-                let versions = proposed::read(&Context::new(inputs), source).versions;
+                let versions = proposed::read(&LoadContext::new(inputs), source).versions;
                 files = &files
                     - &versions
                         .iter()

@@ -11,7 +11,7 @@ use super::inputs::Inputs;
 use crate::model::{Origin, Result, Strategy};
 
 /// The options, and what is already open or known.
-pub(super) struct Context<'a> {
+pub(super) struct LoadContext<'a> {
     pub(super) inputs: &'a Inputs,
     pub(super) repositories: Repositories,
     /// Whether the Avro schemas in a directory are read with it. In a comparison with a commit, only the changed ones are read.
@@ -22,7 +22,7 @@ pub(super) struct Context<'a> {
     pub(super) avro_indexes: Cache<(PathBuf, Origin), Rc<AvroIndex>>,
 }
 
-impl<'a> Context<'a> {
+impl<'a> LoadContext<'a> {
     pub(super) fn new(inputs: &'a Inputs) -> Self {
         let repositories = Repositories::new(&inputs.environment);
         Self {

@@ -21,7 +21,7 @@ const MAX_DEPTH: usize = 64;
 const MAX_NAMES: usize = 1_000_000;
 
 /// Reads a file or a directory that is one version, with the number in its name.
-type Read<'r> = &'r dyn Fn(Option<u64>, &Path, bool) -> History;
+type ReadVersion<'r> = &'r dyn Fn(Option<u64>, &Path, bool) -> History;
 
 /// Reads the versions in a directory in the order of their names, or the directory itself if it is not a list of versions.
 /// `proposed` are the names in the proposed directory. If both have some in common, an entry such as `v1` is only a version if it
@@ -30,7 +30,7 @@ pub fn versions(
     tree: &FileTree,
     directory: &Path,
     proposed: &[String],
-    read: Read<'_>,
+    read: ReadVersion<'_>,
 ) -> Result<History> {
     let (origin, children, mut out) = (
         tree.origin(directory),

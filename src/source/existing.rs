@@ -8,7 +8,7 @@ use std::sync::Arc;
 use itertools::Itertools;
 
 use super::argument::{GitPath, Revision, Source};
-use super::context::Context;
+use super::context::LoadContext;
 use super::detect::InputType;
 use super::file_tree::FileTree;
 use super::git::{Snapshot, TrackedPath};
@@ -29,7 +29,11 @@ pub(super) struct Proposed<'a> {
 }
 
 /// Reads the versions of all sources, oldest first.
-pub(super) fn read(context: &Context<'_>, against: &[Source], proposed: Proposed<'_>) -> History {
+pub(super) fn read(
+    context: &LoadContext<'_>,
+    against: &[Source],
+    proposed: Proposed<'_>,
+) -> History {
     let mut out = History::default();
     for source in against {
         let versions = read_source(context, source, proposed);
@@ -48,7 +52,11 @@ pub(super) fn read(context: &Context<'_>, against: &[Source], proposed: Proposed
     out
 }
 
-fn read_source(context: &Context<'_>, source: &Source, proposed: Proposed<'_>) -> Result<History> {
+fn read_source(
+    context: &LoadContext<'_>,
+    source: &Source,
+    proposed: Proposed<'_>,
+) -> Result<History> {
     let on_disk = Reader::new(context, None);
     match source {
         Source::Path(it) if disk::is_dir(it)? => {
@@ -107,7 +115,7 @@ fn read_source(context: &Context<'_>, source: &Source, proposed: Proposed<'_>) -
 }
 
 /// The names in a proposed directory. If it cannot be listed, reading it reports why.
-fn names_in(context: &Context<'_>, proposed: Option<&Source>) -> Vec<String> {
+fn names_in(context: &LoadContext<'_>, proposed: Option<&Source>) -> Vec<String> {
     let in_git = |source| {
         TrackedPath::find(source, &context.repositories)
             .and_then(|it| FileTree(it.snapshot).list(&it.path))
@@ -126,7 +134,7 @@ fn names_in(context: &Context<'_>, proposed: Option<&Source>) -> Vec<String> {
 
 /// Reads one version from each commit of a revision.
 struct Commits<'a> {
-    context: &'a Context<'a>,
+    context: &'a LoadContext<'a>,
     revision: &'a Revision,
     new: &'a TrackedPath,
     is_tree: bool,

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use super::argument::{Revision, Source};
-use super::context::Context;
+use super::context::LoadContext;
 use super::existing::{self, Proposed};
 use super::git::TrackedPath;
 use super::input::{Content, History, Input};
@@ -45,9 +45,9 @@ pub struct Loaded {
 pub fn load(inputs: &Inputs, extent: Extent, strategy: Option<Strategy>) -> Loaded {
     let mut out = Loaded::new(inputs);
     let added = out.add_all(
-        Context {
+        LoadContext {
             strategy,
-            ..Context::new(inputs)
+            ..LoadContext::new(inputs)
         },
         extent,
     );
@@ -57,9 +57,9 @@ pub fn load(inputs: &Inputs, extent: Extent, strategy: Option<Strategy>) -> Load
 
 /// Loads the versions in [`Inputs::against`] for an audit. There, `git:REF` means the whole repository.
 pub fn load_history(inputs: &Inputs, strategy: Option<Strategy>) -> Loaded {
-    let context = Context {
+    let context = LoadContext {
         strategy,
-        ..Context::new(inputs)
+        ..LoadContext::new(inputs)
     };
     let mut history = existing::read(&context, &inputs.against, Proposed::default());
     if let ([], [only @ Source::Registry(_)]) = (&history.versions[..], &inputs.against[..]) {
@@ -80,7 +80,7 @@ pub fn load_history(inputs: &Inputs, strategy: Option<Strategy>) -> Loaded {
 
 /// Loads one schema, or all versions in a registry response. Returns at least one.
 pub fn load_all(source: &Source, inputs: &Inputs) -> Vec<Input> {
-    let all = proposed::read(&Context::new(inputs), source);
+    let all = proposed::read(&LoadContext::new(inputs), source);
     if all.versions.is_empty() {
         vec![all.into_only(&source.origin())]
     } else {
@@ -102,7 +102,7 @@ impl Loaded {
         }
     }
 
-    fn add_all(&mut self, mut context: Context<'_>, extent: Extent) -> Result<()> {
+    fn add_all(&mut self, mut context: LoadContext<'_>, extent: Extent) -> Result<()> {
         let (inputs, plan) = (
             context.inputs,
             Plan::new(&context, extent == Extent::Roots)?,
@@ -172,7 +172,7 @@ impl Loaded {
 }
 
 /// Reads the proposed schemas, and one history for all of them or one for each.
-fn read_all(context: &Context<'_>, plan: &Plan, extent: Extent) -> (Vec<History>, Vec<Input>) {
+fn read_all(context: &LoadContext<'_>, plan: &Plan, extent: Extent) -> (Vec<History>, Vec<Input>) {
     // `git:REF` means the path of the proposed schema, and a registry is asked about each one.
     let is_shared = plan
         .against
@@ -191,12 +191,12 @@ fn read_all(context: &Context<'_>, plan: &Plan, extent: Extent) -> (Vec<History>
 
 /// Reads a proposed schema and its existing versions, in the way that is fastest.
 fn read_both(
-    context: &Context<'_>,
+    context: &LoadContext<'_>,
     plan: &Plan,
     source: &Source,
     extent: Extent,
 ) -> (History, Input) {
-    let read_existing = |context: &Context<'_>, input| {
+    let read_existing = |context: &LoadContext<'_>, input| {
         existing::read(
             context,
             &plan.against,
@@ -222,14 +222,14 @@ fn read_both(
     let is_large =
         plan.proposed.len() == 1 && found.is_some_and(|it| it.is_dir() || it.len() > 100_000);
     if is_large && context.inputs.live().is_none() {
-        let Context {
+        let LoadContext {
             inputs, reads_avro, ..
         } = *context;
         let in_thread = || {
             read_existing(
-                &Context {
+                &LoadContext {
                     reads_avro,
-                    ..Context::new(inputs)
+                    ..LoadContext::new(inputs)
                 },
                 None,
             )
@@ -242,7 +242,7 @@ fn read_both(
 
 /// The Avro schemas that were deleted, and the submodules and links that changed since the latest commit.
 fn other_changes(
-    context: &Context<'_>,
+    context: &LoadContext<'_>,
     plan: &Plan,
     proposed: &[Input],
 ) -> Result<Vec<FileChange>> {
@@ -300,7 +300,7 @@ fn without_schemas(plan: &Plan) -> History {
 
 /// Puts a proposed schema after its existing versions.
 fn history(
-    context: &Context<'_>,
+    context: &LoadContext<'_>,
     plan: &Plan,
     (source, mut input): (&Source, Input),
     existing: &History,

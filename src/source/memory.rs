@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use foldhash::HashMap;
 
-use super::context::Context;
+use super::context::LoadContext;
 use super::input::{History, Input};
 use crate::model::{OldNew, Origin, Result};
 use crate::protobuf::link::{Declarations, link};
@@ -12,7 +12,7 @@ use crate::protobuf::{self, Earlier, syntax};
 
 /// The files with new members, as they were before the latest existing version, if that is a commit.
 pub(super) fn recall(
-    context: &Context<'_>,
+    context: &LoadContext<'_>,
     existing: &History,
     proposed: &Input,
 ) -> Result<Vec<Earlier>> {

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use super::argument::{Revision, Source};
-use super::context::Context;
+use super::context::LoadContext;
 use super::git::{LocatedPath, Repositories, TrackedPath};
 use super::input::{History, Input};
 use super::reader::Reader;
@@ -11,17 +11,17 @@ use super::{disk, registry};
 use crate::model::{Origin, Result, Strategy};
 
 /// Reads a source in which a directory is one schema. Only a registry or its response has several versions.
-pub(super) fn read(context: &Context<'_>, source: &Source) -> History {
+pub(super) fn read(context: &LoadContext<'_>, source: &Source) -> History {
     try_read(context, source)
         .unwrap_or_else(|error| Input::unreadable(source.origin(), error).into())
 }
 
 /// The same, for a source that must have one version.
-pub(super) fn read_one(context: &Context<'_>, source: &Source) -> Input {
+pub(super) fn read_one(context: &LoadContext<'_>, source: &Source) -> Input {
     read(context, source).into_only(&source.origin())
 }
 
-fn try_read(context: &Context<'_>, source: &Source) -> Result<History> {
+fn try_read(context: &LoadContext<'_>, source: &Source) -> Result<History> {
     let on_disk = Reader::new(context, None);
     Ok(match source {
         Source::Stdin => on_disk.text(Origin::Stdin, disk::read_stdin(context.inputs.max_size)?),

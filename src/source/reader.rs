@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use foldhash::HashMap;
 
-use super::context::Context;
+use super::context::LoadContext;
 use super::detect::InputType;
 use super::file_tree::FileTree;
 use super::git::Snapshot;
@@ -19,12 +19,12 @@ use crate::pulsar::{AvroFile, StoredSchema};
 use crate::wording;
 
 /// The versions in a file or directory, or all errors of its only version.
-type Read = Result<History, Vec<InputError>>;
+type HistoryOrErrors = Result<History, Vec<InputError>>;
 
 /// Reads versions from one file tree. What cannot be read becomes an unreadable version.
 #[derive(Clone)]
 pub(super) struct Reader<'a> {
-    context: &'a Context<'a>,
+    context: &'a LoadContext<'a>,
     pub(super) tree: FileTree,
     /// The version number in the name of the file.
     number: Option<u64>,
@@ -34,7 +34,7 @@ pub(super) struct Reader<'a> {
 
 impl<'a> Reader<'a> {
     /// Reads from a snapshot, or else from disk.
-    pub(super) fn new(context: &'a Context<'a>, snapshot: Option<&Snapshot>) -> Self {
+    pub(super) fn new(context: &'a LoadContext<'a>, snapshot: Option<&Snapshot>) -> Self {
         Self {
             context,
             tree: FileTree(snapshot.cloned()),
@@ -93,7 +93,7 @@ impl<'a> Reader<'a> {
             .unwrap_or_else(|errors| Input::new(version, Err(errors)).into())
     }
 
-    fn file(&self, bytes: Vec<u8>, path: Option<&Path>, version: &Arc<Version>) -> Read {
+    fn file(&self, bytes: Vec<u8>, path: Option<&Path>, version: &Arc<Version>) -> HistoryOrErrors {
         let origin = &version.origin;
         let editable = path.map_or_else(|| origin.clone(), |path| self.tree.editable(path));
         let directory = path.and_then(Path::parent).unwrap_or(Path::new(""));
@@ -139,7 +139,7 @@ impl<'a> Reader<'a> {
 
     /// Reads a directory of sources and Avro schemas, or a directory with one schema file of another type. In a repository, its
     /// schemas are those that git knows.
-    fn directory(&self, directory: &Path, version: &Arc<Version>) -> Read {
+    fn directory(&self, directory: &Path, version: &Arc<Version>) -> HistoryOrErrors {
         let resolver = ImportResolver::new(self.context, &self.tree, directory)?;
         let place = resolver.place_of(directory)?;
         let with_places = |names: Vec<String>| {

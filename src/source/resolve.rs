@@ -6,7 +6,7 @@ use itertools::Itertools;
 
 use super::argument::{GitPath, Revision, Source};
 use super::avro_changes::AvroChanges;
-use super::context::Context;
+use super::context::LoadContext;
 use super::git::{
     ChangedPath, CheckedRevision, ComparisonBase, LocatedPath, Repositories, Snapshot, TrackedPath,
 };
@@ -33,7 +33,7 @@ pub(super) struct Plan {
 
 impl Plan {
     /// `has_root` says whether only root messages are compared.
-    pub(super) fn new(context: &Context<'_>, has_root: bool) -> Result<Self> {
+    pub(super) fn new(context: &LoadContext<'_>, has_root: bool) -> Result<Self> {
         let inputs = context.inputs;
         let mut plan = Self {
             proposed: inputs.proposed.clone(),
@@ -92,8 +92,8 @@ impl Plan {
         Ok(())
     }
 
-    fn choose_base(&mut self, context: &Context<'_>) -> Result<()> {
-        let Context {
+    fn choose_base(&mut self, context: &LoadContext<'_>) -> Result<()> {
+        let LoadContext {
             inputs,
             repositories,
             ..
@@ -142,7 +142,12 @@ impl Plan {
 
     /// Adds the schemas of a source that is compared with git. All `.proto` files of a directory are one schema, and each Avro
     /// file in it that changed is another.
-    fn add_schemas(&mut self, context: &Context<'_>, source: Source, has_root: bool) -> Result<()> {
+    fn add_schemas(
+        &mut self,
+        context: &LoadContext<'_>,
+        source: Source,
+        has_root: bool,
+    ) -> Result<()> {
         let Some((directory, snapshots)) = self.with_avro(context, &source)? else {
             self.proposed.push(source);
             return Ok(());
@@ -174,7 +179,7 @@ impl Plan {
     }
 
     /// Finds a source in git with its commits, if it is a directory that has Avro schemas, or had them.
-    fn with_avro(&self, context: &Context<'_>, source: &Source) -> Result<Option<InGit>> {
+    fn with_avro(&self, context: &LoadContext<'_>, source: &Source) -> Result<Option<InGit>> {
         let may_be_directory = source
             .path()
             .map_or(matches!(source, Source::Git { .. }), |path| !path.is_file());
@@ -201,7 +206,11 @@ impl Plan {
 }
 
 /// Finds a source in git, with the commits of the revisions that follow it. For a directory on disk, git starts to list them.
-pub(super) fn in_git(context: &Context<'_>, source: &Source, against: &[Source]) -> Result<InGit> {
+pub(super) fn in_git(
+    context: &LoadContext<'_>,
+    source: &Source,
+    against: &[Source],
+) -> Result<InGit> {
     let (found, mut snapshots) = (
         TrackedPath::find(source, &context.repositories)?,
         Vec::new(),
@@ -237,7 +246,7 @@ fn has_sources(directory: &TrackedPath, snapshots: &[Snapshot]) -> Result<bool> 
 }
 
 /// The source for all schemas in the repository.
-fn whole_repository(context: &Context<'_>) -> Result<Source> {
+fn whole_repository(context: &LoadContext<'_>) -> Result<Source> {
     if let Some(source) = context
         .inputs
         .against
@@ -260,7 +269,7 @@ fn whole_repository(context: &Context<'_>) -> Result<Source> {
 }
 
 /// A directory in the repository to check. Several repositories may share settings, so the working directory comes first.
-fn home(context: &Context<'_>) -> PathBuf {
+fn home(context: &LoadContext<'_>) -> PathBuf {
     let here = PathBuf::from(".");
     if repository_top(&here).is_some() {
         here

@@ -103,14 +103,14 @@ fn of_folders(file: &Path) -> (Vec<&str>, Vec<u64>) {
 }
 
 /// The path of an Avro schema, and its full name.
-type File<'f> = (&'f Path, Option<&'f str>);
+type NamedAvroPath<'f> = (&'f Path, Option<&'f str>);
 
 /// The same Avro schema in lower version folders, oldest first: `v7/order.avsc` for `v8/order.avsc`, or `7/0/…` for `7/1/…`.
 /// Folders often have their version in the namespace, too, so in the same place, the simple name
 /// or the name of the file is enough.
 pub fn lower_versions<'f, T>(
-    (path, name): File<'_>,
-    files: impl Iterator<Item = (File<'f>, T)>,
+    (path, name): NamedAvroPath<'_>,
+    files: impl Iterator<Item = (NamedAvroPath<'f>, T)>,
 ) -> Vec<T> {
     let ((layout, own), mut best) = (of_folders(path), BTreeMap::new());
     for ((file, other), found) in files.take_while(|_| !own.is_empty()) {

@@ -10,7 +10,7 @@ use super::walk::{Scope, walk};
 use super::{json, support};
 use crate::model::{Impact, Levels, Side, Work};
 use crate::parallel;
-use crate::protobuf::impact::{Compared, Impacts};
+use crate::protobuf::impact::{AlreadyCompared, Impacts};
 use crate::protobuf::matching::Start;
 use crate::protobuf::rules::{enum_value_not_readable, root_message_changed};
 use crate::protobuf::schema::{ElementId, EnumId, Pool, Schema};
@@ -48,11 +48,11 @@ pub fn can_read(writer: &Schema, reader: &Schema) -> Reading {
         replaced: None,
     };
     let pools: [&Pool; 2] = [writer.pool(), reader.pool()];
-    let Compared { required_enums, .. } = walk(pools, &[start], Scope::Topic, &mut progress);
+    let AlreadyCompared { required_enums, .. } = walk(pools, &[start], Scope::Topic, &mut progress);
     // The broker reports only the first problem, so its impact includes everything inside.
-    let compared = Compared {
+    let compared = AlreadyCompared {
         required_enums,
-        ..Compared::default()
+        ..AlreadyCompared::default()
     };
     add_impacts(&mut progress.violations, &mut Impacts::new(pools, compared));
     let work = (is_reached && !progress.is_exceeded).then_some(progress.work);

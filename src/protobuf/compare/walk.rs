@@ -6,7 +6,7 @@ use foldhash::HashMap;
 
 use super::progress::Progress;
 use super::violation::Violation;
-use crate::protobuf::impact::{Compared, uncertain_types};
+use crate::protobuf::impact::{AlreadyCompared, uncertain_types};
 use crate::protobuf::matching::Start;
 use crate::protobuf::rules::{
     Facts, READ_RULES, ReadRule, enum_value_not_readable, field_number_changed, not_compared,
@@ -34,7 +34,7 @@ pub(super) fn walk(
     starts: &[Start],
     scope: Scope,
     progress: &mut Progress,
-) -> Compared {
+) -> AlreadyCompared {
     let [writer, reader] = pools;
     let (steps, compared, differences, names) = Default::default();
     let mut walk = Walk {
@@ -76,7 +76,7 @@ struct Walk<'s> {
     progress: &'s mut Progress,
     /// The pairs in the order in which they are compared.
     steps: Vec<Step>,
-    compared: Compared,
+    compared: AlreadyCompared,
     /// How many differences were found for the fields and methods that now use a different type, and the place of the last.
     differences: HashMap<[ElementId; 2], (usize, usize)>,
     /// The full names of all messages and enums of the writer and of the reader, and whether a file declares each.

@@ -7,13 +7,16 @@ use crate::protobuf::FileSet;
 use crate::protobuf::link::import_root;
 use crate::protobuf::schema::{ElementId, File, FileId};
 
-type Both = OldNew<ElementId>;
+type ElementPair = OldNew<ElementId>;
 
 /// The own files that have a declaration in common, and the top-level declarations that are in another file now.
-pub(super) fn pair(files: OldNew<&FileSet>, kept: &[Both]) -> (Vec<OldNew<FileId>>, Vec<Both>) {
+pub(super) fn pair(
+    files: OldNew<&FileSet>,
+    kept: &[ElementPair],
+) -> (Vec<OldNew<FileId>>, Vec<ElementPair>) {
     let (mut same, mut moved, mut seen) = (Vec::new(), Vec::new(), HashSet::default());
     let pools = files.map(|it| &**it.pool());
-    let is_top_level = |it: &&Both| {
+    let is_top_level = |it: &&ElementPair| {
         pools
             .old
             .parent(it.old)

@@ -20,7 +20,7 @@ type Types = OldNew<Target>;
 /// A field or method, and its types.
 type Replaced = (OldNew<ElementId>, Types);
 type Messages = Vec<OldNew<MessageId>>;
-type Pools<'p> = OldNew<&'p Pool>;
+type PoolPair<'p> = OldNew<&'p Pool>;
 
 /// What differs between two versions.
 #[derive(Debug)]
@@ -147,7 +147,7 @@ impl<'p> Diff<'p> {
     }
 
     fn of_types(
-        pools: Pools<'p>,
+        pools: PoolPair<'p>,
         messages: Messages,
         types: &[Types],
         replaced: Vec<Replaced>,
@@ -249,7 +249,7 @@ fn is_altered(pools: OldNew<&Pool>, at: OldNew<ElementId>) -> bool {
 
 /// The fields of paired messages whose types are not paired. `types` has at least the pairs of enums.
 fn replaced_by_fields(
-    pools: Pools<'_>,
+    pools: PoolPair<'_>,
     messages: &[OldNew<MessageId>],
     types: &[Types],
 ) -> Vec<Replaced> {
@@ -288,7 +288,7 @@ fn replaced_by_fields(
 }
 
 /// The pairs of replaced messages in which the new one has rules for its fields, up to [`MAX_SUBSTITUTED`].
-fn substitutes(pools: Pools<'_>, replaced: &[Replaced]) -> Vec<Types> {
+fn substitutes(pools: PoolPair<'_>, replaced: &[Replaced]) -> Vec<Types> {
     let mut total = 0;
     let has_rules = |types: &Types| {
         let Some(OldNew { old, new }) = types.map(Target::message).both().map(|it| pools.get(it))
@@ -308,7 +308,7 @@ fn substitutes(pools: Pools<'_>, replaced: &[Replaced]) -> Vec<Types> {
 }
 
 /// The replaced types that no longer exist, with replacements that did not exist before. Each type is in one pair at most.
-fn renamed_types(pools: Pools<'_>, replaced: &[Replaced]) -> Vec<Types> {
+fn renamed_types(pools: PoolPair<'_>, replaced: &[Replaced]) -> Vec<Types> {
     if replaced.is_empty() {
         return Vec::new();
     }

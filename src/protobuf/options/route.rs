@@ -12,7 +12,7 @@ use crate::protobuf::schema::{MessageId, Method, Pool, Target, is_word};
 use crate::wording;
 
 /// Both versions of a method.
-type Methods<'p> = OldNew<(&'p Pool, &'p Method)>;
+type MethodPair<'p> = OldNew<(&'p Pool, &'p Method)>;
 
 /// How many bindings of a method, and how many segments of a path, are compared. More count as malformed.
 const MAX: usize = 100;
@@ -122,7 +122,7 @@ impl<'v> Route<'v> {
     pub fn first_break(
         &self,
         new: &[Binding<'_>],
-        methods: Methods<'_>,
+        methods: MethodPair<'_>,
         name: &str,
     ) -> Option<String> {
         // In a request, `*` stands for a text that no path has as a literal.
@@ -196,7 +196,11 @@ impl<'v> Route<'v> {
 }
 
 /// How the new route treats a request that both accept, whose path has this many segments. `None` if it does the same.
-fn difference(routes: OldNew<&Route<'_>>, length: usize, methods: Methods<'_>) -> Option<String> {
+fn difference(
+    routes: OldNew<&Route<'_>>,
+    length: usize,
+    methods: MethodPair<'_>,
+) -> Option<String> {
     let is_same = |names: OldNew<&str>, message: fn(&Method) -> MessageId| {
         let OldNew { old, new } = methods
             .zip(names)

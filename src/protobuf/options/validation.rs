@@ -111,7 +111,7 @@ impl<'p> Validation<'p> {
         );
         let mut tighter = Tighter::default();
         // The older family only looks at the member of a oneof that is set.
-        let has_effect = |it: &&Rule| {
+        let has_effect = |it: &&ValidationRule| {
             !(it.base.is_old_family && new.oneof.is_some() && matches!(it.check, Check::Set))
         };
         for rule in is
@@ -120,7 +120,7 @@ impl<'p> Validation<'p> {
             .filter(|it| old.is_some() || it.base.part.is_empty())
             .filter(has_effect)
         {
-            let others: Vec<&Rule> = was
+            let others: Vec<&ValidationRule> = was
                 .all
                 .iter()
                 .filter(|it| it.base.part == rule.base.part)
@@ -145,7 +145,7 @@ impl<'p> Validation<'p> {
         {
             tighter.rules.new.insert("skip = false".to_owned());
         }
-        let text = |it: &Rule| {
+        let text = |it: &ValidationRule| {
             it.text.clone()
                 + if it.base.skips_zero {
                     " unless empty"
@@ -249,7 +249,7 @@ fn text(name: &str, values: &[&OptionValue]) -> String {
 /// The rules for a field.
 #[derive(Default)]
 struct Rules {
-    all: Vec<Rule>,
+    all: Vec<ValidationRule>,
     /// Whether the rules of the field's message type are turned off.
     is_skipped: bool,
     /// The values of its enum.
@@ -267,7 +267,7 @@ struct Base {
     is_old_family: bool,
 }
 
-struct Rule {
+struct ValidationRule {
     base: Base,
     /// The type that it is for, such as `string`. Empty for any type.
     kind: String,
@@ -276,13 +276,13 @@ struct Rule {
 }
 
 impl Base {
-    fn rule(self, kind: &str, text: String, check: Check) -> Rule {
+    fn rule(self, kind: &str, text: String, check: Check) -> ValidationRule {
         let text = if self.part.is_empty() {
             text
         } else {
             format!("{}.{text}", self.part)
         };
-        Rule {
+        ValidationRule {
             base: self,
             kind: kind.to_owned(),
             text,
@@ -434,7 +434,7 @@ fn range(name: &str, group: &OptionValue) -> Option<Check> {
     })
 }
 
-impl Rule {
+impl ValidationRule {
     /// Whether a value passes. `None` if that is not known.
     fn allows(&self, sample: &Sample) -> Option<bool> {
         match sample {

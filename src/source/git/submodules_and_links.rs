@@ -20,7 +20,7 @@ use crate::model::{FileChange, OldNew, Result};
 use crate::protobuf::FileSet;
 use crate::protobuf::rules::not_compared;
 use crate::source::argument::GitPath;
-use crate::source::context::Context;
+use crate::source::context::LoadContext;
 use crate::source::disk;
 use crate::source::max_size::MaxSize;
 use crate::source::paths::{is_proto, is_schema, with_slashes};
@@ -32,7 +32,7 @@ impl TrackedPath {
         &self,
         old: &Snapshot,
         files: &FileSet,
-        context: &Context<'_>,
+        context: &LoadContext<'_>,
     ) -> Result<Vec<FileChange>> {
         let mut changes = Vec::new();
         for changed in old.diff(self.snapshot.as_ref())? {

@@ -13,7 +13,7 @@ use crate::avro::AvroNames;
 use crate::model::Result;
 use crate::pulsar::AvroFile;
 use crate::source::avro_index::AvroIndex;
-use crate::source::context::Context;
+use crate::source::context::LoadContext;
 use crate::source::file_tree::FileTree;
 
 /// Reads the files that define the types which the schema at `path` lacks, and those that these
@@ -22,7 +22,7 @@ use crate::source::file_tree::FileTree;
 /// The files around the schema are searched first, and the `-I` directories last. A type that no
 /// file defines is no error here: it is reported when the schema is parsed.
 pub fn avro_files(
-    context: &Context<'_>,
+    context: &LoadContext<'_>,
     tree: &FileTree,
     path: &Path,
     text: &[u8],
@@ -97,7 +97,7 @@ fn count_shared_components(one: &Path, other: &Path) -> usize {
 /// If git knows the file, these are all schemas of its repository. Otherwise, they are those in its
 /// directory.
 fn index_around(
-    context: &Context<'_>,
+    context: &LoadContext<'_>,
     tree: &FileTree,
     path: &Path,
 ) -> Result<(Rc<AvroIndex>, PathBuf)> {

@@ -18,7 +18,7 @@ use super::tree::{INPUT_TREE, ImportTree, TreePlace};
 use crate::model::{ErrorKind, InputError, Origin, Result};
 use crate::protobuf::{SourceText, syntax};
 use crate::source::cache::{Cache, cached};
-use crate::source::context::Context;
+use crate::source::context::LoadContext;
 use crate::source::disk;
 use crate::source::file_index::{FileIndex, directories};
 use crate::source::file_tree::FileTree;
@@ -32,7 +32,7 @@ pub const MANY_FILES: usize = 200;
 
 /// Finds the imports of one input.
 pub struct ImportResolver<'a> {
-    pub context: &'a Context<'a>,
+    pub context: &'a LoadContext<'a>,
     /// The files around the input, and then the `-I` directories that are elsewhere.
     trees: Vec<ImportTree>,
     /// The `-I` directories, in the order in which they are searched.
@@ -60,7 +60,7 @@ impl<'a> ImportResolver<'a> {
     /// directory.
     ///
     /// Fails if an `-I` directory does not exist.
-    pub fn new(context: &'a Context<'a>, files: &FileTree, directory: &Path) -> Result<Self> {
+    pub fn new(context: &'a LoadContext<'a>, files: &FileTree, directory: &Path) -> Result<Self> {
         let input_tree = if files.snapshot().is_some() {
             ImportTree::in_git(files.clone())
         } else {

@@ -18,7 +18,7 @@ use crate::avro::AvroNames;
 use crate::model::{ErrorKind, FileChange, InputError, Origin, Result, Strategy, Version};
 use crate::protobuf::rules::not_compared;
 use crate::pulsar::rules::registry_rejects;
-use crate::source::context::Context;
+use crate::source::context::LoadContext;
 use crate::source::file_tree::FileTree;
 use crate::source::http::{OptionalAnswer, RequestFailure, Server, encode};
 use crate::source::imports::ImportResolver;
@@ -44,7 +44,7 @@ const BUILT_IN_PREFIXES: [&str; 3] = ["google/protobuf/", "google/type/", "confl
 
 /// A subject in a live registry.
 pub(super) struct ConfluentSubject<'a> {
-    pub(super) context: &'a Context<'a>,
+    pub(super) context: &'a LoadContext<'a>,
     pub(super) server: &'a Server,
     pub(super) name: &'a str,
     pub(super) origin: &'a Origin,

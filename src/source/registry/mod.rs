@@ -12,7 +12,7 @@ mod confluent;
 pub(super) use history::read;
 
 use super::argument::Source;
-use super::context::Context;
+use super::context::LoadContext;
 use super::http::{RequestFailure, Server};
 use super::input::{History, Input};
 use super::inputs::Inputs;
@@ -25,7 +25,7 @@ use confluent::ConfluentSubject;
 /// Unless a `strategy` is given, the registry is also asked for its own. With a `proposed` schema,
 /// only those versions of a subject are fetched that the strategy needs.
 pub(super) fn fetch(
-    context: &Context<'_>,
+    context: &LoadContext<'_>,
     locator: &Locator,
     strategy: Option<Strategy>,
     proposed: Option<&Input>,
