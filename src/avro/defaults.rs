@@ -1,11 +1,15 @@
-//! Which default values can be written, and which are strict (`docs/contributing/avro-contract.md`, section 6).
+//! Decides whether the default value of a field fits its type (section 6 of the contract).
+//!
+//! There is more than one answer. Avro for Java accepts other values when a reader uses a default
+//! than when a schema is registered, and other libraries accept fewer. See [`DefaultCriterion`].
 
 use std::collections::{HashMap, HashSet};
 
-use super::json::{Json, Value};
-use super::schema::{AvroSchema, Kind, Primitive, TypeId};
+use super::json::{JsonMember, JsonNode, JsonValue};
+use super::schema::{AvroKind, AvroSchema, Primitive, TypeId};
 
-/// Nested values and types, including the default values of fields that the JSON text leaves out.
+/// The limit for nested values and types, including the default values of fields that the JSON
+/// text leaves out.
 const MAX_DEPTH: usize = 200;
 
 /// Limits the time for large unions and enums with many values.
@@ -16,143 +20,190 @@ const MAX_KNOWN: usize = 1_000_000;
 
 /// What a default value has to fulfill.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Rule {
+pub(super) enum DefaultCriterion {
+    /// Avro for Java can encode it. A reader needs that for a field that the writer lacks.
     CanBeWritten,
+    /// It has the JSON type that its Avro type calls for. Registration and aliases need that.
     Strict,
-    /// What all common libraries accept: also a known symbol for an enum, and the first member of a union.
+    /// All common libraries accept it: it is strict, a known symbol for an enum, and a value of
+    /// the first member for a union.
     Portable,
 }
 
-/// Checks default values of one schema.
-pub(super) struct Defaults<'a> {
+/// Checks the default values of one schema against one criterion.
+///
+/// The limits on time and memory apply to all checks together. Beyond them, nothing is valid.
+pub(super) struct DefaultChecker<'a> {
     schema: &'a AvroSchema,
-    rule: Rule,
-    /// The results for values of records, by the position of the value. While a value is being checked, its result is
-    /// `false`, because a value that contains itself never ends.
+    criterion: DefaultCriterion,
+    /// The results for values of records, by the offset of the value and the record.
     known: HashMap<(usize, TypeId), bool>,
     depth: usize,
     work: usize,
-    /// The records that are being rebuilt (`docs/contributing/avro-contract.md`, section 5). None of them can have a value.
+    /// The records that Avro is in the middle of rebuilding with aliases (section 5 of the
+    /// contract). None of them can have a value.
     pub(super) rebuilding: HashSet<TypeId>,
     /// Whether a value for such a record was found.
-    pub(super) is_refused: bool,
+    pub(super) found_rebuilding_record: bool,
 }
 
-impl<'a> Defaults<'a> {
-    pub(super) fn new(schema: &'a AvroSchema, rule: Rule) -> Self {
-        let (known, rebuilding) = (HashMap::new(), HashSet::new());
+impl<'a> DefaultChecker<'a> {
+    pub(super) fn new(schema: &'a AvroSchema, criterion: DefaultCriterion) -> Self {
         Self {
             schema,
-            rule,
-            known,
+            criterion,
+            known: HashMap::new(),
             depth: 0,
             work: 0,
-            rebuilding,
-            is_refused: false,
+            rebuilding: HashSet::new(),
+            found_rebuilding_record: false,
         }
     }
 
-    /// Whether a type can have this default value.
-    pub(super) fn check(&mut self, json: &Json, target: TypeId) -> bool {
+    /// Returns whether a type can have this default value, and `false` if a limit is exceeded.
+    pub(super) fn is_valid(&mut self, default: &JsonNode, type_id: TypeId) -> bool {
         self.work += 1;
         if self.depth == MAX_DEPTH || self.work > MAX_WORK || self.known.len() > MAX_KNOWN {
             return false;
         }
+
         self.depth += 1;
-        let check = if self.rule == Rule::CanBeWritten {
-            Self::can_be_written
-        } else {
-            Self::is_strict
+        let is_valid = match self.criterion {
+            DefaultCriterion::CanBeWritten => self.can_be_written(default, type_id),
+            DefaultCriterion::Strict => self.is_strict(default, type_id),
+            DefaultCriterion::Portable => self.is_portable(default, type_id),
         };
-        let is_valid = check(self, json, target);
         self.depth -= 1;
         is_valid
     }
 
-    fn can_be_written(&mut self, json: &Json, target: TypeId) -> bool {
-        let schema = self.schema;
-        match (&schema.types[target].kind, &json.value) {
-            (Kind::Enum { symbols, .. }, Value::String(symbol)) => {
-                self.work += symbols.len();
-                symbols.contains(symbol)
+    /// Returns whether Avro for Java can encode `default` as a value of the type.
+    ///
+    /// It is lenient: an object can stand for an array, and a value such as `1` for an empty one.
+    fn can_be_written(&mut self, default: &JsonNode, type_id: TypeId) -> bool {
+        let kind = &self.schema.types[type_id].kind;
+        match (kind, &default.value) {
+            (AvroKind::Enum { symbols, .. }, value) => self.is_symbol(value, symbols),
+            (AvroKind::Array(part), JsonValue::Array(items)) => self.are_items_valid(items, *part),
+            (AvroKind::Map(_), JsonValue::Array(items)) => items.is_empty(),
+            (AvroKind::Array(part) | AvroKind::Map(part), JsonValue::Object(entries)) => {
+                self.are_entries_valid(entries, *part)
             }
-            (Kind::Enum { .. }, _) => false,
-            (Kind::Array(part), Value::Array(values)) => {
-                values.iter().all(|it| self.check(it, *part))
-            }
-            (Kind::Map(_), Value::Array(values)) => values.is_empty(),
-            (Kind::Array(part) | Kind::Map(part), Value::Object(members)) => {
-                members.iter().all(|(_, value)| self.check(value, *part))
-            }
-            (Kind::Record(_), _) => self.check_fields(json, target),
-            (Kind::Union(members), value) => {
-                let first = members
-                    .iter()
-                    .position(|member| schema.types[*member].kind.accepts(value));
-                self.work += first.unwrap_or(members.len());
-                first.is_some_and(|first| self.check(json, members[first]))
-            }
-            (kind, value) => kind.accepts(value),
+            (AvroKind::Record(_), _) => self.are_fields_valid(default, type_id),
+            (AvroKind::Union(members), _) => self.can_be_written_by_union(default, members),
+            (_, value) => accepts_json_type(kind, value),
         }
     }
 
-    fn is_strict(&mut self, json: &Json, target: TypeId) -> bool {
-        let schema = self.schema;
-        match (&schema.types[target].kind, &json.value) {
-            (Kind::Primitive(Primitive::Int), Value::Integer(text)) => text.parse::<i32>().is_ok(),
-            (Kind::Primitive(Primitive::Long), Value::Integer(text)) => text.parse::<i64>().is_ok(),
-            (Kind::Primitive(Primitive::Int | Primitive::Long), _) => false,
-            (kind @ Kind::Primitive(_), value) => kind.accepts(value),
-            (Kind::Enum { .. }, _) if self.rule == Rule::Portable => {
-                self.can_be_written(json, target)
+    /// Returns whether the first member of a union that accepts the JSON type of `default` can
+    /// write it. Later members get no chance.
+    fn can_be_written_by_union(&mut self, default: &JsonNode, members: &[TypeId]) -> bool {
+        for &member in members {
+            if accepts_json_type(&self.schema.types[member].kind, &default.value) {
+                return self.is_valid(default, member);
             }
-            (Kind::Union(members), _) if self.rule == Rule::Portable => members
-                .first()
-                .is_some_and(|first| self.check(json, *first)),
-            (Kind::Fixed(_) | Kind::Enum { .. }, Value::String(_)) => true,
-            (Kind::Array(part), Value::Array(values)) => {
-                values.iter().all(|it| self.check(it, *part))
+            self.work += 1;
+        }
+        false
+    }
+
+    /// Returns whether `default` has the JSON type that the Avro type calls for, and integers are
+    /// in range. Any string will do for an enum, and any member of a union may match.
+    fn is_strict(&mut self, default: &JsonNode, type_id: TypeId) -> bool {
+        let kind = &self.schema.types[type_id].kind;
+        match (kind, &default.value) {
+            (AvroKind::Primitive(Primitive::Int), JsonValue::Integer(digits)) => {
+                digits.parse::<i32>().is_ok()
             }
-            (Kind::Map(part), Value::Object(members)) => {
-                members.iter().all(|it| self.check(&it.1, *part))
+            (AvroKind::Primitive(Primitive::Long), JsonValue::Integer(digits)) => {
+                digits.parse::<i64>().is_ok()
             }
-            (Kind::Record(_), Value::Object(_)) => {
-                self.is_refused |= self.rebuilding.contains(&target);
-                !self.is_refused && self.check_fields(json, target)
+            (AvroKind::Primitive(Primitive::Int | Primitive::Long), _) => false,
+            (AvroKind::Primitive(_), value) => accepts_json_type(kind, value),
+            (AvroKind::Fixed(_) | AvroKind::Enum { .. }, JsonValue::String(_)) => true,
+            (AvroKind::Array(part), JsonValue::Array(items)) => self.are_items_valid(items, *part),
+            (AvroKind::Map(part), JsonValue::Object(entries)) => {
+                self.are_entries_valid(entries, *part)
             }
-            (Kind::Union(members), _) => members.iter().any(|member| self.check(json, *member)),
+            (AvroKind::Record(_), JsonValue::Object(_)) => {
+                if self.rebuilding.contains(&type_id) {
+                    self.found_rebuilding_record = true;
+                }
+                !self.found_rebuilding_record && self.are_fields_valid(default, type_id)
+            }
+            (AvroKind::Union(members), _) => {
+                members.iter().any(|&member| self.is_valid(default, member))
+            }
             _ => false,
         }
     }
 
-    /// Checks the fields of a record. If the value has no such field, the field's own default applies.
-    fn check_fields(&mut self, json: &Json, target: TypeId) -> bool {
-        let key = (json.at, target);
-        if let Some(known) = self.known.get(&key) {
-            return *known;
+    /// Returns whether all common libraries accept `default` for the type.
+    fn is_portable(&mut self, default: &JsonNode, type_id: TypeId) -> bool {
+        match &self.schema.types[type_id].kind {
+            AvroKind::Enum { symbols, .. } => self.is_symbol(&default.value, symbols),
+            AvroKind::Union(members) => members
+                .first()
+                .is_some_and(|&first| self.is_valid(default, first)),
+            _ => self.is_strict(default, type_id),
         }
+    }
+
+    /// Returns whether a value is one of the symbols of an enum.
+    fn is_symbol(&mut self, value: &JsonValue, symbols: &[Box<str>]) -> bool {
+        let JsonValue::String(symbol) = value else {
+            return false;
+        };
+        self.work += symbols.len();
+        symbols.contains(symbol)
+    }
+
+    /// Returns whether all items of a JSON array are valid for a type.
+    fn are_items_valid(&mut self, items: &[JsonNode], type_id: TypeId) -> bool {
+        items.iter().all(|item| self.is_valid(item, type_id))
+    }
+
+    /// Returns whether all values of a JSON object are valid for a type.
+    fn are_entries_valid(&mut self, entries: &[JsonMember], type_id: TypeId) -> bool {
+        entries
+            .iter()
+            .all(|entry| self.is_valid(&entry.node, type_id))
+    }
+
+    /// Returns whether `default` has a valid value for each field of a record. Where it has none,
+    /// the field's own default applies.
+    fn are_fields_valid(&mut self, default: &JsonNode, record: TypeId) -> bool {
+        let key = (default.offset, record);
+        if let Some(&is_valid) = self.known.get(&key) {
+            return is_valid;
+        }
+        // If the check gets here again, the value contains itself and never ends.
         self.known.insert(key, false);
-        let schema = self.schema;
-        let is_valid = schema.types[target].kind.fields().iter().all(|field| {
-            let value = json.value.get(&field.name).or(field.default.as_ref());
-            value.is_some_and(|value| self.check(value, field.target))
+
+        let fields = self.schema.types[record].kind.fields();
+        let is_valid = fields.iter().all(|field| {
+            let value = default.value.get(&field.name).or(field.default.as_ref());
+            value.is_some_and(|value| self.is_valid(value, field.type_id))
         });
+
         self.known.insert(key, is_valid);
         is_valid
     }
 }
 
-impl Kind {
-    /// Whether a JSON value selects this member of a union.
-    fn accepts(&self, value: &Value) -> bool {
-        match self {
-            Self::Primitive(Primitive::Null) => *value == Value::Null,
-            Self::Primitive(Primitive::Boolean) => matches!(value, Value::Bool(_)),
-            Self::Primitive(Primitive::Bytes | Primitive::String) | Self::Fixed(_) => {
-                value.text().is_some()
-            }
-            Self::Primitive(_) => matches!(value, Value::Integer(_) | Value::Float(_)),
-            _ => true,
+/// Returns whether a kind of type takes a JSON value, judging only by whether that is a string, a
+/// number and so on. This is how a default selects the member of a union. Records, enums, arrays
+/// and maps take anything.
+fn accepts_json_type(kind: &AvroKind, value: &JsonValue) -> bool {
+    match kind {
+        AvroKind::Primitive(Primitive::Null) => matches!(value, JsonValue::Null),
+        AvroKind::Primitive(Primitive::Boolean) => matches!(value, JsonValue::Bool(_)),
+        AvroKind::Primitive(Primitive::Bytes | Primitive::String) | AvroKind::Fixed(_) => {
+            matches!(value, JsonValue::String(_))
         }
+        AvroKind::Primitive(
+            Primitive::Int | Primitive::Long | Primitive::Float | Primitive::Double,
+        ) => matches!(value, JsonValue::Integer(_) | JsonValue::Float(_)),
+        _ => true,
     }
 }

@@ -1,244 +1,269 @@
 //! Reads JSON with comments, and remembers where each value starts.
 //!
-//! `serde_json` supports neither, so it only reads the values that contain no others. Parsers for JSONC accept more than
-//! Avro does, such as line breaks in strings, and do not limit the number of values.
+//! `serde_json` supports neither, so here it only reads the values that contain no others. Parsers
+//! for JSONC accept more than Avro does, such as line breaks in strings, and do not limit the
+//! number of values.
 
 use serde::Deserialize as _;
 use serde_json::value::RawValue;
 
-/// A value and its position in the text.
-#[derive(Clone, Debug)]
-pub(super) struct Json {
-    pub(super) at: usize,
-    pub(super) value: Value,
-}
+use super::error::ParseError;
 
-/// The order of an object's members does not matter, so they are sorted.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Value {
-    Null,
-    Bool(bool),
-    /// A number without a fraction and exponent, of any size.
-    Integer(Box<str>),
-    /// The bits of any other number, because Java considers NaN equal to itself.
-    Float(u64),
-    String(Box<str>),
-    Array(Box<[Json]>),
-    Object(Members),
-}
-
-pub(super) type Members = Box<[(Box<str>, Json)]>;
-
-/// Positions do not count.
-impl PartialEq for Json {
-    fn eq(&self, other: &Self) -> bool {
-        self.value == other.value
-    }
-}
-
-impl Eq for Json {}
-
-impl Value {
-    pub(super) fn float(number: f64) -> Self {
-        Self::Float(if number.is_nan() { f64::NAN } else { number }.to_bits())
-    }
-
-    /// The string, if it is one.
-    pub(super) fn text(&self) -> Option<&str> {
-        if let Self::String(text) = self {
-            Some(text)
-        } else {
-            None
-        }
-    }
-
-    /// A member of an object.
-    pub(super) fn get(&self, key: &str) -> Option<&Json> {
-        let Self::Object(members) = self else {
-            return None;
-        };
-        Some(&members[find(members, key)?].1)
-    }
-}
-
-/// The index of a member.
-pub(super) fn find(members: &Members, key: &str) -> Option<usize> {
-    members.binary_search_by(|(name, _)| (**name).cmp(key)).ok()
-}
-
-/// Nested arrays and objects. A nested record takes up to five levels.
+/// The limit for nested arrays and objects. A nested record takes up to five levels.
 const MAX_DEPTH: usize = 500;
 
 /// Limits the memory for inputs such as `[0,0,0…`.
 const MAX_VALUES: usize = 2_000_000;
 
-/// Parses a text whose first byte has the position `start`.
-pub(super) fn parse(text: &str, start: usize) -> Result<Json> {
-    let mut parser = Parser {
+/// A JSON value and its position in the text.
+#[derive(Clone, Debug)]
+pub(super) struct JsonNode {
+    /// The byte offset at which the value starts.
+    pub(super) offset: usize,
+    pub(super) value: JsonValue,
+}
+
+/// Nodes are equal if their values are, wherever they stand.
+impl PartialEq for JsonNode {
+    fn eq(&self, other: &Self) -> bool {
+        self.value == other.value
+    }
+}
+
+impl Eq for JsonNode {}
+
+/// A JSON value. Two values are equal if Avro for Java considers them equal, so 1 and 1.0 differ.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum JsonValue {
+    Null,
+    Bool(bool),
+    /// The text of a number without a fraction and an exponent. It can be of any size.
+    Integer(Box<str>),
+    /// The bits of any other number, because Java considers NaN equal to itself.
+    Float(u64),
+    String(Box<str>),
+    Array(Box<[JsonNode]>),
+    /// The order of an object's members does not matter, so they are sorted by key.
+    Object(Box<[JsonMember]>),
+}
+
+impl JsonValue {
+    /// Creates a floating-point value. All NaNs get the same bits, so that they are equal.
+    pub(super) fn float(number: f64) -> Self {
+        let canonical = if number.is_nan() { f64::NAN } else { number };
+        Self::Float(canonical.to_bits())
+    }
+
+    /// Returns the text of a string, and `None` for any other value.
+    pub(super) fn as_str(&self) -> Option<&str> {
+        match self {
+            Self::String(text) => Some(text),
+            _ => None,
+        }
+    }
+
+    /// Returns the member with this key, or `None` if it is missing or this is not an object.
+    pub(super) fn get(&self, key: &str) -> Option<&JsonNode> {
+        let Self::Object(members) = self else {
+            return None;
+        };
+        let index = member_index(members, key)?;
+        Some(&members[index].node)
+    }
+}
+
+/// A key of a JSON object, and its value.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct JsonMember {
+    pub(super) key: Box<str>,
+    pub(super) node: JsonNode,
+}
+
+/// Finds a key among members that are sorted by key.
+pub(super) fn member_index(members: &[JsonMember], key: &str) -> Option<usize> {
+    members
+        .binary_search_by_key(&key, |member| &member.key)
+        .ok()
+}
+
+/// Parses a text that consists of one JSON value.
+///
+/// All offsets, including that of an error, count as if the text began at the offset `start`.
+pub(super) fn parse(text: &str, start: usize) -> Result<JsonNode, ParseError> {
+    let mut parser = JsonParser {
         rest: text,
         end: start + text.len(),
-        values: 0,
+        value_count: 0,
     };
-    let json = parser.value(0)?;
+    let node = parser.parse_node(0)?;
+
     parser.skip_space()?;
-    if parser.rest.is_empty() {
-        Ok(json)
-    } else {
-        error(parser.at(), "nothing may follow the schema")
+    if !parser.rest.is_empty() {
+        return Err(parser.error("nothing may follow the schema"));
     }
+    Ok(node)
 }
 
-struct Parser<'a> {
+/// A recursive descent parser for JSON with comments.
+struct JsonParser<'a> {
+    /// The part of the text that has not been read yet.
     rest: &'a str,
-    /// The position after the text.
+    /// The offset after the last byte of the text.
     end: usize,
-    values: usize,
+    /// How many values have been started, at any depth.
+    value_count: usize,
 }
 
-impl Parser<'_> {
-    fn value(&mut self, depth: usize) -> Result<Json> {
+impl JsonParser<'_> {
+    /// Parses any value. `depth` is the number of arrays and objects around it.
+    fn parse_node(&mut self, depth: usize) -> Result<JsonNode, ParseError> {
         self.skip_space()?;
-        let at = self.at();
-        self.values += 1;
-        if self.values > MAX_VALUES {
-            return error(at, format!("more than {MAX_VALUES} JSON values"));
+        let offset = self.offset();
+
+        self.value_count += 1;
+        if self.value_count > MAX_VALUES {
+            return Err(self.error(format!("more than {MAX_VALUES} JSON values")));
         }
         if depth == MAX_DEPTH && self.rest.starts_with(['[', '{']) {
-            return error(
-                at,
-                format!("more than {MAX_DEPTH} nested arrays and objects"),
-            );
+            return Err(self.error(format!("more than {MAX_DEPTH} nested arrays and objects")));
         }
-        let value = if self.take('[')? {
-            Value::Array(self.list(']', |parser| parser.value(depth + 1))?.into())
-        } else if self.take('{')? {
-            let mut members =
-                self.list('}', |parser| Ok((parser.key()?, parser.value(depth + 1)?)))?;
-            // The last of several equal keys wins.
-            members.reverse();
-            members.sort_by(|(a, _), (b, _)| a.cmp(b));
-            members.dedup_by(|(a, _), (b, _)| a == b);
-            Value::Object(members.into())
+
+        let value = if self.consume('[')? {
+            let items = self.parse_list(']', |parser| parser.parse_node(depth + 1))?;
+            JsonValue::Array(items.into())
+        } else if self.consume('{')? {
+            let members = self.parse_list('}', |parser| parser.parse_member(depth + 1))?;
+            JsonValue::Object(sort_members(members))
         } else if self.rest.starts_with('"') {
-            Value::String(self.string()?)
+            JsonValue::String(self.parse_string()?)
         } else {
-            self.word()?
+            self.parse_literal()?
         };
-        Ok(Json { at, value })
+        Ok(JsonNode { offset, value })
     }
 
-    /// Reads the items of an array or object, and its end.
-    fn list<T>(&mut self, end: char, read: impl Fn(&mut Self) -> Result<T>) -> Result<Vec<T>> {
+    /// Parses the comma-separated items of an array or an object, and its closing bracket.
+    fn parse_list<T>(
+        &mut self,
+        closing: char,
+        parse_item: impl Fn(&mut Self) -> Result<T, ParseError>,
+    ) -> Result<Vec<T>, ParseError> {
         let mut items = Vec::new();
-        while !self.take(end)? {
-            if !items.is_empty() && !self.take(',')? {
-                return error(self.at(), format!("expected `,` or `{end}`"));
+        while !self.consume(closing)? {
+            if !items.is_empty() && !self.consume(',')? {
+                return Err(self.error(format!("expected `,` or `{closing}`")));
             }
-            items.push(read(self)?);
+            items.push(parse_item(self)?);
         }
         Ok(items)
     }
 
-    fn key(&mut self) -> Result<Box<str>> {
+    /// Parses `"key": value`.
+    fn parse_member(&mut self, depth: usize) -> Result<JsonMember, ParseError> {
         self.skip_space()?;
-        let key = self.string()?;
-        if self.take(':')? {
-            Ok(key)
-        } else {
-            error(self.at(), "expected `:`")
+        let key = self.parse_string()?;
+        if !self.consume(':')? {
+            return Err(self.error("expected `:`"));
         }
+        let node = self.parse_node(depth)?;
+        Ok(JsonMember { key, node })
     }
 
-    fn string(&mut self) -> Result<Box<str>> {
+    /// Parses a string in quotes, and resolves its escapes.
+    fn parse_string(&mut self) -> Result<Box<str>, ParseError> {
         let mut strings = serde_json::Deserializer::from_str(self.rest).into_iter();
         let Some(Ok(string)) = strings.next() else {
-            return error(self.at(), "not a valid JSON string");
+            return Err(self.error("not a valid JSON string"));
         };
         self.rest = &self.rest[strings.byte_offset()..];
         Ok(string)
     }
 
-    /// Reads a number, `true`, `false` or `null`.
-    fn word(&mut self) -> Result<Value> {
-        let word = <&RawValue>::deserialize(&mut serde_json::Deserializer::from_str(self.rest));
-        let Ok(word) = word.map(RawValue::get) else {
-            return error(self.at(), "expected a JSON value");
+    /// Parses a number, `true`, `false` or `null`.
+    fn parse_literal(&mut self) -> Result<JsonValue, ParseError> {
+        let mut deserializer = serde_json::Deserializer::from_str(self.rest);
+        let Ok(raw) = <&RawValue>::deserialize(&mut deserializer) else {
+            return Err(self.error("expected a JSON value"));
         };
-        self.rest = &self.rest[word.len()..];
-        Ok(match word {
-            "null" => Value::Null,
-            "true" | "false" => Value::Bool(word == "true"),
-            "-0" => Value::Integer("0".into()),
-            _ if word.contains(['.', 'e', 'E']) => Value::float(word.parse().unwrap_or(f64::NAN)),
-            _ => Value::Integer(word.into()),
+        let literal = raw.get();
+        self.rest = &self.rest[literal.len()..];
+
+        Ok(match literal {
+            "null" => JsonValue::Null,
+            "true" => JsonValue::Bool(true),
+            "false" => JsonValue::Bool(false),
+            // Integers are compared by their text, and only zero has two spellings.
+            "-0" => JsonValue::Integer("0".into()),
+            _ if literal.contains(['.', 'e', 'E']) => {
+                JsonValue::float(literal.parse().unwrap_or(f64::NAN))
+            }
+            _ => JsonValue::Integer(literal.into()),
         })
     }
 
-    /// Skips white space and comments.
-    fn skip_space(&mut self) -> Result<()> {
+    /// Skips white space, and then `symbol` if it comes next. Returns whether it did.
+    fn consume(&mut self, symbol: char) -> Result<bool, ParseError> {
+        self.skip_space()?;
+        let Some(rest) = self.rest.strip_prefix(symbol) else {
+            return Ok(false);
+        };
+        self.rest = rest;
+        Ok(true)
+    }
+
+    /// Skips white space and comments. Fails if a `/*` comment is not closed.
+    fn skip_space(&mut self) -> Result<(), ParseError> {
         loop {
             self.rest = self.rest.trim_start_matches([' ', '\t', '\r', '\n']);
+
             if self.rest.starts_with("//") {
                 self.rest = self.rest.trim_start_matches(|c| c != '\r' && c != '\n');
-                continue;
-            }
-            let Some(comment) = self.rest.strip_prefix("/*") else {
+            } else if let Some(comment) = self.rest.strip_prefix("/*") {
+                let Some((_, rest)) = comment.split_once("*/") else {
+                    return Err(self.error("the comment is not closed"));
+                };
+                self.rest = rest;
+            } else {
                 return Ok(());
-            };
-            let Some(end) = comment.find("*/") else {
-                return error(self.at(), "the comment is not closed");
-            };
-            self.rest = &comment[end + 2..];
+            }
         }
     }
 
-    /// Reads a symbol if it comes next, and says whether it did.
-    fn take(&mut self, symbol: char) -> Result<bool> {
-        self.skip_space()?;
-        let after = self.rest.strip_prefix(symbol);
-        self.rest = after.unwrap_or(self.rest);
-        Ok(after.is_some())
-    }
-
-    fn at(&self) -> usize {
+    /// Returns the offset of the next byte.
+    fn offset(&self) -> usize {
         self.end - self.rest.len()
     }
+
+    /// Creates an error at the next byte.
+    fn error(&self, message: impl Into<String>) -> ParseError {
+        ParseError::new(self.offset(), message)
+    }
 }
 
-/// An error in a text.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ParseError {
-    /// What is wrong.
-    pub message: String,
-    /// A byte offset in the text.
-    pub offset: usize,
-    /// Whether a type is not defined, so that another file could help.
-    pub lacks_type: bool,
-}
-
-pub(super) type Result<T> = std::result::Result<T, ParseError>;
-
-pub(super) fn error<T>(at: usize, message: impl Into<String>) -> Result<T> {
-    Err(ParseError {
-        message: message.into(),
-        offset: at,
-        lacks_type: false,
-    })
+/// Sorts the members of an object by key. Of several members with the same key, the last one wins.
+fn sort_members(mut members: Vec<JsonMember>) -> Box<[JsonMember]> {
+    // The sort is stable and `dedup_by` keeps the first of a run, so the last has to come first.
+    members.reverse();
+    members.sort_by(|left, right| left.key.cmp(&right.key));
+    members.dedup_by(|left, right| left.key == right.key);
+    members.into()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn value(text: &str) -> Value {
+    fn value(text: &str) -> JsonValue {
         parse(text, 0).expect("JSON").value
     }
 
     #[test]
     fn positions_and_comments() {
-        let json = parse(" // a\n {\"b\": /* [ */ [1, 2]}", 0).expect("JSON");
-        assert_eq!(json.at, 7);
-        assert_eq!(json.value.get("b").map(|b| b.at), Some(21));
+        let object = parse(" // a\n {\"b\": /* [ */ [1, 2]}", 0).expect("JSON");
+        assert_eq!(object.offset, 7);
+
+        let array = object.value.get("b").expect("a member");
+        assert_eq!(array.offset, 21);
     }
 
     #[test]
@@ -275,10 +300,12 @@ mod tests {
             ("\u{a0}1", 0, "expected a JSON value"),
             ("1 2", 2, "nothing may follow the schema"),
         ];
-        for (text, at, message) in cases {
-            assert_eq!(parse(text, 0), error(at, message), "{text}");
+        for (text, offset, message) in cases {
+            let expected = ParseError::new(offset, message);
+            assert_eq!(parse(text, 0), Err(expected), "{text}");
         }
-        let nested = parse(&"[".repeat(100_000), 0).expect_err("too deep");
-        assert_eq!(nested.message, "more than 500 nested arrays and objects");
+
+        let error = parse(&"[".repeat(100_000), 0).expect_err("too deep");
+        assert_eq!(error.message, "more than 500 nested arrays and objects");
     }
 }

@@ -1,8 +1,13 @@
-//! Avro schemas: can values written with one schema be read with another, as Pulsar's registry decides it?
+//! Decides whether values that were written with one Avro schema can be read with another, in the
+//! same way as Pulsar's registry.
 //!
-//! The rules were measured on Avro for Java, which Pulsar uses. In this module, "contract" means the description of these
-//! rules, not the contract for Protobuf.
+//! [`AvroSchema::parse_all`] parses a schema, [`compare`] lists the problems between two schemas,
+//! and [`rules`] puts those into words.
+//!
+//! The behavior was measured on Avro for Java, which Pulsar uses. In this module, "the contract"
+//! means its description in `docs/contributing/avro-contract.md`, not the contract for Protobuf.
 
+mod error;
 mod json;
 mod schema;
 mod equality;
@@ -11,7 +16,7 @@ mod parse;
 mod resolve;
 pub mod rules;
 
-pub use json::ParseError;
+pub use error::ParseError;
 pub use parse::AvroNames;
 pub use resolve::{AvroEncoding, Problem, compare};
 pub use schema::AvroSchema;

@@ -1,18 +1,23 @@
-//! What a schema is: types that refer to each other by index.
+//! The parsed form of an Avro schema.
+//!
+//! A record can contain itself, so the types of a schema form a graph rather than a tree. They are
+//! kept in one list, and refer to each other by index.
 
 use std::sync::Arc;
 
 use itertools::Itertools;
 use strum::{EnumString, IntoStaticStr, VariantArray};
 
-use super::json::{Json, Members, ParseError};
+use super::error::ParseError;
+use super::json::{JsonMember, JsonNode};
 
-/// A parsed schema. Remembers the position of each declaration in its text.
+/// A parsed schema. It remembers the position of each declaration in its text.
 #[derive(Clone, Debug)]
 pub struct AvroSchema {
-    pub(super) types: Vec<Type>,
+    pub(super) types: Vec<AvroType>,
+    /// The type at the top level.
     pub(super) root: TypeId,
-    /// Whether its readers ignore aliases.
+    /// Whether this is the schema as readers of JSON use it. See [`Self::for_json`].
     pub(super) is_json: bool,
     /// The error of Avro for Java, if a name has a hyphen. Other registries allow that.
     pub hyphen_error: Option<ParseError>,
@@ -21,41 +26,184 @@ pub struct AvroSchema {
 /// An index into [`AvroSchema::types`].
 pub(super) type TypeId = usize;
 
-#[derive(Clone, Debug)]
-pub(super) struct Type {
-    /// Where the name is, or else the type.
-    pub(super) at: usize,
-    /// Unknown keys, including logical types.
-    pub(super) properties: Members,
-    /// Records, enums and fixed types have a name.
-    pub(super) name: Option<Name>,
-    pub(super) kind: Kind,
+impl AvroSchema {
+    /// Returns the schema as readers of JSON use it: they know neither aliases nor the defaults of
+    /// enums.
+    #[must_use]
+    pub fn for_json(&self) -> Self {
+        let mut schema = self.clone();
+        schema.is_json = true;
+        for avro_type in &mut schema.types {
+            if let AvroKind::Enum { default, .. } = &mut avro_type.kind {
+                *default = None;
+            }
+        }
+        schema
+    }
+
+    /// Returns whether the type at the top level is a union.
+    pub fn is_union(&self) -> bool {
+        self.types[self.root].kind.is_union()
+    }
+
+    /// Returns the full name of the type at the top level, if it is a record, enum or fixed type.
+    pub fn name(&self) -> Option<&str> {
+        self.types[self.root].full_name()
+    }
+
+    /// Describes a type as people write it: `int`, `shop.Money`, `null | string` or `array<int>`.
+    pub(super) fn describe(&self, id: TypeId) -> String {
+        let avro_type = &self.types[id];
+        match &avro_type.kind {
+            AvroKind::Array(items) => format!("array<{}>", self.describe(*items)),
+            AvroKind::Map(values) => format!("map<{}>", self.describe(*values)),
+            AvroKind::Union(members) if members.is_empty() => "empty union".to_owned(),
+            AvroKind::Union(members) => members
+                .iter()
+                .map(|&member| self.describe(member))
+                .join(" | "),
+            _ => avro_type.label().to_owned(),
+        }
+    }
 }
 
+/// One of the types in a schema.
 #[derive(Clone, Debug)]
-pub(super) struct Name {
-    /// With the namespace. Shared, because renaming can give many types the same name.
+pub(super) struct AvroType {
+    /// The byte offset of the type's name or, if it has none, of the type itself.
+    pub(super) offset: usize,
+    /// The keys that mean nothing to the parser, including those of logical types.
+    pub(super) properties: Box<[JsonMember]>,
+    /// Only records, enums and fixed types have a name.
+    pub(super) name: Option<DeclaredName>,
+    pub(super) kind: AvroKind,
+}
+
+impl AvroType {
+    /// Returns the name with its namespace, such as `shop.Order`.
+    pub(super) fn full_name(&self) -> Option<&str> {
+        self.name.as_ref().map(|name| &*name.full)
+    }
+
+    /// Returns the name without its namespace, such as `Order`.
+    pub(super) fn short_name(&self) -> Option<&str> {
+        self.full_name().map(short_name_of)
+    }
+
+    /// Returns what tells the members of a union apart: the full name, or else the kind's keyword.
+    pub(super) fn label(&self) -> &str {
+        self.full_name().unwrap_or(self.kind.keyword())
+    }
+
+    /// Returns the value of a key such as `logicalType`.
+    pub(super) fn property(&self, key: &str) -> Option<&JsonNode> {
+        let property = self.properties.iter().find(|member| *member.key == *key)?;
+        Some(&property.node)
+    }
+}
+
+/// The name of a record, enum or fixed type, and its aliases.
+#[derive(Clone, Debug)]
+pub(super) struct DeclaredName {
+    /// The name with its namespace. Shared, because renaming can give many types the same name.
     pub(super) full: Arc<str>,
+    /// These are full names, too.
     pub(super) aliases: Box<[Box<str>]>,
 }
 
-/// What a type is. A `Reference` is to a type that is defined later, and exists only while parsing.
+/// What kind of type it is, and what it is made of.
 #[derive(Clone, Debug, IntoStaticStr)]
 #[strum(serialize_all = "lowercase")]
-pub(super) enum Kind {
+pub(super) enum AvroKind {
     Primitive(Primitive),
+    /// An array, with the type of its items.
     Array(TypeId),
+    /// A map, with the type of its values. Keys are always strings.
     Map(TypeId),
     Union(Box<[TypeId]>),
+    /// This many bytes.
     Fixed(u32),
     Enum {
         symbols: Box<[Box<str>]>,
+        /// The symbol that a reader uses in place of one that it does not know.
         default: Option<Box<str>>,
     },
-    Record(Box<[Field]>),
+    Record(Box<[AvroField]>),
+    /// The full name of a type that was not complete where it was used. Once the schema is linked,
+    /// no type refers to such a placeholder.
     Reference(Box<str>),
 }
 
+impl AvroKind {
+    /// Returns the word for this kind in a schema, such as `int`, `array` or `record`.
+    pub(super) fn keyword(&self) -> &'static str {
+        match self {
+            Self::Primitive(primitive) => primitive.name(),
+            _ => self.into(),
+        }
+    }
+
+    pub(super) fn is_record(&self) -> bool {
+        matches!(self, Self::Record(_))
+    }
+
+    pub(super) fn is_union(&self) -> bool {
+        matches!(self, Self::Union(_))
+    }
+
+    /// Returns the fields of a record. Other kinds have none.
+    pub(super) fn fields(&self) -> &[AvroField] {
+        match self {
+            Self::Record(fields) => fields,
+            _ => &[],
+        }
+    }
+
+    /// Returns the members of a union. Other kinds have none.
+    pub(super) fn members(&self) -> &[TypeId] {
+        match self {
+            Self::Union(members) => members,
+            _ => &[],
+        }
+    }
+
+    /// Returns the symbols of an enum. Other kinds have none.
+    pub(super) fn symbols(&self) -> &[Box<str>] {
+        match self {
+            Self::Enum { symbols, .. } => symbols,
+            _ => &[],
+        }
+    }
+
+    /// Returns the default of an enum, if this is an enum and has one.
+    pub(super) fn default_symbol(&self) -> Option<&str> {
+        match self {
+            Self::Enum { default, .. } => default.as_deref(),
+            _ => None,
+        }
+    }
+
+    /// Returns the size of a fixed type in bytes, and `None` for other kinds.
+    pub(super) fn fixed_size(&self) -> Option<u32> {
+        match self {
+            Self::Fixed(size) => Some(*size),
+            _ => None,
+        }
+    }
+
+    /// Returns the types that this one directly contains, in text order: the contents of an array
+    /// or map, the members of a union, or the types of a record's fields.
+    pub(super) fn parts(&self) -> impl Iterator<Item = TypeId> {
+        let contents = match self {
+            Self::Array(part) | Self::Map(part) => std::slice::from_ref(part),
+            _ => self.members(),
+        };
+        let field_types = self.fields().iter().map(|field| field.type_id);
+        contents.iter().copied().chain(field_types)
+    }
+}
+
+/// A type that is built into Avro, and is not made of others.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, EnumString, IntoStaticStr, VariantArray)]
 #[strum(serialize_all = "lowercase")]
 pub(super) enum Primitive {
@@ -69,163 +217,60 @@ pub(super) enum Primitive {
     String,
 }
 
-#[derive(Clone, Debug)]
-pub(super) struct Field {
-    /// Where the name is.
-    pub(super) at: usize,
-    pub(super) name: Arc<str>,
-    pub(super) aliases: Box<[Box<str>]>,
-    pub(super) target: TypeId,
-    pub(super) default: Option<Json>,
-    pub(super) order: Order,
-    pub(super) properties: Members,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, EnumString)]
-#[strum(ascii_case_insensitive)]
-pub(super) enum Order {
-    Ascending,
-    Descending,
-    Ignore,
-}
-
-impl AvroSchema {
-    /// The schema as readers of JSON use it: they know neither aliases nor the defaults of enums.
-    #[must_use]
-    pub fn for_json(&self) -> Self {
-        let mut schema = Self {
-            is_json: true,
-            ..self.clone()
-        };
-        for found in &mut schema.types {
-            if let Kind::Enum { default, .. } = &mut found.kind {
-                *default = None;
-            }
-        }
-        schema
-    }
-
-    /// Whether the schema is a union at the top level.
-    pub fn is_union(&self) -> bool {
-        matches!(self.types[self.root].kind, Kind::Union(_))
-    }
-
-    /// The full name of a record, enum or fixed type at the top level.
-    pub fn name(&self) -> Option<&str> {
-        self.types[self.root].full_name()
-    }
-
-    /// A type as people write it: `int`, `shop.Money`, `null | string` or `array<int>`.
-    pub(super) fn describe(&self, id: TypeId) -> String {
-        let found = &self.types[id];
-        match (&found.kind, found.full_name()) {
-            (_, Some(name)) => name.to_owned(),
-            (Kind::Array(items), _) => format!("array<{}>", self.describe(*items)),
-            (Kind::Map(values), _) => format!("map<{}>", self.describe(*values)),
-            (Kind::Union(members), _) if members.is_empty() => "empty union".to_owned(),
-            (Kind::Union(members), _) => members
-                .iter()
-                .map(|member| self.describe(*member))
-                .join(" | "),
-            (kind, _) => kind.label().to_owned(),
-        }
-    }
-}
-
-impl Type {
-    pub(super) fn full_name(&self) -> Option<&str> {
-        self.name.as_ref().map(|name| &*name.full)
-    }
-
-    /// The name without the namespace.
-    pub(super) fn short_name(&self) -> Option<&str> {
-        self.full_name().map(|name| split_name(name).1)
-    }
-
-    pub(super) fn property(&self, key: &str) -> Option<&Json> {
-        self.properties
-            .iter()
-            .find(|(name, _)| **name == *key)
-            .map(|(_, value)| value)
-    }
-}
-
-impl Kind {
-    /// Those of an enum, and otherwise none.
-    pub(super) fn symbols(&self) -> &[Box<str>] {
-        if let Self::Enum { symbols, .. } = self {
-            symbols
-        } else {
-            &[]
-        }
-    }
-
-    /// Those of a union, and otherwise none.
-    pub(super) fn members(&self) -> &[TypeId] {
-        if let Self::Union(members) = self {
-            members
-        } else {
-            &[]
-        }
-    }
-
-    /// The fields of a record. Other types have none.
-    pub(super) fn fields(&self) -> &[Field] {
-        if let Self::Record(fields) = self {
-            fields
-        } else {
-            &[]
-        }
-    }
-
-    pub(super) fn fixed_size(&self) -> Option<u32> {
-        if let Self::Fixed(size) = self {
-            Some(*size)
-        } else {
-            None
-        }
-    }
-
-    /// The types that this one is made of, in text order.
-    pub(super) fn parts(&self) -> impl Iterator<Item = TypeId> {
-        let only = if let Self::Array(part) | Self::Map(part) = self {
-            Some(*part)
-        } else {
-            None
-        };
-        self.members()
-            .iter()
-            .copied()
-            .chain(self.fields().iter().map(|field| field.target))
-            .chain(only)
-    }
-
-    pub(super) fn label(&self) -> &'static str {
-        if let Self::Primitive(primitive) = self {
-            primitive.name()
-        } else {
-            self.into()
-        }
-    }
-}
-
 impl Primitive {
     pub(super) fn name(self) -> &'static str {
         self.into()
     }
 
-    /// Whether a reader with the other type accepts these values, too.
-    pub(super) fn promotes_to(self, other: Self) -> bool {
-        use Primitive::{Bytes, Double, Float, Int, Long, String};
-        let is_wider = matches!(
-            (self, other),
-            (Int, Long) | (Int | Long, Float) | (Int | Long | Float, Double)
-        );
-        is_wider || matches!((self, other), (String, Bytes) | (Bytes, String))
+    /// Returns whether a reader with a different type converts values of this type to its own.
+    pub(super) fn promotes_to(self, reader: Self) -> bool {
+        match self {
+            Self::Int => matches!(reader, Self::Long | Self::Float | Self::Double),
+            Self::Long => matches!(reader, Self::Float | Self::Double),
+            Self::Float => reader == Self::Double,
+            Self::String => reader == Self::Bytes,
+            Self::Bytes => reader == Self::String,
+            Self::Null | Self::Boolean | Self::Double => false,
+        }
     }
 }
 
-/// The namespace of a full name, and the rest.
-pub(super) fn split_name(name: &str) -> (&str, &str) {
-    name.rsplit_once('.').unwrap_or(("", name))
+/// A field of a record.
+#[derive(Clone, Debug)]
+pub(super) struct AvroField {
+    /// The byte offset of the field's name.
+    pub(super) offset: usize,
+    pub(super) name: Arc<str>,
+    pub(super) aliases: Box<[Box<str>]>,
+    pub(super) type_id: TypeId,
+    /// The value that a reader uses if the writer lacks the field. It may not fit the type.
+    pub(super) default: Option<JsonNode>,
+    pub(super) order: FieldOrder,
+    /// The keys that mean nothing to the parser.
+    pub(super) properties: Box<[JsonMember]>,
+}
+
+/// How a field affects the sort order of records.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, EnumString)]
+#[strum(ascii_case_insensitive)]
+pub(super) enum FieldOrder {
+    Ascending,
+    Descending,
+    Ignore,
+}
+
+/// Returns what precedes the last dot of a full name. That is empty if there is no dot.
+pub(super) fn namespace_of(full_name: &str) -> &str {
+    match full_name.rsplit_once('.') {
+        Some((namespace, _)) => namespace,
+        None => "",
+    }
+}
+
+/// Returns a full name without its namespace.
+pub(super) fn short_name_of(full_name: &str) -> &str {
+    match full_name.rsplit_once('.') {
+        Some((_, short_name)) => short_name,
+        None => full_name,
+    }
 }

@@ -1,69 +1,86 @@
-//! Takes a schema's JSON objects apart.
+//! Takes the JSON objects of a schema apart, with an error for each member that is missing or has
+//! the wrong JSON type.
 
-use crate::avro::json::{Json, Members, Result, Value, error, find};
+use crate::avro::error::ParseError;
+use crate::avro::json::{JsonMember, JsonNode, JsonValue, member_index};
 
-/// A JSON object whose members are taken out one by one.
-pub(super) struct Object {
-    pub(super) at: usize,
-    pub(super) members: Members,
+/// The JSON object of a type or a field, whose members are taken out one by one.
+pub(super) struct SchemaObject {
+    /// The byte offset of the opening brace.
+    pub(super) offset: usize,
+    /// The members that have not been taken, sorted by key.
+    members: Vec<JsonMember>,
 }
 
-impl Object {
-    pub(super) fn take(&mut self, key: &str) -> Option<Json> {
-        let found = &mut self.members[find(&self.members, key)?].1;
-        Some(Json {
-            at: found.at,
-            value: std::mem::replace(&mut found.value, Value::Null),
-        })
+/// A JSON string and the byte offset of its opening quote.
+pub(super) struct LocatedString {
+    pub(super) text: Box<str>,
+    pub(super) offset: usize,
+}
+
+impl SchemaObject {
+    pub(super) fn new(offset: usize, members: Box<[JsonMember]>) -> Self {
+        Self {
+            offset,
+            members: members.into_vec(),
+        }
     }
 
-    pub(super) fn require(&mut self, key: &str) -> Result<Json> {
+    pub(super) fn contains(&self, key: &str) -> bool {
+        member_index(&self.members, key).is_some()
+    }
+
+    /// Removes a member, and returns its value if there was one.
+    pub(super) fn take(&mut self, key: &str) -> Option<JsonNode> {
+        let index = member_index(&self.members, key)?;
+        Some(self.members.remove(index).node)
+    }
+
+    /// Takes a member that has to be there.
+    pub(super) fn take_required(&mut self, key: &str) -> Result<JsonNode, ParseError> {
         self.take(key)
-            .map_or_else(|| error(self.at, format!("`{key}` is missing")), Ok)
+            .ok_or_else(|| ParseError::new(self.offset, format!("`{key}` is missing")))
     }
 
-    /// A string, and where it is.
-    pub(super) fn string(&mut self, key: &str) -> Result<(Box<str>, usize)> {
-        match self.require(key)? {
-            Json {
-                value: Value::String(text),
-                at,
-            } => Ok((text, at)),
-            Json { at, .. } => error(at, format!("`{key}` is not a string")),
+    /// Takes a member that has to be there, and to be a string.
+    pub(super) fn take_string(&mut self, key: &str) -> Result<LocatedString, ParseError> {
+        let JsonNode { offset, value } = self.take_required(key)?;
+        match value {
+            JsonValue::String(text) => Ok(LocatedString { text, offset }),
+            _ => Err(ParseError::new(offset, format!("`{key}` is not a string"))),
         }
     }
 
-    pub(super) fn array(&mut self, key: &str) -> Result<Box<[Json]>> {
-        match self.require(key)? {
-            Json {
-                value: Value::Array(items),
-                ..
-            } => Ok(items),
-            Json { at, .. } => error(at, format!("`{key}` is not an array")),
+    /// Takes a member that has to be there, and to be an array.
+    pub(super) fn take_array(&mut self, key: &str) -> Result<Box<[JsonNode]>, ParseError> {
+        let JsonNode { offset, value } = self.take_required(key)?;
+        match value {
+            JsonValue::Array(items) => Ok(items),
+            _ => Err(ParseError::new(offset, format!("`{key}` is not an array"))),
         }
     }
 
-    pub(super) fn has(&self, key: &str) -> bool {
-        find(&self.members, key).is_some()
+    /// Takes `aliases`, which is an optional array of strings.
+    pub(super) fn take_aliases(&mut self) -> Result<Vec<Box<str>>, ParseError> {
+        if !self.contains("aliases") {
+            return Ok(Vec::new());
+        }
+
+        let items = self.take_array("aliases")?;
+        let mut aliases = Vec::with_capacity(items.len());
+        for item in items {
+            let JsonValue::String(alias) = item.value else {
+                return Err(ParseError::new(item.offset, "an alias is a string"));
+            };
+            aliases.push(alias);
+        }
+        Ok(aliases)
     }
 
-    pub(super) fn aliases(&mut self) -> Result<Box<[Box<str>]>> {
-        let text = |json: Json| match json.value {
-            Value::String(text) => Ok(text),
-            _ => error(json.at, "an alias is a string"),
-        };
-        let aliases = if self.has("aliases") {
-            self.array("aliases")?
-        } else {
-            Box::default()
-        };
-        aliases.into_iter().map(text).collect()
-    }
-
-    pub(super) fn properties(self, known: &[&str]) -> Members {
+    /// Returns the members that have not been taken, except those with one of the `reserved` keys.
+    pub(super) fn into_properties(mut self, reserved: &[&str]) -> Box<[JsonMember]> {
         self.members
-            .into_iter()
-            .filter(|(key, _)| !known.contains(&&**key))
-            .collect()
+            .retain(|member| !reserved.contains(&&*member.key));
+        self.members.into()
     }
 }

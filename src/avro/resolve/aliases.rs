@@ -1,4 +1,9 @@
-//! Renames the writer's types and fields according to the reader's aliases (`docs/contributing/avro-contract.md`, section 5).
+//! Renames the writer's types and fields according to the reader's aliases (section 5 of the
+//! contract).
+//!
+//! Avro does this by rebuilding the whole schema of the writer, and checks more while it does so
+//! than when it parses. So a single alias in the reader can make Avro refuse an unrelated part of
+//! the writer.
 
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
@@ -6,182 +11,300 @@ use std::sync::Arc;
 use itertools::Itertools;
 
 use super::read::MAX_DEPTH;
-use crate::avro::defaults::{Defaults, Rule};
-use crate::avro::schema::{AvroSchema, Kind, Type, TypeId};
-
-/// Why the writer cannot be rebuilt.
-pub(super) enum Refusal {
-    /// The type, the index of the field if the problem is there, and the reason.
-    Invalid(TypeId, Option<usize>, &'static str),
-    /// The types are nested too deeply.
-    TooDeep,
-}
-
-const DOLLAR: &str = "aliases do not work with `$` in names";
-
-/// Returns the renamed writer, or `None` if the reader has no aliases. Types keep their indices.
-pub(super) fn apply(
-    writer: &AvroSchema,
-    reader: &AvroSchema,
-) -> Result<Option<AvroSchema>, Refusal> {
-    if writer.equals(reader) {
-        return Ok(None);
-    }
-    let mut aliases = Aliases::default();
-    aliases.collect(reader, reader.root, 0)?;
-    if aliases.types.is_empty() && aliases.fields.is_empty() {
-        return Ok(None);
-    }
-    let mut renamed = writer.clone();
-    for id in 0..renamed.types.len() {
-        aliases.rename(&mut renamed, id)?;
-    }
-    let has_twins = |it: &Type| {
-        !it.kind
-            .members()
-            .iter()
-            .filter_map(|id| renamed.types[*id].full_name())
-            .all_unique()
-    };
-    if let Some(id) = renamed.types.iter().position(has_twins) {
-        return Err(Refusal::Invalid(
-            id,
-            None,
-            "aliases give two members of the union the same name",
-        ));
-    }
-    let defaults = Defaults::new(&renamed, Rule::Strict);
-    Rebuild {
-        schema: &renamed,
-        defaults,
-        seen: HashSet::new(),
-    }
-    .visit(renamed.root, 0)?;
-    Ok(Some(renamed))
-}
+use crate::avro::defaults::{DefaultChecker, DefaultCriterion};
+use crate::avro::schema::{AvroField, AvroKind, AvroSchema, AvroType, DeclaredName, TypeId};
 
 /// Limits the time for types with many aliases that are used very often.
 const MAX_CLAIMS: usize = 4_000_000;
 
+const DOLLAR_IN_NAME: &str = "aliases do not work with `$` in names";
+
+/// Why the reader's aliases cannot be applied to the writer.
+pub(super) enum AliasError {
+    /// Avro refuses to rebuild the writer.
+    Refused(RefusedDeclaration),
+    /// The types are nested too deeply, or claim their aliases too often.
+    TooComplex,
+}
+
+/// A type or field of the writer that Avro refuses to rebuild.
+pub(super) struct RefusedDeclaration {
+    pub(super) type_id: TypeId,
+    /// The index of the field, or `None` if the type itself is refused.
+    pub(super) field_index: Option<usize>,
+    pub(super) reason: &'static str,
+}
+
+impl AliasError {
+    fn in_type(type_id: TypeId, reason: &'static str) -> Self {
+        Self::Refused(RefusedDeclaration {
+            type_id,
+            field_index: None,
+            reason,
+        })
+    }
+
+    fn in_field(record: TypeId, index: usize, reason: &'static str) -> Self {
+        Self::Refused(RefusedDeclaration {
+            type_id: record,
+            field_index: Some(index),
+            reason,
+        })
+    }
+}
+
+/// Returns a copy of the writer with the reader's aliases applied. Its types keep their ids.
+///
+/// Returns `None` if Avro uses the writer as it is, because the schemas are equal or the reader has
+/// no aliases.
+pub(super) fn apply(
+    writer: &AvroSchema,
+    reader: &AvroSchema,
+) -> Result<Option<AvroSchema>, AliasError> {
+    if writer.equals(reader) {
+        return Ok(None);
+    }
+
+    let mut aliases = ReaderAliases::default();
+    aliases.collect(reader, reader.root, 0)?;
+    if aliases.type_names.is_empty() && aliases.field_map_indices.is_empty() {
+        return Ok(None);
+    }
+
+    let mut renamed = writer.clone();
+    for (id, avro_type) in renamed.types.iter_mut().enumerate() {
+        aliases.rename_type(id, avro_type)?;
+    }
+    check_unions(&renamed)?;
+    check_defaults(&renamed)?;
+    Ok(Some(renamed))
+}
+
+/// The aliases of a reader, and the names that they stand for.
 #[derive(Default)]
-struct Aliases<'a> {
-    /// From an alias to the name of the type.
-    types: HashMap<&'a str, &'a Arc<str>>,
-    /// For each record that has aliases for its fields, an index into `maps`.
-    fields: HashMap<&'a str, usize>,
-    /// From an alias to the name of the field.
-    maps: Vec<HashMap<&'a str, &'a Arc<str>>>,
-    /// The records that were visited.
-    seen: HashSet<TypeId>,
-    /// How often types claimed their aliases.
+struct ReaderAliases<'a> {
+    /// From the alias of a type to its full name.
+    type_names: HashMap<&'a str, &'a Arc<str>>,
+    /// From the name or alias of a record to an index into `field_maps`, if it has field aliases.
+    field_map_indices: HashMap<&'a str, usize>,
+    /// For each such record, from the alias of a field to its name.
+    field_maps: Vec<HashMap<&'a str, &'a Arc<str>>>,
+    /// The records whose fields have been visited.
+    visited: HashSet<TypeId>,
+    /// How often a type has claimed an alias.
     claims: usize,
 }
 
-impl<'a> Aliases<'a> {
-    /// Visits the types in text order, because the last claim wins. A reference claims the type's aliases again.
-    fn collect(&mut self, reader: &'a AvroSchema, id: TypeId, depth: usize) -> Result<(), Refusal> {
-        let found = &reader.types[id];
-        if let Some(name) = &found.name {
-            self.claims += name.aliases.len();
-            self.types
-                .extend(name.aliases.iter().map(|alias| (&**alias, &name.full)));
+impl<'a> ReaderAliases<'a> {
+    /// Collects the aliases of a type and of all types in it.
+    ///
+    /// If several types or fields claim the same alias, the last one wins. So this goes in text
+    /// order, and each reference to a type claims its aliases again.
+    fn collect(
+        &mut self,
+        reader: &'a AvroSchema,
+        id: TypeId,
+        depth: usize,
+    ) -> Result<(), AliasError> {
+        let avro_type = &reader.types[id];
+        if let Some(name) = &avro_type.name {
+            self.claim_type_aliases(name);
         }
         if depth == MAX_DEPTH || self.claims > MAX_CLAIMS {
-            return Err(Refusal::TooDeep);
+            return Err(AliasError::TooComplex);
         }
-        let fields = found.kind.fields();
-        if !fields.is_empty() && !self.seen.insert(id) {
+
+        let Some(name) = &avro_type.name else {
+            for part in avro_type.kind.parts() {
+                self.collect(reader, part, depth + 1)?;
+            }
+            return Ok(());
+        };
+
+        // A record can contain itself, so its fields are only visited once.
+        let fields = avro_type.kind.fields();
+        if !fields.is_empty() && !self.visited.insert(id) {
             return Ok(());
         }
-        for (at, part) in found.kind.parts().enumerate() {
-            if let Some((name, field)) = found
-                .name
-                .as_ref()
-                .zip(fields.get(at).filter(|it| !it.aliases.is_empty()))
-            {
-                let map = *self.fields.entry(&name.full).or_insert(self.maps.len());
-                self.maps
-                    .resize_with(self.maps.len().max(map + 1), HashMap::new);
-                self.maps[map].extend(field.aliases.iter().map(|alias| (&**alias, &field.name)));
-            }
-            self.collect(reader, part, depth + 1)?;
+        for field in fields {
+            self.claim_field_aliases(name, field);
+            self.collect(reader, field.type_id, depth + 1)?;
         }
-        // The aliases of a record share the names of its fields.
-        if let Some(name) = &found.name
-            && let Some(map) = self.fields.get(&*name.full).copied()
+        self.share_field_aliases(name);
+        Ok(())
+    }
+
+    /// Makes the aliases of a type stand for it, whatever they stood for before.
+    fn claim_type_aliases(&mut self, name: &'a DeclaredName) {
+        self.claims += name.aliases.len();
+        for alias in &name.aliases {
+            self.type_names.insert(alias, &name.full);
+        }
+    }
+
+    /// Makes the aliases of a field stand for it within its record.
+    fn claim_field_aliases(&mut self, record: &'a DeclaredName, field: &'a AvroField) {
+        if field.aliases.is_empty() {
+            return;
+        }
+
+        let next_index = self.field_maps.len();
+        let index = *self
+            .field_map_indices
+            .entry(&record.full)
+            .or_insert(next_index);
+        if index == next_index {
+            self.field_maps.push(HashMap::new());
+        }
+
+        for alias in &field.aliases {
+            self.field_maps[index].insert(alias, &field.name);
+        }
+    }
+
+    /// Makes the aliases of a record's fields apply under the record's own aliases, too.
+    fn share_field_aliases(&mut self, record: &'a DeclaredName) {
+        let Some(&index) = self.field_map_indices.get(&*record.full) else {
+            return;
+        };
+        for alias in &record.aliases {
+            self.field_map_indices.insert(alias, index);
+        }
+    }
+
+    /// Renames a type of the writer and its fields. Fails if Avro refuses the resulting names.
+    fn rename_type(&self, id: TypeId, avro_type: &mut AvroType) -> Result<(), AliasError> {
+        let Some(name) = &mut avro_type.name else {
+            return Ok(());
+        };
+        let new_name = self.type_names.get(&*name.full);
+        if let Some(new_name) = new_name {
+            name.full = Arc::clone(new_name);
+        }
+
+        // Avro rebuilds all records, but only the enums and fixed types that it renames.
+        let is_rebuilt = new_name.is_some() || avro_type.kind.is_record();
+        if is_rebuilt && has_dollar(avro_type) {
+            return Err(AliasError::in_type(id, DOLLAR_IN_NAME));
+        }
+
+        if let Some(name) = &avro_type.name
+            && let AvroKind::Record(fields) = &mut avro_type.kind
         {
-            self.fields
-                .extend(name.aliases.iter().map(|alias| (&**alias, map)));
+            self.rename_fields(id, &name.full, fields)?;
         }
         Ok(())
     }
 
-    fn rename(&self, schema: &mut AvroSchema, id: TypeId) -> Result<(), Refusal> {
-        let refuse = |field, reason| Err(Refusal::Invalid(id, field, reason));
-        let found = &mut schema.types[id];
-        let Some(name) = &mut found.name else {
-            return Ok(());
-        };
-        let new_name = self.types.get(&*name.full).copied();
-        name.full = new_name.unwrap_or(&name.full).clone();
-        let map = self.fields.get(&*name.full).map(|map| &self.maps[*map]);
-        let is_rebuilt = new_name.is_some() || matches!(found.kind, Kind::Record(_));
-        let has_dollar = |name: &str| name.contains('$');
-        let symbols = found.kind.symbols().iter().map(|it| &**it);
-        if is_rebuilt && symbols.chain(found.short_name()).any(has_dollar) {
-            return refuse(None, DOLLAR);
-        }
-        let Kind::Record(fields) = &mut found.kind else {
-            return Ok(());
-        };
-        let mut names = HashSet::new();
-        for (at, field) in fields.iter_mut().enumerate() {
-            field.name = Arc::clone(
-                map.and_then(|map| map.get(&*field.name).copied())
-                    .unwrap_or(&field.name),
-            );
-            if has_dollar(&field.name) {
-                return refuse(Some(at), DOLLAR);
+    /// Renames the fields of a record, which already has its new name. Fails if Avro refuses the
+    /// resulting names.
+    fn rename_fields(
+        &self,
+        record: TypeId,
+        record_name: &str,
+        fields: &mut [AvroField],
+    ) -> Result<(), AliasError> {
+        let map_index = self.field_map_indices.get(record_name);
+        let new_names = map_index.map(|&index| &self.field_maps[index]);
+
+        let mut seen = HashSet::new();
+        for (index, field) in fields.iter_mut().enumerate() {
+            if let Some(new_names) = new_names
+                && let Some(new_name) = new_names.get(&*field.name)
+            {
+                field.name = Arc::clone(new_name);
             }
-            if !names.insert(&*field.name) {
-                return refuse(Some(at), "aliases give two fields this name");
+
+            if field.name.contains('$') {
+                return Err(AliasError::in_field(record, index, DOLLAR_IN_NAME));
+            }
+            if !seen.insert(&*field.name) {
+                let reason = "aliases give two fields this name";
+                return Err(AliasError::in_field(record, index, reason));
             }
         }
         Ok(())
     }
 }
 
-/// Checks the default values of the renamed writer, in the order in which Avro rebuilds it.
+/// Returns whether the short name of a type, or one of its symbols, contains a `$`.
+fn has_dollar(avro_type: &AvroType) -> bool {
+    let symbols = avro_type.kind.symbols();
+    let short_name = avro_type.short_name().unwrap_or_default();
+    short_name.contains('$') || symbols.iter().any(|symbol| symbol.contains('$'))
+}
+
+/// Fails if renaming has given two members of a union the same name.
+fn check_unions(renamed: &AvroSchema) -> Result<(), AliasError> {
+    for (id, avro_type) in renamed.types.iter().enumerate() {
+        let members = avro_type.kind.members();
+        let mut names = members
+            .iter()
+            .filter_map(|&member| renamed.types[member].full_name());
+        if !names.all_unique() {
+            let reason = "aliases give two members of the union the same name";
+            return Err(AliasError::in_type(id, reason));
+        }
+    }
+    Ok(())
+}
+
+/// Fails if Avro refuses the default of a field while it rebuilds the writer.
+fn check_defaults(renamed: &AvroSchema) -> Result<(), AliasError> {
+    let mut rebuild = Rebuild {
+        schema: renamed,
+        defaults: DefaultChecker::new(renamed, DefaultCriterion::Strict),
+        visited: HashSet::new(),
+    };
+    rebuild.visit(renamed.root, 0)
+}
+
+/// Goes through the renamed writer in the order in which Avro rebuilds it. The order matters,
+/// because a default must not contain a value for a record that is not finished yet.
 struct Rebuild<'a> {
     schema: &'a AvroSchema,
-    defaults: Defaults<'a>,
-    seen: HashSet<TypeId>,
+    defaults: DefaultChecker<'a>,
+    /// The records that have been started.
+    visited: HashSet<TypeId>,
 }
 
 impl Rebuild<'_> {
-    fn visit(&mut self, id: TypeId, depth: usize) -> Result<(), Refusal> {
+    /// Checks the defaults of all fields in a type, at any depth, and fails at the first that is
+    /// not valid.
+    fn visit(&mut self, id: TypeId, depth: usize) -> Result<(), AliasError> {
         let kind = &self.schema.types[id].kind;
-        let is_record = matches!(kind, Kind::Record(_));
-        if is_record && !self.seen.insert(id) {
+        if kind.is_record() && !self.visited.insert(id) {
             return Ok(());
         }
         if depth == MAX_DEPTH {
-            return Err(Refusal::TooDeep);
+            return Err(AliasError::TooComplex);
         }
-        self.defaults.rebuilding.extend(is_record.then_some(id));
-        for (at, part) in kind.parts().enumerate() {
-            self.visit(part, depth + 1)?;
-            let default = kind
-                .fields()
-                .get(at)
-                .and_then(|field| field.default.as_ref());
-            if default.is_some_and(|it| !self.defaults.check(it, part) || self.defaults.is_refused)
-            {
-                let why = "aliases need a valid default value in the writer";
-                return Err(Refusal::Invalid(id, Some(at), why));
+
+        let AvroKind::Record(fields) = kind else {
+            for part in kind.parts() {
+                self.visit(part, depth + 1)?;
+            }
+            return Ok(());
+        };
+
+        self.defaults.rebuilding.insert(id);
+        for (index, field) in fields.iter().enumerate() {
+            self.visit(field.type_id, depth + 1)?;
+            if !self.accepts_default(field) {
+                let reason = "aliases need a valid default value in the writer";
+                return Err(AliasError::in_field(id, index, reason));
             }
         }
         self.defaults.rebuilding.remove(&id);
         Ok(())
+    }
+
+    /// Returns whether a field has no default, or one that is valid at this point of the rebuild.
+    fn accepts_default(&mut self, field: &AvroField) -> bool {
+        let Some(default) = &field.default else {
+            return true;
+        };
+        // A value for an unfinished record is refused even if another member of a union fits.
+        self.defaults.is_valid(default, field.type_id) && !self.defaults.found_rebuilding_record
     }
 }

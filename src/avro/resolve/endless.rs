@@ -1,63 +1,86 @@
-//! Finds records that always contain themselves, with no union, array or map in between. They have no finite value.
-
-use std::cell::LazyCell;
+//! Finds records that always contain themselves, with no union, array or map in between.
+//!
+//! Such a record has no finite value, and Avro refuses it (section 4 of the contract).
+//!
+//! In this file, a graph is a list that has the successors of each node, and a node is an index
+//! into that list.
 
 use itertools::Itertools;
 
-use crate::avro::schema::{AvroSchema, Kind};
+use crate::avro::schema::{AvroSchema, AvroType, TypeId};
 
-/// For each type of a schema, whether it is such a record, or contains one.
-pub(super) fn types(schema: &AvroSchema) -> Vec<bool> {
-    let is_record = |id: &usize| matches!(schema.types[*id].kind, Kind::Record(_));
-    let records = schema.types.iter().map(|it| {
-        it.kind
-            .fields()
-            .iter()
-            .map(|it| it.target)
-            .filter(is_record)
-            .collect()
-    });
-    let mut endless = nodes(&records.collect_vec());
-    let mut open = endless.iter().positions(|it| *it).collect_vec();
-    let users = LazyCell::new(|| {
-        reverse(
-            &schema
-                .types
-                .iter()
-                .map(|it| it.kind.parts().collect())
-                .collect_vec(),
-        )
-    });
-    while let Some(id) = open.pop() {
-        open.extend(
-            users[id]
-                .iter()
-                .filter(|user| !std::mem::replace(&mut endless[**user], true)),
-        );
+/// Returns for each type of a schema whether it is an endless record, or contains one in any way.
+pub(super) fn endless_types(schema: &AvroSchema) -> Vec<bool> {
+    let record_graph = schema
+        .types
+        .iter()
+        .map(|avro_type| records_in_fields(schema, avro_type))
+        .collect_vec();
+    let mut is_endless = leads_to_cycle(&record_graph);
+
+    let mut pending = (0..is_endless.len())
+        .filter(|&id| is_endless[id])
+        .collect_vec();
+    if pending.is_empty() {
+        return is_endless;
     }
-    endless
-}
 
-/// For each node of a graph, whether it lies on a cycle or leads to one.
-pub(super) fn nodes(targets: &[Vec<usize>]) -> Vec<bool> {
-    let users = reverse(targets);
-    let mut open: Vec<usize> = targets.iter().map(Vec::len).collect();
-    let mut finite: Vec<usize> = (0..targets.len()).filter(|node| open[*node] == 0).collect();
-    while let Some(node) = finite.pop() {
-        for user in &users[node] {
-            open[*user] -= 1;
-            finite.extend((open[*user] == 0).then_some(*user));
+    // From here on, unions, arrays and maps count as containers, too.
+    let part_graph = schema
+        .types
+        .iter()
+        .map(|avro_type| avro_type.kind.parts().collect())
+        .collect_vec();
+    let containers = predecessors(&part_graph);
+    while let Some(id) = pending.pop() {
+        for &container in &containers[id] {
+            if !is_endless[container] {
+                is_endless[container] = true;
+                pending.push(container);
+            }
         }
     }
-    open.iter().map(|open| *open > 0).collect()
+    is_endless
 }
 
-fn reverse(targets: &[Vec<usize>]) -> Vec<Vec<usize>> {
-    let mut users = vec![Vec::new(); targets.len()];
-    for (user, targets) in targets.iter().enumerate() {
-        for target in targets {
-            users[*target].push(user);
+/// Returns the records that are the type of one of this type's fields.
+fn records_in_fields(schema: &AvroSchema, avro_type: &AvroType) -> Vec<TypeId> {
+    let fields = avro_type.kind.fields();
+    fields
+        .iter()
+        .map(|field| field.type_id)
+        .filter(|&id| schema.types[id].kind.is_record())
+        .collect()
+}
+
+/// Returns for each node of a graph whether it lies on a cycle or leads to one.
+pub(super) fn leads_to_cycle(graph: &[Vec<usize>]) -> Vec<bool> {
+    let predecessors = predecessors(graph);
+
+    // Remove the nodes that have no successors, again and again. Those that remain never end.
+    let mut successor_counts = graph.iter().map(Vec::len).collect_vec();
+    let mut removable = (0..graph.len())
+        .filter(|&node| successor_counts[node] == 0)
+        .collect_vec();
+    while let Some(node) = removable.pop() {
+        for &predecessor in &predecessors[node] {
+            successor_counts[predecessor] -= 1;
+            if successor_counts[predecessor] == 0 {
+                removable.push(predecessor);
+            }
         }
     }
-    users
+
+    successor_counts.iter().map(|&count| count > 0).collect()
+}
+
+/// Returns for each node of a graph the nodes that have an edge to it.
+fn predecessors(graph: &[Vec<usize>]) -> Vec<Vec<usize>> {
+    let mut predecessors = vec![Vec::new(); graph.len()];
+    for (node, successors) in graph.iter().enumerate() {
+        for &successor in successors {
+            predecessors[successor].push(node);
+        }
+    }
+    predecessors
 }

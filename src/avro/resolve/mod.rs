@@ -1,12 +1,24 @@
-//! Resolves a writer's schema against a reader's, and lists what the reader does not get.
+//! Resolves a writer's schema against a reader's, and lists what the reader does not get as it was
+//! written.
+//!
+//! [`compare()`] takes these steps:
+//!
+//! 1. `aliases` renames the writer's types and fields, as the reader's aliases say.
+//! 2. `read` walks through both schemas like Avro's own check. The result is a `resolution`: which
+//!    type is read as which, and where that fails.
+//! 3. `rejected` names the declarations at which it fails.
+//! 4. `silent` looks through the resolution for what Avro accepts, although it does harm.
 
+mod writer_reader;
 mod problem;
 mod endless;
+mod resolution;
 mod read;
 mod aliases;
+mod rejected;
 mod silent;
-mod edits;
-mod problems;
+mod compare;
 
-pub use problem::{Kind, Member, Problem};
-pub use problems::{AvroEncoding, compare};
+pub use compare::{AvroEncoding, compare};
+pub use problem::{AvroMember, Problem, ProblemKind};
+pub(super) use writer_reader::WriterReader;

@@ -1,28 +1,50 @@
-//! What a reader does not get from a writer.
+//! The results of a comparison, as data. The words for them are in [`crate::avro::rules`].
 
+use super::writer_reader::WriterReader;
 use crate::model::{Direction, OldNew};
+
+/// How many problems of one kind are reported. This limits the memory for a large enum that many
+/// small ones replace.
+pub(super) const MAX_PROBLEMS: usize = 10_000;
 
 /// A declaration that a reader cannot read as it was written.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Problem {
     /// What is wrong.
-    pub kind: Kind,
-    /// The full name of the declaration, such as `shop.Order.amount`, as in the proposed schema if it is there.
+    pub kind: ProblemKind,
+    /// The full name of the declaration, such as `shop.Order.amount`. If the proposed schema has
+    /// the declaration, this is its name there.
     pub element: String,
-    /// What both versions have, such as `int`, `null | string`, a name, or `absent`.
+    /// What each version has, such as `int`, `null | string`, a name, or `absent`.
     pub values: OldNew<String>,
-    /// The byte offsets of the declaration in both texts.
+    /// The byte offset of the declaration in the text of each version.
     pub offsets: OldNew<Option<usize>>,
     /// Which version reads.
     pub direction: Direction,
 }
 
-/// How many problems of one kind are reported. This limits the memory for a large enum that many small ones replace.
-pub(super) const MAX_PROBLEMS: usize = 10_000;
+impl Problem {
+    /// Creates a problem from what the writer and the reader have, and where they have it.
+    pub(super) fn new(
+        kind: ProblemKind,
+        element: String,
+        values: WriterReader<&str>,
+        offsets: WriterReader<usize>,
+        direction: Direction,
+    ) -> Self {
+        Self {
+            kind,
+            element,
+            values: values.map(str::to_owned).versions(direction),
+            offsets: offsets.map(Some).versions(direction),
+            direction,
+        }
+    }
+}
 
 /// The kinds of [`Problem`]. Avro's own check, which registries use, finds only the first six.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Kind {
+pub enum ProblemKind {
     /// The reader cannot read the type of a field.
     Type,
     /// The reader cannot read the type of the whole schema.
@@ -41,18 +63,18 @@ pub enum Kind {
     Scale,
     /// A member of a union is read as another one, whose fields it has.
     ConfusedMember,
-    /// A record has another simple name.
+    /// A record has another short name.
     RenamedRecord,
     /// The writer lacks the field, and common libraries cannot use the reader's default.
     UnusableDefault,
-    /// The new version has such a default, which a reader may need later.
+    /// The new version has a default that common libraries cannot use. A reader may need it later.
     UnneededDefault,
     /// A type has another namespace.
     RenamedNamespace,
     /// A field or symbol is new.
-    Added(Member),
+    Added(AvroMember),
     /// A field or symbol is gone.
-    Removed(Member),
+    Removed(AvroMember),
     /// The reader sees the default of an enum instead of a symbol.
     ReplacedSymbol,
     /// A field has the place of another one and a similar type, but no alias for it.
@@ -61,38 +83,8 @@ pub enum Kind {
     Inexact,
 }
 
-/// A part of a record or an enum.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, strum::IntoStaticStr)]
-#[strum(serialize_all = "lowercase")]
-pub enum Member {
-    /// Of a record.
-    Field,
-    /// Of an enum.
-    Symbol,
-}
-
-impl Kind {
-    /// A problem with the writer's and the reader's value and place.
-    pub(super) fn at(
-        self,
-        element: String,
-        values: [&str; 2],
-        at: [usize; 2],
-        reads: Direction,
-    ) -> Problem {
-        let (values, places) = (
-            reads.old_new(values).map(str::to_owned),
-            reads.old_new(at).map(Some),
-        );
-        Problem {
-            kind: self,
-            element,
-            values,
-            offsets: places,
-            direction: reads,
-        }
-    }
-    /// Whether it is the same whichever version reads.
+impl ProblemKind {
+    /// Returns whether the problem is the same whichever version reads.
     pub fn is_edit(self) -> bool {
         matches!(
             self,
@@ -100,17 +92,32 @@ impl Kind {
         )
     }
 
-    /// Whether it only looks like an edit. Across several versions, both fields may have existed side by side.
+    /// Returns whether the problem only looks like an edit. Across several versions, a field and
+    /// the one that seems to replace it may have existed side by side.
     pub fn is_guess(self) -> bool {
         self == Self::RenamedField
     }
 
-    /// Whether Avro's own check finds it.
+    /// Returns whether Avro's own check finds the problem.
     pub fn is_rejected(self) -> bool {
-        use Kind::{InvalidDefault, MissingDefault, Root, Type, UnionMember, Unresolvable};
         matches!(
             self,
-            Type | Root | UnionMember | Unresolvable(_) | MissingDefault | InvalidDefault
+            Self::Type
+                | Self::Root
+                | Self::UnionMember
+                | Self::Unresolvable(_)
+                | Self::MissingDefault
+                | Self::InvalidDefault
         )
     }
+}
+
+/// What records and enums consist of.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, strum::IntoStaticStr)]
+#[strum(serialize_all = "lowercase")]
+pub enum AvroMember {
+    /// A field of a record.
+    Field,
+    /// A symbol of an enum.
+    Symbol,
 }

@@ -1,336 +1,355 @@
-//! Walks over pairs of types to find out what a reader can read (`docs/contributing/avro-contract.md`, section 4).
+//! Walks through two schemas side by side to find out what the reader can read, like Avro's own
+//! check (section 4 of the contract).
 //!
-//! The reader chooses a member of a union by comparing all records in it, so the walk also visits pairs that turn out not
-//! to matter. Afterwards, only problems in pairs that the root types reach count.
+//! The reader chooses a member of a union by comparing all records in it, so the walk also visits
+//! pairs that turn out not to matter. Afterwards, only the pairs that the top level leads to count.
 
 use std::collections::{HashMap, HashSet};
 
-use super::endless;
-use super::problem::Kind as Why;
-use crate::avro::defaults::{Defaults, Rule};
-use crate::avro::equality::{Relation, is_alike};
-use crate::avro::schema::{AvroSchema, Kind, TypeId};
+use super::endless::endless_types;
+use super::problem::ProblemKind;
+use super::resolution::{
+    ENDLESS, Fault, LeafUse, RecordPair, RecordPairId, RecordUse, Resolution, UseSite,
+};
+use super::writer_reader::WriterReader;
+use crate::avro::defaults::{DefaultChecker, DefaultCriterion};
+use crate::avro::equality::TypeRelation;
+use crate::avro::schema::{AvroField, AvroKind, AvroSchema, AvroType, TypeId};
 
-/// Nested types, including those that are used by name. Avro itself overflows its stack at a similar depth.
+/// The limit for nested types, including those that are used by name. Avro itself overflows its
+/// stack at a similar depth.
 pub(super) const MAX_DEPTH: usize = 4_000;
 
 /// Limits the time and memory for unions of thousands of records, where all pairs are compared.
 const MAX_STEPS: usize = 4_000_000;
 
 /// How many steps a pair of records costs, whatever it contains.
-const COST_OF_PAIR: usize = 20;
+const STEPS_PER_PAIR: usize = 20;
 
-/// The result of a walk. The first type of each pair is the writer's, the second the reader's.
-pub(super) struct Walk<'a> {
-    pub(super) schemas: [&'a AvroSchema; 2],
-    /// Pairs of records. The first one stands for the root types.
-    pub(super) pairs: Vec<Pair>,
-    /// The pairs that the root types reach.
-    pub(super) reached: Vec<usize>,
-    known: HashMap<[TypeId; 2], usize>,
-    /// The pairs of enums whose symbols count as steps already.
-    enums: HashSet<[TypeId; 2]>,
-    /// Where each pair of records is used.
-    pub(super) uses: Vec<(Place, usize)>,
-    /// Pairs of enums, promoted types and types with properties, which may have changed silently.
-    pub(super) leaves: Vec<(Place, [TypeId; 2])>,
-    pub(super) faults: Vec<Fault>,
-    /// Whether the walk ended early.
-    pub(super) is_exceeded: bool,
-    alike: Relation,
-    defaults: Defaults<'a>,
-    /// The types of each schema that have no finite value, or contain such a type.
-    endless: [Vec<bool>; 2],
+/// Works out which type of the reader reads each type of the writer. Aliases are not applied here.
+pub(super) fn resolve<'a>(writer: &'a AvroSchema, reader: &'a AvroSchema) -> Resolution<'a> {
+    let schemas = WriterReader { writer, reader };
+    let mut resolver = AvroResolver {
+        schemas,
+        resolution: Resolution::new(schemas),
+        known_pairs: HashMap::new(),
+        counted_enums: HashSet::new(),
+        alike: TypeRelation::alike(writer, reader),
+        reader_defaults: DefaultChecker::new(reader, DefaultCriterion::CanBeWritten),
+        is_endless: schemas.map(endless_types),
+        steps: 0,
+        depth: 0,
+    };
+
+    let roots = schemas.map(|schema| schema.root);
+    resolver.visit(roots, UseSite::top_level());
+
+    let mut resolution = resolver.resolution;
+    resolution.finish();
+    resolution
+}
+
+/// The state of a walk.
+struct AvroResolver<'a> {
+    schemas: WriterReader<&'a AvroSchema>,
+    /// What has been found so far.
+    resolution: Resolution<'a>,
+    /// The pairs of records that have been compared, or are being compared.
+    known_pairs: HashMap<WriterReader<TypeId>, RecordPairId>,
+    /// The pairs of enums whose symbols have been counted as steps.
+    counted_enums: HashSet<WriterReader<TypeId>>,
+    alike: TypeRelation<'a>,
+    reader_defaults: DefaultChecker<'a>,
+    /// For each type of each schema, whether it has no finite value or contains such a type.
+    is_endless: WriterReader<Vec<bool>>,
     steps: usize,
     depth: usize,
 }
 
-pub(super) struct Pair {
-    pub(super) types: [TypeId; 2],
-    /// Whether a union cannot choose this pair, as far as it is known.
-    is_unfit: bool,
-    /// Whether the reader has a new field without a default value.
-    lacks_default: bool,
-}
-
-/// A record or the root in which a pair of types is used.
-#[derive(Clone, Copy)]
-pub(super) struct Place {
-    pub(super) pair: usize,
-    pub(super) fields: [Option<usize>; 2],
-    /// Whether only records are in between.
-    is_direct: bool,
-    /// The writer's union whose member the reader has to choose a type for.
-    pub(super) union: Option<TypeId>,
-}
-
-pub(super) struct Fault {
-    pub(super) place: Place,
-    pub(super) kind: Why,
-    /// The `fixed` types, if their sizes differ.
-    pub(super) resized: Option<[TypeId; 2]>,
-}
-
-const ENDLESS: Why = Why::Unresolvable("a record always contains itself");
-
-impl Place {
-    fn fault(self, kind: Why) -> Fault {
-        Fault {
-            place: self,
-            kind,
-            resized: None,
-        }
-    }
-}
-
-impl<'a> Walk<'a> {
-    pub(super) fn new(writer: &'a AvroSchema, reader: &'a AvroSchema) -> Self {
-        let schemas = [writer, reader];
-        let types = schemas.map(|schema| schema.root);
-        let mut walk = Self {
-            schemas,
-            pairs: vec![Pair {
-                types,
-                is_unfit: false,
-                lacks_default: false,
-            }],
-            reached: Vec::new(),
-            known: HashMap::new(),
-            enums: HashSet::new(),
-            uses: Vec::new(),
-            leaves: Vec::new(),
-            faults: Vec::new(),
-            is_exceeded: false,
-            alike: Relation::new(is_alike),
-            defaults: Defaults::new(reader, Rule::CanBeWritten),
-            endless: schemas.map(endless::types),
-            steps: 0,
-            depth: 0,
-        };
-        walk.visit(
-            types,
-            Place {
-                pair: 0,
-                fields: [None; 2],
-                is_direct: true,
-                union: None,
-            },
-        );
-        walk.keep_reached();
-        walk
-    }
-
-    /// Returns `false` if the reader cannot read the type at all. Problems inside it do not count.
-    fn visit(&mut self, types: [TypeId; 2], place: Place) -> bool {
+impl AvroResolver<'_> {
+    /// Resolves a type of the writer against one of the reader, and records all faults in them.
+    ///
+    /// Returns whether the types fit at their own level. Faults deeper inside do not count for
+    /// that. Beyond the limits, everything fits, and the resolution is marked as incomplete.
+    fn visit(&mut self, ids: WriterReader<TypeId>, site: UseSite) -> bool {
         self.steps += 1;
         if self.depth == MAX_DEPTH || self.steps > MAX_STEPS {
-            self.is_exceeded = true;
+            self.resolution.is_incomplete = true;
             return true;
         }
+
         self.depth += 1;
-        let fits = self.visit_kinds(types, place);
+        let fits = self.visit_by_kind(ids, site);
         self.depth -= 1;
         fits
     }
 
-    fn visit_kinds(&mut self, types: [TypeId; 2], place: Place) -> bool {
-        let [w, r] = [
-            &self.schemas[0].types[types[0]],
-            &self.schemas[1].types[types[1]],
-        ];
-        let inside = Place {
-            is_direct: false,
-            ..place
-        };
-        match (&w.kind, &r.kind) {
-            (Kind::Union(members), Kind::Union(others))
-                if self.alike.holds(self.schemas, types) =>
-            {
-                for (member, other) in members.iter().zip(others) {
-                    self.visit([*member, *other], inside);
-                }
-                return true;
+    /// Applies the rule for the kinds of the two types. Returns whether they fit at their own
+    /// level, whatever faults there are in their contents.
+    fn visit_by_kind(&mut self, ids: WriterReader<TypeId>, site: UseSite) -> bool {
+        let types = self.schemas.types(ids);
+        match (&types.writer.kind, &types.reader.kind) {
+            (AvroKind::Union(_), _) => {
+                self.visit_writer_union(ids, site);
+                true
             }
-            (Kind::Union(members), _) => {
-                for member in members {
-                    self.visit(
-                        [*member, types[1]],
-                        Place {
-                            union: Some(types[0]),
-                            ..inside
-                        },
-                    );
-                }
-                return true;
+            (_, AvroKind::Union(members)) => self.visit_reader_union(ids.writer, members, site),
+            (&AvroKind::Array(writer), &AvroKind::Array(reader))
+            | (&AvroKind::Map(writer), &AvroKind::Map(reader)) => {
+                self.visit(WriterReader { writer, reader }, site.nested());
+                true
             }
-            (Kind::Array(part), Kind::Array(other)) | (Kind::Map(part), Kind::Map(other)) => {
-                self.visit([*part, *other], inside);
-                return true;
+            (AvroKind::Record(_), AvroKind::Record(_)) => self.visit_records(ids, site),
+            (AvroKind::Fixed(_), AvroKind::Fixed(_)) => self.visit_fixed_types(ids, site),
+            (AvroKind::Enum { .. }, AvroKind::Enum { .. }) => self.visit_enums(ids, site),
+            (AvroKind::Primitive(_), AvroKind::Primitive(_)) => self.visit_primitives(ids, site),
+            _ => {
+                self.add_fault(Fault::mismatch(site));
+                false
             }
-            (Kind::Record(_), Kind::Record(_)) => {
-                let pair = self.compare_records(types);
-                self.uses.push((place, pair));
-                return !self.pairs[pair].lacks_default;
-            }
-            (_, Kind::Union(members)) => {
-                if let Some(member) = self.choose(types[0], members) {
-                    self.visit([types[0], member], inside);
-                    return true;
-                }
-            }
-            (Kind::Fixed(size), Kind::Fixed(other))
-                if size != other && w.full_name() == r.full_name() =>
-            {
-                self.faults.push(Fault {
-                    resized: Some(types),
-                    ..place.fault(Why::Type)
-                });
-                return false;
-            }
-            (Kind::Fixed(_), Kind::Fixed(_)) | (Kind::Enum { .. }, Kind::Enum { .. })
-                if w.short_name() == r.short_name()
-                    && w.kind.fixed_size() == r.kind.fixed_size() =>
-            {
-                if self.enums.insert(types) {
-                    self.steps += w.kind.symbols().len() + r.kind.symbols().len();
-                }
-                self.leaves.push((place, types));
-                return true;
-            }
-            (Kind::Primitive(a), Kind::Primitive(b)) if a == b || a.promotes_to(*b) => {
-                let may_differ = a != b || !w.properties.is_empty() || !r.properties.is_empty();
-                self.leaves.extend(may_differ.then_some((place, types)));
-                return true;
-            }
-            _ => {}
         }
-        self.faults.push(place.fault(if place.union.is_some() {
-            Why::UnionMember
+    }
+
+    /// Resolves every member of the writer's union, because any of them can be in the data.
+    fn visit_writer_union(&mut self, ids: WriterReader<TypeId>, site: UseSite) {
+        let types = self.schemas.types(ids);
+        let members = types.map(|avro_type| avro_type.kind.members());
+
+        // The members of alike unions are matched by position, so the reader has no choice to make.
+        if types.reader.kind.is_union() && self.alike.holds(ids.writer, ids.reader) {
+            for (&writer, &reader) in members.writer.iter().zip(members.reader) {
+                self.visit(WriterReader { writer, reader }, site.nested());
+            }
+            return;
+        }
+
+        let member_site = UseSite {
+            writer_union: Some(ids.writer),
+            ..site.nested()
+        };
+        for &writer in members.writer {
+            self.visit(WriterReader { writer, ..ids }, member_site);
+        }
+    }
+
+    /// Resolves a type against the member of the reader's union that Avro chooses for it. Returns
+    /// whether there is one.
+    fn visit_reader_union(&mut self, writer: TypeId, members: &[TypeId], site: UseSite) -> bool {
+        let Some(reader) = self.choose_member(writer, members) else {
+            self.add_fault(Fault::mismatch(site));
+            return false;
+        };
+        self.visit(WriterReader { writer, reader }, site.nested());
+        true
+    }
+
+    /// Chooses the member of the reader's union that reads a type of the writer.
+    ///
+    /// In order of preference, that is:
+    ///
+    /// 1. the member of the same kind and with the same full name, if the kind has names;
+    /// 2. of the records that fit at a glance, the last with the same short name, else the first;
+    /// 3. the first member that the type can be promoted to.
+    fn choose_member(&mut self, writer: TypeId, members: &[TypeId]) -> Option<TypeId> {
+        let writer_type = &self.schemas.writer.types[writer];
+        let reader_types = &self.schemas.reader.types;
+
+        let mut fitting_record = None;
+        for &reader in members {
+            let reader_type = &reader_types[reader];
+            if reader_type.kind.keyword() != writer_type.kind.keyword() {
+                continue;
+            }
+            if self.steps > MAX_STEPS {
+                // Any member will do. Choosing none would be reported as a fault.
+                self.resolution.is_incomplete = true;
+                return Some(reader);
+            }
+            if reader_type.full_name() == writer_type.full_name() {
+                return Some(reader);
+            }
+
+            if writer_type.kind.is_record() {
+                let pair = self.compare_records(WriterReader { writer, reader });
+                let is_preferred = fitting_record.is_none()
+                    || reader_type.short_name() == writer_type.short_name();
+                if is_preferred && self.resolution.pairs[pair].fits_at_a_glance {
+                    fitting_record = Some(reader);
+                }
+            }
+        }
+
+        fitting_record.or_else(|| {
+            let mut members = members.iter().copied();
+            members.find(|&reader| is_promotion(writer_type, &reader_types[reader]))
+        })
+    }
+
+    /// Resolves two fixed types, which fit if they have the same short name and the same size.
+    fn visit_fixed_types(&mut self, ids: WriterReader<TypeId>, site: UseSite) -> bool {
+        let WriterReader { writer, reader } = self.schemas.types(ids);
+        let has_same_size = writer.kind.fixed_size() == reader.kind.fixed_size();
+
+        if has_same_size && writer.short_name() == reader.short_name() {
+            self.resolution.leaves.push(LeafUse { site, ids });
+            return true;
+        }
+
+        // If the name is the same, it is the definition that changed, not the field that uses it.
+        if writer.full_name() == reader.full_name() {
+            self.add_fault(Fault {
+                site,
+                kind: ProblemKind::Type,
+                resized: Some(ids),
+            });
         } else {
-            Why::Type
-        }));
+            self.add_fault(Fault::mismatch(site));
+        }
         false
     }
 
-    /// Chooses the member of the reader's union that reads a type.
-    fn choose(&mut self, writer: TypeId, members: &[TypeId]) -> Option<TypeId> {
-        let (schemas, mut similar) = (self.schemas, None);
-        let w = &schemas[0].types[writer];
-        for member in members
-            .iter()
-            .filter(|it| schemas[1].types[**it].kind.label() == w.kind.label())
-        {
-            let r = &schemas[1].types[*member];
-            self.is_exceeded |= self.steps > MAX_STEPS;
-            if self.steps > MAX_STEPS || w.full_name() == r.full_name() {
-                return Some(*member);
-            }
-            if matches!(w.kind, Kind::Record(_)) {
-                let pair = self.compare_records([writer, *member]);
-                let is_better = similar.is_none() || w.short_name() == r.short_name();
-                if is_better && !self.pairs[pair].is_unfit {
-                    similar = Some(*member);
-                }
-            }
+    /// Resolves two enums, which fit if they have the same short name, whatever their symbols.
+    fn visit_enums(&mut self, ids: WriterReader<TypeId>, site: UseSite) -> bool {
+        let WriterReader { writer, reader } = self.schemas.types(ids);
+        if writer.short_name() != reader.short_name() {
+            self.add_fault(Fault::mismatch(site));
+            return false;
         }
-        let promotes = |member: &&TypeId| match (&w.kind, &schemas[1].types[**member].kind) {
-            (Kind::Primitive(a), Kind::Primitive(b)) => a.promotes_to(*b),
-            _ => false,
-        };
-        similar.or_else(|| members.iter().find(promotes).copied())
+
+        // The symbols are compared after the walk, once for each pair. That has to be limited, too.
+        if self.counted_enums.insert(ids) {
+            self.steps += writer.kind.symbols().len() + reader.kind.symbols().len();
+        }
+        self.resolution.leaves.push(LeafUse { site, ids });
+        true
     }
 
-    /// Compares two records, unless that has been done or is being done. Returns the index of the pair.
-    fn compare_records(&mut self, types: [TypeId; 2]) -> usize {
-        if let Some(known) = self.known.get(&types) {
-            return *known;
+    /// Resolves two primitives, which fit if they are the same or the writer's can be promoted.
+    fn visit_primitives(&mut self, ids: WriterReader<TypeId>, site: UseSite) -> bool {
+        let WriterReader { writer, reader } = self.schemas.types(ids);
+        let is_promoted = is_promotion(writer, reader);
+        if !is_promoted && writer.kind.keyword() != reader.kind.keyword() {
+            self.add_fault(Fault::mismatch(site));
+            return false;
         }
-        let pair = self.pairs.len();
-        self.pairs.push(Pair {
-            types,
-            is_unfit: false,
-            lacks_default: false,
-        });
-        self.known.insert(types, pair);
-        let schemas = self.schemas;
-        let [written, read] = [0, 1].map(|side| schemas[side].types[types[side]].kind.fields());
-        self.steps += written.len() + read.len() + COST_OF_PAIR;
-        let mut new: HashMap<&str, usize> = read
-            .iter()
-            .enumerate()
-            .map(|(at, it)| (&*it.name, at))
-            .collect();
-        for (at, field) in written.iter().enumerate() {
-            let other = new.remove(&*field.name);
-            let place = Place {
-                pair,
-                fields: [Some(at), other],
-                is_direct: true,
-                union: None,
-            };
-            if let Some(other) = other {
-                let fits = self.visit([field.target, read[other].target], place);
-                self.pairs[pair].is_unfit |= !fits;
-            } else if self.endless[0][field.target] {
-                self.faults.push(place.fault(ENDLESS));
-            }
+
+        // Properties include logical types, which say what a value means.
+        let has_properties = !writer.properties.is_empty() || !reader.properties.is_empty();
+        if is_promoted || has_properties {
+            self.resolution.leaves.push(LeafUse { site, ids });
         }
-        for (at, field) in read
-            .iter()
-            .enumerate()
-            .filter(|(_, field)| new.contains_key(&*field.name))
-        {
-            let place = Place {
-                pair,
-                fields: [None, Some(at)],
-                is_direct: true,
-                union: None,
-            };
-            let is_invalid = field
-                .default
-                .as_ref()
-                .map(|default| !self.defaults.check(default, field.target));
-            let kind = match is_invalid {
-                // Avro stops at the first field without a default.
-                Some(true) if !self.pairs[pair].lacks_default => Why::InvalidDefault,
-                Some(true) | None => Why::MissingDefault,
-                Some(false) if self.endless[1][field.target] => ENDLESS,
-                Some(false) => continue,
-            };
-            self.faults.push(place.fault(kind));
-            self.pairs[pair].lacks_default |= kind == Why::MissingDefault;
-            self.pairs[pair].is_unfit |= kind == Why::MissingDefault;
+        true
+    }
+
+    /// Resolves two records, whose names never matter. At their own level, they fit unless the
+    /// reader lacks a default that it needs.
+    fn visit_records(&mut self, ids: WriterReader<TypeId>, site: UseSite) -> bool {
+        let pair = self.compare_records(ids);
+        self.resolution.record_uses.push(RecordUse { site, pair });
+        !self.resolution.pairs[pair].lacks_default
+    }
+
+    /// Compares the fields of two records, unless that has been done or is being done further up.
+    /// Returns the pair that has the result.
+    fn compare_records(&mut self, ids: WriterReader<TypeId>) -> RecordPairId {
+        if let Some(&pair) = self.known_pairs.get(&ids) {
+            return pair;
         }
+
+        // Records can contain themselves, so the pair has to be known before its fields are.
+        let pair = self.resolution.pairs.len();
+        self.resolution.pairs.push(RecordPair::new(ids));
+        self.known_pairs.insert(ids, pair);
+
+        self.compare_fields(pair);
         pair
     }
 
-    /// Keeps only what the root types reach, and adds pairs of records that always contain each other.
-    fn keep_reached(&mut self) {
-        let mut parts = vec![Vec::new(); self.pairs.len()];
-        let mut direct = parts.clone();
-        for (place, pair) in &self.uses {
-            parts[place.pair].push(*pair);
-            direct[place.pair].extend(place.is_direct.then_some(*pair));
-        }
-        let mut is_reached = vec![false; self.pairs.len()];
-        let mut open = vec![0];
-        while let Some(pair) = open.pop() {
-            if !std::mem::replace(&mut is_reached[pair], true) {
-                self.reached.push(pair);
-                open.extend(&parts[pair]);
+    /// Matches the fields of a pair of records by name, and resolves each of them.
+    fn compare_fields(&mut self, pair: RecordPairId) {
+        let records = self.resolution.records(pair);
+        let fields = records.map(|record| record.kind.fields());
+        self.steps += fields.writer.len() + fields.reader.len() + STEPS_PER_PAIR;
+
+        // The reader's fields, until the writer turns out to have them.
+        let mut unmatched = indices_by_name(fields.reader);
+
+        for (index, field) in fields.writer.iter().enumerate() {
+            let indices = WriterReader {
+                writer: Some(index),
+                reader: unmatched.remove(&*field.name),
+            };
+            let site = UseSite::field(pair, indices);
+
+            if let Some(reader_index) = indices.reader {
+                let ids = WriterReader {
+                    writer: field.type_id,
+                    reader: fields.reader[reader_index].type_id,
+                };
+                if !self.visit(ids, site) {
+                    self.resolution.pairs[pair].fits_at_a_glance = false;
+                }
+            } else if self.is_endless.writer[field.type_id] {
+                // The reader skips a field that it lacks, but cannot skip one that never ends.
+                self.add_fault(Fault::new(site, ENDLESS));
             }
         }
-        let endless = endless::nodes(&direct);
-        let uses = self
-            .uses
-            .iter()
-            .filter(|(place, pair)| place.is_direct && place.pair > 0 && endless[*pair]);
-        self.faults
-            .extend(uses.map(|(place, _)| place.fault(ENDLESS)));
-        // Avro refuses a default that cannot be written even if nothing uses its field.
-        self.faults
-            .retain(|fault| is_reached[fault.place.pair] || fault.kind == Why::InvalidDefault);
-        self.uses.retain(|(place, _)| is_reached[place.pair]);
-        self.leaves.retain(|(place, _)| is_reached[place.pair]);
+
+        for (index, field) in fields.reader.iter().enumerate() {
+            if unmatched.contains_key(&*field.name) {
+                self.check_unwritten_field(pair, index, field);
+            }
+        }
     }
+
+    /// Checks a field that only the reader's record has, at `index`. It needs a valid default.
+    fn check_unwritten_field(&mut self, pair: RecordPairId, index: usize, field: &AvroField) {
+        let records = &mut self.resolution.pairs[pair];
+        let kind = match &field.default {
+            None => ProblemKind::MissingDefault,
+            Some(default) if !self.reader_defaults.is_valid(default, field.type_id) => {
+                // Avro stops at the first field without a default, so it never fails on the
+                // defaults of those that follow.
+                if records.lacks_default {
+                    ProblemKind::MissingDefault
+                } else {
+                    ProblemKind::InvalidDefault
+                }
+            }
+            Some(_) if self.is_endless.reader[field.type_id] => ENDLESS,
+            Some(_) => return,
+        };
+
+        if kind == ProblemKind::MissingDefault {
+            records.lacks_default = true;
+            records.fits_at_a_glance = false;
+        }
+
+        let indices = WriterReader {
+            writer: None,
+            reader: Some(index),
+        };
+        self.add_fault(Fault::new(UseSite::field(pair, indices), kind));
+    }
+
+    fn add_fault(&mut self, fault: Fault) {
+        self.resolution.faults.push(fault);
+    }
+}
+
+/// Returns whether the types are two different primitives, and the reader converts the writer's.
+fn is_promotion(writer: &AvroType, reader: &AvroType) -> bool {
+    match (&writer.kind, &reader.kind) {
+        (AvroKind::Primitive(writer), AvroKind::Primitive(reader)) => writer.promotes_to(*reader),
+        _ => false,
+    }
+}
+
+/// Returns the index of each field, by its name.
+fn indices_by_name(fields: &[AvroField]) -> HashMap<&str, usize> {
+    fields
+        .iter()
+        .enumerate()
+        .map(|(index, field)| (&*field.name, index))
+        .collect()
 }

@@ -1,6 +1,8 @@
-//! An Avro field is missing from the data, and has no default. `AVRO_DEFAULT_MISSING.md` explains it to users.
+//! An Avro field is missing from the data, and has no default.
+//!
+//! `AVRO_DEFAULT_MISSING.md` explains it to users.
 
-use crate::avro::resolve::{Kind, Problem};
+use crate::avro::resolve::{Problem, ProblemKind};
 use crate::model::{Description, Direction, Rule, rule};
 
 /// The rule.
@@ -10,23 +12,21 @@ pub static RULE: Rule = rule!(
     "an Avro field is missing from the data, and has no default"
 );
 
-pub(super) fn describe(
-    Problem {
-        kind,
-        element,
-        direction,
-        ..
-    }: &Problem,
-) -> Description {
-    match (direction, kind) {
-        (Direction::Backward, Kind::InvalidDefault) => Description::new(
+/// Describes a field that only the reader has, and for which it has no valid default.
+///
+/// If the new version reads, the field was added. If the old one reads, it was removed.
+pub(super) fn describe(problem: &Problem) -> Description {
+    let element = &problem.element;
+    match (problem.direction, problem.kind) {
+        (Direction::Backward, ProblemKind::InvalidDefault) => Description::new(
             format!("the default of the new field `{element}` does not fit its type"),
             "correct the `default`; `null` has no quotes, and needs a union with `\"null\"`",
         )
         .labels("", "new field"),
         (Direction::Backward, _) => Description::new(
             format!("new field `{element}` has no default"),
-            "add a `default` that fits the type; if the field was renamed, keep its old name: only new readers of binary data follow `aliases`",
+            "add a `default` that fits the type; if the field was renamed, keep its old name: \
+             only new readers of binary data follow `aliases`",
         )
         .labels("", "new field without a default"),
         (Direction::Forward, _) => Description::new(

@@ -1,6 +1,8 @@
-//! An Avro type changed, and readers cannot convert the writer's values. `AVRO_TYPE_NOT_READABLE.md` explains it to users.
+//! An Avro type changed, and readers cannot convert the writer's values.
+//!
+//! `AVRO_TYPE_NOT_READABLE.md` explains it to users.
 
-use crate::avro::resolve::{Kind, Problem};
+use crate::avro::resolve::{Problem, ProblemKind};
 use crate::model::{Description, OldNew, Rule, rule};
 
 /// The rule.
@@ -10,29 +12,24 @@ pub static RULE: Rule = rule!(
     "readers cannot convert a changed Avro type"
 );
 
-pub(super) fn describe(
-    Problem {
-        kind,
-        element,
-        values,
-        ..
-    }: &Problem,
-) -> Description {
-    let OldNew { old, new } = values;
-    if let Kind::Unresolvable(reason) = kind {
-        let help = "correct its definition or its aliases";
-        return Description::new(format!("`{element}` cannot be read ({reason})"), help);
-    }
-    let (what, help) = match kind {
-        Kind::Root => (
-            "the schema".to_owned(),
-            "keep the type, or use a new topic".to_owned(),
+/// Describes a type that Avro cannot resolve at all, or the changed type of the schema or a field.
+pub(super) fn describe(problem: &Problem) -> Description {
+    let element = &problem.element;
+    let OldNew { old, new } = &problem.values;
+    match problem.kind {
+        ProblemKind::Unresolvable(reason) => Description::new(
+            format!("`{element}` cannot be read ({reason})"),
+            "correct its definition or its aliases",
         ),
-        _ => (
-            format!("`{element}`"),
+        ProblemKind::Root => Description::new(
+            format!("the schema changed from {old} to {new}"),
+            "keep the type, or use a new topic",
+        )
+        .label_values(problem.values.as_ref()),
+        _ => Description::new(
+            format!("`{element}` changed from {old} to {new}"),
             format!("keep the type, and add a new field of type {new}, with a default"),
-        ),
-    };
-    Description::new(format!("{what} changed from {old} to {new}"), help)
-        .label_values(values.as_ref())
+        )
+        .label_values(problem.values.as_ref()),
+    }
 }

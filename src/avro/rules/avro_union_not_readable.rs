@@ -1,7 +1,9 @@
-//! Readers do not accept all members of an Avro union. `AVRO_UNION_NOT_READABLE.md` explains it to users.
+//! Readers do not accept all members of an Avro union.
+//!
+//! `AVRO_UNION_NOT_READABLE.md` explains it to users.
 
 use crate::avro::resolve::Problem;
-use crate::model::{Description, Direction, Rule, rule};
+use crate::model::{Description, Direction, OldNew, Rule, rule};
 
 /// The rule.
 pub static RULE: Rule = rule!(
@@ -10,21 +12,15 @@ pub static RULE: Rule = rule!(
     "readers do not accept all members of an Avro union"
 );
 
-pub(super) fn describe(
-    Problem {
-        element,
-        values,
-        direction,
-        ..
-    }: &Problem,
-) -> Description {
-    let help = match direction {
+/// Describes a union of the writer with a member that the reader cannot read.
+pub(super) fn describe(problem: &Problem) -> Description {
+    let element = &problem.element;
+    let OldNew { old, new } = &problem.values;
+
+    let message = format!("`{element}` changed from {old} to {new}");
+    let help = match problem.direction {
         Direction::Backward => "keep all members of the union; a renamed type needs `aliases`",
         Direction::Forward => "keep the type, and add a new field with a default",
     };
-    Description::new(
-        format!("`{element}` changed from {} to {}", values.old, values.new),
-        help,
-    )
-    .label_values(values.as_ref())
+    Description::new(message, help).label_values(problem.values.as_ref())
 }

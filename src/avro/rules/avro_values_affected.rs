@@ -1,6 +1,8 @@
-//! Readers accept a change to an Avro schema, but get other values. `AVRO_VALUES_AFFECTED.md` explains it to users.
+//! Readers accept a change to an Avro schema, but get other values.
+//!
+//! `AVRO_VALUES_AFFECTED.md` explains it to users.
 
-use crate::avro::resolve::{Kind, Problem};
+use crate::avro::resolve::{Problem, ProblemKind};
 use crate::model::{Description, OldNew, Rule, rule};
 
 /// The rule.
@@ -10,34 +12,31 @@ pub static RULE: Rule = rule!(
     "readers accept a change to an Avro schema, but get other values"
 );
 
-pub(super) fn describe(
-    Problem {
-        kind,
-        element,
-        values: OldNew { old, new },
-        ..
-    }: &Problem,
-) -> Description {
-    let keep_name =
-        "if it was renamed, keep the old name; only new readers of binary data follow `aliases`";
-    match kind {
-        Kind::ReplacedSymbol => Description::new(
+/// Describes a change after which readers get a default or a rounded value, or may fail later.
+pub(super) fn describe(problem: &Problem) -> Description {
+    let element = &problem.element;
+    let OldNew { old, new } = &problem.values;
+    match problem.kind {
+        ProblemKind::ReplacedSymbol => Description::new(
             format!("symbol `{element}` was removed, so it is read as `{new}`"),
             "keep it if readers have to tell the two apart",
         ),
-        Kind::RenamedField => Description::new(
+        ProblemKind::RenamedField => Description::new(
             format!("field `{old}` was replaced by `{element}`, so its values are lost"),
-            keep_name,
+            "if it was renamed, keep the old name; \
+             only new readers of binary data follow `aliases`",
         ),
-        Kind::UnneededDefault => Description::new(
+        ProblemKind::UnneededDefault => Description::new(
             format!(
                 "the default of `{element}` does not fit its type, or the first member of its union"
             ),
             "correct it before a reader needs it: a registry may also refuse the schema",
         ),
+        // What remains is a promotion that is not exact.
         _ => Description::new(
             format!(
-                "`{element}` changed from {old} to {new}, so readers cannot hold every value exactly"
+                "`{element}` changed from {old} to {new}, \
+                 so readers cannot hold every value exactly"
             ),
             "keep the type unless you know that all values fit",
         ),

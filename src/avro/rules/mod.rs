@@ -1,5 +1,7 @@
-//! The rules for Avro: one file and one page each. Every kind of problem belongs to one of them, or to a rule about edits
-//! that Protobuf has, too.
+//! The rules for Avro, with one file and one page each.
+//!
+//! Every kind of problem belongs to one of them, or to a rule about edits that Protobuf has, too.
+//! This file says which, and turns a problem into the difference that the rest of a check uses.
 
 pub mod avro_default_missing;
 pub mod avro_type_not_readable;
@@ -7,11 +9,11 @@ pub mod avro_union_not_readable;
 pub mod avro_value_not_readable;
 pub mod avro_values_affected;
 
-use super::resolve::{Kind, Member, Problem};
+use super::resolve::{AvroMember, Problem, ProblemKind, WriterReader};
 use crate::model::{BrokerFacts, Description, Difference, Edit, Impact, Rule};
 use crate::protobuf::rules::{added, enum_value_removed, field_removed, package_renamed};
 
-/// All rules.
+/// All rules for Avro.
 pub static RULES: &[&Rule] = &[
     &avro_type_not_readable::RULE,
     &avro_union_not_readable::RULE,
@@ -20,110 +22,136 @@ pub static RULES: &[&Rule] = &[
     &avro_values_affected::RULE,
 ];
 
-type Describe = fn(&Problem) -> Description;
+/// The rule for a kind of problem, and the function that puts such a problem into words.
+struct ProblemRule {
+    rule: &'static Rule,
+    describe: fn(&Problem) -> Description,
+}
 
 impl Problem {
-    /// Its rule, and the rule's words for it.
-    fn rule(&self) -> (&'static Rule, Describe) {
-        use Kind::{ConfusedMember, Inexact, RenamedField, RenamedRecord, ReplacedSymbol, Scale};
-        match self.kind {
-            Kind::Type | Kind::Root | Kind::Unresolvable(_) => (
-                &avro_type_not_readable::RULE,
-                avro_type_not_readable::describe,
-            ),
-            Kind::UnionMember => (
-                &avro_union_not_readable::RULE,
-                avro_union_not_readable::describe,
-            ),
-            Kind::MissingDefault | Kind::InvalidDefault => {
-                (&avro_default_missing::RULE, avro_default_missing::describe)
-            }
-            Kind::UnknownSymbol
-            | Scale
-            | ConfusedMember
-            | RenamedRecord
-            | Kind::UnusableDefault => (
-                &avro_value_not_readable::RULE,
-                avro_value_not_readable::describe,
-            ),
-            ReplacedSymbol | RenamedField | Inexact | Kind::UnneededDefault => {
-                (&avro_values_affected::RULE, avro_values_affected::describe)
-            }
-            Kind::RenamedNamespace => (&package_renamed::RULE.rule, |it| {
-                package_renamed::describe_names(
-                    "types",
-                    "namespace",
-                    it.values.as_ref().map(String::as_str),
-                )
-            }),
-            Kind::Added(_) => (&added::RULE.rule, |it| {
-                added::describe(it.noun(), &it.element)
-            }),
-            Kind::Removed(member) => {
-                let rule = if member == Member::Field {
-                    &field_removed::RULE
-                } else {
-                    &enum_value_removed::RULE
-                };
-                (&rule.rule, |it| {
-                    field_removed::describe(it.noun(), &it.element)
-                })
-            }
-        }
-    }
-
-    fn noun(&self) -> &'static str {
-        if let Kind::Added(member) | Kind::Removed(member) = self.kind {
-            member.into()
-        } else {
-            "type"
-        }
-    }
-
-    /// The problem as a difference.
+    /// Returns the problem as a difference, which is what profiles and strategies judge.
     pub fn difference(&self) -> Difference {
-        let difference = Difference::new(self.rule().0, self.element.clone());
-        let edit = match self.kind {
-            kind if kind.is_edit() => {
-                return Difference {
-                    edit: Edit::Identity,
-                    ..difference
-                };
-            }
-            Kind::Type | Kind::Root | Kind::Unresolvable(_) | Kind::UnionMember | Kind::Inexact => {
-                Edit::Type
-            }
-            Kind::Scale | Kind::RenamedNamespace => difference.edit,
-            _ => Edit::Identity,
-        };
-        let impact = match self.kind {
-            Kind::RenamedNamespace => None,
-            Kind::RenamedField => Some(Impact::Lost),
-            Kind::Scale | Kind::ConfusedMember | Kind::ReplacedSymbol | Kind::Inexact => {
-                Some(Impact::Misread)
-            }
-            _ => Some(Impact::Refused),
-        };
-        let [writer, reader] = self.direction.writer_reader(self.values.clone()).map(Some);
-        let facts = BrokerFacts {
+        let rule = rule_for(self.kind).rule;
+        let mut difference = Difference::new(rule, self.element.clone());
+        difference.edit = edit_for(self.kind, rule);
+
+        // A mere edit is the same whichever version reads, so it says nothing about readers.
+        if self.kind.is_edit() {
+            return difference;
+        }
+
+        let values = WriterReader::from_versions(self.values.clone(), self.direction);
+        difference.facts = BrokerFacts {
             path: Some(self.element.clone()),
-            writer,
-            reader,
+            writer: Some(values.writer),
+            reader: Some(values.reader),
             ..BrokerFacts::default()
         };
-        let (direction, values) = (Some(self.direction), Some(self.values.clone()));
-        Difference {
-            edit,
-            direction,
-            impact,
-            values,
-            facts,
-            ..difference
-        }
+        difference.direction = Some(self.direction);
+        difference.impact = impact_for(self.kind);
+        difference.values = Some(self.values.clone());
+        difference
     }
 
-    /// Puts it into words.
+    /// Puts the problem into the words of its rule.
     pub fn describe(&self) -> Description {
-        self.rule().1(self)
+        let describe = rule_for(self.kind).describe;
+        describe(self)
+    }
+}
+
+/// Returns the rule that reports a kind of problem.
+fn rule_for(kind: ProblemKind) -> ProblemRule {
+    match kind {
+        ProblemKind::Type | ProblemKind::Root | ProblemKind::Unresolvable(_) => ProblemRule {
+            rule: &avro_type_not_readable::RULE,
+            describe: avro_type_not_readable::describe,
+        },
+        ProblemKind::UnionMember => ProblemRule {
+            rule: &avro_union_not_readable::RULE,
+            describe: avro_union_not_readable::describe,
+        },
+        ProblemKind::MissingDefault | ProblemKind::InvalidDefault => ProblemRule {
+            rule: &avro_default_missing::RULE,
+            describe: avro_default_missing::describe,
+        },
+        ProblemKind::UnknownSymbol
+        | ProblemKind::Scale
+        | ProblemKind::ConfusedMember
+        | ProblemKind::RenamedRecord
+        | ProblemKind::UnusableDefault => ProblemRule {
+            rule: &avro_value_not_readable::RULE,
+            describe: avro_value_not_readable::describe,
+        },
+        ProblemKind::ReplacedSymbol
+        | ProblemKind::RenamedField
+        | ProblemKind::Inexact
+        | ProblemKind::UnneededDefault => ProblemRule {
+            rule: &avro_values_affected::RULE,
+            describe: avro_values_affected::describe,
+        },
+        ProblemKind::RenamedNamespace => ProblemRule {
+            rule: &package_renamed::RULE.rule,
+            describe: describe_renamed_namespace,
+        },
+        ProblemKind::Added(_) => ProblemRule {
+            rule: &added::RULE.rule,
+            describe: describe_added,
+        },
+        ProblemKind::Removed(AvroMember::Field) => ProblemRule {
+            rule: &field_removed::RULE.rule,
+            describe: describe_removed,
+        },
+        ProblemKind::Removed(AvroMember::Symbol) => ProblemRule {
+            rule: &enum_value_removed::RULE.rule,
+            describe: describe_removed,
+        },
+    }
+}
+
+/// Returns what was done to the element. Problems with the same edit become one finding.
+fn edit_for(kind: ProblemKind, rule: &Rule) -> Edit {
+    match kind {
+        ProblemKind::Type
+        | ProblemKind::Root
+        | ProblemKind::Unresolvable(_)
+        | ProblemKind::UnionMember
+        | ProblemKind::Inexact => Edit::Type,
+        ProblemKind::Scale | ProblemKind::RenamedNamespace => Edit::Other(rule.id),
+        _ => Edit::Identity,
+    }
+}
+
+/// Returns what happens to a value in the worst case, if that is known.
+fn impact_for(kind: ProblemKind) -> Option<Impact> {
+    match kind {
+        ProblemKind::RenamedNamespace => None,
+        ProblemKind::RenamedField => Some(Impact::Lost),
+        ProblemKind::Scale
+        | ProblemKind::ConfusedMember
+        | ProblemKind::ReplacedSymbol
+        | ProblemKind::Inexact => Some(Impact::Misread),
+        _ => Some(Impact::Refused),
+    }
+}
+
+fn describe_renamed_namespace(problem: &Problem) -> Description {
+    let namespaces = problem.values.as_ref().map(String::as_str);
+    package_renamed::describe_names("types", "namespace", namespaces)
+}
+
+fn describe_added(problem: &Problem) -> Description {
+    added::describe(noun_for(problem.kind), &problem.element)
+}
+
+fn describe_removed(problem: &Problem) -> Description {
+    field_removed::describe(noun_for(problem.kind), &problem.element)
+}
+
+/// Returns the word for what was added or removed: `field` or `symbol`.
+fn noun_for(kind: ProblemKind) -> &'static str {
+    match kind {
+        ProblemKind::Added(member) | ProblemKind::Removed(member) => member.into(),
+        _ => "type",
     }
 }

@@ -1,0 +1,503 @@
+//! Turns the JSON of a schema into a list of types, and checks each of them as far as that is
+//! possible without knowing the types that follow.
+
+use std::collections::{HashMap, HashSet};
+use std::sync::Arc;
+
+use strum::VariantArray as _;
+
+use super::java;
+use super::link::UnlinkedSchema;
+use super::object::{LocatedString, SchemaObject};
+use crate::avro::error::ParseError;
+use crate::avro::json::{self, JsonNode, JsonValue};
+use crate::avro::schema::{
+    AvroField, AvroKind, AvroSchema, AvroType, DeclaredName, FieldOrder, Primitive, TypeId,
+    namespace_of, short_name_of,
+};
+use crate::wording;
+
+/// The keys of a type that are never properties, even if its kind has no use for them.
+const TYPE_KEYS: [&str; 10] = [
+    "aliases",
+    "doc",
+    "fields",
+    "items",
+    "name",
+    "namespace",
+    "size",
+    "symbols",
+    "type",
+    "values",
+];
+
+/// The keys of a field that are not properties.
+const FIELD_KEYS: [&str; 6] = ["aliases", "default", "doc", "name", "order", "type"];
+
+/// The largest size of a fixed type, which is that of the largest array in Java.
+const MAX_FIXED_SIZE: u32 = 2_147_483_639;
+
+/// The limit for the total length of all full names. Types inherit namespaces, so it can grow
+/// faster than the text.
+const MAX_NAME_BYTES: usize = 100_000_000;
+
+/// Parses the types in all texts, but does not resolve references to those that are defined later.
+///
+/// The first text provides the root. Offsets count as if all texts were joined by line feeds.
+pub(super) fn parse_unlinked(texts: &[&[u8]]) -> Result<UnlinkedSchema, ParseError> {
+    let mut parser = AvroParser::new();
+    let mut start = 0;
+    for (index, bytes) in texts.iter().enumerate() {
+        let text = str::from_utf8(bytes)
+            .map_err(|error| ParseError::new(start + error.valid_up_to(), "not UTF-8"))?;
+        let node = json::parse(text, start)?;
+        let top_level = parser.parse_type(node, "")?;
+        if index == 0 {
+            parser.schema.root = top_level;
+        }
+        start += text.len() + 1;
+    }
+
+    Ok(UnlinkedSchema {
+        schema: parser.schema,
+        definitions: parser.definitions,
+    })
+}
+
+/// Adds the types that it parses to a schema.
+///
+/// Where a method takes a `namespace`, it is that of the enclosing record, and empty for none.
+struct AvroParser {
+    schema: AvroSchema,
+    /// The complete types, by full name. A record is complete after its last field.
+    definitions: HashMap<Arc<str>, TypeId>,
+    /// The total length of all full names so far.
+    name_bytes: usize,
+}
+
+impl AvroParser {
+    /// Creates a parser whose schema has only the primitive types.
+    fn new() -> Self {
+        let mut parser = Self {
+            schema: AvroSchema {
+                types: Vec::new(),
+                root: 0,
+                is_json: false,
+                hyphen_error: None,
+            },
+            definitions: HashMap::new(),
+            name_bytes: 0,
+        };
+
+        // They come first, so that the id of each is its discriminant.
+        for &primitive in Primitive::VARIANTS {
+            parser.add_plain_type(0, AvroKind::Primitive(primitive));
+        }
+        parser
+    }
+
+    /// Parses a type in any of its three forms: a name, a union or an object.
+    fn parse_type(&mut self, node: JsonNode, namespace: &str) -> Result<TypeId, ParseError> {
+        let JsonNode { offset, value } = node;
+        match value {
+            JsonValue::String(name) => self.parse_reference(&name, namespace, offset),
+            JsonValue::Array(members) => self.parse_union(members, namespace, offset),
+            JsonValue::Object(members) => {
+                self.parse_object(SchemaObject::new(offset, members), namespace)
+            }
+            _ => Err(ParseError::new(
+                offset,
+                "a type is a string, an array or an object",
+            )),
+        }
+    }
+
+    /// Returns the primitive or complete type with this name, or else adds a placeholder for it.
+    fn parse_reference(
+        &mut self,
+        name: &str,
+        namespace: &str,
+        offset: usize,
+    ) -> Result<TypeId, ParseError> {
+        if let Ok(primitive) = name.parse::<Primitive>() {
+            return Ok(primitive as TypeId);
+        }
+
+        // Unlike in a definition, a leading dot stays, so `.Order` is never found.
+        let full_name = if name.contains('.') {
+            name.into()
+        } else {
+            self.qualify(name, namespace, offset)?
+        };
+
+        // A type in the enclosing namespace hides one that has no namespace.
+        if let Some(&id) = self.definitions.get(&*full_name) {
+            return Ok(id);
+        }
+        if let Some(&id) = self.definitions.get(name) {
+            return Ok(id);
+        }
+        Ok(self.add_plain_type(offset, AvroKind::Reference(full_name)))
+    }
+
+    /// Parses a union such as `["null", "string"]`.
+    fn parse_union(
+        &mut self,
+        members: Box<[JsonNode]>,
+        namespace: &str,
+        offset: usize,
+    ) -> Result<TypeId, ParseError> {
+        let mut member_ids = Vec::with_capacity(members.len());
+        for member in members {
+            if matches!(member.value, JsonValue::Array(_)) {
+                let message = "a union cannot contain another union";
+                return Err(ParseError::new(member.offset, message));
+            }
+            member_ids.push(self.parse_type(member, namespace)?);
+        }
+        Ok(self.add_plain_type(offset, AvroKind::Union(member_ids.into())))
+    }
+
+    /// Parses a type that is written as an object, such as `{"type": "array", "items": "int"}`.
+    fn parse_object(
+        &mut self,
+        mut object: SchemaObject,
+        namespace: &str,
+    ) -> Result<TypeId, ParseError> {
+        let keyword = object.take_string("type")?.text;
+        let kind = match &*keyword {
+            "record" | "error" | "enum" | "fixed" => {
+                return self.parse_named_type(&keyword, object, namespace);
+            }
+            "array" => {
+                let items = object.take_required("items")?;
+                AvroKind::Array(self.parse_type(items, namespace)?)
+            }
+            "map" => {
+                let values = object.take_required("values")?;
+                AvroKind::Map(self.parse_type(values, namespace)?)
+            }
+            name => match name.parse() {
+                Ok(primitive) => AvroKind::Primitive(primitive),
+                // Avro ignores the other keys of a reference.
+                Err(_) => return self.parse_reference(name, namespace, object.offset),
+            },
+        };
+
+        Ok(self.add_type(AvroType {
+            offset: object.offset,
+            properties: object.into_properties(&TYPE_KEYS),
+            name: None,
+            kind,
+        }))
+    }
+
+    /// Parses the definition of a record, enum or fixed type. `keyword` is the object's `type`.
+    fn parse_named_type(
+        &mut self,
+        keyword: &str,
+        mut object: SchemaObject,
+        namespace: &str,
+    ) -> Result<TypeId, ParseError> {
+        let written_name = object.take_string("name")?;
+        let name = self.parse_declared_name(&written_name, &mut object, namespace)?;
+        let full_name = Arc::clone(&name.full);
+
+        let kind = match keyword {
+            "enum" => self.parse_enum(&mut object)?,
+            "fixed" => AvroKind::Fixed(parse_fixed_size(&mut object)?),
+            _ => self.parse_record(&mut object, &full_name)?,
+        };
+
+        let id = self.add_type(AvroType {
+            offset: written_name.offset,
+            properties: object.into_properties(&TYPE_KEYS),
+            name: Some(name),
+            kind,
+        });
+        self.define(&full_name, id, written_name.offset)?;
+        Ok(id)
+    }
+
+    /// Records that a type is complete, so that later references find it.
+    ///
+    /// A name may be defined twice, but only if both definitions are equal.
+    fn define(
+        &mut self,
+        full_name: &Arc<str>,
+        id: TypeId,
+        offset: usize,
+    ) -> Result<(), ParseError> {
+        let first = *self.definitions.entry(Arc::clone(full_name)).or_insert(id);
+        if first != id && !self.schema.are_equal_types(first, id) {
+            let name = wording::cut(full_name);
+            let message = format!("`{name}` is already defined, and differs");
+            return Err(ParseError::new(offset, message));
+        }
+        Ok(())
+    }
+
+    /// Builds the full name and the aliases of a type from its `name` and the rest of its object.
+    fn parse_declared_name(
+        &mut self,
+        name: &LocatedString,
+        object: &mut SchemaObject,
+        enclosing_namespace: &str,
+    ) -> Result<DeclaredName, ParseError> {
+        let offset = name.offset;
+
+        // A `namespace` that is not a string is ignored.
+        let namespace_node = object.take("namespace");
+        let namespace = namespace_node
+            .as_ref()
+            .and_then(|node| node.value.as_str())
+            .unwrap_or(enclosing_namespace);
+
+        let full_name = self.qualify(&name.text, namespace, offset)?;
+        self.check_name(&full_name, NameRole::Type, offset)?;
+        if full_name.parse::<Primitive>().is_ok() {
+            let message = format!("`{full_name}` is the name of a primitive type");
+            return Err(ParseError::new(offset, message));
+        }
+
+        let mut aliases = object.take_aliases()?;
+        for alias in &mut aliases {
+            // Avro does not check the namespace of an alias.
+            self.check_name(short_name_of(alias), NameRole::Alias, offset)?;
+            *alias = self.qualify(alias, namespace_of(&full_name), offset)?;
+        }
+
+        Ok(DeclaredName {
+            full: full_name.into(),
+            aliases: aliases.into(),
+        })
+    }
+
+    /// Parses the symbols of an enum, and its default.
+    fn parse_enum(&mut self, object: &mut SchemaObject) -> Result<AvroKind, ParseError> {
+        let mut symbols = Vec::new();
+        let mut seen = HashSet::new();
+        for JsonNode { offset, value } in object.take_array("symbols")? {
+            let JsonValue::String(symbol) = value else {
+                return Err(ParseError::new(offset, "a symbol is a string"));
+            };
+            self.check_name(&symbol, NameRole::Symbol, offset)?;
+            if !seen.insert(symbol.clone()) {
+                let message = format!("symbol `{}` is defined twice", wording::cut(&symbol));
+                return Err(ParseError::new(offset, message));
+            }
+            symbols.push(symbol);
+        }
+
+        Ok(AvroKind::Enum {
+            symbols: symbols.into(),
+            default: parse_default_symbol(object, &seen)?,
+        })
+    }
+
+    /// Parses the fields of the record with this full name.
+    fn parse_record(
+        &mut self,
+        object: &mut SchemaObject,
+        full_name: &str,
+    ) -> Result<AvroKind, ParseError> {
+        let mut fields = Vec::new();
+        let mut seen = HashSet::new();
+        for node in object.take_array("fields")? {
+            let field = self.parse_field(node, namespace_of(full_name))?;
+
+            // The full name of a field repeats that of its record.
+            self.count_name_bytes(full_name.len(), field.offset)?;
+
+            if !seen.insert(Arc::clone(&field.name)) {
+                let message = format!("field `{}` is defined twice", wording::cut(&field.name));
+                return Err(ParseError::new(field.offset, message));
+            }
+            fields.push(field);
+        }
+        Ok(AvroKind::Record(fields.into()))
+    }
+
+    /// Parses a field such as `{"name": "id", "type": "long", "default": 0}`.
+    fn parse_field(&mut self, node: JsonNode, namespace: &str) -> Result<AvroField, ParseError> {
+        let JsonValue::Object(members) = node.value else {
+            return Err(ParseError::new(node.offset, "a field is an object"));
+        };
+        let mut object = SchemaObject::new(node.offset, members);
+
+        let name = object.take_string("name")?;
+        self.check_name(&name.text, NameRole::Field, name.offset)?;
+
+        let type_id = self.parse_type(object.take_required("type")?, namespace)?;
+        let default = parse_field_default(&mut object, &self.schema.types[type_id].kind)?;
+        let order = parse_field_order(&mut object)?;
+        let aliases = object.take_aliases()?;
+
+        Ok(AvroField {
+            offset: name.offset,
+            name: name.text.into(),
+            aliases: aliases.into(),
+            type_id,
+            default,
+            order,
+            properties: object.into_properties(&FIELD_KEYS),
+        })
+    }
+
+    /// Fails if a name is not valid.
+    ///
+    /// Only some registries refuse hyphens, so the first name with one is remembered instead.
+    fn check_name(&mut self, name: &str, role: NameRole, offset: usize) -> Result<(), ParseError> {
+        if !role.allows(name) {
+            return Err(role.invalid_name_error(name, offset));
+        }
+        if self.schema.hyphen_error.is_none() && name.contains('-') {
+            self.schema.hyphen_error = Some(role.invalid_name_error(name, offset));
+        }
+        Ok(())
+    }
+
+    /// Returns the full name for `name`. The namespace only applies if the name has no dot, and
+    /// `.Order` stands for an `Order` without a namespace.
+    fn qualify(
+        &mut self,
+        name: &str,
+        namespace: &str,
+        offset: usize,
+    ) -> Result<Box<str>, ParseError> {
+        let full_name = match name.rsplit_once('.') {
+            Some(("", short_name)) => short_name.to_owned(),
+            None if !namespace.is_empty() => format!("{namespace}.{name}"),
+            _ => name.to_owned(),
+        };
+        self.count_name_bytes(full_name.len(), offset)?;
+        Ok(full_name.into())
+    }
+
+    /// Adds the length of a name to the total, and fails if that exceeds [`MAX_NAME_BYTES`].
+    fn count_name_bytes(&mut self, length: usize, offset: usize) -> Result<(), ParseError> {
+        self.name_bytes += length;
+        if self.name_bytes > MAX_NAME_BYTES {
+            return Err(ParseError::new(offset, "the names are too long"));
+        }
+        Ok(())
+    }
+
+    /// Adds a type that has neither a name nor properties.
+    fn add_plain_type(&mut self, offset: usize, kind: AvroKind) -> TypeId {
+        self.add_type(AvroType {
+            offset,
+            properties: Box::default(),
+            name: None,
+            kind,
+        })
+    }
+
+    fn add_type(&mut self, avro_type: AvroType) -> TypeId {
+        let id = self.schema.types.len();
+        self.schema.types.push(avro_type);
+        id
+    }
+}
+
+/// What a name is given to.
+#[derive(Clone, Copy)]
+enum NameRole {
+    /// The full name of a type.
+    Type,
+    /// The alias of a type, without its namespace.
+    Alias,
+    Field,
+    Symbol,
+}
+
+impl NameRole {
+    /// Returns whether a name is valid in this role.
+    fn allows(self, name: &str) -> bool {
+        match self {
+            Self::Type => java::is_full_name(name),
+            Self::Alias | Self::Field | Self::Symbol => java::is_name(name),
+        }
+    }
+
+    fn invalid_name_error(self, name: &str, offset: usize) -> ParseError {
+        let noun = match self {
+            Self::Type | Self::Field => "name",
+            Self::Alias => "alias",
+            Self::Symbol => "symbol",
+        };
+        let message = format!("`{}` is not a valid {noun}", wording::cut(name));
+        ParseError::new(offset, message)
+    }
+}
+
+/// Parses the `size` of a fixed type.
+fn parse_fixed_size(object: &mut SchemaObject) -> Result<u32, ParseError> {
+    let node = object.take_required("size")?;
+    if let JsonValue::Integer(digits) = &node.value
+        && let Ok(size) = digits.parse()
+        && size <= MAX_FIXED_SIZE
+    {
+        return Ok(size);
+    }
+
+    let message = format!("`size` is not an integer from 0 to {MAX_FIXED_SIZE}");
+    Err(ParseError::new(node.offset, message))
+}
+
+/// Parses the `default` of an enum, which has to be one of its symbols. A default that is not a
+/// string is ignored.
+fn parse_default_symbol(
+    object: &mut SchemaObject,
+    symbols: &HashSet<Box<str>>,
+) -> Result<Option<Box<str>>, ParseError> {
+    let Some(default) = object.take("default") else {
+        return Ok(None);
+    };
+    let JsonValue::String(symbol) = default.value else {
+        return Ok(None);
+    };
+
+    if !symbols.contains(&symbol) {
+        let message = format!("the default `{}` is not a symbol", wording::cut(&symbol));
+        return Err(ParseError::new(default.offset, message));
+    }
+    Ok(Some(symbol))
+}
+
+/// Parses the `default` of a field whose type is of the given kind.
+///
+/// For a `float` or `double`, a string such as `"NaN"` is turned into a number, and it is an error
+/// if it is none. Other defaults are not checked here.
+fn parse_field_default(
+    object: &mut SchemaObject,
+    kind: &AvroKind,
+) -> Result<Option<JsonNode>, ParseError> {
+    let Some(mut default) = object.take("default") else {
+        return Ok(None);
+    };
+
+    if let AvroKind::Primitive(Primitive::Float | Primitive::Double) = kind
+        && let Some(text) = default.value.as_str()
+    {
+        let Some(number) = java::parse_double(text) else {
+            let message = format!("`{}` is not a number", wording::cut(text));
+            return Err(ParseError::new(default.offset, message));
+        };
+        default.value = JsonValue::float(number);
+    }
+    Ok(Some(default))
+}
+
+/// Parses the `order` of a field, which is ascending unless it says otherwise.
+fn parse_field_order(object: &mut SchemaObject) -> Result<FieldOrder, ParseError> {
+    if !object.contains("order") {
+        return Ok(FieldOrder::Ascending);
+    }
+
+    let order = object.take_string("order")?;
+    order.text.parse().map_err(|_| {
+        let message = "`order` is not `ascending`, `descending` or `ignore`";
+        ParseError::new(order.offset, message)
+    })
+}

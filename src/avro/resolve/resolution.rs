@@ -1,0 +1,227 @@
+//! Which type of the writer is read as which type of the reader, and where that fails.
+//!
+//! [`super::read`] works that out, and the modules after it turn it into problems.
+
+use super::endless;
+use super::problem::ProblemKind;
+use super::writer_reader::WriterReader;
+use crate::avro::schema::{AvroField, AvroSchema, AvroType, TypeId};
+
+/// An index into [`Resolution::pairs`].
+pub(super) type RecordPairId = usize;
+
+/// The entry of [`Resolution::pairs`] that stands for the top level of the schemas. It is not
+/// really a pair of records: if the root types are records, they get an entry of their own.
+pub(super) const TOP_LEVEL: RecordPairId = 0;
+
+/// The problem with a record that has no finite value.
+pub(super) const ENDLESS: ProblemKind =
+    ProblemKind::Unresolvable("a record always contains itself");
+
+/// The result of a walk through the schemas of a writer and a reader.
+pub(super) struct Resolution<'a> {
+    pub(super) schemas: WriterReader<&'a AvroSchema>,
+    /// All pairs of records that were compared, after the entry for [`TOP_LEVEL`].
+    pub(super) pairs: Vec<RecordPair>,
+    /// The pairs that the top level leads to, including itself. The others were only candidates
+    /// for the member of a union.
+    pub(super) reached: Vec<RecordPairId>,
+    /// Where each pair of records is used.
+    pub(super) record_uses: Vec<RecordUse>,
+    /// The pairs of types without parts whose values may change silently: enums, fixed types, and
+    /// primitives that are promoted or have properties.
+    pub(super) leaves: Vec<LeafUse>,
+    /// What Avro's own check refuses.
+    pub(super) faults: Vec<Fault>,
+    /// Whether the walk exceeded a limit, and ended early.
+    pub(super) is_incomplete: bool,
+}
+
+impl<'a> Resolution<'a> {
+    /// Creates a resolution that only has the entry for the top level.
+    pub(super) fn new(schemas: WriterReader<&'a AvroSchema>) -> Self {
+        let roots = schemas.map(|schema| schema.root);
+        Self {
+            schemas,
+            pairs: vec![RecordPair::new(roots)],
+            reached: Vec::new(),
+            record_uses: Vec::new(),
+            leaves: Vec::new(),
+            faults: Vec::new(),
+            is_incomplete: false,
+        }
+    }
+
+    /// Returns the two records of a pair.
+    pub(super) fn records(&self, pair: RecordPairId) -> WriterReader<&'a AvroType> {
+        self.schemas.types(self.pairs[pair].ids)
+    }
+
+    /// Completes the resolution after the walk, with what is only known once all pairs are.
+    pub(super) fn finish(&mut self) {
+        self.refuse_endless_pairs();
+        self.drop_unreached();
+    }
+
+    /// Adds a fault for each field whose pair of records always leads to a cycle, with no union,
+    /// array or map in between.
+    fn refuse_endless_pairs(&mut self) {
+        let direct_uses = self
+            .record_uses
+            .iter()
+            .filter(|record_use| record_use.site.is_direct);
+
+        let mut inner_pairs = vec![Vec::new(); self.pairs.len()];
+        for RecordUse { site, pair } in direct_uses.clone() {
+            inner_pairs[site.owner].push(*pair);
+        }
+        let is_endless = endless::leads_to_cycle(&inner_pairs);
+
+        for RecordUse { site, pair } in direct_uses {
+            if is_endless[*pair] && !site.is_top_level() {
+                self.faults.push(Fault::new(*site, ENDLESS));
+            }
+        }
+    }
+
+    /// Finds the pairs that the top level leads to, and drops what was found in all others.
+    fn drop_unreached(&mut self) {
+        let mut inner_pairs = vec![Vec::new(); self.pairs.len()];
+        for RecordUse { site, pair } in &self.record_uses {
+            inner_pairs[site.owner].push(*pair);
+        }
+
+        let mut is_reached = vec![false; self.pairs.len()];
+        let mut pending = vec![TOP_LEVEL];
+        while let Some(pair) = pending.pop() {
+            if !is_reached[pair] {
+                is_reached[pair] = true;
+                self.reached.push(pair);
+                pending.extend(&inner_pairs[pair]);
+            }
+        }
+
+        // Avro refuses a default that cannot be written even if nothing uses its field.
+        self.faults.retain(|fault| {
+            is_reached[fault.site.owner] || fault.kind == ProblemKind::InvalidDefault
+        });
+        self.record_uses
+            .retain(|record_use| is_reached[record_use.site.owner]);
+        self.leaves.retain(|leaf| is_reached[leaf.site.owner]);
+    }
+}
+
+/// A record of the writer, and one of the reader that it was compared with.
+pub(super) struct RecordPair {
+    pub(super) ids: WriterReader<TypeId>,
+    /// Whether the records *fit at a glance* (section 4 of the contract), so that a union can
+    /// choose this pair. While their fields are being compared, this is what is known so far.
+    pub(super) fits_at_a_glance: bool,
+    /// Whether the reader has a field without a default that the writer lacks.
+    pub(super) lacks_default: bool,
+}
+
+impl RecordPair {
+    /// Creates a pair against which nothing is known yet.
+    pub(super) fn new(ids: WriterReader<TypeId>) -> Self {
+        Self {
+            ids,
+            fits_at_a_glance: true,
+            lacks_default: false,
+        }
+    }
+}
+
+/// Where a pair of types is used: in a field of a pair of records, or at the top level.
+#[derive(Clone, Copy)]
+pub(super) struct UseSite {
+    /// The pair of records that has the field, or [`TOP_LEVEL`].
+    pub(super) owner: RecordPairId,
+    /// The index of the field in each record that has it. At the top level, neither has one.
+    pub(super) field_indices: WriterReader<Option<usize>>,
+    /// Whether the types are used as they are, rather than inside a union, array or map.
+    pub(super) is_direct: bool,
+    /// The writer's union, if the reader has to choose a type for each of its members.
+    pub(super) writer_union: Option<TypeId>,
+}
+
+impl UseSite {
+    /// Returns the site of the root types.
+    pub(super) fn top_level() -> Self {
+        Self::field(TOP_LEVEL, WriterReader::default())
+    }
+
+    /// Returns the site of a field's own type.
+    pub(super) fn field(owner: RecordPairId, field_indices: WriterReader<Option<usize>>) -> Self {
+        Self {
+            owner,
+            field_indices,
+            is_direct: true,
+            writer_union: None,
+        }
+    }
+
+    /// Returns the site of the contents of a union, array or map that is used here.
+    pub(super) fn nested(self) -> Self {
+        Self {
+            is_direct: false,
+            ..self
+        }
+    }
+
+    /// Returns whether the site is outside of all records.
+    pub(super) fn is_top_level(self) -> bool {
+        self.owner == TOP_LEVEL
+    }
+
+    /// Looks up the field in each of the owner's records that has it.
+    pub(super) fn fields_in(
+        self,
+        records: WriterReader<&AvroType>,
+    ) -> WriterReader<Option<&AvroField>> {
+        let indices = self.field_indices;
+        let fields = records.map(|record| record.kind.fields());
+        WriterReader {
+            writer: indices.writer.map(|index| &fields.writer[index]),
+            reader: indices.reader.map(|index| &fields.reader[index]),
+        }
+    }
+}
+
+/// A use of a pair of records.
+pub(super) struct RecordUse {
+    pub(super) site: UseSite,
+    pub(super) pair: RecordPairId,
+}
+
+/// A use of a pair of enums, fixed types or primitives.
+pub(super) struct LeafUse {
+    pub(super) site: UseSite,
+    pub(super) ids: WriterReader<TypeId>,
+}
+
+/// A place at which Avro's own check fails.
+pub(super) struct Fault {
+    pub(super) site: UseSite,
+    pub(super) kind: ProblemKind,
+    /// The two versions of a fixed type, if the fault is that its size changed.
+    pub(super) resized: Option<WriterReader<TypeId>>,
+}
+
+impl Fault {
+    pub(super) fn new(site: UseSite, kind: ProblemKind) -> Self {
+        Self {
+            site,
+            kind,
+            resized: None,
+        }
+    }
+
+    /// Creates the fault for a type that the reader cannot read at all.
+    pub(super) fn mismatch(site: UseSite) -> Self {
+        match site.writer_union {
+            Some(_) => Self::new(site, ProblemKind::UnionMember),
+            None => Self::new(site, ProblemKind::Type),
+        }
+    }
+}

@@ -1,0 +1,129 @@
+//! Finds values that a reader accepts, but that do not mean to it what they meant to the writer.
+//!
+//! Avro's own check ignores logical types, so 12.34 can become 0.1234 and milliseconds can become
+//! microseconds. It also allows promotions that round, such as from `long` to `float`.
+
+use super::type_offsets;
+use crate::avro::json::JsonValue;
+use crate::avro::resolve::problem::{Problem, ProblemKind};
+use crate::avro::resolve::resolution::{LeafUse, Resolution};
+use crate::avro::resolve::writer_reader::WriterReader;
+use crate::avro::schema::{AvroKind, AvroSchema, AvroType, Primitive};
+use crate::model::Direction;
+
+/// Returns the problem with a pair of types whose scale or unit differs, or whose promotion is not
+/// exact. Returns `None` if the reader gets all values as they were written.
+pub(super) fn changed_value(
+    leaf: &LeafUse,
+    resolution: &Resolution<'_>,
+    direction: Direction,
+) -> Option<Problem> {
+    let types = resolution.schemas.types(leaf.ids);
+    let meanings = types.map(value_meaning);
+
+    let (kind, values) = if let Some(writer) = &meanings.writer
+        && let Some(reader) = &meanings.reader
+        && writer.unit != reader.unit
+    {
+        let descriptions = WriterReader {
+            writer: writer.description.as_str(),
+            reader: reader.description.as_str(),
+        };
+        (ProblemKind::Scale, descriptions)
+    } else if is_inexact_promotion(types, resolution.schemas.reader) {
+        let keywords = types.map(|avro_type| avro_type.kind.keyword());
+        (ProblemKind::Inexact, keywords)
+    } else {
+        return None;
+    };
+
+    let element = element_name(leaf, resolution, direction);
+    let offsets = type_offsets(types);
+    Some(Problem::new(kind, element, values, offsets, direction))
+}
+
+/// Names a use of a type as the new version has it: by the type's own name if it has one, else by
+/// the field that it is in, and outside of all records by the type of the whole schema.
+fn element_name(leaf: &LeafUse, resolution: &Resolution<'_>, direction: Direction) -> String {
+    let schema = resolution.schemas.in_new_version(direction);
+    let leaf_type = &schema.types[leaf.ids.in_new_version(direction)];
+    if let Some(name) = leaf_type.full_name() {
+        return name.to_owned();
+    }
+
+    let records = resolution.records(leaf.site.owner);
+    match leaf.site.fields_in(records).in_new_version(direction) {
+        Some(field) => {
+            let record_name = records.in_new_version(direction).label();
+            format!("{record_name}.{}", field.name)
+        }
+        None => schema.describe(schema.root),
+    }
+}
+
+/// Returns whether Avro reads the writer's type as the reader's, although some values change.
+fn is_inexact_promotion(types: WriterReader<&AvroType>, reader_schema: &AvroSchema) -> bool {
+    let AvroKind::Primitive(writer) = types.writer.kind else {
+        return false;
+    };
+    let AvroKind::Primitive(reader) = types.reader.kind else {
+        return false;
+    };
+
+    match (writer, reader) {
+        // Large numbers are rounded, and bytes need not be UTF-8.
+        (Primitive::Int | Primitive::Long, Primitive::Float)
+        | (Primitive::Long, Primitive::Double)
+        | (Primitive::Bytes, Primitive::String) => true,
+        // JSON contains bytes as base64, so the reader would decode the string.
+        (Primitive::String, Primitive::Bytes) => reader_schema.is_json,
+        _ => false,
+    }
+}
+
+/// How the raw values of a type are to be understood.
+struct ValueMeaning<'a> {
+    /// The type for people, such as `decimal(10, 2)` or `timestamp-millis`.
+    description: String,
+    /// The scale of a decimal, the unit of a time, or `text`. A value keeps its meaning between two
+    /// types with the same unit.
+    unit: &'a str,
+}
+
+/// Returns what the values of a string, time or decimal type mean, and `None` for other types.
+fn value_meaning(avro_type: &AvroType) -> Option<ValueMeaning<'_>> {
+    if matches!(avro_type.kind, AvroKind::Primitive(Primitive::String)) {
+        return Some(ValueMeaning {
+            description: "string".to_owned(),
+            unit: "text",
+        });
+    }
+
+    let logical_type = avro_type.property("logicalType")?.value.as_str()?;
+    if logical_type == "decimal" {
+        let precision = integer_property(avro_type, "precision");
+        let scale = integer_property(avro_type, "scale");
+        return Some(ValueMeaning {
+            description: format!("decimal({precision}, {scale})"),
+            unit: scale,
+        });
+    }
+
+    // `date`, `time-millis`, `local-timestamp-micros` and so on.
+    let last_word = logical_type.rsplit('-').next()?;
+    if matches!(last_word, "date" | "millis" | "micros" | "nanos") {
+        return Some(ValueMeaning {
+            description: logical_type.to_owned(),
+            unit: logical_type.trim_start_matches("local-"),
+        });
+    }
+    None
+}
+
+/// Returns the digits of a property, or `0` if it is missing or not an integer.
+fn integer_property<'a>(avro_type: &'a AvroType, key: &str) -> &'a str {
+    match avro_type.property(key).map(|node| &node.value) {
+        Some(JsonValue::Integer(digits)) => digits,
+        _ => "0",
+    }
+}
