@@ -1,5 +1,7 @@
-//! The module structure: each module uses only the ones above it in `lib.rs`, and few modules read files or start processes.
+//! The module structure: each module uses only the ones above it in `lib.rs`, and few modules read
+//! files or start processes.
 
+use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -58,11 +60,13 @@ fn modules_use_only_the_ones_above_them() {
             .next()
             .unwrap_or_default()
             .trim_end_matches(".rs");
-        let Some(own) = place(module) else { continue };
+        let Some(position) = place(module) else {
+            continue;
+        };
         for used in used_modules(&text, "crate::") {
             if let Some(other) = place(&used) {
                 assert!(
-                    other <= own,
+                    other <= position,
                     "src/{file} uses `{used}`, which comes later in lib.rs"
                 );
                 count += 1;
@@ -109,7 +113,7 @@ fn check_order_in(parent: &str) {
             .next()
             .unwrap_or_default()
             .trim_end_matches(".rs");
-        let own = place(module).expect("a module");
+        let position = place(module).expect("a module");
         let is_inner = path.contains('/') && !path.ends_with("/mod.rs");
         for used in used_modules(
             &text,
@@ -121,7 +125,7 @@ fn check_order_in(parent: &str) {
         ) {
             if let Some(other) = place(&used) {
                 assert!(
-                    other <= own,
+                    other <= position,
                     "src/{file} uses `{used}`, which comes later in {parent}/mod.rs"
                 );
                 count += 1;
@@ -168,6 +172,32 @@ fn one_file_parses_the_syntax_of_sources() {
         .map(|(file, _)| file)
         .collect();
     assert_eq!(files, ["source/argument.rs"]);
+}
+
+#[test]
+fn no_two_types_have_the_same_name() {
+    let mut files_by_name = BTreeMap::new();
+    for (file, text) in sources() {
+        for name in text.lines().filter_map(declared_type) {
+            if let Some(other) = files_by_name.insert(name.to_owned(), file.clone()) {
+                panic!("src/{other} and src/{file} both declare `{name}`");
+            }
+        }
+    }
+    let count = files_by_name.len();
+    assert!(count > 300, "only {count} types were found");
+}
+
+/// The name of the type or trait that a line declares at the top level of its file.
+fn declared_type(line: &str) -> Option<&str> {
+    let declaration = match line.split_once(' ')? {
+        (visibility, rest) if visibility.starts_with("pub") => rest,
+        _ => line,
+    };
+    match declaration.split_once(' ')? {
+        ("struct" | "enum" | "trait" | "type", rest) => rest.split(|c| !is_word(c)).next(),
+        _ => None,
+    }
 }
 
 fn src() -> PathBuf {
@@ -246,9 +276,12 @@ fn used_modules(text: &str, root: &str) -> Vec<String> {
 
 /// Whether a path such as `std::fs` occurs, also as `std::{fs, io}`.
 fn names(text: &str, path: &str) -> bool {
-    let is_whole = text.match_indices(path).any(|(at, _)| {
-        let before = text[..at].chars().next_back().is_some_and(is_word);
-        let after = text[at + path.len()..].chars().next().is_some_and(is_word);
+    let is_whole = text.match_indices(path).any(|(start, _)| {
+        let before = text[..start].chars().next_back().is_some_and(is_word);
+        let after = text[start + path.len()..]
+            .chars()
+            .next()
+            .is_some_and(is_word);
         !before && !after
     });
     let is_grouped = path.split_once("::").is_some_and(|(root, leaf)| {
