@@ -98,12 +98,13 @@ fn blame_version(
     existing: Option<&Version>,
     proposed: &Version,
 ) -> Difference {
-    let (role, version) = match existing {
-        Some(existing) => (Role::Existing, existing),
-        None => (Role::Proposed, proposed),
+    let version = existing.unwrap_or(proposed);
+    let blamed_role = match existing {
+        Some(_) => Role::Existing,
+        None => Role::Proposed,
     };
 
     let mut difference = Difference::new(rule, version.origin.to_string());
-    difference.facts.schema = Some(role);
+    difference.facts.schema = Some(blamed_role);
     difference
 }

@@ -340,30 +340,39 @@ impl StoredSchema {
     }
 }
 
+/// What parsing an Avro schema does with the default values of its fields.
+#[derive(Clone, Copy)]
+enum DefaultValues {
+    Ignore,
+    Check,
+}
+
 /// Avro schemas.
 impl StoredSchema {
     /// Parses the Avro schema, without checking the default values of its fields. The result is
     /// kept for the next call.
     pub fn avro(&self) -> Result<Arc<AvroSchema>, Unreadable> {
-        let parse = || self.parse_avro_with(AvroSchema::parse_all).map(Arc::new);
+        let parse = || self.parse_avro(DefaultValues::Ignore).map(Arc::new);
         self.inner.avro.get_or_init(parse).clone()
     }
 
     /// Parses the Avro schema and checks the default values of its fields, as registration does.
     pub fn parse_avro_strictly(&self) -> Result<AvroSchema, Unreadable> {
-        self.parse_avro_with(AvroSchema::parse_all_strictly)
+        self.parse_avro(DefaultValues::Check)
     }
 
-    /// Parses the Avro schema with the given parser. The error includes the line and the column.
-    fn parse_avro_with(
-        &self,
-        parse: fn(&[&[u8]]) -> Result<AvroSchema, ParseError>,
-    ) -> Result<AvroSchema, Unreadable> {
+    /// Parses the Avro schema anew. The error includes the line and the column.
+    fn parse_avro(&self, defaults: DefaultValues) -> Result<AvroSchema, Unreadable> {
         let texts = self.avro_texts();
         let Some(main_text) = texts.first() else {
             return Err(Unreadable::invalid("not an Avro schema".to_owned()));
         };
-        let schema = parse(&texts).map_err(|error| self.unreadable_avro(&error, main_text))?;
+
+        let parsed = match defaults {
+            DefaultValues::Ignore => AvroSchema::parse_all(&texts),
+            DefaultValues::Check => AvroSchema::parse_all_strictly(&texts),
+        };
+        let schema = parsed.map_err(|error| self.unreadable_avro(&error, main_text))?;
 
         // Other registries allow hyphens in names, but what Pulsar stores cannot have any.
         if self.data().is_some()
