@@ -47,73 +47,77 @@ fn on_line(line: u8) -> Vec<u8> {
     )
 }
 
-fn write(s: &Scratch, name: &str, sets: &[Vec<u8>]) {
-    fs::write(s.path.join(name), sets.concat()).expect("a file");
+fn write(scratch: &Scratch, name: &str, sets: &[Vec<u8>]) {
+    fs::write(scratch.path.join(name), sets.concat()).expect("a file");
 }
 
 /// Runs a command, checks its exit code, and returns its JSON.
 #[track_caller]
-fn run(s: &Scratch, command: &str, exit: i32) -> Value {
+fn run(scratch: &Scratch, command: &str, exit: i32) -> Value {
     let args: Vec<&str> = command
         .split(' ')
         .chain(["--format=json", "--output=out"])
         .collect();
-    s.run(".", &args, &[]).exits_with(exit, &[]);
-    serde_json::from_slice(&fs::read(s.path.join("out")).expect("a report")).expect("JSON")
+    scratch.run(".", &args, &[]).exits_with(exit, &[]);
+    serde_json::from_slice(&fs::read(scratch.path.join("out")).expect("a report")).expect("JSON")
 }
 
 #[track_caller]
-fn candidates(s: &Scratch, name: &str) -> Value {
-    run(s, &format!("inspect {name}"), 0)["inputs"][0]["candidates"].take()
+fn candidates(scratch: &Scratch, name: &str) -> Value {
+    run(scratch, &format!("inspect {name}"), 0)["inputs"][0]["candidates"].take()
 }
 
 #[test]
 fn the_root_is_in_the_file_that_no_other_one_imports() {
-    let s = Scratch::new();
-    write(&s, "set.binpb", &[item(b""), order(b"")]);
-    assert_eq!(candidates(&s, "set.binpb"), json!(["shop.Order"]));
-    run(&s, "inspect set.binpb --root shop.Item", 0);
+    let scratch = Scratch::new();
+    write(&scratch, "set.binpb", &[item(b""), order(b"")]);
+    assert_eq!(candidates(&scratch, "set.binpb"), json!(["shop.Order"]));
+    run(&scratch, "inspect set.binpb --root shop.Item", 0);
 
     write(
-        &s,
+        &scratch,
         "two.pb",
         &[item(b""), file("user.proto", &[], "User", b"")],
     );
-    assert_eq!(candidates(&s, "two.pb"), json!(["shop.Item", "shop.User"]));
-    s.check(".", &["two.pb", "--against=set.binpb", "--as=test"])
+    assert_eq!(
+        candidates(&scratch, "two.pb"),
+        json!(["shop.Item", "shop.User"])
+    );
+    scratch
+        .check(".", &["two.pb", "--against=set.binpb", "--as=test"])
         .exits_with(2, &["--root"]);
 }
 
 #[test]
 fn positions_and_the_extensions_of_buf_do_not_make_another_schema() {
-    let s = Scratch::new();
+    let scratch = Scratch::new();
     let is_import = |yes: bool| vec![0xd2, 0xf6, 0x03, 2, 8, u8::from(yes)];
-    write(&s, "set.binpb", &[item(b""), order(b"")]);
+    write(&scratch, "set.binpb", &[item(b""), order(b"")]);
     write(
-        &s,
+        &scratch,
         "image",
         &[
             item(&is_import(true)),
             order(&[on_line(3), is_import(false)].concat()),
         ],
     );
-    let report = run(&s, "check image --against set.binpb --as test", 0);
+    let report = run(&scratch, "check image --against set.binpb --as test", 0);
     assert_eq!(report["subjects"][0]["comparisons"][0]["identical"], true);
 }
 
 #[test]
 fn a_topic_with_an_import_cycle_is_undecided() {
-    let s = Scratch::new();
-    write(&s, "set.binpb", &[item(b""), order(b"")]);
+    let scratch = Scratch::new();
+    write(&scratch, "set.binpb", &[item(b""), order(b"")]);
     write(
-        &s,
+        &scratch,
         "cycle.pb",
         &[
             file("item.proto", &["order.proto"], "Item", b""),
             order(b""),
         ],
     );
-    let report = run(&s, "check cycle.pb --against set.binpb --as test", 3);
+    let report = run(&scratch, "check cycle.pb --against set.binpb --as test", 3);
     assert_eq!(
         report["subjects"][0]["findings"][0]["rule"],
         "SCHEMA_RECONSTRUCTION_FAILED"
@@ -122,21 +126,22 @@ fn a_topic_with_an_import_cycle_is_undecided() {
 
 #[test]
 fn the_last_file_with_a_name_counts() {
-    let s = Scratch::new();
+    let scratch = Scratch::new();
     write(
-        &s,
+        &scratch,
         "twice.pb",
         &[file("item.proto", &[], "Old", b""), item(b"")],
     );
-    assert_eq!(candidates(&s, "twice.pb"), json!(["shop.Item"]));
-    s.run(".", &["inspect", "twice.pb", "--root=shop.Old"], &[])
+    assert_eq!(candidates(&scratch, "twice.pb"), json!(["shop.Item"]));
+    scratch
+        .run(".", &["inspect", "twice.pb", "--root=shop.Old"], &[])
         .exits_with(2, &["shop.Old"]);
 }
 
 #[test]
 fn positions_come_from_the_last_file_with_a_name() {
-    let s = Scratch::new();
-    s.write("old.proto", "syntax = 'proto3'; message Old {}");
+    let scratch = Scratch::new();
+    scratch.write("old.proto", "syntax = 'proto3'; message Old {}");
     for (infos, line) in [
         (vec![on_line(5), on_line(7)], Some(7)),
         (vec![on_line(5), vec![]], None),
@@ -146,11 +151,11 @@ fn positions_come_from_the_last_file_with_a_name() {
         (vec![[on_line(7), on_line(9)].concat()], Some(7)),
     ] {
         write(
-            &s,
+            &scratch,
             "new.binpb",
             &infos.iter().map(|info| item(info)).collect::<Vec<_>>(),
         );
-        let report = run(&s, "check new.binpb --against old.proto --as test", 1);
+        let report = run(&scratch, "check new.binpb --against old.proto --as test", 1);
         assert_eq!(
             report["subjects"][0]["findings"][0]["location"]["line"].as_u64(),
             line,
@@ -184,21 +189,21 @@ enum E {
         ("default = X", "default = Y"),
         ("Y = 1;", "Y = 1;\n  Z = 2;"),
     ];
-    let s = Scratch::new();
-    s.write("old.proto", OLD);
-    s.write(
+    let scratch = Scratch::new();
+    scratch.write("old.proto", OLD);
+    scratch.write(
         "new.proto",
         &edits
             .iter()
             .fold(OLD.to_owned(), |text, (old, new)| text.replace(old, new)),
     );
     let protoc = protoc_bin_vendored::protoc_bin_path().expect("protoc");
-    let mut protoc = s.command(protoc.to_str().expect("UTF-8"), ".");
+    let mut protoc = scratch.command(protoc.to_str().expect("UTF-8"), ".");
     protoc.args(["--include_source_info", "-o", "new.binpb", "new.proto"]);
     assert!(protoc.status().expect("protoc starts").success());
 
     let positions = |name: &str| {
-        let report = run(&s, &format!("check {name} --against old.proto"), 1);
+        let report = run(&scratch, &format!("check {name} --against old.proto"), 1);
         let findings = report["subjects"][0]["findings"]
             .as_array()
             .expect("findings");
@@ -224,7 +229,7 @@ enum E {
 
 #[test]
 fn damaged_sets_are_input_errors() {
-    let s = Scratch::new();
+    let scratch = Scratch::new();
     let whole = item(b"");
     for (name, bytes) in [
         ("text.desc", b"some text".to_vec()),
@@ -240,23 +245,26 @@ fn damaged_sets_are_input_errors() {
         // The options have `features`, with a number that does not end.
         ("features.desc", item(b"\x42\x05\x92\x03\x02\x08\xff")),
     ] {
-        write(&s, name, &[bytes]);
-        s.run(".", &["inspect", name], &[]).exits_with(2, &[name]);
+        write(&scratch, name, &[bytes]);
+        scratch
+            .run(".", &["inspect", name], &[])
+            .exits_with(2, &[name]);
     }
 }
 
 /// Otherwise it would be compatible because nothing could be compared.
 #[test]
 fn a_set_without_an_import_is_an_error() {
-    let s = Scratch::new();
-    write(&s, "lonely.desc", &[order(b"")]);
-    s.check(".", &["lonely.desc", "--against=lonely.desc"])
+    let scratch = Scratch::new();
+    write(&scratch, "lonely.desc", &[order(b"")]);
+    scratch
+        .check(".", &["lonely.desc", "--against=lonely.desc"])
         .exits_with(2, &["item.proto", "--include_imports"]);
 }
 
 #[test]
 fn a_directory_can_contain_versions_in_all_formats() {
-    let s = Scratch::new();
+    let scratch = Scratch::new();
     let source = "syntax = 'proto3'; package shop; message Item {}";
     let native = json!({
         "fileDescriptorSet": base64::engine::general_purpose::STANDARD.encode(item(b"")),
@@ -265,18 +273,18 @@ fn a_directory_can_contain_versions_in_all_formats() {
     });
     let response =
         |version: u64| json!({"version": version, "type": "PROTOBUF_NATIVE", "data": native});
-    s.write("h/1.proto", source);
-    write(&s, "h/2.binpb", &[item(b"")]);
-    s.write("h/3/shop/item.proto", source);
-    s.write("h/4.json", &native.to_string());
-    s.write("h/5.json", &response(5).to_string());
-    s.write("h/6.json", &json!([response(7), response(6)]).to_string());
-    s.write("h/v8/notes.txt", "");
-    write(&s, "h/v8/item.pb", &[item(b"")]);
-    s.write("new.proto", source);
+    scratch.write("h/1.proto", source);
+    write(&scratch, "h/2.binpb", &[item(b"")]);
+    scratch.write("h/3/shop/item.proto", source);
+    scratch.write("h/4.json", &native.to_string());
+    scratch.write("h/5.json", &response(5).to_string());
+    scratch.write("h/6.json", &json!([response(7), response(6)]).to_string());
+    scratch.write("h/v8/notes.txt", "");
+    write(&scratch, "h/v8/item.pb", &[item(b"")]);
+    scratch.write("new.proto", source);
 
     let report = run(
-        &s,
+        &scratch,
         "check new.proto --against h --strategy BACKWARD_TRANSITIVE",
         0,
     );

@@ -75,13 +75,13 @@ fn the_environment_does_not_matter() {
 /// Writes versions with many messages, some of them with a break, in the order of `numbers`.
 fn write_history(scratch: &Scratch, numbers: impl Iterator<Item = usize>) {
     for number in numbers {
-        let message = |at: usize| {
-            let kind = if (number + at).is_multiple_of(17) {
+        let message = |index: usize| {
+            let kind = if (number + index).is_multiple_of(17) {
                 "string"
             } else {
                 "int32"
             };
-            format!("message M{at} {{\n  {kind} a = 1;\n  int32 b{number} = {number};\n}}\n")
+            format!("message M{index} {{\n  {kind} a = 1;\n  int32 b{number} = {number};\n}}\n")
         };
         let messages: String = (0..20).map(message).collect();
         let text = format!("syntax = \"proto3\";\npackage d;\n{messages}");

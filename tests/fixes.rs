@@ -61,8 +61,9 @@ fn assert_only_reserved_differs(before: &str, after: &str) {
     let rest = |line: &str| statement.replace_all(line, "").replace(' ', "");
     let mut lines = before.split_inclusive('\n').peekable();
     for line in after.split_inclusive('\n') {
-        let is_kept = lines.next_if(|it| {
-            *it == line || (it.contains('}') && line.contains("reserved") && rest(it) == rest(line))
+        let is_kept = lines.next_if(|old| {
+            *old == line
+                || (old.contains('}') && line.contains("reserved") && rest(old) == rest(line))
         });
         assert!(
             is_kept.is_some() || line.contains("reserved") && rest(line).trim().is_empty(),
@@ -97,9 +98,11 @@ fn compile(folder: &Scratch, version: &str) -> DescriptorProto {
 }
 
 fn clear_reserved(message: &mut DescriptorProto) {
-    (message.reserved_range, message.reserved_name) = Default::default();
-    for it in &mut message.enum_type {
-        (it.reserved_range, it.reserved_name) = Default::default();
+    message.reserved_range.clear();
+    message.reserved_name.clear();
+    for enumeration in &mut message.enum_type {
+        enumeration.reserved_range.clear();
+        enumeration.reserved_name.clear();
     }
     message.nested_type.iter_mut().for_each(clear_reserved);
 }
@@ -114,40 +117,48 @@ fn taken(
         .iter()
         .flat_map(|(number, name)| [number.to_string(), (*name).to_owned()]);
     members
-        .chain(ranges.map(|it| it.to_string()))
+        .chain(ranges.map(|number| number.to_string()))
         .chain(names.iter().cloned())
         .collect()
 }
 
+fn taken_in_message(message: &DescriptorProto) -> BTreeSet<String> {
+    let members: Vec<_> = message
+        .field
+        .iter()
+        .map(|field| (field.number(), field.name()))
+        .collect();
+    let reserved = message
+        .reserved_range
+        .iter()
+        .flat_map(|range| range.start()..range.end());
+    taken(&members, reserved, &message.reserved_name)
+}
+
+fn taken_in_enum(enumeration: &EnumDescriptorProto) -> BTreeSet<String> {
+    let members: Vec<_> = enumeration
+        .value
+        .iter()
+        .map(|value| (value.number(), value.name()))
+        .collect();
+    let reserved = enumeration
+        .reserved_range
+        .iter()
+        .flat_map(|range| range.start()..=range.end());
+    taken(&members, reserved, &enumeration.reserved_name)
+}
+
 /// What a new member could take, although the old version used or reserved it.
 fn freed(old: &DescriptorProto, new: &DescriptorProto) -> BTreeSet<String> {
-    let of_message = |it: &DescriptorProto| {
-        let members: Vec<_> = it.field.iter().map(|it| (it.number(), it.name())).collect();
-        taken(
-            &members,
-            it.reserved_range.iter().flat_map(|it| it.start()..it.end()),
-            &it.reserved_name,
-        )
-    };
-    let of_enum = |it: &EnumDescriptorProto| {
-        let members: Vec<_> = it.value.iter().map(|it| (it.number(), it.name())).collect();
-        taken(
-            &members,
-            it.reserved_range
-                .iter()
-                .flat_map(|it| it.start()..=it.end()),
-            &it.reserved_name,
-        )
-    };
-    let mut all = &of_message(old) - &of_message(new);
+    let mut all = &taken_in_message(old) - &taken_in_message(new);
     for (old, new) in old.enum_type.iter().zip(&new.enum_type) {
-        all.extend(&of_enum(old) - &of_enum(new));
+        all.extend(&taken_in_enum(old) - &taken_in_enum(new));
     }
     for old in &old.nested_type {
         all.extend(
             new.nested_type
                 .iter()
-                .filter(|it| it.name == old.name)
+                .filter(|new| new.name == old.name)
                 .flat_map(|new| freed(old, new)),
         );
     }
@@ -202,7 +213,7 @@ impl Generator<'_> {
             .texts
             .iter_mut()
             .zip(statements)
-            .filter(|(_, it)| !it.is_empty())
+            .filter(|(_, statement)| !statement.is_empty())
         {
             text.extend([&space, statement, comment]);
         }
@@ -227,7 +238,7 @@ impl Generator<'_> {
     ) {
         let inner = depth.filter(|_| !self.one_in(4));
         self.add(depth, [&format!("{head} {{"); 2]);
-        body(self, inner.map(|it| it + 1));
+        body(self, inner.map(|depth| depth + 1));
         self.add(inner, ["}"; 2]);
     }
 
@@ -242,61 +253,65 @@ impl Generator<'_> {
     }
 
     fn statement(&mut self, depth: Option<usize>, level: usize) {
-        let (n, is_proto2) = (self.number(), self.dialect.contains("proto2"));
+        let number = self.number();
+        let is_proto2 = self.dialect.contains("proto2");
         let label = if is_proto2 {
             *self.random.pick(&["optional ", "required ", "repeated "])
         } else {
             ""
         };
         match self.random.below(10) {
-            0 if level < 3 => self.message(&format!("message M{n}"), depth, level + 1),
+            0 if level < 3 => self.message(&format!("message M{number}"), depth, level + 1),
             1 if level < 3 && is_proto2 => {
                 self.message(
-                    &format!("optional group G{n} = {n} [deprecated = true]"),
+                    &format!("optional group G{number} = {number} [deprecated = true]"),
                     depth,
                     level + 1,
                 );
             }
-            2 => self.enumeration(depth, n),
-            3 => self.block(&format!("oneof o{n}"), depth, |this, depth| {
-                this.add(depth, [&format!("bool kept{n} = {n};"); 2]);
-                this.maybe(depth, &format!("string s{n} = {};", n + 1));
+            2 => self.enumeration(depth, number),
+            3 => self.block(&format!("oneof o{number}"), depth, |this, depth| {
+                this.add(depth, [&format!("bool kept{number} = {number};"); 2]);
+                this.maybe(depth, &format!("string s{number} = {};", number + 1));
             }),
-            4 => self.maybe(depth, &format!("map<string, int32> m{n} = {n};")),
-            5 => self.reserved(depth, n),
+            4 => self.maybe(depth, &format!("map<string, int32> m{number} = {number};")),
+            5 => self.reserved(depth, number),
             // A new field takes a number from the middle of a range.
             6 => self.add(
                 depth,
                 [
-                    &format!("reserved {n} to {};", n + 5),
-                    &format!("repeated bool b{n} = {};", n + 2),
+                    &format!("reserved {number} to {};", number + 5),
+                    &format!("repeated bool b{number} = {};", number + 2),
                 ],
             ),
             _ => self.maybe(
                 depth,
-                &format!("{label}string f{n} = {n} [json_name = '}}{n}'];"),
+                &format!("{label}string f{number} = {number} [json_name = '}}{number}'];"),
             ),
         }
     }
 
-    fn reserved(&mut self, depth: Option<usize>, n: i32) {
+    fn reserved(&mut self, depth: Option<usize>, number: i32) {
         let quote = if self.dialect.contains("edition") {
             ""
         } else {
             "\""
         };
-        self.maybe(depth, &format!("reserved {n}, {} to {};", n + 2, n + 4));
-        self.maybe(depth, &format!("reserved {quote}r{n}{quote};"));
+        self.maybe(
+            depth,
+            &format!("reserved {number}, {} to {};", number + 2, number + 4),
+        );
+        self.maybe(depth, &format!("reserved {quote}r{number}{quote};"));
     }
 
-    fn enumeration(&mut self, depth: Option<usize>, n: i32) {
-        self.block(&format!("enum E{n}"), depth, |this, depth| {
+    fn enumeration(&mut self, depth: Option<usize>, number: i32) {
+        self.block(&format!("enum E{number}"), depth, |this, depth| {
             this.add(
                 depth,
-                [&format!("option allow_alias = true; ZERO{n} = 0; NONE{n} = 0;"); 2],
+                [&format!("option allow_alias = true; ZERO{number} = 0; NONE{number} = 0;"); 2],
             );
-            this.maybe(depth, &format!("ONE{n} = 1; FIRST{n} = 1;"));
-            this.maybe(depth, &format!("MINUS{n} = -1;"));
+            this.maybe(depth, &format!("ONE{number} = 1; FIRST{number} = 1;"));
+            this.maybe(depth, &format!("MINUS{number} = -1;"));
             this.reserved(depth, 5);
         });
     }

@@ -77,12 +77,12 @@ fn differences(expect: &Value, subject: &Value) -> Vec<String> {
     let (mut found, mut undecided) = (BTreeMap::new(), BTreeSet::new());
     for finding in list(&subject["findings"])
         .iter()
-        .filter(|it| it["level"] == "error")
+        .filter(|finding| finding["level"] == "error")
     {
         let change = (text(&finding["rule"]), text(&finding["element"]));
         let directions = list(&finding["occurrences"])
             .iter()
-            .map(|it| text(&it["direction"]));
+            .map(|occurrence| text(&occurrence["direction"]));
         if change.0 == "UNSUPPORTED_FEATURE" {
             undecided.insert(change.1);
         } else if let Some(again) =
@@ -145,7 +145,7 @@ fn compare_services(expect: &Value, found: &mut BTreeMap<Change, BTreeSet<String
     };
     let changed = list(&expect["changed_methods"])
         .iter()
-        .map(|it| (text(&it["what"]), text(&it["method"])));
+        .map(|change| (text(&change["what"]), text(&change["method"])));
     let (streaming, types): (Vec<Change>, Vec<Change>) =
         changed.partition(|(what, _)| what == "streaming");
     let streaming = streaming
@@ -158,7 +158,7 @@ fn compare_services(expect: &Value, found: &mut BTreeMap<Change, BTreeSet<String
         .chain(streaming);
     let missing = wanted
         .filter(|change| found.remove(change).is_none())
-        .map(|it| format!("missing {it:?}"));
+        .map(|change| format!("missing {change:?}"));
     let missing = missing.collect();
     // If a method has another type, a difference between the types may be reported at the method.
     found.retain(|(_, element), _| !types.iter().any(|(_, method)| method == element));

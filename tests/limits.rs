@@ -29,7 +29,7 @@ fn compare(writer: &str, reader: &str) -> Value {
 
 /// A message with `count` fields, whose numbers are multiples of `apart`.
 fn flat(count: usize, apart: usize) -> String {
-    let field = |at: usize| format!("optional int32 f{at} = {};", at * apart);
+    let field = |index: usize| format!("optional int32 f{index} = {};", index * apart);
     format!(
         "message Root {{ {} }}",
         (1..=count).map(field).collect::<String>()

@@ -20,7 +20,7 @@ pub(crate) fn rules() -> Vec<&'static Rule> {
         fs::read_dir(folder)
             .into_iter()
             .flatten()
-            .map(|it| it.expect("a file").path())
+            .map(|entry| entry.expect("a file").path())
     };
     let modules = list(&Path::new(env!("CARGO_MANIFEST_DIR")).join("src"));
     let mut rules = BTreeSet::new();
@@ -56,12 +56,20 @@ fn reported(rule: &Rule) -> &'static str {
     }
 }
 
+/// What the schemas of an example are.
+#[derive(Clone, Copy, PartialEq)]
+enum Shape {
+    /// A writer and a reader, so that the example is about one direction.
+    Pair,
+    /// Some versions and a proposed schema.
+    History,
+}
+
 /// A writer and a reader, or some versions and a proposed schema.
 struct Example {
     /// The names and the texts, with the proposed schema last.
     files: Vec<(String, String)>,
-    /// Whether it is about a writer and a reader, and so about one direction.
-    is_pair: bool,
+    shape: Shape,
     /// What the page says about a value.
     consequence: String,
     profile: Option<Profile>,
@@ -72,20 +80,20 @@ fn examples(rule: &'static Rule, title: &str) -> Vec<Example> {
     let section = Page::parse(rule.page)
         .sections
         .into_iter()
-        .find(|it| it.title == title)
+        .find(|section| section.title == title)
         .expect(title);
-    let (mut examples, mut files, mut roles) = (Vec::<Example>::new(), Vec::new(), Vec::new());
+    let (mut examples, mut files, mut parts) = (Vec::<Example>::new(), Vec::new(), Vec::new());
     for block in section.blocks {
-        let Some((language, role)) = block.tag.split_once(' ') else {
+        let Some((language, part)) = block.tag.split_once(' ') else {
             if let (Some(example), "text") = (examples.last_mut(), block.tag) {
                 example.consequence = block.text;
             }
             continue;
         };
-        let name = if role == "version" {
+        let name = if part == "version" {
             format!("v{}", files.len() + 1)
         } else {
-            role.to_owned()
+            part.to_owned()
         };
         files.push((
             format!(
@@ -94,17 +102,18 @@ fn examples(rule: &'static Rule, title: &str) -> Vec<Example> {
             ),
             block.text,
         ));
-        match (&roles[..], role) {
-            ([], "writer") | ([] | ["version", ..], "version") => roles.push(role),
+        match (&parts[..], part) {
+            ([], "writer") | ([] | ["version", ..], "version") => parts.push(part),
             (["writer"], "reader") | (["version", ..], "proposed") => {
-                examples.push(Example::new(
-                    rule,
-                    std::mem::take(&mut files),
-                    role == "reader",
-                ));
-                roles.clear();
+                let shape = if part == "reader" {
+                    Shape::Pair
+                } else {
+                    Shape::History
+                };
+                examples.push(Example::new(rule, std::mem::take(&mut files), shape));
+                parts.clear();
             }
-            _ => panic!("{}: {role} after {roles:?}", rule.id),
+            _ => panic!("{}: {part} after {parts:?}", rule.id),
         }
     }
     assert!(files.is_empty(), "{}: an example does not end", rule.id);
@@ -112,7 +121,7 @@ fn examples(rule: &'static Rule, title: &str) -> Vec<Example> {
 }
 
 impl Example {
-    fn new(rule: &Rule, files: Vec<(String, String)>, is_pair: bool) -> Self {
+    fn new(rule: &Rule, files: Vec<(String, String)>, shape: Shape) -> Self {
         let profile = match rule.levels.in_profile(Profile::Standard) {
             Level::Off => Some(Profile::Json),
             _ => (rule.id == "UNSUPPORTED_FEATURE").then_some(Profile::Pulsar),
@@ -120,7 +129,7 @@ impl Example {
         let root = (rule.id == "ROOT_MESSAGE_CHANGED").then(|| first_message(&files[1].1));
         Self {
             files,
-            is_pair,
+            shape,
             consequence: String::new(),
             profile,
             root,
@@ -134,7 +143,7 @@ impl Example {
             .map(|(name, text)| Source::text(name, &**text))
             .collect();
         let report = check(&Subject {
-            strategy: self.is_pair.then_some(Strategy::Backward),
+            strategy: (self.shape == Shape::Pair).then_some(Strategy::Backward),
             profile: self.profile,
             roots: self.root.iter().cloned().collect(),
             ..Subject::new(sources.pop().expect("a proposed schema"), sources)
@@ -191,8 +200,8 @@ fn first_message(text: &str) -> String {
 fn ids(report: &Report, is_wanted: fn(&Finding) -> bool) -> BTreeSet<&'static str> {
     report
         .findings()
-        .filter(|it| is_wanted(it))
-        .map(|it| it.rule.id)
+        .filter(|finding| is_wanted(finding))
+        .map(|finding| finding.rule.id)
         .collect()
 }
 
@@ -339,7 +348,7 @@ fn breaking_examples_show_what_happens_to_a_value() {
             let is_impact = |line: &&str| {
                 ["lost", "misread", "refused", "policy"]
                     .iter()
-                    .any(|it| line.starts_with(it))
+                    .any(|impact| line.starts_with(impact))
             };
             let said: String = lines.filter(is_impact).map(shorten).collect();
             if said != example.consequence {
@@ -362,10 +371,9 @@ fn examples_match_the_snapshot_of_their_rule() {
             writeln!(out, "$ protoward check {args}\n{text}").expect("memory");
             // The opposite edit, unless it is harmless: a new service breaks nobody.
             example.files.reverse();
-            let example = Example::new(rule, example.files, example.is_pair);
-            if let (true, (args, text)) = (example.is_pair, example.transcript(rule, ""))
-                && text.contains(rule.id)
-            {
+            let example = Example::new(rule, example.files, example.shape);
+            let (args, text) = example.transcript(rule, "");
+            if example.shape == Shape::Pair && text.contains(rule.id) {
                 writeln!(out, "$ protoward check {args}\n{text}").expect("memory");
             }
         }
@@ -391,7 +399,7 @@ fn rules_without_examples_match_their_snapshot() {
     );
     let wide = |more: &str| {
         let fields = (1..=14_285)
-            .map(|n| format!("optional int32 f{n} = {n};\n"))
+            .map(|number| format!("optional int32 f{number} = {number};\n"))
             .collect::<Vec<_>>()
             .concat();
         format!("syntax = \"proto2\";\npackage load;\nmessage Wide {{\n{fields}{more}}}\n")

@@ -1,11 +1,16 @@
-//! Runs the scenarios in `scenarios/` through the built program. `scenarios/README.md` describes their format.
+//! Runs the scenarios in `scenarios/` through the built program.
+//!
+//! A scenario is a test that is written as data: some files, command lines, and what must come out.
+//! `scenarios/README.md` describes the format.
 
 use std::collections::BTreeMap;
+use std::error::Error;
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 
 use rayon::prelude::*;
+use regex_lite::Regex;
 use serde::Deserialize;
 use serde_json::Value;
 
@@ -13,194 +18,412 @@ use crate::support::server::{self, Server};
 
 const PROGRAM: &str = env!("CARGO_BIN_EXE_protoward");
 
-type Result<T = ()> = std::result::Result<T, Box<dyn std::error::Error>>;
+/// Failures are errors and not panics, so that one run of the test lists all scenarios that fail.
+type Result<T = ()> = std::result::Result<T, Box<dyn Error>>;
 
-/// The text of each file, by its path.
-type Files = BTreeMap<String, String>;
+/// Returns from the function with an error, whose message is formatted as by `format!`.
+macro_rules! fail {
+    ($($message:tt)*) => {
+        return Err(format!($($message)*).into())
+    };
+}
 
+/// The contents of one file in `scenarios/`.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Scenario {
+    /// What happens, and why the result is right.
     about: String,
+    #[serde(default, rename = "commit")]
+    commits: Vec<Commit>,
+    /// The text of each file that is written after the commits, by its path.
     #[serde(default)]
-    commit: Vec<Commit>,
-    #[serde(default)]
-    files: Files,
+    files: BTreeMap<String, String>,
+    /// A script that runs after the commits and files are made.
     setup: Option<String>,
     /// The answers of a registry, by request.
     #[serde(default)]
     server: BTreeMap<String, String>,
-    run: Vec<Run>,
+    #[serde(rename = "run")]
+    runs: Vec<Run>,
 }
 
+/// A commit in the repository of a scenario.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Commit {
+    /// The branch to create or switch to first.
     branch: Option<String>,
+    /// The paths to delete.
     #[serde(default)]
     remove: Vec<String>,
+    /// The text of each file to write, by its path.
     #[serde(default)]
-    files: Files,
+    files: BTreeMap<String, String>,
     tag: Option<String>,
 }
 
+/// One run of the program, and what is expected of it.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Run {
+    /// A script that runs before the program.
     before: Option<String>,
+    /// The arguments, quoted as in a shell.
     args: String,
+    /// The working directory of the program. It does not apply to scripts or to `stdin`.
     #[serde(default)]
     cwd: PathBuf,
+    /// Additional environment variables. `$PWD` and `$PATH` are expanded in their values.
     #[serde(default)]
     env: BTreeMap<String, String>,
     stdin: Option<PathBuf>,
     exit: i32,
+    /// The expected findings, in the form that [`Finding::matches`] describes.
     reports: Option<Vec<String>>,
+    /// Whether `reports` must list all warnings, too.
     #[serde(default)]
     exactly: bool,
+    /// The expected values in the report, by JSON pointer.
     #[serde(default)]
     json: BTreeMap<String, Value>,
     #[serde(default)]
     says: Vec<String>,
     #[serde(default)]
     never_says: Vec<String>,
+    /// Patterns for all requests that the registry gets, in any order.
     requests: Option<Vec<String>>,
+    /// A script that runs after the program, and must succeed.
     after: Option<String>,
 }
 
+/// Plays all scenarios, or those whose path contains the value of the variable `SCENARIO`.
 #[test]
 fn scenarios_hold() {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let filter = std::env::var("SCENARIO").unwrap_or_default();
-    let mut files = scenario_files(&root.join("tests/scenarios"));
-    let name = |file: &Path| {
-        file.strip_prefix(root)
-            .unwrap_or(file)
-            .display()
-            .to_string()
-    };
-    files.retain(|file| name(file).contains(&filter));
+    let mut files = scenario_files(&project_root().join("tests/scenarios"));
+    files.retain(|file| scenario_name(file).contains(&filter));
     files.sort();
     assert!(!files.is_empty(), "no scenario has `{filter}` in its path");
 
-    let failure = |file: &PathBuf| play(file).err().map(|why| format!("{}: {why}", name(file)));
-    let failures: Vec<String> = files.par_iter().filter_map(failure).collect();
-    let list = failures.join("\n\n");
+    let failures: Vec<String> = files
+        .par_iter()
+        .filter_map(|file| match play(file) {
+            Ok(()) => None,
+            Err(error) => Some(format!("{}: {error}", scenario_name(file))),
+        })
+        .collect();
+
     assert!(
         failures.is_empty(),
-        "{list}\n\n{} of {} scenarios failed",
+        "{}\n\n{} of {} scenarios failed",
+        failures.join("\n\n"),
         failures.len(),
         files.len()
     );
 }
 
+fn project_root() -> &'static Path {
+    Path::new(env!("CARGO_MANIFEST_DIR"))
+}
+
+/// The path of a scenario from the root of the project.
+fn scenario_name(file: &Path) -> String {
+    let relative = file.strip_prefix(project_root()).unwrap_or(file);
+    relative.display().to_string()
+}
+
+/// All TOML files in a directory and below it.
 fn scenario_files(directory: &Path) -> Vec<PathBuf> {
     let mut files = Vec::new();
     for entry in fs::read_dir(directory).expect("a directory") {
         let path = entry.expect("an entry").path();
         if path.is_dir() {
             files.extend(scenario_files(&path));
-        } else if path
-            .extension()
-            .is_some_and(|extension| extension == "toml")
-        {
+        } else if path.extension() == Some("toml".as_ref()) {
             files.push(path);
         }
     }
     files
 }
 
-/// Stops at the first run that fails, because later runs may depend on it.
+/// Plays one scenario. Stops at the first run that fails, because later runs may depend on it.
 fn play(file: &Path) -> Result {
     let scenario: Scenario = toml::from_str(&fs::read_to_string(file)?)?;
-    // Not in `target/`, where the program would find this repository.
+
+    // This must not be in `target/`, where the program would find this repository.
     let home = tempfile::tempdir()?;
-    let sandbox = Sandbox::new(home.path(), serve(scenario.server.clone()))?;
-    sandbox
-        .prepare(&scenario)
-        .map_err(|why| format!("setup: {why}"))?;
-    for (number, run) in (1..).zip(&scenario.run) {
-        sandbox
-            .run(run)
-            .map_err(|why| format!("{}\nrun {number}, `{}`: {why}", scenario.about, run.args))?;
+    let registry = start_registry(scenario.server.clone());
+    let sandbox = Sandbox::new(home.path(), registry)?;
+    if let Err(error) = sandbox.prepare(&scenario) {
+        fail!("setup: {error}");
+    }
+
+    for (number, run) in (1..).zip(&scenario.runs) {
+        if let Err(error) = sandbox.play_run(run) {
+            fail!("{}\nrun {number}, `{}`: {error}", scenario.about, run.args);
+        }
     }
     Ok(())
 }
 
-/// A registry with these answers, if there are any. It knows no other paths.
-fn serve(answers: BTreeMap<String, String>) -> Option<Server> {
-    let is_needed = !answers.is_empty();
-    let handler = move |request: &server::Request, out: &mut dyn std::io::Write| {
-        let answer = answers.get(&request.line).map_or("404 ", String::as_str);
-        let status = answer
-            .split_once(' ')
-            .and_then(|(status, body)| Some((status.parse().ok()?, body)));
-        let (status, body) = status.unwrap_or((200, answer));
+/// Starts a registry that gives these answers, and a 404 for any other request. `None` if there
+/// are no answers.
+fn start_registry(answers: BTreeMap<String, String>) -> Option<Server> {
+    if answers.is_empty() {
+        return None;
+    }
+
+    Some(Server::start(None, move |request, out| {
+        let (status, body) = match answers.get(&request.line) {
+            Some(answer) => split_status(answer),
+            None => (404, ""),
+        };
         server::answer(out, status, "", body)
-    };
-    is_needed.then(|| Server::start(None, handler))
+    }))
+}
+
+/// Splits an answer such as `403 {"message": "no"}` into its status and its body. The status is 200
+/// if the answer does not start with one.
+fn split_status(answer: &str) -> (u16, &str) {
+    if let Some((first_word, body)) = answer.split_once(' ')
+        && let Ok(status) = first_word.parse()
+    {
+        return (status, body);
+    }
+    (200, answer)
 }
 
 /// The directories and the environment of one scenario.
 struct Sandbox {
+    /// The value of `HOME`. It also holds files that the scenario must not see.
     home: PathBuf,
+    /// The directory with the files of the scenario.
     work: PathBuf,
     /// The value of `PATH`, in which scripts find the program.
-    path: String,
-    server: Option<Server>,
+    search_path: String,
+    registry: Option<Server>,
+}
+
+/// What came out of one run of the program.
+struct Outcome {
+    output: Output,
+    /// The JSON report, or null if there is none.
+    report: Value,
 }
 
 impl Sandbox {
-    fn new(home: &Path, server: Option<Server>) -> Result<Self> {
+    /// Creates a sandbox in the empty directory `home`.
+    fn new(home: &Path, registry: Option<Server>) -> Result<Self> {
         let home = home.canonicalize()?;
         let work = home.join("work");
         fs::create_dir(&work)?;
-        let directory = Path::new(PROGRAM)
+
+        let program_directory = Path::new(PROGRAM)
             .parent()
             .ok_or("the program has no directory")?;
-        let path = format!("{}:{}", directory.display(), std::env::var("PATH")?);
+        let search_path = format!("{}:{}", program_directory.display(), std::env::var("PATH")?);
+
         Ok(Self {
             home,
             work,
-            path,
-            server,
+            search_path,
+            registry,
         })
     }
 
-    fn command(&self, program: &str) -> Command {
-        let mut command = crate::support::command(program);
-        command.current_dir(&self.work).stdin(Stdio::null());
-        command
-            .env("PATH", &self.path)
-            .env("HOME", &self.home)
-            .env("GIT_CONFIG_NOSYSTEM", "1");
-        for who in ["GIT_AUTHOR", "GIT_COMMITTER"] {
-            command
-                .env(format!("{who}_NAME"), "a")
-                .env(format!("{who}_EMAIL"), "a@example.com");
+    /// Makes the commits and files of a scenario, and runs its `setup` script.
+    fn prepare(&self, scenario: &Scenario) -> Result {
+        if !scenario.commits.is_empty() {
+            self.git(&["init", "-b", "main"])?;
         }
-        for name in ["PULSAR_ADMIN_URL", "SCHEMA_REGISTRY_URL"] {
-            command.envs(self.server.as_ref().map(|server| (name, &server.url)));
+        for (number, commit) in (1..).zip(&scenario.commits) {
+            self.commit(commit, &format!("Commit {number}"))?;
         }
-        command
+
+        self.write_files(&scenario.files)?;
+        if let Some(script) = &scenario.setup {
+            self.shell(script)?;
+        }
+        Ok(())
     }
 
-    fn shell(&self, script: Option<&str>) -> Result {
-        let Some(script) = script else { return Ok(()) };
+    fn commit(&self, commit: &Commit, message: &str) -> Result {
+        if let Some(branch) = &commit.branch {
+            let switched = self.git(&["checkout", branch, "--"]);
+            if switched.is_err() {
+                self.git(&["checkout", "-b", branch])?;
+            }
+        }
+
+        for path in &commit.remove {
+            self.git(&["rm", "-r", path])?;
+        }
+        self.write_files(&commit.files)?;
+        self.git(&["add", "-A"])?;
+        self.git(&["commit", "--allow-empty", "-m", message])?;
+
+        if let Some(tag) = &commit.tag {
+            self.git(&["tag", tag])?;
+        }
+        Ok(())
+    }
+
+    /// Runs the program between the two scripts of a run, and checks all that the run expects.
+    fn play_run(&self, run: &Run) -> Result {
+        if let Some(script) = &run.before {
+            self.shell(script)?;
+        }
+
+        let args = shlex::split(&run.args).ok_or("`args` has an open quote")?;
+        let outcome = self.run_program(run, &args)?;
+        if let Err(error) = compare_outcome(run, &outcome) {
+            fail!("{error}\n{}", printed_text(&outcome.output));
+        }
+        if matches!(subcommand(&args), Some("check" | "accept")) {
+            compare_verdict(run.exit, &outcome.report)?;
+        }
+
+        // They are taken in any case, so that they do not count for the next run.
+        let requests = self.take_requests();
+        if let Some(patterns) = &run.requests {
+            compare_requests(patterns, &requests)?;
+        }
+
+        if let Some(script) = &run.after {
+            self.shell(script)?;
+        }
+        Ok(())
+    }
+
+    /// Runs the program, and gets its JSON report in the way that the subcommand allows.
+    fn run_program(&self, run: &Run, args: &[String]) -> Result<Outcome> {
+        let needs_report = run.reports.is_some() || !run.json.is_empty();
+        let has_format = args.iter().any(|arg| arg == "--format");
+
+        match subcommand(args) {
+            Some(name @ ("check" | "accept")) => self.run_with_report_file(run, name, &args[1..]),
+            Some("audit") if needs_report && !has_format => self.run_again_for_json(run, args),
+            _ => {
+                let output = self.program(run)?.args(args).output()?;
+                let report = parse_report(&output.stdout);
+                Ok(Outcome { output, report })
+            }
+        }
+    }
+
+    /// Runs a subcommand with an additional `--report`, which writes the JSON report to a file.
+    fn run_with_report_file(
+        &self,
+        run: &Run,
+        subcommand: &str,
+        args: &[String],
+    ) -> Result<Outcome> {
+        // If the program writes no report, that of the previous run must not be read.
+        let file = self.home.join("report.json");
+        fs::write(&file, "")?;
+
+        let output = self
+            .program(run)?
+            .args([subcommand, "--report", &format!("json={}", file.display())])
+            .args(args)
+            .output()?;
+        let report = parse_report(&fs::read(file)?);
+        Ok(Outcome { output, report })
+    }
+
+    /// Runs the program as the scenario says, and then again with `--format json` for the report.
+    fn run_again_for_json(&self, run: &Run, args: &[String]) -> Result<Outcome> {
+        let output = self.program(run)?.args(args).output()?;
+        let json_output = self
+            .program(run)?
+            .args(args)
+            .args(["--format", "json"])
+            .output()?;
+        if json_output.status != output.status {
+            fail!("the exit code depends on the format");
+        }
+
+        let report = parse_report(&json_output.stdout);
+        Ok(Outcome { output, report })
+    }
+
+    /// The requests that the registry got since the last call, as `POST /path body`.
+    fn take_requests(&self) -> Vec<String> {
+        let Some(registry) = &self.registry else {
+            return Vec::new();
+        };
+
+        let mut lines = Vec::new();
+        for request in registry.requests() {
+            let line = format!("{} {}", request.line, request.body);
+            lines.push(line.trim_end().to_owned());
+        }
+        lines
+    }
+
+    /// A command for the program, with the directory, the variables and the input of a run.
+    fn program(&self, run: &Run) -> Result<Command> {
+        let mut command = self.command(PROGRAM);
+        command.current_dir(self.work.join(&run.cwd));
+
+        let work = self.work.to_string_lossy();
+        for (name, value) in &run.env {
+            let expanded = value
+                .replace("$PWD", &work)
+                .replace("$PATH", &self.search_path);
+            command.env(name, expanded);
+        }
+
+        if let Some(file) = &run.stdin {
+            command.stdin(File::open(self.work.join(file))?);
+        }
+        Ok(command)
+    }
+
+    /// Runs a script, in which each command must succeed.
+    fn shell(&self, script: &str) -> Result {
         let output = self.command("bash").args(["-ec", script]).output()?;
-        ensure(output.status.success(), || {
-            format!("this script failed:\n{script}\n{}", text(&output))
-        })
+        if !output.status.success() {
+            fail!("this script failed:\n{script}\n{}", printed_text(&output));
+        }
+        Ok(())
     }
 
     fn git(&self, args: &[&str]) -> Result {
         let output = self.command("git").args(args).output()?;
-        ensure(output.status.success(), || {
-            format!("git {args:?} failed:\n{}", text(&output))
-        })
+        if !output.status.success() {
+            fail!("git {args:?} failed:\n{}", printed_text(&output));
+        }
+        Ok(())
     }
 
-    fn write(&self, files: &Files) -> Result {
+    /// A command that runs in the sandbox, and knows nothing of the user's settings.
+    fn command(&self, program: &str) -> Command {
+        let mut command = crate::support::command(program);
+        command
+            .current_dir(&self.work)
+            .stdin(Stdio::null())
+            .env("PATH", &self.search_path)
+            .env("HOME", &self.home)
+            .env("GIT_CONFIG_NOSYSTEM", "1");
+
+        for role in ["GIT_AUTHOR", "GIT_COMMITTER"] {
+            command
+                .env(format!("{role}_NAME"), "a")
+                .env(format!("{role}_EMAIL"), "a@example.com");
+        }
+
+        if let Some(registry) = &self.registry {
+            command
+                .env("PULSAR_ADMIN_URL", &registry.url)
+                .env("SCHEMA_REGISTRY_URL", &registry.url);
+        }
+        command
+    }
+
+    /// Writes each text to its path, and creates the directories.
+    fn write_files(&self, files: &BTreeMap<String, String>) -> Result {
         for (name, text) in files {
             let path = self.work.join(name);
             fs::create_dir_all(path.parent().unwrap_or(&self.work))?;
@@ -208,221 +431,101 @@ impl Sandbox {
         }
         Ok(())
     }
-
-    fn prepare(&self, scenario: &Scenario) -> Result {
-        if !scenario.commit.is_empty() {
-            self.git(&["init", "-b", "main"])?;
-        }
-        for (number, commit) in (1..).zip(&scenario.commit) {
-            if let Some(branch) = &commit.branch {
-                self.git(&["checkout", branch, "--"])
-                    .or_else(|_| self.git(&["checkout", "-b", branch]))?;
-            }
-            for path in &commit.remove {
-                self.git(&["rm", "-r", path])?;
-            }
-            self.write(&commit.files)?;
-            self.git(&["add", "-A"])?;
-            self.git(&["commit", "--allow-empty", "-m", &format!("Commit {number}")])?;
-            if let Some(tag) = &commit.tag {
-                self.git(&["tag", tag])?;
-            }
-        }
-        self.write(&scenario.files)?;
-        self.shell(scenario.setup.as_deref())
-    }
-
-    fn run(&self, run: &Run) -> Result {
-        self.shell(run.before.as_deref())?;
-        let args = shlex::split(&run.args).ok_or("`args` has an open quote")?;
-        let (output, report) = self.output_and_report(run, &args)?;
-        compare(run, &output, &report).map_err(|why| format!("{why}\n{}", text(&output)))?;
-        if args
-            .first()
-            .is_some_and(|command| command == "check" || command == "accept")
-        {
-            compare_verdict(run.exit, &report)?;
-        }
-        let requests = self.server.iter().flat_map(Server::requests);
-        let requests: Vec<String> = requests
-            .map(|it| format!("{} {}", it.line, it.body).trim_end().to_owned())
-            .collect();
-        if let Some(expected) = &run.requests {
-            let is_sent = |pattern: &String| requests.iter().any(|it| matches_pattern(pattern, it));
-            ensure(
-                expected.len() == requests.len() && expected.iter().all(is_sent),
-                || format!("it sent {requests:#?}"),
-            )?;
-        }
-        self.shell(run.after.as_deref())
-    }
-
-    /// Runs the program. The report is null if there is none.
-    fn output_and_report(&self, run: &Run, args: &[String]) -> Result<(Output, Value)> {
-        let parse = |bytes: &[u8]| serde_json::from_slice(bytes).unwrap_or(Value::Null);
-        let needs_report = run.reports.is_some() || !run.json.is_empty();
-        match args.first().map(String::as_str) {
-            Some(command @ ("check" | "accept")) => {
-                let file = self.home.join("report.json");
-                fs::write(&file, "")?;
-                let start = [command, "--report", &format!("json={}", file.display())];
-                let output = self.program(run)?.args(start).args(&args[1..]).output()?;
-                Ok((output, parse(&fs::read(file)?)))
-            }
-            Some("audit") if needs_report && !args.iter().any(|arg| arg == "--format") => {
-                let output = self.program(run)?.args(args).output()?;
-                let again = self
-                    .program(run)?
-                    .args(args)
-                    .args(["--format", "json"])
-                    .output()?;
-                ensure(again.status == output.status, || {
-                    "the exit code depends on the format".to_owned()
-                })?;
-                Ok((output, parse(&again.stdout)))
-            }
-            _ => {
-                let output = self.program(run)?.args(args).output()?;
-                let report = parse(&output.stdout);
-                Ok((output, report))
-            }
-        }
-    }
-
-    fn program(&self, run: &Run) -> Result<Command> {
-        let mut command = self.command(PROGRAM);
-        command.current_dir(self.work.join(&run.cwd));
-        let work = self.work.to_string_lossy();
-        for (name, value) in &run.env {
-            command.env(
-                name,
-                value.replace("$PWD", &work).replace("$PATH", &self.path),
-            );
-        }
-        if let Some(file) = &run.stdin {
-            command.stdin(File::open(self.work.join(file))?);
-        }
-        Ok(command)
-    }
 }
 
-fn compare(run: &Run, output: &Output, report: &Value) -> Result {
+fn subcommand(args: &[String]) -> Option<&str> {
+    args.first().map(String::as_str)
+}
+
+/// Parses a JSON report. Anything that is not JSON becomes null.
+fn parse_report(bytes: &[u8]) -> Value {
+    serde_json::from_slice(bytes).unwrap_or(Value::Null)
+}
+
+/// Standard output, and then standard error.
+fn printed_text(output: &Output) -> String {
+    let stdout = String::from_utf8_lossy(&output.stdout);
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    format!("{stdout}{stderr}")
+}
+
+/// Fails unless the exit code, the report and the printed text are as the run expects.
+fn compare_outcome(run: &Run, outcome: &Outcome) -> Result {
     // Where lines are wrapped does not matter.
-    let text = text(output)
-        .split_whitespace()
-        .collect::<Vec<_>>()
-        .join(" ");
+    let printed = printed_text(&outcome.output);
+    let text = printed.split_whitespace().collect::<Vec<_>>().join(" ");
+
     // Otherwise, a mistyped option would satisfy `exit = 2`.
-    let is_mistyped =
-        text.contains("unexpected argument") || text.contains("unrecognized subcommand");
-    ensure(!is_mistyped, || "unknown option or command".to_owned())?;
-    ensure(output.status.code() == Some(run.exit), || {
-        format!("{}, not {}", output.status, run.exit)
-    })?;
-    if let Some(expected) = &run.reports {
-        compare_findings(expected, run.exactly, report)?;
+    if text.contains("unexpected argument") || text.contains("unrecognized subcommand") {
+        fail!("unknown option or command");
     }
+    if outcome.output.status.code() != Some(run.exit) {
+        fail!("{}, not {}", outcome.output.status, run.exit);
+    }
+
+    compare_findings(run, &outcome.report)?;
     for (pointer, expected) in &run.json {
-        ensure(!report.is_null(), || "there is no JSON".to_owned())?;
-        let found = report
-            .pointer(pointer)
-            .map_or_else(|| "absent".into(), spell_null);
-        ensure(found == *expected, || {
-            format!("{pointer} is {found}, not {expected}")
-        })?;
+        compare_json_value(&outcome.report, pointer, expected)?;
     }
+
     for words in &run.says {
-        ensure(text.contains(words), || format!("does not say {words:?}"))?;
+        if !text.contains(words) {
+            fail!("does not say {words:?}");
+        }
     }
     for words in &run.never_says {
-        ensure(!text.contains(words), || format!("says {words:?}"))?;
+        if text.contains(words) {
+            fail!("says {words:?}");
+        }
     }
     Ok(())
 }
 
-fn compare_verdict(exit: i32, report: &Value) -> Result {
-    let verdict = &report["verdict"];
-    let agrees = match exit {
-        0 => verdict == "compatible",
-        1 => verdict == "incompatible",
-        3 => verdict == "undecided",
-        // There may be no report at all.
-        _ => verdict != "compatible" && verdict != "incompatible",
+/// If the run lists findings, fails unless the report has all of them, and no other errors or
+/// undecided findings. With `exactly`, it must have no other warnings either.
+fn compare_findings(run: &Run, report: &Value) -> Result {
+    let Some(expected_lines) = &run.reports else {
+        return Ok(());
     };
-    ensure(agrees, || {
-        format!("the exit code is {exit}, but the verdict is {verdict}")
-    })
-}
+    let findings = all_findings(report)?;
 
-fn compare_findings(expected: &[String], exactly: bool, report: &Value) -> Result {
-    let subjects = report["subjects"]
-        .as_array()
-        .ok_or("there is no JSON report")?;
-    let findings = subjects
-        .iter()
-        .filter_map(|subject| subject["findings"].as_array())
-        .flatten();
-    let found: Vec<Finding<'_>> = findings.map(Finding::new).collect();
-    for line in expected {
-        let is_found = found.iter().any(|finding| finding.matches(line));
-        ensure(is_found, || format!("`{line}` is not among {found:?}"))?;
-    }
-    for finding in &found {
-        let counts =
-            matches!(finding.kind, "error" | "undecided") || (exactly && finding.kind == "warning");
-        let is_expected = expected.iter().any(|line| finding.matches(line));
-        ensure(is_expected || !counts, || {
-            format!("{finding:?} is not expected")
-        })?;
-    }
-    Ok(())
-}
-
-/// A finding, in the terms of `reports`.
-#[derive(Debug)]
-struct Finding<'a> {
-    kind: &'a str,
-    rule: &'a str,
-    element: &'a str,
-}
-
-impl<'a> Finding<'a> {
-    fn new(json: &'a Value) -> Self {
-        let text = |key: &str| json[key].as_str().unwrap_or_default();
-        let kind = if json["allowed"].is_string() {
-            "accepted"
-        } else if json["undecided"] == true {
-            "undecided"
-        } else {
-            text("level")
-        };
-        Self {
-            kind,
-            rule: text("rule"),
-            element: text("element"),
+    for line in expected_lines {
+        if !findings.iter().any(|finding| finding.matches(line)) {
+            fail!("`{line}` is not among {findings:?}");
         }
     }
 
-    fn matches(&self, line: &str) -> bool {
-        let mut words = line.splitn(3, ' ');
-        words.next() == Some(self.kind)
-            && words
-                .next()
-                .is_some_and(|rules| rules.split('|').any(|rule| rule == self.rule))
-            && words
-                .next()
-                .is_none_or(|pattern| matches_pattern(pattern, self.element))
+    for finding in &findings {
+        let must_be_listed = match finding.kind {
+            "error" | "undecided" => true,
+            "warning" => run.exactly,
+            _ => false,
+        };
+        if must_be_listed && !expected_lines.iter().any(|line| finding.matches(line)) {
+            fail!("{finding:?} is not expected");
+        }
     }
+    Ok(())
 }
 
-/// In the pattern, `*` matches any text.
-fn matches_pattern(pattern: &str, text: &str) -> bool {
-    let parts: Vec<String> = pattern.split('*').map(regex_lite::escape).collect();
-    regex_lite::Regex::new(&format!("^{}$", parts.join(".*")))
-        .is_ok_and(|regex| regex.is_match(text))
+/// Fails unless the report has the expected value at a JSON pointer. The string `absent` stands
+/// for a value that does not exist.
+fn compare_json_value(report: &Value, pointer: &str, expected: &Value) -> Result {
+    if report.is_null() {
+        fail!("there is no JSON");
+    }
+
+    let actual = match report.pointer(pointer) {
+        Some(value) => spell_null(value),
+        None => Value::from("absent"),
+    };
+    if actual != *expected {
+        fail!("{pointer} is {actual}, not {expected}");
+    }
+    Ok(())
 }
 
-/// TOML has no null, so scenarios write it as a string.
+/// Replaces each null in a value by the string `null`. Scenarios write it so, since TOML has none.
 fn spell_null(value: &Value) -> Value {
     match value {
         Value::Null => "null".into(),
@@ -435,13 +538,99 @@ fn spell_null(value: &Value) -> Value {
     }
 }
 
-/// Standard output, and then standard error.
-fn text(output: &Output) -> String {
-    [&output.stdout, &output.stderr]
-        .map(|bytes| String::from_utf8_lossy(bytes))
-        .concat()
+/// Fails unless the verdict in the report agrees with the exit code.
+fn compare_verdict(exit: i32, report: &Value) -> Result {
+    let verdict = &report["verdict"];
+    let agrees = match exit {
+        0 => verdict == "compatible",
+        1 => verdict == "incompatible",
+        3 => verdict == "undecided",
+        // There may be no report at all.
+        _ => verdict != "compatible" && verdict != "incompatible",
+    };
+
+    if !agrees {
+        fail!("the exit code is {exit}, but the verdict is {verdict}");
+    }
+    Ok(())
 }
 
-fn ensure(holds: bool, why: impl FnOnce() -> String) -> Result {
-    if holds { Ok(()) } else { Err(why().into()) }
+/// Fails unless there are as many requests as patterns, and each pattern matches one of them.
+fn compare_requests(patterns: &[String], requests: &[String]) -> Result {
+    let all_were_sent = patterns.iter().all(|pattern| {
+        requests
+            .iter()
+            .any(|request| matches_pattern(pattern, request))
+    });
+
+    if patterns.len() != requests.len() || !all_were_sent {
+        fail!("it sent {requests:#?}");
+    }
+    Ok(())
+}
+
+/// The findings of all subjects in a JSON report.
+fn all_findings(report: &Value) -> Result<Vec<Finding<'_>>> {
+    let subjects = report["subjects"]
+        .as_array()
+        .ok_or("there is no JSON report")?;
+
+    let mut all = Vec::new();
+    for subject in subjects {
+        if let Some(findings) = subject["findings"].as_array() {
+            all.extend(findings.iter().map(Finding::from_json));
+        }
+    }
+    Ok(all)
+}
+
+/// A finding, in the terms of [`Run::reports`].
+#[derive(Debug)]
+struct Finding<'a> {
+    /// `accepted`, `undecided`, or else the level.
+    kind: &'a str,
+    rule: &'a str,
+    element: &'a str,
+}
+
+impl<'a> Finding<'a> {
+    fn from_json(json: &'a Value) -> Self {
+        let kind = if json["allowed"].is_string() {
+            "accepted"
+        } else if json["undecided"] == true {
+            "undecided"
+        } else {
+            json["level"].as_str().unwrap_or_default()
+        };
+
+        Self {
+            kind,
+            rule: json["rule"].as_str().unwrap_or_default(),
+            element: json["element"].as_str().unwrap_or_default(),
+        }
+    }
+
+    /// Whether a line such as `error TYPE_CHANGED shop.Order.id` describes this finding.
+    ///
+    /// The rule can be `A|B` if either is right. The element can be left out, or contain `*`.
+    fn matches(&self, line: &str) -> bool {
+        let Some((kind, rest)) = line.split_once(' ') else {
+            return false;
+        };
+        let (rules, element) = match rest.split_once(' ') {
+            Some((rules, element)) => (rules, Some(element)),
+            None => (rest, None),
+        };
+
+        kind == self.kind
+            && rules.split('|').any(|rule| rule == self.rule)
+            && element.is_none_or(|pattern| matches_pattern(pattern, self.element))
+    }
+}
+
+/// Whether the whole text matches a pattern, in which `*` stands for any text.
+fn matches_pattern(pattern: &str, text: &str) -> bool {
+    let literals: Vec<String> = pattern.split('*').map(regex_lite::escape).collect();
+    let regex = Regex::new(&format!("^{}$", literals.join(".*")));
+    regex.is_ok_and(|regex| regex.is_match(text))
 }

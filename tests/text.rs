@@ -101,7 +101,7 @@ fn only_the_first_findings_are_shown_in_full() {
     for end in ["\n", " "] {
         let fields = |kind: &str| {
             (1..=2_000)
-                .map(|n| format!("{kind} f{n} = {n};{end}"))
+                .map(|number| format!("{kind} f{number} = {number};{end}"))
                 .collect::<Vec<_>>()
                 .concat()
         };

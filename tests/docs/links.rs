@@ -28,7 +28,7 @@ fn anchors(page: &Page) -> Vec<String> {
             Event::Start(Tag::Heading { .. }) => text.clear(),
             Event::Text(part) | Event::Code(part) => text.push_str(&part),
             Event::End(TagEnd::Heading(_)) => {
-                text.retain(|it| it.is_alphanumeric() || " -_".contains(it));
+                text.retain(|c| c.is_alphanumeric() || " -_".contains(c));
                 anchors.push(text.to_lowercase().replace(' ', "-"));
             }
             _ => {}

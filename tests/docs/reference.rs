@@ -105,14 +105,14 @@ fn footnote(text: Option<&str>, footnotes: &mut Vec<String>) -> String {
     let Some(text) = text else {
         return String::new();
     };
-    let at = footnotes
+    let index = footnotes
         .iter()
-        .position(|it| it == text)
+        .position(|known| known == text)
         .unwrap_or_else(|| {
             footnotes.push(text.to_owned());
             footnotes.len() - 1
         });
-    format!("<sup>{}</sup>", at + 1)
+    format!("<sup>{}</sup>", index + 1)
 }
 
 /// The page of a rule without its title. Its headings become bold text, so that only rules are in the table of contents.
@@ -175,22 +175,22 @@ fn kind<'s>(
 ) -> String {
     if let Some(name) = value["$ref"]
         .as_str()
-        .and_then(|it| it.strip_prefix("#/$defs/"))
+        .and_then(|reference| reference.strip_prefix("#/$defs/"))
     {
         return kind(schema, name, &schema["$defs"][name], waiting);
     }
     let alternatives: Vec<String> = if let Some(values) = value["enum"].as_array() {
         values
             .iter()
-            .map(|it| {
-                it.as_str()
-                    .map_or_else(|| it.to_string(), |it| format!("`{it}`"))
+            .map(|value| match value.as_str() {
+                Some(text) => format!("`{text}`"),
+                None => value.to_string(),
             })
             .collect()
     } else if let Some(kinds) = value["anyOf"].as_array().or(value["oneOf"].as_array()) {
         kinds
             .iter()
-            .map(|it| kind(schema, name, it, waiting))
+            .map(|alternative| kind(schema, name, alternative, waiting))
             .collect()
     } else if let Some(constant) = value.get("const") {
         vec![format!("`{constant}`")]
@@ -198,7 +198,7 @@ fn kind<'s>(
         let types = value["type"]
             .as_array()
             .map_or(std::slice::from_ref(&value["type"]), Vec::as_slice);
-        let describe = |it: &Value| match it.as_str().expect("a type") {
+        let describe = |type_name: &Value| match type_name.as_str().expect("a type") {
             "array" => format!("list of {}", kind(schema, name, &value["items"], waiting)),
             "object" if value.get("properties").is_some() => {
                 waiting.push_back((name, value));

@@ -67,9 +67,9 @@ fn difference(vector: &Value) -> Option<String> {
     let expected = vector["verdict"].as_str().expect("a verdict");
     let is_same_failure = match &vector["entry"] {
         Value::Null => true,
-        entry => {
-            failed.is_some_and(|(at, direction)| *entry == at && vector["direction"] == direction)
-        }
+        entry => failed.is_some_and(|failed| {
+            *entry == failed.entry && vector["direction"] == failed.direction
+        }),
     };
     let is_same = verdict == expected && is_same_failure;
     (!is_same).then(|| {
@@ -80,8 +80,16 @@ fn difference(vector: &Value) -> Option<String> {
     })
 }
 
-/// The registry's decisions for the operation `test`. Also returns the entry and direction of the first failure.
-fn test(vector: &Value) -> (&'static str, Option<(usize, &'static str)>) {
+/// The comparison that makes a schema incompatible.
+#[derive(Clone, Copy, Debug)]
+struct Failure {
+    /// The index of the existing schema.
+    entry: usize,
+    direction: &'static str,
+}
+
+/// The registry's verdict for the operation `test`, and the first comparison that fails.
+fn test(vector: &Value) -> (&'static str, Option<Failure>) {
     let text = |value: &Value| value.as_str().expect("text").to_owned();
     let (strategy, proposed) = (text(&vector["strategy"]), text(&vector["proposed"]));
     let existing: Vec<String> = vector["existing"]
@@ -104,7 +112,7 @@ fn test(vector: &Value) -> (&'static str, Option<(usize, &'static str)>) {
     }
     let is_transitive = strategy.ends_with("_TRANSITIVE");
     if strategy == "ALWAYS_COMPATIBLE"
-        || !is_transitive && existing.last().is_none_or(|it| *it == proposed)
+        || !is_transitive && existing.last().is_none_or(|latest| *latest == proposed)
     {
         return ("compatible", None);
     }
@@ -119,14 +127,15 @@ fn test(vector: &Value) -> (&'static str, Option<(usize, &'static str)>) {
     let Some(entries) = entries else {
         return ("unreadable", None);
     };
-    for (at, entry) in entries.iter().enumerate().rev() {
+    for (offset, entry) in entries.iter().enumerate().rev() {
         for (direction, writer, reader) in
             [("FORWARD", &schema, entry), ("BACKWARD", entry, &schema)]
         {
             let is_checked =
                 is_compared && (strategy.starts_with(direction) || strategy.starts_with("FULL"));
             if is_checked && !can_read(writer, reader).is_empty() {
-                return ("incompatible", Some((first + at, direction)));
+                let entry = first + offset;
+                return ("incompatible", Some(Failure { entry, direction }));
             }
         }
     }

@@ -6,8 +6,8 @@ use std::path::Path;
 use base64::Engine as _;
 use serde_json::{Value, json};
 
+use super::render;
 use super::schemas::{strategy, subject};
-use super::written;
 use crate::output::Format;
 use crate::source::InputType;
 use crate::{Broker, Report, Subject, check};
@@ -108,7 +108,7 @@ fn decode(text: &str) -> Vec<u8> {
 }
 
 fn to_json(report: &Report) -> Value {
-    let [json, _] = written(Format::Json, report);
+    let json = render(Format::Json, report).stdout;
     serde_json::from_str::<Value>(&json).expect("JSON")["subjects"][0].take()
 }
 

@@ -1,9 +1,17 @@
-//! Encodes descriptors as a `google.protobuf.FileDescriptorSet`. Fields are in ascending order, as in compilers.
+//! Encodes descriptors as a `google.protobuf.FileDescriptorSet`.
+//!
+//! The library only decodes descriptors. Tests need the opposite, to turn generated schemas into
+//! inputs and to check round trips.
 
 use std::borrow::Cow;
 
 use strum::VariantArray as _;
 
+use crate::protobuf::descriptor::numbers::{
+    enum_options, enum_value, enum_value_options, enumeration, field, field_options, file,
+    file_options, message, message_options, method, method_options, oneof, oneof_options, range,
+    service, service_options, set,
+};
 use crate::protobuf::descriptor::options::{Behavior, Behaviors, KeptOptions, WrittenOption};
 use crate::protobuf::descriptor::{
     EncodedFeatures, EnumDescriptor, EnumValueDescriptor, FieldDescriptor, FileDescriptor,
@@ -15,182 +23,252 @@ pub(crate) fn encode_set<'f, 'a: 'f>(
     files: impl IntoIterator<Item = &'f FileDescriptor<'a>>,
 ) -> Vec<u8> {
     let mut out = Writer::default();
-    for file in files {
-        out.message(1, |w| encode_file(file, w));
-    }
-    out.0
+    out.messages(set::FILE, files, encode_file);
+    out.encoded
 }
 
-fn encode_file(file: &FileDescriptor<'_>, w: &mut Writer) {
-    w.text(1, &file.name);
-    w.text_unless_empty(2, &file.package);
-    file.dependencies.iter().for_each(|d| w.text(3, d));
-    file.messages
-        .iter()
-        .for_each(|m| w.message(4, |w| encode_message(m, w)));
-    file.enums
-        .iter()
-        .for_each(|e| w.message(5, |w| encode_enum(e, w)));
-    file.services
-        .iter()
-        .for_each(|s| w.message(6, |w| encode_service(s, w)));
-    file.extensions
-        .iter()
-        .for_each(|e| w.message(7, |w| encode_field(e, w)));
-    w.options(8, |w| {
-        w.flag(27, file.java_string_check_utf8);
-        w.kept(&file.options, 50, &file.features);
+fn encode_file(file: &FileDescriptor<'_>, out: &mut Writer) {
+    out.text(file::NAME, &file.name);
+    out.text_unless_empty(file::PACKAGE, &file.package);
+    out.texts(file::DEPENDENCY, &file.dependencies);
+
+    out.messages(file::MESSAGE_TYPE, &file.messages, encode_message);
+    out.messages(file::ENUM_TYPE, &file.enums, encode_enum);
+    out.messages(file::SERVICE, &file.services, encode_service);
+    out.messages(file::EXTENSION, &file.extensions, encode_field);
+
+    out.options(file::OPTIONS, |out| {
+        out.optional_int(
+            file_options::JAVA_STRING_CHECK_UTF8,
+            file.java_string_check_utf8.map(i32::from),
+        );
+        out.kept_options_and_features(&file.options, file_options::FEATURES, &file.features);
     });
-    file.public_dependencies
-        .iter()
-        .for_each(|at| w.int(10, *at));
-    file.weak_dependencies.iter().for_each(|at| w.int(11, *at));
-    w.text_unless_empty(12, &file.syntax);
-    file.edition.iter().for_each(|edition| w.int(14, *edition));
-    file.option_dependencies.iter().for_each(|d| w.text(15, d));
+
+    out.ints(file::PUBLIC_DEPENDENCY, &file.public_dependencies);
+    out.ints(file::WEAK_DEPENDENCY, &file.weak_dependencies);
+    out.text_unless_empty(file::SYNTAX, &file.syntax);
+    out.optional_int(file::EDITION, file.edition);
+    out.texts(file::OPTION_DEPENDENCY, &file.option_dependencies);
 }
 
-fn encode_message(message: &MessageDescriptor<'_>, w: &mut Writer) {
-    w.text(1, &message.name);
-    message
-        .fields
-        .iter()
-        .for_each(|f| w.message(2, |w| encode_field(f, w)));
-    message
-        .messages
-        .iter()
-        .for_each(|m| w.message(3, |w| encode_message(m, w)));
-    message
-        .enums
-        .iter()
-        .for_each(|e| w.message(4, |w| encode_enum(e, w)));
-    message
-        .extension_ranges
-        .iter()
-        .for_each(|r| w.message(5, |w| encode_range(*r, w)));
-    message
-        .extensions
-        .iter()
-        .for_each(|e| w.message(6, |w| encode_field(e, w)));
-    w.options(7, |w| {
-        w.flag(1, message.message_set_wire_format.then_some(true));
-        w.flag(3, message.is_deprecated.then_some(true));
-        w.flag(7, message.map_entry.then_some(true));
-        w.kept(&message.options, 12, &message.features);
+fn encode_message(message: &MessageDescriptor<'_>, out: &mut Writer) {
+    out.text(message::NAME, &message.name);
+    out.messages(message::FIELD, &message.fields, encode_field);
+    out.messages(message::NESTED_TYPE, &message.messages, encode_message);
+    out.messages(message::ENUM_TYPE, &message.enums, encode_enum);
+    out.ranges(message::EXTENSION_RANGE, &message.extension_ranges);
+    out.messages(message::EXTENSION, &message.extensions, encode_field);
+
+    out.options(message::OPTIONS, |out| {
+        if message.message_set_wire_format {
+            out.set_true(message_options::MESSAGE_SET_WIRE_FORMAT);
+        }
+        if message.is_deprecated {
+            out.set_true(message_options::DEPRECATED);
+        }
+        if message.map_entry {
+            out.set_true(message_options::MAP_ENTRY);
+        }
+        out.kept_options_and_features(
+            &message.options,
+            message_options::FEATURES,
+            &message.features,
+        );
     });
-    message
-        .oneofs
-        .iter()
-        .for_each(|o| w.message(8, |w| encode_oneof(o, w)));
-    message
-        .reserved_ranges
-        .iter()
-        .for_each(|r| w.message(9, |w| encode_range(*r, w)));
-    message.reserved_names.iter().for_each(|n| w.text(10, n));
+
+    out.messages(message::ONEOF_DECL, &message.oneofs, encode_oneof);
+    out.ranges(message::RESERVED_RANGE, &message.reserved_ranges);
+    out.texts(message::RESERVED_NAME, &message.reserved_names);
 }
 
-fn encode_range((start, end): (i32, i32), w: &mut Writer) {
-    w.int(1, start);
-    w.int(2, end);
-}
+fn encode_field(field: &FieldDescriptor<'_>, out: &mut Writer) {
+    out.text(field::NAME, &field.name);
+    out.optional_text(field::EXTENDEE, field.extendee.as_deref());
+    out.int(field::NUMBER, field.number);
+    out.optional_int(field::LABEL, field.label.map(|label| label as i32));
+    out.optional_int(field::TYPE, field.kind.map(|kind| kind as i32));
+    out.optional_text(field::TYPE_NAME, field.type_name.as_ref());
+    out.optional_text(field::DEFAULT_VALUE, field.default.as_deref());
 
-fn encode_field(field: &FieldDescriptor<'_>, w: &mut Writer) {
-    w.text(1, &field.name);
-    w.maybe_text(2, field.extendee.as_deref());
-    w.int(3, field.number);
-    field.label.iter().for_each(|label| w.int(4, *label as i32));
-    field.kind.iter().for_each(|kind| w.int(5, *kind as i32));
-    w.maybe_text(6, field.type_name.as_ref());
-    w.maybe_text(7, field.default.as_deref());
-    w.options(8, |w| {
-        w.flag(2, field.packed);
-        w.flag(3, field.is_deprecated.then_some(true));
-        w.kept(&field.options, 21, &field.features);
-        for behavior in Behavior::VARIANTS
-            .iter()
-            .filter(|it| field.behaviors.has(**it))
-        {
-            w.int(Behaviors::OPTION_NUMBER, *behavior as i32);
+    out.options(field::OPTIONS, |out| {
+        out.optional_int(field_options::PACKED, field.packed.map(i32::from));
+        if field.is_deprecated {
+            out.set_true(field_options::DEPRECATED);
+        }
+        out.kept_options_and_features(&field.options, field_options::FEATURES, &field.features);
+        for &behavior in Behavior::VARIANTS {
+            if field.behaviors.has(behavior) {
+                out.int(Behaviors::OPTION_NUMBER, behavior as i32);
+            }
         }
     });
-    w.maybe_text(10, field.json_name.as_deref());
-    field.oneof_index.iter().for_each(|at| w.int(9, *at));
-    w.flag(17, field.proto3_optional.then_some(true));
+
+    out.optional_text(field::JSON_NAME, field.json_name.as_deref());
+    out.optional_int(field::ONEOF_INDEX, field.oneof_index);
+    if field.proto3_optional {
+        out.set_true(field::PROTO3_OPTIONAL);
+    }
 }
 
-fn encode_oneof(oneof: &OneofDescriptor<'_>, w: &mut Writer) {
-    w.text(1, &oneof.name);
-    w.options(2, |w| w.kept(&oneof.options, 1, &oneof.features));
-}
-
-fn encode_enum(found: &EnumDescriptor<'_>, w: &mut Writer) {
-    w.text(1, &found.name);
-    found
-        .values
-        .iter()
-        .for_each(|v| w.message(2, |w| encode_enum_value(v, w)));
-    w.options(3, |w| {
-        w.flag(2, found.allow_alias.then_some(true));
-        w.flag(3, found.is_deprecated.then_some(true));
-        w.bytes_unless_empty(7, found.features.as_bytes());
-    });
-    found
-        .reserved_ranges
-        .iter()
-        .for_each(|r| w.message(4, |w| encode_range(*r, w)));
-    found.reserved_names.iter().for_each(|n| w.text(5, n));
-}
-
-fn encode_enum_value(value: &EnumValueDescriptor<'_>, w: &mut Writer) {
-    w.text(1, &value.name);
-    w.int(2, value.number);
-    w.options(3, |w| {
-        w.flag(1, value.is_deprecated.then_some(true));
-        w.bytes_unless_empty(2, value.features.as_bytes());
+fn encode_oneof(oneof: &OneofDescriptor<'_>, out: &mut Writer) {
+    out.text(oneof::NAME, &oneof.name);
+    out.options(oneof::OPTIONS, |out| {
+        out.kept_options_and_features(&oneof.options, oneof_options::FEATURES, &oneof.features);
     });
 }
 
-fn encode_service(service: &ServiceDescriptor<'_>, w: &mut Writer) {
-    w.text(1, &service.name);
-    service
-        .methods
-        .iter()
-        .for_each(|m| w.message(2, |w| encode_method(m, w)));
-    w.options(3, |w| w.flag(33, service.is_deprecated.then_some(true)));
-}
+fn encode_enum(enumeration: &EnumDescriptor<'_>, out: &mut Writer) {
+    out.text(enumeration::NAME, &enumeration.name);
+    out.messages(enumeration::VALUE, &enumeration.values, encode_enum_value);
 
-fn encode_method(method: &MethodDescriptor<'_>, w: &mut Writer) {
-    w.text(1, &method.name);
-    w.text(2, &method.input);
-    w.text(3, &method.output);
-    w.options(4, |w| {
-        w.flag(33, method.is_deprecated.then_some(true));
-        w.kept(&method.options, 35, &EncodedFeatures::default());
+    out.options(enumeration::OPTIONS, |out| {
+        if enumeration.allow_alias {
+            out.set_true(enum_options::ALLOW_ALIAS);
+        }
+        if enumeration.is_deprecated {
+            out.set_true(enum_options::DEPRECATED);
+        }
+        out.bytes_unless_empty(enum_options::FEATURES, enumeration.features.as_bytes());
     });
-    w.flag(5, method.client_streaming.then_some(true));
-    w.flag(6, method.server_streaming.then_some(true));
+
+    out.ranges(enumeration::RESERVED_RANGE, &enumeration.reserved_ranges);
+    out.texts(enumeration::RESERVED_NAME, &enumeration.reserved_names);
 }
 
-/// Writes an encoded message.
+fn encode_enum_value(value: &EnumValueDescriptor<'_>, out: &mut Writer) {
+    out.text(enum_value::NAME, &value.name);
+    out.int(enum_value::NUMBER, value.number);
+
+    out.options(enum_value::OPTIONS, |out| {
+        if value.is_deprecated {
+            out.set_true(enum_value_options::DEPRECATED);
+        }
+        out.bytes_unless_empty(enum_value_options::FEATURES, value.features.as_bytes());
+    });
+}
+
+fn encode_service(service: &ServiceDescriptor<'_>, out: &mut Writer) {
+    out.text(service::NAME, &service.name);
+    out.messages(service::METHOD, &service.methods, encode_method);
+
+    out.options(service::OPTIONS, |out| {
+        if service.is_deprecated {
+            out.set_true(service_options::DEPRECATED);
+        }
+    });
+}
+
+fn encode_method(method: &MethodDescriptor<'_>, out: &mut Writer) {
+    out.text(method::NAME, &method.name);
+    out.text(method::INPUT_TYPE, &method.input);
+    out.text(method::OUTPUT_TYPE, &method.output);
+
+    out.options(method::OPTIONS, |out| {
+        if method.is_deprecated {
+            out.set_true(method_options::DEPRECATED);
+        }
+        out.kept_options(&method.options);
+    });
+
+    if method.client_streaming {
+        out.set_true(method::CLIENT_STREAMING);
+    }
+    if method.server_streaming {
+        out.set_true(method::SERVER_STREAMING);
+    }
+}
+
+/// Builds one message in the wire format. Most methods append a field with the given `number`.
 #[derive(Default)]
-struct Writer(Vec<u8>);
+struct Writer {
+    encoded: Vec<u8>,
+}
 
 impl Writer {
-    fn varint(&mut self, mut value: u64) {
-        loop {
-            let [low, ..] = value.to_le_bytes();
-            value >>= 7;
-            if value == 0 {
-                return self.0.push(low & 0x7f);
+    /// The wire type of integers, bools and enums.
+    const VARINT: u32 = 0;
+    /// The wire type of strings, bytes and messages.
+    const LENGTH_DELIMITED: u32 = 2;
+
+    /// Writes a repeated field of messages. `encode` writes the fields of one of them.
+    fn messages<T>(
+        &mut self,
+        number: u32,
+        items: impl IntoIterator<Item = T>,
+        encode: impl Fn(T, &mut Self),
+    ) {
+        for item in items {
+            let mut message = Self::default();
+            encode(item, &mut message);
+            self.bytes(number, &message.encoded);
+        }
+    }
+
+    fn ranges(&mut self, number: u32, ranges: &[(i32, i32)]) {
+        self.messages(number, ranges, |&(start, end), out| {
+            out.int(range::START, start);
+            out.int(range::END, end);
+        });
+    }
+
+    /// Writes the options of a declaration as a message, unless `encode` writes none.
+    fn options(&mut self, number: u32, encode: impl FnOnce(&mut Self)) {
+        let mut options = Self::default();
+        encode(&mut options);
+        self.bytes_unless_empty(number, &options.encoded);
+    }
+
+    /// Writes the options that were read from a descriptor, as they were encoded there.
+    fn kept_options(&mut self, options: &KeptOptions) {
+        for (_, option) in options.iter() {
+            if let WrittenOption::Encoded(bytes) = option {
+                self.encoded.extend(bytes);
             }
-            self.0.push(low | 0x80);
+        }
+    }
+
+    /// Writes the kept options, and then the features, unless they are among those options.
+    fn kept_options_and_features(
+        &mut self,
+        options: &KeptOptions,
+        features_number: u32,
+        features: &EncodedFeatures,
+    ) {
+        self.kept_options(options);
+
+        let has_features = options.iter().any(|(name, option)| {
+            name == "features" && matches!(option, WrittenOption::Encoded(_))
+        });
+        if !has_features {
+            self.bytes_unless_empty(features_number, features.as_bytes());
+        }
+    }
+
+    fn text(&mut self, number: u32, text: &str) {
+        self.bytes(number, text.as_bytes());
+    }
+
+    fn text_unless_empty(&mut self, number: u32, text: &str) {
+        self.bytes_unless_empty(number, text.as_bytes());
+    }
+
+    fn optional_text(&mut self, number: u32, text: Option<&Cow<'_, str>>) {
+        if let Some(text) = text {
+            self.text(number, text);
+        }
+    }
+
+    fn texts(&mut self, number: u32, texts: &[Cow<'_, str>]) {
+        for text in texts {
+            self.text(number, text);
         }
     }
 
     fn bytes(&mut self, number: u32, bytes: &[u8]) {
-        self.varint(u64::from(number << 3 | 2));
+        self.tag(number, Self::LENGTH_DELIMITED);
         self.varint(bytes.len() as u64);
-        self.0.extend_from_slice(bytes);
+        self.encoded.extend_from_slice(bytes);
     }
 
     fn bytes_unless_empty(&mut self, number: u32, bytes: &[u8]) {
@@ -199,61 +277,43 @@ impl Writer {
         }
     }
 
-    fn text(&mut self, number: u32, text: &str) {
-        self.bytes(number, text.as_bytes());
-    }
-
-    fn maybe_text(&mut self, number: u32, text: Option<&Cow<'_, str>>) {
-        if let Some(text) = text {
-            self.text(number, text);
-        }
-    }
-
-    fn text_unless_empty(&mut self, number: u32, text: &str) {
-        self.bytes_unless_empty(number, text.as_bytes());
-    }
-
     fn int(&mut self, number: u32, value: i32) {
-        self.varint(u64::from(number << 3));
+        self.tag(number, Self::VARINT);
         // A negative int32 is written as the int64 of the same value.
         self.varint(i64::from(value).cast_unsigned());
     }
 
-    fn flag(&mut self, number: u32, value: Option<bool>) {
+    fn optional_int(&mut self, number: u32, value: Option<i32>) {
         if let Some(value) = value {
-            self.int(number, i32::from(value));
+            self.int(number, value);
         }
     }
 
-    fn message(&mut self, number: u32, write: impl FnOnce(&mut Self)) {
-        let mut inner = Self::default();
-        write(&mut inner);
-        self.bytes(number, &inner.0);
+    /// Writes a repeated field of integers, which is not packed.
+    fn ints(&mut self, number: u32, values: &[i32]) {
+        for &value in values {
+            self.int(number, value);
+        }
     }
 
-    /// Writes the options that were read from a descriptor, and the features unless they are among them.
-    fn kept(&mut self, options: &KeptOptions, number: u32, features: &EncodedFeatures) {
-        let mut has_features = false;
-        for (name, written) in options.iter() {
-            if let WrittenOption::Encoded(bytes) = written {
-                self.0.extend(bytes);
-                has_features |= name == "features";
+    fn set_true(&mut self, number: u32) {
+        self.int(number, 1);
+    }
+
+    fn tag(&mut self, number: u32, wire_type: u32) {
+        self.varint(u64::from(number << 3 | wire_type));
+    }
+
+    /// Writes seven bits in each byte, the lowest first. The top bit says that more bytes follow.
+    fn varint(&mut self, mut value: u64) {
+        loop {
+            let [low_byte, ..] = value.to_le_bytes();
+            value >>= 7;
+            if value == 0 {
+                self.encoded.push(low_byte & 0x7f);
+                return;
             }
+            self.encoded.push(low_byte | 0x80);
         }
-        self.bytes_unless_empty(
-            number,
-            if has_features {
-                &[]
-            } else {
-                features.as_bytes()
-            },
-        );
-    }
-
-    /// Writes a message unless it is empty.
-    fn options(&mut self, number: u32, write: impl FnOnce(&mut Self)) {
-        let mut inner = Self::default();
-        write(&mut inner);
-        self.bytes_unless_empty(number, &inner.0);
     }
 }

@@ -1,4 +1,6 @@
-//! The tests that need private items of the library, such as the parser, the linker and the walk. `src/lib.rs` includes them.
+//! The tests that need private items of the library, such as the parser, the linker and the walk.
+//!
+//! `src/lib.rs` includes this module, both for `cargo test` and for `cargo fuzz`.
 
 #![expect(clippy::panic, reason = "tests fail by panicking")]
 #![cfg_attr(
@@ -34,14 +36,15 @@ pub(crate) mod snapshot;
 #[cfg(test)]
 mod terminal;
 
-use crate::output::{self, Format, Style};
+use crate::Report;
+use crate::output::{self, Destination, Format, Style};
 use crate::source::RepoPaths;
 
-/// Runs a fuzz target with an input.
+/// Runs the fuzz target with this name on one input.
 ///
 /// # Panics
 ///
-/// If the input reveals a bug.
+/// If the input reveals a bug, or if there is no such target.
 pub fn fuzz(name: &str, bytes: &[u8]) {
     let (_, target) = targets::TARGETS
         .into_iter()
@@ -50,24 +53,30 @@ pub fn fuzz(name: &str, bytes: &[u8]) {
     target(bytes);
 }
 
-/// A report in a format, followed by what goes to standard error.
-fn written(format: Format, report: &crate::Report) -> [String; 2] {
-    let style = Style::default();
-    [
-        output::render_check(report, format, style, &RepoPaths::default()),
-        output::render_details(report, format, output::Destination::Stdout, style),
-    ]
+/// What `check` prints for a report.
+struct Rendered {
+    stdout: String,
+    stderr: String,
 }
 
-/// `target/tmp`. Cargo names it only for tests outside of the library.
+/// Renders a report in a format, without colors or wrapped lines.
+fn render(format: Format, report: &Report) -> Rendered {
+    let style = Style::default();
+    Rendered {
+        stdout: output::render_check(report, format, style, &RepoPaths::default()),
+        stderr: output::render_details(report, format, Destination::Stdout, style),
+    }
+}
+
+/// Creates `target/tmp` if it is missing, and returns its path.
 #[cfg(test)]
 fn temporary_folder() -> std::path::PathBuf {
+    // Cargo sets `CARGO_TARGET_TMPDIR` only for tests outside of the library. So the path is
+    // derived from that of this program, `target/PROFILE/deps/NAME`.
     let program = std::env::current_exe().expect("the path of the tests");
-    let folder = program
-        .ancestors()
-        .nth(3)
-        .expect("target/PROFILE/deps")
-        .join("tmp");
+    let target = program.ancestors().nth(3).expect("target/PROFILE/deps");
+
+    let folder = target.join("tmp");
     std::fs::create_dir_all(&folder).expect("a folder");
     folder
 }

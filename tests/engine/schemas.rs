@@ -1,8 +1,10 @@
-//! Builds the inputs of the comparison and of `check`.
+//! Builds the inputs of the comparison and of `check` from descriptors and texts, without files.
 
 use std::sync::Arc;
 
 use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use clap::ValueEnum;
 
 use super::encode::encode_set;
 use crate::protobuf::descriptor::FileDescriptor;
@@ -13,26 +15,32 @@ use crate::{Source, Strategy, Subject};
 
 /// Links a file and its imports. `None` if the reference runtime cannot build them.
 pub(crate) fn link_root(files: &[FileDescriptor<'_>], root_file: &str) -> Option<Pool> {
-    let (pool, _) = link(
-        files.iter().map(Declarations::from_descriptor).collect(),
-        Some(root_file),
-    );
+    let declarations = files.iter().map(Declarations::from_descriptor).collect();
+    let (pool, _) = link(declarations, Some(root_file));
+
     let file = pool.file_named(root_file)?;
-    pool[file].error.is_none().then_some(pool)
+    if pool[file].error.is_some() {
+        return None;
+    }
+    Some(pool)
 }
 
-/// The schema of a root message.
+/// The schema of the message `root`. `None` if the files cannot be linked, or if that message is
+/// not found in `root_file`.
 pub(crate) fn schema(files: &[FileDescriptor<'_>], root_file: &str, root: &str) -> Option<Schema> {
-    let pool = Arc::new(link_root(files, root_file)?);
-    let root = pool.find_root_in(pool.file_named(root_file)?, root)?;
-    Some(Schema::new(pool, root))
+    let pool = link_root(files, root_file)?;
+    let file = pool.file_named(root_file)?;
+    let root = pool.find_root_in(file, root)?;
+    Some(Schema::new(Arc::new(pool), root))
 }
 
-/// Native schema data of a root file and its imports.
+/// The JSON that Pulsar stores as native schema data for a root file and its imports.
 pub(crate) fn envelope(files: &[FileDescriptor<'_>], root_file: &str, root: &str) -> String {
-    let set = base64::engine::general_purpose::STANDARD.encode(encode_set(files));
+    let set = STANDARD.encode(encode_set(files));
     format!(
-        r#"{{"fileDescriptorSet":"{set}","rootMessageTypeName":"{root}","rootFileDescriptorName":"{root_file}"}}"#
+        "{{\"fileDescriptorSet\":\"{set}\",\
+         \"rootMessageTypeName\":\"{root}\",\
+         \"rootFileDescriptorName\":\"{root_file}\"}}"
     )
 }
 
@@ -42,14 +50,20 @@ pub(crate) fn subject(
     input_type: Option<InputType>,
     versions: impl IntoIterator<Item = impl Into<Vec<u8>>>,
 ) -> Subject {
-    let text = |(at, bytes)| Source::text(format!("v{at}"), bytes);
-    let mut sources: Vec<Source> = versions.into_iter().enumerate().map(text).collect();
-    let mut subject = Subject::new(sources.pop().expect("a proposed version"), sources);
-    (subject.strategy, subject.inputs.input_type) = (Some(strategy), input_type);
+    let mut sources = Vec::new();
+    for (index, bytes) in versions.into_iter().enumerate() {
+        sources.push(Source::text(format!("v{index}"), bytes));
+    }
+    let proposed = sources.pop().expect("a proposed version");
+
+    let mut subject = Subject::new(proposed, sources);
+    subject.strategy = Some(strategy);
+    subject.inputs.input_type = input_type;
     subject
 }
 
-/// The strategy with a name. The broker treats unknown ones like `UNDEFINED`.
+/// The strategy with exactly this name. The broker treats unknown names like `UNDEFINED`.
 pub(crate) fn strategy(name: &str) -> Strategy {
-    clap::ValueEnum::from_str(name, false).unwrap_or(Strategy::Undefined)
+    let ignore_case = false;
+    ValueEnum::from_str(name, ignore_case).unwrap_or(Strategy::Undefined)
 }

@@ -10,7 +10,7 @@ use clap::ValueEnum;
 
 use super::encode::encode_set;
 use super::reference::compare::compare_sets;
-use super::written;
+use super::render;
 use crate::cli::edit::apply;
 use crate::model::{Direction, Levels, OldNew};
 use crate::output::{self, Format, Style};
@@ -110,16 +110,10 @@ pub(crate) fn avro_schemas(bytes: &[u8]) {
         assert!(schema.equals(schema), "{bytes:?}");
     }
     if let [Ok(old), Ok(new)] = &schemas {
-        for (direction, encoding) in [Direction::Backward, Direction::Forward]
-            .into_iter()
-            .flat_map(|it| {
-                [
-                    (it, avro::AvroEncoding::Binary),
-                    (it, avro::AvroEncoding::Json),
-                ]
-            })
-        {
-            avro::compare(OldNew { old, new }, direction, encoding);
+        for direction in [Direction::Backward, Direction::Forward] {
+            for encoding in [avro::AvroEncoding::Binary, avro::AvroEncoding::Json] {
+                avro::compare(OldNew { old, new }, direction, encoding);
+            }
         }
     }
     history(bytes, Some(InputType::Avro));
@@ -137,7 +131,7 @@ pub(crate) fn settings(bytes: &[u8]) {
             let mut names: Vec<_> = config
                 .subject
                 .iter()
-                .map(|it| it.get_ref().name.as_ref().map(|name| &name.0))
+                .map(|subject| subject.get_ref().name.as_ref().map(|name| &name.0))
                 .collect();
             names.sort();
             names.dedup();
@@ -169,18 +163,18 @@ pub(crate) fn fix(bytes: &[u8]) -> bool {
         return false;
     };
     let report = check_texts(old, new);
-    let fixes: Vec<_> = report
+    let insertions: Vec<_> = report
         .findings()
-        .filter_map(|it| it.fix.as_deref())
+        .filter_map(|finding| finding.fix.as_deref())
         .collect();
-    if fixes.is_empty() {
+    if insertions.is_empty() {
         return false;
     }
-    let fixed = apply(new, fixes);
+    let fixed = apply(new, insertions);
     let text = String::from_utf8_lossy(&fixed);
     let mut rest = fixed.iter();
     assert!(
-        new.iter().all(|byte| rest.any(|it| it == byte)),
+        new.iter().all(|byte| rest.any(|kept| kept == byte)),
         "a fix only inserts:\n{text}"
     );
     // protox rejects the large numbers of a MessageSet, so `--fix` leaves such a file alone.
@@ -194,12 +188,14 @@ pub(crate) fn fix(bytes: &[u8]) -> bool {
         "it no longer compiles:\n{text}\n{edits:#?}"
     );
     assert!(
-        edits.findings().all(|it| it.status == Status::Undecided),
+        edits
+            .findings()
+            .all(|finding| finding.status == Status::Undecided),
         "a fix only reserves:\n{text}\n{edits:#?}"
     );
     let again = check_texts(old, &fixed);
     assert!(
-        again.findings().all(|it| it.fix.is_none()),
+        again.findings().all(|finding| finding.fix.is_none()),
         "there is more to fix:\n{text}\n{again:#?}"
     );
     true
@@ -266,7 +262,7 @@ fn write_all(report: &Report) {
     for format in Format::value_variants() {
         // SARIF contains the pages of all rules, which takes longer than everything else.
         if *format != Format::Sarif || report.findings().next().is_some() {
-            written(*format, report);
+            render(*format, report);
         }
     }
 }

@@ -3,16 +3,33 @@
 use std::fmt::Write as _;
 
 use super::snapshot::snapshot;
+use crate::output::explain::page;
 use crate::output::{self, Format, Style};
 use crate::source::RepoPaths;
-use crate::{Rule, Source, Strategy, Subject, check, rules};
+use crate::{Source, Strategy, Subject, check, rules};
 
 fn order(fields: &str) -> String {
     format!("syntax = \"proto3\";\npackage shop;\nmessage Order {{\n{fields}\n}}\n")
 }
 
+/// The style of a terminal with this many columns and no colors.
+fn plain(width: usize) -> Style {
+    Style {
+        width: Some(width),
+        ..Style::default()
+    }
+}
+
+/// The style of a terminal with this many columns and with colors.
+fn colored(width: usize) -> Style {
+    Style {
+        color: true,
+        ..plain(width)
+    }
+}
+
 /// The report on two sources.
-fn report(old: String, new: String, color: bool, width: usize) -> String {
+fn report(old: String, new: String, style: Style) -> String {
     let subject = Subject::new(
         Source::text("new.proto", new),
         [Source::text("old.proto", old)],
@@ -21,16 +38,7 @@ fn report(old: String, new: String, color: bool, width: usize) -> String {
         strategy: Some(Strategy::Backward),
         ..subject
     });
-    output::render_check(
-        &report,
-        Format::Text,
-        Style {
-            color,
-            width: Some(width),
-            ..Style::default()
-        },
-        &RepoPaths::default(),
-    )
+    output::render_check(&report, Format::Text, style, &RepoPaths::default())
 }
 
 /// What is difficult about a line, the old line and the new one.
@@ -75,10 +83,10 @@ fn unusual_source_lines() {
             ""
         };
         let [old, new] = [old, new].map(|fields| format!("{mark}{}", order(fields)));
-        writeln!(out, "## {what}\n\n{}", report(old, new, false, 80)).expect("memory");
+        writeln!(out, "## {what}\n\n{}", report(old, new, plain(80))).expect("memory");
     }
     let fields = (2..170)
-        .map(|n| format!("int32 f{n} = {n};"))
+        .map(|number| format!("int32 f{number} = {number};"))
         .collect::<Vec<_>>()
         .join(" ");
     let long = "very_".repeat(30);
@@ -89,8 +97,7 @@ fn unusual_source_lines() {
         let text = report(
             order(&fields),
             order(&fields.replacen("int32", "string", 1)),
-            false,
-            60,
+            plain(60),
         );
         writeln!(out, "## {what}\n\n{text}").expect("memory");
     }
@@ -99,44 +106,32 @@ fn unusual_source_lines() {
 
 #[test]
 fn colors_do_not_change_how_a_report_is_wrapped() {
-    let shown = |color| {
+    let shown = |style| {
         report(
             order("int32 id = 1; int32 gone = 2;"),
             order("string id = 1;"),
-            color,
-            50,
+            style,
         )
     };
-    assert_ne!(shown(true), shown(false));
-    assert_eq!(without_colors(&shown(true)), shown(false));
+    assert_ne!(shown(colored(50)), shown(plain(50)));
+    assert_eq!(without_colors(&shown(colored(50))), shown(plain(50)));
     // The summary is one line, so that scripts find it.
     assert!(
-        shown(false)
+        shown(plain(50))
             .lines()
             .rev()
             .skip(1)
             .all(|line| line.chars().count() <= 50),
         "{}",
-        shown(false)
+        shown(plain(50))
     );
-}
-
-fn shown(rule: &Rule, color: bool, width: Option<usize>) -> String {
-    output::explain::page(
-        rule,
-        Style {
-            color,
-            width,
-            ..Style::default()
-        },
-    )
 }
 
 #[test]
 fn terminals_get_wrapped_text_without_markup() {
     for rule in rules::all() {
         for width in [40, 80, 300] {
-            let text = shown(rule, false, Some(width));
+            let text = page(rule, plain(width));
             let code = |line: &&str| line.starts_with("    ");
             for line in text.lines().filter(|line| !code(line)) {
                 assert!(
@@ -155,15 +150,13 @@ fn terminals_get_wrapped_text_without_markup() {
             }
             assert_eq!(text.lines().next(), Some(rule.id));
         }
-        let plain = shown(rule, false, Some(80));
-        let colored = shown(rule, true, Some(80));
         assert_eq!(
-            without_colors(&colored),
-            plain,
+            without_colors(&page(rule, colored(80))),
+            page(rule, plain(80)),
             "{}: colors do not change the layout",
             rule.id
         );
-        assert!(shown(rule, false, None).starts_with(rule.page));
+        assert!(page(rule, Style::default()).starts_with(rule.page));
     }
 }
 

@@ -17,7 +17,7 @@ use std::fs;
 
 use rayon::prelude::*;
 
-use super::{Scratch, rec};
+use super::{Scratch, record_source};
 
 const ITEM: &str = "syntax = \"proto3\";\npackage ci;\nmessage Item {}\n";
 
@@ -181,7 +181,7 @@ type Repository = (&'static str, &'static str, bool, &'static str);
 
 #[test]
 fn the_right_commit_is_compared() {
-    let s = Scratch::new();
+    let scratch = Scratch::new();
     let mut runs = Vec::new();
     for line in CASES
         .lines()
@@ -207,13 +207,17 @@ fn the_right_commit_is_compared() {
     repositories
         .par_iter()
         .enumerate()
-        .for_each(|(at, repository)| create(&s, at, *repository));
+        .for_each(|(index, repository)| create(&scratch, index, *repository));
     let failures = runs
         .par_iter()
         .filter_map(|(name, repository, variables, exit)| {
-            let at = repositories.binary_search(repository).expect("created");
+            let index = repositories.binary_search(repository).expect("created");
             let check = r#""$protoward" check "$@" && echo "exit code 0" || echo "exit code $?""#;
-            let text = run(&s, at, &format!(". ../commits\n{variables}\n{check}"));
+            let text = run(
+                &scratch,
+                index,
+                &format!(". ../commits\n{variables}\n{check}"),
+            );
             let is_right = text.contains(&format!("exit code {exit}\n"));
             (!is_right)
                 .then(|| format!("{name} {repository:?}: expected exit code {exit}:\n{text}"))
@@ -223,7 +227,7 @@ fn the_right_commit_is_compared() {
 }
 
 /// Creates a repository and its clone.
-fn create(s: &Scratch, at: usize, (head, base, changed, setup): Repository) {
+fn create(scratch: &Scratch, index: usize, (head, base, changed, setup): Repository) {
     let mut lines = Vec::new();
     for (time, (name, parents)) in HISTORY.iter().enumerate() {
         lines.push(format!(
@@ -233,7 +237,10 @@ fn create(s: &Scratch, at: usize, (head, base, changed, setup): Repository) {
         lines.extend(words.map(|(word, parent)| format!("{word} refs/commits/{parent}")));
         let is_as_tested = *name == head || (*name == base) != changed;
         let files = [
-            ("rec", rec(if is_as_tested { "int64" } else { "string" })),
+            (
+                "rec",
+                record_source(if is_as_tested { "int64" } else { "string" }),
+            ),
             ("item", ITEM.to_owned()),
         ];
         let files = files.iter().filter(|_| !name.starts_with('x'));
@@ -246,22 +253,22 @@ fn create(s: &Scratch, at: usize, (head, base, changed, setup): Repository) {
         branches
             .map(|(name, commit)| format!("reset refs/heads/{name}\nfrom refs/commits/{commit}")),
     );
-    s.write(&format!("{at}/history"), &(lines.join("\n") + "\n"));
-    fs::create_dir(s.path.join(format!("{at}/repo"))).expect("a directory");
+    scratch.write(&format!("{index}/history"), &(lines.join("\n") + "\n"));
+    fs::create_dir(scratch.path.join(format!("{index}/repo"))).expect("a directory");
     let text = run(
-        s,
-        at,
+        scratch,
+        index,
         &format!("{ORIGIN}echo 'head=${head}' >>../commits\n. ../commits\n{setup}\necho ready"),
     );
     assert!(text.contains("ready"), "{setup}: {text}");
 }
 
 /// Runs commands in a clone. Returns their output.
-fn run(s: &Scratch, at: usize, commands: &str) -> String {
-    let mut shell = s.command("sh", &format!("{at}/repo"));
+fn run(scratch: &Scratch, index: usize, commands: &str) -> String {
+    let mut shell = scratch.command("sh", &format!("{index}/repo"));
     shell
         .env("protoward", env!("CARGO_BIN_EXE_protoward"))
-        .env("schema", rec("int64"));
+        .env("schema", record_source("int64"));
     let output = shell
         .args(["-ec", &format!("{FUNCTIONS}{commands}")])
         .output()

@@ -14,110 +14,106 @@ const FILES: usize = 12;
 /// What a file looks like follows from these numbers. A change replaces one of them.
 type Choices = [usize; 10];
 
-fn path(at: usize, choices: &Choices) -> String {
+fn path(index: usize, choices: &Choices) -> String {
     let directory = ["a", "a", "b", "a/c", "tests"][choices[0] % 5];
-    format!("repo/{directory}/f{}.proto", name(at, choices))
+    format!("repo/{directory}/f{}.proto", name(index, choices))
 }
 
 /// Some files are copies of others.
-fn name(at: usize, choices: &Choices) -> usize {
+fn name(index: usize, choices: &Choices) -> usize {
     if choices[1].is_multiple_of(5) {
-        at / 2
+        index / 2
     } else {
-        at
+        index
     }
 }
 
-fn text(at: usize, choices: &Choices) -> String {
-    let [
-        _,
-        _,
-        package,
-        import,
-        usage,
-        scalar,
-        value,
-        extra,
-        comment,
-        _,
-    ] = *choices;
-    let own = name(at, choices);
+fn text(index: usize, choices: &Choices) -> String {
+    let [_, _, package, _, _, scalar, value, extra, comment, _] = *choices;
+    let id = name(index, choices);
     let package = if package.is_multiple_of(12) {
         9
     } else {
-        own % 4
+        id % 4
     };
+
     let mut out = format!("syntax = 'proto2'; package p{package}; // {comment}\n");
-    let mut field = String::new();
-    if import % 3 > 0 {
-        let other = import / 3
-            % if import.is_multiple_of(11) {
-                FILES
-            } else {
-                own.max(1)
-            };
-        let public = if usage.is_multiple_of(7) {
-            "public"
-        } else {
-            ""
-        };
-        let _ = writeln!(out, "import {public} 'f{other}.proto';");
-        field = format!(
-            "optional p{}.{}{other} other = 2;",
-            other % 4,
-            ["M", "E"][usage % 2]
-        );
-        if usage.is_multiple_of(5) {
-            let _ = writeln!(
-                out,
-                "extend p{}.M{other} {{ optional int{} x{own} = 100; }}",
-                other % 4,
-                [32, 64][scalar % 2]
-            );
-        }
-    }
+    let field = write_import(&mut out, id, choices).unwrap_or_default();
+
     let scalar = ["int32", "int64", "string"][scalar % 3];
     let _ = writeln!(
         out,
-        "message M{own} {{ optional {scalar} a = 1; {field} extensions 100; }}"
+        "message M{id} {{ optional {scalar} a = 1; {field} extensions 100; }}"
     );
-    let _ = writeln!(out, "enum E{own} {{ A{own} = {}; B{own} = 5; }}", value % 2);
+    let _ = writeln!(out, "enum E{id} {{ A{id} = {}; B{id} = 5; }}", value % 2);
     let _ = match extra % 12 {
         0 => writeln!(out, "message {{"),
-        1..=3 => writeln!(
-            out,
-            "service S{own} {{ rpc Get(M{own}) returns (M{own}); }}"
-        ),
+        1..=3 => writeln!(out, "service S{id} {{ rpc Get(M{id}) returns (M{id}); }}"),
         4..=6 => writeln!(out, "message Shared {{ optional {scalar} a = 1; }}"),
         7 => writeln!(
             out,
-            "import 'google/protobuf/any.proto'; message U{own} {{ optional google.protobuf.Any a = 1; }}"
+            "import 'google/protobuf/any.proto'; \
+             message U{id} {{ optional google.protobuf.Any a = 1; }}"
         ),
         8 => writeln!(
             out,
-            "import 'missing.proto'; message U{own} {{ optional p1.M1 a = 1; }}"
+            "import 'missing.proto'; message U{id} {{ optional p1.M1 a = 1; }}"
         ),
         _ => Ok(()),
     };
     out
 }
 
+/// Writes the import of another file, and sometimes an extension of its message. Returns a field
+/// that uses one of its types, or `None` if the choices ask for no import.
+fn write_import(out: &mut String, id: usize, choices: &Choices) -> Option<String> {
+    let [_, _, _, import, usage, scalar, ..] = *choices;
+    if import.is_multiple_of(3) {
+        return None;
+    }
+
+    let candidates = if import.is_multiple_of(11) {
+        FILES
+    } else {
+        id.max(1)
+    };
+    let other = import / 3 % candidates;
+    let public = if usage.is_multiple_of(7) {
+        "public"
+    } else {
+        ""
+    };
+    let _ = writeln!(out, "import {public} 'f{other}.proto';");
+
+    let package = other % 4;
+    if usage.is_multiple_of(5) {
+        let bits = [32, 64][scalar % 2];
+        let _ = writeln!(
+            out,
+            "extend p{package}.M{other} {{ optional int{bits} x{id} = 100; }}"
+        );
+    }
+
+    let prefix = ["M", "E"][usage % 2];
+    Some(format!("optional p{package}.{prefix}{other} other = 2;"))
+}
+
 fn write(scratch: &Scratch, files: &[Choices]) {
-    for (at, choices) in files
+    for (index, choices) in files
         .iter()
         .enumerate()
         .filter(|(_, choices)| choices[9] % 6 > 0)
     {
-        scratch.write(&path(at, choices), &text(at, choices));
+        scratch.write(&path(index, choices), &text(index, choices));
     }
 }
 
 fn large_repository() -> Scratch {
     let scratch = Scratch::with_repository();
-    for at in 0..200 {
+    for index in 0..200 {
         scratch.write(
-            &format!("repo/a/more/{at}.proto"),
-            &format!("message More{at} {{}}"),
+            &format!("repo/a/more/{index}.proto"),
+            &format!("message More{index} {{}}"),
         );
     }
     scratch
@@ -158,8 +154,8 @@ fn skipping_unaffected_files_changes_nothing() {
     let scratch = large_repository();
     let mut files = [[0; 10]; FILES];
     let mut change = |random: &mut Random, count: usize| {
-        for (at, choices) in files.iter().enumerate() {
-            let _ = fs::remove_file(scratch.path.join(path(at, choices)));
+        for (index, choices) in files.iter().enumerate() {
+            let _ = fs::remove_file(scratch.path.join(path(index, choices)));
         }
         for _ in 0..count {
             files[random.below(FILES)][random.below(10)] = random.below(1 << 20);
@@ -239,11 +235,15 @@ const ADDITIONS: [(&str, &str); 14] = [
 ];
 
 /// A file that uses the types of an earlier one, and `p.Shared` by a name that other types can hide.
-fn importing(at: usize, random: &mut Random) -> String {
-    let syntax = if at < FILES / 2 { "proto3" } else { "proto2" };
-    let (other, public) = (random.below(at.max(1)), random.pick(&["", "public"]));
+fn importing(index: usize, random: &mut Random) -> String {
+    let syntax = if index < FILES / 2 {
+        "proto3"
+    } else {
+        "proto2"
+    };
+    let (other, public) = (random.below(index.max(1)), random.pick(&["", "public"]));
     let shared = random.pick(&["Shared", "p.Shared", ".p.Shared"]);
-    let (import, fields) = match at {
+    let (import, fields) = match index {
         0 => (String::new(), String::new()),
         _ => (
             format!("import {public} 'f{other}.proto';"),
@@ -252,9 +252,9 @@ fn importing(at: usize, random: &mut Random) -> String {
     };
     format!(
         "syntax = '{syntax}'; package p.q; import 'shared.proto'; {import} /*types*/
-        message M{at} {{ optional {shared} shared = 1; {fields} /*fields*/ }}
-        enum E{at} {{ A{at} = 0; /*values*/ }}
-        service S{at} {{ rpc Get(M{at}) returns (M{at}); /*methods*/ }}"
+        message M{index} {{ optional {shared} shared = 1; {fields} /*fields*/ }}
+        enum E{index} {{ A{index} = 0; /*values*/ }}
+        service S{index} {{ rpc Get(M{index}) returns (M{index}); /*methods*/ }}"
     )
 }
 
@@ -269,18 +269,18 @@ fn reading_only_files_with_additions_changes_nothing() {
     ]);
     let (mut partial, mut complete) = (0, 0);
     repeat(60, |random| {
-        let mut files: Vec<String> = (0..FILES).map(|at| importing(at, random)).collect();
+        let mut files: Vec<String> = (0..FILES).map(|index| importing(index, random)).collect();
         let write = |files: &[String]| {
-            for (at, text) in files.iter().enumerate() {
-                scratch.write(&format!("repo/f{at}.proto"), text);
+            for (index, text) in files.iter().enumerate() {
+                scratch.write(&format!("repo/f{index}.proto"), text);
             }
             scratch.git("repo", &["add", "."]);
         };
         write(&files);
         scratch.commit(&[]);
         for _ in 0..=random.below(2) {
-            let (at, (place, text)) = (random.below(FILES), random.pick(&ADDITIONS));
-            files[at] = files[at].replace(place, &text.replace('#', &at.to_string()));
+            let (index, (place, text)) = (random.below(FILES), random.pick(&ADDITIONS));
+            files[index] = files[index].replace(place, &text.replace('#', &index.to_string()));
         }
         write(&files);
         let option = random.pick(&[

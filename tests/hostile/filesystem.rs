@@ -153,7 +153,7 @@ fn invalid_utf8_and_unusual_names() {
         (b"\xff\xfem\0e\0s\0", "UTF-16"),
         (b"\0\0\0\0", "error: "),
     ] {
-        scratch.bytes("b.proto", bytes);
+        scratch.write_bytes("b.proto", bytes);
         scratch.inspect("b.proto").refuses(error);
     }
     for arg in [

@@ -19,18 +19,18 @@ fn an_audit_of_many_versions_does_not_compare_all_pairs() {
 
 /// A source in which each message uses the next one, and the last one uses the first.
 fn cycle(count: usize, name: &str, field: &str) -> String {
-    let name = |at: usize| {
-        if at.is_multiple_of(count) {
+    let name = |index: usize| {
+        if index.is_multiple_of(count) {
             "Root".to_owned()
         } else {
-            format!("{name}{}", at % count)
+            format!("{name}{}", index % count)
         }
     };
-    let message = |at: usize| {
+    let message = |index: usize| {
         format!(
             "message {} {{ {} next = 1; {field} }}\n",
-            name(at),
-            name(at + 1)
+            name(index),
+            name(index + 1)
         )
     };
     format!(

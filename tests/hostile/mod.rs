@@ -1,4 +1,5 @@
-//! Hostile inputs: each has a correct result or one clear error, in a short time and with limited memory.
+//! Hostile inputs. Each has a correct result or one clear error, in a short time and with limited
+//! memory.
 
 mod git;
 mod many;
@@ -7,7 +8,6 @@ mod sizes;
 mod filesystem;
 
 use std::fs;
-use std::io::Read;
 use std::process::Stdio;
 use std::time::{Duration, Instant};
 
@@ -16,98 +16,91 @@ use crate::support::scratch::{Output, Scratch};
 /// The longest time for one run, even on a busy machine.
 const TIME_LIMIT: Duration = Duration::from_secs(60);
 
-/// A small source.
+/// The highest exit code that the program uses. It means that the verdict is undecided.
+const MAX_EXIT_CODE: i32 = 3;
+
+/// The size in bytes at which an error counts as too long to read.
+const ERROR_SIZE_LIMIT: usize = 20_000;
+
+/// A small, valid source with the message `a.M`.
 const SMALL: &str = "syntax = \"proto3\";\npackage a;\nmessage M { int32 a = 1; }\n";
 
 impl Scratch {
-    fn bytes(&self, file: &str, bytes: impl AsRef<[u8]>) -> &Self {
+    /// Writes a file that need not be text, and creates its directories.
+    fn write_bytes(&self, file: &str, bytes: impl AsRef<[u8]>) {
         let path = self.path.join(file);
         fs::create_dir_all(path.parent().expect("a parent")).expect("a directory");
         fs::write(path, bytes).expect("a file");
-        self
     }
 
-    /// Runs the program, which must exit normally and print UTF-8.
+    /// Runs the program, which must end in time, exit normally and print UTF-8.
     #[track_caller]
     fn run_safely(&self, args: &[&str]) -> Output {
         let mut command = self.command(env!("CARGO_BIN_EXE_protoward"), ".");
-        let mut child = command
-            .args(args)
-            .stdin(Stdio::null())
-            .stdout(Stdio::piped())
-            .stderr(Stdio::piped())
-            .spawn()
-            .expect("it runs");
-        let (mut out, mut err) = (
-            child.stdout.take().expect("a pipe"),
-            child.stderr.take().expect("a pipe"),
-        );
-        let read = |pipe: &mut dyn Read| {
-            let mut bytes = Vec::new();
-            pipe.read_to_end(&mut bytes).expect("its output");
-            String::from_utf8(bytes).expect("text")
-        };
+        command.args(args).stdin(Stdio::null());
+
         let start = Instant::now();
-        let text = std::thread::scope(|scope| {
-            let errors = scope.spawn(|| read(&mut err));
-            let text = read(&mut out);
-            text + &errors.join().expect("its output")
-        });
-        let exit = child.wait().expect("it ends").code();
+        let output = command.output().expect("it runs");
+        let elapsed = start.elapsed();
+
+        let stdout = String::from_utf8(output.stdout).expect("text");
+        let stderr = String::from_utf8(output.stderr).expect("text");
+        let text = stdout + &stderr;
+        let exit = output.status.code();
+
+        assert!(elapsed < TIME_LIMIT, "{args:?} took {elapsed:?}");
         assert!(
-            start.elapsed() < TIME_LIMIT,
-            "{args:?} took {:?}",
-            start.elapsed()
-        );
-        assert!(
-            exit.is_some_and(|exit| exit < 4),
+            exit.is_some_and(|code| code <= MAX_EXIT_CODE),
             "{args:?}: {exit:?} {text}"
         );
         assert!(!text.contains("panicked"), "{text}");
         Output { exit, text }
     }
 
-    /// Inspects a schema.
+    /// Runs `protoward inspect` on one input, with the checks of [`Self::run_safely`].
     #[track_caller]
-    fn inspect(&self, arg: &str) -> Output {
-        self.run_safely(&["inspect", arg])
+    fn inspect(&self, input: &str) -> Output {
+        self.run_safely(&["inspect", input])
     }
 }
 
 impl Output {
-    /// Checks that there is a short error.
+    /// Asserts that the program refused its input, with a short error that contains `part`.
     #[track_caller]
     fn refuses(&self, part: &str) -> &Self {
+        let size = self.text.len();
         assert!(
-            self.text.len() < 20_000,
-            "{} bytes: {}…",
-            self.text.len(),
+            size < ERROR_SIZE_LIMIT,
+            "{size} bytes: {}…",
             &self.text[..500]
         );
         self.exits_with(2, &["error: ", part])
     }
 }
 
-/// An encoded field: its tag, the length, and the bytes.
+/// Encodes a string, bytes or a message as a field, whose number must be below 16.
 fn field(number: u8, bytes: &[u8]) -> Vec<u8> {
-    let mut out = vec![number << 3 | 2];
+    const LENGTH_DELIMITED: u8 = 2;
+    let mut encoded = vec![number << 3 | LENGTH_DELIMITED];
+
+    // The length is a varint: seven bits in each byte, and the top bit if more bytes follow.
     let mut length = bytes.len();
-    while length >= 128 {
-        out.push(u8::try_from(length % 128).expect("seven bits") | 128);
-        length /= 128;
+    while length >= 0x80 {
+        encoded.push(u8::try_from(length & 0x7f).expect("seven bits") | 0x80);
+        length >>= 7;
     }
-    out.push(u8::try_from(length).expect("seven bits"));
-    out.extend(bytes);
-    out
+    encoded.push(u8::try_from(length).expect("seven bits"));
+
+    encoded.extend(bytes);
+    encoded
 }
 
-/// A descriptor set with one file, which has message `M` and more bytes.
-fn set(more: &[u8]) -> Vec<u8> {
-    let head = [
-        field(1, b"a.proto"),
-        field(2, b"a"),
-        field(4, &field(1, b"M")),
-    ]
-    .concat();
-    field(1, &[&head, more].concat())
+/// A descriptor set with one file, which declares the message `a.M` and ends with `more_fields`.
+fn descriptor_set(more_fields: &[u8]) -> Vec<u8> {
+    let name = field(1, b"a.proto");
+    let package = field(2, b"a");
+    let message = field(4, &field(1, b"M"));
+
+    let file = [&name, &package, &message, more_fields].concat();
+    field(1, &file)
 }

@@ -1,6 +1,6 @@
 //! Deep nesting in all formats must not overflow the stack.
 
-use super::{SMALL, field, set};
+use super::{SMALL, descriptor_set, field};
 use crate::support::scratch::Scratch;
 
 const DEEP: usize = 100_000;
@@ -64,17 +64,20 @@ fn descriptors() {
     }
     for (bytes, error) in [
         (
-            set(&field(4, &messages)),
+            descriptor_set(&field(4, &messages)),
             "messages nested more than 100 deep",
         ),
-        (set(&groups), "groups nested more than 100 deep"),
+        (descriptor_set(&groups), "groups nested more than 100 deep"),
         (
-            [groups.clone(), set(b"")].concat(),
+            [groups.clone(), descriptor_set(b"")].concat(),
             "groups nested more than 100 deep",
         ),
-        (set(&field(8, &groups)), "groups nested more than 100 deep"),
+        (
+            descriptor_set(&field(8, &groups)),
+            "groups nested more than 100 deep",
+        ),
     ] {
-        scratch.bytes("a.binpb", &bytes);
+        scratch.write_bytes("a.binpb", &bytes);
         scratch.inspect("a.binpb").refuses(error);
     }
 }

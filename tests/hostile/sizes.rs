@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use super::{SMALL, field, set};
+use super::{SMALL, descriptor_set, field};
 use crate::support::scratch::Scratch;
 
 /// The exit code of `inspect` with a memory limit. The program crashes if it needs more.
@@ -16,7 +16,13 @@ fn inspect_within(scratch: &Scratch, mib: u64, input: &str) -> Option<i32> {
 
 /// A message with many fields on one line.
 fn fields(count: usize, field: impl Fn(usize) -> String) -> String {
-    let numbers = (1..=count).map(|at| if at < 19_000 { at } else { at + 1_000 });
+    let numbers = (1..=count).map(|number| {
+        if number < 19_000 {
+            number
+        } else {
+            number + 1_000
+        }
+    });
     format!(
         "syntax = \"proto3\"; package a; message M {{{}}}\n",
         numbers.map(field).collect::<String>()
@@ -73,12 +79,12 @@ fn max_input_size_includes_imports() {
 fn declarations_are_counted_before_they_are_stored() {
     let scratch = Scratch::new();
     for tag in [0x1a, 0x22, 0x2a, 0x32, 0x3a] {
-        scratch.bytes("a.binpb", set(&[tag, 0].repeat(2_000_000)));
+        scratch.write_bytes("a.binpb", descriptor_set(&[tag, 0].repeat(2_000_000)));
         scratch
             .inspect("a.binpb")
             .refuses("more than 2000000 messages, fields and values");
     }
-    scratch.bytes("a.binpb", [0x0a, 0].repeat(2_000_001));
+    scratch.write_bytes("a.binpb", [0x0a, 0].repeat(2_000_001));
     scratch
         .inspect("a.binpb")
         .refuses("more than 2000000 messages, fields and values");
@@ -97,7 +103,7 @@ fn long_names_of_packages_and_outer_messages() {
         field(4, &field(1, b"M")),
     ]
     .concat();
-    scratch.bytes("a.binpb", field(1, &file));
+    scratch.write_bytes("a.binpb", field(1, &file));
     scratch.inspect("a.binpb").refuses(refused);
     let nested = (0..20_000)
         .map(|at| format!("message N{at} {{}}\n"))
@@ -188,20 +194,24 @@ fn very_many_declarations_take_linear_time() {
 fn check_declarations(many: usize) {
     let scratch = Scratch::new();
     let all = |part: &dyn Fn(usize) -> String| (0..many).map(part).collect::<Vec<_>>().concat();
-    let methods = all(&|at| format!("rpc R{at}(M) returns (M);"));
-    let values = all(&|at| format!("V{at} = {at};"));
-    let messages = all(&|at| format!("message N{at} {{}}"));
+    let methods = all(&|number| format!("rpc R{number}(M) returns (M);"));
+    let values = all(&|number| format!("V{number} = {number};"));
+    let messages = all(&|number| format!("message N{number} {{}}"));
     for text in [
-        fields(many, |at| format!("int32 f{at} = {at};")),
-        fields(many, |at| format!("oneof o{at} {{ N f{at} = {at}; }}")) + "message N {}",
-        fields(many / 4, |at| format!("map<int32, M> f{at} = {at};")),
+        fields(many, |number| format!("int32 f{number} = {number};")),
+        fields(many, |number| {
+            format!("oneof o{number} {{ N f{number} = {number}; }}")
+        }) + "message N {}",
+        fields(many / 4, |number| {
+            format!("map<int32, M> f{number} = {number};")
+        }),
         format!("{SMALL} service S {{{methods}}}"),
         format!("{SMALL} enum E {{{values}}}"),
         format!("{SMALL}{messages}"),
         format!(
             "{SMALL} message R {{ reserved {}; }}",
             (1..many)
-                .map(|at| format!("{}", at * 2))
+                .map(|number| format!("{}", number * 2))
                 .collect::<Vec<_>>()
                 .join(",")
         ),
@@ -347,7 +357,7 @@ fn invalid_locations_take_linear_time() {
             info,
         ]
         .concat();
-        scratch.bytes(name, field(1, &file));
+        scratch.write_bytes(name, field(1, &file));
     }
     let output = scratch.run_safely(&[
         "check",

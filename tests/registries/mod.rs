@@ -1,5 +1,6 @@
-//! Live registries, played by a local server: credentials, TLS and faults. `scenarios/live/` has what they answer when all goes well,
-//! and `servers/` tests the real ones.
+//! Live registries, played by a local server: credentials, TLS and faults.
+//!
+//! `scenarios/live/` has what they answer when all goes well, and `servers/` tests the real ones.
 
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
@@ -15,14 +16,19 @@ use serde_json::{Value, json};
 
 use crate::support::scratch::{Output, Scratch};
 use crate::support::server::{Request, Server, answer};
+use crate::support::{json_schema, protoward};
 
+/// The token for both kinds of registry. No output may contain it.
 const TOKEN: &str = "s3cr3t-t0ken";
+
+/// The schema that the registry stores.
 const OLD: &str =
     r#"{"type": "record", "name": "User", "fields": [{"name": "id", "type": "int"}]}"#;
 
-/// Both kinds of registry, with one version of everything.
+/// Answers like both Pulsar's and Confluent's registry, with one version of everything.
 fn registry(request: &Request, out: &mut dyn Write) -> io::Result<()> {
-    let body = match request.line.rsplit('/').next().unwrap_or_default() {
+    let last_segment = request.line.rsplit('/').next().unwrap_or_default();
+    let body = match last_segment {
         "schemas" => {
             json!({ "getSchemaResponses": [{ "version": 0, "type": "AVRO", "data": OLD }] })
         }
@@ -35,30 +41,26 @@ fn registry(request: &Request, out: &mut dyn Write) -> io::Result<()> {
 }
 
 /// Checks a schema that breaks readers, so that exit code 1 shows that the registry was read.
+/// Also asserts that the token is not printed.
 #[track_caller]
 fn check(url: &str, against: &str, options: &[&str], env: &[(&str, &str)]) -> Output {
     let scratch = Scratch::new();
     scratch.write("user.avsc", &OLD.replace("int", "string"));
-    let args = [
-        "user.avsc",
-        "--against",
-        against,
-        "--strategy",
-        "FULL",
-        "--registry",
-        url,
-        "-v",
-    ];
-    let env = [
-        &[("PULSAR_TOKEN", TOKEN), ("SCHEMA_REGISTRY_TOKEN", TOKEN)],
-        env,
-    ]
-    .concat();
-    let output = scratch.check_with("", &[&args, options].concat(), &env);
+
+    let mut args = vec!["user.avsc", "--against", against, "--strategy", "FULL"];
+    args.extend(["--registry", url, "-v"]);
+    args.extend(options);
+
+    let mut variables = vec![("PULSAR_TOKEN", TOKEN), ("SCHEMA_REGISTRY_TOKEN", TOKEN)];
+    variables.extend(env);
+
+    let output = scratch.check_with("", &args, &variables);
     output.lacks(TOKEN);
     output
 }
 
+/// Asserts that a check against a server with this handler fails with exactly one error, which
+/// names the server and contains each of the `parts`.
 #[track_caller]
 fn fails(
     handler: impl Fn(&Request, &mut dyn Write) -> io::Result<()> + Send + Sync + 'static,
@@ -66,55 +68,67 @@ fn fails(
 ) -> Output {
     let server = Server::start(None, handler);
     let output = check(&server.url, "pulsar:users", &["--timeout", "2"], &[]);
-    output.exits_with(2, parts).exits_with(2, &[&server.url]);
+
+    output.exits_with(2, parts);
+    output.exits_with(2, &[&server.url]);
     assert_eq!(output.text.matches("error: ").count(), 1, "{}", output.text);
     output
 }
 
-fn certificate(name: &str) -> PathBuf {
+/// The path of a certificate or key in `certificates/`.
+fn certificate_path(name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR"))
         .join("tests/registries/certificates")
         .join(name)
 }
 
+fn read_certificate(name: &str) -> CertificateDer<'static> {
+    CertificateDer::from_pem_file(certificate_path(name)).expect("a certificate")
+}
+
+/// Whether a server demands a certificate from its clients.
+#[derive(Clone, Copy)]
+enum ClientCertificate {
+    Optional,
+    Required,
+}
+
+/// The settings of a server that has a certificate from the private CA, and trusts only that CA.
 #[expect(deprecated, reason = "there is only one provider")]
-fn tls(needs_client: bool) -> Option<ServerConfig> {
-    let read = |name| CertificateDer::from_pem_file(certificate(name)).expect("a certificate");
+fn tls(client_certificate: ClientCertificate) -> ServerConfig {
     let mut roots = RootCertStore::empty();
-    roots.add(read("ca.pem")).expect("a root");
-    let verifier = WebPkiClientVerifier::builder(Arc::new(roots));
-    let verifier = if needs_client {
-        verifier
-    } else {
-        verifier.allow_unauthenticated()
+    roots.add(read_certificate("ca.pem")).expect("a root");
+
+    let builder = WebPkiClientVerifier::builder(Arc::new(roots));
+    let verifier = match client_certificate {
+        ClientCertificate::Optional => builder.allow_unauthenticated().build(),
+        ClientCertificate::Required => builder.build(),
     };
-    let config =
-        ServerConfig::builder().with_client_cert_verifier(verifier.build().expect("a verifier"));
-    let key = PrivateKeyDer::from_pem_file(certificate("server.key")).expect("a key");
-    config
-        .with_single_cert(vec![read("server.pem")], key)
-        .map(Some)
+
+    let key = PrivateKeyDer::from_pem_file(certificate_path("server.key")).expect("a key");
+    ServerConfig::builder()
+        .with_client_cert_verifier(verifier.expect("a verifier"))
+        .with_single_cert(vec![read_certificate("server.pem")], key)
         .expect("a matching key")
 }
 
-/// Checks with the private CA, and with some files as the client's certificate.
-fn check_tls(url: &str, files: &[&str]) -> Output {
-    let files: Vec<String> = files
+/// Runs [`check`] as a client that trusts the private CA. Each of the `client_files` in
+/// `certificates/` is passed with `--client-cert`.
+fn check_tls(url: &str, client_files: &[&str]) -> Output {
+    let options: Vec<String> = client_files
         .iter()
-        .map(|it| format!("--client-cert={}", certificate(it).display()))
+        .map(|name| format!("--client-cert={}", certificate_path(name).display()))
         .collect();
-    let options: Vec<&str> = files.iter().map(String::as_str).collect();
-    check(
-        url,
-        "pulsar:users",
-        &options,
-        &[("SSL_CERT_FILE", &certificate("ca.pem").to_string_lossy())],
-    )
+    let options: Vec<&str> = options.iter().map(String::as_str).collect();
+
+    let authority = certificate_path("ca.pem");
+    let env = [("SSL_CERT_FILE", &*authority.to_string_lossy())];
+    check(url, "pulsar:users", &options, &env)
 }
 
 #[test]
 fn a_private_ca_must_be_trusted() {
-    let server = Server::start(tls(false), registry);
+    let server = Server::start(Some(tls(ClientCertificate::Optional)), registry);
     check(&server.url, "pulsar:users", &[], &[])
         .exits_with(2, &["invalid peer certificate", "SSL_CERT_FILE"]);
     check_tls(&server.url.replace("127.0.0.1", "localhost"), &[])
@@ -125,7 +139,7 @@ fn a_private_ca_must_be_trusted() {
 
 #[test]
 fn client_certificates() {
-    let server = Server::start(tls(true), registry);
+    let server = Server::start(Some(tls(ClientCertificate::Required)), registry);
     check_tls(&server.url, &["client.pem", "client.key"])
         .exits_with(1, &["AVRO_TYPE_NOT_READABLE"]);
     check_tls(&server.url, &[]).exits_with(2, &["--client-cert"]);
@@ -139,8 +153,9 @@ fn client_certificates() {
     }
 }
 
-fn redirecting(tls: Option<ServerConfig>, to: &Server) -> Server {
-    let url = to.url.clone();
+/// Starts a server that redirects each request to the same path on `target`.
+fn redirecting(tls: Option<ServerConfig>, target: &Server) -> Server {
+    let url = target.url.clone();
     Server::start(tls, move |request, out| {
         let path = request.line.split(' ').nth(1).unwrap_or_default();
         answer(out, 307, &format!("Location: {url}{path}\r\n"), "")
@@ -150,25 +165,28 @@ fn redirecting(tls: Option<ServerConfig>, to: &Server) -> Server {
 #[test]
 fn a_redirect_never_leaves_tls() {
     let plain = Server::start(None, registry);
-    check_tls(&redirecting(tls(false), &plain).url, &[]).exits_with(2, &["from `https` to `http`"]);
+    let to_plain = redirecting(Some(tls(ClientCertificate::Optional)), &plain);
+    check_tls(&to_plain.url, &[]).exits_with(2, &["from `https` to `http`"]);
     assert_eq!(plain.requests().len(), 0);
-    check_tls(
-        &redirecting(None, &Server::start(tls(false), registry)).url,
-        &[],
-    )
-    .exits_with(1, &[]);
+
+    let secure = Server::start(Some(tls(ClientCertificate::Optional)), registry);
+    let to_secure = redirecting(None, &secure);
+    check_tls(&to_secure.url, &[]).exits_with(1, &[]);
 }
 
 #[test]
 fn only_pulsars_credentials_follow_a_redirect() {
     let owner = Server::start(None, registry);
     let first = redirecting(None, &owner);
-    let has_token = |it: &Request| it.authorization == Some(format!("Bearer {TOKEN}"));
+    let has_token = |request: &Request| request.authorization == Some(format!("Bearer {TOKEN}"));
     for (against, follows) in [("pulsar:users", true), ("confluent:users", false)] {
         check(&first.url, against, &[], &[]).exits_with(1, &[]);
         assert!(first.requests().iter().all(has_token));
         assert!(
-            owner.requests().iter().all(|it| has_token(it) == follows),
+            owner
+                .requests()
+                .iter()
+                .all(|request| has_token(request) == follows),
             "{against}"
         );
     }
@@ -188,7 +206,7 @@ fn a_redirect_cannot_register_the_schema() {
         server
             .requests()
             .iter()
-            .all(|it| !it.line.starts_with("POST /subjects"))
+            .all(|request| !request.line.starts_with("POST /subjects"))
     );
 }
 
@@ -338,44 +356,39 @@ fn a_busy_server_is_asked_again() {
     );
 }
 
-/// Audits the namespace `shop/old` with these topics. `topic` answers the requests about one of them.
+/// Audits the namespace `shop/old`, which has these topics. Returns the JSON report, which must
+/// match its published schema, and the requests that the server got.
+///
+/// `handler` answers the requests about a single topic, whose index it is given.
 fn audit(
-    names: Vec<String>,
-    topic: impl Fn(usize, &Request, &mut dyn Write) -> io::Result<()> + Send + Sync + 'static,
+    topics: Vec<String>,
+    handler: impl Fn(usize, &Request, &mut dyn Write) -> io::Result<()> + Send + Sync + 'static,
 ) -> (Value, Vec<Request>) {
     let server = Server::start(None, move |request, out| {
+        // The path of a request about a topic ends like `/TOPIC/schemas`.
         let name = request.line.rsplit('/').nth(1).unwrap_or_default();
-        let all = || {
-            json!(
-                names
-                    .iter()
-                    .map(|it| format!("persistent://shop/old/{it}"))
-                    .collect::<Vec<_>>()
-            )
-        };
-        match names.iter().position(|it| it == name) {
-            Some(at) => topic(at, request, out),
-            None => answer(out, 200, "", &all().to_string()),
+        if let Some(index) = topics.iter().position(|topic| topic == name) {
+            return handler(index, request, out);
         }
+
+        let listing: Value = topics
+            .iter()
+            .map(|topic| format!("persistent://shop/old/{topic}"))
+            .collect();
+        answer(out, 200, "", &listing.to_string())
     });
-    let mut command = crate::support::protoward();
-    command.args([
-        "audit",
-        "pulsar:shop/old/*",
-        "--no-config",
-        "--format",
-        "json",
-        "--registry",
-        &server.url,
-    ]);
-    let report =
-        serde_json::from_slice(&command.output().expect("it runs").stdout).expect("a report");
-    let schema =
-        serde_json::from_str(include_str!("../../src/output/json.schema.json")).expect("a schema");
-    assert_eq!(
-        crate::support::json_schema::mistakes(&report, &schema),
-        [""; 0]
-    );
+
+    let output = protoward()
+        .args(["audit", "pulsar:shop/old/*", "--no-config"])
+        .args(["--format", "json", "--registry", &server.url])
+        .output()
+        .expect("it runs");
+    let report = serde_json::from_slice(&output.stdout).expect("a report");
+
+    let schema = include_str!("../../src/output/json.schema.json");
+    let schema = serde_json::from_str(schema).expect("a schema");
+    assert_eq!(json_schema::mistakes(&report, &schema), [""; 0]);
+
     (report, server.requests())
 }
 
@@ -389,18 +402,15 @@ fn audit_predicts_whom_a_real_broker_refused() {
     let served = topics.clone();
     let (report, requests) = audit(
         topics.iter().map(name).collect(),
-        move |at, request, out| {
-            let schemas = served[at]["schemas"]
-                .as_array()
-                .into_iter()
-                .flatten()
-                .enumerate();
-            let versions = schemas
-                .map(|(at, it)| json!({ "version": at, "type": it["type"], "data": it["schema"] }));
+        move |index, request, out| {
+            let schemas = served[index]["schemas"].as_array().into_iter().flatten();
+            let versions = schemas.enumerate().map(|(version, stored)| {
+    json!({ "version": version, "type": stored["type"], "data": stored["schema"] })
+});
             let body = match request.line.rsplit('/').next() {
                 Some("schemas") => json!({ "getSchemaResponses": versions.collect::<Vec<_>>() }),
                 Some("partitions") => json!({ "partitions": 0 }),
-                _ => served[at]["strategy"].clone(),
+                _ => served[index]["strategy"].clone(),
             };
             answer(out, 200, "", &body.to_string())
         },
@@ -420,7 +430,7 @@ fn audit_predicts_whom_a_real_broker_refused() {
     assert!(
         requests
             .iter()
-            .all(|it| it.line.starts_with("GET ") && it.connection < 20),
+            .all(|request| request.line.starts_with("GET ") && request.connection < 20),
         "connections stay open"
     );
 }

@@ -87,7 +87,10 @@ fn columns_are_left_out_if_the_lines_differ() {
         "new.proto",
         "syntax = 'proto3'; message M { a\n.B b = 1; message a { enum B { X = 0; } } }",
     );
-    let commands = commands(&Reports::of(&folder, "new.proto --against old.proto"));
+    let commands = commands(&Reports::from_check(
+        &folder,
+        "new.proto --against old.proto",
+    ));
     assert_eq!(
         ["line", "endLine", "col"].map(|name| commands[0].get(name)),
         [Some("1"), Some("2"), None]
@@ -104,7 +107,10 @@ fn long_annotations_are_cut() {
         );
         folder.write(&format!("{kind}.proto"), &text);
     }
-    let commands = commands(&Reports::of(&folder, "string.proto --against int32.proto"));
+    let commands = commands(&Reports::from_check(
+        &folder,
+        "string.proto --against int32.proto",
+    ));
     assert_eq!(commands.len(), 1);
     assert!(
         commands

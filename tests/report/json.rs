@@ -91,8 +91,12 @@ fn command_lines(root: &Path) -> Vec<(PathBuf, Vec<String>)> {
         .filter(|path| path.extension().is_some_and(|end| end == "md"));
     let mut out = Vec::new();
     for file in cases.chain([root.join("README.md")]) {
-        let own = file.with_extension("in");
-        let folder = if own.is_dir() { own } else { root.to_owned() };
+        let inputs = file.with_extension("in");
+        let folder = if inputs.is_dir() {
+            inputs
+        } else {
+            root.to_owned()
+        };
         let text = fs::read_to_string(&file).expect("a case");
         for line in text
             .lines()

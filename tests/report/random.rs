@@ -72,8 +72,8 @@ fn write_case(folder: &Scratch, random: &mut Random) -> String {
     let mut chosen: Vec<&str> = parts.iter().map(|part| part[0]).collect();
     for version in 1..=3 {
         for _ in 0..random.below(4) {
-            let at = random.below(parts.len());
-            chosen[at] = *random.pick(parts[at]);
+            let part = random.below(parts.len());
+            chosen[part] = *random.pick(parts[part]);
         }
         folder.write(&format!("v{version}.{end}"), &chosen.join("\n"));
     }
@@ -113,80 +113,17 @@ fn write_case(folder: &Scratch, random: &mut Random) -> String {
 #[test]
 fn all_formats_agree_with_the_exit_code() {
     let folder = Scratch::new();
-    let (mut exits, mut accepted) = (BTreeSet::new(), 0);
+    let mut exits = BTreeSet::new();
+    let mut accepted = 0;
     repeat(400, |random| {
         let args = write_case(&folder, random);
-        let reports = Reports::of(&folder, &args);
-        let (exit, findings) = (reports.exit, reports.all("findings"));
+        let reports = Reports::from_check(&folder, &args);
+        let exit = reports.exit;
         let about = format!("{args}: exit {exit}\n{}", reports.text("text"));
 
-        let fails = |it: &&Value| it["level"] == "error" && it["allowed"].is_null();
-        let has = |is_undecided: bool| {
-            findings
-                .iter()
-                .filter(fails)
-                .any(|it| it["undecided"] == is_undecided)
-        };
-        let reasons = [
-            (has(false), 1),
-            (!reports.all("errors").is_empty(), 2),
-            (has(true), 3),
-        ];
-        assert_eq!(
-            reasons.iter().find(|it| it.0).map_or(0, |it| it.1),
-            exit,
-            "{about}"
-        );
-
-        let verdict = match exit {
-            0 => "compatible",
-            1 => "incompatible",
-            _ => "undecided",
-        };
-        let (sarif, gitlab) = (&reports.json("sarif")["runs"][0], reports.json("gitlab"));
-        assert_eq!(
-            [
-                &reports.json("json")["verdict"],
-                &sarif["properties"]["verdict"]
-            ],
-            [verdict; 2],
-            "{about}"
-        );
-        let junit = roxmltree::Document::parse(reports.text("junit")).expect("XML");
-        let has_any = |name| junit.root_element().attribute(name) != Some("0");
-        assert_eq!(has_any("failures"), exit == 1, "{about}");
-
-        let has_line =
-            |format, is_error: fn(&str) -> bool| reports.text(format).lines().any(is_error);
-        let is_open = |it: &Value| it["level"] == "error" && it["suppressions"].is_null();
-        for (format, shows_failure) in [
-            (
-                "text",
-                !has_line("text", |line| line.starts_with("compatible")),
-            ),
-            (
-                "short",
-                has_line("short", |line| {
-                    line.contains(": error") || line.contains(": undecided[")
-                }),
-            ),
-            (
-                "github",
-                has_line("github", |line| line.starts_with("::error ")),
-            ),
-            (
-                "gitlab",
-                list(&gitlab)
-                    .iter()
-                    .any(|it| it["severity"] == "critical" || it["severity"] == "blocker"),
-            ),
-            (
-                "sarif",
-                list(&sarif["results"]).iter().any(is_open)
-                    || sarif["invocations"][0]["executionSuccessful"] == false,
-            ),
-            ("junit", has_any("failures") || has_any("errors")),
-        ] {
+        assert_eq!(exit_code_from_json(&reports), exit, "{about}");
+        assert_verdicts_agree(&reports, &about);
+        for (format, shows_failure) in failure_by_format(&reports) {
             assert_eq!(
                 shows_failure,
                 exit != 0,
@@ -194,7 +131,9 @@ fn all_formats_agree_with_the_exit_code() {
                 reports.text(format)
             );
         }
-        // `broker` says what the broker does, which the settings do not change. They still decide the exit code.
+
+        // `broker` says what the broker does, which the settings do not change. They still decide
+        // the exit code.
         if args.contains("--root") && exit != 2 {
             let text = folder.transcript(&format!("{args} --format broker"));
             assert!(
@@ -207,11 +146,84 @@ fn all_formats_agree_with_the_exit_code() {
                 "broker for {about}\n{text}"
             );
         }
+
         exits.insert(exit);
-        accepted += usize::from(exit == 0 && findings.iter().any(|it| it["level"] == "error"));
+        let findings = reports.all("findings");
+        if exit == 0 && findings.iter().any(|finding| finding["level"] == "error") {
+            accepted += 1;
+        }
     });
     assert!(
         exits.len() == 4 && accepted > 10,
         "{exits:?}, {accepted} with accepted breaks"
     );
+}
+
+/// The exit code that follows from the findings and errors in the JSON report.
+fn exit_code_from_json(reports: &Reports) -> i32 {
+    let mut failing = reports.all("findings");
+    failing.retain(|finding| finding["level"] == "error" && finding["allowed"].is_null());
+
+    if failing.iter().any(|finding| finding["undecided"] == false) {
+        1
+    } else if !reports.all("errors").is_empty() {
+        2
+    } else if failing.iter().any(|finding| finding["undecided"] == true) {
+        3
+    } else {
+        0
+    }
+}
+
+/// Asserts that the formats that state a verdict state that of the exit code.
+fn assert_verdicts_agree(reports: &Reports, about: &str) {
+    let verdict = match reports.exit {
+        0 => "compatible",
+        1 => "incompatible",
+        _ => "undecided",
+    };
+    let sarif = &reports.json("sarif")["runs"][0];
+
+    assert_eq!(reports.json("json")["verdict"], verdict, "{about}");
+    assert_eq!(sarif["properties"]["verdict"], verdict, "{about}");
+    assert_eq!(
+        junit_has_any(reports, "failures"),
+        reports.exit == 1,
+        "{about}"
+    );
+}
+
+/// The names of formats, each with whether its report shows that the check failed.
+fn failure_by_format(reports: &Reports) -> [(&'static str, bool); 6] {
+    let lines = |format| reports.text(format).lines();
+    let text = !lines("text").any(|line| line.starts_with("compatible"));
+    let short =
+        lines("short").any(|line| line.contains(": error") || line.contains(": undecided["));
+    let github = lines("github").any(|line| line.starts_with("::error "));
+
+    let is_severe =
+        |issue: &Value| issue["severity"] == "critical" || issue["severity"] == "blocker";
+    let gitlab = list(&reports.json("gitlab")).iter().any(is_severe);
+
+    let run = &reports.json("sarif")["runs"][0];
+    let is_open = |result: &Value| result["level"] == "error" && result["suppressions"].is_null();
+    let sarif = list(&run["results"]).iter().any(is_open)
+        || run["invocations"][0]["executionSuccessful"] == false;
+
+    let junit = junit_has_any(reports, "failures") || junit_has_any(reports, "errors");
+
+    [
+        ("text", text),
+        ("short", short),
+        ("github", github),
+        ("gitlab", gitlab),
+        ("sarif", sarif),
+        ("junit", junit),
+    ]
+}
+
+/// Whether a count at the root of the JUnit report is not zero.
+fn junit_has_any(reports: &Reports, count: &str) -> bool {
+    let junit = roxmltree::Document::parse(reports.text("junit")).expect("XML");
+    junit.root_element().attribute(count) != Some("0")
 }

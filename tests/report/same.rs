@@ -7,8 +7,9 @@ use super::{Reports, cases, list};
 fn texts(values: &[Value], pointer: &str) -> Vec<String> {
     values
         .iter()
-        .map(|it| {
-            it.pointer(pointer)
+        .map(|value| {
+            value
+                .pointer(pointer)
                 .and_then(Value::as_str)
                 .expect(pointer)
                 .to_owned()

@@ -52,7 +52,7 @@ fn accepted_findings_are_suppressed_and_errors_fail_the_execution() {
     let reason = &suppressed[0]["suppressions"][0]["justification"];
     assert_eq!(reason, "no client reads note, 100% \"sure\" <yes>");
     assert_eq!(run["invocations"][0]["executionSuccessful"], false);
-    let readable = Reports::of(&example_folder(), "files topic");
+    let readable = Reports::from_check(&example_folder(), "files topic");
     assert_eq!(
         self::run(&readable)["invocations"][0]["executionSuccessful"],
         true
@@ -63,7 +63,7 @@ fn accepted_findings_are_suppressed_and_errors_fail_the_execution() {
 fn fingerprints_do_not_depend_on_lines_values_or_other_findings() {
     let folder = example_folder();
     let fingerprints = || -> Vec<String> {
-        let run = run(&Reports::of(&folder, "files topic"));
+        let run = run(&Reports::from_check(&folder, "files topic"));
         list(&run["results"])
             .iter()
             .map(|it| it["partialFingerprints"]["protoward/v1"].to_string())

@@ -10,23 +10,20 @@ use crate::protobuf::descriptor::{
 };
 use crate::protobuf::syntax::{ParsedProto, bundled};
 
-use super::{Sources, generate, micro};
+use super::{Sources, generate, micro_folder};
 use crate::engine::schemas::link_root;
 
 /// The descriptor set that `protoc` creates from a file and its imports, or its error messages.
 pub(crate) fn protoc(folder: &Path, name: &str) -> Result<Vec<u8>, String> {
     let protoc = protoc_bin_vendored::protoc_bin_path().expect("protoc");
     let include = protoc_bin_vendored::include_path().expect("includes");
+    let temporary = crate::engine::temporary_folder();
     // Next to the source if that is a scratch directory.
-    let (own, thread) = (
-        &crate::engine::temporary_folder(),
-        std::thread::current().id(),
-    );
-    let beside = folder.starts_with(own);
-    let out = if beside {
+    let out = if folder.starts_with(&temporary) {
         folder.join(format!("{name}.binpb"))
     } else {
-        own.join(format!("{thread:?}.binpb"))
+        let thread = std::thread::current().id();
+        temporary.join(format!("{thread:?}.binpb"))
     };
     let result = Command::new(protoc)
         .args(
@@ -59,7 +56,7 @@ fn difference(ours: &[ParsedProto<'_>], theirs: &[u8], root: &str) -> Option<Str
     for file in theirs
         .iter_mut()
         .chain(&mut files)
-        .filter(|it| bundled(&it.name).is_some())
+        .filter(|file| bundled(&file.name).is_some())
     {
         file.options = KeptOptions::default();
     }
@@ -72,12 +69,7 @@ fn difference(ours: &[ParsedProto<'_>], theirs: &[u8], root: &str) -> Option<Str
         let mut wanted = wanted.clone();
         sort_features(&mut wanted);
         if file != wanted {
-            let (a, b) = (format!("{file:#?}"), format!("{wanted:#?}"));
-            let lines = a.lines().zip(b.lines()).enumerate();
-            let first = lines
-                .filter(|(_, (a, b))| a != b)
-                .map(|(at, (a, b))| format!("line {at}: ours {a}, theirs {b}"))
-                .next();
+            let first = first_different_line(&format!("{file:#?}"), &format!("{wanted:#?}"));
             return Some(format!("{}: {}", wanted.name, first.unwrap_or_default()));
         }
     }
@@ -89,6 +81,16 @@ fn difference(ours: &[ParsedProto<'_>], theirs: &[u8], root: &str) -> Option<Str
             (is_linked != [false; 2]).then(|| format!("linked: ours and theirs {is_linked:?}"))
         }
     }
+}
+
+/// Describes the first line in which two texts differ, up to the end of the shorter one.
+fn first_different_line(ours: &str, theirs: &str) -> Option<String> {
+    for (index, (ours, theirs)) in ours.lines().zip(theirs.lines()).enumerate() {
+        if ours != theirs {
+            return Some(format!("line {index}: ours {ours}, theirs {theirs}"));
+        }
+    }
+    None
 }
 
 /// Removes differences that are expected between the descriptor of a source and a linked one.
@@ -186,19 +188,26 @@ fn sort_message(message: &mut MessageDescriptor<'_>) {
 
 /// Keeps only features that affect how data is read: those of `FeatureSet`, two of Java, and whether other languages have any.
 fn merge(features: &mut EncodedFeatures) {
-    let mut fields = parts(features.as_bytes());
-    fields.sort_by_key(|part| part.0);
-    let mut merged: Vec<(u64, Vec<u8>, bool)> = Vec::new();
-    for (number, bytes, message) in fields {
+    let mut fields = records(features.as_bytes());
+    fields.sort_by_key(|field| field.number);
+    let mut merged: Vec<Record> = Vec::new();
+    for field in fields {
         match merged.last_mut() {
-            Some(last) if last.0 == number && message => last.1.extend(bytes),
-            Some(last) if last.0 == number => last.1 = bytes,
-            _ => merged.push((number, bytes, message)),
+            Some(last) if last.number == field.number && field.is_message => {
+                last.bytes.extend(field.bytes);
+            }
+            Some(last) if last.number == field.number => last.bytes = field.bytes,
+            _ => merged.push(field),
         }
     }
     let mut out = EncodedFeatures::default();
-    for (number, mut bytes, message) in merged {
-        if message {
+    for Record {
+        number,
+        mut bytes,
+        is_message,
+    } in merged
+    {
+        if is_message {
             let mut inner = EncodedFeatures::default();
             inner.extend(&bytes);
             merge(&mut inner);
@@ -214,7 +223,16 @@ fn merge(features: &mut EncodedFeatures) {
     *features = out;
 }
 
-fn parts(mut bytes: &[u8]) -> Vec<(u64, Vec<u8>, bool)> {
+/// One field of an encoded message.
+struct Record {
+    number: u64,
+    /// An encoded message, or an integer in eight bytes.
+    bytes: Vec<u8>,
+    is_message: bool,
+}
+
+/// Splits an encoded message whose fields are all messages or varints.
+fn records(mut bytes: &[u8]) -> Vec<Record> {
     let varint = |bytes: &mut &[u8]| {
         let mut value = 0u64;
         for shift in (0..64).step_by(7) {
@@ -236,10 +254,18 @@ fn parts(mut bytes: &[u8]) -> Vec<(u64, Vec<u8>, bool)> {
             let length = usize::try_from(varint(&mut bytes))
                 .unwrap_or(0)
                 .min(bytes.len());
-            out.push((tag >> 3, bytes[..length].to_vec(), true));
+            out.push(Record {
+                number: tag >> 3,
+                bytes: bytes[..length].to_vec(),
+                is_message: true,
+            });
             bytes = &bytes[length..];
         } else {
-            out.push((tag >> 3, varint(&mut bytes).to_le_bytes().to_vec(), false));
+            out.push(Record {
+                number: tag >> 3,
+                bytes: varint(&mut bytes).to_le_bytes().to_vec(),
+                is_message: false,
+            });
         }
     }
     out
@@ -263,8 +289,8 @@ pub(crate) fn disagreement(folder: &Path, name: &str) -> Option<String> {
 #[test]
 fn micro_sources() {
     let folder = super::generate::scratch("micro");
-    let verdicts = std::fs::read_to_string(micro().join("verdicts.tsv")).expect("verdicts");
-    for entry in std::fs::read_dir(micro()).expect("a folder") {
+    let verdicts = std::fs::read_to_string(micro_folder().join("verdicts.tsv")).expect("verdicts");
+    for entry in std::fs::read_dir(micro_folder()).expect("a folder") {
         let path = entry.expect("an entry").path();
         std::fs::copy(&path, folder.join(path.file_name().expect("a name"))).expect("a copy");
     }
@@ -302,9 +328,9 @@ fn bundled_files() {
 
 /// A descriptor set without its last file.
 fn without_root(set: &[u8]) -> Vec<u8> {
-    let parts = parts(set);
+    let files = records(set);
     let mut out = Vec::new();
-    for (_, bytes, _) in &parts[..parts.len() - 1] {
+    for Record { bytes, .. } in &files[..files.len() - 1] {
         out.push(0x0a);
         let mut length = bytes.len();
         while length >= 0x80 {
@@ -333,38 +359,43 @@ fn lines(messages: &[&str], name: &str) -> Vec<usize> {
         .collect()
 }
 
+/// Writes the files that a line of `constructs.txt` describes. The main one is `t.proto`.
+fn write_construct(folder: &Path, case: &str) {
+    let (dialect, text) = case.split_once(' ').expect("a syntax or edition");
+    let first = match dialect {
+        "2" => "syntax=\"proto2\";",
+        "3" => "syntax=\"proto3\";",
+        "2023" => "edition=\"2023\";",
+        "2024" => "edition=\"2024\";",
+        "2026" => "edition=\"2026\";",
+        _ => "",
+    };
+    let text = text
+        .replace("\\n", "\n")
+        .replace("\\t", "\t")
+        .replace("\\x0b", "\x0b")
+        .replace("\\x0c", "\x0c");
+    for (name, text) in ["t.proto", "a.proto", "b.proto"]
+        .iter()
+        .zip(text.split(" ||| ").chain(["", ""]))
+    {
+        let first = if *name == "t.proto" { first } else { "" };
+        std::fs::write(folder.join(name), format!("{first}{text}")).expect("written");
+    }
+}
+
 #[test]
 fn single_constructs() {
     let folder = generate::scratch("constructs");
     for name in ["dep.proto", "opt.proto"] {
-        std::fs::copy(micro().join(name), folder.join(name)).expect("a copy");
+        std::fs::copy(micro_folder().join(name), folder.join(name)).expect("a copy");
     }
     let mut wrong = Vec::new();
     let all = include_str!("constructs.txt")
         .lines()
         .filter(|line| !line.starts_with('#'));
     for case in all {
-        let (dialect, text) = case.split_once(' ').expect("a syntax or edition");
-        let first = match dialect {
-            "2" => "syntax=\"proto2\";",
-            "3" => "syntax=\"proto3\";",
-            "2023" => "edition=\"2023\";",
-            "2024" => "edition=\"2024\";",
-            "2026" => "edition=\"2026\";",
-            _ => "",
-        };
-        let text = text
-            .replace("\\n", "\n")
-            .replace("\\t", "\t")
-            .replace("\\x0b", "\x0b")
-            .replace("\\x0c", "\x0c");
-        for (name, text) in ["t.proto", "a.proto", "b.proto"]
-            .iter()
-            .zip(text.split(" ||| ").chain(["", ""]))
-        {
-            let first = if *name == "t.proto" { first } else { "" };
-            std::fs::write(folder.join(name), format!("{first}{text}")).expect("written");
-        }
+        write_construct(&folder, case);
         if let Some(why) = disagreement(&folder, "t.proto") {
             wrong.push(format!("{case}\n    {why}"));
             continue;
@@ -382,9 +413,11 @@ fn single_constructs() {
             "t.proto",
         );
         let lines = lines(&theirs.lines().collect::<Vec<_>>(), "t.proto");
-        let same = |a: &[usize], b: &[usize]| a.first().is_none_or(|first| b.contains(first));
+        let is_first_among = |lines: &[usize], others: &[usize]| {
+            lines.first().is_none_or(|first| others.contains(first))
+        };
         let comparable = sources.missing.is_empty() && !lines.is_empty();
-        if comparable && !(same(&ours, &lines) && same(&lines, &ours)) {
+        if comparable && !(is_first_among(&ours, &lines) && is_first_among(&lines, &ours)) {
             wrong.push(format!(
                 "{case}\n    lines: ours {ours:?}, theirs {lines:?}\n{theirs}"
             ));

@@ -28,9 +28,14 @@ use Dialect::{Edition2023, Edition2024, Proto2, Proto3};
 struct Known {
     name: String,
     file: usize,
-    message: bool,
-    closed: bool,
-    extensible: bool,
+    kind: TypeKind,
+}
+
+/// What a type is, as far as that limits its uses.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum TypeKind {
+    Message { extensible: bool },
+    Enum { closed: bool },
 }
 
 struct Writer {
@@ -62,9 +67,9 @@ pub(crate) fn schema(seed: u64, folder: &Path) -> Vec<String> {
     };
     let count = 3 + writer.pick(2);
     let mut names = Vec::new();
-    for at in 0..count {
-        let name = format!("f{at}.proto");
-        writer.file(at);
+    for index in 0..count {
+        let name = format!("f{index}.proto");
+        writer.file(index);
         std::fs::write(folder.join(&name), &writer.out).expect("written");
         names.push(name);
     }
@@ -100,9 +105,9 @@ impl Writer {
         }
     }
 
-    fn file(&mut self, at: usize) {
+    fn file(&mut self, index: usize) {
         self.out.clear();
-        self.file = at;
+        self.file = index;
         self.dialect = [Proto2, Proto3, Edition2023, Edition2024][self.pick(4)];
         self.package = String::from(["", "shop", "shop.v1", "acme.shop"][self.pick(4)]);
         let silent = self.one_in(3);
@@ -117,10 +122,10 @@ impl Writer {
         if !self.package.is_empty() {
             self.line(0, &format!("package {};", self.package));
         }
-        self.imports(at);
+        self.imports(index);
         self.file_options();
         for _ in 0..=self.pick(2) {
-            self.enumeration(0, "", true);
+            self.enumeration(0, "");
         }
         for _ in 0..2 + self.pick(3) {
             self.message(0, "", 0);
@@ -131,13 +136,13 @@ impl Writer {
         }
     }
 
-    fn imports(&mut self, at: usize) {
-        self.visible = vec![at];
+    fn imports(&mut self, index: usize) {
+        self.visible = vec![index];
         self.java = self.editions() && self.one_in(2);
         if self.java {
             self.line(0, "import \"google/protobuf/java_features.proto\";");
         }
-        for other in 0..at {
+        for other in 0..index {
             if !self.one_in(4) {
                 let public = if self.one_in(5) { "public " } else { "" };
                 self.line(0, &format!("import {public}\"f{other}.proto\";"));
@@ -159,7 +164,8 @@ impl Writer {
                 },
             );
             let text = format!(
-                "extend google.protobuf.FieldOptions {{ {optional}string note{serial}_{at} = {}; }}",
+                "extend google.protobuf.FieldOptions \
+                 {{ {optional}string note{serial}_{index} = {}; }}",
                 50_000 + serial
             );
             self.line(0, &text);
@@ -198,7 +204,7 @@ impl Writer {
         }
     }
 
-    fn enumeration(&mut self, depth: usize, within: &str, top: bool) {
+    fn enumeration(&mut self, depth: usize, within: &str) {
         self.serial += 1;
         let name = format!("Kind{}", self.serial);
         let mut closed = self.dialect == Proto2;
@@ -247,12 +253,12 @@ impl Writer {
             self.line(depth + 1, "reserved 1000 to max, -1000 to -500, 999;");
         }
         self.line(depth, "}");
-        if top || self.dialect != Edition2024 {
-            self.learn(within, &name, false, closed, false);
+        if depth == 0 || self.dialect != Edition2024 {
+            self.learn(within, &name, TypeKind::Enum { closed });
         }
     }
 
-    fn learn(&mut self, within: &str, name: &str, message: bool, closed: bool, extensible: bool) {
+    fn learn(&mut self, within: &str, name: &str, kind: TypeKind) {
         let parts: Vec<&str> = [&self.package, within, name]
             .into_iter()
             .filter(|part| !part.is_empty())
@@ -260,22 +266,30 @@ impl Writer {
         self.known.push(Known {
             name: parts.join("."),
             file: self.file,
-            message,
-            closed,
-            extensible,
+            kind,
         });
     }
 
-    /// A relative or absolute name of a random message or enum.
-    fn type_name(&mut self, message: bool, open: bool) -> Option<String> {
+    /// The name of a random message.
+    fn message_name(&mut self) -> Option<String> {
+        self.type_name(|kind| matches!(kind, TypeKind::Message { .. }))
+    }
+
+    /// The name of a random enum that a field in this file can have as its type.
+    fn enum_name(&mut self) -> Option<String> {
+        let must_be_open = self.dialect == Proto3 || (self.editions() && self.implicit);
+        self.type_name(|kind| match kind {
+            TypeKind::Enum { closed } => !(must_be_open && closed),
+            TypeKind::Message { .. } => false,
+        })
+    }
+
+    /// A relative or absolute name of a random type that fits. `None` if no such type is visible.
+    fn type_name(&mut self, fits: impl Fn(TypeKind) -> bool) -> Option<String> {
         let fitting: Vec<Known> = self
             .known
             .iter()
-            .filter(|known| {
-                known.message == message
-                    && self.visible.contains(&known.file)
-                    && !(open && known.closed)
-            })
+            .filter(|known| fits(known.kind) && self.visible.contains(&known.file))
             .cloned()
             .collect();
         if fitting.is_empty() {
@@ -305,13 +319,13 @@ impl Writer {
         };
         let extensible = self.dialect != Proto3 && self.one_in(3);
         if level > 0 || self.dialect != Edition2024 || depth == 0 {
-            self.learn(within, &name, true, false, extensible);
+            self.learn(within, &name, TypeKind::Message { extensible });
         }
         if level < 2 && self.one_in(2) {
             self.message(depth + 1, &inside, level + 1);
         }
         if self.one_in(3) {
-            self.enumeration(depth + 1, &inside, false);
+            self.enumeration(depth + 1, &inside);
         }
         let mut number = 1;
         for _ in 0..2 + self.pick(7) {
@@ -370,7 +384,7 @@ impl Writer {
         if self.one_in(6) {
             let key = ["int32", "string", "bool", "uint64", "sfixed32"][self.pick(5)];
             let value = self
-                .type_name(true, false)
+                .message_name()
                 .filter(|_| self.serial.is_multiple_of(2))
                 .unwrap_or_else(|| "bytes".into());
             self.line(depth, &format!("map<{key}, {value}> {name} = {number};"));
@@ -378,10 +392,9 @@ impl Writer {
             return;
         }
         let label = self.label();
-        let open = self.dialect == Proto3 || self.editions() && self.implicit;
         let (kind, what) = match self.pick(5) {
-            0 => (self.type_name(true, false), 'm'),
-            1 => (self.type_name(false, open), 'e'),
+            0 => (self.message_name(), 'm'),
+            1 => (self.enum_name(), 'e'),
             _ => (None, 's'),
         };
         let (kind, what) = kind.map_or_else(
@@ -476,7 +489,7 @@ impl Writer {
         for _ in 0..=self.pick(3) {
             self.serial += 1;
             let kind = self
-                .type_name(true, false)
+                .message_name()
                 .filter(|_| self.serial.is_multiple_of(3));
             let kind = kind.unwrap_or_else(|| SCALARS[self.pick(SCALARS.len())].to_owned());
             self.line(
@@ -495,7 +508,8 @@ impl Writer {
         let targets: Vec<Known> = self
             .known
             .iter()
-            .filter(|known| known.extensible && self.visible.contains(&known.file))
+            .filter(|known| known.kind == TypeKind::Message { extensible: true })
+            .filter(|known| self.visible.contains(&known.file))
             .cloned()
             .collect();
         for target in targets {
@@ -528,9 +542,7 @@ impl Writer {
     }
 
     fn service(&mut self) {
-        let (Some(request), Some(response)) =
-            (self.type_name(true, false), self.type_name(true, false))
-        else {
+        let (Some(request), Some(response)) = (self.message_name(), self.message_name()) else {
             return;
         };
         let serial = self.serial;

@@ -11,7 +11,7 @@ fn errors(text: &[u8]) -> Vec<String> {
     let errors = parse("m.proto", text).errors.into_iter();
     let errors = errors.map(|error| (position(text, error.span.start), error.message));
     errors
-        .map(|(at, message)| format!("{}:{}: {message}", at.line, at.column))
+        .map(|(start, message)| format!("{}:{}: {message}", start.line, start.column))
         .collect()
 }
 
@@ -27,198 +27,202 @@ fn check(start: &str, examples: &[(&str, &str)]) {
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
+/// The error for a text that does not start like a Protobuf source.
+const UNKNOWN: &str = "1:1: expected a top-level statement";
+
+/// Sources that go wrong at their start, each with its error.
+const IN_THE_FIRST_STATEMENT: &[(&str, &str)] = &[
+    ("$", "2:3: proto2 fields need a label"),
+    (
+        "syntax = \"proto3\"\n\n$",
+        "3:1: expected `;`, found `message`",
+    ),
+    (
+        "edition = \"2023\"\n$",
+        "2:1: expected `;`, found `message`",
+    ),
+    (
+        "syntax = \"proto3\" package a;\n$",
+        "1:19: expected `;`, found `package`",
+    ),
+    (
+        "edition = \"2023\" package a;\n$",
+        "1:18: expected `;`, found `package`",
+    ),
+    (
+        "syntax = proto3;\n$",
+        "1:10: expected a string, found `proto3`",
+    ),
+    (
+        "syntax = \"proto3;\n$",
+        "1:10: the string has no closing quote",
+    ),
+    (
+        "syntax = “proto3”;\n$",
+        "1:10: non-ASCII characters are only allowed in strings and comments",
+    ),
+    ("syntax: \"proto3\";\n$", "1:7: expected `=`, found `:`"),
+    ("syntax = \"proto4\";\n$", "1:10: unknown syntax \"proto4\""),
+    (
+        "edition = 2023;\n$",
+        "1:11: expected a string, found `2023`",
+    ),
+    (
+        "edition = \"2023\";\nmessage A {\n  \
+         string a = [features = { field_presence: EXPLICIT }, default = \"b\"];\n}\n$",
+        "3:14: expected the field number, found `[`",
+    ),
+    ("edition = \"2022\";\n$", "1:11: unknown edition \"2022\""),
+    ("Syntax = \"proto3\";\n$", UNKNOWN),
+    (
+        "package a;\nsyntax = \"proto3\";\n$",
+        "2:1: `syntax` has to be the first statement",
+    ),
+    (
+        "# Orders: don't rename them\nsyntax = \"proto3\";\n$",
+        UNKNOWN,
+    ),
+    ("```proto\nsyntax = \"proto3\";\n$```\n", UNKNOWN),
+    (
+        "--- a/m.proto\n+++ b/m.proto\n+syntax = \"proto3\";\n+$",
+        UNKNOWN,
+    ),
+    (
+        "{{.Header}}\nsyntax = \"proto3\";\n$",
+        "1:1: unexpected `{{`",
+    ),
+    ("{% set a = 1 %}\nsyntax = \"proto3\";\n$", UNKNOWN),
+    ("{\n  \"a\": 1,\n  \"b\": [{\"c\": \"d\"}]\n}\n", UNKNOWN),
+    ("[\n  {\"a\": 1},\n  {\"a\": 2}\n]\n", UNKNOWN),
+    (
+        "<html>\n<body style=\"a: b; c: d;\">It isn't here;</body>\n</html>\n",
+        UNKNOWN,
+    ),
+    (
+        "<<<<<<< HEAD\nsyntax = \"proto3\";\n=======\nsyntax = \"proto2\";\n>>>>>>> main\n$",
+        "1:1: unresolved merge conflict",
+    ),
+];
+
 #[test]
 fn in_the_first_statement() {
-    const UNKNOWN: &str = "1:1: expected a top-level statement";
-    check(
-        "",
-        &[
-            ("$", "2:3: proto2 fields need a label"),
-            (
-                "syntax = \"proto3\"\n\n$",
-                "3:1: expected `;`, found `message`",
-            ),
-            (
-                "edition = \"2023\"\n$",
-                "2:1: expected `;`, found `message`",
-            ),
-            (
-                "syntax = \"proto3\" package a;\n$",
-                "1:19: expected `;`, found `package`",
-            ),
-            (
-                "edition = \"2023\" package a;\n$",
-                "1:18: expected `;`, found `package`",
-            ),
-            (
-                "syntax = proto3;\n$",
-                "1:10: expected a string, found `proto3`",
-            ),
-            (
-                "syntax = \"proto3;\n$",
-                "1:10: the string has no closing quote",
-            ),
-            (
-                "syntax = “proto3”;\n$",
-                "1:10: non-ASCII characters are only allowed in strings and comments",
-            ),
-            ("syntax: \"proto3\";\n$", "1:7: expected `=`, found `:`"),
-            ("syntax = \"proto4\";\n$", "1:10: unknown syntax \"proto4\""),
-            (
-                "edition = 2023;\n$",
-                "1:11: expected a string, found `2023`",
-            ),
-            (
-                "edition = \"2023\";\nmessage A {\n  string a = [features = { field_presence: EXPLICIT }, default = \"b\"];\n}\n$",
-                "3:14: expected the field number, found `[`",
-            ),
-            ("edition = \"2022\";\n$", "1:11: unknown edition \"2022\""),
-            ("Syntax = \"proto3\";\n$", UNKNOWN),
-            (
-                "package a;\nsyntax = \"proto3\";\n$",
-                "2:1: `syntax` has to be the first statement",
-            ),
-            (
-                "# Orders: don't rename them\nsyntax = \"proto3\";\n$",
-                UNKNOWN,
-            ),
-            ("```proto\nsyntax = \"proto3\";\n$```\n", UNKNOWN),
-            (
-                "--- a/m.proto\n+++ b/m.proto\n+syntax = \"proto3\";\n+$",
-                UNKNOWN,
-            ),
-            (
-                "{{.Header}}\nsyntax = \"proto3\";\n$",
-                "1:1: unexpected `{{`",
-            ),
-            ("{% set a = 1 %}\nsyntax = \"proto3\";\n$", UNKNOWN),
-            ("{\n  \"a\": 1,\n  \"b\": [{\"c\": \"d\"}]\n}\n", UNKNOWN),
-            ("[\n  {\"a\": 1},\n  {\"a\": 2}\n]\n", UNKNOWN),
-            (
-                "<html>\n<body style=\"a: b; c: d;\">It isn't here;</body>\n</html>\n",
-                UNKNOWN,
-            ),
-            (
-                "<<<<<<< HEAD\nsyntax = \"proto3\";\n=======\nsyntax = \"proto2\";\n>>>>>>> main\n$",
-                "1:1: unresolved merge conflict",
-            ),
-        ],
-    );
+    check("", IN_THE_FIRST_STATEMENT);
 }
+
+/// Texts that follow a line with `syntax = "proto3";`, each with its error.
+const IN_A_PROTO3_SOURCE: &[(&str, &str)] = &[
+    (
+        "message A {\n  int32 a = 1;\n",
+        "4:1: expected `}`, found the end of the file",
+    ),
+    (
+        "message A {\n  int32 a = 1;\n$",
+        "9:1: expected `}`, found the end of the file",
+    ),
+    (
+        "message A {\n  enum B {\n    C = 0;\n    D = 1;\n  int32 a = 1;\n  int32 b = 2;\n}\n$",
+        "6:9: expected `=` and a number, found `a`",
+    ),
+    (
+        "service A {\n  rpc B(M)\n      returns (M) {\n    option (a) = {\n      b: 1\n    };\n  \
+         rpc C(M) returns (M);\n}\n$",
+        "8:3: expected `option`, found `rpc`",
+    ),
+    (
+        "message A\n  int32 a = 1;\n  int32 b = 2;\n}\n$",
+        "3:3: expected `{`, found `int32`",
+    ),
+    (
+        "message A {\n  message B {\n    int32 a = 1;\n}\n$",
+        "11:1: expected `}`, found the end of the file",
+    ),
+    (
+        "message A {\nenum B {\nC = 0;\n}\n}\nmessage D {\n  M a = 1;\n$",
+        "14:1: expected `}`, found the end of the file",
+    ),
+    ("message A {}\n}\n$", "3:1: unexpected `}`"),
+    (
+        "message A {\n  M a = 1; }\n  M b = 2;\n  M c = 3;\n}\n$",
+        "4:3: expected a top-level statement",
+    ),
+    (
+        "mesage A {\n  int32 a = 1;\n}\n$",
+        "2:1: expected a top-level statement",
+    ),
+    (
+        "message A {\n  int32 a = 1\n  int32 b = 2;\n}\n$",
+        "4:3: expected `;`, found `int32`",
+    ),
+    (
+        "message A { int32 a = 1 int32 b = 2; }\n$",
+        "2:25: expected `;`, found `int32`",
+    ),
+    (
+        "message A {\n  int32 a = 1f;\n}\n$",
+        "3:13: expected a space after the number",
+    ),
+    (
+        "message A {\n  int32 größe = 1;\n}\n$",
+        "3:11: non-ASCII characters are only allowed in strings and comments",
+    ),
+    (
+        "message A {\n  int32 a\x08= 1;\n}\n$",
+        "3:10: control characters are only allowed in strings and comments",
+    ),
+    ("/* Orders\n$", "2:1: the comment is not closed"),
+    (
+        "message A {\n  int32 a = 1; /* old\n}\n$",
+        "3:16: the comment is not closed",
+    ),
+    (
+        "/* Orders\n$/* Items */\n$",
+        "8:1: `/*` inside a block comment",
+    ),
+    (
+        "import \"a.proto;\nimport \"b.proto\";\n$",
+        "2:8: the string has no closing quote",
+    ),
+    (
+        "option java_package = \"C:\\dir\\path\";\n$",
+        "2:26: unknown escape sequence",
+    ),
+    (
+        "import “a.proto”;\n$",
+        "2:8: non-ASCII characters are only allowed in strings and comments",
+    ),
+    (
+        "option java_package = \"a;\n$",
+        "2:23: the string has no closing quote",
+    ),
+    (
+        "message A {\n  int32 a = 1 [json_name = \"b];\n}\n$",
+        "3:28: the string has no closing quote",
+    ),
+    (
+        "message A {\n  reserved \"a, \"b\";\n}\n$",
+        "3:17: expected `;`, found `b`",
+    ),
+    (
+        "message A {\n  option allow_alias = true;\n}\n$",
+        "3:10: `allow_alias` is an option of enums",
+    ),
+    (
+        "message A {\n  M m = 1;\n  option map_entry = true;\n}\n$",
+        "4:10: `map_entry` cannot be set: declare a map field instead",
+    ),
+    (
+        "package {{.Package}};\n{{range .Messages}}\n$\n{{end}}\n",
+        "2:9: unexpected `{{`",
+    ),
+    (
+        "$\n{\n  \"a\": 1,\n  \"b\": {\"c\": \"d\"}\n}\nmessage N {}\n",
+        "8:1: expected a top-level statement",
+    ),
+];
 
 #[test]
 fn in_a_proto3_source() {
-    check(
-        "syntax = \"proto3\";\n",
-        &[
-            (
-                "message A {\n  int32 a = 1;\n",
-                "4:1: expected `}`, found the end of the file",
-            ),
-            (
-                "message A {\n  int32 a = 1;\n$",
-                "9:1: expected `}`, found the end of the file",
-            ),
-            (
-                "message A {\n  enum B {\n    C = 0;\n    D = 1;\n  int32 a = 1;\n  int32 b = 2;\n}\n$",
-                "6:9: expected `=` and a number, found `a`",
-            ),
-            (
-                "service A {\n  rpc B(M)\n      returns (M) {\n    option (a) = {\n      b: 1\n    };\n  rpc C(M) returns (M);\n}\n$",
-                "8:3: expected `option`, found `rpc`",
-            ),
-            (
-                "message A\n  int32 a = 1;\n  int32 b = 2;\n}\n$",
-                "3:3: expected `{`, found `int32`",
-            ),
-            (
-                "message A {\n  message B {\n    int32 a = 1;\n}\n$",
-                "11:1: expected `}`, found the end of the file",
-            ),
-            (
-                "message A {\nenum B {\nC = 0;\n}\n}\nmessage D {\n  M a = 1;\n$",
-                "14:1: expected `}`, found the end of the file",
-            ),
-            ("message A {}\n}\n$", "3:1: unexpected `}`"),
-            (
-                "message A {\n  M a = 1; }\n  M b = 2;\n  M c = 3;\n}\n$",
-                "4:3: expected a top-level statement",
-            ),
-            (
-                "mesage A {\n  int32 a = 1;\n}\n$",
-                "2:1: expected a top-level statement",
-            ),
-            (
-                "message A {\n  int32 a = 1\n  int32 b = 2;\n}\n$",
-                "4:3: expected `;`, found `int32`",
-            ),
-            (
-                "message A { int32 a = 1 int32 b = 2; }\n$",
-                "2:25: expected `;`, found `int32`",
-            ),
-            (
-                "message A {\n  int32 a = 1f;\n}\n$",
-                "3:13: expected a space after the number",
-            ),
-            (
-                "message A {\n  int32 größe = 1;\n}\n$",
-                "3:11: non-ASCII characters are only allowed in strings and comments",
-            ),
-            (
-                "message A {\n  int32 a\x08= 1;\n}\n$",
-                "3:10: control characters are only allowed in strings and comments",
-            ),
-            ("/* Orders\n$", "2:1: the comment is not closed"),
-            (
-                "message A {\n  int32 a = 1; /* old\n}\n$",
-                "3:16: the comment is not closed",
-            ),
-            (
-                "/* Orders\n$/* Items */\n$",
-                "8:1: `/*` inside a block comment",
-            ),
-            (
-                "import \"a.proto;\nimport \"b.proto\";\n$",
-                "2:8: the string has no closing quote",
-            ),
-            (
-                "option java_package = \"C:\\dir\\path\";\n$",
-                "2:26: unknown escape sequence",
-            ),
-            (
-                "import “a.proto”;\n$",
-                "2:8: non-ASCII characters are only allowed in strings and comments",
-            ),
-            (
-                "option java_package = \"a;\n$",
-                "2:23: the string has no closing quote",
-            ),
-            (
-                "message A {\n  int32 a = 1 [json_name = \"b];\n}\n$",
-                "3:28: the string has no closing quote",
-            ),
-            (
-                "message A {\n  reserved \"a, \"b\";\n}\n$",
-                "3:17: expected `;`, found `b`",
-            ),
-            (
-                "message A {\n  option allow_alias = true;\n}\n$",
-                "3:10: `allow_alias` is an option of enums",
-            ),
-            (
-                "message A {\n  M m = 1;\n  option map_entry = true;\n}\n$",
-                "4:10: `map_entry` cannot be set: declare a map field instead",
-            ),
-            (
-                "package {{.Package}};\n{{range .Messages}}\n$\n{{end}}\n",
-                "2:9: unexpected `{{`",
-            ),
-            (
-                "$\n{\n  \"a\": 1,\n  \"b\": {\"c\": \"d\"}\n}\nmessage N {}\n",
-                "8:1: expected a top-level statement",
-            ),
-        ],
-    );
+    check("syntax = \"proto3\";\n", IN_A_PROTO3_SOURCE);
 }
 
 #[test]

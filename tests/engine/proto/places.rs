@@ -2,9 +2,7 @@
 
 use crate::protobuf::syntax::{Outline, spans};
 
-#[test]
-fn positions_of_all_parts() {
-    let text = r#"syntax = "proto2";
+const SOURCE: &str = r#"syntax = "proto2";
 package shop;
 import "a.proto";
 message Order {
@@ -22,53 +20,59 @@ extend Order { optional group Note = 100 { optional string text = 1; } }
 message Item { extensions 100; }
 service Desk { rpc Sell(Order) returns (stream Order); }
 "#;
-    let (spans, outline) = (spans(text.as_bytes()), Outline::new(text.as_bytes()));
-    let at = |path: &[i32]| {
-        let found = spans.get(path);
-        if found.is_some() {
-            assert_eq!(outline.nearest(text.as_bytes(), path), found, "{path:?}");
-        }
-        found.map(|span| &text[span.range()])
-    };
-    assert_eq!(at(&[12]), Some("syntax = \"proto2\";"));
-    assert_eq!(at(&[2]), Some("shop"));
-    assert_eq!(at(&[3, 0]), Some("\"a.proto\""));
-    assert_eq!(at(&[4, 0, 1]), Some("Order"));
-    assert_eq!(
-        at(&[4, 0, 2, 0]),
-        Some("optional int32 id = 1 [default = 7, packed = false];")
-    );
-    assert_eq!(at(&[4, 0, 2, 0, 1]), Some("id"));
-    assert_eq!(at(&[4, 0, 2, 0, 3]), Some("1"));
-    assert_eq!(at(&[4, 0, 2, 0, 4]), Some("optional"));
-    assert_eq!(at(&[4, 0, 2, 0, 5]), Some("int32"));
-    assert_eq!(at(&[4, 0, 2, 0, 7]), Some("7"));
-    assert_eq!(at(&[4, 0, 2, 1, 6]), Some("map<string, Item>"));
+
+/// A path in the descriptor of [`SOURCE`], and the text that it leads to, if any.
+type Part = (&'static [i32], Option<&'static str>);
+
+const PARTS: [Part; 30] = [
+    (&[12], Some("syntax = \"proto2\";")),
+    (&[2], Some("shop")),
+    (&[3, 0], Some("\"a.proto\"")),
+    (&[4, 0, 1], Some("Order")),
+    (
+        &[4, 0, 2, 0],
+        Some("optional int32 id = 1 [default = 7, packed = false];"),
+    ),
+    (&[4, 0, 2, 0, 1], Some("id")),
+    (&[4, 0, 2, 0, 3], Some("1")),
+    (&[4, 0, 2, 0, 4], Some("optional")),
+    (&[4, 0, 2, 0, 5], Some("int32")),
+    (&[4, 0, 2, 0, 7], Some("7")),
+    (&[4, 0, 2, 1, 6], Some("map<string, Item>")),
     // The map entry, its key, and the type of its value.
-    assert_eq!(at(&[4, 0, 3, 0]), Some("map<string, Item> items = 2;"));
-    assert_eq!(at(&[4, 0, 3, 0, 2, 0]), Some("string"));
-    assert_eq!(at(&[4, 0, 3, 0, 2, 1, 6]), Some("Item"));
-    assert_eq!(at(&[4, 0, 8, 0]), Some("oneof pay { string card = 3; }"));
-    assert_eq!(at(&[4, 0, 2, 2]), Some("string card = 3;"));
+    (&[4, 0, 3, 0], Some("map<string, Item> items = 2;")),
+    (&[4, 0, 3, 0, 2, 0], Some("string")),
+    (&[4, 0, 3, 0, 2, 1, 6], Some("Item")),
+    (&[4, 0, 8, 0], Some("oneof pay { string card = 3; }")),
+    (&[4, 0, 2, 2], Some("string card = 3;")),
     // A group is a field and a message.
-    assert_eq!(at(&[4, 0, 2, 3, 5]), None);
-    assert_eq!(at(&[4, 0, 2, 3, 1]), Some("Line"));
-    assert_eq!(at(&[4, 0, 3, 1, 2, 0, 6]), Some(".shop.Item"));
-    assert_eq!(at(&[4, 0, 4, 0, 2, 1]), Some("CLOSED = -1;"));
-    assert_eq!(at(&[4, 0, 4, 0, 2, 1, 2]), Some("-1"));
-    assert_eq!(at(&[4, 0, 5, 0]), Some("100 to 199"));
-    assert_eq!(at(&[4, 0, 5, 1]), Some("300"));
-    assert_eq!(at(&[4, 0, 9, 0]), Some("8 to 9"));
-    assert_eq!(at(&[4, 0, 10, 0]), Some("\"old\""));
-    assert_eq!(at(&[4, 0, 6, 0, 2]), Some("Item"));
-    assert_eq!(at(&[4, 1, 2, 0, 1]), Some("text"));
-    assert_eq!(at(&[4, 2, 1]), Some("Item"));
-    assert_eq!(at(&[4, 2, 5, 0]), Some("100"));
-    assert_eq!(at(&[6, 0, 2, 0, 3]), Some("Order"));
-    assert_eq!(
-        spans
-            .nearest(&[4, 0, 2, 0, 99])
-            .map(|span| &text[span.range()]),
-        at(&[4, 0, 2, 0])
-    );
+    (&[4, 0, 2, 3, 5], None),
+    (&[4, 0, 2, 3, 1], Some("Line")),
+    (&[4, 0, 3, 1, 2, 0, 6], Some(".shop.Item")),
+    (&[4, 0, 4, 0, 2, 1], Some("CLOSED = -1;")),
+    (&[4, 0, 4, 0, 2, 1, 2], Some("-1")),
+    (&[4, 0, 5, 0], Some("100 to 199")),
+    (&[4, 0, 5, 1], Some("300")),
+    (&[4, 0, 9, 0], Some("8 to 9")),
+    (&[4, 0, 10, 0], Some("\"old\"")),
+    (&[4, 0, 6, 0, 2], Some("Item")),
+    (&[4, 1, 2, 0, 1], Some("text")),
+    (&[4, 2, 1], Some("Item")),
+    (&[4, 2, 5, 0], Some("100")),
+    (&[6, 0, 2, 0, 3], Some("Order")),
+];
+
+#[test]
+fn positions_of_all_parts() {
+    let spans = spans(SOURCE.as_bytes());
+    let outline = Outline::new(SOURCE.as_bytes());
+    for (path, text) in PARTS {
+        let span = spans.get(path);
+        if span.is_some() {
+            assert_eq!(outline.nearest(SOURCE.as_bytes(), path), span, "{path:?}");
+        }
+        assert_eq!(span.map(|span| &SOURCE[span.range()]), text, "{path:?}");
+    }
+
+    assert_eq!(spans.nearest(&[4, 0, 2, 0, 99]), spans.get(&[4, 0, 2, 0]));
 }

@@ -3,7 +3,7 @@
 use crate::model::position;
 use crate::protobuf::syntax::{ParsedProto, parse};
 
-use super::{Sources, micro};
+use super::{Sources, micro_folder};
 
 /// Errors that depend on other declarations. The linker reports these.
 const LEFT_TO_THE_LINKER: [&str; 6] = [
@@ -37,12 +37,12 @@ const LEFT_TO_PROTOC: [&str; 16] = [
 
 #[test]
 fn micro_sources_are_accepted_or_rejected_like_in_protoc() {
-    let verdicts = std::fs::read_to_string(micro().join("verdicts.tsv")).expect("verdicts");
+    let verdicts = std::fs::read_to_string(micro_folder().join("verdicts.tsv")).expect("verdicts");
     let mut wrong = Vec::new();
     for line in verdicts.lines() {
         let fields: Vec<_> = line.split('\t').collect();
         let (name, verdict, place) = (fields[0], fields[1], fields.get(2).copied().unwrap_or(""));
-        let sources = Sources::load(&micro(), name);
+        let sources = Sources::load(&micro_folder(), name);
         let mut errors = sources.errors();
         errors.extend(
             sources

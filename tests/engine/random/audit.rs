@@ -10,7 +10,8 @@ use super::{Random, repeat};
 use crate::engine::encode::encode_set;
 use crate::model::Matrix;
 use crate::{
-    Broker, Finding, Level, Operation, Profile, Source, Strategy, Subject, Verdict, audit, check,
+    Broker, Finding, Level, Operation, Profile, Report, Source, Strategy, Subject, Verdict, audit,
+    check,
 };
 
 /// Two to four valid versions, with random settings.
@@ -30,7 +31,7 @@ fn random_history(random: &mut Random) -> Subject {
             .collect(),
         ..Subject::default()
     };
-    let source = |(at, file)| Source::text(format!("v{at}"), encode_set([file]));
+    let source = |(index, file)| Source::text(format!("v{index}"), encode_set([file]));
     subject.inputs.against = files.iter().enumerate().map(source).collect();
     subject
 }
@@ -50,19 +51,19 @@ fn step(history: &Subject, against: std::ops::Range<usize>, proposed: usize) -> 
 fn refused_consumers(history: &Subject) -> Vec<(String, String)> {
     let is_topic = history.profile == Some(Profile::Pulsar) && !history.roots.is_empty();
     let (all, operation) = (0..history.inputs.against.len(), Some(Operation::Consume));
-    let refusal = |at| {
+    let refusal = |index| {
         let broker = Some(Broker {
             operation,
             ..Broker::default()
         });
         let line = check(&Subject {
             broker,
-            ..step(history, all.clone(), at)
+            ..step(history, all.clone(), index)
         })
         .outcomes
         .remove(0)
         .broker_line;
-        Some((format!("v{at}"), line?))
+        Some((format!("v{index}"), line?))
     };
     all.clone()
         .filter(|_| is_topic)
@@ -80,10 +81,10 @@ fn an_audit_finds_what_the_checks_of_its_versions_find() {
         };
         let audited = audit(&history);
         let checked: Vec<_> = (1..history.inputs.against.len())
-            .map(|at| check(&step(&history, 0..at, at)))
+            .map(|index| check(&step(&history, 0..index, index)))
             .collect();
         let outcome = &audited.outcomes[0];
-        let of_steps = checked.iter().map(crate::Report::verdict).max();
+        let of_steps = checked.iter().map(Report::verdict).max();
         assert_eq!(
             Some(Verdict::of(&outcome.findings, &outcome.errors)),
             of_steps
@@ -92,55 +93,69 @@ fn an_audit_finds_what_the_checks_of_its_versions_find() {
         let refused = outcome
             .admission
             .iter()
-            .flat_map(|it| &it.refused_consumers);
+            .flat_map(|admission| &admission.refused_consumers);
         let refused: Vec<_> = refused
-            .map(|it| (it.version.name(), it.broker_line.clone()))
+            .map(|consumer| (consumer.version.name(), consumer.broker_line.clone()))
             .collect();
         assert_eq!(refused, refused_consumers(&history));
         assert!(
             outcome
                 .rejections()
-                .all(|it| it.verdict != Verdict::Compatible)
+                .all(|rejection| rejection.verdict != Verdict::Compatible)
         );
         assert_eq!(
             Some(audited.verdict()),
             outcome
                 .rejections()
-                .map(|it| it.verdict)
+                .map(|rejection| rejection.verdict)
                 .chain(of_steps)
                 .max()
         );
         verdicts.insert(audited.verdict());
 
-        let key = |it: &Finding| (it.rule.id, it.element.clone(), it.level);
-        for (at, report) in (1..).zip(&checked) {
-            let is_of_version = |it: &&Finding| {
-                it.newest()
-                    .proposed
-                    .as_ref()
-                    .is_some_and(|it| it.name() == format!("v{at}"))
-            };
-            let ours: BTreeSet<_> = audited.findings().filter(is_of_version).map(key).collect();
-            let theirs: BTreeSet<_> = report.findings().map(key).collect();
-            if at == 1 || !history.strategy.is_some_and(Strategy::is_transitive) {
-                assert_eq!(ours, theirs, "v{at}");
-                continue;
-            }
-            // A check repeats the breaks of earlier versions, and an audit does not.
-            let elements = |it: &Finding| (it.level == Level::Error).then(|| it.element.clone());
-            let (all, own): (BTreeSet<_>, BTreeSet<_>) = (
-                audited.findings().filter_map(elements).collect(),
-                report.findings().filter_map(elements).collect(),
-            );
-            assert!(own.is_subset(&all), "v{at}: {own:?}, but {all:?}");
-            assert!(
-                ours.iter()
-                    .all(|it| it.2 != Level::Error || own.contains(&it.1)),
-                "v{at}: {ours:?}, but {own:?}"
-            );
+        for (index, report) in (1..).zip(&checked) {
+            assert_same_findings(&history, &audited, index, report);
         }
     });
     assert!(verdicts.len() >= 3, "{verdicts:?}");
+}
+
+/// Asserts that the audit of a history agrees with the check of its version with this index.
+fn assert_same_findings(history: &Subject, audited: &Report, index: usize, checked: &Report) {
+    let name = format!("v{index}");
+    let key = |finding: &Finding| (finding.rule.id, finding.element.clone(), finding.level);
+    let is_of_version = |finding: &&Finding| {
+        let proposed = finding.newest().proposed.as_ref();
+        proposed.is_some_and(|version| version.name() == name)
+    };
+    let ours: BTreeSet<_> = audited.findings().filter(is_of_version).map(key).collect();
+    let theirs: BTreeSet<_> = checked.findings().map(key).collect();
+    if index == 1 || !history.strategy.is_some_and(Strategy::is_transitive) {
+        assert_eq!(ours, theirs, "{name}");
+        return;
+    }
+
+    // A check repeats the breaks of earlier versions, and an audit does not.
+    let in_audit = broken_elements(audited);
+    let in_check = broken_elements(checked);
+    assert!(
+        in_check.is_subset(&in_audit),
+        "{name}: {in_check:?}, but {in_audit:?}"
+    );
+    assert!(
+        ours.iter()
+            .all(|(_, element, level)| *level != Level::Error || in_check.contains(element)),
+        "{name}: {ours:?}, but {in_check:?}"
+    );
+}
+
+/// The elements for which a report has an error.
+fn broken_elements(report: &Report) -> BTreeSet<String> {
+    report
+        .findings()
+        .filter(|finding| finding.level == Level::Error)
+        .map(|finding| finding.element.clone())
+        .collect()
 }
 
 #[test]

@@ -31,27 +31,27 @@ pub(crate) fn random_file(random: &mut Random) -> FileDescriptor<'static> {
         syntax: syntax.into(),
         edition: (syntax == "editions").then_some(1000),
         messages: (0..messages)
-            .map(|at| message(at, syntax, [messages, enums], random))
+            .map(|index| message(index, syntax, [messages, enums], random))
             .collect(),
-        enums: (0..enums).map(|at| enumeration(at, random)).collect(),
+        enums: (0..enums).map(|index| enumeration(index, random)).collect(),
         ..FileDescriptor::default()
     }
 }
 
-/// The message `M{at}`. Its fields use messages and enums below these counts.
+/// The message `M{index}`. Its fields use messages and enums below these counts.
 fn message(
-    at: usize,
+    index: usize,
     syntax: &str,
     [messages, enums]: [usize; 2],
     random: &mut Random,
 ) -> MessageDescriptor<'static> {
     let oneofs = random.below(3);
-    let oneof = |at| OneofDescriptor {
-        name: format!("o{at}").into(),
+    let oneof = |index| OneofDescriptor {
+        name: format!("o{index}").into(),
         ..OneofDescriptor::default()
     };
     let mut out = MessageDescriptor {
-        name: format!("M{at}").into(),
+        name: format!("M{index}").into(),
         oneofs: (0..oneofs).map(oneof).collect(),
         ..MessageDescriptor::default()
     };
@@ -72,16 +72,7 @@ fn message(
         let message = format!(".law.M{}", random.below(messages));
         match random.below(9) {
             0..4 => {
-                let is_scalar = |kind: &Kind| !kind.is_message() && *kind != Kind::Enum;
-                field.kind = Some(
-                    *random.pick(
-                        &Kind::VARIANTS
-                            .iter()
-                            .copied()
-                            .filter(is_scalar)
-                            .collect::<Vec<_>>(),
-                    ),
-                );
+                field.kind = Some(scalar_kind(random));
                 if random.below(2) == 0
                     && field.kind != Some(Kind::Bool)
                     && field.label != Some(Label::Repeated)
@@ -97,7 +88,7 @@ fn message(
             _ => {
                 let entry = format!("F{number}Entry");
                 (field.kind, field.label) = (Some(Kind::Message), Some(Label::Repeated));
-                field.type_name = Some(format!(".law.M{at}.{entry}").into());
+                field.type_name = Some(format!(".law.M{index}.{entry}").into());
                 out.messages.push(map_entry(entry, message));
             }
         }
@@ -107,6 +98,12 @@ fn message(
         out.fields.push(field);
     }
     out
+}
+
+fn scalar_kind(random: &mut Random) -> Kind {
+    let mut kinds = Kind::VARIANTS.to_vec();
+    kinds.retain(|kind| !kind.is_message() && *kind != Kind::Enum);
+    *random.pick(&kinds)
 }
 
 fn number(range: std::ops::Range<i32>, random: &mut Random) -> i32 {
@@ -145,17 +142,17 @@ fn map_entry(name: String, message: String) -> MessageDescriptor<'static> {
     entry
 }
 
-fn enumeration(at: usize, random: &mut Random) -> EnumDescriptor<'static> {
+fn enumeration(index: usize, random: &mut Random) -> EnumDescriptor<'static> {
     let numbers: BTreeSet<i32> = (0..=random.below(5))
         .map(|_| number(-3..12, random))
         .collect();
     let value = |number| EnumValueDescriptor {
-        name: format!("E{at}_V{}", number + 10).into(),
+        name: format!("E{index}_V{}", number + 10).into(),
         number,
         ..EnumValueDescriptor::default()
     };
     EnumDescriptor {
-        name: format!("E{at}").into(),
+        name: format!("E{index}").into(),
         values: numbers.into_iter().map(value).collect(),
         ..EnumDescriptor::default()
     }

@@ -12,8 +12,7 @@ use crate::output::Format;
 use crate::{Report, Status, Strategy, check};
 
 fn written(format: Format, report: &Report) -> String {
-    let [result, _] = crate::engine::written(format, report);
-    result
+    crate::engine::render(format, report).stdout
 }
 
 /// What ends lines, commands, elements or attributes, or controls a terminal.
@@ -163,7 +162,8 @@ fn every_format_stays_well_formed() {
         let is_control =
             |c: char| c.is_control() && c != '\n' || ('\u{202a}'..='\u{202e}').contains(&c);
         for format in [Format::Text, Format::Short, Format::Broker] {
-            let text = crate::engine::written(format, &report).concat();
+            let rendered = crate::engine::render(format, &report);
+            let text = rendered.stdout + &rendered.stderr;
             assert!(!text.contains(is_control), "{text:?}");
         }
         assert_eq!(written(Format::Short, &report).lines().count(), 3);
@@ -178,7 +178,7 @@ fn check_markdown(markdown: &str) {
             Event::Start(Tag::TableRow) => rows += 1,
             Event::Start(Tag::Heading { .. }) => headings += 1,
             Event::Start(Tag::Link { dest_url, .. }) => {
-                assert!(dest_url.contains("#L"), "{markdown}")
+                assert!(dest_url.contains("#L"), "{markdown}");
             }
             Event::Html(html) | Event::InlineHtml(html) => {
                 assert!(

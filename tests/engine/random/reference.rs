@@ -127,7 +127,7 @@ fn on_the_order_of_decisions() {
             .findings()
             .filter(|it| it.level == Level::Error)
             .collect();
-        let (decisions, _) = decide(name, existing, Some(proposed));
+        let decisions = decide(name, existing, Some(proposed)).decisions;
         // A finding contains all occurrences of a change. Its position is that of the first one.
         let first = errors.first().map(|finding| {
             let occurrence = &finding.occurrences[0];

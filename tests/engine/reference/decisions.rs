@@ -15,12 +15,17 @@ pub(crate) struct Decision {
     pub(crate) finding: Finding,
 }
 
-/// All findings in order, and the results of all comparisons.
-pub(crate) fn decide(
-    strategy: &str,
-    existing: &[Stored],
-    proposed: Option<&Stored>,
-) -> (Vec<Decision>, Vec<(&'static str, Reading)>) {
+/// The result of checking a proposed schema.
+#[derive(Default)]
+pub(crate) struct Outcome {
+    /// All findings, in order.
+    pub(crate) decisions: Vec<Decision>,
+    /// The direction and the result of each comparison.
+    pub(crate) readings: Vec<(&'static str, Reading)>,
+}
+
+/// Checks a proposed schema against the existing ones, as the strategy with this name demands.
+pub(crate) fn decide(strategy: &str, existing: &[Stored], proposed: Option<&Stored>) -> Outcome {
     let refuse = |rule, rest: String| {
         let finding = Finding {
             rule,
@@ -28,10 +33,13 @@ pub(crate) fn decide(
             field: None,
             rest,
         };
-        (vec![Decision { of: None, finding }], Vec::new())
+        Outcome {
+            decisions: vec![Decision { of: None, finding }],
+            readings: Vec::new(),
+        }
     };
     let (backward, forward) = match strategy {
-        "ALWAYS_COMPATIBLE" => return (Vec::new(), Vec::new()),
+        "ALWAYS_COMPATIBLE" => return Outcome::default(),
         "ALWAYS_INCOMPATIBLE" => {
             return refuse("ALWAYS_INCOMPATIBLE", format!("strategy={strategy}"));
         }
@@ -45,29 +53,30 @@ pub(crate) fn decide(
     };
     let mut decisions = Vec::new();
     let mut readings = Vec::new();
-    for (at, entry) in existing.iter().enumerate() {
+    for (index, entry) in existing.iter().enumerate() {
         if entry.bytes == proposed.bytes {
             continue;
         }
         if backward {
-            readings.push((at, "BACKWARD", can_read(&entry.side, &proposed.side)));
+            readings.push((index, "BACKWARD", can_read(&entry.side, &proposed.side)));
         }
         if forward {
-            readings.push((at, "FORWARD", can_read(&proposed.side, &entry.side)));
+            readings.push((index, "FORWARD", can_read(&proposed.side, &entry.side)));
         }
     }
-    for (at, direction, reading) in &readings {
+    for (index, direction, reading) in &readings {
         let all = reading.findings.iter().cloned();
         decisions.extend(all.map(|finding| Decision {
-            of: Some((*at, *direction)),
+            of: Some((*index, *direction)),
             finding,
         }));
     }
-    (
+    let readings = readings
+        .into_iter()
+        .map(|(_, direction, reading)| (direction, reading))
+        .collect();
+    Outcome {
         decisions,
-        readings
-            .into_iter()
-            .map(|(_, direction, reading)| (direction, reading))
-            .collect(),
-    )
+        readings,
+    }
 }

@@ -125,7 +125,7 @@ fn java(shortest: &str, two: &str) -> String {
             format!(
                 "{sign}{whole}.{}",
                 rest.strip_suffix('0')
-                    .filter(|it| !it.is_empty())
+                    .filter(|shorter| !shorter.is_empty())
                     .unwrap_or(rest)
             )
         }

@@ -41,6 +41,10 @@ pub(crate) struct Message {
 }
 
 #[derive(Debug)]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "the specification lists these facts separately"
+)]
 pub(crate) struct Field {
     pub(crate) name: String,
     pub(crate) number: i32,
@@ -73,7 +77,14 @@ pub(crate) struct Enum {
     pub(crate) scopes: Vec<(String, Option<String>)>,
     pub(crate) closed: bool,
     pub(crate) features: Option<String>,
-    pub(crate) values: Vec<(String, i32, Option<String>)>,
+    pub(crate) values: Vec<EnumValue>,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct EnumValue {
+    pub(crate) name: String,
+    pub(crate) number: i32,
+    pub(crate) features: Option<String>,
 }
 
 impl Side {
@@ -109,8 +120,8 @@ pub(super) fn side(files: &[FileDescriptor<'_>], root_file: &str, root: &str) ->
     let mut names: Vec<&String> = types
         .messages
         .iter()
-        .map(|it| &it.name)
-        .chain(types.enums.iter().map(|it| &it.name))
+        .map(|message| &message.name)
+        .chain(types.enums.iter().map(|enumeration| &enumeration.name))
         .collect();
     let count = names.len();
     names.sort();
@@ -286,12 +297,10 @@ fn enumeration(found: &Found<'_, '_, EnumDescriptor<'_>>) -> Enum {
         closed: found.around.features.inside(set).closed,
         features: unsupported(set),
         values: values
-            .map(|value| {
-                (
-                    value.name.to_string(),
-                    value.number,
-                    unsupported(value.features.as_bytes()),
-                )
+            .map(|value| EnumValue {
+                name: value.name.to_string(),
+                number: value.number,
+                features: unsupported(value.features.as_bytes()),
             })
             .collect(),
     }
@@ -302,13 +311,13 @@ fn message(types: &Types<'_, '_>, found: &Found<'_, '_, MessageDescriptor<'_>>) 
     let mut fields = descriptor
         .fields
         .iter()
-        .map(|it| field(types, found, it))
+        .map(|declared| field(types, found, declared))
         .collect::<Option<Vec<_>>>()?;
     fields.sort_by_key(|field| field.number);
-    let oneofs = descriptor.oneofs.iter().enumerate().map(|(at, oneof)| {
+    let oneofs = descriptor.oneofs.iter().enumerate().map(|(index, oneof)| {
         let members = fields
             .iter()
-            .filter(|field| field.oneof == Some(at))
+            .filter(|field| field.oneof == Some(index))
             .map(|field| field.number);
         let members: Vec<i32> = members.collect();
         let declared = descriptor
@@ -332,7 +341,7 @@ fn message(types: &Types<'_, '_>, found: &Found<'_, '_, MessageDescriptor<'_>>) 
         extensions: descriptor
             .extensions
             .iter()
-            .map(|it| (it.name.to_string(), it.number))
+            .map(|extension| (extension.name.to_string(), extension.number))
             .collect(),
         fields,
     })
@@ -356,8 +365,10 @@ fn field(
     let entry = target
         .as_deref()
         .and_then(|name| types.message(name))
-        .is_some_and(|it| it.descriptor.map_entry);
-    let oneof = field.oneof_index.and_then(|at| usize::try_from(at).ok());
+        .is_some_and(|message| message.descriptor.map_entry);
+    let oneof = field
+        .oneof_index
+        .and_then(|index| usize::try_from(index).ok());
     let mut features = found.around.features;
     if let Some(oneof) = oneof {
         features = features.inside(message.oneofs.get(oneof)?.features.as_bytes());

@@ -196,6 +196,10 @@ impl Language {
 
 /// The features of an element.
 #[derive(Clone, Copy)]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "each feature is set independently"
+)]
 pub(super) struct Features {
     pub(super) required: bool,
     pub(super) closed: bool,

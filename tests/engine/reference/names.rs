@@ -16,11 +16,11 @@ pub(super) fn full(
     let is_type = |name: &str| {
         types
             .file_of(name)
-            .is_some_and(|file| seen.iter().any(|it| it.name == file.name))
+            .is_some_and(|file| seen.iter().any(|visible| visible.name == file.name))
     };
-    let typed = |name: &str| is_type(name).then(|| name.to_owned());
+    let resolved = |name: &str| is_type(name).then(|| name.to_owned());
     if let Some(whole) = name.strip_prefix('.') {
-        return typed(whole);
+        return resolved(whole);
     }
     let is_hit = |name: &str| {
         is_type(name)
@@ -28,7 +28,7 @@ pub(super) fn full(
             || seen.iter().any(|file| {
                 self::seen(file, reached)
                     .iter()
-                    .any(|it| is_package(it, name))
+                    .any(|visible| is_package(visible, name))
             })
     };
     let first = name.split('.').next()?;
@@ -36,11 +36,11 @@ pub(super) fn full(
     let mut scope = message;
     loop {
         if is_hit(&format!("{scope}.{first}")) {
-            return typed(&format!("{scope}.{name}"));
+            return resolved(&format!("{scope}.{name}"));
         }
         match scope.rsplit_once('.') {
             Some((outer, _)) => scope = outer,
-            None => return typed(name),
+            None => return resolved(name),
         }
     }
 }
@@ -50,11 +50,12 @@ fn seen<'f, 'a>(
     file: &'f FileDescriptor<'a>,
     reached: &[&'f FileDescriptor<'a>],
 ) -> Vec<&'f FileDescriptor<'a>> {
-    let named = |name: &str| reached.iter().copied().find(|it| it.name == name);
+    let named = |name: &str| reached.iter().copied().find(|file| file.name == name);
     let mut out = vec![file];
     let mut open: Vec<&str> = file.dependencies.iter().map(|import| &**import).collect();
     while let Some(import) = open.pop() {
-        let Some(found) = named(import).filter(|it| out.iter().all(|known| known.name != it.name))
+        let Some(found) =
+            named(import).filter(|file| out.iter().all(|known| known.name != file.name))
         else {
             continue;
         };
@@ -62,10 +63,10 @@ fn seen<'f, 'a>(
         let public = found
             .public_dependencies
             .iter()
-            .filter_map(|at| usize::try_from(*at).ok());
+            .filter_map(|index| usize::try_from(*index).ok());
         open.extend(
             public
-                .filter_map(|at| found.dependencies.get(at))
+                .filter_map(|index| found.dependencies.get(index))
                 .map(|import| &**import),
         );
     }

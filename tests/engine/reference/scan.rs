@@ -53,7 +53,7 @@ impl Scan<'_> {
             self.charge(1, &path);
             self.found(field.features.clone(), &path, None);
             match &field.target {
-                Some(target) if schema.enums.iter().any(|it| it.name == *target) => {
+                Some(target) if schema.enums.iter().any(|known| known.name == *target) => {
                     self.enumeration(schema, target, &path);
                     if field.legacy_closed && !schema.enumeration(target).closed {
                         let detail = "Java legacy closed-enum behavior differs from enum openness";
@@ -92,8 +92,8 @@ impl Scan<'_> {
         self.file(&found.file, path);
         self.scopes(&found.scopes, path);
         self.found(found.features.clone(), path, None);
-        for (_, _, features) in &found.values {
-            self.found(features.clone(), path, None);
+        for value in &found.values {
+            self.found(value.features.clone(), path, None);
         }
     }
 

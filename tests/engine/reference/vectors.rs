@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use super::compare::both;
 use super::cut;
-use super::decisions::{Stored, decide};
+use super::decisions::{Outcome, Stored, decide};
 use crate::engine::conformance::{data, vectors};
 
 /// Decodes native schema data. `None` if the reference does not support it.
@@ -26,7 +26,10 @@ fn differences(vector: &Value) -> Option<Vec<String>> {
     let existing = data(vector, "existing").into_iter().map(stored);
     let proposed = data(vector, "proposed").remove(0);
     let (existing, proposed) = (existing.collect::<Option<Vec<_>>>()?, stored(proposed)?);
-    let (decisions, readings) = decide(vector["strategy"].as_str()?, &existing, Some(&proposed));
+    let Outcome {
+        decisions,
+        readings,
+    } = decide(vector["strategy"].as_str()?, &existing, Some(&proposed));
     let expect = &vector["expect"];
     let mut out = Vec::new();
     let mut same = |key: &str, got: Value| {

@@ -120,13 +120,13 @@ impl Walk<'_> {
             }
             self.charge(2 * oneof.members.len(), path);
             let written = oneof.members.iter();
-            let written =
-                written.filter_map(|number| writer.fields.iter().find(|it| it.number == *number));
+            let written = written
+                .filter_map(|number| writer.fields.iter().find(|field| field.number == *number));
             let written: Vec<(i32, Option<usize>)> = written
                 .map(|field| {
                     (
                         field.number,
-                        field.oneof.filter(|at| !writer.oneofs[*at].synthetic),
+                        field.oneof.filter(|index| !writer.oneofs[*index].synthetic),
                     )
                 })
                 .collect();
@@ -180,7 +180,12 @@ impl Walk<'_> {
         let is_plain =
             || !self.writer.message(old).map_entry && !self.reader.message(new).map_entry;
         let is_compared = enums == [false; 2] && (has_same_type || (old == new && is_plain()));
-        if is_compared && !self.pairs.iter().any(|(a, b, _)| (a, b) == (old, new)) {
+        if is_compared
+            && !self
+                .pairs
+                .iter()
+                .any(|(writer, reader, _)| (writer, reader) == (old, new))
+        {
             self.charge(1, path);
             self.pairs.push((old.clone(), new.clone(), path.to_owned()));
         }
@@ -224,7 +229,7 @@ impl Walk<'_> {
             } else {
                 parsed(&old.shown)
                     .zip(parsed(&new.shown))
-                    .is_some_and(|(a, b)| a != b)
+                    .is_some_and(|(old, new)| old != new)
             }
         {
             let (old, new) = (cut(&old.shown, 64), cut(&new.shown, 64));
@@ -246,7 +251,7 @@ impl Walk<'_> {
         if self
             .enum_pairs
             .iter()
-            .any(|(a, b)| (&**a, &**b) == (old, new))
+            .any(|(writer, reader)| writer == old && reader == new)
         {
             return;
         }
@@ -271,18 +276,23 @@ impl Walk<'_> {
 /// Section 2.4. The broker reports only the first.
 fn enum_conflicts(writer: &Enum, reader: &Enum) -> Vec<(String, String)> {
     let mut out = Vec::new();
-    for (name, number, _) in &reader.values {
-        let written = writer.values.iter().find(|(other, _, _)| other == name);
-        if let Some((_, other, _)) = written.filter(|(_, other, _)| other != number) {
-            out.push((format!("{name}={other}"), format!("{name}={number}")));
+    for read in &reader.values {
+        let name = &read.name;
+        if let Some(written) = writer.values.iter().find(|value| value.name == *name)
+            && written.number != read.number
+        {
+            out.push((
+                format!("{name}={}", written.number),
+                format!("{name}={}", read.number),
+            ));
         }
     }
     if !writer.closed && reader.closed {
         out.push(("open".to_owned(), "closed".to_owned()));
     }
     if writer.closed && reader.closed {
-        let mut missing: Vec<i32> = writer.values.iter().map(|(_, number, _)| *number).collect();
-        missing.retain(|number| !reader.values.iter().any(|(_, other, _)| other == number));
+        let mut missing: Vec<i32> = writer.values.iter().map(|value| value.number).collect();
+        missing.retain(|number| !reader.values.iter().any(|value| value.number == *number));
         missing.sort_unstable();
         missing.dedup();
         out.extend(

@@ -68,7 +68,7 @@ pub(crate) fn live_registry(bytes: &[u8]) -> bool {
         let report: Report = histories
             .into_iter()
             .take(4)
-            .map(|it| audit(&subject(vec![], it)))
+            .map(|history| audit(&subject(vec![], history)))
             .collect();
         write_audits(&report);
         report
@@ -115,7 +115,7 @@ fn answer(mut stream: &TcpStream) -> io::Result<()> {
         let [end, status, body] = line.splitn(3, ' ').collect::<Vec<_>>()[..] else {
             return None;
         };
-        let status = STATUSES.into_iter().find(|it| *it == status)?;
+        let status = STATUSES.into_iter().find(|known| *known == status)?;
         path.ends_with(end).then_some((status, body))
     });
     let (status, body) = found.unwrap_or(("404", ""));

@@ -2,7 +2,7 @@
 //! reach the rules instead of ending as syntax errors.
 
 use super::check_texts;
-use crate::engine::written;
+use crate::engine::render;
 use crate::output::Format;
 use crate::{Finding, Report};
 
@@ -16,7 +16,7 @@ pub(crate) fn routes(bytes: &[u8]) -> bool {
         );
         format!("syntax = 'proto3'; message M {{ {fields} }} service S {{ {method} }}")
     };
-    let is_route = |it: &&Finding| it.rule.id == "HTTP_ROUTE_CHANGED";
+    let is_route = |finding: &Finding| finding.rule.id == "HTTP_ROUTE_CHANGED";
     let [old, new] = lines(bytes);
     // It could end the option.
     if old.contains(';') {
@@ -30,7 +30,7 @@ pub(crate) fn routes(bytes: &[u8]) -> bool {
         source(FIELDS, &old, "option idempotency_level = IDEMPOTENT;"),
     );
     assert!(
-        !same.findings().any(|it| is_route(&it)),
+        !same.findings().any(is_route),
         "a route breaks itself: {same:#?}"
     );
 
@@ -42,7 +42,7 @@ pub(crate) fn routes(bytes: &[u8]) -> bool {
             "",
         ),
     );
-    for finding in kept.findings().filter(is_route) {
+    for finding in kept.findings().filter(|finding| is_route(finding)) {
         assert!(
             finding.description.message.contains("malformed"),
             "the route was kept: {finding:#?}"
@@ -52,8 +52,8 @@ pub(crate) fn routes(bytes: &[u8]) -> bool {
     let reports =
         [FIELDS, EDITED_FIELDS].map(|fields| check_texts(&before, source(fields, &new, "")));
     let report: Report = reports.into_iter().collect();
-    written(Format::Text, &report);
-    report.findings().any(|it| is_route(&it))
+    render(Format::Text, &report);
+    report.findings().any(is_route)
 }
 
 /// The type of a field, its old and its new options, and the other statements of the old and the new message. Returns whether
@@ -63,7 +63,7 @@ pub(crate) fn validation(bytes: &[u8]) -> bool {
     // They could end the field, or hide a part of it.
     if [&field_type, &old, &new]
         .iter()
-        .any(|it| it.contains(';') || it.contains("/*"))
+        .any(|line| line.contains(';') || line.contains("/*"))
     {
         return false;
     }
@@ -71,7 +71,7 @@ pub(crate) fn validation(bytes: &[u8]) -> bool {
         let field = format!("{field_type}\nf = 1 [{options}\n];");
         format!("syntax = 'proto3'; enum E {{ A = 0; B = 2; }} message M {{ {field} {rest}\n}}")
     };
-    let is_tighter = |it: &Finding| it.rule.id == "VALIDATION_TIGHTENED";
+    let is_tighter = |finding: &Finding| finding.rule.id == "VALIDATION_TIGHTENED";
     let (before, after) = (source(&old, &old_rest), source(&new, &new_rest));
 
     // Rules are only read if the field or the message differs.
@@ -84,11 +84,12 @@ pub(crate) fn validation(bytes: &[u8]) -> bool {
     );
 
     let report = check_texts(&before, &after);
-    written(Format::Text, &report);
-    let has_example = |it: &Finding| it.element == "M.f" && it.description.consequence.is_some();
+    render(Format::Text, &report);
+    let has_example =
+        |finding: &Finding| finding.element == "M.f" && finding.description.consequence.is_some();
     if report
         .findings()
-        .any(|it| is_tighter(it) && has_example(it))
+        .any(|finding| is_tighter(finding) && has_example(finding))
     {
         let from_nothing = check_texts(source("json_name = 'f'", &new_rest), &after);
         assert!(

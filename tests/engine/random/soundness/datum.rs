@@ -22,12 +22,12 @@ pub(super) enum Datum {
 impl PartialEq for Datum {
     fn eq(&self, other: &Self) -> bool {
         match (self, other) {
-            (Self::Number(a), Self::Number(b)) => a == b,
-            (Self::Float(a), Self::Float(b)) => {
-                a.to_bits() == b.to_bits() || a.is_nan() && b.is_nan()
+            (Self::Number(left), Self::Number(right)) => left == right,
+            (Self::Float(left), Self::Float(right)) => {
+                left.to_bits() == right.to_bits() || left.is_nan() && right.is_nan()
             }
-            (Self::Bytes(a), Self::Bytes(b)) => a == b,
-            (Self::Message(a), Self::Message(b)) => a == b,
+            (Self::Bytes(left), Self::Bytes(right)) => left == right,
+            (Self::Message(left), Self::Message(right)) => left == right,
             _ => false,
         }
     }

@@ -91,15 +91,18 @@ impl Comparison<'_> {
             };
             let (old, new) = (values(self.writer, old), values(self.reader, new));
             // The number must have the same meaning. An alias is another name for it.
-            for (name, _, _) in old
+            for written in old
                 .iter()
-                .filter(|(_, other, _)| i128::from(*other) == *number)
+                .filter(|value| i128::from(value.number) == *number)
             {
-                if let Some((_, other, _)) = new
+                if let Some(read) = new
                     .iter()
-                    .find(|(other, value, _)| other == name && i128::from(*value) != *number)
+                    .find(|value| value.name == written.name && i128::from(value.number) != *number)
                 {
-                    return Err(format!("the number of {name} changed, {other}"));
+                    return Err(format!(
+                        "the number of {} changed, {}",
+                        written.name, read.number
+                    ));
                 }
             }
         }

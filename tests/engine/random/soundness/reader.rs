@@ -109,7 +109,7 @@ impl<'s> Reader<'s> {
                 let found = self
                     .side
                     .enumeration(field.target.as_deref().unwrap_or_default());
-                if found.closed && !found.values.iter().any(|(_, other, _)| other == number) {
+                if found.closed && !found.values.iter().any(|value| value.number == *number) {
                     return Ok(None);
                 }
                 Datum::Number((*number).into())

@@ -125,7 +125,7 @@ impl Writer<'_> {
         if !found.closed && self.random.below(3) == 0 {
             return *self.random.pick(&[-5, 77, i32::MAX]);
         }
-        self.random.pick(&found.values).1
+        self.random.pick(&found.values).number
     }
 
     fn number(&mut self, kind: Kind) -> i128 {
