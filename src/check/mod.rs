@@ -11,6 +11,14 @@
 //!
 //! `gaps` finds what could not be compared, `admission` whom Pulsar's broker refuses, and `pipeline` runs the steps.
 
+#![expect(
+    clippy::disallowed_names,
+    clippy::fn_params_excessive_bools,
+    clippy::too_many_lines,
+    clippy::type_complexity,
+    reason = "old style, to be replaced"
+)]
+
 mod accept;
 mod subject;
 mod timeline;

@@ -1,5 +1,11 @@
 //! `protoward accept`: checks, adds entries to the settings, and checks again.
 
+#![expect(
+    clippy::disallowed_names,
+    clippy::type_complexity,
+    reason = "old style, to be replaced"
+)]
+
 use std::collections::BTreeMap;
 
 use anyhow::{bail, ensure};

@@ -1,6 +1,8 @@
 //! Edits the user's files for `check --fix` and `accept`. Each function says what it did, and
 //! returns whether that was anything.
 
+#![expect(clippy::disallowed_names, reason = "old style, to be replaced")]
+
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;

@@ -1,6 +1,8 @@
 //! `protoward init`: writes a `protoward.toml` with the settings of buf, or else with the defaults.
 //! Never overwrites a file.
 
+#![expect(clippy::disallowed_names, reason = "old style, to be replaced")]
+
 use std::path::Path;
 
 use anyhow::bail;

@@ -1,5 +1,7 @@
 //! Decides whether changed files only add things, so that files which import them need not be read.
 
+#![expect(clippy::disallowed_names, reason = "old style, to be replaced")]
+
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 

@@ -1,5 +1,11 @@
 //! A change from the old to the new version of some declarations, and the phrases that several rules describe it with.
 
+#![expect(
+    clippy::disallowed_names,
+    clippy::type_complexity,
+    reason = "old style, to be replaced"
+)]
+
 use std::cell::LazyCell;
 use std::ops::Index;
 use std::sync::Arc;

@@ -1,5 +1,11 @@
 //! Compares two versions completely: walks in both directions, the services, and a diff.
 
+#![expect(
+    clippy::disallowed_names,
+    clippy::too_many_lines,
+    reason = "old style, to be replaced"
+)]
+
 use foldhash::HashSet;
 
 use super::FileSet;

@@ -1,5 +1,12 @@
 //! Turns what walks and diffs find into differences, with what it takes to describe them later.
 
+#![expect(
+    clippy::disallowed_names,
+    clippy::fn_params_excessive_bools,
+    clippy::too_many_lines,
+    reason = "old style, to be replaced"
+)]
+
 use std::sync::Arc;
 
 use itertools::Itertools;

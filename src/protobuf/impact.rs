@@ -1,5 +1,11 @@
 //! What a reader gets if a field is not declared as the writer declared it.
 
+#![expect(
+    clippy::disallowed_names,
+    clippy::type_complexity,
+    reason = "old style, to be replaced"
+)]
+
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
 use std::mem;
@@ -378,7 +384,7 @@ pub fn unreadable_values(writer: &Enum, reader: &Enum) -> Vec<[Option<u32>; 2]> 
 fn renumbered_values(writer: &Enum, reader: &Enum) -> Vec<[Option<u32>; 2]> {
     let is_same = |at: usize| {
         let [written, read] =
-            [writer, reader].map(|it| it.values.get(at).map(|v| (&v.name, v.number)));
+            [writer, reader].map(|it| it.values.get(at).map(|value| (&value.name, value.number)));
         written == read
     };
     // Most values keep their places, so names are looked up only after the first difference.
@@ -412,7 +418,7 @@ pub fn set_with_another(writer: &Message, reader: &Message, oneof: &Oneof) -> Op
     let group = |at: usize| {
         writer.fields[at]
             .oneof
-            .filter(|o| !writer.oneofs[*o as usize].synthetic)
+            .filter(|oneof| !writer.oneofs[*oneof as usize].synthetic)
     };
     let offender = match group(first) {
         None => Some(first),

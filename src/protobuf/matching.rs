@@ -1,5 +1,11 @@
 //! Finds out which messages of two sets of files are versions of each other.
 
+#![expect(
+    clippy::disallowed_names,
+    clippy::type_complexity,
+    reason = "old style, to be replaced"
+)]
+
 use std::cell::LazyCell;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;

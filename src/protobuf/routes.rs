@@ -1,5 +1,7 @@
 //! An HTTP route shows that clients use JSON. So the rules about JSON apply to all types that its method uses, in any profile.
 
+#![expect(clippy::disallowed_names, reason = "old style, to be replaced")]
+
 use std::sync::OnceLock;
 
 use foldhash::HashSet;

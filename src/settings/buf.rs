@@ -1,5 +1,11 @@
 //! Translates `buf.yaml` and `buf.work.yaml` to `protoward.toml`, and says where that is not exact.
 
+#![expect(
+    clippy::disallowed_names,
+    clippy::fn_params_excessive_bools,
+    reason = "old style, to be replaced"
+)]
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Component, Path, PathBuf};
 

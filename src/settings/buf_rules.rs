@@ -1,5 +1,7 @@
 //! The rules of `buf breaking`, and our counterparts. The table is `buf_rules.txt`.
 
+#![expect(clippy::disallowed_names, reason = "old style, to be replaced")]
+
 use crate::model::Rule;
 use crate::wording;
 

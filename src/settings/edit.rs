@@ -1,5 +1,7 @@
 //! Adds entries to the text of `protoward.toml`, and removes them. All other lines stay as they are.
 
+#![expect(clippy::disallowed_names, reason = "old style, to be replaced")]
+
 use std::collections::BTreeMap;
 
 use serde::Deserialize;

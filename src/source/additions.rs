@@ -3,6 +3,12 @@
 //! A new field cannot affect another file. A new type can, because it may hide one with the same name. So if a file declares other
 //! types than before, the files that import it are read, too. They are found by a search for its name, without parsing.
 
+#![expect(
+    clippy::disallowed_names,
+    clippy::too_many_lines,
+    reason = "old style, to be replaced"
+)]
+
 use std::collections::BTreeSet;
 use std::path::Path;
 

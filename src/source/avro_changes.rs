@@ -1,5 +1,11 @@
 //! Finds the Avro schemas that changed in git. Each file is a schema of its own, so only these are checked.
 
+#![expect(
+    clippy::disallowed_names,
+    clippy::similar_names,
+    reason = "old style, to be replaced"
+)]
+
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;

@@ -1,5 +1,12 @@
 //! Splits a history of directories into one for their Protobuf sources, and one for each Avro schema.
 
+#![expect(
+    clippy::disallowed_names,
+    clippy::fn_params_excessive_bools,
+    clippy::too_many_lines,
+    reason = "old style, to be replaced"
+)]
+
 use std::collections::VecDeque;
 use std::path::Path;
 use std::sync::Arc;

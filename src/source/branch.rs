@@ -1,6 +1,8 @@
 //! Finds the changes of a branch that no subject can see: to the settings, and to schemas that belong to no subject. Without them, a
 //! branch could turn its own check off, and a new directory could break anything.
 
+#![expect(clippy::disallowed_names, reason = "old style, to be replaced")]
+
 use std::iter::repeat;
 use std::path::{Path, PathBuf};
 

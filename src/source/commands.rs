@@ -1,5 +1,7 @@
 //! Runs each git command once, however many schemas and threads need its answer.
 
+#![expect(clippy::type_complexity, reason = "old style, to be replaced")]
+
 use std::ffi::OsString;
 use std::io::{self, Read};
 use std::process::{Command, ExitStatus, Stdio};

@@ -1,5 +1,7 @@
 //! What all steps of loading share. Nothing in it is locked, so each thread has its own.
 
+#![expect(clippy::disallowed_names, reason = "old style, to be replaced")]
+
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 

@@ -2,6 +2,12 @@
 //!
 //! In a history, entries without a version in their name are skipped, but such a schema file is an error.
 
+#![expect(
+    clippy::disallowed_names,
+    clippy::too_many_lines,
+    reason = "old style, to be replaced"
+)]
+
 use std::collections::BTreeMap;
 use std::path::Path;
 

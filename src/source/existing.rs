@@ -2,6 +2,12 @@
 //!
 //! `git:REF` without a path follows the proposed schema, which may have been moved, or may be new.
 
+#![expect(
+    clippy::disallowed_names,
+    clippy::fn_params_excessive_bools,
+    reason = "old style, to be replaced"
+)]
+
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 

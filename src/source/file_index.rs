@@ -1,5 +1,7 @@
 //! The schema files of a repository, and which of them an import means.
 
+#![expect(clippy::disallowed_names, reason = "old style, to be replaced")]
+
 use std::cell::RefCell;
 
 use foldhash::{HashMap, HashSet};

@@ -1,5 +1,7 @@
 //! Gives the disk, a commit and the git index one interface, so that all formats can be read from all of them.
 
+#![expect(clippy::disallowed_names, reason = "old style, to be replaced")]
+
 use std::path::{Path, PathBuf};
 
 use itertools::Itertools;

@@ -1,5 +1,7 @@
 //! What reading a source yields: versions of a schema, each of which may be unreadable.
 
+#![expect(clippy::disallowed_names, reason = "old style, to be replaced")]
+
 use std::path::PathBuf;
 use std::sync::Arc;
 

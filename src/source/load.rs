@@ -1,6 +1,8 @@
 //! Loads all versions that a command compares. Errors are part of the result, because one unreadable version must not hide the
 //! breaks in the others.
 
+#![expect(clippy::disallowed_names, reason = "old style, to be replaced")]
+
 use std::fs::Metadata;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;

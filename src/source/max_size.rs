@@ -70,7 +70,7 @@ impl FromStr for MaxSize {
         let number = digits
             .parse::<u64>()
             .ok()
-            .filter(|_| digits.bytes().all(|b| b.is_ascii_digit()));
+            .filter(|_| digits.bytes().all(|byte| byte.is_ascii_digit()));
         let size = number.map(|number| Self(number.saturating_mul(unit)));
         let size = size.filter(|size| size.0 > 0 && *size <= Self::LARGEST);
         size.ok_or(format!(

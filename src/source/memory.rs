@@ -1,5 +1,7 @@
 //! Git is the memory of numbers and names: the earlier versions of a file show whether those of a new member were used before.
 
+#![expect(clippy::disallowed_names, reason = "old style, to be replaced")]
+
 use std::sync::Arc;
 
 use foldhash::HashMap;

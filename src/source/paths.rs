@@ -1,5 +1,7 @@
 //! Converts paths between the working directory and the repository around it.
 
+#![expect(clippy::disallowed_names, reason = "old style, to be replaced")]
+
 use std::env;
 use std::path::{Component, Path, PathBuf};
 

@@ -1,5 +1,10 @@
 //! Reads a file or directory in any format, from disk or from git.
 
+#![expect(
+    clippy::fn_params_excessive_bools,
+    reason = "old style, to be replaced"
+)]
+
 use std::path::Path;
 use std::sync::Arc;
 

@@ -1,5 +1,11 @@
 //! Completes what the user left out: which schemas to check, and what to compare them with.
 
+#![expect(
+    clippy::disallowed_names,
+    clippy::fn_params_excessive_bools,
+    reason = "old style, to be replaced"
+)]
+
 use std::path::{Path, PathBuf};
 
 use itertools::Itertools;

@@ -1,5 +1,11 @@
 //! Finds and reads the settings file. With `--staged`, the staged settings count, because they apply to the next commit.
 
+#![expect(
+    clippy::disallowed_names,
+    clippy::fn_params_excessive_bools,
+    reason = "old style, to be replaced"
+)]
+
 use std::env;
 use std::path::{Path, PathBuf};
 

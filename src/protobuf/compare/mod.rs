@@ -4,6 +4,13 @@
 //! sets of files. It does not stop at the first problem: an unsupported construct or an exceeded limit is recorded, and the
 //! walk continues.
 
+#![expect(
+    clippy::disallowed_names,
+    clippy::too_many_arguments,
+    clippy::too_many_lines,
+    reason = "old style, to be replaced"
+)]
+
 mod violation;
 mod progress;
 mod support;

@@ -233,7 +233,7 @@ impl<'s> Walk<'s> {
         }
         match (written.target, read.target) {
             (Target::Enum(writer), Target::Enum(reader)) => {
-                self.compare_enums(at, indices, [writer, reader])
+                self.compare_enums(at, indices, [writer, reader]);
             }
             (Target::Message(old), Target::Message(new))
                 if !has_other_type || self.is_same([old, new]) =>

@@ -2,6 +2,13 @@
 //!
 //! It knows no rule and no direction. The walk in `compare` cannot do this job: its order and its work are the broker's contract.
 
+#![expect(
+    clippy::disallowed_names,
+    clippy::excessive_nesting,
+    clippy::type_complexity,
+    reason = "old style, to be replaced"
+)]
+
 mod members;
 mod prefixes;
 mod edited;

@@ -163,7 +163,7 @@ fn normalize(
             OptionValue::Word(word) => {
                 *word = field
                     .and_then(|it| spell(word, it))
-                    .unwrap_or_else(|| word.clone())
+                    .unwrap_or_else(|| word.clone());
             }
             OptionValue::Text(_) => {}
         }

@@ -1,7 +1,16 @@
 //! The rules for Protobuf: one file and one page each.
 //!
-//! A rule decides what changed, and says it. `compare` and `diff` decide where to look, and the profile how much it matters. To add
-//! a rule, write its file and its page, and list it below. A [`ReadRule`] without a `check` also needs a call in `compare`.
+//! A rule decides what changed, and says it. `compare` and `diff` decide where to look, and the
+//! profile how much it matters. To add a rule, write its file and its page, declare its module, and
+//! add it to one of the lists below. A [`ReadRule`] without a `check` also needs a call in
+//! `compare`.
+
+#![expect(
+    clippy::disallowed_names,
+    clippy::fn_params_excessive_bools,
+    clippy::type_complexity,
+    reason = "old style, to be replaced"
+)]
 
 mod rule;
 
