@@ -1,10 +1,6 @@
 //! Detects what a file contains. The content counts before the name, because downloads and pipes have arbitrary names.
 
-#![expect(
-    clippy::cognitive_complexity,
-    clippy::type_complexity,
-    reason = "old style, to be replaced"
-)]
+#![expect(clippy::type_complexity, reason = "old style, to be replaced")]
 
 use std::path::Path;
 
