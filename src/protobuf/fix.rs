@@ -17,8 +17,8 @@ use crate::model::Fix;
 /// Makes the fixes for one version.
 #[derive(Default)]
 pub struct Fixer {
-    /// Where statements go in each message or enum, or `None` if no place was found. This is
-    /// remembered because a large message may have lost thousands of fields.
+    /// Where statements go in each message or enum, or `None` if no place was found. This is cached
+    /// because a message needs a fix for each removed field, and there may be thousands.
     insertions: HashMap<ElementId, Option<Insertion>>,
 }
 
@@ -27,7 +27,8 @@ pub struct Fixer {
 pub enum FixEffect {
     /// The finding is gone.
     RemovesFinding,
-    /// The finding stays. A break is still one after the number of the removed field is reserved.
+    /// The finding stays. For example, if removing a field is a breaking change, reserving its
+    /// number does not undo that.
     LeavesFinding,
 }
 
@@ -56,6 +57,7 @@ impl Fixer {
             .or_insert_with(|| text.insertion(&declaration.path))
             .as_ref()?;
 
+        // Each statement is a part of its own, so that it is written once if two fixes add it.
         let Insertion { before, after, .. } = insertion;
         let mut parts = vec![insertion.gap.to_owned()];
         for statement in statements {
@@ -106,7 +108,8 @@ fn compile_with_our_parser(source: &[u8]) -> Result<(), String> {
 
 /// Whether any of these messages and enums, or a type nested in them, reserves a number twice.
 ///
-/// Only `protoc` rejects that. Fixes for different old versions can lead to it.
+/// `protoc` rejects that, but our parser and protox do not. It can happen when fixes for different
+/// old versions are applied together.
 fn reserves_a_number_twice(
     messages: &[MessageDescriptor<'_>],
     enums: &[EnumDescriptor<'_>],
@@ -118,7 +121,7 @@ fn reserves_a_number_twice(
     }
 
     for message in messages {
-        // Unlike in enums, the end of a range is not part of it.
+        // The ranges of a message exclude their end, whereas those of an enum include it.
         let ranges = message.reserved_ranges.iter();
         if has_overlap(ranges.map(|&(first, end)| (first, end - 1))) {
             return true;
@@ -133,16 +136,17 @@ fn reserves_a_number_twice(
 /// Whether any inclusive ranges overlap, so that merging them leaves fewer.
 fn has_overlap(ranges: impl ExactSizeIterator<Item = (i32, i32)>) -> bool {
     let range_count = ranges.len();
-    let merged = Reserved::new(ranges, &[]);
+    let merged = Reserved::from_ranges(ranges);
     merged.numbers().len() < range_count
 }
 
 /// Checks a source with protox. The error is the message of the first problem.
 ///
-/// Only the names and numbers in the file are linked. Reservations affect nothing else, so no
-/// imports are needed.
+/// A `reserved` statement can only conflict with names and numbers in its own file. So everything
+/// else is stripped before linking, and the imports need not be loaded.
 fn compile_with_protox(source: &[u8]) -> Result<(), String> {
-    // Unlike `protoc`, protox does not let a reserved name start with an underscore.
+    // Unlike `protoc`, protox does not let a reserved name start with an underscore, so such names
+    // get a letter in front.
     let source = String::from_utf8_lossy(source).replace("reserved \"_", "reserved \"x_");
     let parsed = protox_parse::parse("fixed.proto", &source).map_err(|error| error.to_string())?;
 
@@ -194,7 +198,7 @@ fn strip_message(message: &mut DescriptorProto) {
 
 /// Removes the options of an enum and its values, which may refer to another file.
 fn strip_enum(enumeration: &mut EnumDescriptorProto) {
-    // One of the removed options may be `allow_alias`.
+    // The removed options may include `allow_alias`, so aliases are always allowed.
     enumeration.options = Some(EnumOptions {
         allow_alias: Some(true),
         ..EnumOptions::default()

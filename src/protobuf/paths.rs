@@ -17,8 +17,8 @@ const MAX_COMPARED_PARTS: usize = 16;
 
 /// Whether a file is in a directory for tests or third-party code.
 ///
-/// A directory that belongs to the package is neither: the files of `shop.test.v1` are in
-/// `shop/test/v1`.
+/// A directory that is named after a part of the package does not count. For example,
+/// `shop/test/v1` is just the usual place for the package `shop.test.v1`.
 pub fn is_test_or_third_party(path: &str, package: &str) -> bool {
     let directories = path.rsplit('/').skip(1);
     directories
@@ -38,18 +38,23 @@ impl File {
 pub struct SharedParts {
     /// How many parts of the first path also occur in the second one.
     anywhere: usize,
-    /// With how many equal parts both paths end. It only decides if `anywhere` is the same.
+    /// How many parts at the end of both paths are equal. This breaks ties in `anywhere`.
     at_end: usize,
 }
 
 /// Counts the parts that two paths share. A file that is moved usually keeps most of them.
 pub fn shared_parts(first: &Path, second: &Path) -> SharedParts {
-    let first = last_parts(first);
-    let second = last_parts(second);
+    let first_parts = last_parts(first);
+    let second_parts = last_parts(second);
 
-    let anywhere = first.iter().filter(|part| second.contains(part)).count();
-    let pairs = first.iter().zip(&second);
-    let at_end = pairs.take_while(|(first, second)| first == second).count();
+    let anywhere = first_parts
+        .iter()
+        .filter(|part| second_parts.contains(part))
+        .count();
+    let pairs_from_end = first_parts.iter().zip(&second_parts);
+    let at_end = pairs_from_end
+        .take_while(|(one, other)| one == other)
+        .count();
     SharedParts { anywhere, at_end }
 }
 

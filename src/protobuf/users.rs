@@ -18,8 +18,8 @@ const MAX_NAMED_USERS: usize = 3;
 /// How many users of one declaration are counted.
 const MAX_USERS: usize = 10_000;
 
-/// How many uses are followed for all declarations together. Otherwise, cycles of messages would
-/// take quadratic time.
+/// How many uses are followed, for all declarations together. Without a limit, cycles of messages
+/// would take quadratic time.
 const MAX_STEPS: usize = 10_000_000;
 
 /// An index of who uses which type in a set of files.
@@ -29,10 +29,9 @@ pub struct Users<'p> {
     messages_using: HashMap<Target, Vec<MessageId>>,
     /// For each message, the methods whose request or response it is.
     methods: HashMap<MessageId, MethodUses>,
-    /// For each message, whether it or one of those methods is declared in production.
+    /// For each message, whether a production file declares it or a method that uses it directly.
     is_in_production: Vec<bool>,
-    /// Whether some own file is in production. Otherwise, tests or third-party code are what the
-    /// user asks about.
+    /// Whether any of the files that the user named is in production.
     has_production: bool,
     visited: VisitedMessages,
     /// What is left of [`MAX_STEPS`].
@@ -58,6 +57,14 @@ pub struct Usage {
 struct MethodUses {
     as_request: Vec<ElementId>,
     as_response: Vec<ElementId>,
+}
+
+/// The result of a search for the messages that contain a type.
+struct ContainingMessages {
+    /// The messages that were found, with the nearest first.
+    messages: Vec<MessageId>,
+    /// How much work the search took, in the units of [`MAX_STEPS`].
+    steps: usize,
 }
 
 /// The methods whose requests contain a declaration, and those whose responses do.
@@ -88,25 +95,37 @@ impl<'p> Users<'p> {
         }
     }
 
-    /// Finds the users of a changed declaration. `old` is the version that it changed from.
+    /// Finds the messages and methods that use a changed declaration.
     ///
-    /// Returns `None` if its file is gone, or if earlier calls have used up [`MAX_STEPS`].
-    pub fn usage(&mut self, site: Site, old: &Pool) -> Option<Usage> {
-        let declaration = site.new?;
+    /// `site` has the ids of the declaration in the old and the new version, and `old_pool` is the
+    /// old version. Returns `None` if the new version no longer has the declaration's file, or if
+    /// earlier calls have used up [`MAX_STEPS`].
+    pub fn usage(&mut self, site: Site, old_pool: &Pool) -> Option<Usage> {
+        let Site {
+            old: old_declaration,
+            new: Some(declaration),
+        } = site
+        else {
+            return None;
+        };
         if self.steps_left == 0 {
             return None;
         }
 
+        // A change to a field or an enum value affects whatever uses its message or enum.
         let pool = self.pool;
         let owner = pool.owner(declaration);
-        let messages = self.messages_containing(owner);
+        let ContainingMessages { messages, steps } = self.search_messages_containing(owner);
         let methods = self.methods_using(&messages);
 
-        // The old place counts too, because the file may have been moved among the tests only now.
-        let is_declared_for_tests = is_in_test_file(pool, declaration)
-            && site.old.is_none_or(|element| is_in_test_file(old, element));
-        let is_only_for_tests =
-            self.has_production && is_declared_for_tests && !self.may_be_in_production(&messages);
+        let method_steps = methods.by_request.len() + methods.by_response.len();
+        self.steps_left = self.steps_left.saturating_sub(steps + method_steps);
+
+        // A declaration that this very change moved into a test file still counts as production.
+        let was_in_production = old_declaration.is_some_and(|old| !is_in_test_file(old_pool, old));
+        let is_only_for_tests = is_in_test_file(pool, declaration)
+            && !was_in_production
+            && self.affects_only_tests(&messages);
 
         // The search also finds the owner itself and the entries of maps, which are not users.
         let other_messages = messages
@@ -127,7 +146,7 @@ impl<'p> Users<'p> {
     /// message also counts as containing itself.
     ///
     /// The search stops once it has found [`MAX_USERS`] or more.
-    fn messages_containing(&mut self, target: Target) -> Vec<MessageId> {
+    fn search_messages_containing(&mut self, target: Target) -> ContainingMessages {
         let mut found = match target {
             Target::Message(id) => vec![id],
             other => self.messages_using.get(&other).cloned().unwrap_or_default(),
@@ -137,12 +156,13 @@ impl<'p> Users<'p> {
 
         // The result is also the queue of messages whose users have not been looked up yet.
         let mut next = 0;
+        let mut steps = 0;
         while next < found.len() && found.len() < MAX_USERS {
             let users = match self.messages_using.get(&Target::Message(found[next])) {
                 Some(users) => users.as_slice(),
                 None => &[],
             };
-            self.steps_left = self.steps_left.saturating_sub(users.len() + 1);
+            steps += users.len() + 1;
             for &user in users {
                 if self.visited.insert(user) {
                     found.push(user);
@@ -150,26 +170,33 @@ impl<'p> Users<'p> {
             }
             next += 1;
         }
-        found
+        ContainingMessages {
+            messages: found,
+            steps,
+        }
     }
 
     /// Returns the methods whose request or response is one of these messages.
-    fn methods_using(&mut self, messages: &[MessageId]) -> AffectedMethods {
+    fn methods_using(&self, messages: &[MessageId]) -> AffectedMethods {
         let mut affected = AffectedMethods::default();
         for uses in messages.iter().filter_map(|id| self.methods.get(id)) {
             affected.by_request.extend(&uses.as_request);
             affected.by_response.extend(&uses.as_response);
         }
-
-        let steps = affected.by_request.len() + affected.by_response.len();
-        self.steps_left = self.steps_left.saturating_sub(steps);
         affected
     }
 
-    /// Whether any message that a search found is in production. If the search was cut off, one
-    /// that it did not get to may be.
-    fn may_be_in_production(&self, found: &[MessageId]) -> bool {
-        found.len() >= MAX_USERS || found.iter().any(|id| self.is_in_production[id.index()])
+    /// Whether a change that affects these messages matters only to tests and third-party code.
+    fn affects_only_tests(&self, messages: &[MessageId]) -> bool {
+        // Without any production file, the tests are what the user wants checked.
+        if !self.has_production {
+            return false;
+        }
+        // The search was cut off, and a message that it did not get to may be in production.
+        if messages.len() >= MAX_USERS {
+            return false;
+        }
+        !messages.iter().any(|id| self.is_in_production[id.index()])
     }
 }
 

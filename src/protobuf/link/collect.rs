@@ -78,9 +78,9 @@ impl Collector {
         member_names: MemberNames,
     ) -> Declarations {
         let edition = features::edition_of(descriptor);
-        let file = build_file(descriptor, name);
+        let header = build_header(descriptor, name);
         let package = EnclosingScope {
-            name: Arc::clone(&file.package),
+            name: Arc::clone(&header.package),
             message: None,
             features: file_features(descriptor, edition),
         };
@@ -88,16 +88,16 @@ impl Collector {
         let mut collector = Self {
             field_builder: FieldBuilder {
                 edition,
-                has_imports: !file.imports.is_empty(),
+                has_imports: !header.imports.is_empty(),
             },
-            declarations: empty_declarations(file, descriptor),
+            declarations: empty_declarations(header, descriptor),
             member_names,
             path: Vec::new(),
         };
         collector.add_file(descriptor, &package);
 
         let mut declarations = collector.declarations;
-        declarations.file.has_extensions = !declarations.unresolved_extensions.is_empty();
+        declarations.header.has_extensions = !declarations.unresolved_extensions.is_empty();
         declarations
     }
 
@@ -111,25 +111,27 @@ impl Collector {
         self.add_each(ENUM_TYPE, &file.enums, package, Self::add_enum);
         self.add_each(SERVICE, &file.services, package, Self::add_service);
 
-        // The names of extensions inside a message are checked with its fields.
+        // `add_extension` does not check names, because `check_message_members` does that for the
+        // extensions inside a message.
         for (index, extension) in (0..).zip(&file.extensions) {
             self.check_name(&[EXTENSION, index, NAME], &extension.name);
         }
         self.add_each(EXTENSION, &file.extensions, package, Self::add_extension);
     }
 
-    /// Calls `add` for each element of a list, and makes it the current element meanwhile. `list`
-    /// is the field number of that list in the descriptor around it.
+    /// Calls `add` for each of the `elements`, with `self.path` pointing at that element.
+    ///
+    /// `list_number` is the field number that the list has in `descriptor.proto`.
     fn add_each<T>(
         &mut self,
-        list: u32,
+        list_number: u32,
         elements: &[T],
         scope: &EnclosingScope,
         add: fn(&mut Self, &T, &EnclosingScope),
     ) {
         let outer_depth = self.path.len();
         for (index, element) in (0..).zip(elements) {
-            self.path.extend([list, index]);
+            self.path.extend([list_number, index]);
             add(self, element, scope);
             self.path.truncate(outer_depth);
         }
@@ -169,7 +171,8 @@ impl Collector {
         );
     }
 
-    /// Builds the current message with its fields and oneofs. `scope` is the one inside of it.
+    /// Builds the current message with its fields and oneofs, and reports their errors. `scope` is
+    /// the scope that the message itself opens.
     fn build_message(
         &mut self,
         descriptor: &MessageDescriptor<'_>,
@@ -201,7 +204,7 @@ impl Collector {
             features: features::unsupported(descriptor.features.as_bytes()),
             extensions: nested_extensions(descriptor),
             reserved: Reserved::new(reserved_ranges, &descriptor.reserved_names),
-            extension_ranges: Reserved::new(extension_ranges, &[]),
+            extension_ranges: Reserved::from_ranges(extension_ranges),
             // These are set when the files are linked.
             file: FileId(0),
             map_field: 0,
@@ -221,10 +224,12 @@ impl Collector {
                 .field_builder
                 .build(field, index, message, scope.features)
             {
-                Ok(field) => fields.push(field),
+                Ok(partial) => fields.push(partial),
                 Err(error) => {
                     let subject = format!("field `{}.{}`", scope.name, field.name);
-                    self.report_element(&[numbers::message::FIELD, index], &subject, error);
+                    let path = self.path_to(&[numbers::message::FIELD, index]);
+                    let error = error.into_link_error(self.declarations.name(), &path, &subject);
+                    self.declarations.errors.push(error);
                 }
             }
         }
@@ -232,19 +237,20 @@ impl Collector {
         fields
     }
 
-    /// Returns the bare fields of a message, and keeps their named types for resolving them later.
+    /// Splits the partial fields of a message. The fields are returned, and the types that still
+    /// have to be looked up go to [`Declarations::unresolved_fields`].
     fn set_aside_unresolved_types(
         &mut self,
         message: MessageId,
         partial_fields: Vec<PartialField>,
     ) -> Vec<Field> {
         let mut fields = Vec::with_capacity(partial_fields.len());
-        for (index, partial) in (0..).zip(partial_fields) {
+        for (position, partial) in (0..).zip(partial_fields) {
             fields.push(partial.field);
             if let Some(field_type) = partial.unresolved_type {
                 self.declarations.unresolved_fields.push(UnresolvedField {
                     message,
-                    index,
+                    position,
                     field_type,
                 });
             }
@@ -326,7 +332,8 @@ impl Collector {
             Ok(extension) => self.declarations.unresolved_extensions.push(extension),
             Err(error) => {
                 let subject = format!("extension `{}`", descriptor.name);
-                self.report_element(&[], &subject, error);
+                let error = error.into_link_error(self.declarations.name(), &self.path, &subject);
+                self.declarations.errors.push(error);
             }
         }
     }
@@ -342,15 +349,17 @@ impl Collector {
             return Err(ElementError::new(numbers::field::EXTENDEE, problem));
         };
 
-        // Apart from its extendee, an extension is like the field of a message without oneofs.
+        // Apart from naming the message that it extends, an extension is an ordinary field. So it
+        // is built as if it were the first field of an otherwise empty message.
         let as_field = FieldDescriptor {
             extendee: None,
             ..descriptor.clone()
         };
-        let message = MessageDescriptor::default();
+        let empty_message = MessageDescriptor::default();
+        let index = 0;
         let partial = self
             .field_builder
-            .build(&as_field, 0, &message, scope.features)?;
+            .build(&as_field, index, &empty_message, scope.features)?;
 
         Ok(UnresolvedExtension {
             path: self.path.clone(),
@@ -386,12 +395,12 @@ impl Collector {
             "`{}` and `{}` both have field number {}",
             first.name, second.name, first.number
         );
-        let part = [
+        let number_path = [
             numbers::message::FIELD,
             second.index,
             numbers::field::NUMBER,
         ];
-        self.report(&part, message);
+        self.report(&number_path, message);
     }
 
     /// Checks that the synthetic oneofs of proto3 `optional` fields come after all real ones.
@@ -408,9 +417,11 @@ impl Collector {
         }
     }
 
-    /// Checks the names of the fields and extensions in the message `owner`. They must be valid,
-    /// and differ from each other and from the names of its nested types.
+    /// Checks the names of the fields and extensions in the message that is called `owner`. They
+    /// must be valid, and differ from each other and from the names of its nested types.
     fn check_message_members(&mut self, message: &MessageDescriptor<'_>, owner: &str) {
+        use numbers::message::{EXTENSION, FIELD};
+
         if self.member_names == MemberNames::CheckedByParser {
             return;
         }
@@ -419,65 +430,71 @@ impl Collector {
         taken.extend(message.messages.iter().map(|nested| &*nested.name));
         taken.extend(message.enums.iter().map(|nested| &*nested.name));
 
-        let fields = message.fields.iter().map(|field| &*field.name);
-        self.claim_names(numbers::message::FIELD, fields, &mut taken, owner);
-
-        let extensions = message.extensions.iter().map(|field| &*field.name);
-        self.claim_names(numbers::message::EXTENSION, extensions, &mut taken, owner);
-    }
-
-    /// Checks that the names of the values or methods of `owner` are valid and unique. `list` is
-    /// the field number of their list in its descriptor.
-    fn check_members<'n>(&mut self, list: u32, names: impl Iterator<Item = &'n str>, owner: &str) {
-        if self.member_names == MemberNames::Unchecked {
-            self.claim_names(list, names, &mut HashSet::new(), owner);
-        }
-    }
-
-    /// Adds the names in a list of members to `taken`, and reports those that are invalid or were
-    /// already taken.
-    fn claim_names<'n>(
-        &mut self,
-        list: u32,
-        names: impl Iterator<Item = &'n str>,
-        taken: &mut HashSet<&'n str>,
-        owner: &str,
-    ) {
-        for (index, name) in (0..).zip(names) {
-            let part = [list, index, NAME];
-            self.check_name(&part, name);
-            if !taken.insert(name) {
-                self.report(&part, format!("`{name}` is already declared in `{owner}`"));
+        for (list_number, members) in [(FIELD, &message.fields), (EXTENSION, &message.extensions)] {
+            for (index, member) in (0..).zip(members) {
+                let name_path = [list_number, index, NAME];
+                self.check_name(&name_path, &member.name);
+                if !taken.insert(&member.name) {
+                    self.report_duplicate(&name_path, &member.name, owner);
+                }
             }
         }
     }
 
-    /// Checks that a name is an identifier. `part` leads from the current element to the name.
-    fn check_name(&mut self, part: &[u32], name: &str) {
-        if !is_name(name) {
-            let message =
-                format!("{name:?} is not a valid name: use letters, digits and underscores");
-            self.report(part, message);
+    /// Checks that the names of an enum's values or a service's methods are valid and unique.
+    ///
+    /// `list_number` is the field number that their list has in `descriptor.proto`, and `owner` is
+    /// the name of the enum or service.
+    fn check_members<'n>(
+        &mut self,
+        list_number: u32,
+        names: impl Iterator<Item = &'n str>,
+        owner: &str,
+    ) {
+        if self.member_names == MemberNames::CheckedByParser {
+            return;
+        }
+
+        let mut taken = HashSet::new();
+        for (index, name) in (0..).zip(names) {
+            let name_path = [list_number, index, NAME];
+            self.check_name(&name_path, name);
+            if !taken.insert(name) {
+                self.report_duplicate(&name_path, name, owner);
+            }
         }
     }
 
-    /// Reports an error. `part` leads from the current element to the faulty place.
-    fn report(&mut self, part: &[u32], message: String) {
-        let path = [&self.path, part].concat();
-        let error = LinkError::new(self.declarations.name(), &path, message);
+    /// Checks that a name is an identifier. `subpath` leads from the current element to the name.
+    fn check_name(&mut self, subpath: &[u32], name: &str) {
+        if !is_name(name) {
+            let message =
+                format!("{name:?} is not a valid name: use letters, digits and underscores");
+            self.report(subpath, message);
+        }
+    }
+
+    fn report_duplicate(&mut self, subpath: &[u32], name: &str, owner: &str) {
+        self.report(
+            subpath,
+            format!("`{name}` is already declared in `{owner}`"),
+        );
+    }
+
+    /// Reports an error. `subpath` leads from the current element to the faulty place.
+    fn report(&mut self, subpath: &[u32], message: String) {
+        let error = LinkError::new(self.declarations.name(), &self.path_to(subpath), message);
         self.declarations.errors.push(error);
     }
 
-    /// Reports an error in a field or extension, which `part` leads to from the current element.
-    fn report_element(&mut self, part: &[u32], subject: &str, error: ElementError) {
-        let path = [&self.path, part].concat();
-        let error = error.into_link_error(self.declarations.name(), &path, subject);
-        self.declarations.errors.push(error);
+    /// Returns the path of the current element, followed by `subpath`.
+    fn path_to(&self, subpath: &[u32]) -> Vec<u32> {
+        [&self.path, subpath].concat()
     }
 }
 
 /// Builds what the pool knows about a file itself, as opposed to its declarations.
-fn build_file(descriptor: &FileDescriptor<'_>, name: Arc<str>) -> File {
+fn build_header(descriptor: &FileDescriptor<'_>, name: Arc<str>) -> File {
     let error = features::refused_edition(descriptor).map(|edition| {
         let message = format!("the reference runtime cannot build its edition, {edition}");
         Arc::new(LinkError::new(&descriptor.name, &[], message))
@@ -527,14 +544,14 @@ fn set_import_kind(imports: &mut [Import], indices: &[i32], kind: ImportKind) {
 /// Returns the features that the top-level declarations of a file inherit.
 fn file_features(file: &FileDescriptor<'_>, edition: i32) -> Features {
     let mut features = Features::defaults(edition);
-    // The option acts like the Java feature, but only in proto2 (contract, section 6).
+    // The option `java_string_check_utf8` only has an effect in proto2 (contract, section 6).
     features.java_utf8_validation = edition == PROTO2 && file.java_string_check_utf8 == Some(true);
     features.merge(file.features.as_bytes())
 }
 
 /// Creates declarations whose empty lists have exactly the room that a file needs. Lists that grow
 /// by themselves would waste much memory.
-fn empty_declarations(file: File, descriptor: &FileDescriptor<'_>) -> Declarations {
+fn empty_declarations(header: File, descriptor: &FileDescriptor<'_>) -> Declarations {
     let messages = &descriptor.messages;
     let message_count = sum_over_nested(messages, |_| 1);
     let nested_enum_count = sum_over_nested(messages, |message| message.enums.len());
@@ -544,7 +561,7 @@ fn empty_declarations(file: File, descriptor: &FileDescriptor<'_>) -> Declaratio
     });
 
     Declarations {
-        file,
+        header,
         messages: Vec::with_capacity(message_count),
         enums: Vec::with_capacity(descriptor.enums.len() + nested_enum_count),
         services: Vec::with_capacity(descriptor.services.len()),
@@ -567,16 +584,16 @@ fn sum_over_nested(
 /// Builds the oneofs of a message, and enters each of its `fields` into the oneof that it names.
 fn build_oneofs(message: &MessageDescriptor<'_>, fields: &[Field]) -> Box<[Oneof]> {
     let mut oneofs: Box<[Oneof]> = message.oneofs.iter().map(build_empty_oneof).collect();
-    for (index, field) in (0..).zip(fields) {
+    for (position, field) in (0..).zip(fields) {
         let Some(oneof_index) = field.oneof else {
             continue;
         };
         let oneof = &mut oneofs[oneof_index as usize];
-        oneof.members.push(index);
+        oneof.members.push(position);
 
         // A oneof is synthetic as long as its only member is a proto3 `optional` field.
-        let is_optional = message.fields[field.index as usize].proto3_optional;
-        oneof.synthetic = is_optional && oneof.members.len() == 1;
+        let descriptor = &message.fields[field.index as usize];
+        oneof.synthetic = descriptor.proto3_optional && oneof.members.len() == 1;
     }
     oneofs
 }

@@ -11,10 +11,14 @@ use crate::protobuf::schema::{
     Target, Unsupported, to_u32,
 };
 
-/// What one file declares. Unless a field says otherwise, ids count from the start of the file.
+/// What one file declares.
+///
+/// Unless noted otherwise, a message id or enum id in here is an index into this file's own
+/// `messages` or `enums`. [`IdOffset`] translates it to the id in the pool.
 #[derive(Debug, Default)]
 pub struct Declarations {
-    pub(super) file: File,
+    /// The name, package, imports and options of the file.
+    pub(super) header: File,
     #[expect(clippy::vec_box, reason = "they are moved to the pool")]
     pub(super) messages: Vec<Box<Message>>,
     pub(super) enums: Vec<Enum>,
@@ -42,7 +46,7 @@ pub struct Declarations {
 pub(super) struct UnresolvedField {
     pub(super) message: MessageId,
     /// The index of the field in [`Message::fields`].
-    pub(super) index: u32,
+    pub(super) position: u32,
     pub(super) field_type: FieldType,
 }
 
@@ -68,12 +72,13 @@ pub(super) struct UnresolvedExtension {
 }
 
 impl UnresolvedExtension {
-    /// Whether it is declared outside of any message, so that its path is just a list and an index.
+    /// Whether the extension is declared outside of any message.
     pub(super) fn is_top_level(&self) -> bool {
+        // Such a path is `[EXTENSION, index]`. Each enclosing message would add two more steps.
         self.path.len() == 2
     }
 
-    /// The uses of the field's type, if that has a name, and of the extended message.
+    /// The references to the field's type, unless it is a scalar, and to the extended message.
     fn type_references(&self) -> impl Iterator<Item = TypeReference<'_>> {
         let field_type = self.field_type.iter().map(FieldType::name);
         let names = field_type.chain([&*self.extendee]);
@@ -81,13 +86,13 @@ impl UnresolvedExtension {
     }
 }
 
-/// Connects the entry of a map with the field that uses it.
+/// Connects a map field with its entry, the generated message that holds a key and a value.
 #[derive(Debug)]
 pub(super) struct MapField {
     /// The id that the entry has in the pool.
     pub(super) entry: MessageId,
     /// The index of the field in [`Message::fields`].
-    pub(super) index: u32,
+    pub(super) position: u32,
 }
 
 /// A place where a file names a message or enum.
@@ -108,17 +113,17 @@ impl<'d> TypeReference<'d> {
 impl Declarations {
     /// The import path of the file.
     pub(super) fn name(&self) -> &str {
-        &self.file.name
+        &self.header.name
     }
 
     /// The package, or an empty string.
     pub fn package(&self) -> &str {
-        &self.file.package
+        &self.header.package
     }
 
     /// The imports in source order, with those for options last.
     pub fn imports_mut(&mut self) -> &mut [Import] {
-        &mut self.file.imports
+        &mut self.header.imports
     }
 
     /// All places where fields, methods and extensions name a type that is not resolved yet.
@@ -137,7 +142,7 @@ impl Declarations {
             .chain(in_extensions)
     }
 
-    /// The uses of the request and the response of each method.
+    /// The references to the request type and the response type of each method.
     fn type_references_in_methods(&self) -> impl Iterator<Item = TypeReference<'_>> {
         let service_of_each_method = self
             .services
@@ -156,7 +161,7 @@ impl Declarations {
     /// Describes the first construct that the contract does not cover, in the form
     /// `file: place: construct`. Returns `None` if the contract covers the whole file.
     pub fn first_unsupported(&self) -> Option<String> {
-        let file = &self.file;
+        let file = &self.header;
         let description = unsupported_in_file(file)
             .or_else(|| {
                 self.messages
@@ -208,7 +213,8 @@ fn unsupported_in_enum(enumeration: &Enum) -> Option<String> {
     None
 }
 
-/// Describes a feature of a field, oneof or enum value. A descriptor may leave its name empty.
+/// Describes a feature of a member, which is a field, oneof or enum value. If the descriptor gives
+/// the member no name, only its owner is named.
 fn describe_in_member(owner: &str, member: &str, feature: &Unsupported) -> String {
     if member.is_empty() {
         format!("{owner}: {feature}")

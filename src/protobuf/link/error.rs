@@ -11,7 +11,8 @@ pub(super) const MAX_ERRORS_PER_FILE: usize = 100;
 /// What is wrong with a field, method or extension.
 #[derive(Debug)]
 pub(super) struct ElementError {
-    /// The number of the faulty field in the element's descriptor.
+    /// Which part of the element is wrong, as a field number of `descriptor.proto`. For example,
+    /// `numbers::field::DEFAULT_VALUE` makes a report point at the default value.
     part: u32,
     /// The rest of a sentence that starts with the element: "is repeated and cannot have …".
     problem: String,

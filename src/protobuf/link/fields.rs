@@ -31,21 +31,22 @@ impl FieldBuilder {
     /// Checks the descriptor of a field, and builds as much of the field as is possible without
     /// other declarations.
     ///
-    /// `index` is the place of the field in `message`, and `inherited` are the features that apply
-    /// inside that message.
+    /// `index` is the place of the field among the fields of `message`.
     pub(super) fn build(
         &self,
         descriptor: &FieldDescriptor<'_>,
         index: u32,
         message: &MessageDescriptor<'_>,
-        inherited: Features,
+        message_features: Features,
     ) -> Result<PartialField, ElementError> {
         check_field(descriptor, message)?;
 
         let oneof = descriptor.oneof_index.map(i32::cast_unsigned);
         let inherited = match oneof {
-            Some(oneof) => inherited.merge(message.oneofs[oneof as usize].features.as_bytes()),
-            None => inherited,
+            Some(oneof) => {
+                message_features.merge(message.oneofs[oneof as usize].features.as_bytes())
+            }
+            None => message_features,
         };
         let features = self.effective_features(descriptor, inherited);
         let repeated = descriptor.label == Some(Label::Repeated);
@@ -60,14 +61,14 @@ impl FieldBuilder {
             // Members of a oneof, even of a synthetic one, always have presence.
             has_presence: !repeated && (features.explicit || oneof.is_some()),
             utf8_validated: descriptor.kind == Some(Kind::String) && validates_strings,
-            // The runtime ignores the feature in files without imports.
+            // The reference runtime ignores this feature in files without imports.
             legacy_closed_enum: features.java_legacy_closed_enum && self.has_imports,
             oneof,
             index,
             is_deprecated: descriptor.is_deprecated,
             behaviors: descriptor.behaviors,
             rare: rare_facts(descriptor),
-            // These are set when the type is applied.
+            // These are placeholders, which `FieldType::apply_to` replaces.
             kind: Kind::Message,
             target: Target::Scalar,
             packed: false,
@@ -78,6 +79,7 @@ impl FieldBuilder {
         let unresolved_type = if field_type.name.is_some() {
             Some(field_type)
         } else {
+            // A scalar type needs no lookup, so the field can be completed right away.
             field_type.apply_to(&mut field, ResolvedType::SCALAR)?;
             None
         };
@@ -138,9 +140,13 @@ fn check_field(
 /// Returns the JSON name, the unsupported feature and the options of a field, or `None` if it has
 /// none of them. The default value is added later, with the type.
 fn rare_facts(field: &FieldDescriptor<'_>) -> Option<Box<RareFacts>> {
-    let features = features::unsupported(field.features.as_bytes());
+    // This runs for every field, and hardly any of them sets features.
+    let unsupported_feature = match field.features.as_bytes() {
+        [] => None,
+        encoded => features::unsupported(encoded),
+    };
     let has_options = field.options.target().is_some();
-    if field.json_name.is_none() && features.is_none() && !has_options {
+    if field.json_name.is_none() && unsupported_feature.is_none() && !has_options {
         return None;
     }
 
@@ -148,7 +154,7 @@ fn rare_facts(field: &FieldDescriptor<'_>) -> Option<Box<RareFacts>> {
     Some(Box::new(RareFacts {
         json_name,
         default: None,
-        features,
+        features: unsupported_feature,
         options: field.options.clone(),
     }))
 }
@@ -229,7 +235,7 @@ impl FieldType {
             Some(text) => Some(parse_default(text, field, kind, resolved.enumeration)?),
             None => implicit_default(field, resolved.enumeration),
         };
-        // A default of zero is not stored, so that most fields need no rare facts.
+        // A default of zero is implied. Not storing it saves most fields the allocation of `rare`.
         if default.is_some() && default.as_ref() != DefaultValue::zero(kind) {
             field.rare.get_or_insert_default().default = default;
         }
@@ -248,8 +254,9 @@ impl FieldType {
         Ok(())
     }
 
-    /// Determines the kind of type from what the descriptor states and from what the name refers
-    /// to. If there are both, they have to agree.
+    /// Determines the kind of the field's type. `target` is what the name of the type refers to.
+    ///
+    /// If the descriptor states a kind, it has to agree with `target`. Otherwise, `target` decides.
     fn resolve_kind(&self, target: Target) -> Result<Kind, ElementError> {
         let Some(kind) = self.kind else {
             return match target {

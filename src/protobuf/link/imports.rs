@@ -6,8 +6,8 @@ use super::declarations::Declarations;
 use crate::protobuf::descriptor::numbers;
 use crate::protobuf::schema::{FileId, Import, ImportKind, LinkError, to_u32};
 
-/// How often `import public` is followed for all files together. Long chains would take quadratic
-/// time and memory.
+/// How many times an `import public` may be followed, for all files together. Without a limit, long
+/// chains of them would take quadratic time and memory.
 const MAX_PUBLIC_IMPORTS: usize = 5_000_000;
 
 /// Sorts files so that each one comes after its imports.
@@ -82,9 +82,10 @@ impl<'f> ImportSorter<'f> {
         }
     }
 
-    /// Visits the root file of a topic's schema, if there is a file with this name.
+    /// Visits the root file of a topic's schema and what it imports. Does nothing if no file has
+    /// this name.
     fn visit_root(&mut self, name: &str) {
-        // Such a schema does not contain the files from `import option`.
+        // The schema of a topic does not contain the files from `import option`.
         self.follows_option_imports = false;
         if let Some(&root) = self.by_name.get(name) {
             self.visit(root);
@@ -105,6 +106,7 @@ impl<'f> ImportSorter<'f> {
     fn visit(&mut self, start: usize) {
         self.enter(start);
         while let Some(top) = self.stack.last_mut() {
+            // The cursor on the stack moves on first, because `follow` may push another one.
             let cursor = *top;
             top.import += 1;
 
@@ -126,7 +128,7 @@ impl<'f> ImportSorter<'f> {
 
     /// The import that a cursor points at, or `None` if the file has no more to follow.
     fn import_at(&self, cursor: ImportCursor) -> Option<&'f Import> {
-        let import = self.files[cursor.file].file.imports.get(cursor.import)?;
+        let import = self.files[cursor.file].header.imports.get(cursor.import)?;
         // Imports for options come last, so the first of them ends the list.
         if import.kind == ImportKind::Option && !self.follows_option_imports {
             return None;
@@ -134,92 +136,110 @@ impl<'f> ImportSorter<'f> {
         Some(import)
     }
 
-    /// Enters the file that an import names, unless that file is done. If it is not there or still
-    /// in progress, the importing file gets an error instead.
+    /// Enters the imported file, unless it was visited before. If that file does not exist or the
+    /// import closes a cycle, the importing file gets an error instead.
     fn follow(&mut self, import: &Import, cursor: ImportCursor) {
-        // Whoever marked the import knows that it is missing, and linking goes on without it.
+        // The code that loaded the files already knows that this import is missing. The file is
+        // linked without it.
         if import.is_missing {
             return;
         }
 
-        let imported = self.by_name.get(&*import.path).copied();
-        if let Some(imported) = imported {
-            match self.states[imported] {
+        let problem = match self.by_name.get(&*import.path) {
+            None => ImportProblem::NoSuchFile,
+            Some(&imported) => match self.states[imported] {
                 SortState::Unvisited => return self.enter(imported),
                 SortState::Done => return,
-                SortState::InProgress => {}
-            }
-        }
+                SortState::InProgress if imported == cursor.file => ImportProblem::ImportsItself,
+                SortState::InProgress => ImportProblem::ClosesCycle,
+            },
+        };
 
-        // No type can come from a file for options, so it need not be there.
+        // An `import option` provides no types, so the file can be linked without it.
         if import.kind != ImportKind::Option {
-            let error = self.import_error(import, cursor, imported);
+            let error = self.import_error(import, cursor, problem);
             self.errors.entry(cursor.file).or_insert(error);
         }
     }
 
-    /// Says why an import cannot be followed. `imported` is the file with which it closes a cycle,
-    /// or `None` if there is no such file.
+    /// Describes the problem of an import, in an error that points at the `import` statement.
     fn import_error(
         &self,
         import: &Import,
         cursor: ImportCursor,
-        imported: Option<usize>,
+        problem: ImportProblem,
     ) -> LinkError {
         let file = self.files[cursor.file].name();
         let path = [numbers::file::DEPENDENCY, to_u32(cursor.import)];
         let name = &import.path;
 
-        match imported {
-            Some(imported) if imported == cursor.file => {
-                LinkError::new(file, &path, "imports itself")
-            }
-            Some(_) => {
+        match problem {
+            ImportProblem::ImportsItself => LinkError::new(file, &path, "imports itself"),
+            ImportProblem::ClosesCycle => {
                 let message = format!("imports `{name}`, which imports it in turn");
                 LinkError::new(file, &path, message)
             }
-            None => LinkError::new(file, &path, format!("import `{name}` is missing"))
-                .help("add the file to the descriptor set: `protoc --include_imports` does"),
+            ImportProblem::NoSuchFile => {
+                LinkError::new(file, &path, format!("import `{name}` is missing"))
+                    .help("add the file to the descriptor set: `protoc --include_imports` does")
+            }
         }
     }
 }
 
-/// How sorted files depend on each other. Both lists have an item for each file.
+/// Why an import cannot be followed.
+#[derive(Clone, Copy)]
+enum ImportProblem {
+    NoSuchFile,
+    ImportsItself,
+    ClosesCycle,
+}
+
+/// How sorted files depend on each other.
 pub(super) struct ImportGraph {
-    /// The files that it imports directly, except those for options.
+    /// For each file, the files that it imports directly, except with `import option`.
     pub(super) imports: Vec<Vec<FileId>>,
-    /// The other files whose names it can use, in ascending order. These are its imports and
-    /// everything that they import publicly.
+    /// For each file, the other files whose names it can use, in ascending order. These are its
+    /// imports and everything that they import publicly.
     pub(super) visible: Vec<Vec<FileId>>,
+    /// The files whose list of visible files is incomplete because of [`MAX_PUBLIC_IMPORTS`].
+    cut_off: Vec<FileId>,
 }
 
 impl ImportGraph {
-    /// Follows the imports of sorted files. A file gets an error if [`MAX_PUBLIC_IMPORTS`] keeps
-    /// its list of visible files from being complete.
-    pub(super) fn build(files: &mut [Declarations]) -> Self {
-        let ids: HashMap<&str, FileId> = (0..)
-            .zip(&*files)
+    /// Follows the imports of files that [`sort_by_imports`] has sorted.
+    pub(super) fn build(files: &[Declarations]) -> Self {
+        let ids_by_name: HashMap<&str, FileId> = (0..)
+            .zip(files)
             .map(|(id, file)| (file.name(), FileId(id)))
             .collect();
 
         let mut imports = Vec::with_capacity(files.len());
         let mut visible = Vec::with_capacity(files.len());
         let mut search = VisibilitySearch::new(files.len());
-        for (id, file) in (0..).map(FileId).zip(&*files) {
-            let direct = DirectImports::find(file, id, &ids);
+        for (id, file) in (0..).map(FileId).zip(files) {
+            let direct = DirectImports::find(file, id, &ids_by_name);
             visible.push(search.visible_files(id, &direct.all));
             search.public_imports.push(direct.public);
             imports.push(direct.all);
         }
 
-        for id in search.cut_off {
+        Self {
+            imports,
+            visible,
+            cut_off: search.cut_off,
+        }
+    }
+
+    /// Adds an error to each file whose chains of `import public` were not followed to the end.
+    pub(super) fn report_long_chains(&self, files: &mut [Declarations]) {
+        for id in &self.cut_off {
             let file = &mut files[id.index()];
             let first_import = [numbers::file::DEPENDENCY, 0];
             let message = "the chains of `import public` are too long";
             let error = LinkError::new(file.name(), &first_import, message);
             file.errors.push(error.help("import the files directly"));
         }
-        Self { imports, visible }
     }
 }
 
@@ -232,17 +252,18 @@ struct DirectImports {
 }
 
 impl DirectImports {
-    /// Looks up the imports of the file `id` that can give it types. `ids` has all files by name.
-    fn find(file: &Declarations, id: FileId, ids: &HashMap<&str, FileId>) -> Self {
+    /// Looks up the imports of `file`, which has the id `id`. Those that cannot provide types are
+    /// left out.
+    fn find(file: &Declarations, id: FileId, ids_by_name: &HashMap<&str, FileId>) -> Self {
         let mut found = Self::default();
-        for import in &file.file.imports {
+        for import in &file.header.imports {
             if import.is_missing || import.kind == ImportKind::Option {
                 continue;
             }
-            let Some(&imported) = ids.get(&*import.path) else {
+            let Some(&imported) = ids_by_name.get(&*import.path) else {
                 continue;
             };
-            // Only in a cycle does an import not come earlier. Such files are not linked.
+            // Files are sorted with their imports first, so this import closes a cycle.
             if imported >= id {
                 continue;
             }
@@ -258,10 +279,11 @@ impl DirectImports {
 
 /// Follows chains of `import public`, for one file after the other.
 struct VisibilitySearch {
-    /// The public imports of each file that has had its turn.
+    /// The public imports of each file that was searched so far. Imports are searched before the
+    /// files that import them.
     public_imports: Vec<Vec<FileId>>,
-    /// For each file, the last one that was found to see it. Unlike a set, this need not be cleared
-    /// between files.
+    /// For each file, the last file whose search reached it. This serves as the set of visited
+    /// files, but need not be cleared between searches.
     last_seen_by: Vec<Option<FileId>>,
     /// How many public imports were followed so far.
     steps: usize,
@@ -281,6 +303,8 @@ impl VisibilitySearch {
 
     /// Returns the direct `imports` of a file and all files that those import publicly, however
     /// long the chain is. Each occurs once, in ascending order.
+    ///
+    /// Past [`MAX_PUBLIC_IMPORTS`], the result is incomplete and the file is added to `cut_off`.
     fn visible_files(&mut self, file: FileId, imports: &[FileId]) -> Vec<FileId> {
         let mut visible = Vec::with_capacity(imports.len());
         let mut pending = imports.to_vec();
@@ -291,13 +315,13 @@ impl VisibilitySearch {
             self.last_seen_by[other.index()] = Some(file);
             visible.push(other);
 
-            let passed_on = &self.public_imports[other.index()];
-            self.steps += passed_on.len();
-            if self.steps > MAX_PUBLIC_IMPORTS && !passed_on.is_empty() {
+            let public_imports = &self.public_imports[other.index()];
+            self.steps += public_imports.len();
+            if self.steps > MAX_PUBLIC_IMPORTS && !public_imports.is_empty() {
                 self.cut_off.push(file);
                 break;
             }
-            pending.extend(passed_on);
+            pending.extend(public_imports);
         }
 
         visible.sort_unstable();

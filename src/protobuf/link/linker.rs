@@ -17,7 +17,7 @@ use crate::parallel;
 use crate::protobuf::descriptor::numbers;
 use crate::protobuf::schema::{
     Enum, EnumId, ExtendedMessage, ExtensionField, File, FileId, LinkError, Message, MessageId,
-    Pool, Target, enum_path, message_path, to_u32,
+    Pool, Service, Target, enum_path, message_path, to_u32,
 };
 
 /// With fewer files than this, starting threads is not worth it.
@@ -25,14 +25,18 @@ const MIN_FILES_FOR_THREADS: usize = 64;
 
 /// Links a root file and everything that it imports, or all files if there is no root.
 ///
-/// There always is a pool. The errors of its files are returned beside it, in the order of the
-/// files.
+/// Linking never fails as a whole. A file with errors is marked as broken in the pool, and the
+/// errors are returned too, in the order of the files.
 pub fn link(files: Vec<Declarations>, root: Option<&str>) -> (Pool, Vec<LinkError>) {
     let mut files = sort_by_imports(files, root);
-    let graph = ImportGraph::build(&mut files);
+    let graph = ImportGraph::build(&files);
+    graph.report_long_chains(&mut files);
     let offsets = IdOffset::for_files(&files);
 
-    let packages: Vec<Arc<str>> = files.iter().map(|file| file.file.package.clone()).collect();
+    let packages: Vec<Arc<str>> = files
+        .iter()
+        .map(|file| file.header.package.clone())
+        .collect();
     let mut symbols = SymbolTable::new(&packages, &graph.visible, count_types(&files));
     for (id, file) in (0..).map(FileId).zip(&mut files) {
         let conflicts = declare_names(&mut symbols, id, file, offsets[id.index()]);
@@ -46,7 +50,7 @@ pub fn link(files: Vec<Declarations>, root: Option<&str>) -> (Pool, Vec<LinkErro
         resolver.resolve_file(FileId(to_u32(index)), file);
     });
 
-    // Freeing a large table takes a while, so another thread does it.
+    // Freeing a large symbol table takes a while, so another thread does it meanwhile.
     let ((), linked) = parallel::join_if(
         files.len() >= MIN_FILES_FOR_THREADS,
         || drop(symbols),
@@ -95,7 +99,7 @@ fn declare_names(
         }
     }
 
-    // The name of an extension inside a message was checked with those of the fields.
+    // An extension inside a message was already checked against that message's other members.
     let extensions = file.unresolved_extensions.iter();
     for extension in extensions.filter(|extension| extension.is_top_level()) {
         let name = full_name(&extension.scope, &extension.field.name);
@@ -134,9 +138,10 @@ impl<'f> NameConflicts<'f> {
     }
 }
 
-/// Moves the enums out of all files, and returns them as the pool will have them.
+/// Moves the enums out of all files into one list, where an enum's index is its id in the pool.
 ///
-/// They are moved earlier than the rest, because a field needs the values of its enum.
+/// This happens before the fields are resolved, because the default value of an enum field is
+/// looked up in its enum, which may belong to another file.
 fn take_enums(files: &mut [Declarations], offsets: &[IdOffset]) -> Vec<Enum> {
     let mut enums = Vec::with_capacity(files.iter().map(|file| file.enums.len()).sum());
     for (id, file) in (0..).map(FileId).zip(files) {
@@ -169,60 +174,69 @@ fn build_pool(
     let mut errors = Vec::new();
     let mut extensions: BTreeMap<MessageId, Vec<ExtensionField>> = BTreeMap::new();
     for (id, mut file) in (0..).map(FileId).zip(files) {
-        move_messages(&mut pool, id, &mut file, offsets[id.index()]);
-        move_services(&mut pool, id, &mut file);
-        record_errors(&pool, &mut file, &graph.imports[id.index()]);
+        if !file.errors.is_empty() {
+            mark_as_broken(&mut file);
+        }
+        file.header.error = runtime_error(&pool, &file, &graph.imports[id.index()]);
+        errors.extend(file.errors);
 
+        pool.files.push(file.header);
+        add_messages(&mut pool, id, file.messages, offsets[id.index()]);
+        add_services(&mut pool, id, file.services);
+
+        for map_field in file.map_fields {
+            pool.messages[map_field.entry.index()].map_field = map_field.position;
+        }
         for (extended, extension) in file.extensions {
             extensions.entry(extended).or_default().push(extension);
         }
-        errors.extend(file.errors);
-        pool.files.push(file.file);
     }
 
+    // An extension may extend a message of any file or an unknown type, so extensions come last.
     add_unknown_types(&mut pool, unknown_types);
     pool.extended = extend_messages(&pool, extensions);
     (pool, errors)
 }
 
-/// Moves the messages of a file to the pool, and tells the entries of its maps about their fields.
-fn move_messages(pool: &mut Pool, id: FileId, file: &mut Declarations, offset: IdOffset) {
-    for message in &mut file.messages {
-        message.file = id;
-        message.parent = message.parent.map(|parent| offset.message(parent));
-    }
-    pool.messages.append(&mut file.messages);
-
-    for map_field in &file.map_fields {
-        pool.messages[map_field.entry.index()].map_field = map_field.index;
-    }
-}
-
-/// Moves the services of a file to the pool.
-fn move_services(pool: &mut Pool, id: FileId, file: &mut Declarations) {
+/// Marks a file as broken, and removes its methods, whose types may not have been resolved.
+fn mark_as_broken(file: &mut Declarations) {
+    file.header.is_broken = true;
     for service in &mut file.services {
-        service.file = id;
-        // In a file with errors, the types of the methods may not have been resolved.
-        if !file.errors.is_empty() {
-            service.methods.clear();
-        }
+        service.methods.clear();
     }
-    pool.services.append(&mut file.services);
 }
 
-/// Marks a file with errors as broken, and records why the reference runtime could not build it.
-///
-/// An error in one of its `imports`, which are in the pool already, comes before a refused edition,
-/// and that comes before the file's first error.
-fn record_errors(pool: &Pool, declarations: &mut Declarations, imports: &[FileId]) {
-    let file = &mut declarations.file;
-    file.is_broken = !declarations.errors.is_empty();
+/// Returns why the reference runtime cannot build a file, or `None` if it can. The file's `imports`
+/// must be in the pool already.
+fn runtime_error(pool: &Pool, file: &Declarations, imports: &[FileId]) -> Option<Arc<LinkError>> {
+    if let Some(error_in_import) = imports.iter().find_map(|id| pool[*id].error.as_ref()) {
+        return Some(Arc::clone(error_in_import));
+    }
+    if let Some(refused_edition) = &file.header.error {
+        return Some(Arc::clone(refused_edition));
+    }
+    file.errors.first().cloned().map(Arc::new)
+}
 
-    let imported_error = imports.iter().find_map(|id| pool[*id].error.clone());
-    if imported_error.is_some() {
-        file.error = imported_error;
-    } else if file.error.is_none() {
-        file.error = declarations.errors.first().cloned().map(Arc::new);
+/// Appends the messages of a file to the pool, and translates the ids of their parents.
+fn add_messages(
+    pool: &mut Pool,
+    file: FileId,
+    messages: impl IntoIterator<Item = Box<Message>>,
+    offset: IdOffset,
+) {
+    for mut message in messages {
+        message.file = file;
+        message.parent = message.parent.map(|parent| offset.message(parent));
+        pool.messages.push(message);
+    }
+}
+
+/// Appends the services of a file to the pool.
+fn add_services(pool: &mut Pool, file: FileId, services: Vec<Service>) {
+    for mut service in services {
+        service.file = file;
+        pool.services.push(service);
     }
 }
 
@@ -248,14 +262,16 @@ fn add_unknown_types(pool: &mut Pool, unknown_types: UnknownTypes) {
     }
 }
 
-/// Returns a copy of each extended message that has its extension fields, in the order of the ids.
+/// Copies each message that is extended, and adds its extension fields to the copy. The copies are
+/// sorted by the id of the original.
 fn extend_messages(
     pool: &Pool,
     extensions: BTreeMap<MessageId, Vec<ExtensionField>>,
 ) -> Vec<ExtendedMessage> {
     let mut extended = Vec::with_capacity(extensions.len());
     for (id, mut fields) in extensions {
-        // If numbers conflict, the first field wins. That must not depend on the order of imports.
+        // Of two extensions with the same number, the first one wins. Sorting by file name keeps
+        // the winner independent of the order of imports.
         fields.sort_by_key(|extension| &pool[extension.location.file].name);
         extended.push(ExtendedMessage::new(id, &pool[id], fields));
     }

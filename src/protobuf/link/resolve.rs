@@ -1,7 +1,7 @@
 //! Replaces the names of types in fields, methods and extensions with ids.
 //!
-//! Files are resolved in parallel, and each of them is changed meanwhile. So whatever one file
-//! needs to know about another is first gathered in a [`TypeResolver`], which they share.
+//! Files are resolved in parallel. A thread changes its own file, so it cannot read the files of
+//! other threads. Whatever it needs from them is gathered beforehand in a shared [`TypeResolver`].
 
 use std::mem;
 use std::sync::Arc;
@@ -78,14 +78,14 @@ impl<'a> TypeResolver<'a> {
     }
 
     /// Records what other files need to know about the next file and its types.
-    fn add_file(&mut self, id: FileId, file: &Declarations, offset: IdOffset) {
+    fn add_file(&mut self, file_id: FileId, file: &Declarations, offset: IdOffset) {
         self.files.push(FileIdentity {
-            name: Arc::clone(&file.file.name),
-            package: Arc::clone(&file.file.package),
+            name: Arc::clone(&file.header.name),
+            package: Arc::clone(&file.header.package),
         });
 
         for &target in &file.local_types {
-            self.local_types.insert(offset.target(target), id);
+            self.local_types.insert(offset.target(target), file_id);
         }
 
         for (message_id, message) in (0..).map(MessageId).zip(&file.messages) {
@@ -101,14 +101,16 @@ impl<'a> TypeResolver<'a> {
         }
     }
 
-    /// Resolves all names of types in a file, and adds an error to it for each one that fails.
-    pub(super) fn resolve_file(&self, id: FileId, file: &mut Declarations) {
-        let mut errors = self.resolve_fields(id, file);
-        errors.extend(self.resolve_methods(id, file));
-        errors.extend(self.resolve_extensions(id, file));
+    /// Resolves all names of types in a file, which empties its lists of unresolved fields, methods
+    /// and extensions. Each name that fails adds an error to the file.
+    pub(super) fn resolve_file(&self, file_id: FileId, file: &mut Declarations) {
+        let mut errors = self.resolve_fields(file_id, file);
+        errors.extend(self.resolve_methods(file_id, file));
+        errors.extend(self.resolve_extensions(file_id, file));
         errors.truncate(MAX_ERRORS_PER_FILE);
 
-        // If an import has failed, it probably declares the names, and its error says enough.
+        // If an import could not be linked, it probably declares the types that were not found.
+        // The error about that import is then enough.
         if !file.errors.iter().any(LinkError::is_in_import) {
             file.errors.extend(errors);
         }
@@ -116,21 +118,21 @@ impl<'a> TypeResolver<'a> {
 
     /// Gives the fields of a file's messages their types, and notes which of them are maps. Returns
     /// the errors, and gives up once there are too many.
-    fn resolve_fields(&self, id: FileId, file: &mut Declarations) -> Vec<LinkError> {
+    fn resolve_fields(&self, file_id: FileId, file: &mut Declarations) -> Vec<LinkError> {
         let mut errors = Vec::new();
         for unresolved in mem::take(&mut file.unresolved_fields) {
-            let index = unresolved.index;
+            let position = unresolved.position;
             let message = &mut file.messages[unresolved.message.index()];
-            let field = &mut message.fields[index as usize];
+            let field = &mut message.fields[position as usize];
 
-            match self.resolve_field(id, &message.name, field, &unresolved.field_type) {
+            match self.resolve_field(file_id, &message.name, field, &unresolved.field_type) {
                 Ok(()) => {
                     if let Some(entry) = field.map_entry() {
-                        file.map_fields.push(MapField { entry, index });
+                        file.map_fields.push(MapField { entry, position });
                     }
                 }
                 Err(error) => {
-                    errors.push(locate_in_field(error, file, unresolved.message, index));
+                    errors.push(field_error(error, file, unresolved.message, position));
                     if errors.len() == MAX_ERRORS_PER_FILE {
                         break;
                     }
@@ -144,15 +146,16 @@ impl<'a> TypeResolver<'a> {
     /// the message or package around the field.
     fn resolve_field(
         &self,
-        file: FileId,
+        file_id: FileId,
         scope: &str,
         field: &mut Field,
         field_type: &FieldType,
     ) -> Result<(), ElementError> {
         let reference = TypeReference::new(field_type.name(), scope);
-        let target = self.look_up_type(file, reference, numbers::field::TYPE_NAME)?;
+        let target = self.look_up_type(file_id, reference, numbers::field::TYPE_NAME)?;
 
-        // An unknown type is taken for a message. It may also be an enum, so nothing is checked.
+        // A type from a missing import is treated as a message. It may really be an enum, so the
+        // checks in `apply_to` are skipped.
         if let Target::Message(id) = target
             && self.unknown_types.contains(id)
         {
@@ -182,7 +185,7 @@ impl<'a> TypeResolver<'a> {
     }
 
     /// Gives the methods of a file's services their requests and responses. Returns the errors.
-    fn resolve_methods(&self, id: FileId, file: &mut Declarations) -> Vec<LinkError> {
+    fn resolve_methods(&self, file_id: FileId, file: &mut Declarations) -> Vec<LinkError> {
         use numbers::file::SERVICE;
         use numbers::service::METHOD;
 
@@ -193,46 +196,50 @@ impl<'a> TypeResolver<'a> {
                 // Both lists have the same methods in the same order.
                 let type_names = unresolved_methods.next().unwrap_or_default();
 
-                if let Err(error) = self.resolve_method(id, &service.name, method, &type_names) {
+                if let Err(error) = self.resolve_method(file_id, &service.name, method, &type_names)
+                {
                     let subject = format!("method `{}.{}`", service.name, method.name);
                     let path = [SERVICE, service.index, METHOD, index];
-                    errors.push(error.into_link_error(&file.file.name, &path, &subject));
+                    errors.push(error.into_link_error(&file.header.name, &path, &subject));
                 }
             }
         }
         errors
     }
 
-    /// Looks up the request and the response of a method. It only gets them if both are found.
+    /// Looks up the request and the response of a method, and sets them if both are found.
     fn resolve_method(
         &self,
-        file: FileId,
+        file_id: FileId,
         service: &str,
         method: &mut Method,
         type_names: &UnresolvedMethod,
     ) -> Result<(), ElementError> {
         let request = TypeReference::new(&type_names.request, service);
-        let request = self.look_up_message(file, request, numbers::method::INPUT_TYPE)?;
+        let request = self.look_up_message(file_id, request, numbers::method::INPUT_TYPE)?;
 
         let response = TypeReference::new(&type_names.response, service);
-        let response = self.look_up_message(file, response, numbers::method::OUTPUT_TYPE)?;
+        let response = self.look_up_message(file_id, response, numbers::method::OUTPUT_TYPE)?;
 
         method.request = request;
         method.response = response;
         Ok(())
     }
 
-    /// Finds the message that each extension in a file extends, and keeps the completed field for
-    /// adding it there. Returns the errors.
-    fn resolve_extensions(&self, id: FileId, file: &mut Declarations) -> Vec<LinkError> {
+    /// Resolves the extensions of a file, and moves those without an error to
+    /// [`Declarations::extensions`]. Returns the errors.
+    fn resolve_extensions(&self, file_id: FileId, file: &mut Declarations) -> Vec<LinkError> {
         let mut errors = Vec::new();
         for mut extension in mem::take(&mut file.unresolved_extensions) {
-            let result = self.resolve_extension(id, &mut extension);
+            let result = self.resolve_extension(file_id, &mut extension);
             let UnresolvedExtension { field, path, .. } = extension;
 
             match result {
                 Ok(extended) => {
-                    let location = ExtensionLocation { file: id, path };
+                    let location = ExtensionLocation {
+                        file: file_id,
+                        path,
+                    };
                     file.extensions
                         .push((extended, ExtensionField { field, location }));
                 }
@@ -245,16 +252,17 @@ impl<'a> TypeResolver<'a> {
         errors
     }
 
-    /// Completes the field of an extension, and returns the message that it extends. On success,
-    /// the field has the name that it has among the fields of that message: `[shop.priority]`.
+    /// Completes the field of an extension, and returns the message that it extends.
+    ///
+    /// On success, the field is also renamed to its full name in brackets: `[shop.priority]`.
     fn resolve_extension(
         &self,
-        file: FileId,
+        file_id: FileId,
         extension: &mut UnresolvedExtension,
     ) -> Result<MessageId, ElementError> {
         let scope = &*extension.scope;
         let extendee = TypeReference::new(&extension.extendee, scope);
-        let message = self.look_up_message(file, extendee, numbers::field::EXTENDEE)?;
+        let message = self.look_up_message(file_id, extendee, numbers::field::EXTENDEE)?;
 
         let field = &mut extension.field;
         if !self.allows_extension(message, field.number) {
@@ -266,19 +274,20 @@ impl<'a> TypeResolver<'a> {
         }
 
         if let Some(field_type) = &extension.field_type {
-            self.resolve_field(file, scope, field, field_type)?;
+            self.resolve_field(file_id, scope, field, field_type)?;
         }
         field.name = format!("[{}]", full_name(scope, &field.name)).into();
 
-        // A MessageSet encodes its extensions differently, so readers of an ordinary field do not
-        // see them. The same is true for groups, so they count as groups.
+        // A MessageSet has its own encoding for extensions, which the reader of an ordinary field
+        // does not see. That reader does not see a group either, so they are treated as groups.
         if self.is_message_set(message) {
             field.kind = Kind::Group;
         }
         Ok(message)
     }
 
-    /// Whether a message leaves a number to extensions. An unknown type is trusted to.
+    /// Whether a number is in an extension range of a message. For a type from a missing import,
+    /// the ranges are not known, so every number is allowed.
     fn allows_extension(&self, message: MessageId, number: i32) -> bool {
         match self.extensible_messages.get(&message) {
             Some(extensible) => extensible.ranges.has_number(number),
@@ -295,11 +304,11 @@ impl<'a> TypeResolver<'a> {
     /// Like [`Self::look_up_type`], but also fails if the name is that of an enum.
     fn look_up_message(
         &self,
-        file: FileId,
+        file_id: FileId,
         reference: TypeReference<'_>,
         part: u32,
     ) -> Result<MessageId, ElementError> {
-        let target = self.look_up_type(file, reference, part)?;
+        let target = self.look_up_type(file_id, reference, part)?;
         target.message().ok_or_else(|| {
             let problem = format!("uses `{}`, which is not a message", reference.name);
             ElementError::new(part, problem)
@@ -308,31 +317,31 @@ impl<'a> TypeResolver<'a> {
 
     /// Finds the message or enum that a name in a file refers to, which may be an unknown type.
     ///
-    /// Fails if there is none, or if it is `local` in another file. The error points at `part`, the
-    /// number of the descriptor field that contains the name.
+    /// Fails if there is no such type, or if it is `local` in another file. `part` says where the
+    /// error points: it is the number of the field in `descriptor.proto` that holds the name.
     fn look_up_type(
         &self,
-        file: FileId,
+        file_id: FileId,
         reference: TypeReference<'_>,
         part: u32,
     ) -> Result<Target, ElementError> {
         let name = reference.name;
-        let target = if let Some(declared) = self.symbols.resolve(file, reference) {
+        let target = if let Some(declared) = self.symbols.resolve(file_id, reference) {
             declared
-        } else if let Some(stand_in) = self.unknown_types.stand_in(file, name) {
+        } else if let Some(stand_in) = self.unknown_types.stand_in(file_id, name) {
             Target::Message(stand_in)
         } else {
             let problem =
                 format!("uses `{name}`, which is not declared here or in any imported file");
-            let help = self.help_for_undeclared(file, reference);
+            let help = self.help_for_undeclared(file_id, reference);
             return Err(ElementError::new(part, problem).with_help(help));
         };
 
         if let Some(&owner) = self.local_types.get(&target)
-            && owner != file
+            && owner != file_id
         {
-            let owner = &self.files[owner.index()].name;
-            let problem = format!("uses `{name}`, which is `local` in {owner}");
+            let owner_name = &self.files[owner.index()].name;
+            let problem = format!("uses `{name}`, which is `local` in {owner_name}");
             let help = "remove `local` from its declaration".to_owned();
             return Err(ElementError::new(part, problem).with_help(Some(help)));
         }
@@ -341,9 +350,9 @@ impl<'a> TypeResolver<'a> {
 
     /// Says what to do about a name that cannot be resolved: import the file that declares it, or
     /// correct the spelling of a scalar type. Returns `None` if neither seems to apply.
-    fn help_for_undeclared(&self, file: FileId, reference: TypeReference<'_>) -> Option<String> {
+    fn help_for_undeclared(&self, file_id: FileId, reference: TypeReference<'_>) -> Option<String> {
         let import = match self.symbols.declaring_file(reference) {
-            Some(declaring) => Some(self.import_path(file, declaring).to_owned()),
+            Some(declaring) => Some(self.import_path(file_id, declaring).to_owned()),
             None => syntax::bundled_path_of_type(reference.name),
         };
         if let Some(import) = import {
@@ -354,8 +363,10 @@ impl<'a> TypeResolver<'a> {
         Some(format!("did you mean `{scalar}`?"))
     }
 
-    /// Returns the path with which one file can import another. In a repository, the names of files
-    /// start at its top, but imports may start further down.
+    /// Returns the path that `importer` has to write to import `dependency`.
+    ///
+    /// Files are named from the top of the repository, but imports may start further down. For
+    /// example, `proto/shop/order.proto` imports `proto/shop/item.proto` as `shop/item.proto`.
     fn import_path(&self, importer: FileId, dependency: FileId) -> &str {
         let importer = &self.files[importer.index()];
         let name = &*self.files[dependency.index()].name;
@@ -370,15 +381,16 @@ impl<'a> TypeResolver<'a> {
     }
 }
 
-/// Completes an error in the field with this index in one of the file's messages.
-fn locate_in_field(
+/// Adds the name and the path of a field to an error in it. `position` is the field's index in the
+/// sorted `fields` of its message.
+fn field_error(
     error: ElementError,
     file: &Declarations,
     message_id: MessageId,
-    index: u32,
+    position: u32,
 ) -> LinkError {
     let message = &file.messages[message_id.index()];
-    let field = &message.fields[index as usize];
+    let field = &message.fields[position as usize];
 
     let subject = format!("field `{}.{}`", message.name, field.name);
     let mut path = message_path(&file.messages, message_id);

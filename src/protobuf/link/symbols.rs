@@ -16,9 +16,9 @@ pub(super) struct SymbolTable<'a> {
     first_declarations: HashMap<Arc<str>, DeclaredSymbol>,
     /// All other declarations. Files that do not import each other may declare the same name.
     later_declarations: HashMap<Arc<str>, Vec<DeclaredSymbol>>,
-    /// The [`ending_key`] of each name and package. Most candidates for a relative name do not
-    /// exist, and this rules them out without building their full names.
-    endings: HashSet<u64>,
+    /// The [`fingerprint`] of each full name and package. A relative name is tried in every
+    /// enclosing scope, and most tries fail. This set rules them out without building a string.
+    fingerprints: HashSet<u64>,
     /// All packages and their prefixes.
     packages: HashMap<&'a str, PackageId>,
     /// For each file, the packages that it sees, in ascending order: its own, those of the visible
@@ -72,15 +72,14 @@ impl<'a> SymbolTable<'a> {
         let mut table = Self {
             first_declarations: HashMap::with_capacity(capacity),
             later_declarations: HashMap::new(),
-            endings: HashSet::with_capacity(capacity),
+            fingerprints: HashSet::with_capacity(capacity),
             visible_packages: find_visible_packages(file_packages, visible_files, &packages),
             packages,
             visible_files,
         };
 
         for package in table.packages.keys() {
-            let ending = table.ending_of(package);
-            table.endings.insert(ending);
+            table.fingerprints.insert(table.fingerprint_of(package));
         }
         table
     }
@@ -89,9 +88,9 @@ impl<'a> SymbolTable<'a> {
     ///
     /// Returns `false` if the file already declares the name, or sees a package with that name.
     pub(super) fn declare(&mut self, file: FileId, name: &Arc<str>, symbol: Symbol) -> bool {
-        // A name with a new ending cannot be that of a package, which saves looking it up.
-        let is_new_ending = self.endings.insert(self.ending_of(name));
-        if !is_new_ending
+        // Every package has its fingerprint in the set, so a name with a new one is no package.
+        let may_be_package = !self.fingerprints.insert(self.fingerprint_of(name));
+        if may_be_package
             && let Some(&package) = self.packages.get(&**name)
             && self.sees_package(file, package)
         {
@@ -105,7 +104,8 @@ impl<'a> SymbolTable<'a> {
             return true;
         };
 
-        // If this file has declared the name before, that was the most recent declaration.
+        // Different files may declare the same name, but one file must not do so twice. Files are
+        // declared one after the other, so only the latest declaration can be from this file.
         let later = self.later_declarations.entry(Arc::clone(name)).or_default();
         let previous_file = later.last().unwrap_or(first).file;
         later.push(declaration);
@@ -127,10 +127,10 @@ impl<'a> SymbolTable<'a> {
         let first_part = first_part(name);
         let first_part_hash = self.hash(first_part);
         for scope in prefixes(reference.scope) {
-            // Most scopes do not contain the first part. That shows without building a full name.
+            // Most scopes do not contain the first part, and a missing fingerprint proves that.
             let length_with_first_part = scope.len() + ".".len() + first_part.len();
-            let ending = ending_key(first_part_hash, length_with_first_part);
-            if !self.endings.contains(&ending) {
+            let fingerprint = fingerprint(first_part_hash, length_with_first_part);
+            if !self.fingerprints.contains(&fingerprint) {
                 continue;
             }
 
@@ -138,7 +138,7 @@ impl<'a> SymbolTable<'a> {
             if let Some(target) = self.find_type(file, &candidate) {
                 return Some(target);
             }
-            // The first part decides, even if the rest of the name does not exist in it.
+            // If the scope has the first part but not the rest, outer scopes are not tried.
             if self.has_scope(file, &candidate[..length_with_first_part]) {
                 return None;
             }
@@ -176,8 +176,8 @@ impl<'a> SymbolTable<'a> {
                 .is_some()
     }
 
-    /// Whether a package has this name, and the file sees it. Packages that only a visible file
-    /// sees count, too.
+    /// Whether there is a package with this name that the file, or one of the files that are
+    /// visible to it, can see.
     fn has_package(&self, file: FileId, name: &str) -> bool {
         let Some(&package) = self.packages.get(name) else {
             return false;
@@ -187,8 +187,10 @@ impl<'a> SymbolTable<'a> {
             || visible_files.any(|other| self.sees_package(*other, package))
     }
 
-    /// Finds a wanted symbol with this full name. The file's own declaration is preferred to that
-    /// of a visible file, and other files do not count.
+    /// Finds a symbol that has this full name and satisfies `is_wanted`.
+    ///
+    /// A declaration in `file` itself wins. Otherwise, the first one in a file that is visible to
+    /// `file` is returned.
     fn find_symbol(
         &self,
         file: FileId,
@@ -233,9 +235,9 @@ impl<'a> SymbolTable<'a> {
         visible.binary_search(&package).is_ok()
     }
 
-    /// The key of a full name or package in `endings`.
-    fn ending_of(&self, full_name: &str) -> u64 {
-        ending_key(self.hash(simple_name(full_name)), full_name.len())
+    /// The [`fingerprint`] of a full name or package.
+    fn fingerprint_of(&self, full_name: &str) -> u64 {
+        fingerprint(self.hash(simple_name(full_name)), full_name.len())
     }
 
     fn hash(&self, part: &str) -> u64 {
@@ -243,8 +245,10 @@ impl<'a> SymbolTable<'a> {
     }
 }
 
-/// Combines the hash of the last part of a full name with the length of the whole name.
-fn ending_key(last_part_hash: u64, length: usize) -> u64 {
+/// Summarizes a full name by the hash of its last part and its total length.
+///
+/// Equal names have equal fingerprints, but different names may have them too.
+fn fingerprint(last_part_hash: u64, length: usize) -> u64 {
     last_part_hash ^ length as u64
 }
 
@@ -273,7 +277,8 @@ fn find_visible_packages(
         .map(|package| prefixes(package).map(|prefix| ids[prefix]).collect())
         .collect();
 
-    // Unlike a set of the packages that a file has seen, this need not be cleared between files.
+    // For each package, the last file whose list got it. This keeps duplicates out of a list like
+    // a set would, but need not be cleared between files.
     let mut last_seen_by: Vec<Option<FileId>> = vec![None; ids.len()];
 
     let mut visible_packages = Vec::with_capacity(visible_files.len());
@@ -282,7 +287,7 @@ fn find_visible_packages(
         for source in others.iter().chain([&file]) {
             for &package in &package_chains[source.index()] {
                 let seen_by = &mut last_seen_by[package.0 as usize];
-                // If a package was seen, so were its prefixes.
+                // If a package is in the list already, so are its prefixes: the rest of the chain.
                 if *seen_by == Some(file) {
                     break;
                 }

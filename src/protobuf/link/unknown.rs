@@ -74,8 +74,10 @@ impl UnknownTypes {
     }
 }
 
-/// Returns for each file whether it may use types from a missing import: from one of its own, or
-/// from one that a visible file passes on with `import public`.
+/// Returns for each file whether it may use types from a missing import.
+///
+/// The import can be the file's own. It can also be an `import public` in one of the file's
+/// `visible_files`, because that passes the types on.
 fn files_lacking_imports(files: &[Declarations], visible_files: &[Vec<FileId>]) -> Vec<bool> {
     let passes_on_missing_import: Vec<bool> = files
         .iter()
@@ -93,25 +95,30 @@ fn files_lacking_imports(files: &[Declarations], visible_files: &[Vec<FileId>]) 
 }
 
 fn missing_imports(file: &Declarations) -> impl Iterator<Item = &Import> {
-    file.file.imports.iter().filter(|import| import.is_missing)
+    file.header
+        .imports
+        .iter()
+        .filter(|import| import.is_missing)
 }
 
 /// Whether one of a file's own imports is missing, and may declare a type that the file uses.
 fn may_need_missing_import(file: &Declarations) -> bool {
-    // A file can repeat an import, and looking at one may take a pass over the whole file.
+    // Repeated imports are removed, because `is_only_for_options` may go through the whole file.
     let paths: HashSet<&str> = missing_imports(file).map(|import| &*import.path).collect();
     paths.iter().any(|path| !is_only_for_options(path, file))
 }
 
-/// Whether an import is one of the [`OPTION_FILES`], and cannot declare any type that a file uses.
+/// Whether `file` needs an import only for options. That is the case if the import is one of the
+/// [`OPTION_FILES`], and no type that `file` uses can come from its package.
 fn is_only_for_options(import: &str, file: &Declarations) -> bool {
     let Some(option_file) = OPTION_FILES.iter().find(|known| known.path == import) else {
         return false;
     };
 
-    // A file in a related package can use the types without naming their whole package.
-    let is_related = option_file.prefix.split('.').next() == file.package().split('.').next();
-    if is_related {
+    // A file in `google.pubsub` can write `api.HttpRule` for `google.api.HttpRule`, so searching
+    // for the whole package would miss it.
+    let top_level_package = file.package().split('.').next();
+    if option_file.prefix.split('.').next() == top_level_package {
         return false;
     }
 
@@ -170,7 +177,7 @@ fn is_misspelled_scalar(name: &str) -> bool {
 
 /// Returns the scalar type that a misspelled name probably means, or `None` if none is close.
 pub(super) fn nearest_scalar(name: &str) -> Option<String> {
-    // These are the names of other languages.
+    // Other languages call the types like this.
     let name = match name {
         "int" | "integer" => "int32",
         "long" => "int64",
@@ -186,6 +193,7 @@ pub(super) fn nearest_scalar(name: &str) -> Option<String> {
         .map(|scalar| (strsim::osa_distance(&scalar, name), scalar))
         .min()?;
 
+    // One typo is allowed for every three letters.
     let max_distance = name.len() / 3;
     (distance <= max_distance).then_some(nearest)
 }

@@ -33,18 +33,19 @@ pub struct File {
     pub features: Option<Box<Unsupported>>,
     /// Whether it declares extension fields.
     pub has_extensions: bool,
-    /// Whether the file has errors. Its messages are incomplete, so only their names are compared.
+    /// Whether the file has errors. If so, its messages are incomplete, and only their names are
+    /// compared.
     pub is_broken: bool,
-    /// Why the reference runtime cannot build the file or one of its imports. It also rejects some
-    /// editions that `protoward` can read.
+    /// Why the reference runtime cannot build the file or one of its imports. This can be set in a
+    /// file that is not broken, because the runtime refuses some editions that `protoward` reads.
     pub error: Option<Arc<LinkError>>,
     /// The options that rules look at.
     pub options: KeptOptions,
 }
 
 impl File {
-    /// Whether the file comes with Protobuf. Compilers and repositories have other versions of
-    /// these files than `protoward`.
+    /// Whether the file comes with Protobuf. Compilers and repositories may have versions of
+    /// these files that differ from the ones built into `protoward`.
     pub fn is_well_known(&self) -> bool {
         let package = &*self.package;
         if package == "google.protobuf" {
@@ -93,7 +94,7 @@ impl Import {
             return;
         };
 
-        // Sharing the name saves memory.
+        // If both are the same text, they share one allocation to save memory.
         if name == self.written {
             self.written = Arc::clone(&name);
         }
@@ -238,7 +239,7 @@ pub struct Field {
     pub oneof: Option<u32>,
     /// Its index among the fields of the message in declaration order.
     pub index: u32,
-    /// What few fields have. It is `None` if all of it is unset.
+    /// The properties that few fields have. `None` if the field has none of them.
     pub(in crate::protobuf) rare: Option<Box<RareFacts>>,
     /// The option `deprecated`.
     pub is_deprecated: bool,
@@ -246,7 +247,7 @@ pub struct Field {
     pub behaviors: Behaviors,
 }
 
-/// What few fields have. Fields take up most of the memory, so this is stored separately.
+/// The properties that few fields have. Fields take up most of the memory, so these are boxed.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(in crate::protobuf) struct RareFacts {
     /// The name in JSON, unless it follows from the name of the field.
@@ -393,10 +394,10 @@ pub struct Enum {
 impl Enum {
     /// The first value with this name.
     pub fn value_named(&self, name: &str) -> Option<&EnumValue> {
-        let smaller_names = self
+        let first_candidate = self
             .by_name
             .partition_point(|index| *self.values[*index as usize].name < *name);
-        let index = *self.by_name.get(smaller_names)?;
+        let index = *self.by_name.get(first_candidate)?;
         let value = &self.values[index as usize];
         (*value.name == *name).then_some(value)
     }

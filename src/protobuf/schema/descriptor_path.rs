@@ -59,16 +59,16 @@ impl Pool {
             ElementId::Message(id) => append(self.declared_path(id), &[message::NAME]),
             ElementId::Field(id, index, aspect) => self.field_path(id, index, aspect),
             ElementId::Oneof(id, index) => {
-                let message_path = self.declared_path(id);
-                append(message_path, &[message::ONEOF_DECL, index, oneof::NAME])
+                let path = self.declared_path(id);
+                append(path, &[message::ONEOF_DECL, index, oneof::NAME])
             }
             ElementId::Enum(id) => {
-                let enum_path = enum_path(&self.messages, &self[id]);
-                append(enum_path, &[enumeration::NAME])
+                let path = enum_path(&self.messages, &self[id]);
+                append(path, &[enumeration::NAME])
             }
             ElementId::EnumValue(id, index) => {
-                let enum_path = enum_path(&self.messages, &self[id]);
-                append(enum_path, &[enumeration::VALUE, index])
+                let path = enum_path(&self.messages, &self[id]);
+                append(path, &[enumeration::VALUE, index])
             }
             ElementId::Service(id) => vec![file::SERVICE, self[id].index, service::NAME],
             ElementId::Method(id, index) => {
@@ -97,8 +97,8 @@ impl Pool {
         let path = if let Some(extension) = self.extension_location(message, index) {
             extension.path.clone()
         } else {
-            let message_path = self.declared_path(message);
-            append(message_path, &[numbers::message::FIELD, field.index])
+            let owner_path = self.declared_path(message);
+            append(owner_path, &[numbers::message::FIELD, field.index])
         };
 
         let part = match aspect {
@@ -112,7 +112,8 @@ impl Pool {
         append(path, &[part])
     }
 
-    /// Returns the map field of a map entry, or of a member of one. `None` for any other element.
+    /// If the element is a map entry or a member of one, returns the path of the map field that
+    /// uses the entry. Returns `None` for any other element.
     fn map_field_path(&self, element: ElementId) -> Option<MapFieldPath> {
         let (ElementId::Message(entry) | ElementId::Field(entry, ..) | ElementId::Oneof(entry, _)) =
             element
@@ -148,8 +149,8 @@ pub fn enum_path(messages: &[Box<Message>], enumeration: &Enum) -> Vec<u32> {
     append(parent_path, &[numbers::message::ENUM_TYPE, index])
 }
 
-/// Returns a key for a path that needs no memory of its own. A collision would only make a report
-/// point at the wrong line.
+/// Hashes a path, so that a table can use the hash as its key and need not store the path. A
+/// collision would only make a report point at the wrong line.
 pub fn hash_path(path: impl IntoIterator<Item = i32>) -> u64 {
     let mut hasher = FixedState::default().build_hasher();
     for step in path {

@@ -11,11 +11,12 @@ use super::pool::{FileId, MessageId, Pool, Schema};
 impl Schema {
     /// Whether both schemas have the same root, and their files and imports the same declarations.
     ///
-    /// The names of the files do not matter. A schema with unknown types is the same as no other.
+    /// The names of the files do not matter. The result is `false` if either schema uses a type
+    /// from a missing import.
     pub fn is_same(&self, other: &Self) -> bool {
         let pools = PoolComparison {
-            left: self.pool(),
-            right: other.pool(),
+            left_pool: self.pool(),
+            right_pool: other.pool(),
         };
         self.root_name() == other.root_name()
             && !self.has_unknown_types()
@@ -35,22 +36,22 @@ impl Schema {
 /// Two pools whose declarations are compared. Each method takes something from the left pool, and
 /// its counterpart from the right one.
 struct PoolComparison<'p> {
-    left: &'p Pool,
-    right: &'p Pool,
+    left_pool: &'p Pool,
+    right_pool: &'p Pool,
 }
 
 impl PoolComparison<'_> {
     /// Whether two files are the same, and so is everything that they import, directly or
     /// indirectly. Imports are paired by their position, so their names may differ.
     fn is_same_with_imports(&self, left_root: FileId, right_root: FileId) -> bool {
-        let left_ids = file_ids_by_name(self.left);
-        let right_ids = file_ids_by_name(self.right);
+        let left_files = file_ids_by_name(self.left_pool);
+        let right_files = file_ids_by_name(self.right_pool);
 
         let mut seen = HashSet::default();
         let mut pending = vec![(left_root, right_root)];
         while let Some((left_id, right_id)) = pending.pop() {
-            let left = &self.left[left_id];
-            let right = &self.right[right_id];
+            let left = &self.left_pool[left_id];
+            let right = &self.right_pool[right_id];
             // Each compiler brings its own version of the files that come with Protobuf.
             if left.is_well_known() && right.is_well_known() {
                 continue;
@@ -63,8 +64,8 @@ impl PoolComparison<'_> {
             }
 
             for (left_import, right_import) in left.imports.iter().zip(&right.imports) {
-                if let Some(&left_imported) = left_ids.get(&*left_import.path)
-                    && let Some(&right_imported) = right_ids.get(&*right_import.path)
+                if let Some(&left_imported) = left_files.get(&*left_import.path)
+                    && let Some(&right_imported) = right_files.get(&*right_import.path)
                 {
                     pending.push((left_imported, right_imported));
                 }
@@ -74,42 +75,42 @@ impl PoolComparison<'_> {
     }
 
     /// Whether two files declare the same messages, enums and services, in the same order.
-    fn has_same_declarations(&self, left: FileId, right: FileId) -> bool {
-        self.has_same_messages(left, right)
-            && self.has_same_enums(left, right)
-            && self.has_same_services(left, right)
+    fn has_same_declarations(&self, left_file: FileId, right_file: FileId) -> bool {
+        self.has_same_messages(left_file, right_file)
+            && self.has_same_enums(left_file, right_file)
+            && self.has_same_services(left_file, right_file)
     }
 
-    fn has_same_messages(&self, left: FileId, right: FileId) -> bool {
-        let left = self.left.messages_of(left);
-        let right = self.right.messages_of(right);
+    fn has_same_messages(&self, left_file: FileId, right_file: FileId) -> bool {
+        let left_messages = self.left_pool.messages_of(left_file);
+        let right_messages = self.right_pool.messages_of(right_file);
         Iterator::eq(
-            left.map(|id| MessageWithoutIds::new(self.left, id)),
-            right.map(|id| MessageWithoutIds::new(self.right, id)),
+            left_messages.map(|id| MessageWithoutIds::new(self.left_pool, id)),
+            right_messages.map(|id| MessageWithoutIds::new(self.right_pool, id)),
         )
     }
 
-    fn has_same_enums(&self, left: FileId, right: FileId) -> bool {
-        let left = self.left.enums_of(left);
-        let right = self.right.enums_of(right);
-        is_same_list(left, right, is_same_enum)
+    fn has_same_enums(&self, left_file: FileId, right_file: FileId) -> bool {
+        let left_enums = self.left_pool.enums_of(left_file);
+        let right_enums = self.right_pool.enums_of(right_file);
+        is_same_list(left_enums, right_enums, is_same_enum)
     }
 
-    fn has_same_services(&self, left: FileId, right: FileId) -> bool {
-        let left = self.left.services_of(left);
-        let right = self.right.services_of(right);
-        is_same_list(left, right, |left, right| {
+    fn has_same_services(&self, left_file: FileId, right_file: FileId) -> bool {
+        let left_services = self.left_pool.services_of(left_file);
+        let right_services = self.right_pool.services_of(right_file);
+        is_same_list(left_services, right_services, |left, right| {
             left.name == right.name
                 && self.has_same_methods(&left.methods, &right.methods)
                 && left.is_deprecated == right.is_deprecated
         })
     }
 
-    fn has_same_methods(&self, left: &[Method], right: &[Method]) -> bool {
-        is_same_list(left, right, |left, right| {
+    fn has_same_methods(&self, left_methods: &[Method], right_methods: &[Method]) -> bool {
+        is_same_list(left_methods, right_methods, |left, right| {
             left.name == right.name
-                && self.left[left.request].name == self.right[right.request].name
-                && self.left[left.response].name == self.right[right.response].name
+                && self.left_pool[left.request].name == self.right_pool[right.request].name
+                && self.left_pool[left.response].name == self.right_pool[right.response].name
                 && left.client_streaming == right.client_streaming
                 && left.server_streaming == right.server_streaming
                 && left.is_deprecated == right.is_deprecated

@@ -15,8 +15,8 @@ use super::pool::{FileId, MessageId, Pool, to_u32};
 pub struct ExtendedMessage {
     /// The message with all fields. Extension fields have names such as `[shop.priority]`.
     pub(super) message: Message,
-    /// The message without extension fields.
-    original: MessageId,
+    /// The id of the message as it is declared, without extension fields.
+    original_id: MessageId,
     /// Where each extension field is declared, by field number.
     locations: BTreeMap<i32, ExtensionLocation>,
 }
@@ -42,7 +42,7 @@ pub struct ExtensionLocation {
 impl ExtendedMessage {
     /// Copies the message `original`, which has the id `id`, and adds extension fields to the copy.
     ///
-    /// Of several fields with the same number, the first one counts. The message's own come first.
+    /// An extension is left out if a field of the message or an earlier extension has its number.
     pub fn new(id: MessageId, original: &Message, extensions: Vec<ExtensionField>) -> Self {
         let mut message = original.clone();
         let mut locations = BTreeMap::new();
@@ -68,18 +68,19 @@ impl ExtendedMessage {
 
         Self {
             message,
-            original: id,
+            original_id: id,
             locations,
         }
     }
 }
 
 impl Pool {
-    /// Returns the id of the same message with its extension fields, or `id` if it has none.
+    /// Returns the id of the copy of a message that includes its extension fields. If the message
+    /// is not extended, `id` itself is returned.
     pub fn with_extensions(&self, id: MessageId) -> MessageId {
         let found = self
             .extended
-            .binary_search_by_key(&id, |extended| extended.original);
+            .binary_search_by_key(&id, |extended| extended.original_id);
         match found {
             Ok(index) => MessageId(to_u32(self.messages.len() + index)),
             Err(_) => id,
@@ -89,7 +90,7 @@ impl Pool {
     /// Returns the id of the message as it is declared. This undoes [`Self::with_extensions`].
     pub fn without_extensions(&self, id: MessageId) -> MessageId {
         match self.extended_message(id) {
-            Some(extended) => extended.original,
+            Some(extended) => extended.original_id,
             None => id,
         }
     }
@@ -100,7 +101,7 @@ impl Pool {
     ) -> impl Iterator<Item = (MessageId, impl Iterator<Item = FileId>)> {
         self.extended.iter().map(|extended| {
             let files = extended.locations.values().map(|location| location.file);
-            (extended.original, files)
+            (extended.original_id, files)
         })
     }
 

@@ -56,7 +56,7 @@ pub struct Pool {
     pub enums: Vec<Enum>,
     /// Services.
     pub services: Vec<Service>,
-    /// The messages that have extension fields, in the order of the originals.
+    /// A copy of each extended message, with its extension fields. Sorted by the original's id.
     pub(in crate::protobuf) extended: Vec<ExtendedMessage>,
 }
 
@@ -140,7 +140,7 @@ impl Pool {
         self[file].is_broken
     }
 
-    /// Whether no file declares a message.
+    /// Whether a message only stands in for a type that no available file declares.
     pub fn is_unknown(&self, id: MessageId) -> bool {
         let file = self[id].file;
         self[file].name.is_empty()
@@ -148,6 +148,7 @@ impl Pool {
 
     /// The names of types that no available file declares.
     pub fn unknown_types(&self) -> impl Iterator<Item = &str> {
+        // Their stand-ins are at the end of the list of messages.
         self.message_ids()
             .rev()
             .take_while(|id| self.is_unknown(*id))
@@ -165,8 +166,8 @@ impl Pool {
         }
     }
 
-    /// Returns some messages, and all messages and enums that their fields use, directly or
-    /// indirectly. The nearest come first. The entries of maps are skipped.
+    /// Returns the messages in `starts`, and all messages and enums that their fields use, directly
+    /// or indirectly. The nearest come first. A map field leads straight to the type of its values.
     pub fn reachable_types(&self, starts: impl IntoIterator<Item = MessageId>) -> Vec<Target> {
         let mut seen = HashSet::default();
         let mut reached = Vec::new();

@@ -32,6 +32,11 @@ impl Reserved {
         })))
     }
 
+    /// Like [`Self::new`], but reserves no names.
+    pub fn from_ranges(ranges: impl Iterator<Item = (i32, i32)>) -> Self {
+        Self::new(ranges, &[])
+    }
+
     /// The reserved ranges in ascending order, without overlaps.
     pub fn numbers(&self) -> &[(i32, i32)] {
         match &self.0 {
@@ -80,6 +85,7 @@ impl Reserved {
             if gap_start < first_reserved {
                 gaps.push((gap_start, first_reserved - 1));
             }
+            // No number comes after a range that ends at `i32::MAX`.
             let Some(next_number) = last_reserved.checked_add(1) else {
                 return gaps;
             };
@@ -105,6 +111,8 @@ impl Reserved {
 fn sort_and_merge(ranges: impl Iterator<Item = (i32, i32)>) -> Vec<(i32, i32)> {
     let mut ranges: Vec<_> = ranges.filter(|(first, last)| first <= last).collect();
     ranges.sort_unstable();
+
+    // A range that overlaps the previous one is removed, and the previous one grows to cover it.
     ranges.dedup_by(|(first, last), (_, previous_last)| {
         let overlaps = *first <= *previous_last;
         if overlaps {

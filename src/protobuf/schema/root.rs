@@ -10,9 +10,9 @@ use super::pool::{FileId, MessageId, Pool};
 impl Pool {
     /// Finds the message in a file that a stored root name refers to.
     ///
-    /// There are two lookups: one relative to the package, and the legacy one of older clients,
-    /// which treats the package as a regular expression. If it is not a valid one, the search ends
-    /// with `None` when it gets to that lookup.
+    /// Two lookups are tried. The relative one takes the name to be inside the file's package. The
+    /// legacy one, from older clients, treats the package as a regular expression. If the package
+    /// is not a valid expression, the search ends with `None` as soon as it gets to that lookup.
     pub fn find_root_in(&self, file: FileId, name: &str) -> Option<MessageId> {
         let package = &*self[file].package;
 
@@ -25,6 +25,7 @@ impl Pool {
             return self.find_legacy(file, name, &package_pattern);
         }
 
+        // Otherwise, the legacy lookup comes first.
         let package_pattern = Regex::new(package).ok()?;
         self.find_legacy(file, name, &package_pattern)
             .or_else(|| self.find_relative(file, name))
@@ -32,6 +33,8 @@ impl Pool {
 
     /// Finds a message as older clients did: they remove the first match of the package from the
     /// name, and then the first dot of the rest.
+    ///
+    /// In the package `a.b`, the names `.Order`, `aXb.Order` and `a.bOrder` all find `a.b.Order`.
     fn find_legacy(&self, file: FileId, name: &str, package: &Regex) -> Option<MessageId> {
         let without_package = package.replace(name, NoExpand(""));
         let relative_name = without_package.replacen('.', "", 1);
