@@ -34,7 +34,8 @@ pub fn map<T: Send, R: Send>(
         return items.into_iter().map(work).collect();
     }
 
-    // Small tasks keep a few large items from holding up the others.
+    // Hand out at most `threshold` items at a time. Otherwise, a few slow items would hold up a
+    // long batch while other threads are idle.
     let tasks = items.into_par_iter().with_max_len(threshold);
     tasks.map(work).collect()
 }
@@ -108,7 +109,7 @@ pub fn map_requests<T: Send, R: Send>(
 
 /// Returns the threads that wait for servers, or `None` if they cannot be started.
 ///
-/// Their number does not depend on that of the processors, so they are a pool of their own.
+/// They are a separate pool, because their number does not depend on the number of processors.
 fn request_pool() -> Option<&'static ThreadPool> {
     static POOL: OnceLock<Option<ThreadPool>> = OnceLock::new();
 

@@ -32,15 +32,19 @@ pub fn nearest<'a>(wanted: &str, names: impl Iterator<Item = &'a str>) -> Option
     nearest
 }
 
-/// Returns how different two names are, from 0 (at most in case) to 1 (completely).
+/// Returns how different two names are, from 0 to 1. Upper and lower case count as the same.
 fn name_distance(wanted: &str, name: &str) -> f64 {
-    /// The same message name in another package is more likely than a misspelling.
-    const OTHER_PACKAGE: f64 = 0.05;
+    /// This is small, because a wrong or missing package is more likely than a misspelling.
+    const DISTANCE_OF_OTHER_PACKAGE: f64 = 0.05;
 
-    if name != wanted && name.contains('.') && simple_name(name) == simple_name(wanted) {
-        return OTHER_PACKAGE;
+    let has_package = name.contains('.');
+    if has_package && name != wanted && simple_name(name) == simple_name(wanted) {
+        return DISTANCE_OF_OTHER_PACKAGE;
     }
-    1.0 - strsim::normalized_damerau_levenshtein(&comparable(wanted), &comparable(name))
+
+    let similarity =
+        strsim::normalized_damerau_levenshtein(&lowercase_start(wanted), &lowercase_start(name));
+    1.0 - similarity
 }
 
 /// Returns the last part of a full name: `Order` for `shop.Order`.
@@ -49,7 +53,7 @@ fn simple_name(name: &str) -> &str {
 }
 
 /// Returns the start of a name, in lowercase.
-fn comparable(name: &str) -> String {
+fn lowercase_start(name: &str) -> String {
     /// The time to compare names grows with the square of their length.
     const MAX_CHARS: usize = 200;
 
@@ -102,6 +106,7 @@ pub fn join_or_none(items: impl IntoIterator<Item = impl ToString>, separator: &
 
 /// Whether a whole text matches a pattern, in which `*` stands for any text.
 pub fn matches(pattern: &str, text: &str) -> bool {
+    // The pattern `a*b*c*d` has the prefix `a`, the middle `b*c` and the suffix `d`.
     let Some((prefix, after_first_star)) = pattern.split_once('*') else {
         return pattern == text;
     };
@@ -130,7 +135,8 @@ pub fn matches(pattern: &str, text: &str) -> bool {
 /// Returns a function that tells whether a pattern for `--exclude` excludes a path or a package.
 ///
 /// A pattern with a `/` is about paths, and any other about packages. It also excludes everything
-/// below what it matches: `shop` excludes `shop.orders`.
+/// below what it matches: `shop` excludes `shop.orders`. The pattern [`UNSTABLE`] excludes packages
+/// such as `shop.v1beta`.
 pub fn exclusion_matcher(pattern: &str) -> impl Fn(&str) -> bool {
     let separator = if pattern.contains('/') { '/' } else { '.' };
     let pattern = pattern.trim_start_matches("./").trim_end_matches('/');

@@ -1,4 +1,5 @@
-//! Whom Pulsar's broker refuses once it applies PIP-246 to a history that exists already.
+//! Which clients of an existing topic Pulsar's broker refuses once it applies PIP-246, the proposal
+//! that adds a strict checker for native Protobuf schemas.
 //!
 //! Before PIP-246, brokers only compare the names of root messages. So a topic may have versions
 //! that the stricter checker would never have accepted, and clients that still use them.
@@ -16,8 +17,8 @@ use super::verdict::Verdict;
 pub struct Admission {
     /// The versions with which a consumer cannot connect, oldest first.
     pub refused_consumers: Vec<Rejection>,
-    /// The latest version, if it would be refused when it is sent with other bytes. Then no schema
-    /// that resembles it can be registered.
+    /// Set if even the latest version would be refused as a new schema, as happens when a client
+    /// encodes it in other bytes. Then no schema that resembles it can be registered.
     pub blocked: Option<Rejection>,
 }
 
@@ -32,7 +33,7 @@ pub struct Rejection {
     pub element: String,
     /// The line that the broker logs.
     pub broker_line: String,
-    /// Whether the root-name checker, which brokers use before PIP-246, accepts the version.
+    /// Whether the refusal is new with PIP-246: the older root-name checker accepts the version.
     pub is_new: bool,
     /// What it means for the audit. It is compatible if the settings accept or lower the break.
     pub verdict: Verdict,

@@ -16,7 +16,8 @@ use super::strategy::Direction;
 pub struct Difference {
     /// The rule that applies.
     pub rule: &'static Rule,
-    /// The levels of the rule here. They are higher for JSON behind an HTTP route.
+    /// Usually the levels of the rule. They are raised for a rule about JSON if a method with an
+    /// HTTP route uses the element.
     pub levels: Levels,
     /// The full name of the edited declaration, as in the proposed schema if it is still there.
     pub element: String,
@@ -73,7 +74,8 @@ pub enum Edit {
     Identity,
     /// It has another type.
     Type,
-    /// It is another root message. There is only one, whichever name a rule gives it.
+    /// The root message was replaced. All such differences are one edit, even if their elements
+    /// differ.
     Root,
     /// Something that only the rule with this id describes.
     Other(&'static str),

@@ -29,8 +29,8 @@ pub struct Finding {
     pub component: Option<Component>,
     /// What happened and what to do, for people.
     pub description: Description,
-    /// What distinguishes it from other changes with the same values. `details` in `protoward.toml`
-    /// refers to this.
+    /// What the old and the new value do not say, such as a difference inside a replaced type.
+    /// `details` in `protoward.toml` refers to this.
     pub details: Vec<String>,
     /// An edit of the proposed file that helps. There is none in an audit, or for something that is
     /// accepted as it is.
@@ -189,9 +189,9 @@ impl Occurrence {
         Self::places_of(self.existing.as_deref(), self.proposed.as_deref())
     }
 
-    /// Does the same as [`Self::places`], for an occurrence that is yet to be made.
+    /// Says where two versions are, in words that fit into a sentence: `on main` and `here`.
     ///
-    /// `proposed` is `None` outside of an audit, where the new version is simply `here`.
+    /// `proposed` is only given in an audit. In a check, the new version is simply `here`.
     pub(crate) fn places_of(
         existing: Option<&Version>,
         proposed: Option<&Version>,

@@ -127,11 +127,11 @@ impl Lines {
 
     /// Finds the position of an offset by counting from the last checkpoint up to it.
     fn position(&self, text: &[u8], offset: usize) -> Position {
-        // This is at least 1, because the first checkpoint has the offset 0.
-        let passed = self
+        // There is at least one, because the first checkpoint has the offset 0.
+        let checkpoints_up_to_offset = self
             .checkpoints
             .partition_point(|checkpoint| checkpoint.offset <= offset);
-        let checkpoint = self.checkpoints[passed - 1];
+        let checkpoint = self.checkpoints[checkpoints_up_to_offset - 1];
 
         let end = text.len().min(offset);
         checkpoint.position.after(&text[checkpoint.offset..end])
@@ -146,7 +146,9 @@ fn next_checkpoint_offset(text: &[u8], previous: usize) -> Option<usize> {
     candidates.find(|offset| text[*offset].is_ascii())
 }
 
-/// Returns the line that contains the byte at an offset, or `None` if that line is very long.
+/// Returns the line that contains the byte at an offset, without its line break.
+///
+/// `None` if the line is longer than [`MAX_QUOTED_LINE`].
 fn line_around(text: &[u8], offset: usize) -> Option<Box<str>> {
     // One byte more than the limit is enough to tell that a line is too long.
     const WINDOW: usize = MAX_QUOTED_LINE + 1;
@@ -155,19 +157,20 @@ fn line_around(text: &[u8], offset: usize) -> Option<Box<str>> {
     let before = &before[before.len().saturating_sub(WINDOW)..];
     let after = &after[..after.len().min(WINDOW)];
 
-    let line_start = match memrchr(b'\n', before) {
+    // These are the parts of the line before the offset, and from it on.
+    let head = match memrchr(b'\n', before) {
         Some(line_feed) => &before[line_feed + 1..],
         None => before,
     };
-    let line_end = match memchr2(b'\n', b'\r', after) {
+    let tail = match memchr2(b'\n', b'\r', after) {
         Some(line_break) => &after[..line_break],
         None => after,
     };
-    if line_start.len() + line_end.len() > MAX_QUOTED_LINE {
+    if head.len() + tail.len() > MAX_QUOTED_LINE {
         return None;
     }
 
-    let line = [line_start, line_end].concat();
+    let line = [head, tail].concat();
     Some(String::from_utf8_lossy(&line).into())
 }
 

@@ -35,10 +35,10 @@ impl Matrix {
             .filter(|strategy| !strategy.directions().is_empty())
     }
 
-    /// Returns the indices of the writer and the reader that violate a strategy the most, or `None`
-    /// if the history satisfies the strategy.
+    /// Returns the two versions that violate a strategy the most, as the indices
+    /// `[writer, reader]`, or `None` if the history satisfies the strategy.
     ///
-    /// Of several pairs that are equally bad, it is the one that the history ran into first.
+    /// Of several pairs that are equally bad, the one whose newer version is the oldest wins.
     pub fn worst_pair(&self, strategy: Strategy) -> Option<[usize; 2]> {
         let mut worst_pair = None;
         let mut worst_cell = None;
@@ -113,17 +113,16 @@ impl Obstacle {
 pub struct Cell {
     /// The answer. It is [`Verdict::Invalid`] if one of the two versions could not be loaded.
     pub verdict: Verdict,
-    /// The worst that happens to a value, if it is known. If it is none although the verdict is
-    /// incompatible, only a conservative rule objects.
+    /// The worst that happens to a value, if it is known. An incompatible verdict with
+    /// [`Impact::None`] means that only a conservative rule objects.
     pub impact: Option<Impact>,
     /// The rule behind the verdict, unless that is compatible.
     pub rule: Option<&'static Rule>,
 }
 
 impl Cell {
-    /// Whether this cell has a worse verdict than another one, or the same with a worse impact.
-    ///
-    /// Of the impacts, it only counts whether they are known to be harmless.
+    /// Whether this cell has a worse verdict than another one. With equal verdicts, it is worse if
+    /// only the other cell is known to be harmless.
     fn is_worse_than(self, other: Self) -> bool {
         if self.verdict == other.verdict {
             other.is_harmless() && !self.is_harmless()

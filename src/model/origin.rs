@@ -127,7 +127,7 @@ impl Version {
 
     /// Says where something was, in words that fit into a sentence: `on main`, `in v3.proto`.
     ///
-    /// Returns `None` if the name is a path with directories, which is too long for that.
+    /// Returns `None` for a file whose name includes directories, which is too long for a sentence.
     pub fn place(&self) -> Option<String> {
         let name = self.name();
         match self.origin {
@@ -142,9 +142,10 @@ impl Version {
     }
 }
 
-/// Whether a number in the name of a file may belong to the name of a topic, and so be no version.
+/// Whether a file may be named after a topic, so that a number in its name is no version number.
 ///
-/// That is true of `orders-1.json`, but not of `v1.json`, `1.json` or `orders-1.proto`.
+/// That is true of JSON files such as `orders-1.json`, unless they start with the number, as
+/// `v1.json` and `1.json` do.
 fn may_be_named_after_topic(file_name: &str) -> bool {
     let extension = Path::new(file_name).extension();
     let is_json = extension.is_some_and(|extension| extension.eq_ignore_ascii_case("json"));

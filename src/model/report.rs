@@ -28,7 +28,7 @@ pub struct Report {
     pub log: Vec<String>,
     /// The files on disk that were read or tried, including imports.
     pub files: Vec<PathBuf>,
-    /// Whether it is the audit of many topics or subjects, of which people need one line each.
+    /// Whether it is the audit of many topics or subjects, which is shown with one line for each.
     pub is_overview: bool,
 }
 
@@ -49,8 +49,8 @@ impl Report {
 
     /// Whether there is an error or a warning anywhere, accepted or not.
     ///
-    /// Programs use several schemas. So in that case, even a schema that is compatible promises
-    /// nothing about the order of upgrades.
+    /// A program may use several of the schemas. So if one of them needs attention, a compatible
+    /// one cannot promise that programs can be upgraded in some order.
     pub fn needs_attention(&self) -> bool {
         if self.verdict() != Verdict::Compatible {
             return true;
@@ -112,7 +112,7 @@ pub struct Outcome {
     /// The findings, with errors first. For a topic, the first occurrence of the first error is
     /// what the broker reports, unless its level was changed.
     pub findings: Vec<Finding>,
-    /// How many harmless additions are left out of the findings, because the subject is brief.
+    /// How many harmless additions are only counted, because the user did not ask to list them.
     pub unlisted: usize,
     /// The inputs that could not be checked, each once.
     pub errors: Vec<InputError>,
@@ -199,7 +199,8 @@ pub enum Remark {
     NothingCompared,
     /// The declarations are the same. Comments and most options are not compared.
     Unchanged,
-    /// Programs can be upgraded in any order, or in the one that a single direction needs.
+    /// In which order programs can be upgraded: in any if the direction is `None`, and otherwise
+    /// in the one that this direction needs.
     Order(Option<Direction>, Calls),
 }
 

@@ -37,7 +37,7 @@ pub(crate) use rule;
 /// whose variant comes first is reported.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Levels {
-    /// An error. In `wire`, it is only an info if no value is affected.
+    /// An error. But the profile `wire` lowers it to an info if no value is affected.
     Break,
     /// An error, except in `pulsar`: the broker does not look for it.
     Loss,
@@ -61,8 +61,8 @@ pub enum Levels {
 impl Levels {
     /// Returns the highest level that a finding has in a profile.
     ///
-    /// It may be lower in `wire` if no value is affected, and in `pulsar` if the broker accepts the
-    /// change.
+    /// A single finding may get a lower level later: in the profile `wire` if no value is affected,
+    /// and in `pulsar` if the broker accepts the change.
     pub fn in_profile(self, profile: Profile) -> Level {
         match self {
             Self::Break | Self::Undecided => Level::Error,

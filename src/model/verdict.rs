@@ -52,7 +52,7 @@ impl Verdict {
 
     /// Returns the name in reports.
     ///
-    /// They call an invalid input undecided, too, and list its errors separately.
+    /// Reports call an invalid input undecided, too, and list its errors separately.
     pub fn name(self) -> &'static str {
         match self {
             Self::Compatible => "compatible",

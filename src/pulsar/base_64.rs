@@ -21,8 +21,8 @@ const BYTES_PER_GROUP: usize = 3;
 
 /// Decodes base64. The error says which character is wrong, counted from 1.
 pub fn decode(text: &[u8]) -> Result<Vec<u8>, String> {
-    // Most texts contain no white space, and can be decoded at once. The others are decoded group
-    // by group, which also finds the error.
+    // Most texts are plain base64, and can be decoded at once. If that fails, the text may only
+    // have white space, so try again group by group. That also locates a real error.
     ENGINE.decode(text).or_else(|_| decode_by_groups(text))
 }
 
@@ -49,7 +49,7 @@ fn decode_by_groups(text: &[u8]) -> Result<Vec<u8>, String> {
     }
 }
 
-/// Counts the spaces and the control characters below them at the start of a text.
+/// Counts the white space at the start of a text. Every byte up to the space, 0x20, counts.
 fn count_leading_white_space(text: &[u8]) -> usize {
     text.iter().take_while(|byte| **byte <= b' ').count()
 }

@@ -48,8 +48,8 @@ pub(super) fn read(data: &[u8]) -> Result<Envelope, String> {
 
     let mut envelope = PartialEnvelope::default();
     let mut first_error = None;
-    let syntax = for_each_member(&text, |key, value| {
-        // The last of several values with one key counts, but all of them must be valid.
+    let syntax_check = for_each_member(&text, |key, value| {
+        // If a key is repeated, its last value wins, but the earlier ones must be valid too.
         let result = envelope.set_member(key, value.get());
         if let Err(why) = result
             && first_error.is_none()
@@ -60,7 +60,8 @@ pub(super) fn read(data: &[u8]) -> Result<Envelope, String> {
         }
     });
 
-    if let Err(error) = syntax {
+    // A syntax error anywhere is reported rather than an invalid value before it.
+    if let Err(error) = syntax_check {
         return Err(format!("not a valid JSON object: {error}"));
     }
     if let Some(error) = first_error {
@@ -243,7 +244,7 @@ impl<'de, F: FnMut(&str, &'de RawValue)> Visitor<'de> for RawMemberVisitor<F> {
 /// when output is redirected to a file.
 pub fn to_utf8(bytes: &[u8]) -> Cow<'_, [u8]> {
     // Each encoding is recognized by its byte order mark, or else by the zeros around the first
-    // character, which is ASCII in JSON.
+    // character, which is ASCII in JSON: `{` is `7b 00` in little-endian UTF-16.
     let text = match bytes {
         [0xef, 0xbb, 0xbf, rest @ ..] => return Cow::Borrowed(rest),
         [0xff, 0xfe, 0, 0, ..] | [_, 0, 0, 0, ..] => decode_utf32(bytes, u32::from_le_bytes),

@@ -20,7 +20,8 @@ pub fn for_protobuf(
     existing_version: Option<u64>,
     existing_fingerprint: Option<Fingerprint>,
 ) -> String {
-    let mut line = RuleLine::new(difference.rule, existing_version);
+    let mut line = RuleLine::new(difference.rule);
+    line.add_existing_version(existing_version);
     line.add("strategy", strategy);
     line.add_if_known("direction", difference.direction);
     line.add_if_known("existingSchemaSha256", existing_fingerprint);
@@ -47,12 +48,14 @@ pub fn for_refusal(
 ) -> String {
     match refusal {
         Refusal::AlwaysIncompatible | Refusal::UnknownStrategy => {
-            let mut line = RuleLine::new(difference.rule, None);
+            let mut line = RuleLine::new(difference.rule);
+            // The element of these two differences is the name of the strategy.
             line.add("strategy", &difference.element);
             line.finish()
         }
         Refusal::Invalid(schema_type, unreadable) if schema_type.is_native() => {
-            let mut line = RuleLine::new(difference.rule, existing_version);
+            let mut line = RuleLine::new(difference.rule);
+            line.add_existing_version(existing_version);
             if unreadable.unsupported {
                 line.add_facts(&difference.facts);
             } else {
@@ -76,14 +79,15 @@ struct RuleLine {
 }
 
 impl RuleLine {
-    /// Starts a line with the rule and, if it is known, the number of the existing version.
-    fn new(rule: &'static Rule, existing_version: Option<u64>) -> Self {
-        let mut line = Self {
+    fn new(rule: &'static Rule) -> Self {
+        Self {
             rule,
             items: Vec::new(),
-        };
-        line.add_if_known("existingSchemaVersion", existing_version);
-        line
+        }
+    }
+
+    fn add_existing_version(&mut self, number: Option<u64>) {
+        self.add_if_known("existingSchemaVersion", number);
     }
 
     fn add(&mut self, key: &str, value: impl Display) {

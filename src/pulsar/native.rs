@@ -29,12 +29,10 @@ pub(super) fn reconstruct(data: &[u8]) -> Result<Schema, Unreadable> {
     let unsupported = files.iter().find_map(Declarations::first_unsupported);
 
     let (pool, _) = link(files, Some(&envelope.root_file));
-    match find_root(&pool, &envelope) {
-        Ok(root) => Ok(Schema::new(Arc::new(pool), root)),
-        Err(why) => Err(match unsupported {
-            Some(construct) => Unreadable::with_unsupported_construct(why, construct),
-            None => Unreadable::invalid(why),
-        }),
+    match (find_root(&pool, &envelope), unsupported) {
+        (Ok(root), _) => Ok(Schema::new(Arc::new(pool), root)),
+        (Err(why), Some(construct)) => Err(Unreadable::with_unsupported_construct(why, construct)),
+        (Err(why), None) => Err(Unreadable::invalid(why)),
     }
 }
 

@@ -49,9 +49,31 @@ impl RegistryPlan {
         });
     }
 
-    /// Rejects the whole schema, whatever exists.
+    /// Rejects the whole proposed schema, for a reason that no existing version is to blame for.
     pub fn refuse(&mut self, refusal: impl Into<Refusal>) {
-        self.add(None, None, Action::Refuse(refusal.into()));
+        self.refuse_component(None, refusal);
+    }
+
+    /// Does the same as [`Self::refuse`] for the key or the value, if a `component` is given.
+    pub(super) fn refuse_component(
+        &mut self,
+        component: Option<Component>,
+        refusal: impl Into<Refusal>,
+    ) {
+        self.steps.push(PlannedStep {
+            existing: None,
+            component,
+            action: Action::Refuse(refusal.into()),
+        });
+    }
+
+    /// Rejects the whole proposed schema because of the existing version with this index.
+    pub(super) fn refuse_because_of(&mut self, existing: usize, refusal: impl Into<Refusal>) {
+        self.steps.push(PlannedStep {
+            existing: Some(existing),
+            component: None,
+            action: Action::Refuse(refusal.into()),
+        });
     }
 
     /// Whether any step rejects the schema without a comparison.

@@ -31,8 +31,8 @@ pub enum Refusal {
 impl Refusal {
     /// Turns the refusal into a difference with the rule that reports it.
     ///
-    /// `existing` is the version that the refusal is about. If it is `None`, the refusal is only
-    /// about the `proposed` one.
+    /// `existing` is the version that caused the refusal, such as one that cannot be read. It is
+    /// `None` if the `proposed` version is refused whatever exists.
     pub fn difference(&self, existing: Option<&Version>, proposed: &Version) -> Difference {
         match self {
             Self::AlwaysIncompatible => {
@@ -55,7 +55,8 @@ impl Refusal {
             Self::Other(reason) => {
                 let input = proposed.origin.to_string();
                 let mut difference = Difference::new(&registry_rejects::RULE, input);
-                // The comparison also finds a changed root, and both should be one finding.
+                // Comparing the two schemas reports a changed root message as `Edit::Root`, too.
+                // Differences with the same edit are merged, so the user gets only one finding.
                 if matches!(reason, RejectionReason::OtherRoot(_)) {
                     difference.edit = Edit::Root;
                 }
@@ -91,20 +92,19 @@ impl From<RejectionReason> for Refusal {
     }
 }
 
-/// Makes a difference that is about a whole version: the `existing` one if there is one, and
-/// otherwise the `proposed` one.
+/// Makes a difference that names a whole version as the invalid or unsupported one: `existing` if
+/// it is given, and otherwise `proposed`.
 fn blame_version(
     rule: &'static Rule,
     existing: Option<&Version>,
     proposed: &Version,
 ) -> Difference {
-    let version = existing.unwrap_or(proposed);
-    let blamed_role = match existing {
-        Some(_) => Role::Existing,
-        None => Role::Proposed,
+    let (version, role) = match existing {
+        Some(existing) => (existing, Role::Existing),
+        None => (proposed, Role::Proposed),
     };
 
     let mut difference = Difference::new(rule, version.origin.to_string());
-    difference.facts.schema = Some(blamed_role);
+    difference.facts.schema = Some(role);
     difference
 }

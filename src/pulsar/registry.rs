@@ -4,13 +4,15 @@
 //! compared and in which order, and it accepts or rejects some schemas without any comparison. The
 //! order matters, because the broker only reports the first failure.
 
+use std::cell::LazyCell;
+
 use super::key_value::KeyValue;
-use super::plan::{Action, PlannedStep, RegistryPlan};
+use super::plan::{Action, RegistryPlan};
 use super::refusal::Refusal;
 use super::rules::registry_rejects::RejectionReason;
 use super::schema_type::SchemaType;
 use super::stored_schema::{SchemaPart, StoredSchema};
-use crate::avro::AvroSchema;
+use super::unreadable::Unreadable;
 use crate::model::{Broker, Checker, Component, OldNew, Operation, Profile, Strategy};
 use crate::protobuf::schema::Schema;
 
@@ -25,14 +27,15 @@ pub struct SchemaProposal<'a> {
     pub profile: Profile,
     /// The existing versions that could be read, oldest first.
     pub registered: &'a [ExistingVersion<'a>],
-    /// Those of them that [`compared_version_count`] selects.
+    /// The latest of the `registered` versions, as many as [`compared_version_count`] asks for.
     pub compared: &'a [ExistingVersion<'a>],
     /// Whether the topic has no versions at all.
     pub is_first: bool,
     /// The proposed schema.
     pub proposed: &'a StoredSchema,
-    /// Whether the schema comes with bytes that the registry does not recognize, even if it is a
-    /// registered version.
+    /// Whether to assume that a client sends the schema in other bytes than any registered version
+    /// has, as a client in another language may. The registry then recognizes no version as the
+    /// proposed one, so it reuses none and skips no comparison.
     pub has_other_bytes: bool,
 }
 
@@ -48,14 +51,14 @@ pub struct ExistingVersion<'a> {
 /// Returns how many of the latest versions a proposed schema is compared with: 0, 1, or
 /// `usize::MAX` for all of them.
 ///
-/// Without an `operation`, the answer is that of the checker alone.
+/// `operation` is `None` if only the broker's checker is called, without the registry around it.
 pub fn compared_version_count(strategy: Strategy, operation: Option<Operation>) -> usize {
     const ALL: usize = usize::MAX;
 
     match (strategy, operation) {
         (Strategy::AlwaysCompatible | Strategy::Undefined, _)
         | (Strategy::AlwaysIncompatible, None) => 0,
-        // The rules for consumers are different (contract, section 8).
+        // The broker treats these two strategies differently for a consumer (contract, section 8).
         (Strategy::AlwaysIncompatible, Some(Operation::Consume)) => ALL,
         (Strategy::ForwardTransitive, Some(Operation::Consume)) => 1,
         _ if strategy.is_transitive() => ALL,
@@ -78,7 +81,9 @@ impl SchemaProposal<'_> {
     /// Plans what the registry does when a schema is tested or registered, or when a consumer
     /// connects with it (contract, section 8).
     fn plan_operation(&self, operation: Operation, plan: &mut RegistryPlan) {
-        if operation != Operation::Consume {
+        let is_consumer = operation == Operation::Consume;
+
+        if !is_consumer {
             self.refuse_invalid_parts(plan);
             if plan.has_refusal() {
                 return;
@@ -91,7 +96,7 @@ impl SchemaProposal<'_> {
 
         // A schema that is already registered is reused, even under ALWAYS_INCOMPATIBLE.
         if operation == Operation::Register {
-            self.reuse_registered_version(plan);
+            self.plan_reuse(plan);
             if plan.reused.is_some() || plan.has_refusal() {
                 return;
             }
@@ -106,7 +111,7 @@ impl SchemaProposal<'_> {
         }
         // Any schema can be the first of a topic, but a consumer needs one to be checked against.
         if self.is_first {
-            if operation == Operation::Consume {
+            if is_consumer {
                 plan.refuse(RejectionReason::NoSchema);
             }
             return;
@@ -114,7 +119,7 @@ impl SchemaProposal<'_> {
 
         if compared_version_count(self.strategy, Some(operation)) > 1 {
             self.plan_comparisons(self.strategy, plan);
-        } else if operation == Operation::Consume {
+        } else if is_consumer {
             // A consumer only asks whether it can read existing data.
             self.plan_comparison_with_latest(Strategy::Backward, plan);
         } else {
@@ -129,8 +134,8 @@ impl SchemaProposal<'_> {
             return;
         }
 
-        // The checker accepts any first schema. But no registry would store an invalid one, so we
-        // report it.
+        // The checker has nothing to compare a first version with, and accepts even an invalid one.
+        // But no registry would store that, so we report it.
         let compares_versions = !self.strategy.directions().is_empty();
         let is_unchecked_first_version = self.is_first && compares_versions;
         if is_unchecked_first_version || self.proposed.schema_type().is_avro() {
@@ -149,7 +154,7 @@ impl SchemaProposal<'_> {
     fn refuse_invalid_parts(&self, plan: &mut RegistryPlan) {
         for part in self.proposed.parts() {
             if let Err(refusal) = self.validate(part.schema) {
-                plan.add(None, part.component, Action::Refuse(refusal));
+                plan.refuse_component(part.component, refusal);
             }
         }
     }
@@ -177,87 +182,82 @@ impl SchemaProposal<'_> {
 
     /// Whether it is known that Pulsar stores a schema as AVRO, and not as JSON or PROTOBUF.
     fn is_stored_with_type_avro(&self, schema: &StoredSchema) -> bool {
-        let source = self.source_of_type(schema);
-        source.data().is_some() && source.schema_type().name() == "AVRO"
+        let source_of_type = self.source_of_type(schema);
+        !source_of_type.is_from_files() && source_of_type.schema_type().name() == "AVRO"
     }
 
-    /// Returns the schema that determines the type of the given one.
+    /// Returns the schema whose type the registry would give to `schema`.
     ///
-    /// That is usually the schema itself. But an `.avsc` file has no type of its own, and takes
-    /// that of the topic's latest version if it fits.
+    /// That is usually `schema` itself. But an `.avsc` file could be stored as AVRO, JSON or
+    /// PROTOBUF. If the topic's latest version has one of these types, it is that version.
     fn source_of_type<'s>(&'s self, schema: &'s StoredSchema) -> &'s StoredSchema {
-        let is_file = schema.data().is_none();
-        match self.registered.last() {
-            Some(latest) if is_file && latest.schema.has_type_of(schema) => latest.schema,
-            _ => schema,
+        if schema.is_from_files()
+            && let Some(latest) = self.registered.last()
+            && latest.schema.has_type_of(schema)
+        {
+            return latest.schema;
         }
+        schema
     }
 
-    /// Notes in the plan which registered version is reused for the proposed schema, if any.
-    ///
-    /// Looking for it can also end in a refusal: see [`Self::find_equal_avro_version`].
-    fn reuse_registered_version(&self, plan: &mut RegistryPlan) {
+    /// Sets `plan.reused` to the oldest registered version that the registry takes for the proposed
+    /// schema, if there is one. Looking for an Avro schema can also add a refusal to the plan.
+    fn plan_reuse(&self, plan: &mut RegistryPlan) {
         if self.registered.is_empty() {
             return;
         }
 
         if self.proposed.schema_type().is_avro() {
-            match self.find_equal_avro_version() {
-                Ok(_) if self.has_other_bytes => {}
-                Ok(index) => plan.reused = index,
-                Err(refusal) => plan.steps.push(refusal),
-            }
+            self.plan_avro_reuse(plan);
         } else if !self.has_other_bytes {
-            plan.reused = self.find_version_with_same_data();
+            let proposed = self.proposed;
+            let same_version = self.registered.iter().find(|version| {
+                proposed.has_same_data(version.schema) || proposed.declares_same_as(version.schema)
+            });
+            plan.reused = same_version.map(|version| version.index);
         }
     }
 
-    /// Returns the index of the oldest registered version that has the bytes of the proposed
-    /// schema, or whose source the proposed file is.
-    fn find_version_with_same_data(&self) -> Option<usize> {
-        let proposed = self.proposed;
-        let version = self.registered.iter().find(|version| {
-            version.schema.is_stored_as(proposed) || proposed.is_source_of(version.schema)
-        })?;
-        Some(version.index)
-    }
-
-    /// Returns the index of the oldest registered Avro schema that is equal to the proposed one.
+    /// Sets `plan.reused` to the oldest registered Avro schema that is equal to the proposed one.
     ///
-    /// The registry parses the schemas strictly for this, and fails at the first one with an
-    /// invalid default. The error is the step that refuses the proposed schema then.
-    fn find_equal_avro_version(&self) -> Result<Option<usize>, PlannedStep> {
-        let proposed = self.parse_avro_strictly(self.proposed, None)?;
+    /// The registry parses the schemas strictly for this. At the first one with an invalid default,
+    /// it stops looking and refuses the proposed schema.
+    fn plan_avro_reuse(&self, plan: &mut RegistryPlan) {
         let source_of_type = self.source_of_type(self.proposed);
+        let proposed = match self.proposed.parse_avro_strictly() {
+            Ok(proposed) => proposed,
+            Err(unreadable) => {
+                plan.refuse(self.invalid_avro(self.proposed, unreadable));
+                return;
+            }
+        };
 
-        for version in self.registered {
-            if !version.schema.has_type_of(source_of_type) {
+        for &ExistingVersion { index, schema } in self.registered {
+            if !schema.has_type_of(source_of_type) {
                 continue;
             }
-            let registered = self.parse_avro_strictly(version.schema, Some(version.index))?;
+            let registered = match schema.parse_avro_strictly() {
+                Ok(registered) => registered,
+                Err(unreadable) => {
+                    plan.refuse_because_of(index, self.invalid_avro(schema, unreadable));
+                    return;
+                }
+            };
+
             if registered.equals(&proposed) {
-                return Ok(Some(version.index));
+                if !self.has_other_bytes {
+                    plan.reused = Some(index);
+                }
+                return;
             }
         }
-        Ok(None)
     }
 
-    /// Parses an Avro schema as registration does. The error is the step that refuses it.
-    ///
-    /// `index` is that of the schema in the history, or `None` for the proposed schema.
-    fn parse_avro_strictly(
-        &self,
-        schema: &StoredSchema,
-        index: Option<usize>,
-    ) -> Result<AvroSchema, PlannedStep> {
-        schema.parse_avro_strictly().map_err(|unreadable| {
-            let schema_type = self.source_of_type(schema).schema_type().clone();
-            PlannedStep {
-                existing: index,
-                component: None,
-                action: Action::Refuse(Refusal::Invalid(schema_type, unreadable)),
-            }
-        })
+    /// Returns the refusal of an Avro schema that cannot be parsed, with the type that the registry
+    /// would give to it.
+    fn invalid_avro(&self, schema: &StoredSchema, unreadable: Unreadable) -> Refusal {
+        let schema_type = self.source_of_type(schema).schema_type();
+        Refusal::Invalid(schema_type.clone(), unreadable)
     }
 }
 
@@ -266,9 +266,8 @@ impl SchemaProposal<'_> {
     /// Plans the comparison with only the latest version. If that is identical to the proposed
     /// schema, the registry accepts it without calling the checker.
     fn plan_comparison_with_latest(&self, strategy: Strategy, plan: &mut RegistryPlan) {
-        if !self.has_other_bytes
-            && let Some(latest) = self.compared.last()
-            && latest.schema.is_identical(self.proposed)
+        if let Some(latest) = self.compared.last()
+            && self.appear_identical(latest.schema, self.proposed)
         {
             for part in latest.schema.parts() {
                 plan.add(Some(latest.index), part.component, Action::Skip(strategy));
@@ -276,6 +275,11 @@ impl SchemaProposal<'_> {
             return;
         }
         self.plan_comparisons(strategy, plan);
+    }
+
+    /// Whether the broker sees no difference between the bytes of two schemas.
+    fn appear_identical(&self, existing: &StoredSchema, proposed: &StoredSchema) -> bool {
+        !self.has_other_bytes && existing.is_identical(proposed)
     }
 
     /// Plans the comparisons with the selected versions that have the type of the proposed schema.
@@ -293,7 +297,7 @@ impl SchemaProposal<'_> {
                 old: version.schema.schema_type().clone(),
                 new: source_of_type.schema_type().clone(),
             });
-            plan.add(Some(version.index), None, Action::Refuse(reason.into()));
+            plan.refuse_because_of(version.index, reason);
             if comparable.is_empty() {
                 return;
             }
@@ -330,7 +334,7 @@ impl SchemaProposal<'_> {
                 old: version.schema.components().map(component_types),
                 new: Some(component_types(proposed)),
             });
-            plan.add(Some(version.index), None, Action::Refuse(reason.into()));
+            plan.refuse_because_of(version.index, reason);
             if comparable.is_empty() {
                 return;
             }
@@ -370,8 +374,7 @@ impl SchemaProposal<'_> {
             if schema_type.is_native() {
                 plan.refuse(Refusal::AlwaysIncompatible);
             } else {
-                let refusal = RejectionReason::AlwaysIncompatible.into();
-                plan.add(None, proposed.component, Action::Refuse(refusal));
+                plan.refuse_component(proposed.component, RejectionReason::AlwaysIncompatible);
             }
             return;
         }
@@ -383,9 +386,11 @@ impl SchemaProposal<'_> {
         }
     }
 
-    /// Plans the comparisons of a native schema with each existing one (contract, section 1).
+    /// Plans the comparisons of a native Protobuf schema with each existing one.
     ///
-    /// A schema that cannot be built causes a refusal instead of a comparison.
+    /// A schema that cannot be built causes a refusal instead of a comparison. The broker builds
+    /// the proposed schema only when a version differs from it. So if none does, it is accepted
+    /// even if it is invalid (contract, section 1).
     fn plan_native_comparisons(
         &self,
         existing: &[ExistingVersion<'_>],
@@ -395,55 +400,57 @@ impl SchemaProposal<'_> {
     ) {
         let component = proposed.component;
         let checker = self.broker.checker;
-        // The root-name checker looks at every version, changed or not.
-        let skips_identical = checker == Checker::Advanced && !self.has_other_bytes;
-
-        // The broker builds the proposed schema only once, and not before a version differs from
-        // it. So if all versions are identical to it, it is accepted even if it is invalid.
-        let mut built_proposed = None;
+        let built_proposed = LazyCell::new(|| proposed.schema.protobuf(self.profile));
+        let mut has_refused_proposed = false;
 
         for &ExistingVersion { index, schema } in existing {
-            if skips_identical && schema.is_identical(proposed.schema) {
+            // Only the advanced checker has this shortcut.
+            if checker == Checker::Advanced && self.appear_identical(schema, proposed.schema) {
                 plan.add(Some(index), component, Action::Skip(strategy));
                 continue;
             }
 
-            let new =
-                built_proposed.get_or_insert_with(|| self.build_or_refuse(proposed, None, plan));
-            let old = self.build_or_refuse(SchemaPart { component, schema }, Some(index), plan);
-            let (Some(old), Some(new)) = (old, new) else {
+            if !has_refused_proposed && let Err(unreadable) = &*built_proposed {
+                plan.refuse_component(component, invalid_native(unreadable.clone()));
+                has_refused_proposed = true;
+            }
+            let old = match schema.protobuf(self.profile) {
+                Ok(old) => old,
+                Err(unreadable) => {
+                    let refusal = invalid_native(unreadable);
+                    plan.add(Some(index), component, Action::Refuse(refusal));
+                    continue;
+                }
+            };
+            let Ok(new) = &*built_proposed else {
                 continue;
             };
 
-            if checker == Checker::RootName && old.root_name() != new.root_name() {
-                let reason = RejectionReason::OtherRoot(OldNew {
-                    old: old.root_name().to_owned(),
-                    new: new.root_name().to_owned(),
-                });
-                plan.add(Some(index), component, Action::Refuse(reason.into()));
+            if checker == Checker::RootName
+                && let Err(refusal) = check_root_names(&old, new)
+            {
+                plan.add(Some(index), component, Action::Refuse(refusal));
             }
             plan.add(Some(index), component, Action::Compare(strategy));
         }
     }
+}
 
-    /// Builds a native schema. If that fails, adds a refusal to the plan and returns `None`.
-    ///
-    /// `index` is that of the schema in the history, or `None` for the proposed schema.
-    fn build_or_refuse(
-        &self,
-        part: SchemaPart<'_>,
-        index: Option<usize>,
-        plan: &mut RegistryPlan,
-    ) -> Option<Schema> {
-        match part.schema.protobuf(self.profile) {
-            Ok(schema) => Some(schema),
-            Err(unreadable) => {
-                let refusal = Refusal::Invalid(SchemaType::PROTOBUF_NATIVE, unreadable);
-                plan.add(index, part.component, Action::Refuse(refusal));
-                None
-            }
-        }
+/// Returns the refusal of a native schema that cannot be built.
+fn invalid_native(unreadable: Unreadable) -> Refusal {
+    Refusal::Invalid(SchemaType::PROTOBUF_NATIVE, unreadable)
+}
+
+/// Checks that the root messages of two schemas have the same full name.
+fn check_root_names(old: &Schema, new: &Schema) -> Result<(), Refusal> {
+    if old.root_name() == new.root_name() {
+        return Ok(());
     }
+    let names = OldNew {
+        old: old.root_name().to_owned(),
+        new: new.root_name().to_owned(),
+    };
+    Err(RejectionReason::OtherRoot(names).into())
 }
 
 /// Plans the comparisons of an Avro schema with each existing one.
@@ -465,7 +472,7 @@ fn plan_avro_comparisons(
         }
     }
     if let Err(refusal) = validate_avro(proposed.schema) {
-        plan.add(None, component, Action::Refuse(refusal));
+        plan.refuse_component(component, refusal);
         return;
     }
 

@@ -49,11 +49,11 @@ enum SchemaDefinition {
     Data(Vec<u8>),
     /// A root message of sources or descriptors, which are not stored in a registry.
     ProtobufFiles(Arc<FileSet>, MessageId),
-    /// An Avro schema, and then those whose types it uses.
+    /// An `.avsc` file, followed by the files that define the types it uses.
     AvroFiles(Vec<AvroFile>),
     /// A `KEY_VALUE` schema.
     KeyValue {
-        /// What a registry stores. It is `None` unless both components have stored data.
+        /// What a registry stores. It is `None` if the key or the value comes from files.
         data: Option<Vec<u8>>,
         components: Box<KeyValue<StoredSchema>>,
     },
@@ -87,7 +87,7 @@ impl StoredSchema {
         Self::new(version, SchemaType::PROTOBUF_NATIVE, definition)
     }
 
-    /// Parses the Avro schema in the first file, which may use the types of the others.
+    /// Parses the Avro schema in the first file. The other files define types that it may use.
     ///
     /// The result can be the schema of an AVRO, JSON or PROTOBUF topic. Fails if it is not valid.
     pub fn from_avro_files(
@@ -97,6 +97,8 @@ impl StoredSchema {
         let schema = Self::from_unchecked_avro_files(version, files);
         let parsed = AvroSchema::parse_all(&schema.avro_texts())
             .map_err(|error| schema.avro_input_error(&error))?;
+
+        // Keep the result, so that `avro` does not parse the files again.
         schema.inner.avro.get_or_init(|| Ok(Arc::new(parsed)));
         Ok(schema)
     }
@@ -123,13 +125,12 @@ impl StoredSchema {
     /// A file that is proposed for a `KEY_VALUE` topic becomes the value, and the key stays. All
     /// other schemas stay as they are.
     pub fn on_topic(self, latest: &Self) -> Self {
-        let is_file = self.data().is_none();
-        match latest.components() {
-            Some(KeyValue { key, .. }) if is_file => {
-                Self::key_value(Arc::clone(&self.version), key.clone(), self)
-            }
-            _ => self,
+        if self.is_from_files()
+            && let Some(KeyValue { key, .. }) = latest.components()
+        {
+            return Self::key_value(Arc::clone(&self.version), key.clone(), self);
         }
+        self
     }
 
     fn new(version: Arc<Version>, schema_type: SchemaType, definition: SchemaDefinition) -> Self {
@@ -161,6 +162,12 @@ impl StoredSchema {
             SchemaDefinition::KeyValue { data, .. } => data.as_deref(),
             SchemaDefinition::ProtobufFiles(..) | SchemaDefinition::AvroFiles(_) => None,
         }
+    }
+
+    /// Whether the schema, or its key or value, comes from files and not from a registry. Such a
+    /// schema has no [`Self::data`].
+    pub fn is_from_files(&self) -> bool {
+        self.data().is_none()
     }
 
     /// Returns the SHA-256 of the stored bytes, if there are any.
@@ -223,44 +230,48 @@ impl StoredSchema {
 
 /// The ways in which two schemas can be the same.
 impl StoredSchema {
-    /// Whether both are the same schema for the registry: they have the same type and bytes.
-    pub fn is_stored_as(&self, other: &Self) -> bool {
+    /// Whether both schemas come from a registry, and have the same type and the same bytes.
+    pub fn has_same_data(&self, other: &Self) -> bool {
         self.schema_type() == other.schema_type()
             && self.data().is_some()
             && self.data() == other.data()
     }
 
-    /// Whether this is a file that declares exactly what a `stored` schema does.
+    /// Whether this schema comes from files that have the same declarations as a `stored` schema.
     ///
-    /// Each client sends other bytes for the same file, so the file counts as that schema.
-    pub fn is_source_of(&self, stored: &Self) -> bool {
+    /// Files have no bytes to compare: each client encodes them in its own way. So this is how we
+    /// tell that files are registered already. It is `false` if either schema is invalid.
+    pub fn declares_same_as(&self, stored: &Self) -> bool {
+        if !self.is_from_files() {
+            return false;
+        }
+
         match &self.inner.definition {
             SchemaDefinition::ProtobufFiles(files, root) => {
-                let Ok(stored) = stored.reconstruct() else {
+                let Ok(stored_protobuf) = stored.reconstruct() else {
                     return false;
                 };
-                stored.is_same(&Schema::new(Arc::clone(files.pool()), *root))
+                let declared = Schema::new(Arc::clone(files.pool()), *root);
+                stored_protobuf.is_same(&declared)
             }
             SchemaDefinition::AvroFiles(_) => match (stored.avro(), self.avro()) {
-                (Ok(stored), Ok(source)) => stored.equals(&source),
+                (Ok(stored_avro), Ok(declared)) => stored_avro.equals(&declared),
                 _ => false,
             },
-            // On a `KEY_VALUE` topic, the file is the value. See `on_topic`.
-            SchemaDefinition::KeyValue {
-                data: None,
-                components,
-            } => {
-                let Some(stored) = stored.components() else {
+            // Only the value comes from files. The key was copied from a stored version.
+            SchemaDefinition::KeyValue { components, .. } => {
+                let Some(stored_components) = stored.components() else {
                     return false;
                 };
-                components.key.is_stored_as(&stored.key)
-                    && components.value.is_source_of(&stored.value)
+                components.key.has_same_data(&stored_components.key)
+                    && components.value.declares_same_as(&stored_components.value)
             }
-            SchemaDefinition::Data(_) | SchemaDefinition::KeyValue { data: Some(_), .. } => false,
+            SchemaDefinition::Data(_) => false,
         }
     }
 
-    /// Whether nothing has to be compared: the stored bytes are the same, or all files are equal.
+    /// Whether two schemas cannot differ, so that they need no comparison: both come from equal
+    /// files, or both have the same stored bytes.
     pub fn is_identical(&self, other: &Self) -> bool {
         match (&self.inner.definition, &other.inner.definition) {
             (
@@ -275,18 +286,18 @@ impl StoredSchema {
             (SchemaDefinition::AvroFiles(_), SchemaDefinition::AvroFiles(_)) => {
                 self.avro_texts() == other.avro_texts()
             }
-            _ => self.is_stored_as(other),
+            _ => self.has_same_data(other),
         }
     }
 
-    /// Whether both can be schemas of the same topic.
+    /// Whether both have the same type, or would have it if they were stored.
     pub fn has_type_of(&self, other: &Self) -> bool {
         self.schema_type() == other.schema_type()
             || self.can_take_type(other.schema_type())
             || other.can_take_type(self.schema_type())
     }
 
-    /// Whether this is an `.avsc` file, which has no type of its own, and fits the given one.
+    /// Whether this is an `.avsc` file, and the type is one that it could be stored as.
     fn can_take_type(&self, schema_type: &SchemaType) -> bool {
         matches!(self.inner.definition, SchemaDefinition::AvroFiles(_)) && schema_type.is_avro()
     }
@@ -375,7 +386,7 @@ impl StoredSchema {
         let schema = parsed.map_err(|error| self.unreadable_avro(&error, main_text))?;
 
         // Other registries allow hyphens in names, but what Pulsar stores cannot have any.
-        if self.data().is_some()
+        if !self.is_from_files()
             && let Some(error) = &schema.hyphen_error
         {
             return Err(self.unreadable_avro(error, main_text));
@@ -383,12 +394,15 @@ impl StoredSchema {
         Ok(schema)
     }
 
-    /// Adds the line and the column to an error. Unless it is in a file, they count in `data`.
-    fn unreadable_avro(&self, error: &ParseError, data: &[u8]) -> Unreadable {
+    /// Adds the line and the column to an error.
+    ///
+    /// A schema from a registry has no files, so its lines are counted in `main_text`.
+    fn unreadable_avro(&self, error: &ParseError, main_text: &[u8]) -> Unreadable {
         let offset = error.offset;
-        let Location { line, column, .. } = self
-            .avro_location(offset)
-            .unwrap_or_else(|| Location::in_text(&self.version.origin, data, offset..offset));
+        let Location { line, column, .. } = match self.avro_location(offset) {
+            Some(location) => location,
+            None => Location::in_text(&self.version.origin, main_text, offset..offset),
+        };
         Unreadable::invalid(format!("{} (line {line}, column {column})", error.message))
     }
 
@@ -414,7 +428,7 @@ impl StoredSchema {
         input_error
     }
 
-    /// Returns the text of an Avro schema, and then the texts of those whose types it uses.
+    /// Returns the text of an Avro schema, followed by the texts that define the types it uses.
     pub fn avro_texts(&self) -> Vec<&[u8]> {
         match &self.inner.definition {
             SchemaDefinition::Data(data) if !self.schema_type().is_native() => vec![data],
@@ -422,7 +436,7 @@ impl StoredSchema {
         }
     }
 
-    /// Returns where an `.avsc` file and those whose types it uses were read.
+    /// Returns where the `.avsc` files of this schema were read, starting with the main one.
     pub fn avro_origins(&self) -> impl Iterator<Item = &Origin> {
         self.avro_files().iter().map(|file| &file.origin)
     }
@@ -467,6 +481,7 @@ fn reconstruct_root(pool: &Arc<Pool>, root: MessageId) -> Result<Schema, Unreada
         return Ok(Schema::new(Arc::clone(pool), root));
     };
 
+    // An unsupported syntax or edition counts in any file, not only in that of the root.
     let has_unsupported_language = pool.files.iter().any(|file| file.language.is_some());
     Err(Unreadable {
         unsupported: has_unsupported_language,
