@@ -8,7 +8,8 @@ use crate::model::{Outcome, Rejection, Verdict};
 /// The most items in a list of refused consumers.
 const MAX_LISTED_CONSUMERS: usize = 8;
 
-/// Says whom the broker refuses. Returns no sentence unless the outcome is the audit of a topic.
+/// Says which consumers and new versions of a topic the broker refuses, or that it accepts all of
+/// them. Returns no sentence unless the outcome is the audit of a topic.
 ///
 /// ```text
 /// refused by the broker: consumers with version 0, 1: TYPE_CHANGED at shop.Key.id
@@ -32,23 +33,23 @@ pub(super) fn describe(outcome: &Outcome) -> Vec<VerdictSentence> {
     for group in groups {
         let versions = list_consumers(group);
         let cause = describe_cause(&group[0]);
-        let whom = format!("consumers with version {versions}: {cause}");
-        sentences.push(by_the_broker(Verdict::Incompatible, "refused", &whom));
+        let rest = format!("consumers with version {versions}: {cause}");
+        sentences.push(by_the_broker(Verdict::Incompatible, "refused", &rest));
     }
 
     if let Some(rejection) = &admission.blocked {
         let not_new = not_new_marker(rejection);
         let cause = describe_cause(rejection);
-        let whom = format!("new versions that resemble the latest{not_new}: {cause}");
-        sentences.push(by_the_broker(Verdict::Incompatible, "blocked", &whom));
+        let rest = format!("new versions that resemble the latest{not_new}: {cause}");
+        sentences.push(by_the_broker(Verdict::Incompatible, "blocked", &rest));
     }
 
     sentences
 }
 
-/// Returns the sentence `VERB by the broker: WHOM`.
-fn by_the_broker(verdict: Verdict, verb: &str, whom: &str) -> VerdictSentence {
-    VerdictSentence::new(verdict, verb, format!(" by the broker: {whom}"))
+/// Returns the sentence `VERB by the broker: REST`.
+fn by_the_broker(verdict: Verdict, verb: &str, rest: &str) -> VerdictSentence {
+    VerdictSentence::with_first_word(verdict, verb, &format!("by the broker: {rest}"))
 }
 
 /// Lists the versions of refused consumers: `0 (not new), 1`, or `0, 1, … and 9 other versions`.
@@ -58,7 +59,7 @@ pub(super) fn list_consumers(refused: &[Rejection]) -> String {
         return words::commas(names);
     }
 
-    // The number of the others takes the place of the last name.
+    // `9 other versions` counts as an item of the list, too.
     let first_names = names.take(MAX_LISTED_CONSUMERS - 1);
     words::abridged_list(first_names, refused.len(), "version")
 }
@@ -72,7 +73,8 @@ fn consumer_name(rejection: &Rejection) -> String {
     name + not_new_marker(rejection)
 }
 
-/// Returns ` (not new)` for what a broker also refuses without PIP-246, and otherwise nothing.
+/// Returns ` (not new)` if a broker refuses the version even with the old checker, which brokers
+/// use before PIP-246. Otherwise, it returns an empty string.
 pub(super) fn not_new_marker(rejection: &Rejection) -> &'static str {
     if rejection.is_new { "" } else { " (not new)" }
 }

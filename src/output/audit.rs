@@ -3,7 +3,7 @@
 
 use super::entry::{self, Entry};
 use super::history::{AuditedHistory, GridSign, VerdictSentence};
-use super::printer::{BOLD, Color, GREEN, MAGENTA, Printer, RED, YELLOW};
+use super::printer::{BOLD, Color, GREEN, HANGING_INDENT, MAGENTA, Printer, RED, YELLOW};
 use super::{admission, diagnostic, short, summary, text, words};
 use crate::model::{Level, Outcome, Report, Verdict};
 
@@ -35,7 +35,8 @@ pub(super) fn print(out: &mut Printer, report: &Report) {
     summary::print(out, report);
 }
 
-/// Prints whom the broker refuses, but not whom it accepts.
+/// Prints the consumers and new versions that Pulsar's broker refuses. Prints nothing for a topic
+/// of which it accepts everything.
 fn print_refusals(out: &mut Printer, report: &Report) {
     for sentence in report.outcomes.iter().flat_map(admission::describe) {
         if sentence.verdict != Verdict::Compatible {
@@ -69,9 +70,12 @@ fn print_timeline(out: &mut Printer, history: &AuditedHistory<'_>) {
     out.end_line();
 }
 
-/// Prints the findings that need more than their line in a timeline, and those that have none.
+/// Prints the findings that follow the timelines.
+///
+/// A timeline has given each of its findings one line, so only errors are repeated in full, and
+/// with `--verbose` also warnings. Findings that are in no timeline are printed as in a check.
 fn print_findings(out: &mut Printer, findings: &[Entry<'_>]) {
-    let (in_timeline, others): (Vec<Entry<'_>>, Vec<Entry<'_>>) =
+    let (in_timeline, outside_timeline): (Vec<Entry<'_>>, Vec<Entry<'_>>) =
         findings.iter().partition(|entry| entry.is_in_timeline());
 
     let lowest_level = if out.style.is_verbose() {
@@ -86,7 +90,7 @@ fn print_findings(out: &mut Printer, findings: &[Entry<'_>]) {
         diagnostic::print(out, entry);
     }
 
-    text::print_findings(out, &others);
+    text::print_findings(out, &outside_timeline);
 }
 
 /// Prints which strategies a history satisfies and whom the broker refuses, followed by an empty
@@ -111,7 +115,7 @@ fn print_conclusions(out: &mut Printer, outcome: &Outcome, history: Option<&Audi
 fn print_sentence(out: &mut Printer, sentence: &VerdictSentence) {
     out.paint(summary::verdict_color(sentence.verdict), &sentence.start)
         .put(&sentence.rest)
-        .wrap(2);
+        .wrap(HANGING_INDENT);
 }
 
 /// Prints who can read whom. The oldest versions are left out if they do not fit.

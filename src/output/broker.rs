@@ -15,7 +15,8 @@ pub(super) fn print(out: &mut Printer, report: &Report) {
     }
 }
 
-/// Prints what the broker's lines leave out: the findings that it would not log, and the notices.
+/// Prints what the broker's lines leave out: the findings that the broker would not log, the
+/// notices and, if there are several topics, a summary of each.
 pub(super) fn print_details(out: &mut Printer, report: &Report) {
     let mut unlogged = entry::distinct_findings(report);
     unlogged.retain(|entry| {

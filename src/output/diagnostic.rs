@@ -53,7 +53,8 @@ pub(super) fn print(out: &mut Printer, entry: &Entry<'_>) {
     let drawing = renderer.render(&[title.elements(body)]);
 
     for (index, line) in drawing.lines().enumerate() {
-        // Without line numbers, the arrows below the title would be in the first column.
+        // If no source line is shown, the renderer leaves no room for line numbers, and `-->`
+        // would start in the first column. So indent everything below the title.
         if highest_line_number.is_none() && index >= title_height {
             out.put(" ");
         }
@@ -78,7 +79,8 @@ fn wrap(text: &str, indent: usize, style: Style) -> String {
     textwrap::fill(&escape(text), printer::wrap_options(room))
 }
 
-/// Returns what stands below the title: the sites, and then a note for each detail.
+/// Returns what stands below the title: each source line or input that the diagnostic points at,
+/// and then a note such as `= help: …` for each detail.
 ///
 /// `gutter_width` is the number of columns that line numbers take.
 fn body_elements(
@@ -89,23 +91,28 @@ fn body_elements(
 ) -> Vec<Element<'static>> {
     let mut elements = Vec::new();
 
-    // The renderer draws a gap around source lines, but not around a mere name. So there, we add
-    // the padding ourselves.
     for (index, site) in sites.iter().enumerate() {
-        if index == 0 {
-            elements.push(site.to_element(AnnotationKind::Primary));
-            continue;
-        }
-        if site.shown_line().is_none() {
+        let is_first = index == 0;
+        let kind = if is_first {
+            AnnotationKind::Primary
+        } else {
+            AnnotationKind::Context
+        };
+
+        // The renderer puts an empty line around a source line, but not around a site that only
+        // names a file. Keep such a site apart from the one before it.
+        let is_name_only = site.shown_line().is_none();
+        if is_name_only && !is_first {
             elements.push(Padding.into());
         }
-        elements.push(site.to_element(AnnotationKind::Context));
-    }
-    let ends_with_source = sites.last().is_some_and(|site| site.shown_line().is_some());
-    if !details.is_empty() && !ends_with_source {
-        elements.push(Padding.into());
+        elements.push(site.to_element(kind));
     }
 
+    // The notes start after an empty line. If a source line precedes them, it is there already.
+    let ends_with_source_line = sites.last().is_some_and(|site| site.shown_line().is_some());
+    if !details.is_empty() && !ends_with_source_line {
+        elements.push(Padding.into());
+    }
     for Detail { keyword, text } in details {
         let indent = gutter_width + " = ".len() + keyword.len() + ": ".len();
         let text = wrap(&text, indent, style);
@@ -145,7 +152,8 @@ enum DiagnosticSite<'a> {
 }
 
 impl DiagnosticSite<'_> {
-    /// Returns the number of the source line that is shown, or `None` if there is only a name.
+    /// Returns the number of the source line that is shown, or `None` if the site is shown without
+    /// source text.
     fn shown_line(&self) -> Option<u32> {
         match self {
             Self::Range { location, .. } if location.text.is_some() => Some(location.line),
@@ -162,22 +170,23 @@ impl DiagnosticSite<'_> {
     }
 }
 
-/// Returns what an entry points at: the edited line, and the same line in the newest existing
-/// version.
+/// Returns what an entry points at: the edited line and, for a finding, the same line in the newest
+/// existing version.
 fn sites_to_show<'a>(entry: &Entry<'a>) -> Vec<DiagnosticSite<'a>> {
     let mut sites = Vec::new();
 
-    if let Some(site) = new_site(entry) {
-        // What cannot be compared is the same in both versions, or only in one.
-        let is_enough =
-            entry.severity == Severity::Undecided && matches!(site, DiagnosticSite::Range { .. });
+    if let Some(site) = proposed_site(entry) {
+        let has_position = matches!(site, DiagnosticSite::Range { .. });
         sites.push(site);
-        if is_enough {
+
+        // An undecided finding is about a declaration that is the same in both versions, or that
+        // only one version has. A second position would add nothing.
+        if has_position && entry.severity == Severity::Undecided {
             return sites;
         }
     }
 
-    if let Some(site) = entry.finding().and_then(old_site) {
+    if let Some(site) = entry.finding().and_then(existing_site) {
         sites.push(site);
     }
     sites
@@ -185,7 +194,7 @@ fn sites_to_show<'a>(entry: &Entry<'a>) -> Vec<DiagnosticSite<'a>> {
 
 /// Returns the site in the proposed schema, or in the input with an error. A notice has none, and
 /// neither has a finding in a deleted file.
-fn new_site<'a>(entry: &Entry<'a>) -> Option<DiagnosticSite<'a>> {
+fn proposed_site<'a>(entry: &Entry<'a>) -> Option<DiagnosticSite<'a>> {
     if entry.is_in_deleted_file() {
         return None;
     }
@@ -202,7 +211,7 @@ fn new_site<'a>(entry: &Entry<'a>) -> Option<DiagnosticSite<'a>> {
 }
 
 /// Returns the site in the newest existing version, or `None` if the finding is about no version.
-fn old_site(finding: &Finding) -> Option<DiagnosticSite<'_>> {
+fn existing_site(finding: &Finding) -> Option<DiagnosticSite<'_>> {
     let newest = finding.newest();
     let version = newest.existing.as_ref()?;
     let Some(location) = &newest.location else {
@@ -210,7 +219,7 @@ fn old_site(finding: &Finding) -> Option<DiagnosticSite<'_>> {
         return Some(DiagnosticSite::Input { name });
     };
 
-    // `string` becomes `string on main`, or `string before`.
+    // Say which version the label is about: `string` becomes `string on main`, or `string before`.
     let mut label = finding.description.labels.old.clone();
     if !label.is_empty() {
         label += " ";
@@ -257,7 +266,8 @@ fn visible_line(text: &str, location: &Location) -> String {
 
 /// Returns the bytes of `line` that a location covers.
 ///
-/// A descriptor set can claim any columns, so they are cut to the line.
+/// The columns may come from a descriptor set, which can contain any numbers. So the range is cut
+/// to fit the line.
 fn marked_bytes(line: &str, location: &Location) -> Range<usize> {
     let start = byte_offset(line, location.column);
     if location.end_line != location.line {

@@ -51,8 +51,8 @@ impl<'a> Entry<'a> {
 
         let location = match &finding.location {
             Some(location) => Some(location),
-            // The file was deleted, so point at its old version. Only a comparison of whole files,
-            // which has no root message, can find that.
+            // If whole files were compared, rather than one root message, a finding without a
+            // location is in a file that was deleted. Point at the old version of that file.
             None if outcome.root.is_none() => newest.location.as_ref(),
             None => None,
         };
@@ -99,7 +99,7 @@ impl<'a> Entry<'a> {
         }
     }
 
-    /// Returns whether this is a finding of an audit that has a timeline, which lists it.
+    /// Returns whether this is a finding that the timeline of an audit lists.
     pub(super) fn is_in_timeline(&self) -> bool {
         matches!(self.source, EntrySource::Finding(outcome, _) if outcome.matrix.is_some())
     }
@@ -152,7 +152,8 @@ impl<'a> Entry<'a> {
     /// Returns `None` if there is no such file, as for a schema from a registry.
     pub(super) fn annotated_path(&self, paths: &RepoPaths) -> Option<String> {
         let file = self.file()?;
-        if !is_checked_out(file) && !self.is_in_deleted_file() {
+        let can_be_annotated = is_checked_out(file) || self.is_in_deleted_file();
+        if !can_be_annotated {
             return None;
         }
         paths.path(file).filter(|path| !path.is_empty())
@@ -173,12 +174,14 @@ impl<'a> Entry<'a> {
         let Some(finding) = self.finding() else {
             return false;
         };
+        // The entry then has a location although its finding has none.
         finding.location.is_none() && self.location.is_some()
     }
 
-    /// Returns what there is to say besides the message and the locations.
+    /// Returns what there is to say besides the message and the locations, such as the effect on
+    /// values and the help.
     ///
-    /// This makes examples, which takes a while.
+    /// This is slow, because it builds example values that show the effect.
     pub(super) fn details(&self) -> Vec<Detail> {
         let mut details = match self.source {
             EntrySource::Finding(outcome, finding) => finding_details(outcome, finding),
@@ -190,7 +193,7 @@ impl<'a> Entry<'a> {
         details
     }
 
-    /// Returns the message, with the details that one line has room for. Each of them is optional:
+    /// Returns the message, followed by those of these details that the finding has:
     ///
     /// ```text
     /// MESSAGE: DIFFERENCE (in the key) (REASON FOR ACCEPTING IT)
@@ -235,8 +238,11 @@ impl<'a> Entry<'a> {
         lines
     }
 
-    /// Returns the position that an annotation does not point at: that of a finding in the
-    /// existing version, or that of an error if it has no range to annotate.
+    /// Returns a position that must be given in words, because the annotation of a code host does
+    /// not point at it.
+    ///
+    /// For a finding, that is its position in the existing version. For an error, it is the error's
+    /// own position, if the code host cannot show that line.
     fn unannotated_position(&self) -> Option<Detail> {
         match self.source {
             EntrySource::Finding(_, finding) => {
@@ -347,47 +353,50 @@ pub(super) fn notices(report: &Report) -> impl Iterator<Item = Entry<'_>> {
         .map(|notice| Entry::from_notice(notice))
 }
 
-/// Returns the findings for people, most serious first.
+/// Returns the findings of all outcomes, most serious first, without repeating a finding that
+/// several outcomes have.
 ///
-/// Several outcomes can have the same finding. It is then taken from the outcome in which it
-/// affects the most versions, and from the first one of those.
+/// Such a finding is taken from the outcome in which it has the most occurrences, that is, affects
+/// the most versions. In a tie, the earlier outcome wins.
 pub(super) fn distinct_findings(report: &Report) -> Vec<Entry<'_>> {
-    let mut owners: HashMap<FindingIdentity<'_>, FindingOwner> = HashMap::default();
+    // Collect all findings, and remember the best outcome to take each one from.
     let mut candidates = Vec::new();
+    let mut best_outcomes: HashMap<FindingIdentity<'_>, OutcomeChoice> = HashMap::default();
     for (outcome_index, outcome) in report.outcomes.iter().enumerate() {
         for finding in &outcome.findings {
             let entry = Entry::from_finding(outcome, finding);
             let identity = FindingIdentity::new(&entry, finding);
             candidates.push((identity, outcome_index, entry));
 
-            let contender = FindingOwner {
+            let this_outcome = OutcomeChoice {
                 outcome_index,
                 occurrences: finding.occurrences.len(),
             };
-            let owner = owners.entry(identity).or_insert(contender);
-            if contender.occurrences > owner.occurrences {
-                *owner = contender;
+            let best = best_outcomes.entry(identity).or_insert(this_outcome);
+            if this_outcome.occurrences > best.occurrences {
+                *best = this_outcome;
             }
         }
     }
 
-    let mut entries: Vec<Entry<'_>> = candidates
-        .into_iter()
-        .filter(|(identity, outcome_index, _)| owners[identity].outcome_index == *outcome_index)
-        .map(|(_, _, entry)| entry)
-        .collect();
+    let mut entries = Vec::new();
+    for (identity, outcome_index, entry) in candidates {
+        if best_outcomes[&identity].outcome_index == outcome_index {
+            entries.push(entry);
+        }
+    }
     entries.sort_by_key(|entry| entry.severity);
     entries
 }
 
-/// What makes the findings of two outcomes the same to people.
+/// What the findings of two outcomes must have in common to be shown only once.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 struct FindingIdentity<'a> {
     severity: Severity,
     rule: &'static str,
     message: &'a str,
     location: Option<&'a Location>,
-    /// Stands in for the location, and is `None` if there is one.
+    /// The proposed schema, but only if the finding has no location.
     input: Option<&'a Origin>,
     affects_backward: bool,
     affects_forward: bool,
@@ -411,9 +420,9 @@ impl<'a> FindingIdentity<'a> {
     }
 }
 
-/// The outcome from which a shared finding is taken.
+/// An outcome from which a finding could be taken.
 #[derive(Clone, Copy)]
-struct FindingOwner {
+struct OutcomeChoice {
     outcome_index: usize,
     /// How many occurrences the finding has in that outcome.
     occurrences: usize,
@@ -426,8 +435,8 @@ fn occurs_in(finding: &Finding, direction: Direction) -> bool {
         .any(|occurrence| occurrence.direction == Some(direction))
 }
 
-/// Returns whether the lines of a file are those that a tool shows for its path. The lines of a
-/// file in an old commit, for example, are not.
+/// Returns whether a file is in the work tree or staged, so that an editor or a code host shows the
+/// same lines under its path. A file in an old commit, for example, is not.
 pub(super) fn is_checked_out(file: &Origin) -> bool {
     matches!(file, Origin::Path(_) | Origin::Staged(_))
 }
@@ -493,7 +502,7 @@ fn list_users(users: Option<&UsedBy>, max_items: usize, noun: &str) -> Option<St
         return None;
     }
 
-    // If not all names fit, the number of the others takes the place of the last one.
+    // If not all names fit, `5 other messages` counts as an item of the list, too.
     let limit = if users.count > max_items {
         max_items - 1
     } else {

@@ -152,9 +152,11 @@ fn print_code_block(out: &mut Printer, tag: &str, lines: &mut Peekable<Lines<'_>
 }
 
 /// Prints the rows of a table as a list, which fits any width: `| a | b |` becomes `- a: b`.
-/// `lines` starts after the header of the table.
+///
+/// `lines` must start after the header, which a list does not need. The rest of the table is
+/// consumed.
 fn print_table_as_list(out: &mut Printer, lines: &mut Peekable<Lines<'_>>) {
-    // A list needs neither the header nor the line below it.
+    // Skip the `|---|---|` below the header.
     lines.next_if(|line| is_table_row(line));
 
     while let Some(row) = lines.next_if(|line| is_table_row(line)) {

@@ -27,11 +27,11 @@ pub(super) fn print(out: &mut Printer, report: &Report, paths: &RepoPaths) {
         print_annotation(out, &notice, paths);
     }
 
-    // The last line of a failed step should not say "compatible".
+    // Put the worst verdict last, so that the log of a failed step does not end with "compatible".
     let worst_last =
         Summary::for_each_outcome(report).sorted_by_cached_key(|(outcome, _)| outcome.verdict());
     for (_, summary) in worst_last {
-        // `##[` starts a command, which the runner would read in the middle of a line, too.
+        // The runner takes `##[` for a command even in the middle of a line, so break it up.
         let summary = summary.to_string().replace("##[", "# #[");
         out.put("protoward: ").line(summary);
     }

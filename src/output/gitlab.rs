@@ -27,6 +27,7 @@ fn issue(tracked: &TrackedEntry<'_>, paths: &RepoPaths) -> impl Serialize {
     };
     let (first_line, last_line) = match entry.annotated_range() {
         Some(range) => (range.line, range.end_line),
+        // An issue about a whole file or input is put on its first line.
         None => (1, 1),
     };
 

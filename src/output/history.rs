@@ -3,11 +3,12 @@
 
 use std::fmt;
 
-use foldhash::{HashMap, HashSet};
+use foldhash::HashSet;
 use itertools::Itertools;
 
 use super::entry::{Entry, Severity};
-use super::{summary, words};
+use super::summary::PassingCounts;
+use super::words;
 use crate::model::{Cell, Finding, Impact, Matrix, Outcome, Strategy, Verdict};
 
 /// The audit of one history of versions.
@@ -21,13 +22,16 @@ pub(super) struct AuditedHistory<'a> {
 impl<'a> AuditedHistory<'a> {
     /// Arranges the findings of an audit by version.
     ///
-    /// Returns `None` for a check, if the history is too large, or if no version could be read.
-    /// In the last case, the errors say all there is to say.
+    /// Returns `None` if the outcome has no matrix, because it is that of a check or its history
+    /// is too large. Also returns `None` if no version could be read, because the input errors
+    /// then say all there is to say.
     pub(super) fn new(outcome: &'a Outcome) -> Option<Self> {
         let matrix = outcome.matrix.as_ref()?;
-        if !(0..matrix.versions.len()).any(|index| was_read(matrix, index)) {
+        let any_was_read = (0..matrix.versions.len()).any(|index| was_read(matrix, index));
+        if !any_was_read {
             return None;
         }
+
         let all_are_numbered = matrix
             .versions
             .iter()
@@ -53,8 +57,7 @@ impl<'a> AuditedHistory<'a> {
         })
     }
 
-    /// Says which strategies the history satisfies, and why not the others. Those that fail
-    /// because of the same writer and reader share a sentence.
+    /// Says which strategies the history satisfies, and why it fails the other strategies.
     ///
     /// ```text
     /// satisfies FORWARD_TRANSITIVE
@@ -65,44 +68,57 @@ impl<'a> AuditedHistory<'a> {
 
         let strictest = self.matrix.strictest();
         if !strictest.is_empty() {
-            let names = format!(" {}", words::commas(strictest));
-            sentences.push(VerdictSentence::new(
+            let names = words::commas(strictest);
+            sentences.push(VerdictSentence::with_first_word(
                 Verdict::Compatible,
                 "satisfies",
-                names,
+                &names,
             ));
         }
 
-        let mut strategies_by_pair: HashMap<[usize; 2], Vec<Strategy>> = HashMap::default();
-        for strategy in Matrix::strategies() {
-            if let Some(pair) = self.matrix.worst_pair(strategy) {
-                strategies_by_pair.entry(pair).or_default().push(strategy);
-            }
-        }
-
-        // The sentences follow the order in which the strategies are declared.
-        let failures = strategies_by_pair
-            .into_iter()
-            .sorted_by_key(|(_, strategies)| strategies[0] as u8);
-        for ([writer, reader], strategies) in failures {
-            sentences.push(self.describe_failure(&strategies, writer, reader));
+        for failure in self.strategy_failures() {
+            sentences.push(self.describe_failure(&failure));
         }
         sentences
     }
 
-    /// Says that some strategies are not satisfied because of the versions at two indices.
-    fn describe_failure(
-        &self,
-        strategies: &[Strategy],
-        writer_index: usize,
-        reader_index: usize,
-    ) -> VerdictSentence {
-        let cell = &self.matrix.cells[writer_index][reader_index];
-        let writer = &self.steps[writer_index].name;
-        let reader = &self.steps[reader_index].name;
+    /// Returns the strategies that the history does not satisfy, in the order of their
+    /// declaration. Strategies that fail because of the same writer and reader are grouped.
+    fn strategy_failures(&self) -> Vec<StrategyFailure> {
+        let mut failures: Vec<StrategyFailure> = Vec::new();
+        for strategy in Matrix::strategies() {
+            let Some([writer, reader]) = self.matrix.worst_pair(strategy) else {
+                continue;
+            };
+
+            let same_pair = failures
+                .iter_mut()
+                .find(|failure| failure.writer == writer && failure.reader == reader);
+            match same_pair {
+                Some(failure) => failure.strategies.push(strategy),
+                None => failures.push(StrategyFailure {
+                    writer,
+                    reader,
+                    strategies: vec![strategy],
+                }),
+            }
+        }
+        failures
+    }
+
+    /// Says why some strategies are not satisfied.
+    ///
+    /// ```text
+    /// not BACKWARD, FULL: v3.proto cannot read data from v2.proto (ONEOF_CONFLICT)
+    /// undecided FORWARD: v1.proto cannot be compared with v2.proto
+    /// ```
+    fn describe_failure(&self, failure: &StrategyFailure) -> VerdictSentence {
+        let cell = &self.matrix.cells[failure.writer][failure.reader];
+        let writer = &self.steps[failure.writer].name;
+        let reader = &self.steps[failure.reader].name;
 
         let sign = GridSign::from_cell(cell);
-        let start = match sign {
+        let first_word = match sign {
             GridSign::Breaks | GridSign::Policy => "not",
             _ => "undecided",
         };
@@ -114,12 +130,12 @@ impl<'a> AuditedHistory<'a> {
             _ => format!("{reader} cannot be compared with {writer}"),
         };
 
-        let strategies = words::commas(strategies);
+        let strategies = words::commas(&failure.strategies);
         let rest = match cell.rule {
-            Some(rule) => format!(" {strategies}: {reason} ({})", rule.id),
-            None => format!(" {strategies}: {reason}"),
+            Some(rule) => format!("{strategies}: {reason} ({})", rule.id),
+            None => format!("{strategies}: {reason}"),
         };
-        VerdictSentence::new(cell.verdict, start, rest)
+        VerdictSentence::with_first_word(cell.verdict, first_word, &rest)
     }
 
     /// Returns the signs that occur in a grid that starts with the version at `first_shown`, in
@@ -135,7 +151,16 @@ impl<'a> AuditedHistory<'a> {
     }
 }
 
-/// A version, and the changes that it made. The grid shows whom they still affect later.
+/// A writer and a reader because of which a history does not satisfy some strategies.
+struct StrategyFailure {
+    /// The index of the version that writes the data.
+    writer: usize,
+    /// The index of the version that should be able to read it.
+    reader: usize,
+    strategies: Vec<Strategy>,
+}
+
+/// One version in the timeline of an audit, with the changes that it introduced.
 pub(super) struct TimelineStep<'a> {
     pub(super) name: String,
     /// The number of the version or, if not all versions have one, its position from 1.
@@ -156,7 +181,7 @@ impl<'a> TimelineStep<'a> {
         findings: &[&'a Finding],
     ) -> Self {
         let (verdict, effect) = describe_effect(outcome, matrix, index, findings);
-        let passing = summary::describe_passing(findings.iter().copied(), 0);
+        let passing = PassingCounts::new(findings.iter().copied()).describe();
         let entries = findings
             .iter()
             .map(|finding| Entry::from_finding(outcome, finding))
@@ -165,13 +190,18 @@ impl<'a> TimelineStep<'a> {
         Self {
             name: matrix.versions[index].name(),
             number,
-            result: VerdictSentence::new(verdict, effect, passing),
+            result: VerdictSentence {
+                verdict,
+                start: effect,
+                rest: passing,
+            },
             entries,
         }
     }
 }
 
-/// Returns whether the version at an index could be read.
+/// Returns whether the version at an index could be read. If it could not, even the cell that
+/// compares the version with itself is invalid.
 fn was_read(matrix: &Matrix, index: usize) -> bool {
     matrix.cells[index][index].verdict != Verdict::Invalid
 }
@@ -189,7 +219,8 @@ fn describe_effect(
         return (Verdict::Invalid, "could not be read".to_owned());
     }
 
-    let verdict = Verdict::of(findings.iter().copied(), &[]);
+    let no_input_errors = &[];
+    let verdict = Verdict::of(findings.iter().copied(), no_input_errors);
     if verdict == Verdict::Incompatible {
         let breaks = with_severity(findings, Severity::Error);
         let affected = list_affected_versions(matrix, &breaks);
@@ -207,7 +238,9 @@ fn describe_effect(
     if index == 0 {
         return (verdict, "first version".to_owned());
     }
-    // That nothing was found only means something if there was a comparison.
+
+    // Nothing fails, but that proves nothing if the previous version is unreadable, or if the
+    // strategy asks for no comparison, as `ALWAYS_COMPATIBLE` does.
     let was_compared = was_read(matrix, index - 1) && !outcome.strategy.directions().is_empty();
     if !was_compared {
         let previous = matrix.versions[index - 1].name();
@@ -254,11 +287,12 @@ pub(super) struct VerdictSentence {
 }
 
 impl VerdictSentence {
-    pub(super) fn new(verdict: Verdict, start: impl Into<String>, rest: String) -> Self {
+    /// Makes a sentence in which only the first word has a color. A space separates it from `rest`.
+    pub(super) fn with_first_word(verdict: Verdict, first_word: &str, rest: &str) -> Self {
         Self {
             verdict,
-            start: start.into(),
-            rest,
+            start: first_word.to_owned(),
+            rest: format!(" {rest}"),
         }
     }
 }
@@ -274,10 +308,15 @@ impl fmt::Display for VerdictSentence {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, strum::Display)]
 #[strum(serialize_all = "lowercase")]
 pub(super) enum GridSign {
+    /// The reader can read what the writer writes.
     Reads,
+    /// No value is affected, but a conservative rule rejects the reader.
     Policy,
+    /// The reader cannot read what the writer writes.
     Breaks,
+    /// Something in the two versions could not be compared.
     Undecided,
+    /// One of the two versions could not be read.
     Invalid,
 }
 

@@ -54,8 +54,10 @@ fn worst_impact(finding: &Finding) -> Option<Impact> {
         .max()
 }
 
-/// Describes the worst occurrence in one direction, and of equally bad ones the newest. Returns
-/// `None` if no value is known to be affected in that direction.
+/// Describes the worst thing that a finding does to values in one direction. If several existing
+/// versions are affected equally, the newest one is described.
+///
+/// Returns `None` if no value is known to be affected in that direction.
 fn describe_direction(finding: &Finding, direction: Direction) -> Option<Detail> {
     let worst = finding
         .occurrences
@@ -73,7 +75,7 @@ fn describe_direction(finding: &Finding, direction: Direction) -> Option<Detail>
 
 /// Says what a reader gets from a writer, with an example if one can be made.
 fn describe_reading(occurrence: &Occurrence, direction: Direction, impact: Impact) -> String {
-    // These are phrases such as `on main` and `here`.
+    // `writer` and `reader` are phrases that name a version, such as `on main` and `here`.
     let [writer, reader] = direction.writer_reader(occurrence.places());
 
     let Some(example) = occurrence.example() else {
@@ -84,10 +86,10 @@ fn describe_reading(occurrence: &Occurrence, direction: Direction, impact: Impac
         };
     };
 
-    let written = inline_json(&example.written);
+    let value = inline_json(&example.written);
     match example.read.as_ref().map(inline_json) {
-        Some(read) => format!("{written} written {writer} reads as {read} {reader}"),
-        None => format!("{written} written {writer} cannot be parsed {reader}"),
+        Some(result) => format!("{value} written {writer} reads as {result} {reader}"),
+        None => format!("{value} written {writer} cannot be parsed {reader}"),
     }
 }
 

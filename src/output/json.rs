@@ -213,8 +213,10 @@ fn is_compatible(verdict: Verdict) -> Option<bool> {
     }
 }
 
-/// Returns the keys of a topic that say whom the broker refuses: `admission` has all of it, and
-/// `not_new` the part that a broker also refuses without PIP-246.
+/// Returns the keys of a topic that say which consumers and new versions the broker refuses.
+///
+/// `admission` has all refusals. `not_new` repeats those that also happen with the old checker,
+/// which brokers use before PIP-246.
 fn admission_keys(admission: &Admission) -> impl Serialize {
     object! {
         admission: refusals(admission, |_| true),

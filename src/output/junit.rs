@@ -36,7 +36,8 @@ pub(super) fn print(out: &mut Printer, report: &Report, paths: &RepoPaths) {
 /// The content of a `testsuite` element.
 struct TestSuite<'a> {
     name: String,
-    /// The file of the case that passes, which is printed if there are no other cases.
+    /// The path of the proposed schema. If `cases` is empty, a passing case with this file is
+    /// printed instead.
     file: Option<String>,
     /// The cases that do not pass.
     cases: Vec<TestCase<'a>>,
@@ -193,7 +194,7 @@ impl<'a> TestSuite<'a> {
 
 /// Returns the attributes that count the cases of some suites.
 fn count_attributes(suites: &[TestSuite<'_>]) -> String {
-    // A suite without any other case has one that passes.
+    // A suite with no cases is printed with one case that passes.
     let tests: usize = suites.iter().map(|suite| suite.cases.len().max(1)).sum();
 
     let mut failures: usize = 0;

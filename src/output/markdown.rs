@@ -69,13 +69,20 @@ impl MarkdownComment {
         }
     }
 
+    /// Like [`Self::add_block_with_footer`], for a block that consists only of its items.
+    fn add_lines(&mut self, items: impl IntoIterator<Item = String>) {
+        self.add_block("", items);
+    }
+
     /// Like [`Self::add_block_with_footer`], for a block that ends with its last item.
     fn add_block(&mut self, header: &str, items: impl IntoIterator<Item = String>) {
         self.add_block_with_footer(header, items, "");
     }
 
-    /// Adds a header, a line for each item that fits, and a footer. If there are no items, or none
-    /// fits, it adds nothing.
+    /// Adds a header, a line for each item, and a footer.
+    ///
+    /// From the first item that does not fit, the items are only counted as left out. If no item
+    /// is added, neither are the header and the footer.
     fn add_block_with_footer(
         &mut self,
         header: &str,
@@ -113,7 +120,7 @@ impl MarkdownComment {
 /// Adds the summary and the table of an audit of many topics or subjects.
 fn add_overview(comment: &mut MarkdownComment, report: &Report) {
     let table = OverviewTable::new(report);
-    comment.add_block("", [prose(&table.summary)]);
+    comment.add_lines([prose(&table.summary)]);
 
     let rows = table
         .rows
@@ -126,18 +133,18 @@ fn add_overview(comment: &mut MarkdownComment, report: &Report) {
 fn add_summaries(comment: &mut MarkdownComment, report: &Report) {
     let lines = Summary::for_each_outcome(report)
         .map(|(_, summary)| prose(&summary.to_string()) + LINE_BREAK);
-    comment.add_block("", lines);
+    comment.add_lines(lines);
 }
 
 /// Adds a table of the errors and warnings, and another one of the accepted findings.
 fn add_finding_tables(comment: &mut MarkdownComment, entries: &[Entry<'_>], paths: &RepoPaths) {
     let head = table_head(&["where", "what happens"]);
 
-    let open_rows = entries
+    let problem_rows = entries
         .iter()
         .filter(|entry| entry.severity.level() >= Level::Warning)
         .map(|entry| finding_row(entry, paths));
-    comment.add_block(&head, open_rows);
+    comment.add_block(&head, problem_rows);
 
     let accepted_rows = entries
         .iter()
@@ -147,7 +154,7 @@ fn add_finding_tables(comment: &mut MarkdownComment, entries: &[Entry<'_>], path
 }
 
 /// Returns the row of an entry: its severity and line in one cell, and everything else in the
-/// other. Full names are too long for more columns.
+/// other. The full names of declarations are too long for a table with more columns.
 ///
 /// ```text
 /// | ❌&nbsp;error<br>[a.proto:5](a.proto#L5) | MESSAGE (`TYPE_CHANGED`)<br>**help:** HELP |
@@ -197,8 +204,8 @@ fn add_audit(comment: &mut MarkdownComment, outcome: &Outcome) {
         comment.add_block("#### Strategies\n\n", strategies.iter().map(sentence_item));
     }
 
-    let refusals = admission::describe(outcome);
-    comment.add_block("#### Pulsar\n\n", refusals.iter().map(sentence_item));
+    let admission = admission::describe(outcome);
+    comment.add_block("#### Pulsar\n\n", admission.iter().map(sentence_item));
 }
 
 /// Adds a list of the versions with their changes. The versions that have changes share
@@ -307,7 +314,7 @@ fn add_notices_and_hints(comment: &mut MarkdownComment, report: &Report) {
         .map(|notice| notice.message)
         .chain(hints.iter().map(String::as_str))
         .map(|text| format!("> {}{LINE_BREAK}", prose(text)));
-    comment.add_block("", lines);
+    comment.add_lines(lines);
 }
 
 /// Adds a collapsed list of the harmless changes.
@@ -383,8 +390,9 @@ fn prose(sentence: &str) -> String {
 fn code(text: &str) -> String {
     let text = wording::shorten(text.to_owned());
 
-    // Between backticks, nothing can be escaped. A URL can also swallow the first one, so the text
-    // must be harmless without them.
+    // Markdown has no escapes between backticks. Also, a URL just before the opening backtick can
+    // take it for a part of the address, and the text is then read as markup. So backticks are only
+    // used for a text that has no dangerous characters.
     let is_safe = !text.is_empty() && !text.contains(['`', '|', '<', '\\', '[', '@', '$']);
     if is_safe {
         format!("`{}`", escape(&text))

@@ -118,6 +118,7 @@ pub fn render_details(
     destination: Destination,
     style: Style,
 ) -> String {
+    // These two formats list the input errors themselves, but the user only sees that on stdout.
     let result_shows_errors =
         matches!(format, Format::Short | Format::Github) && destination == Destination::Stdout;
 
@@ -142,8 +143,8 @@ pub fn render_details(
 
 /// Prints the errors about inputs that could not be checked, each in full.
 fn print_input_errors(out: &mut Printer, report: &Report) {
-    // An overview has the errors of its subjects in the rows of its table. They are usually alike,
-    // so one of them is enough here, after the errors of the run itself.
+    // The table of an overview shows the errors of its subjects, which are usually alike. So print
+    // only the errors of the run itself, which come first, and one error of a subject.
     let limit = if report.is_overview {
         report.errors.len() + 1
     } else {

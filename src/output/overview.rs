@@ -63,12 +63,13 @@ fn print_row(
         .end_line();
 }
 
-/// The outcomes that have a problem. Those of which the broker refuses something come first.
+/// A table of the topics or subjects that have a problem, most urgent first.
 pub(super) struct OverviewTable<'a> {
     /// The titles of the columns.
     pub(super) head: Vec<String>,
     pub(super) rows: Vec<OverviewRow<'a>>,
-    /// The counts of all outcomes, and the command that shows the details of the first row.
+    /// The line below the table. It counts all topics or subjects, and gives the command that shows
+    /// the details of the first row.
     pub(super) summary: String,
 }
 
@@ -123,7 +124,10 @@ impl<'a> OverviewTable<'a> {
 }
 
 impl<'a> OverviewRow<'a> {
-    /// Fills in the columns that [`OverviewKind::head`] names.
+    /// Makes the row of an outcome: its name, strategy and versions, for a topic also the refused
+    /// consumers and whether new versions are possible, and finally the cause of its problem.
+    ///
+    /// The cells must be in the order of [`OverviewKind::head`].
     fn new(outcome: &'a Outcome, kind: OverviewKind) -> Self {
         let mut cells = vec![outcome.name.clone().unwrap_or_default()];
 
@@ -272,7 +276,7 @@ fn audit_command(outcome: &Outcome) -> Option<String> {
 }
 
 /// Returns the numbers of the first and the last version: `0-3`, or `0` if there is only one.
-/// Returns `None` if no version has a number.
+/// Returns `None` if the outcome has no history, or no version has a number.
 fn describe_version_range(outcome: &Outcome) -> Option<String> {
     let versions = &outcome.matrix.as_ref()?.versions;
     let mut numbers = versions.iter().filter_map(|version| version.number);

@@ -21,7 +21,10 @@ pub(super) const BOLD: Color = Color::new().bold();
 pub(super) const DIM: Color = Color::new().dimmed();
 pub(super) const CODE: Color = AnsiColor::Cyan.on_default();
 
-/// How much text for people says.
+/// How far the further lines of a wrapped sentence are indented, unless they line up with a text.
+pub(super) const HANGING_INDENT: usize = 2;
+
+/// How much detail the text formats show.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Verbosity {
     /// Only what fails the check.
@@ -126,7 +129,8 @@ impl Printer {
         self.wrap_at(after_commas, indent);
     }
 
-    /// Takes the current line back, and prints it again, broken where `separator` allows it.
+    /// Replaces the current line by lines that fit the width, broken where `separator` allows it,
+    /// and ends the last one.
     fn wrap_at(&mut self, separator: WordSeparator, indent: usize) {
         let line_start = self.text.rfind('\n').map_or(0, |newline| newline + 1);
         let line = self.text.split_off(line_start);

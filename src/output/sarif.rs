@@ -82,7 +82,8 @@ fn rule_descriptor(rule: &Rule) -> Value {
 
 /// Converts a finding, whose entry is `entry`, to a SARIF result.
 fn result(entry: &Entry<'_>, finding: &Finding, fingerprint: &str, paths: &RepoPaths) -> Value {
-    // GitHub shows the first sentence if there is little space, so end it after the message.
+    // If there is little space, GitHub shows only the first sentence. A period after the first
+    // line, which is the message, keeps the details out of that sentence.
     let mut lines = entry.lines();
     lines[0].push('.');
 

@@ -12,7 +12,8 @@ use crate::model::{
     Verdict,
 };
 
-/// Prints a line for each outcome, and one for all of them if that says more.
+/// Prints a line for each outcome. A line with the totals follows if there are several outcomes,
+/// or if there is one outcome and an error that does not belong to it.
 ///
 /// ```text
 /// orders: 1 breaking change (…). Details: protoward explain TYPE_CHANGED
@@ -36,17 +37,17 @@ pub(super) fn print(out: &mut Printer, report: &Report) {
         out.end_line();
     }
 
-    let total_says_more = match report.outcomes.len() {
+    let needs_total = match report.outcomes.len() {
         0 => false,
         1 => !report.errors.is_empty(),
         _ => true,
     };
-    if total_says_more {
+    if needs_total {
         print_total(out, report);
     }
 }
 
-/// Prints how many outcomes have each verdict, and how many errors belong to none of them.
+/// Prints how many outcomes have each verdict, and how many errors belong to no outcome.
 ///
 /// ```text
 /// 3 subjects: 1 incompatible, 2 compatible, 1 other error
@@ -110,8 +111,8 @@ pub(super) enum UpgradeAdvice {
 impl Summary {
     /// Returns each outcome of a report with its summary.
     pub(super) fn for_each_outcome(report: &Report) -> impl Iterator<Item = (&Outcome, Self)> {
-        // Programs use several schemas. So if any needs attention, one that is compatible promises
-        // nothing about the order of upgrades.
+        // A program uses several schemas. So "upgrade in any order" for one schema would mislead
+        // if there is an error or a warning anywhere in the report.
         let advice = if report.needs_attention() {
             UpgradeAdvice::Withheld
         } else {
@@ -133,7 +134,7 @@ impl Summary {
         let scope = describe_scope(outcome);
         let excluded_files = outcome.size.unwrap_or_default().excluded;
         let excluded = words::trailing_counts(&[(excluded_files, "excluded file")]);
-        let passing = describe_passing(outcome.findings.iter(), outcome.unlisted);
+        let passing = PassingCounts::from_outcome(outcome).describe();
         let fixable = match count_fixable(outcome) {
             0 => String::new(),
             number => format!(", {number} fixable with `--fix`"),
@@ -167,8 +168,10 @@ pub(super) fn headline(report: &Report) -> String {
     let problems = describe_problems(findings.clone(), rejections, errors);
     let result = problems.as_deref().unwrap_or("compatible");
 
+    // Harmless changes are not worth a place in the headline.
     let noteworthy = findings.filter(|finding| finding.level >= Level::Warning);
-    format!("{result}{}", describe_passing(noteworthy, 0))
+    let passing = PassingCounts::new(noteworthy).describe();
+    format!("{result}{passing}")
 }
 
 /// Says what fails the check of an outcome, or else what is compatible: `1 breaking change in
@@ -209,46 +212,55 @@ fn describe_problems<'a>(
         .filter(|rejection| rejection.verdict != Verdict::Compatible)
         .count();
 
-    let counts = words::nonzero_counts(&[
+    words::list_counts(&[
         (breaks, "breaking change"),
         (undecided, "undecided finding"),
         (refusals, "refusal"),
         (errors, "error"),
-    ]);
-    if counts.is_empty() {
-        return None;
-    }
-    Some(counts.join(", "))
+    ])
 }
 
-/// Counts the findings that do not fail the check, as the continuation of a list: `, 1 accepted
-/// break, 2 warnings`.
-///
-/// `unlisted` is the number of harmless changes that are not among the findings.
-pub(super) fn describe_passing<'a>(
-    findings: impl Iterator<Item = &'a Finding>,
-    unlisted: usize,
-) -> String {
-    let mut accepted_breaks = 0;
-    let mut warnings = 0;
-    let mut accepted_warnings = 0;
-    let mut harmless = unlisted;
-    for finding in findings {
-        match (Severity::from_finding(finding), finding.level) {
-            (Severity::Accepted, Level::Error) => accepted_breaks += 1,
-            (Severity::Warning, Level::Warning) => warnings += 1,
-            (Severity::Accepted, Level::Warning) => accepted_warnings += 1,
-            (Severity::Info, Level::Info) => harmless += 1,
-            _ => {}
+/// How many findings of each sort there are that do not fail the check.
+#[derive(Default)]
+pub(super) struct PassingCounts {
+    accepted_breaks: usize,
+    warnings: usize,
+    accepted_warnings: usize,
+    harmless: usize,
+}
+
+impl PassingCounts {
+    /// Counts those of the findings that pass.
+    pub(super) fn new<'a>(findings: impl Iterator<Item = &'a Finding>) -> Self {
+        let mut counts = Self::default();
+        for finding in findings {
+            match (Severity::from_finding(finding), finding.level) {
+                (Severity::Accepted, Level::Error) => counts.accepted_breaks += 1,
+                (Severity::Warning, Level::Warning) => counts.warnings += 1,
+                (Severity::Accepted, Level::Warning) => counts.accepted_warnings += 1,
+                (Severity::Info, Level::Info) => counts.harmless += 1,
+                _ => {}
+            }
         }
+        counts
     }
 
-    words::trailing_counts(&[
-        (accepted_breaks, "accepted break"),
-        (warnings, "warning"),
-        (accepted_warnings, "accepted warning"),
-        (harmless, "harmless change"),
-    ])
+    /// Counts the passing findings of an outcome, and the harmless changes that it does not list.
+    fn from_outcome(outcome: &Outcome) -> Self {
+        let mut counts = Self::new(outcome.findings.iter());
+        counts.harmless += outcome.unlisted;
+        counts
+    }
+
+    /// Returns the counts as the continuation of a list: `, 1 accepted break, 2 warnings`.
+    pub(super) fn describe(&self) -> String {
+        words::trailing_counts(&[
+            (self.accepted_breaks, "accepted break"),
+            (self.warnings, "warning"),
+            (self.accepted_warnings, "accepted warning"),
+            (self.harmless, "harmless change"),
+        ])
+    }
 }
 
 /// Counts the findings that are gone after `--fix`.
@@ -264,17 +276,13 @@ fn count_fixable(outcome: &Outcome) -> usize {
 /// Says how large a schema is: `2 files, 5 messages`. Returns `None` if there is nothing to count.
 fn describe_size(size: SchemaSize) -> Option<String> {
     let mut numbers = vec![(size.files, "file")];
-    // The declarations of unread files are not counted, so these numbers would be too low.
+    // Files that no change can affect are not read. If there are such files, the numbers of
+    // messages and services would be too low.
     if size.unread == 0 {
         numbers.push((size.messages, "message"));
         numbers.push((size.services, "service"));
     }
-
-    let counts = words::nonzero_counts(&numbers);
-    if counts.is_empty() {
-        return None;
-    }
-    Some(counts.join(", "))
+    words::list_counts(&numbers)
 }
 
 /// Says what was compared, and how: `proto compared with main, FULL, standard profile`.

@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 
 use super::entry::{self, Entry, Severity};
-use super::printer::{CYAN, Printer};
+use super::printer::{CYAN, HANGING_INDENT, Printer};
 use super::{diagnostic, impact, short, summary};
 use crate::model::{Comparison, Level, Profile, Report};
 use crate::wording;
@@ -94,11 +94,11 @@ fn print_collapsed_warnings(out: &mut Printer, rule: &str, warnings: &[&Entry<'_
     out.paint(Severity::Warning.color(), heading)
         .put(": ")
         .put(message)
-        .wrap(2);
+        .wrap(HANGING_INDENT);
     out.end_line();
 }
 
-/// Prints the first [`MAX_IN_FULL`] entries in full, and a line for each of the others.
+/// Prints the first [`MAX_IN_FULL`] entries in full, and one line for each entry after those.
 fn print_in_full<'a>(out: &mut Printer, mut entries: impl Iterator<Item = &'a Entry<'a>>) {
     for entry in entries.by_ref().take(MAX_IN_FULL) {
         diagnostic::print(out, entry);
@@ -106,7 +106,7 @@ fn print_in_full<'a>(out: &mut Printer, mut entries: impl Iterator<Item = &'a En
     print_in_short(out, entries);
 }
 
-/// Prints a line for each entry and, if there are any, an empty one.
+/// Prints a line for each entry, followed by an empty line. Prints nothing if there is no entry.
 fn print_in_short<'a>(out: &mut Printer, entries: impl Iterator<Item = &'a Entry<'a>>) {
     let mut entries = entries.peekable();
     if entries.peek().is_none() {
@@ -146,7 +146,7 @@ pub(super) fn hints(report: &Report) -> Vec<String> {
         hints.push("`--profile wire` passes changes that affect no value".to_owned());
     }
 
-    // A broker rejects a change whether or not it is accepted here.
+    // `protoward accept` is no way out for a Pulsar topic, whose broker still rejects the change.
     let accepting_helps = report
         .outcomes
         .iter()

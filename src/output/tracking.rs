@@ -28,7 +28,8 @@ pub(super) fn tracked_entries(report: &Report) -> Vec<TrackedEntry<'_>> {
     let mut uses_by_key: HashMap<String, usize> = HashMap::default();
     let mut tracked = Vec::new();
     for entry in entries {
-        // Entries with the same key are told apart by their order.
+        // Several entries can have the same key. To tell them apart, the hash includes how many
+        // entries had that key before.
         let key = tracking_key(&entry);
         let earlier_uses = uses_by_key.entry(key.clone()).or_default();
         let digest = Sha256::digest(format!("{key}\0{earlier_uses}"));

@@ -31,24 +31,27 @@ pub fn count(number: usize, noun: &str) -> String {
     format!("{number} {noun}{ending}")
 }
 
-/// Returns a [`count`] for each number that is not zero.
-pub(super) fn nonzero_counts(numbers: &[(usize, &str)]) -> Vec<String> {
-    numbers
+/// Lists a [`count`] for each number that is not zero: `1 error, 2 warnings`. Returns `None` if all
+/// numbers are zero.
+pub(super) fn list_counts(numbers: &[(usize, &str)]) -> Option<String> {
+    let counts: Vec<String> = numbers
         .iter()
         .filter(|(number, _)| *number > 0)
         .map(|(number, noun)| count(*number, noun))
-        .collect()
+        .collect();
+    if counts.is_empty() {
+        return None;
+    }
+    Some(counts.join(", "))
 }
 
-/// Returns the [`nonzero_counts`] as the continuation of a list: `, 1 error, 2 warnings`. It is
-/// empty if all numbers are zero.
+/// Like [`list_counts`], but continues a list: `, 1 error, 2 warnings`. Returns an empty string if
+/// all numbers are zero.
 pub(super) fn trailing_counts(numbers: &[(usize, &str)]) -> String {
-    let mut text = String::new();
-    for count in nonzero_counts(numbers) {
-        text += ", ";
-        text += &count;
+    match list_counts(numbers) {
+        Some(counts) => format!(", {counts}"),
+        None => String::new(),
     }
-    text
 }
 
 /// Joins items with commas: `a, b, c`.
@@ -56,8 +59,8 @@ pub(super) fn commas(items: impl IntoIterator<Item = impl Display>) -> String {
     items.into_iter().join(", ")
 }
 
-/// Lists the first of `total` things by name, and counts the others: `a and b`, or `a, b and 5
-/// other versions`.
+/// Lists `total` things, of which only the first few are named: `a, b and 5 other versions`. If all
+/// of them are named, that is just `a and b`.
 pub(super) fn abridged_list(
     first_names: impl IntoIterator<Item = String>,
     total: usize,
@@ -79,10 +82,12 @@ pub(super) struct SentenceSpan<'a> {
 
 /// Splits a sentence into prose and code. If its backticks do not pair up, all of it is prose.
 pub(super) fn split_at_backticks(sentence: &str) -> impl Iterator<Item = SentenceSpan<'_>> {
-    // After a backtick in a name or value, nobody can tell what is code.
+    // An odd backtick comes from a quoted name or value, and makes it impossible to tell which
+    // parts are code.
     let is_balanced = sentence.matches('`').count().is_multiple_of(2);
     let max_spans = if is_balanced { usize::MAX } else { 1 };
 
+    // The spans alternate between prose and code, and start with prose.
     sentence
         .splitn(max_spans, '`')
         .enumerate()

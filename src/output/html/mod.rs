@@ -1,7 +1,8 @@
 //! An audit as one HTML page that loads nothing else.
 //!
 //! This file collects the data, and `page.html` lays it out. The template escapes all that it is
-//! given, and its script only moves elements. It also uses the modules that are imported here.
+//! given, and its script only moves elements. The template is compiled as a part of this module, so
+//! some imports and constants here are only used there.
 
 use askama::Template;
 use foldhash::HashMap;
@@ -17,6 +18,16 @@ use crate::model::{Obstacle, Outcome, Report};
 
 /// How many of the latest versions the grid has. Browsers get slow with more.
 pub const MAX_VERSIONS: usize = 150;
+/// A history with more versions than this gets a grid with small cells.
+const DENSE_GRID_VERSIONS: usize = 16;
+/// A history with more versions than this gets even smaller cells, and the whole window.
+const DENSER_GRID_VERSIONS: usize = 45;
+/// A cell with more obstacles than this gets a stronger color.
+const SOME_OBSTACLES: usize = 2;
+/// A cell with more obstacles than this gets the strongest color.
+const MANY_OBSTACLES: usize = 9;
+/// A version with more changes than this is collapsed in the timeline.
+const MAX_EXPANDED_CHANGES: usize = 12;
 
 /// Renders the result of an audit, with a section for each outcome. An overview of many topics or
 /// subjects only has sections for those that have a problem.
@@ -69,12 +80,13 @@ impl<'a> HtmlSection<'a> {
     }
 }
 
-/// The grid of who can read whom, with the reasons that are shown when a cell is selected.
+/// The grid of who can read whom. Selecting a cell shows its obstacles: the reasons why its reader
+/// cannot read its writer.
 struct HtmlGrid<'a> {
     history: AuditedHistory<'a>,
     /// The index of the oldest version in the grid.
     first_shown: usize,
-    /// The reasons of all cells. Most cells share them with their neighbors, so the page lists
+    /// The obstacles of all cells. Most cells share them with their neighbors, so the page lists
     /// each one once, and the cells refer to it by its index.
     obstacles: Vec<&'a Obstacle>,
     obstacle_indices: HashMap<&'a Obstacle, usize>,
@@ -83,8 +95,8 @@ struct HtmlGrid<'a> {
 /// What the grid says about one writer and one reader.
 struct HtmlCell {
     sign: GridSign,
-    /// Its reasons, as indices into [`HtmlGrid::obstacles`].
-    reasons: Vec<usize>,
+    /// Its obstacles, as indices into [`HtmlGrid::obstacles`].
+    obstacles: Vec<usize>,
 }
 
 impl<'a> HtmlGrid<'a> {
@@ -120,12 +132,12 @@ impl<'a> HtmlGrid<'a> {
             .skip(self.first_shown)
             .map(move |(reader, cell)| HtmlCell {
                 sign: GridSign::from_cell(cell),
-                reasons: self.reasons(writer, reader),
+                obstacles: self.obstacles_between(writer, reader),
             })
     }
 
     /// Returns why a reader cannot read a writer, as indices into [`Self::obstacles`].
-    fn reasons(&self, writer: usize, reader: usize) -> Vec<usize> {
+    fn obstacles_between(&self, writer: usize, reader: usize) -> Vec<usize> {
         let Some(obstacles) = self.history.matrix.obstacles.get(&[writer, reader]) else {
             return Vec::new();
         };
