@@ -58,10 +58,14 @@ impl Fixer {
             .as_ref()?;
 
         // Each statement is a part of its own, so that it is written once if two fixes add it.
-        let Insertion { before, after, .. } = insertion;
-        let mut parts = vec![insertion.gap.to_owned()];
+        let Insertion {
+            indentation,
+            terminator,
+            ..
+        } = insertion;
+        let mut parts = vec![insertion.leading_space.to_owned()];
         for statement in statements {
-            parts.push(format!("{before}{statement}{after}"));
+            parts.push(format!("{indentation}{statement}{terminator}"));
         }
 
         let empty_span = Span {

@@ -12,15 +12,18 @@ use crate::protobuf::schema::{ElementId, EnumId, File, FileId, MessageId, Pool, 
 use crate::pulsar::{SchemaType, StoredSchema, Unreadable};
 use crate::source::Input;
 
+/// Instead of the name of a root message: the only one that an input can have.
+const ONLY_ROOT: Option<&str> = None;
+
 /// Everything to show about an input.
 #[derive(Debug)]
 pub struct Inspection {
     pub(super) input: Origin,
     /// The full names of possible root messages.
     pub(super) candidates: Vec<String>,
-    /// One for each root message, or one for each file if there is none.
+    /// One for each root message. Without a root message, one for each file that no other imports.
     pub(super) schemas: Vec<InspectedSchema>,
-    /// Why schemas are left out: they use other languages.
+    /// For each schema that cannot be shown, the reason. It may be an Avro schema, for example.
     pub(super) unsupported: Vec<String>,
     pub(super) errors: Vec<InputError>,
     /// [`Verdict::Invalid`] if the input cannot be read, and [`Verdict::Undecided`] if a registry's
@@ -43,14 +46,19 @@ impl Inspection {
             verdict: Verdict::Compatible,
         };
 
-        match input.files() {
-            Some(_) if !roots.is_empty() => {
-                for root in roots {
-                    inspection.add_root(input, Some(root));
-                }
+        let Some(files) = input.files() else {
+            inspection.add_root(input, ONLY_ROOT);
+            return inspection;
+        };
+
+        if !roots.is_empty() {
+            for root in roots {
+                inspection.add_root(input, Some(root));
             }
-            Some(files) if inspection.candidates.len() != 1 => inspection.add_whole_files(files),
-            _ => inspection.add_root(input, None),
+        } else if inspection.candidates.len() == 1 {
+            inspection.add_root(input, ONLY_ROOT);
+        } else {
+            inspection.add_whole_files(files);
         }
         inspection
     }
@@ -78,11 +86,11 @@ impl Inspection {
         }
     }
 
-    /// Adds a root message as a registry would store it. `None` stands for the input's only one.
+    /// Adds a root message as a registry would store it. `root` is its name, or [`ONLY_ROOT`].
     fn add_root(&mut self, input: &Input, root: Option<&str>) {
         match input.topic(root) {
             Ok(stored) => {
-                // A schema may consist of one for the key and one for the value.
+                // A `KEY_VALUE` schema has two parts, which are shown separately.
                 for part in stored.parts() {
                     self.add_stored_schema(part.schema);
                 }
@@ -216,7 +224,8 @@ fn incomparable_parts(
         let Facts::Unsupported { detail, .. } = &violation.facts else {
             continue;
         };
-        // A scan reads its only schema as the writer's.
+        // A violation has a declaration for the writer and one for the reader. A scan looks at only
+        // one schema, and treats it as the writer's.
         let [writer_declaration, _] = violation.declarations;
 
         parts.push(IncomparablePart {

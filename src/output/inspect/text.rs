@@ -114,8 +114,8 @@ fn print_schemas(out: &mut Printer, inspection: &Inspection) {
         };
         start_section(out).paint(BOLD, title).end_line();
 
-        // All files of a directory share a pool. They have the same candidates and the same list of
-        // files, so these are only printed once.
+        // All files of a directory share a pool, so their overviews would be the same. Only the
+        // first file gets one.
         let is_same_pool = previous_pool.is_some_and(|previous| Arc::ptr_eq(previous, pool));
         previous_pool = Some(pool);
         if !is_same_pool {
@@ -149,7 +149,9 @@ fn print_fingerprint_and_size(out: &mut Printer, schema: &InspectedSchema) {
         "{limit} work units for a comparison with a schema of this size"
     ));
 
-    if size.saturating_mul(2) >= limit {
+    // A comparison reads two schemas.
+    let work_to_read_both = size.saturating_mul(2);
+    if work_to_read_both >= limit {
         let warning = "too large: reading both schemas already exceeds the limit";
         start_labeled_line(out, "").line(warning);
     }
@@ -194,13 +196,14 @@ fn print_files(out: &mut Printer, files: &[File]) {
 fn print_imports(out: &mut Printer, file: &File) {
     for (index, import) in file.imports.iter().enumerate() {
         let label = if index == 0 { "imports" } else { "" };
+        let label_width = "imports".len();
         let remark = match import.kind {
             ImportKind::Plain => "",
             ImportKind::Public => " (public)",
             ImportKind::Weak => " (weak)",
             ImportKind::Option => " (only for options)",
         };
-        out.line(format!("    {label:7} {}{remark}", import.path));
+        out.line(format!("    {label:label_width$} {}{remark}", import.path));
     }
 }
 
@@ -230,7 +233,13 @@ fn path_with_field(part: &IncomparablePart) -> String {
     }
 }
 
-/// Prints a message as a table with the number, name, type and properties of each field.
+/// Prints a message as a table with the number, name, type and properties of each field:
+///
+/// ```text
+/// message shop.Order
+///    1  id     STRING          implicit, UTF-8 checked
+///    2  sizes  repeated INT32  packed
+/// ```
 fn print_message(out: &mut Printer, message: &Message, pool: &Pool) {
     let noun = if message.map_entry {
         "map entry"
@@ -255,6 +264,7 @@ fn print_message(out: &mut Printer, message: &Message, pool: &Pool) {
     let number_width = column_width(numbers, MAX_NUMBER_WIDTH).max(MIN_NUMBER_WIDTH);
     let name_width = column_width(names, MAX_FIELD_NAME_WIDTH);
     let type_width = column_width(&types, MAX_TYPE_WIDTH);
+    // Wrapped properties line up in the fourth column. Each column has a gap before it.
     let properties_column = number_width + name_width + type_width + 4 * COLUMN_GAP;
 
     for (field, field_type) in fields.iter().zip(&types) {

@@ -44,8 +44,8 @@ impl Parser<'_> {
 
     /// Checks that the names in a file or message differ, and checks its enums and messages.
     ///
-    /// `names` are those that only this kind of scope has: services, or fields and oneofs.
-    /// `features` are those that apply in the scope.
+    /// `names` starts with the names that `scope` does not know: a file's services, or a message's
+    /// fields and oneofs. The enums and messages inherit `features`.
     fn check_scope<'a>(
         &mut self,
         scope: &DeclarationScope<'a>,
@@ -57,7 +57,7 @@ impl Parser<'_> {
         for (index, enumeration) in scope.enums.iter().enumerate() {
             self.enter_element(scope.enums_tag, index);
             self.check_enum(enumeration, features);
-            self.path.truncate(self.parent_path_length());
+            self.leave_element();
         }
 
         self.check_duplicate_names(names);
@@ -65,7 +65,7 @@ impl Parser<'_> {
         for (index, message) in scope.messages.iter().enumerate() {
             self.enter_element(scope.messages_tag, index);
             self.check_message(message, features);
-            self.path.truncate(self.parent_path_length());
+            self.leave_element();
         }
     }
 
@@ -88,8 +88,8 @@ impl Parser<'_> {
         self.check_scope(&DeclarationScope::of_message(message), names, features);
     }
 
-    /// Reports the first extension range that goes beyond the largest field number. Only those of a
-    /// MessageSet may do that.
+    /// Reports the first extension range that goes beyond the largest field number. Only a
+    /// MessageSet may have such ranges.
     fn check_extension_ranges(&mut self, message: &MessageDescriptor<'_>) {
         if message.message_set_wire_format {
             return;
@@ -112,7 +112,7 @@ impl Parser<'_> {
             return;
         };
 
-        // The first value is that of fields that are not set.
+        // A field that is not set has the first value of its enum.
         if first_value.number != 0 {
             let features = inherited.merge(enumeration.features.as_bytes());
             if !features.closed {
@@ -133,6 +133,7 @@ impl Parser<'_> {
             return;
         }
 
+        // Any order will do in which equal names are neighbors. Lengths are quick to compare.
         names.sort_unstable_by_key(|declared| (declared.name.len(), declared.name, declared.path));
         for (first, second) in names.iter().tuple_windows() {
             if first.name != second.name {
@@ -207,18 +208,18 @@ impl Parser<'_> {
         ranges.sort_unstable_by_key(|range| range.first);
         let mut ranges = ranges.into_iter().peekable();
 
-        // Ranges may overlap. Of those that start at or before a member's number, only the one that
-        // ends last matters. This is its last number and its purpose.
-        let mut furthest = None;
+        // Ranges may overlap: after `reserved 1 to 9, 2;`, the number 3 is reserved. So of all
+        // ranges that start at or before a member's number, we remember the one that ends last.
+        let mut furthest_end: Option<ForbiddenRangeEnd> = None;
         for member in members {
             while let Some(range) = ranges.next_if(|range| range.first <= member.number) {
-                furthest = furthest.max(Some((range.last, range.purpose)));
+                furthest_end = furthest_end.max(Some(range.end()));
             }
 
-            if let Some((last, purpose)) = furthest
-                && member.number <= last
+            if let Some(end) = furthest_end
+                && member.number <= end.last
             {
-                let message = format!("number {} is {purpose}", member.number);
+                let message = format!("number {} is {}", member.number, end.purpose);
                 let part = [rules.members_tag, member.index, rules.number_tag];
                 self.report_at(&part, message, "choose a number that was never used");
             }
@@ -234,7 +235,8 @@ impl Parser<'_> {
 
 /// Errors.
 impl Parser<'_> {
-    /// Reports an error at a part of the current element.
+    /// Reports an error at a part of the current element. `part` is the path from the element to
+    /// that part, such as `[tag::NAME]`.
     fn report_at(&mut self, part: &[i32], message: impl Into<String>, help: &str) {
         self.report_at_later_of(part, part, message, help);
     }
@@ -373,9 +375,11 @@ impl<'a> NameInScope<'a> {
     }
 }
 
-/// Shows quickly, without sorting, that a few names differ. After `false`, they may still differ.
+/// A quick test for duplicates, which needs no sorting. `true` means that there are none, and
+/// `false` that there may be some.
 ///
-/// The hash of each name selects one of 4096 bits. Equal names select the same bit.
+/// The hash of each name selects one of 4096 bits. Equal names select the same bit, so if no bit is
+/// selected twice, all names differ.
 fn are_certainly_distinct(names: &[NameInScope<'_>]) -> bool {
     let mut seen = [0u64; 64];
 
@@ -475,6 +479,22 @@ struct ForbiddenRange {
     first: i32,
     last: i32,
     /// What completes the error "number 7 is …".
+    purpose: &'static str,
+}
+
+impl ForbiddenRange {
+    fn end(&self) -> ForbiddenRangeEnd {
+        ForbiddenRangeEnd {
+            last: self.last,
+            purpose: self.purpose,
+        }
+    }
+}
+
+/// A [`ForbiddenRange`] whose start no longer matters. The one that ends later is greater.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct ForbiddenRangeEnd {
+    last: i32,
     purpose: &'static str,
 }
 

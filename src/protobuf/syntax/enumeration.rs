@@ -2,7 +2,7 @@
 
 use std::mem;
 
-use super::options::ElementOptions;
+use super::options::{ElementOptions, OptionOwner};
 use super::parser::{DescriptorList, Parser};
 use super::tag;
 use crate::protobuf::descriptor::{EnumDescriptor, EnumValueDescriptor};
@@ -25,7 +25,7 @@ impl<'a> Parser<'a> {
             ..EnumDescriptor::default()
         };
 
-        let mut options = ElementOptions::for_enum();
+        let mut options = ElementOptions::new(OptionOwner::Enum);
         self.parse_block(|parser| match parser.peek_word() {
             b"option" => parser.parse_option_statement(&mut options),
             b"reserved" => parser.parse_reserved_in_enum(&mut enumeration),
@@ -34,7 +34,7 @@ impl<'a> Parser<'a> {
         })?;
         self.end_declaration(start);
 
-        enumeration.allow_alias = options.flag == Some(true);
+        enumeration.allow_alias = options.allow_alias;
         enumeration.features = options.features;
         enumeration.is_deprecated = options.is_deprecated;
         enums.items.push(enumeration);

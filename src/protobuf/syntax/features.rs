@@ -18,9 +18,9 @@ use crate::protobuf::descriptor::options::OptionValue;
 /// How many of the [`FEATURES`] are part of descriptors. The later ones only matter to compilers.
 const RUNTIME_FEATURES: usize = 6;
 
-/// The number that stands for unknown languages, and for unknown features and values of Java. No
-/// feature has it.
-const UNKNOWN: u32 = 10;
+/// The field number under which we encode what we do not know: the features of an unknown language,
+/// or an unknown name or value among those of Java. No real feature has this number.
+const UNKNOWN_FIELD: u32 = 10;
 
 /// The help for features that are not written as names and values.
 const SYNTAX_HELP: &str = "write `features.name = VALUE`";
@@ -43,18 +43,18 @@ impl Parser<'_> {
     ) {
         if self.edition < EDITION_2023 {
             let help = "start the file with `edition = \"2023\";`, or remove the option";
-            self.report(span, "only editions have features", help);
+            self.report_and_continue(span, "only editions have features", help);
             return;
         }
         let Some(values) = option_value("features", text) else {
-            self.report(span, "cannot read these features", SYNTAX_HELP);
+            self.report_and_continue(span, "cannot read these features", SYNTAX_HELP);
             return;
         };
 
         for (_, value) in values {
             match encode_features(&value, FeatureFamily::Core) {
                 Ok(encoded) => features.extend(&encoded),
-                Err(error) => self.report(span, error.message, &error.help),
+                Err(error) => self.report_and_continue(span, error.message, &error.help),
             }
         }
     }
@@ -82,7 +82,8 @@ fn encode_features(value: &OptionValue, family: FeatureFamily) -> Result<Vec<u8>
             let java_features = encode_features(value, FeatureFamily::Java)?;
             bytes::encode(JAVA, &java_features, &mut encoded);
         } else if name.starts_with('(') {
-            // Of the other languages, we only keep that they have features.
+            // For other languages, such as `(pb.cpp)`, we only keep that they have features, by
+            // encoding an empty message.
             bytes::encode(language_number(name), &Vec::new(), &mut encoded);
         } else {
             match family {
@@ -95,7 +96,7 @@ fn encode_features(value: &OptionValue, family: FeatureFamily) -> Result<Vec<u8>
 }
 
 /// Appends one field of `google.protobuf.FeatureSet`, such as `enum_type = CLOSED`, to `encoded`.
-/// An unknown name or value is an error.
+/// An unknown name or value is an error. Features that only matter to compilers are left out.
 fn encode_core_feature(
     name: &str,
     value: &OptionValue,
@@ -109,13 +110,15 @@ fn encode_core_feature(
             help: format!("the features are {names}"),
         });
     };
-    if field_number as usize > RUNTIME_FEATURES {
+
+    let is_only_for_compilers = field_number as usize > RUNTIME_FEATURES;
+    if is_only_for_compilers {
         return Ok(());
     }
 
     let Some(number) = value_number(feature, value) else {
         let known_values = feature.values.iter().filter(|name| !name.is_empty());
-        // The first one is a placeholder, such as `ENUM_TYPE_UNKNOWN`.
+        // The first value is a placeholder, such as `ENUM_TYPE_UNKNOWN`.
         let choices = known_values.skip(1).join(" or ");
         return Err(InvalidFeature {
             message: format!("unknown value of `{name}`"),
@@ -134,11 +137,12 @@ fn encode_java_feature(name: &str, value: &OptionValue, encoded: &mut Vec<u8>) {
     {
         uint64::encode(field_number, &number, encoded);
     } else {
-        uint64::encode(UNKNOWN, &0, encoded);
+        uint64::encode(UNKNOWN_FIELD, &0, encoded);
     }
 }
 
-/// Returns the field number and the definition of the feature with this name.
+/// Returns the field number and the definition of the feature with this name. The table must be in
+/// the order of the field numbers, which start at 1.
 fn find_feature<'table>(
     features: &'table [FeatureDefinition],
     name: &str,
@@ -169,7 +173,7 @@ fn language_number(extension: &str) -> u32 {
         "(pb.cpp)" => 1000,
         "(pb.go)" => 1002,
         "(pb.csharp)" => 1004,
-        _ => UNKNOWN,
+        _ => UNKNOWN_FIELD,
     }
 }
 

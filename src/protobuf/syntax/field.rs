@@ -7,7 +7,7 @@ use std::borrow::Cow;
 use std::ops::Range;
 
 use super::lexer::{self, TokenKind};
-use super::options::ElementOptions;
+use super::options::{ElementOptions, OptionOwner};
 use super::parser::{DescriptorList, Parser};
 use super::span::Span;
 use super::tag;
@@ -30,8 +30,17 @@ const IMPLEMENTATION_NUMBERS: Range<i32> = 19_000..20_000;
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum FieldParent {
     Message,
-    Oneof,
+    /// The oneof with this index in its message.
+    Oneof {
+        index: i32,
+    },
     Extend,
+}
+
+impl FieldParent {
+    fn is_oneof(self) -> bool {
+        matches!(self, Self::Oneof { .. })
+    }
 }
 
 /// The type of a field, or of the key or value of a map, as it is written. It has either a `kind`
@@ -87,7 +96,7 @@ impl<'a> Parser<'a> {
             return self.parse_map_field(parent, start, messages);
         }
 
-        let needs_label = self.edition == PROTO2 && parent != FieldParent::Oneof;
+        let needs_label = self.edition == PROTO2 && !parent.is_oneof();
         if needs_label && label.is_none() {
             self.report_missing_label(start)?;
         }
@@ -111,7 +120,7 @@ impl<'a> Parser<'a> {
             self.expect_semicolon()?;
         }
 
-        self.record_span(&[], self.span_from(start));
+        self.record_element_span(self.span_from(start));
         Some(field)
     }
 
@@ -129,25 +138,25 @@ impl<'a> Parser<'a> {
         self.advance();
         self.record_span(&[tag::field::LABEL], span);
 
-        if parent == FieldParent::Oneof {
-            self.report(span, "fields in a oneof have no label", "remove the label");
+        if parent.is_oneof() {
+            self.report_and_continue(span, "fields in a oneof have no label", "remove the label");
         } else if label == Label::Optional && self.edition >= EDITION_2023 {
             let help =
                 "remove it: fields have presence unless `features.field_presence` is `IMPLICIT`";
-            self.report(span, "editions have no `optional`", help);
+            self.report_and_continue(span, "editions have no `optional`", help);
         } else if label == Label::Required && self.edition >= EDITION_2023 {
             let help = "write `[features.field_presence = LEGACY_REQUIRED]` after the number";
-            self.report(span, "editions have no `required`", help);
+            self.report_and_continue(span, "editions have no `required`", help);
         } else if label == Label::Required && self.edition == PROTO3 {
-            self.report(span, "proto3 has no `required`", "remove it");
+            self.report_and_continue(span, "proto3 has no `required`", "remove it");
         }
         Some(label)
     }
 
     /// Reports a proto2 field without a label.
     ///
-    /// If the file has no `syntax` statement, this fails: all other fields would get the same error
-    /// for the same reason.
+    /// A file without a `syntax` statement is proto2, but may be meant as proto3. Then this fails,
+    /// because all other fields would get the same error for the same reason.
     fn report_missing_label(&mut self, span: Span) -> Option<()> {
         let message = "proto2 fields need a label";
         if !self.has_syntax {
@@ -156,7 +165,7 @@ impl<'a> Parser<'a> {
         }
 
         let help = "write `optional`, `required` or `repeated` before the type";
-        self.report(span, message, help);
+        self.report_and_continue(span, message, help);
         Some(())
     }
 
@@ -175,11 +184,11 @@ impl<'a> Parser<'a> {
 
         if kind == Kind::Group && self.edition == PROTO3 {
             let help = "declare a message and a field of that type";
-            self.report(start, "proto3 has no groups", help);
+            self.report_and_continue(start, "proto3 has no groups", help);
         } else if kind == Kind::Group && self.edition != PROTO2 {
             let help = "declare a message, and write `[features.message_encoding = DELIMITED]` \
                         after the field's number";
-            self.report(start, "editions have no groups", help);
+            self.report_and_continue(start, "editions have no groups", help);
         }
 
         Some(WrittenType {
@@ -215,13 +224,13 @@ impl<'a> Parser<'a> {
         // The extensions of a MessageSet may have larger numbers.
         let is_too_large = field.number > MAX_FIELD_NUMBER && parent != FieldParent::Extend;
         if field.number < MIN_FIELD_NUMBER {
-            self.report(span, "field numbers start at 1", "choose a larger number");
+            self.report_and_continue(span, "field numbers start at 1", "choose a larger number");
         } else if IMPLEMENTATION_NUMBERS.contains(&field.number) {
             let message = "field numbers 19000 to 19999 are reserved for Protobuf";
-            self.report(span, message, "choose another one");
+            self.report_and_continue(span, message, "choose another one");
         } else if is_too_large {
             let message = "field numbers go up to 536870911";
-            self.report(span, message, "choose a smaller number");
+            self.report_and_continue(span, message, "choose a smaller number");
         }
         Some(())
     }
@@ -274,13 +283,12 @@ impl<'a> Parser<'a> {
         self.parse_name_and_number(&mut field, parent)?;
         self.parse_field_options(&mut field)?;
         self.expect_semicolon()?;
-        self.record_span(&[], self.span_from(start));
+        self.record_element_span(self.span_from(start));
 
         let entry_name = map_entry_name(&field.name);
         field.type_name = Some(Cow::Owned(entry_name.clone()));
         self.declare_message_beside_field(start, messages, |parser| {
-            parser.declare_map_entry_field(0, &map_type.key);
-            parser.declare_map_entry_field(1, &map_type.value);
+            parser.declare_key_and_value(&map_type);
             Some(map_entry(entry_name, map_type, &field.features))
         })?;
         Some(field)
@@ -291,13 +299,17 @@ impl<'a> Parser<'a> {
     fn check_map_is_allowed(&mut self, parent: FieldParent, start: Span) {
         let keyword = self.token.span;
         let has_label = keyword != start;
-        let wrap_it = "declare a message with the map in it";
+        let help = "declare a message with the map in it";
 
         match parent {
-            FieldParent::Oneof => self.report(keyword, "a map cannot be in a oneof", wrap_it),
-            FieldParent::Extend => self.report(keyword, "a map cannot be an extension", wrap_it),
+            FieldParent::Oneof { .. } => {
+                self.report_and_continue(keyword, "a map cannot be in a oneof", help);
+            }
+            FieldParent::Extend => {
+                self.report_and_continue(keyword, "a map cannot be an extension", help);
+            }
             FieldParent::Message if has_label => {
-                self.report(keyword, "map fields have no label", "remove the label");
+                self.report_and_continue(keyword, "map fields have no label", "remove the label");
             }
             FieldParent::Message => {}
         }
@@ -306,9 +318,8 @@ impl<'a> Parser<'a> {
     /// Parses `map<Key, Value>`, and reports types that a map cannot have.
     fn parse_map_type(&mut self) -> Option<WrittenMapType<'a>> {
         let start = self.token.span;
-        // The caller has seen that these tokens are `map` and `<`.
-        self.advance();
-        self.advance();
+        self.skip_keyword(b"map");
+        self.expect(b'<', "`<`")?;
 
         let key = self.parse_type()?;
         self.expect(b',', "`,` and the type of the values")?;
@@ -317,26 +328,30 @@ impl<'a> Parser<'a> {
         let span = self.span_from(start);
         self.record_span(&[tag::field::TYPE_NAME], span);
 
+        // A key without a kind is the name of a message or enum.
         let is_invalid_key = matches!(
             key.kind,
             None | Some(Kind::Float | Kind::Double | Kind::Bytes | Kind::Group)
         );
         if is_invalid_key {
             let help = "use an integer type, `bool` or `string`";
-            self.report(span, "invalid type of map keys", help);
+            self.report_and_continue(span, "invalid type of map keys", help);
         } else if value.is_group() {
             let help = "declare a message and use its name";
-            self.report(span, "map values cannot be groups", help);
+            self.report_and_continue(span, "map values cannot be groups", help);
         }
         Some(WrittenMapType { key, value })
     }
 
-    /// Counts the key or the value of the current map entry, and gives it the span of its type.
-    fn declare_map_entry_field(&mut self, index: i32, field_type: &WrittenType<'_>) {
-        let span = field_type.span;
-        self.record_span(&[tag::message::FIELDS, index], span);
-        self.record_span(&[tag::message::FIELDS, index, field_type.tag()], span);
-        self.count_declarations(1);
+    /// Counts the two fields of the map entry that is the current element. They are not written
+    /// anywhere, so they get the spans of their types in `map<Key, Value>`.
+    fn declare_key_and_value(&mut self, map_type: &WrittenMapType<'_>) {
+        for (index, field_type) in (0..).zip([&map_type.key, &map_type.value]) {
+            let span = field_type.span;
+            self.record_span(&[tag::message::FIELDS, index], span);
+            self.record_span(&[tag::message::FIELDS, index, field_type.tag()], span);
+            self.count_declarations(1);
+        }
     }
 
     /// Adds the message of the group or map that begins at `start` to `messages`.
@@ -349,13 +364,13 @@ impl<'a> Parser<'a> {
         messages: &mut DescriptorList<'_, MessageDescriptor<'a>>,
         build_message: impl FnOnce(&mut Self) -> Option<MessageDescriptor<'a>>,
     ) -> Option<()> {
-        let path_to_field = self.path.split_off(self.parent_path_length());
+        let steps_to_field = self.path.split_off(self.parent_path_length());
 
         self.enter_element(messages.tag, messages.items.len());
         messages.items.push(build_message(self)?);
         self.end_declaration(start);
 
-        self.path.extend(path_to_field);
+        self.path.extend(steps_to_field);
         Some(())
     }
 }
@@ -368,15 +383,16 @@ impl<'a> Parser<'a> {
             return Some(());
         }
 
-        let mut options = ElementOptions::for_field();
+        let mut options = ElementOptions::new(OptionOwner::Field);
         self.parse_list(|parser| match parser.peek_word() {
-            // These two look like options, but a descriptor has them in the field itself.
+            // `default` and `json_name` look like options, but a descriptor has them in the field
+            // itself.
             b"default" => parser.parse_default_option(field),
             b"json_name" => parser.parse_json_name_option(field),
             _ => parser.parse_option(&mut options),
         })?;
 
-        field.packed = options.flag;
+        field.packed = options.packed;
         field.options = options.kept;
         field.behaviors = options.behaviors;
         field.features = options.features;
@@ -402,11 +418,11 @@ impl<'a> Parser<'a> {
 
         let help = "remove `default`";
         if self.edition == PROTO3 {
-            self.report(span, "proto3 has no default values", help);
+            self.report_and_continue(span, "proto3 has no default values", help);
         } else if field.label == Some(Label::Repeated) {
-            self.report(span, "repeated fields cannot have a default value", help);
+            self.report_and_continue(span, "repeated fields cannot have a default value", help);
         } else if field.kind == Some(Kind::Group) {
-            self.report(span, "groups cannot have a default value", help);
+            self.report_and_continue(span, "groups cannot have a default value", help);
         } else {
             field.default = Some(Box::new(value));
         }
@@ -415,6 +431,8 @@ impl<'a> Parser<'a> {
 
     /// Parses a default value such as `ACTIVE`, `true`, `"none"` or `-1.5`, for a field of this
     /// kind. Returns a text that [`DefaultValue::parse`] reads as the same value.
+    ///
+    /// `kind` is `None` if the field's type is a name, which may turn out to be a message or enum.
     fn parse_default_value(&mut self, kind: Option<Kind>) -> Option<Cow<'a, str>> {
         match kind {
             // The name of an enum value can only be checked once the enum is known.
@@ -456,7 +474,7 @@ impl<'a> Parser<'a> {
             let type_name = kind.name().to_ascii_lowercase();
             let message = format!("`{value}` is not a valid {type_name}");
             let help = "choose a value that fits the type";
-            self.report(self.span_from(start), message, help);
+            self.report_and_continue(self.span_from(start), message, help);
         }
         Some(value)
     }
@@ -493,7 +511,9 @@ fn kind_of_keyword(word: &[u8]) -> Option<Kind> {
     if word.iter().any(u8::is_ascii_uppercase) {
         return None;
     }
-    match str::from_utf8(word).ok()?.parse().ok()? {
+    let word = str::from_utf8(word).ok()?;
+    match word.parse().ok()? {
+        // These kinds have no keyword. A field writes the name of the message or enum instead.
         Kind::Message | Kind::Enum => None,
         kind => Some(kind),
     }
@@ -519,7 +539,8 @@ fn round_to_float(number: String) -> String {
 
 /// Returns the name of the message for a map field's entries: `FooBarEntry` for `foo_bar`.
 fn map_entry_name(field_name: &str) -> String {
-    // A JSON name has a capital letter after each underscore.
+    // A JSON name replaces each underscore by capitalizing the next letter. So with an underscore
+    // in front, the first letter is a capital, too.
     default_json_name(&format!("_{field_name}"))
         .chain("Entry".chars())
         .collect()

@@ -5,7 +5,7 @@ use std::cell::LazyCell;
 use std::mem;
 
 use super::lexer::{MAX_ERRORS, TokenKind};
-use super::options::ElementOptions;
+use super::options::{ElementOptions, OptionOwner};
 use super::parser::{DescriptorList, Parser, descriptor_index};
 use super::span::{Diagnostic, Span, Spans};
 use super::tag;
@@ -44,18 +44,21 @@ impl<'a> Parser<'a> {
             name: name.into(),
             ..FileDescriptor::default()
         };
-        let mut options = ElementOptions::for_file();
+        let mut options = ElementOptions::new(OptionOwner::File);
         let reached_end = self.parse_file_content(&mut file, &mut options).is_some();
 
-        file.java_string_check_utf8 = options.flag;
+        file.java_string_check_utf8 = options.java_string_check_utf8;
         file.features = options.features;
         file.options = options.kept;
+
+        // Long names are expensive to link, so they count toward the limit on declarations.
         self.count_declarations(file.cost_of_long_names());
 
-        // Names and numbers are only checked if everything could be read, and not again when the
-        // source is parsed for its spans.
+        // Names and numbers are only checked if everything could be read. A parser that records
+        // spans reads the source a second time, so the checks have already run.
         let is_complete = reached_end && !self.lexer.is_closed;
-        if is_complete && self.spans.is_none() {
+        let records_spans = self.spans.is_some();
+        if is_complete && !records_spans {
             self.check_file(&file);
         }
 
@@ -186,10 +189,10 @@ impl<'a> Parser<'a> {
         self.fail(span, "expected a top-level statement", help)
     }
 
-    /// Parses `package shop.v1;`.
+    /// Parses `package shop.v1;`, and sets the package of `file`.
     fn parse_package(&mut self, file: &mut FileDescriptor<'a>) -> Option<()> {
         let start = self.token.span;
-        self.advance();
+        self.skip_keyword(b"package");
 
         let name_start = self.token.span;
         if self.token.is(b'.') {
@@ -202,11 +205,12 @@ impl<'a> Parser<'a> {
 
         if !file.package.is_empty() {
             let message = format!("the package is already `{}`", file.package);
-            self.report(start.to(name_span), message, "remove this statement");
+            self.report_and_continue(start.to(name_span), message, "remove this statement");
         } else if name.len() > MAX_PACKAGE_LENGTH {
             let message = format!("package names have at most {MAX_PACKAGE_LENGTH} bytes");
-            self.report(name_span, message, "choose a shorter name");
+            self.report_and_continue(name_span, message, "choose a shorter name");
         } else {
+            // The parser needs its own copy, to resolve the names of custom options.
             self.package.clone_from(&name);
             file.package = name;
         }
@@ -221,12 +225,12 @@ impl<'a> Parser<'a> {
     /// import = "import" [ "public" | "weak" | "option" ] string ";"
     /// ```
     fn parse_import(&mut self, file: &mut FileDescriptor<'a>) -> Option<()> {
-        self.advance();
+        self.skip_keyword(b"import");
 
         let modifier = self.peek_word();
         if modifier == b"option" && self.edition < EDITION_2024 {
             let message = "`import option` needs edition 2024";
-            self.report(self.token.span, message, "write `import`");
+            self.report_and_continue(self.token.span, message, "write `import`");
         }
         if matches!(modifier, b"public" | b"weak" | b"option") {
             self.advance();
@@ -238,9 +242,10 @@ impl<'a> Parser<'a> {
         self.expect_semicolon()?;
         if !is_valid_import_path(&path) {
             let help = "write the path from an import directory, with single forward slashes";
-            self.report(path_span, format!("invalid import path \"{path}\""), help);
+            self.report_and_continue(path_span, format!("invalid import path \"{path}\""), help);
         }
 
+        // A descriptor lists the files that are only imported for options separately.
         if modifier == b"option" {
             let index = descriptor_index(file.option_dependencies.len());
             file.option_dependencies.push(path);
@@ -262,7 +267,7 @@ impl<'a> Parser<'a> {
     }
 
     /// Parses the first word of `export message …` or `local enum …`, if it comes next. Before
-    /// edition 2024, these words are ordinary names.
+    /// edition 2024, `export` and `local` are ordinary names.
     pub(super) fn parse_visibility(&mut self) -> Option<()> {
         if self.edition < EDITION_2024 || !matches!(self.peek_word(), b"export" | b"local") {
             return Some(());

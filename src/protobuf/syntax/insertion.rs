@@ -7,35 +7,37 @@ use super::span::Span;
 /// How many bytes at the start of a file are searched for an example of its indentation.
 const INDENTATION_SAMPLE_SIZE: usize = 16 * 1024;
 
-/// Where new statements go. Each one stands between `before` and `after`.
+/// Where new statements go. Each one stands between `indentation` and `terminator`.
 #[derive(Clone, Debug)]
 pub struct Insertion {
     /// The position in the source, in bytes.
     pub offset: u32,
-    /// What separates the first statement from a token that it would touch.
-    pub gap: &'static str,
+    /// A space if the first statement would otherwise touch the token before it, or else nothing.
+    pub leading_space: &'static str,
     /// The indentation of each statement.
-    pub before: String,
+    pub indentation: String,
     /// The line break or space after each statement.
-    pub after: &'static str,
+    pub terminator: &'static str,
 }
 
 impl Insertion {
     /// Finds the place in a declaration, given its span or that of its name. Returns `None` if it
     /// has no body.
     ///
-    /// The place is below the last `reserved` statement, or else at the end of the body. Neither
-    /// separates a comment from its statement.
+    /// The place is below the last `reserved` statement, if nothing follows that on its line.
+    /// Otherwise it is the end of the body. This never separates a comment from its statement.
     pub fn new(text: &[u8], declaration: Span) -> Option<Self> {
         let body = DeclarationBody::find(text, declaration.start)?;
 
-        let below_reserved = body
-            .end_of_reserved
-            .and_then(|end| start_of_next_line(text, end));
-        let line_start = below_reserved.or_else(|| start_of_line(text, body.closing_brace));
+        if let Some(end_of_reserved) = body.end_of_reserved
+            && let Some(next_line) = start_of_next_line(text, end_of_reserved)
+        {
+            return Self::on_new_lines(text, &body, next_line);
+        }
 
-        match line_start {
-            Some(offset) => Self::on_new_lines(text, &body, offset),
+        match start_of_line(text, body.closing_brace) {
+            Some(line_of_brace) => Self::on_new_lines(text, &body, line_of_brace),
+            // Something precedes the brace on its line, as in `message M { int32 a = 1; }`.
             None => Some(Self::before_brace(text, body.closing_brace)),
         }
     }
@@ -49,9 +51,9 @@ impl Insertion {
         };
         Some(Self {
             offset,
-            gap: "",
-            before: String::from_utf8(body.statement_indentation(text)).ok()?,
-            after: line_break,
+            leading_space: "",
+            indentation: String::from_utf8(body.statement_indentation(text)).ok()?,
+            terminator: line_break,
         })
     }
 
@@ -60,9 +62,9 @@ impl Insertion {
         let follows_space = text[closing_brace as usize - 1].is_ascii_whitespace();
         Self {
             offset: closing_brace,
-            gap: if follows_space { "" } else { " " },
-            before: String::new(),
-            after: " ",
+            leading_space: if follows_space { "" } else { " " },
+            indentation: String::new(),
+            terminator: " ",
         }
     }
 }

@@ -8,7 +8,7 @@ use std::borrow::Cow;
 
 use memchr::{memchr, memchr2_iter, memchr3};
 
-use super::span::{Diagnostic, Span};
+use super::span::{Diagnostic, NO_HELP, Span};
 use crate::protobuf::descriptor::defaults::{EscapeSyntax, simple_escape, unescape};
 use crate::protobuf::schema::is_word;
 
@@ -59,7 +59,8 @@ pub(super) struct Lexer<'a> {
     offset: usize,
     /// The errors so far. The parser adds its errors here, too.
     pub(super) errors: Vec<Diagnostic>,
-    /// Whether the rest of the source is skipped. Errors at its end are only consequences.
+    /// Whether the rest of the source is skipped. If so, the parser reports no more errors: it
+    /// would only complain that the file ends too early.
     pub(super) is_closed: bool,
 }
 
@@ -70,7 +71,7 @@ impl<'a> Lexer<'a> {
     pub(super) fn new(text: &'a [u8]) -> Self {
         if u32::try_from(text.len()).is_err() {
             let mut lexer = Self::default();
-            lexer.report(0, "the file is larger than 4 GiB", "");
+            lexer.report(0, "the file is larger than 4 GiB", NO_HELP);
             return lexer;
         }
 
@@ -88,7 +89,7 @@ impl<'a> Lexer<'a> {
         lexer
     }
 
-    /// Starts in the middle of a source without errors.
+    /// Starts at `offset`, without the checks of [`Self::new`]. The source must have passed them.
     pub(super) fn starting_at(text: &'a [u8], offset: usize) -> Self {
         Self {
             text,
@@ -164,12 +165,13 @@ impl<'a> Lexer<'a> {
 
     /// Skips the rest of the `/* … */` that begins at `start`.
     fn skip_block_comment(&mut self, start: usize) {
-        let content_start = start + 2;
-        let delimiter = memchr2_iter(b'*', b'/', &self.text[content_start..])
+        let content_start = start + b"/*".len();
+        // The next `*/` or `/*`, whichever comes first.
+        let next_delimiter = memchr2_iter(b'*', b'/', &self.text[content_start..])
             .map(|index| content_start + index)
             .find(|&offset| matches!(self.text[offset..], [b'*', b'/', ..] | [b'/', b'*', ..]));
 
-        match delimiter {
+        match next_delimiter {
             Some(end) if self.text[end] == b'*' => self.offset = end + 2,
             Some(nested) => {
                 let help = "block comments do not nest: end the first one before it, or use `//`";
@@ -191,7 +193,7 @@ impl<'a> Lexer<'a> {
         if is_hexadecimal {
             self.offset += 1;
             if !self.peek().is_ascii_hexdigit() {
-                self.report(start, "`0x` needs hexadecimal digits", "");
+                self.report(start, "`0x` needs hexadecimal digits", NO_HELP);
             }
             self.skip_while(|byte| byte.is_ascii_hexdigit());
         } else if is_octal {
@@ -216,7 +218,7 @@ impl<'a> Lexer<'a> {
     fn read_float_with_leading_point(&mut self, start: usize) -> TokenKind {
         let touches_word = start > 0 && is_word(self.text[start - 1]);
         if touches_word {
-            self.report(start, "expected a space before the number", "");
+            self.report(start, "expected a space before the number", NO_HELP);
         }
         self.read_fraction_and_exponent(start)
     }
@@ -230,7 +232,7 @@ impl<'a> Lexer<'a> {
                 self.offset += 1;
             }
             if !self.peek().is_ascii_digit() {
-                self.report(self.offset - 1, "the exponent has no digits", "");
+                self.report(self.offset - 1, "the exponent has no digits", NO_HELP);
             }
             self.skip_digits();
         }
@@ -249,7 +251,7 @@ impl<'a> Lexer<'a> {
             let help = "numbers have no suffix, and names do not start with a digit";
             self.report(start, "expected a space after the number", help);
         } else if following == b'.' {
-            self.report(start, "unexpected `.` in a number", "");
+            self.report(start, "unexpected `.` in a number", NO_HELP);
         }
     }
 
@@ -293,6 +295,7 @@ impl<'a> Lexer<'a> {
         }
         self.offset += 1;
 
+        // Only the first three digits of `\U` are checked against its maximum.
         let rest = self.rest();
         let hex_digits = rest
             .iter()
@@ -307,7 +310,7 @@ impl<'a> Lexer<'a> {
             }
             _ => return,
         };
-        self.report(start, message, "");
+        self.report(start, message, NO_HELP);
     }
 
     /// Reads and reports a run of characters that may only be in strings and comments.
@@ -319,7 +322,7 @@ impl<'a> Lexer<'a> {
         } else {
             "non-ASCII characters are only allowed in strings and comments"
         };
-        self.report(start, message, "");
+        self.report(start, message, NO_HELP);
         TokenKind::Symbol(first)
     }
 
@@ -370,7 +373,7 @@ impl<'a> Lexer<'a> {
         }
     }
 
-    /// Reports an error in what was read since `start`. The help text may be empty.
+    /// Reports an error in what was read since `start`.
     #[cold]
     fn report(&mut self, start: usize, message: &str, help: &str) {
         if self.errors.len() < MAX_ERRORS {

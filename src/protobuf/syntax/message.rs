@@ -5,7 +5,7 @@ use std::collections::HashSet;
 use std::mem;
 
 use super::field::{FieldParent, MAX_FIELD_NUMBER};
-use super::options::ElementOptions;
+use super::options::{ElementOptions, OptionOwner};
 use super::parser::{DescriptorList, ParseMode, Parser, descriptor_index};
 use super::reserved::RANGE_TO_MAX;
 use super::tag;
@@ -46,21 +46,21 @@ impl<'a> Parser<'a> {
             return self.fail(self.token.span, error, "move the inner messages out");
         }
 
-        let mut options = ElementOptions::for_message();
+        let mut options = ElementOptions::new(OptionOwner::Message);
         self.depth += 1;
         self.parse_block(|parser| parser.parse_message_statement(message, &mut options))?;
         self.depth -= 1;
 
-        message.message_set_wire_format = options.flag == Some(true);
+        message.message_set_wire_format = options.message_set_wire_format;
         message.options = options.kept;
         message.features = options.features;
         message.is_deprecated = options.is_deprecated;
         message.fields.shrink_to_fit();
         make_range_ends_exclusive(message);
 
-        let written_oneofs = message.oneofs.len();
+        let written_oneof_count = message.oneofs.len();
         add_synthetic_oneofs(message);
-        self.count_declarations(message.oneofs.len() - written_oneofs);
+        self.count_declarations(message.oneofs.len() - written_oneof_count);
         Some(())
     }
 
@@ -93,20 +93,23 @@ impl<'a> Parser<'a> {
             b"option" => self.parse_message_option(message, options),
             b"oneof" => self.parse_oneof(message),
             _ if self.eat(b';') => Some(()),
-            _ => self.parse_message_field(message, None),
+            _ => self.parse_message_field(message, FieldParent::Message),
         }
     }
 
-    /// Parses `option name = value;` in a message. Only the nested messages of a generated source
-    /// may set `map_entry`.
+    /// Parses `option name = value;` in a message.
+    ///
+    /// `option map_entry = true;` is an error in a source that a person wrote. But a registry that
+    /// prints a descriptor may write the entries of a map as a nested message with this option.
     fn parse_message_option(
         &mut self,
         message: &mut MessageDescriptor<'a>,
         options: &mut ElementOptions,
     ) -> Option<()> {
-        self.advance();
+        self.skip_keyword(b"option");
 
-        let may_be_map_entry = self.mode == ParseMode::Generated && self.depth > 1;
+        let is_nested = self.depth > 1;
+        let may_be_map_entry = self.mode == ParseMode::Generated && is_nested;
         if may_be_map_entry && self.peek_word() == b"map_entry" {
             message.map_entry = self.parse_boolean_option()?;
         } else {
@@ -115,23 +118,23 @@ impl<'a> Parser<'a> {
         self.expect_semicolon()
     }
 
-    /// Parses a field, and adds it to `message`. `oneof_index` is the oneof that it stands in.
+    /// Parses a field that stands in `message` or in one of its oneofs, and adds it to `message`.
     fn parse_message_field(
         &mut self,
         message: &mut MessageDescriptor<'a>,
-        oneof_index: Option<i32>,
+        parent: FieldParent,
     ) -> Option<()> {
-        let parent = match oneof_index {
-            Some(_) => FieldParent::Oneof,
-            None => FieldParent::Message,
-        };
         let mut nested = DescriptorList::new(&mut message.messages, tag::message::MESSAGES);
 
         self.enter_element(tag::message::FIELDS, message.fields.len());
         let mut field = self.parse_field(parent, &mut nested)?;
-        field.oneof_index = oneof_index;
-        message.fields.push(field);
         self.leave_element();
+        self.count_declarations(1);
+
+        if let FieldParent::Oneof { index } = parent {
+            field.oneof_index = Some(index);
+        }
+        message.fields.push(field);
         Some(())
     }
 
@@ -146,12 +149,13 @@ impl<'a> Parser<'a> {
         let name = self.begin_declaration("a oneof name", tag::message::ONEOFS, index)?;
         // In a descriptor, the fields belong to the message, so the oneof is not in their paths.
         self.leave_element();
+        self.count_declarations(1);
 
         let index = descriptor_index(index);
-        let mut options = ElementOptions::for_oneof();
+        let mut options = ElementOptions::new(OptionOwner::Oneof);
         self.parse_block(|parser| match parser.peek_word() {
             b"option" => parser.parse_option_statement(&mut options),
-            _ => parser.parse_message_field(message, Some(index)),
+            _ => parser.parse_message_field(message, FieldParent::Oneof { index }),
         })?;
         self.record_span(&[tag::message::ONEOFS, index], self.span_from(start));
 
@@ -174,7 +178,7 @@ impl<'a> Parser<'a> {
         extensions: &mut DescriptorList<'_, FieldDescriptor<'a>>,
         messages: &mut DescriptorList<'_, MessageDescriptor<'a>>,
     ) -> Option<()> {
-        self.advance();
+        self.skip_keyword(b"extend");
         let extendee_start = self.token.span;
         let extendee = self.parse_message_type()?;
         let extendee_span = self.span_from(extendee_start);
@@ -185,6 +189,7 @@ impl<'a> Parser<'a> {
             parser.record_span(&[tag::field::EXTENDEE], extendee_span);
             let mut field = parser.parse_field(FieldParent::Extend, messages)?;
             parser.leave_element();
+            parser.count_declarations(1);
 
             field.extendee = Some(Box::new(extendee.clone()));
             extensions.items.push(field);
@@ -226,7 +231,7 @@ fn add_synthetic_oneofs(message: &mut MessageDescriptor<'_>) {
 
     let field_names = message.fields.iter().map(|field| &field.name);
     let oneof_names = message.oneofs.iter().map(|oneof| &oneof.name);
-    // Only these names can clash with a generated one.
+    // Generated names start with `_` or `X`, so no other name can clash with one.
     let mut used_names: HashSet<Cow<'_, str>> = field_names
         .chain(oneof_names)
         .filter(|name| name.starts_with(['_', 'X']))

@@ -11,73 +11,65 @@ use super::parser::{CONFLICT_START, Parser};
 use super::tag;
 use crate::protobuf::descriptor::EncodedFeatures;
 use crate::protobuf::descriptor::options::{
-    Behaviors, KEPT, KeptOptions, OptionTarget, WrittenOption,
+    Behaviors, KEPT, KeptOptions, OptionDefinition, OptionTarget, WrittenOption,
 };
 
 /// The options of one element, while it is parsed.
-///
-/// The default is for elements that have no flag and whose options are not kept, such as services.
 #[derive(Default)]
 pub(super) struct ElementOptions {
-    /// What kind of element this is, or `None` if no option of such an element is kept.
-    target: Option<OptionTarget>,
-    /// The name of the element's *flag*: the only boolean option besides `deprecated` that matters
-    /// for it, such as `packed` for a field.
-    flag_name: Option<&'static [u8]>,
-
-    /// The value of the flag, if it is set.
-    pub(super) flag: Option<bool>,
+    owner: OptionOwner,
     pub(super) is_deprecated: bool,
     pub(super) features: EncodedFeatures,
     /// The values of `(google.api.field_behavior)`.
     pub(super) behaviors: Behaviors,
-    /// The text of the options that rules look at.
+    /// The text of the options that rules look at, which [`KEPT`] lists.
     pub(super) kept: KeptOptions,
+
+    /// An option of files. `None` if it is not set.
+    pub(super) java_string_check_utf8: Option<bool>,
+    /// An option of messages.
+    pub(super) message_set_wire_format: bool,
+    /// An option of fields. `None` if it is not set.
+    pub(super) packed: Option<bool>,
+    /// An option of enums.
+    pub(super) allow_alias: bool,
 }
 
 impl ElementOptions {
-    pub(super) fn for_file() -> Self {
+    /// Starts without any options.
+    pub(super) fn new(owner: OptionOwner) -> Self {
         Self {
-            target: Some(OptionTarget::File),
-            flag_name: Some(b"java_string_check_utf8"),
+            owner,
             ..Self::default()
         }
     }
+}
 
-    pub(super) fn for_message() -> Self {
-        Self {
-            target: Some(OptionTarget::Message),
-            flag_name: Some(b"message_set_wire_format"),
-            ..Self::default()
-        }
-    }
+/// The kind of element that options are written on.
+#[derive(Clone, Copy, Default)]
+pub(super) enum OptionOwner {
+    File,
+    Message,
+    Field,
+    Oneof,
+    Enum,
+    Service,
+    Method,
+    /// An enum value or an extension range.
+    #[default]
+    Other,
+}
 
-    pub(super) fn for_field() -> Self {
-        Self {
-            target: Some(OptionTarget::Field),
-            flag_name: Some(b"packed"),
-            ..Self::default()
-        }
-    }
-
-    pub(super) fn for_oneof() -> Self {
-        Self {
-            target: Some(OptionTarget::Oneof),
-            ..Self::default()
-        }
-    }
-
-    pub(super) fn for_enum() -> Self {
-        Self {
-            flag_name: Some(b"allow_alias"),
-            ..Self::default()
-        }
-    }
-
-    pub(super) fn for_method() -> Self {
-        Self {
-            target: Some(OptionTarget::Method),
-            ..Self::default()
+impl OptionOwner {
+    /// Returns what [`KEPT`] calls such elements, or `None` if it lists no options for them.
+    fn target(self) -> Option<OptionTarget> {
+        match self {
+            Self::File => Some(OptionTarget::File),
+            Self::Message => Some(OptionTarget::Message),
+            Self::Field => Some(OptionTarget::Field),
+            Self::Oneof => Some(OptionTarget::Oneof),
+            Self::Method => Some(OptionTarget::Method),
+            Self::Enum | Self::Service | Self::Other => None,
         }
     }
 }
@@ -85,14 +77,14 @@ impl ElementOptions {
 impl<'a> Parser<'a> {
     /// Parses `option name = value;` into `options`.
     pub(super) fn parse_option_statement(&mut self, options: &mut ElementOptions) -> Option<()> {
-        self.advance();
+        self.skip_keyword(b"option");
         self.parse_option(options)?;
         self.expect_semicolon()
     }
 
     /// Parses the `[name = value, …]` of an enum value or extension range, if it has one.
     pub(super) fn parse_option_list(&mut self) -> Option<ElementOptions> {
-        let mut options = ElementOptions::default();
+        let mut options = ElementOptions::new(OptionOwner::Other);
         if self.eat(b'[') {
             self.parse_list(|parser| parser.parse_option(&mut options))?;
             self.expect(b']', "`,` or `]`")?;
@@ -102,20 +94,26 @@ impl<'a> Parser<'a> {
 
     /// Parses `name = value` into `options`.
     pub(super) fn parse_option(&mut self, options: &mut ElementOptions) -> Option<()> {
-        let name = self.peek_word();
-        if name == b"deprecated" {
-            options.is_deprecated = self.parse_boolean_option()?;
-            return Some(());
+        match (self.peek_word(), options.owner) {
+            (b"deprecated", _) => options.is_deprecated = self.parse_boolean_option()?,
+            (b"java_string_check_utf8", OptionOwner::File) => {
+                options.java_string_check_utf8 = Some(self.parse_boolean_option()?);
+            }
+            (b"message_set_wire_format", OptionOwner::Message) => {
+                options.message_set_wire_format = self.parse_boolean_option()?;
+            }
+            (b"packed", OptionOwner::Field) => options.packed = Some(self.parse_boolean_option()?),
+            (b"allow_alias", OptionOwner::Enum) => {
+                options.allow_alias = self.parse_boolean_option()?;
+            }
+            (name, _) => {
+                if let Some(message) = misplaced_option_error(name) {
+                    self.report_and_continue(self.token.span, message, "remove it");
+                }
+                self.parse_other_option(options)?;
+            }
         }
-        if options.flag_name == Some(name) {
-            options.flag = Some(self.parse_boolean_option()?);
-            return Some(());
-        }
-
-        if let Some(message) = misplaced_option_error(name) {
-            self.report(self.token.span, message, "remove it");
-        }
-        self.parse_other_option(options)
+        Some(())
     }
 
     /// Parses `name = true` or `name = false`, and returns the value.
@@ -130,7 +128,7 @@ impl<'a> Parser<'a> {
         self.expect(b'=', "`=`")
     }
 
-    /// Parses an option that is neither `deprecated` nor the element's flag.
+    /// Parses an option that is not one of the booleans in [`ElementOptions`].
     ///
     /// Features, field behaviors and the text of options that a rule needs are added to `options`.
     /// All other options are only skipped.
@@ -149,30 +147,39 @@ impl<'a> Parser<'a> {
         let span = self.span_from(start);
         let text_after_name = &self.lexer.text[name_end..self.previous_span.end as usize];
 
-        // Features are encoded, and their text may be kept as well.
         if name.refers_to("features", &self.package) {
             self.encode_features_option(span, text_after_name, &mut options.features);
         }
 
         if name.refers_to(Behaviors::OPTION_NAME, &self.package) {
-            // Only the behaviors that matter have a name that can be parsed.
-            if let Ok(behavior) = self.text(self.previous_span).parse() {
+            // The value is the last token. Behaviors that do not matter to us fail to parse.
+            let value = self.text(self.previous_span);
+            if let Ok(behavior) = value.parse() {
                 options.behaviors.add(behavior);
             }
-            return Some(());
-        }
-
-        for (index, known) in (0..).zip(&KEPT) {
-            if options.target == Some(known.target) && name.refers_to(known.name, &self.package) {
-                let written = WrittenOption::Text(text_after_name);
-                options.kept.add(index, written);
-                if known.target == OptionTarget::File {
-                    self.record_span(&[tag::file::OPTIONS, known.number.cast_signed()], span);
-                }
-                break;
+        } else if let Some((index, definition)) = self.find_kept_option(&name, options.owner) {
+            options
+                .kept
+                .add(index, WrittenOption::Text(text_after_name));
+            if definition.target == OptionTarget::File {
+                let option_tag = definition.number.cast_signed();
+                self.record_span(&[tag::file::OPTIONS, option_tag], span);
             }
         }
         Some(())
+    }
+
+    /// Looks up an option of such an element in [`KEPT`], and returns its index and its definition.
+    /// `None` if no rule needs it.
+    fn find_kept_option(
+        &self,
+        name: &OptionName<'_>,
+        owner: OptionOwner,
+    ) -> Option<(u8, &'static OptionDefinition)> {
+        let target = owner.target()?;
+        (0..).zip(&KEPT).find(|(_, definition)| {
+            definition.target == target && name.refers_to(definition.name, &self.package)
+        })
     }
 
     /// Parses one part of the name of an option: `go_package` or `(google.api.http)`.
@@ -274,6 +281,7 @@ fn resolves_to(name: &str, full_name: &str, package: &str) -> bool {
     match full_name.strip_suffix(name) {
         Some("") => true,
         Some(left_out) => left_out.ends_with('.') && format!("{package}.").starts_with(left_out),
+        // A leading dot means that nothing is left out.
         None => name.strip_prefix('.') == Some(full_name),
     }
 }

@@ -50,15 +50,18 @@ impl Outline {
         };
         let message_span = self.outside_messages.get(&[tag::file::MESSAGES, index])?;
         let message_text = &text[message_span.range()];
-        // The other top-level messages are those of groups, which were not skipped.
+        // A group in a top-level `extend` also declares a top-level message, but its contents were
+        // not skipped.
         if !message_text.starts_with(b"message") {
             return None;
         }
 
-        let spans = self.inside_messages.get(usize::try_from(index).ok()?)?;
-        let spans = spans.get_or_init(|| self.spans_of_message(message_text));
+        let index = usize::try_from(index).ok()?;
+        let cache = self.inside_messages.get(index)?;
+        let spans = cache.get_or_init(|| self.spans_of_message(message_text));
 
-        // In these spans, the message is the first of its file, and starts at the first byte.
+        // The message was parsed on its own. So in `spans`, it has the index 0, and offsets count
+        // from its start.
         let relative_path = [&[tag::file::MESSAGES, 0], inner_path].concat();
         let relative_span = spans.nearest(&relative_path)?;
         Some(Span {

@@ -7,14 +7,14 @@
 //! - `eat…` reads a token only if it comes next, and `expect…` fails if it does not.
 //! - `fail…` reports a syntax error and returns `None`. A `None` ends the file, because what
 //!   follows a syntax error could only be guessed.
-//! - `report` reports any other mistake, such as a wrong label. Parsing goes on, so that these are
-//!   shown together.
+//! - `report_and_continue` reports any other mistake, such as a wrong label. Parsing goes on, so
+//!   that all such mistakes are shown together.
 
 use std::borrow::Cow;
 
 use super::checks::DeferredError;
 use super::lexer::{self, Lexer, MAX_ERRORS, Token, TokenKind};
-use super::span::{Diagnostic, Span, Spans};
+use super::span::{Diagnostic, NO_HELP, Span, Spans};
 use super::tag;
 use crate::model::position;
 use crate::protobuf::descriptor::decode::MAX_DECLARED;
@@ -57,7 +57,7 @@ pub(super) struct Parser<'a> {
     pub(super) depth: u32,
     /// Whether the next message or enum is `local`.
     pub(super) next_is_local: bool,
-    /// How many elements were declared.
+    /// How many elements were declared so far. [`MAX_DECLARED`] is the limit.
     pub(super) declared: usize,
 
     /// The spans of all elements so far. `None` unless the source is parsed to find them.
@@ -122,6 +122,12 @@ impl<'a> Parser<'a> {
     pub(super) fn advance(&mut self) {
         self.previous_span = self.token.span;
         self.token = self.lexer.next_token();
+    }
+
+    /// Goes past a keyword that the caller has already seen with [`Self::peek_word`].
+    pub(super) fn skip_keyword(&mut self, keyword: &[u8]) {
+        debug_assert_eq!(self.peek_word(), keyword);
+        self.advance();
     }
 
     /// Returns the text of the current token.
@@ -364,12 +370,15 @@ impl<'a> Parser<'a> {
 impl<'a> Parser<'a> {
     /// Parses a keyword and a name, such as `message Order`, and enters the element that they
     /// declare. Returns the name.
+    ///
+    /// The element will be at `index` in its parent's list with the tag `list_tag`.
     pub(super) fn begin_declaration(
         &mut self,
         expected_name: &str,
         list_tag: i32,
         index: usize,
     ) -> Option<Cow<'a, str>> {
+        // The caller has already seen the keyword.
         self.advance();
         let name = self.parse_name(expected_name)?;
 
@@ -378,10 +387,12 @@ impl<'a> Parser<'a> {
         Some(name)
     }
 
-    /// Records that the current element reaches from `start` to here, and leaves it.
+    /// Ends the declaration that began at `start`: records its span, counts it, and returns to its
+    /// parent.
     pub(super) fn end_declaration(&mut self, start: Span) {
-        self.record_span(&[], self.span_from(start));
+        self.record_element_span(self.span_from(start));
         self.leave_element();
+        self.count_declarations(1);
     }
 
     /// Makes a child the current element: the one at `index` in the list with the tag `list_tag`.
@@ -389,10 +400,9 @@ impl<'a> Parser<'a> {
         self.path.extend([list_tag, descriptor_index(index)]);
     }
 
-    /// Counts the current element as declared, and returns to its parent.
+    /// Makes the parent of the current element the current one again.
     pub(super) fn leave_element(&mut self) {
         self.path.truncate(self.parent_path_length());
-        self.count_declarations(1);
     }
 
     /// Returns the length of the path without the tag and the index of the current element.
@@ -400,15 +410,21 @@ impl<'a> Parser<'a> {
         self.path.len().saturating_sub(2)
     }
 
-    /// Records the span of a part of the current element, if this parser records spans. An empty
-    /// `part` is the whole element.
+    /// Records the span of the whole current element, if this parser records spans.
+    pub(super) fn record_element_span(&mut self, span: Span) {
+        self.record_span(&[], span);
+    }
+
+    /// Records the span of a part of the current element, if this parser records spans. `part` is
+    /// the path from the element to that part, such as `[tag::NAME]`.
     pub(super) fn record_span(&mut self, part: &[i32], span: Span) {
         if let Some(spans) = &mut self.spans {
             spans.insert(&self.path, part, span);
         }
     }
 
-    /// Adds to the number of declarations. If there are too many, the source ends here.
+    /// Adds to the number of declarations. If there are too many, the rest of the source is
+    /// skipped.
     pub(super) fn count_declarations(&mut self, count: usize) {
         self.declared = self.declared.saturating_add(count);
         if self.declared > MAX_DECLARED {
@@ -419,16 +435,21 @@ impl<'a> Parser<'a> {
 
 /// Errors.
 impl Parser<'_> {
-    /// Reports an error after which parsing can go on. The help text may be empty.
+    /// Reports an error after which parsing can go on.
     ///
     /// If the error is at the marker of a merge conflict or at the `{{` of a template, that is
     /// reported instead, because it is the real cause.
     #[cold]
-    pub(super) fn report(&mut self, span: Span, message: impl Into<String>, help: &str) {
+    pub(super) fn report_and_continue(
+        &mut self,
+        span: Span,
+        message: impl Into<String>,
+        help: &str,
+    ) {
         let errors = &self.lexer.errors;
-        // The lexer may have reported this token.
-        let is_reported = errors.last().is_some_and(|error| error.span == span);
-        if is_reported || self.lexer.is_closed || errors.len() >= MAX_ERRORS {
+        // A token gets only one error, and the lexer may have found one first.
+        let is_duplicate = errors.last().is_some_and(|error| error.span == span);
+        if is_duplicate || self.lexer.is_closed || errors.len() >= MAX_ERRORS {
             return;
         }
 
@@ -455,7 +476,7 @@ impl Parser<'_> {
         message: impl Into<String>,
         help: &str,
     ) -> Option<T> {
-        self.report(span, message, help);
+        self.report_and_continue(span, message, help);
         None
     }
 
@@ -463,7 +484,7 @@ impl Parser<'_> {
     #[cold]
     pub(super) fn fail_expected<T>(&mut self, expected: &str) -> Option<T> {
         let message = format!("expected {expected}, found {}", self.describe_token());
-        self.fail(self.token.span, message, "")
+        self.fail(self.token.span, message, NO_HELP)
     }
 
     /// Fails because the file ends inside a block.

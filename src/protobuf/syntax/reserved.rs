@@ -18,7 +18,7 @@ impl<'a> Parser<'a> {
         &mut self,
         message: &mut MessageDescriptor<'a>,
     ) -> Option<()> {
-        self.advance();
+        self.skip_keyword(b"extensions");
 
         let ranges = &mut message.extension_ranges;
         let mut ranges = DescriptorList::new(ranges, tag::message::EXTENSION_RANGES);
@@ -62,7 +62,7 @@ impl<'a> Parser<'a> {
         mut names: DescriptorList<'_, Cow<'a, str>>,
         min_number: i32,
     ) -> Option<()> {
-        self.advance();
+        self.skip_keyword(b"reserved");
 
         if matches!(self.token.kind, TokenKind::String | TokenKind::Word) {
             self.parse_list(|parser| parser.parse_reserved_name(&mut names))?;
@@ -73,6 +73,9 @@ impl<'a> Parser<'a> {
     }
 
     /// Parses `2`, `4 to 6` or `8 to max`, and adds its first and its last number to `ranges`.
+    ///
+    /// `min_number` is the smallest number that is allowed. Only field numbers can be too small,
+    /// because enum values may have any number.
     fn parse_range(
         &mut self,
         ranges: &mut DescriptorList<'_, (i32, i32)>,
@@ -90,10 +93,10 @@ impl<'a> Parser<'a> {
         let span = self.span_from(start);
 
         if first < min_number {
-            self.report(span, "field numbers start at 1", "choose a larger number");
+            self.report_and_continue(span, "field numbers start at 1", "choose a larger number");
         } else if last < first {
             let help = "write the smaller number first";
-            self.report(span, "the range ends before it starts", help);
+            self.report_and_continue(span, "the range ends before it starts", help);
         }
 
         let index = descriptor_index(ranges.items.len());

@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use super::options::ElementOptions;
+use super::options::{ElementOptions, OptionOwner};
 use super::parser::Parser;
 use super::tag;
 use crate::protobuf::descriptor::{FileDescriptor, MethodDescriptor, ServiceDescriptor};
@@ -26,7 +26,7 @@ impl<'a> Parser<'a> {
         let name = self.begin_declaration("a service name", tag::file::SERVICES, index)?;
 
         let mut methods = Vec::new();
-        let mut options = ElementOptions::default();
+        let mut options = ElementOptions::new(OptionOwner::Service);
         self.parse_block(|parser| match parser.peek_word() {
             b"option" => parser.parse_option_statement(&mut options),
             b"rpc" => parser.parse_method(&mut methods),
@@ -60,7 +60,7 @@ impl<'a> Parser<'a> {
         }
         let response = self.parse_method_payload(tag::method::OUTPUT)?;
 
-        let mut options = ElementOptions::for_method();
+        let mut options = ElementOptions::new(OptionOwner::Method);
         if self.token.is(b'{') {
             self.parse_block(|parser| match parser.peek_word() {
                 b"option" => parser.parse_option_statement(&mut options),

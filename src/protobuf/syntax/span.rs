@@ -35,6 +35,9 @@ impl Span {
     }
 }
 
+/// The help text of an error for which there is no advice.
+pub(super) const NO_HELP: &str = "";
+
 /// An error in a source.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Diagnostic {
@@ -47,10 +50,10 @@ pub struct Diagnostic {
 }
 
 impl Diagnostic {
-    /// Creates an error. An empty `help` means that there is no advice.
+    /// Creates an error. `help` may be [`NO_HELP`].
     pub(super) fn new(span: Span, message: impl Into<String>, help: &str) -> Self {
         let help = match help {
-            "" => None,
+            NO_HELP => None,
             _ => Some(help.to_owned()),
         };
         Self {
