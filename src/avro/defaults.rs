@@ -16,7 +16,7 @@ const MAX_DEPTH: usize = 200;
 const MAX_WORK: usize = 50_000_000;
 
 /// Limits the memory for unions of many records with many values.
-const MAX_KNOWN: usize = 1_000_000;
+const MAX_RECORD_RESULTS: usize = 1_000_000;
 
 /// What a default value has to fulfill.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -36,15 +36,24 @@ pub(super) enum DefaultCriterion {
 pub(super) struct DefaultChecker<'a> {
     schema: &'a AvroSchema,
     criterion: DefaultCriterion,
-    /// The results for values of records, by the offset of the value and the record.
-    known: HashMap<(usize, TypeId), bool>,
+    /// Whether a JSON value is valid for a record, for each combination that has been checked.
+    record_results: HashMap<RecordValueKey, bool>,
     depth: usize,
+    /// Roughly how many values, symbols and members of unions have been looked at.
     work: usize,
-    /// The records that Avro is in the middle of rebuilding with aliases (section 5 of the
-    /// contract). None of them can have a value.
-    pub(super) rebuilding: HashSet<TypeId>,
-    /// Whether a value for such a record was found.
-    pub(super) found_rebuilding_record: bool,
+    /// To apply aliases, Avro rebuilds a schema record by record (section 5 of the contract). These
+    /// are the records that it has started but not finished. A default cannot contain a value of
+    /// one of them.
+    pub(super) unfinished_records: HashSet<TypeId>,
+    /// Whether a default contained a value of one of the `unfinished_records`.
+    pub(super) found_unfinished_record: bool,
+}
+
+/// A JSON value, and the record that it is checked against.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+struct RecordValueKey {
+    value_offset: usize,
+    record: TypeId,
 }
 
 impl<'a> DefaultChecker<'a> {
@@ -52,18 +61,18 @@ impl<'a> DefaultChecker<'a> {
         Self {
             schema,
             criterion,
-            known: HashMap::new(),
+            record_results: HashMap::new(),
             depth: 0,
             work: 0,
-            rebuilding: HashSet::new(),
-            found_rebuilding_record: false,
+            unfinished_records: HashSet::new(),
+            found_unfinished_record: false,
         }
     }
 
     /// Returns whether a type can have this default value, and `false` if a limit is exceeded.
     pub(super) fn is_valid(&mut self, default: &JsonNode, type_id: TypeId) -> bool {
         self.work += 1;
-        if self.depth == MAX_DEPTH || self.work > MAX_WORK || self.known.len() > MAX_KNOWN {
+        if self.is_over_limit() {
             return false;
         }
 
@@ -77,21 +86,34 @@ impl<'a> DefaultChecker<'a> {
         is_valid
     }
 
+    /// Returns whether the checks have become too deep, too slow, or too large for the memory.
+    fn is_over_limit(&self) -> bool {
+        self.depth == MAX_DEPTH
+            || self.work > MAX_WORK
+            || self.record_results.len() > MAX_RECORD_RESULTS
+    }
+
     /// Returns whether Avro for Java can encode `default` as a value of the type.
-    ///
-    /// It is lenient: an object can stand for an array, and a value such as `1` for an empty one.
     fn can_be_written(&mut self, default: &JsonNode, type_id: TypeId) -> bool {
         let kind = &self.schema.types[type_id].kind;
-        match (kind, &default.value) {
-            (AvroKind::Enum { symbols, .. }, value) => self.is_symbol(value, symbols),
-            (AvroKind::Array(part), JsonValue::Array(items)) => self.are_items_valid(items, *part),
-            (AvroKind::Map(_), JsonValue::Array(items)) => items.is_empty(),
-            (AvroKind::Array(part) | AvroKind::Map(part), JsonValue::Object(entries)) => {
-                self.are_entries_valid(entries, *part)
-            }
-            (AvroKind::Record(_), _) => self.are_fields_valid(default, type_id),
-            (AvroKind::Union(members), _) => self.can_be_written_by_union(default, members),
-            (_, value) => accepts_json_type(kind, value),
+        match kind {
+            AvroKind::Enum { symbols, .. } => self.is_symbol(&default.value, symbols),
+            AvroKind::Array(item_type) => match &default.value {
+                JsonValue::Array(items) => self.are_items_valid(items, *item_type),
+                // Avro takes the values of an object as the items.
+                JsonValue::Object(entries) => self.are_entries_valid(entries, *item_type),
+                // Anything else, such as `1`, is written as an empty array.
+                _ => true,
+            },
+            AvroKind::Map(value_type) => match &default.value {
+                JsonValue::Object(entries) => self.are_entries_valid(entries, *value_type),
+                JsonValue::Array(items) => items.is_empty(),
+                // Anything else is written as an empty map.
+                _ => true,
+            },
+            AvroKind::Record(_) => self.are_fields_valid(default, type_id),
+            AvroKind::Union(members) => self.can_be_written_by_union(default, members),
+            _ => accepts_json_type(kind, &default.value),
         }
     }
 
@@ -121,21 +143,29 @@ impl<'a> DefaultChecker<'a> {
             (AvroKind::Primitive(Primitive::Int | Primitive::Long), _) => false,
             (AvroKind::Primitive(_), value) => accepts_json_type(kind, value),
             (AvroKind::Fixed(_) | AvroKind::Enum { .. }, JsonValue::String(_)) => true,
-            (AvroKind::Array(part), JsonValue::Array(items)) => self.are_items_valid(items, *part),
-            (AvroKind::Map(part), JsonValue::Object(entries)) => {
-                self.are_entries_valid(entries, *part)
+            (AvroKind::Array(item_type), JsonValue::Array(items)) => {
+                self.are_items_valid(items, *item_type)
             }
-            (AvroKind::Record(_), JsonValue::Object(_)) => {
-                if self.rebuilding.contains(&type_id) {
-                    self.found_rebuilding_record = true;
-                }
-                !self.found_rebuilding_record && self.are_fields_valid(default, type_id)
+            (AvroKind::Map(value_type), JsonValue::Object(entries)) => {
+                self.are_entries_valid(entries, *value_type)
             }
+            (AvroKind::Record(_), JsonValue::Object(_)) => self.is_strict_record(default, type_id),
             (AvroKind::Union(members), _) => {
                 members.iter().any(|&member| self.is_valid(default, member))
             }
             _ => false,
         }
+    }
+
+    /// Returns whether the JSON object `default` is a valid value of a record.
+    ///
+    /// If Avro has not finished rebuilding the record, this sets `found_unfinished_record`. From
+    /// then on, no value of any record is valid.
+    fn is_strict_record(&mut self, default: &JsonNode, record: TypeId) -> bool {
+        if self.unfinished_records.contains(&record) {
+            self.found_unfinished_record = true;
+        }
+        !self.found_unfinished_record && self.are_fields_valid(default, record)
     }
 
     /// Returns whether all common libraries accept `default` for the type.
@@ -173,12 +203,17 @@ impl<'a> DefaultChecker<'a> {
     /// Returns whether `default` has a valid value for each field of a record. Where it has none,
     /// the field's own default applies.
     fn are_fields_valid(&mut self, default: &JsonNode, record: TypeId) -> bool {
-        let key = (default.offset, record);
-        if let Some(&is_valid) = self.known.get(&key) {
+        let key = RecordValueKey {
+            value_offset: default.offset,
+            record,
+        };
+        if let Some(&is_valid) = self.record_results.get(&key) {
             return is_valid;
         }
-        // If the check gets here again, the value contains itself and never ends.
-        self.known.insert(key, false);
+
+        // A field's own default can lead back to this same check. Such a value never ends, so the
+        // result is `false` until all fields are done.
+        self.record_results.insert(key, false);
 
         let fields = self.schema.types[record].kind.fields();
         let is_valid = fields.iter().all(|field| {
@@ -186,7 +221,7 @@ impl<'a> DefaultChecker<'a> {
             value.is_some_and(|value| self.is_valid(value, field.type_id))
         });
 
-        self.known.insert(key, is_valid);
+        self.record_results.insert(key, is_valid);
         is_valid
     }
 }

@@ -5,6 +5,7 @@
 //! reader matches the members of two alike unions by position.
 
 use std::collections::HashMap;
+use std::collections::hash_map::Entry;
 
 use super::schema::{AvroField, AvroKind, AvroSchema, AvroType, TypeId};
 
@@ -15,27 +16,35 @@ const MAX_PAIRS: usize = 1_000_000;
 impl AvroSchema {
     /// Returns whether a registry treats both as the same schema (section 3 of the contract).
     pub fn equals(&self, other: &Self) -> bool {
-        TypeRelation::equal(self, other).holds(self.root, other.root)
+        TypeRelation::equal(self, other).are_related(self.root, other.root)
     }
 
     /// Returns whether two definitions in this schema are equal.
     pub(super) fn are_equal_types(&self, left: TypeId, right: TypeId) -> bool {
-        TypeRelation::equal(self, self).holds(left, right)
+        TypeRelation::equal(self, self).are_related(left, right)
     }
 }
 
-/// A relation between the types of two schemas, which only holds for two types if it also holds
-/// for all the types that they are made of.
+/// Decides which types of two schemas are *related*: either equal or alike, depending on the
+/// constructor. Two types are only related if their parts, such as the types of fields, are too.
 ///
-/// Types can contain themselves, so the relation is assumed to hold until a difference is found.
+/// Types can contain themselves, so a pair is assumed to be related until a difference is found.
 /// Each pair is examined once, however often it is asked about.
 pub(super) struct TypeRelation<'a> {
     left_schema: &'a AvroSchema,
     right_schema: &'a AvroSchema,
     /// Compares two types, apart from the types that they are made of.
-    holds_shallowly: fn(&AvroType, &AvroType) -> bool,
-    /// Whether the relation holds, for each pair that has been seen.
-    known: HashMap<TypeIdPair, bool>,
+    compare_shallowly: fn(&AvroType, &AvroType) -> bool,
+    /// The result for each pair that has been seen.
+    verdicts: HashMap<TypeIdPair, PairVerdict>,
+}
+
+/// What is known about a pair of types.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum PairVerdict {
+    /// No difference has been found, at least so far.
+    Related,
+    Different,
 }
 
 /// A type of the left schema and a type of the right one.
@@ -60,8 +69,8 @@ impl<'a> TypeRelation<'a> {
         Self {
             left_schema,
             right_schema,
-            holds_shallowly: is_shallowly_equal,
-            known: HashMap::new(),
+            compare_shallowly: is_shallowly_equal,
+            verdicts: HashMap::new(),
         }
     }
 
@@ -70,21 +79,21 @@ impl<'a> TypeRelation<'a> {
         Self {
             left_schema,
             right_schema,
-            holds_shallowly: is_shallowly_alike,
-            known: HashMap::new(),
+            compare_shallowly: is_shallowly_alike,
+            verdicts: HashMap::new(),
         }
     }
 
-    /// Returns whether the relation holds for a type of the left schema and one of the right.
+    /// Returns whether a type of the left schema and one of the right are related.
     ///
     /// Once more than [`MAX_PAIRS`] pairs have been seen, the answer is always `false`.
-    pub(super) fn holds(&mut self, left: TypeId, right: TypeId) -> bool {
-        if self.known.len() > MAX_PAIRS {
+    pub(super) fn are_related(&mut self, left: TypeId, right: TypeId) -> bool {
+        if self.verdicts.len() > MAX_PAIRS {
             return false;
         }
         let start = TypeIdPair { left, right };
-        if let Some(&holds) = self.known.get(&start) {
-            return holds;
+        if let Some(&verdict) = self.verdicts.get(&start) {
+            return verdict == PairVerdict::Related;
         }
 
         let Some(mut examined) = self.examine(start) else {
@@ -93,56 +102,66 @@ impl<'a> TypeRelation<'a> {
 
         // If a pair differs, so does every pair that contains it.
         while let Some(pair) = examined.different.pop() {
-            self.known.insert(pair, false);
+            self.verdicts.insert(pair, PairVerdict::Different);
             if let Some(containers) = examined.containers.remove(&pair) {
                 examined.different.extend(containers);
             }
         }
-        self.known[&start]
+        self.verdicts[&start] == PairVerdict::Related
     }
 
-    /// Looks for differences in `start` and in all the new pairs that it leads to. For now, each
-    /// of them is recorded as holding.
+    /// Compares the two types in `start`, then their parts, and so on, and lists the pairs that
+    /// differ. Returns `None` if there are too many pairs.
     ///
-    /// Returns `None` if there are too many pairs.
+    /// Each new pair gets the verdict `Related`, so that a recursive type is not examined twice.
+    /// The caller corrects that for the pairs that differ, and for those that contain them.
     fn examine(&mut self, start: TypeIdPair) -> Option<ExaminedPairs> {
         let is_same_schema = std::ptr::eq(self.left_schema, self.right_schema);
         let mut examined = ExaminedPairs::default();
         let mut pending = vec![start];
-        self.known.insert(start, true);
+        self.verdicts.insert(start, PairVerdict::Related);
 
         while let Some(pair) = pending.pop() {
-            if self.known.len() > MAX_PAIRS {
+            if self.verdicts.len() > MAX_PAIRS {
                 return None;
             }
+            // A type is related to itself.
             if is_same_schema && pair.left == pair.right {
                 continue;
             }
 
-            let left = &self.left_schema.types[pair.left];
-            let right = &self.right_schema.types[pair.right];
-            let is_match = (self.holds_shallowly)(left, right)
-                && left.kind.parts().count() == right.kind.parts().count();
-            if !is_match {
+            let left_type = &self.left_schema.types[pair.left];
+            let right_type = &self.right_schema.types[pair.right];
+            if !self.match_apart_from_parts(left_type, right_type) {
                 examined.different.push(pair);
                 continue;
             }
 
-            for (left, right) in left.kind.parts().zip(right.kind.parts()) {
-                let part = TypeIdPair { left, right };
-                match self.known.get(&part) {
-                    Some(false) => examined.different.push(pair),
-                    Some(true) => examined.containers.entry(part).or_default().push(pair),
-                    None => {
-                        examined.containers.entry(part).or_default().push(pair);
-                        self.known.insert(part, true);
-                        pending.push(part);
-                    }
+            for part in pair_up_parts(left_type, right_type) {
+                if let Entry::Vacant(entry) = self.verdicts.entry(part) {
+                    entry.insert(PairVerdict::Related);
+                    pending.push(part);
+                }
+                match self.verdicts[&part] {
+                    PairVerdict::Different => examined.different.push(pair),
+                    PairVerdict::Related => examined.containers.entry(part).or_default().push(pair),
                 }
             }
         }
         Some(examined)
     }
+
+    /// Returns whether two types are related, provided that each pair of their parts is.
+    fn match_apart_from_parts(&self, left: &AvroType, right: &AvroType) -> bool {
+        (self.compare_shallowly)(left, right)
+            && left.kind.parts().count() == right.kind.parts().count()
+    }
+}
+
+/// Pairs the first part of one type with the first part of the other, and so on.
+fn pair_up_parts(left_type: &AvroType, right_type: &AvroType) -> impl Iterator<Item = TypeIdPair> {
+    let parts = left_type.kind.parts().zip(right_type.kind.parts());
+    parts.map(|(left, right)| TypeIdPair { left, right })
 }
 
 /// Returns whether two types are equal, apart from the number and the types of their parts.
@@ -154,7 +173,7 @@ fn is_shallowly_equal(left: &AvroType, right: &AvroType) -> bool {
 
     let mut fields = left.kind.fields().iter().zip(right.kind.fields());
     is_shallowly_alike(left, right)
-        && fields.all(|(left, right)| has_equal_attributes(left, right))
+        && fields.all(|(left_field, right_field)| has_equal_attributes(left_field, right_field))
         && left.full_name() == right.full_name()
         && left.properties == right.properties
 }
@@ -169,7 +188,7 @@ fn has_equal_attributes(left: &AvroField, right: &AvroField) -> bool {
 /// Returns whether two types are alike, apart from the number and the types of their parts.
 fn is_shallowly_alike(left: &AvroType, right: &AvroType) -> bool {
     let mut fields = left.kind.fields().iter().zip(right.kind.fields());
-    fields.all(|(left, right)| left.name == right.name)
+    fields.all(|(left_field, right_field)| left_field.name == right_field.name)
         && left.kind.keyword() == right.kind.keyword()
         && left.kind.fixed_size() == right.kind.fixed_size()
         && left.kind.symbols() == right.kind.symbols()

@@ -90,6 +90,14 @@ impl AvroType {
         self.full_name().map(short_name_of)
     }
 
+    /// Returns whether the type has this full name as an alias.
+    pub(super) fn has_alias(&self, full_name: &str) -> bool {
+        let Some(name) = &self.name else {
+            return false;
+        };
+        name.aliases.iter().any(|alias| alias.as_ref() == full_name)
+    }
+
     /// Returns what tells the members of a union apart: the full name, or else the kind's keyword.
     pub(super) fn label(&self) -> &str {
         self.full_name().unwrap_or(self.kind.keyword())
@@ -107,7 +115,7 @@ impl AvroType {
 pub(super) struct DeclaredName {
     /// The name with its namespace. Shared, because renaming can give many types the same name.
     pub(super) full: Arc<str>,
-    /// These are full names, too.
+    /// The other full names under which a reader accepts this type.
     pub(super) aliases: Box<[Box<str>]>,
 }
 

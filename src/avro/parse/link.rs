@@ -59,7 +59,8 @@ impl UnlinkedSchema {
 
     /// Creates the error for a reference to `name`, with a guess at what was meant.
     fn undefined_type_error(&self, name: &str, offset: usize) -> ParseError {
-        // This is a field such as `{"name": "tags", "type": "array", "items": "string"}`.
+        // A keyword in place of a name comes from a field that lacks a level of nesting, such as
+        // `{"name": "tags", "type": "array", "items": "string"}`.
         let short_name = short_name_of(name);
         if matches!(short_name, "record" | "enum" | "fixed" | "array" | "map") {
             let example = format!(r#""type": {{"type": "{short_name}", …}}"#);

@@ -96,6 +96,7 @@ impl AvroNames {
         }
 
         for avro_type in &schema.types {
+            // A placeholder is no proof that a type is missing: it may be defined further down.
             if let AvroKind::Reference(name) = &avro_type.kind
                 && !unlinked.definitions.contains_key(&**name)
             {

@@ -34,6 +34,9 @@ const TYPE_KEYS: [&str; 10] = [
 /// The keys of a field that are not properties.
 const FIELD_KEYS: [&str; 6] = ["aliases", "default", "doc", "name", "order", "type"];
 
+/// The namespace outside of all records.
+const NO_NAMESPACE: &str = "";
+
 /// The largest size of a fixed type, which is that of the largest array in Java.
 const MAX_FIXED_SIZE: u32 = 2_147_483_639;
 
@@ -51,11 +54,11 @@ pub(super) fn parse_unlinked(texts: &[&[u8]]) -> Result<UnlinkedSchema, ParseErr
         let text = str::from_utf8(bytes)
             .map_err(|error| ParseError::new(start + error.valid_up_to(), "not UTF-8"))?;
         let node = json::parse(text, start)?;
-        let top_level = parser.parse_type(node, "")?;
+        let top_level = parser.parse_type(node, NO_NAMESPACE)?;
         if index == 0 {
             parser.schema.root = top_level;
         }
-        start += text.len() + 1;
+        start += text.len() + "\n".len();
     }
 
     Ok(UnlinkedSchema {
@@ -89,9 +92,11 @@ impl AvroParser {
             name_bytes: 0,
         };
 
-        // They come first, so that the id of each is its discriminant.
+        // The primitives come first, so that `primitive as TypeId` is the id of each. All their
+        // uses share that id, so they have no offset of their own.
+        let offset = 0;
         for &primitive in Primitive::VARIANTS {
-            parser.add_plain_type(0, AvroKind::Primitive(primitive));
+            parser.add_plain_type(offset, AvroKind::Primitive(primitive));
         }
         parser
     }
@@ -112,7 +117,8 @@ impl AvroParser {
         }
     }
 
-    /// Returns the primitive or complete type with this name, or else adds a placeholder for it.
+    /// Returns the type that a name such as `int` or `shop.Order` refers to. If its definition has
+    /// not ended yet, or comes later, this adds a placeholder and returns that.
     fn parse_reference(
         &mut self,
         name: &str,
@@ -123,7 +129,8 @@ impl AvroParser {
             return Ok(primitive as TypeId);
         }
 
-        // Unlike in a definition, a leading dot stays, so `.Order` is never found.
+        // A name with a dot is taken as it is. `qualify` would drop the dot of `.Order`, but Avro
+        // only does that in definitions, and never finds such a reference.
         let full_name = if name.contains('.') {
             name.into()
         } else {
@@ -205,7 +212,7 @@ impl AvroParser {
 
         let kind = match keyword {
             "enum" => self.parse_enum(&mut object)?,
-            "fixed" => AvroKind::Fixed(parse_fixed_size(&mut object)?),
+            "fixed" => AvroKind::Fixed(take_fixed_size(&mut object)?),
             _ => self.parse_record(&mut object, &full_name)?,
         };
 
@@ -219,7 +226,7 @@ impl AvroParser {
         Ok(id)
     }
 
-    /// Records that a type is complete, so that later references find it.
+    /// Registers a type whose definition has ended, so that later references find it.
     ///
     /// A name may be defined twice, but only if both definitions are equal.
     fn define(
@@ -291,7 +298,7 @@ impl AvroParser {
 
         Ok(AvroKind::Enum {
             symbols: symbols.into(),
-            default: parse_default_symbol(object, &seen)?,
+            default: take_default_symbol(object, &seen)?,
         })
     }
 
@@ -306,7 +313,8 @@ impl AvroParser {
         for node in object.take_array("fields")? {
             let field = self.parse_field(node, namespace_of(full_name))?;
 
-            // The full name of a field repeats that of its record.
+            // Problems name a field together with its record, as in `shop.Order.amount`, so each
+            // field counts the record's name against the limit again.
             self.count_name_bytes(full_name.len(), field.offset)?;
 
             if !seen.insert(Arc::clone(&field.name)) {
@@ -329,8 +337,8 @@ impl AvroParser {
         self.check_name(&name.text, NameRole::Field, name.offset)?;
 
         let type_id = self.parse_type(object.take_required("type")?, namespace)?;
-        let default = parse_field_default(&mut object, &self.schema.types[type_id].kind)?;
-        let order = parse_field_order(&mut object)?;
+        let default = take_field_default(&mut object, &self.schema.types[type_id].kind)?;
+        let order = take_field_order(&mut object)?;
         let aliases = object.take_aliases()?;
 
         Ok(AvroField {
@@ -346,7 +354,8 @@ impl AvroParser {
 
     /// Fails if a name is not valid.
     ///
-    /// Only some registries refuse hyphens, so the first name with one is remembered instead.
+    /// A hyphen does not fail, because only some registries refuse it. Instead, the error for the
+    /// first name with a hyphen is kept in the schema.
     fn check_name(&mut self, name: &str, role: NameRole, offset: usize) -> Result<(), ParseError> {
         if !role.allows(name) {
             return Err(role.invalid_name_error(name, offset));
@@ -359,6 +368,8 @@ impl AvroParser {
 
     /// Returns the full name for `name`. The namespace only applies if the name has no dot, and
     /// `.Order` stands for an `Order` without a namespace.
+    ///
+    /// The result counts against [`MAX_NAME_BYTES`], and this fails beyond that limit.
     fn qualify(
         &mut self,
         name: &str,
@@ -431,8 +442,8 @@ impl NameRole {
     }
 }
 
-/// Parses the `size` of a fixed type.
-fn parse_fixed_size(object: &mut SchemaObject) -> Result<u32, ParseError> {
+/// Takes the `size` out of the object of a fixed type, and checks its range.
+fn take_fixed_size(object: &mut SchemaObject) -> Result<u32, ParseError> {
     let node = object.take_required("size")?;
     if let JsonValue::Integer(digits) = &node.value
         && let Ok(size) = digits.parse()
@@ -445,9 +456,9 @@ fn parse_fixed_size(object: &mut SchemaObject) -> Result<u32, ParseError> {
     Err(ParseError::new(node.offset, message))
 }
 
-/// Parses the `default` of an enum, which has to be one of its symbols. A default that is not a
-/// string is ignored.
-fn parse_default_symbol(
+/// Takes the `default` out of the object of an enum. It has to be one of the symbols, but is
+/// ignored if it is not a string.
+fn take_default_symbol(
     object: &mut SchemaObject,
     symbols: &HashSet<Box<str>>,
 ) -> Result<Option<Box<str>>, ParseError> {
@@ -465,11 +476,11 @@ fn parse_default_symbol(
     Ok(Some(symbol))
 }
 
-/// Parses the `default` of a field whose type is of the given kind.
+/// Takes the `default` out of the object of a field whose type is of the given kind.
 ///
-/// For a `float` or `double`, a string such as `"NaN"` is turned into a number, and it is an error
-/// if it is none. Other defaults are not checked here.
-fn parse_field_default(
+/// For a `float` or `double`, a string such as `"NaN"` is turned into a number, and a string
+/// that is no number is an error. Other defaults are not checked here.
+fn take_field_default(
     object: &mut SchemaObject,
     kind: &AvroKind,
 ) -> Result<Option<JsonNode>, ParseError> {
@@ -489,8 +500,8 @@ fn parse_field_default(
     Ok(Some(default))
 }
 
-/// Parses the `order` of a field, which is ascending unless it says otherwise.
-fn parse_field_order(object: &mut SchemaObject) -> Result<FieldOrder, ParseError> {
+/// Takes the `order` out of the object of a field. Without one, the order is ascending.
+fn take_field_order(object: &mut SchemaObject) -> Result<FieldOrder, ParseError> {
     if !object.contains("order") {
         return Ok(FieldOrder::Ascending);
     }

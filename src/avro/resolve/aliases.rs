@@ -5,6 +5,7 @@
 //! than when it parses. So a single alias in the reader can make Avro refuse an unrelated part of
 //! the writer.
 
+use std::collections::hash_map::Entry;
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
@@ -14,8 +15,9 @@ use super::read::MAX_DEPTH;
 use crate::avro::defaults::{DefaultChecker, DefaultCriterion};
 use crate::avro::schema::{AvroField, AvroKind, AvroSchema, AvroType, DeclaredName, TypeId};
 
-/// Limits the time for types with many aliases that are used very often.
-const MAX_CLAIMS: usize = 4_000_000;
+/// How often the alias of a type may be added to the table. This limits the time for types that
+/// have many aliases and are used very often.
+const MAX_ALIAS_INSERTIONS: usize = 4_000_000;
 
 const DOLLAR_IN_NAME: &str = "aliases do not work with `$` in names";
 
@@ -23,7 +25,7 @@ const DOLLAR_IN_NAME: &str = "aliases do not work with `$` in names";
 pub(super) enum AliasError {
     /// Avro refuses to rebuild the writer.
     Refused(RefusedDeclaration),
-    /// The types are nested too deeply, or claim their aliases too often.
+    /// The types are nested too deeply, or those with aliases are used too often.
     TooComplex,
 }
 
@@ -67,7 +69,7 @@ pub(super) fn apply(
 
     let mut aliases = ReaderAliases::default();
     aliases.collect(reader, reader.root, 0)?;
-    if aliases.type_names.is_empty() && aliases.field_map_indices.is_empty() {
+    if aliases.is_empty() {
         return Ok(None);
     }
 
@@ -87,19 +89,23 @@ struct ReaderAliases<'a> {
     type_names: HashMap<&'a str, &'a Arc<str>>,
     /// From the name or alias of a record to an index into `field_maps`, if it has field aliases.
     field_map_indices: HashMap<&'a str, usize>,
-    /// For each such record, from the alias of a field to its name.
+    /// For each record with field aliases, from the alias of a field to the field's name.
     field_maps: Vec<HashMap<&'a str, &'a Arc<str>>>,
     /// The records whose fields have been visited.
     visited: HashSet<TypeId>,
-    /// How often a type has claimed an alias.
-    claims: usize,
+    /// How often an alias has been inserted into `type_names`, including repetitions.
+    insertion_count: usize,
 }
 
 impl<'a> ReaderAliases<'a> {
-    /// Collects the aliases of a type and of all types in it.
+    fn is_empty(&self) -> bool {
+        self.type_names.is_empty() && self.field_map_indices.is_empty()
+    }
+
+    /// Adds the aliases of a type, and of all types and fields in it.
     ///
-    /// If several types or fields claim the same alias, the last one wins. So this goes in text
-    /// order, and each reference to a type claims its aliases again.
+    /// If several types have the same alias, it stands for the one that the text mentions last. So
+    /// this goes in text order, and adds the aliases of a type again wherever that type is used.
     fn collect(
         &mut self,
         reader: &'a AvroSchema,
@@ -107,19 +113,18 @@ impl<'a> ReaderAliases<'a> {
         depth: usize,
     ) -> Result<(), AliasError> {
         let avro_type = &reader.types[id];
-        if let Some(name) = &avro_type.name {
-            self.claim_type_aliases(name);
-        }
-        if depth == MAX_DEPTH || self.claims > MAX_CLAIMS {
+        if depth == MAX_DEPTH {
             return Err(AliasError::TooComplex);
         }
 
+        // Unions, arrays and maps have no aliases of their own, but the types in them may.
         let Some(name) = &avro_type.name else {
             for part in avro_type.kind.parts() {
                 self.collect(reader, part, depth + 1)?;
             }
             return Ok(());
         };
+        self.add_type_aliases(name)?;
 
         // A record can contain itself, so its fields are only visited once.
         let fields = avro_type.kind.fields();
@@ -127,43 +132,49 @@ impl<'a> ReaderAliases<'a> {
             return Ok(());
         }
         for field in fields {
-            self.claim_field_aliases(name, field);
+            self.add_field_aliases(name, field);
             self.collect(reader, field.type_id, depth + 1)?;
         }
-        self.share_field_aliases(name);
+        self.extend_field_aliases_to_old_names(name);
         Ok(())
     }
 
-    /// Makes the aliases of a type stand for it, whatever they stood for before.
-    fn claim_type_aliases(&mut self, name: &'a DeclaredName) {
-        self.claims += name.aliases.len();
+    /// Makes the aliases of a type stand for that type, whatever they stood for before. Fails
+    /// beyond [`MAX_ALIAS_INSERTIONS`].
+    fn add_type_aliases(&mut self, name: &'a DeclaredName) -> Result<(), AliasError> {
+        self.insertion_count += name.aliases.len();
+        if self.insertion_count > MAX_ALIAS_INSERTIONS {
+            return Err(AliasError::TooComplex);
+        }
+
         for alias in &name.aliases {
             self.type_names.insert(alias, &name.full);
         }
+        Ok(())
     }
 
-    /// Makes the aliases of a field stand for it within its record.
-    fn claim_field_aliases(&mut self, record: &'a DeclaredName, field: &'a AvroField) {
+    /// Makes the aliases of a field stand for that field within its record.
+    fn add_field_aliases(&mut self, record: &'a DeclaredName, field: &'a AvroField) {
         if field.aliases.is_empty() {
             return;
         }
 
-        let next_index = self.field_maps.len();
-        let index = *self
-            .field_map_indices
-            .entry(&record.full)
-            .or_insert(next_index);
-        if index == next_index {
-            self.field_maps.push(HashMap::new());
-        }
-
+        let index = match self.field_map_indices.entry(&record.full) {
+            Entry::Occupied(entry) => *entry.get(),
+            Entry::Vacant(entry) => {
+                let new_index = self.field_maps.len();
+                self.field_maps.push(HashMap::new());
+                *entry.insert(new_index)
+            }
+        };
         for alias in &field.aliases {
             self.field_maps[index].insert(alias, &field.name);
         }
     }
 
-    /// Makes the aliases of a record's fields apply under the record's own aliases, too.
-    fn share_field_aliases(&mut self, record: &'a DeclaredName) {
+    /// Makes the aliases of a record's fields apply under each alias of the record, too. If `Order`
+    /// has the alias `Purchase`, both names then lead to the same map of field aliases.
+    fn extend_field_aliases_to_old_names(&mut self, record: &'a DeclaredName) {
         let Some(&index) = self.field_map_indices.get(&*record.full) else {
             return;
         };
@@ -172,7 +183,8 @@ impl<'a> ReaderAliases<'a> {
         }
     }
 
-    /// Renames a type of the writer and its fields. Fails if Avro refuses the resulting names.
+    /// Gives a type of the writer, and its fields, the names that the reader's aliases call for.
+    /// Fails if Avro refuses the resulting names.
     fn rename_type(&self, id: TypeId, avro_type: &mut AvroType) -> Result<(), AliasError> {
         let Some(name) = &mut avro_type.name else {
             return Ok(());
@@ -182,7 +194,8 @@ impl<'a> ReaderAliases<'a> {
             name.full = Arc::clone(new_name);
         }
 
-        // Avro rebuilds all records, but only the enums and fixed types that it renames.
+        // Avro refuses a `$` in the types that it builds anew: all records, and the enums and fixed
+        // types that it renames.
         let is_rebuilt = new_name.is_some() || avro_type.kind.is_record();
         if is_rebuilt && has_dollar(avro_type) {
             return Err(AliasError::in_type(id, DOLLAR_IN_NAME));
@@ -273,6 +286,8 @@ impl Rebuild<'_> {
     /// not valid.
     fn visit(&mut self, id: TypeId, depth: usize) -> Result<(), AliasError> {
         let kind = &self.schema.types[id].kind;
+
+        // A record can contain itself, so it is only visited once.
         if kind.is_record() && !self.visited.insert(id) {
             return Ok(());
         }
@@ -287,7 +302,8 @@ impl Rebuild<'_> {
             return Ok(());
         };
 
-        self.defaults.rebuilding.insert(id);
+        // Until its last field is rebuilt, no default may contain a value of this record.
+        self.defaults.unfinished_records.insert(id);
         for (index, field) in fields.iter().enumerate() {
             self.visit(field.type_id, depth + 1)?;
             if !self.accepts_default(field) {
@@ -295,7 +311,7 @@ impl Rebuild<'_> {
                 return Err(AliasError::in_field(id, index, reason));
             }
         }
-        self.defaults.rebuilding.remove(&id);
+        self.defaults.unfinished_records.remove(&id);
         Ok(())
     }
 
@@ -305,6 +321,6 @@ impl Rebuild<'_> {
             return true;
         };
         // A value for an unfinished record is refused even if another member of a union fits.
-        self.defaults.is_valid(default, field.type_id) && !self.defaults.found_rebuilding_record
+        self.defaults.is_valid(default, field.type_id) && !self.defaults.found_unfinished_record
     }
 }

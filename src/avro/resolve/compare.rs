@@ -57,10 +57,13 @@ pub fn compare(
             .ok()?;
         worker.join().ok()
     });
+
+    // There is no result if the thread could not be started, or panicked.
     comparison.unwrap_or_else(AvroComparison::too_complex)
 }
 
-/// Does the work of [`compare`] on the current thread: first Avro's own check, then ours.
+/// Does the work of [`compare`] on the current thread. Lists what Avro's own check rejects, and
+/// then what it accepts although readers lose or misread values.
 fn find_problems(
     versions: OldNew<&AvroSchema>,
     direction: Direction,
@@ -69,6 +72,7 @@ fn find_problems(
     let schemas = WriterReader::from_versions(versions, direction);
     let WriterReader { writer, reader } = schemas;
 
+    // Avro first renames the writer's types and fields, if the reader has aliases for them.
     let renamed_writer = match aliases::apply(writer, reader) {
         Ok(renamed_writer) => renamed_writer,
         Err(AliasError::TooComplex) => return AvroComparison::too_complex(),
@@ -83,7 +87,8 @@ fn find_problems(
     let resolution = read::resolve(renamed_writer.as_ref().unwrap_or(writer), reader);
     let mut problems = rejected::problems(schemas, &resolution, direction);
 
-    // A registry checks both encodings alike, but real readers of JSON know nothing about aliases.
+    // A registry checks both encodings alike. But real readers of JSON know nothing about aliases,
+    // so what happens to their values has to be resolved again, without renaming the writer.
     let silent_problems = match encoding {
         AvroEncoding::Binary => silent::problems(&resolution, direction),
         AvroEncoding::Json => {

@@ -10,6 +10,9 @@ use itertools::Itertools;
 use crate::avro::schema::{AvroSchema, AvroType, TypeId};
 
 /// Returns for each type of a schema whether it is an endless record, or contains one in any way.
+///
+/// A record is endless if following the types of its fields, from record to record, leads to a
+/// cycle. A union, array or map breaks such a cycle, because it lets a value end.
 pub(super) fn endless_types(schema: &AvroSchema) -> Vec<bool> {
     let record_graph = schema
         .types
@@ -25,7 +28,7 @@ pub(super) fn endless_types(schema: &AvroSchema) -> Vec<bool> {
         return is_endless;
     }
 
-    // From here on, unions, arrays and maps count as containers, too.
+    // Mark every type that contains a marked one. This time, unions, arrays and maps count, too.
     let part_graph = schema
         .types
         .iter()
@@ -57,7 +60,8 @@ fn records_in_fields(schema: &AvroSchema, avro_type: &AvroType) -> Vec<TypeId> {
 pub(super) fn leads_to_cycle(graph: &[Vec<usize>]) -> Vec<bool> {
     let predecessors = predecessors(graph);
 
-    // Remove the nodes that have no successors, again and again. Those that remain never end.
+    // A node without successors cannot lead to a cycle, so remove it, which may leave other nodes
+    // without successors. The nodes that remain in the end all lead to a cycle.
     let mut successor_counts = graph.iter().map(Vec::len).collect_vec();
     let mut removable = (0..graph.len())
         .filter(|&node| successor_counts[node] == 0)

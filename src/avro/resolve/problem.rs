@@ -84,7 +84,8 @@ pub enum ProblemKind {
 }
 
 impl ProblemKind {
-    /// Returns whether the problem is the same whichever version reads.
+    /// Returns whether the problem only says what was edited, such as that a field was added. Such
+    /// a problem is the same whichever version reads.
     pub fn is_edit(self) -> bool {
         matches!(
             self,
@@ -92,8 +93,8 @@ impl ProblemKind {
         )
     }
 
-    /// Returns whether the problem only looks like an edit. Across several versions, a field and
-    /// the one that seems to replace it may have existed side by side.
+    /// Returns whether the problem is a guess at what people did. A field may only seem to replace
+    /// another: in a version between the two that are compared, both may have existed side by side.
     pub fn is_guess(self) -> bool {
         self == Self::RenamedField
     }

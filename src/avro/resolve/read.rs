@@ -58,10 +58,12 @@ struct AvroResolver<'a> {
     known_pairs: HashMap<WriterReader<TypeId>, RecordPairId>,
     /// The pairs of enums whose symbols have been counted as steps.
     counted_enums: HashSet<WriterReader<TypeId>>,
+    /// Knows which types of the two schemas have the same shape and the same short names.
     alike: TypeRelation<'a>,
     reader_defaults: DefaultChecker<'a>,
     /// For each type of each schema, whether it has no finite value or contains such a type.
     is_endless: WriterReader<Vec<bool>>,
+    /// How much work has been done, to be compared with [`MAX_STEPS`].
     steps: usize,
     depth: usize,
 }
@@ -69,8 +71,9 @@ struct AvroResolver<'a> {
 impl AvroResolver<'_> {
     /// Resolves a type of the writer against one of the reader, and records all faults in them.
     ///
-    /// Returns whether the types fit at their own level. Faults deeper inside do not count for
-    /// that. Beyond the limits, everything fits, and the resolution is marked as incomplete.
+    /// Returns whether the types themselves fit, whatever faults there are inside them: an
+    /// `array<int>` fits an `array<string>`, although its items do not. Beyond the limits,
+    /// everything fits, and the resolution is marked as incomplete.
     fn visit(&mut self, ids: WriterReader<TypeId>, site: UseSite) -> bool {
         self.steps += 1;
         if self.depth == MAX_DEPTH || self.steps > MAX_STEPS {
@@ -84,8 +87,8 @@ impl AvroResolver<'_> {
         fits
     }
 
-    /// Applies the rule for the kinds of the two types. Returns whether they fit at their own
-    /// level, whatever faults there are in their contents.
+    /// Applies the rule for the kinds of the two types. Returns whether the types themselves fit.
+    /// Faults inside them, such as in the items of an array, are recorded but do not count.
     fn visit_by_kind(&mut self, ids: WriterReader<TypeId>, site: UseSite) -> bool {
         let types = self.schemas.types(ids);
         match (&types.writer.kind, &types.reader.kind) {
@@ -115,20 +118,26 @@ impl AvroResolver<'_> {
         let types = self.schemas.types(ids);
         let members = types.map(|avro_type| avro_type.kind.members());
 
-        // The members of alike unions are matched by position, so the reader has no choice to make.
-        if types.reader.kind.is_union() && self.alike.holds(ids.writer, ids.reader) {
+        // If both unions have members of the same shape in the same order, Avro matches them by
+        // position.
+        if types.reader.kind.is_union() && self.alike.are_related(ids.writer, ids.reader) {
             for (&writer, &reader) in members.writer.iter().zip(members.reader) {
                 self.visit(WriterReader { writer, reader }, site.nested());
             }
             return;
         }
 
+        // Otherwise, the reader's whole type has to read each member.
         let member_site = UseSite {
             writer_union: Some(ids.writer),
             ..site.nested()
         };
-        for &writer in members.writer {
-            self.visit(WriterReader { writer, ..ids }, member_site);
+        for &member in members.writer {
+            let member_ids = WriterReader {
+                writer: member,
+                reader: ids.reader,
+            };
+            self.visit(member_ids, member_site);
         }
     }
 
@@ -148,7 +157,7 @@ impl AvroResolver<'_> {
     /// In order of preference, that is:
     ///
     /// 1. the member of the same kind and with the same full name, if the kind has names;
-    /// 2. of the records that fit at a glance, the last with the same short name, else the first;
+    /// 2. a record whose fields fit: the last one with the same short name, or else the first one;
     /// 3. the first member that the type can be promoted to.
     fn choose_member(&mut self, writer: TypeId, members: &[TypeId]) -> Option<TypeId> {
         let writer_type = &self.schemas.writer.types[writer];
@@ -161,7 +170,7 @@ impl AvroResolver<'_> {
                 continue;
             }
             if self.steps > MAX_STEPS {
-                // Any member will do. Choosing none would be reported as a fault.
+                // Give up, but with a member: choosing none would be reported as a fault.
                 self.resolution.is_incomplete = true;
                 return Some(reader);
             }
@@ -216,7 +225,8 @@ impl AvroResolver<'_> {
             return false;
         }
 
-        // The symbols are compared after the walk, once for each pair. That has to be limited, too.
+        // The symbols are compared later, once for each pair of enums. Counting that work as steps
+        // now keeps it within the limit, too.
         if self.counted_enums.insert(ids) {
             self.steps += writer.kind.symbols().len() + reader.kind.symbols().len();
         }
@@ -241,8 +251,8 @@ impl AvroResolver<'_> {
         true
     }
 
-    /// Resolves two records, whose names never matter. At their own level, they fit unless the
-    /// reader lacks a default that it needs.
+    /// Resolves two records, whose names never matter. Returns `false` if the reader lacks a
+    /// default that it needs. Faults in the fields that both have are recorded, but do not count.
     fn visit_records(&mut self, ids: WriterReader<TypeId>, site: UseSite) -> bool {
         let pair = self.compare_records(ids);
         self.resolution.record_uses.push(RecordUse { site, pair });
@@ -256,7 +266,7 @@ impl AvroResolver<'_> {
             return pair;
         }
 
-        // Records can contain themselves, so the pair has to be known before its fields are.
+        // Register the pair first, so that a record that contains itself does not recurse forever.
         let pair = self.resolution.pairs.len();
         self.resolution.pairs.push(RecordPair::new(ids));
         self.known_pairs.insert(ids, pair);
@@ -265,64 +275,61 @@ impl AvroResolver<'_> {
         pair
     }
 
-    /// Matches the fields of a pair of records by name, and resolves each of them.
+    /// Matches the fields of a pair of records by name, and records a fault for each field that
+    /// cannot be read.
     fn compare_fields(&mut self, pair: RecordPairId) {
         let records = self.resolution.records(pair);
         let fields = records.map(|record| record.kind.fields());
         self.steps += fields.writer.len() + fields.reader.len() + STEPS_PER_PAIR;
 
-        // The reader's fields, until the writer turns out to have them.
+        // Each field that the writer has, too, is removed below. The reader's own fields remain.
         let mut unmatched = indices_by_name(fields.reader);
 
-        for (index, field) in fields.writer.iter().enumerate() {
+        for (writer_index, writer_field) in fields.writer.iter().enumerate() {
             let indices = WriterReader {
-                writer: Some(index),
-                reader: unmatched.remove(&*field.name),
+                writer: Some(writer_index),
+                reader: unmatched.remove(&*writer_field.name),
             };
             let site = UseSite::field(pair, indices);
 
             if let Some(reader_index) = indices.reader {
                 let ids = WriterReader {
-                    writer: field.type_id,
+                    writer: writer_field.type_id,
                     reader: fields.reader[reader_index].type_id,
                 };
                 if !self.visit(ids, site) {
                     self.resolution.pairs[pair].fits_at_a_glance = false;
                 }
-            } else if self.is_endless.writer[field.type_id] {
+            } else if self.is_endless.writer[writer_field.type_id] {
                 // The reader skips a field that it lacks, but cannot skip one that never ends.
                 self.add_fault(Fault::new(site, ENDLESS));
             }
         }
 
-        for (index, field) in fields.reader.iter().enumerate() {
-            if unmatched.contains_key(&*field.name) {
-                self.check_unwritten_field(pair, index, field);
+        for (reader_index, reader_field) in fields.reader.iter().enumerate() {
+            if unmatched.contains_key(&*reader_field.name) {
+                self.visit_reader_only_field(pair, reader_index, reader_field);
             }
         }
     }
 
-    /// Checks a field that only the reader's record has, at `index`. It needs a valid default.
-    fn check_unwritten_field(&mut self, pair: RecordPairId, index: usize, field: &AvroField) {
-        let records = &mut self.resolution.pairs[pair];
-        let kind = match &field.default {
-            None => ProblemKind::MissingDefault,
-            Some(default) if !self.reader_defaults.is_valid(default, field.type_id) => {
-                // Avro stops at the first field without a default, so it never fails on the
-                // defaults of those that follow.
-                if records.lacks_default {
-                    ProblemKind::MissingDefault
-                } else {
-                    ProblemKind::InvalidDefault
-                }
-            }
-            Some(_) if self.is_endless.reader[field.type_id] => ENDLESS,
-            Some(_) => return,
+    /// Records a fault if a field that only the reader's record has, at `index`, has no valid
+    /// default. The data lacks the field, so the default is all that the reader has.
+    fn visit_reader_only_field(&mut self, pair: RecordPairId, index: usize, field: &AvroField) {
+        let Some(mut kind) = self.default_problem(field) else {
+            return;
         };
+        let record_pair = &mut self.resolution.pairs[pair];
+
+        // Avro stops at the first field without a default. It never looks at the defaults of later
+        // fields, so an invalid one among them only counts as missing.
+        if kind == ProblemKind::InvalidDefault && record_pair.lacks_default {
+            kind = ProblemKind::MissingDefault;
+        }
 
         if kind == ProblemKind::MissingDefault {
-            records.lacks_default = true;
-            records.fits_at_a_glance = false;
+            record_pair.lacks_default = true;
+            record_pair.fits_at_a_glance = false;
         }
 
         let indices = WriterReader {
@@ -330,6 +337,20 @@ impl AvroResolver<'_> {
             reader: Some(index),
         };
         self.add_fault(Fault::new(UseSite::field(pair, indices), kind));
+    }
+
+    /// Returns why the reader cannot fill one of its fields with the default, or `None` if it can.
+    fn default_problem(&mut self, field: &AvroField) -> Option<ProblemKind> {
+        let Some(default) = &field.default else {
+            return Some(ProblemKind::MissingDefault);
+        };
+        if !self.reader_defaults.is_valid(default, field.type_id) {
+            return Some(ProblemKind::InvalidDefault);
+        }
+        if self.is_endless.reader[field.type_id] {
+            return Some(ENDLESS);
+        }
+        None
     }
 
     fn add_fault(&mut self, fault: Fault) {

@@ -13,7 +13,8 @@ use crate::avro::schema::{AvroField, AvroSchema, AvroType, TypeId};
 use crate::model::{Direction, OldNew};
 use crate::wording::shorten;
 
-/// Returns a problem for each declaration that has a fault, in the order of the new version's text.
+/// Returns a problem for each declaration at which Avro's own check fails, in the order of the new
+/// version's text.
 ///
 /// `schemas` are those from before aliases were applied, because people know the names in them.
 pub(super) fn problems(
@@ -54,7 +55,8 @@ pub(super) fn alias_problem(
         None => (type_name.clone(), type_name, avro_type.offset),
     };
 
-    // Nothing was matched with the reader, so the writer's value stands for both versions.
+    // The comparison ended before anything was matched with the reader's schema, so the writer's
+    // type is shown for both versions.
     let values = OldNew {
         old: value.clone(),
         new: value,
@@ -82,7 +84,8 @@ struct FaultyDeclaration {
 
 /// Describes the faults of a resolution in terms of the schemas as people wrote them.
 struct FaultDescriber<'a> {
-    /// The schemas before aliases were applied. Their ids are those of the resolution.
+    /// The schemas before aliases were applied. Renaming keeps the ids of types, so the ids in the
+    /// resolution are valid for these schemas, too.
     schemas: WriterReader<&'a AvroSchema>,
     resolution: &'a Resolution<'a>,
     direction: Direction,
@@ -94,10 +97,11 @@ impl<'a> FaultDescriber<'a> {
         let declaration = self.declaration(fault);
         let values = self.values(fault).versions(self.direction);
 
-        // The whole schema has another type if that type is what the declaration is named after.
-        // That is not so for a union, which has a name of its own.
+        // At the top level, a declaration is named after the new root type, unless either root is a
+        // union. A changed union is reported like a field that is called `top-level union`.
+        let is_named_after_type = declaration.name == values.new;
         let is_root_type =
-            fault.site.is_top_level() && fault.resized.is_none() && declaration.name == values.new;
+            fault.site.is_top_level() && fault.resized.is_none() && is_named_after_type;
         let kind = match fault.kind {
             ProblemKind::Type if is_root_type => ProblemKind::Root,
             kind => kind,
@@ -112,7 +116,8 @@ impl<'a> FaultDescriber<'a> {
         }
     }
 
-    /// Returns the declaration at fault: a resized fixed type, the root type, or else a field.
+    /// Returns the declaration that people have to edit to correct a fault: a fixed type whose size
+    /// changed, the root type, or else a field.
     fn declaration(&self, fault: &Fault) -> FaultyDeclaration {
         if let Some(fixed_types) = fault.resized {
             return self.type_declaration(fixed_types);
@@ -123,11 +128,17 @@ impl<'a> FaultDescriber<'a> {
 
         let record_name = self.describe_new_type(self.owner_ids(fault));
         let fields = self.fields(fault);
+
+        // A removed field only has a name in the old version.
         let OldNew { old, new } = fields.versions(self.direction);
         let field_name = new.or(old).map_or("", |field| &field.name);
+
         FaultyDeclaration {
             name: format!("{record_name}.{field_name}"),
-            offsets: fields.map(|field| Some(field?.offset)),
+            offsets: WriterReader {
+                writer: fields.writer.map(|field| field.offset),
+                reader: fields.reader.map(|field| field.offset),
+            },
         }
     }
 

@@ -23,8 +23,8 @@ pub(super) struct Resolution<'a> {
     pub(super) schemas: WriterReader<&'a AvroSchema>,
     /// All pairs of records that were compared, after the entry for [`TOP_LEVEL`].
     pub(super) pairs: Vec<RecordPair>,
-    /// The pairs that the top level leads to, including itself. The others were only candidates
-    /// for the member of a union.
+    /// The pairs that are used when data is read, including [`TOP_LEVEL`]. A pair is missing here
+    /// if it was only compared to choose the member of a union, and was not chosen.
     pub(super) reached: Vec<RecordPairId>,
     /// Where each pair of records is used.
     pub(super) record_uses: Vec<RecordUse>,
@@ -57,20 +57,22 @@ impl<'a> Resolution<'a> {
         self.schemas.types(self.pairs[pair].ids)
     }
 
-    /// Completes the resolution after the walk, with what is only known once all pairs are.
+    /// Takes the last steps, which are only possible once all pairs of records have been compared.
     pub(super) fn finish(&mut self) {
         self.refuse_endless_pairs();
-        self.drop_unreached();
+        let is_reached = self.mark_reached();
+        self.drop_unreached(&is_reached);
     }
 
-    /// Adds a fault for each field whose pair of records always leads to a cycle, with no union,
-    /// array or map in between.
+    /// Adds a fault for each field whose value can never end, because its type leads to a record
+    /// that contains itself in both schemas, with no union, array or map in between.
     fn refuse_endless_pairs(&mut self) {
         let direct_uses = self
             .record_uses
             .iter()
             .filter(|record_use| record_use.site.is_direct);
 
+        // For each pair of records, the pairs that are the types of its fields.
         let mut inner_pairs = vec![Vec::new(); self.pairs.len()];
         for RecordUse { site, pair } in direct_uses.clone() {
             inner_pairs[site.owner].push(*pair);
@@ -84,8 +86,10 @@ impl<'a> Resolution<'a> {
         }
     }
 
-    /// Finds the pairs that the top level leads to, and drops what was found in all others.
-    fn drop_unreached(&mut self) {
+    /// Fills `reached` with the pairs of records that the top level uses, directly or through other
+    /// records. Returns for each entry of `pairs` whether it is one of them.
+    fn mark_reached(&mut self) -> Vec<bool> {
+        // For each pair of records, the pairs that are used in its fields.
         let mut inner_pairs = vec![Vec::new(); self.pairs.len()];
         for RecordUse { site, pair } in &self.record_uses {
             inner_pairs[site.owner].push(*pair);
@@ -100,7 +104,12 @@ impl<'a> Resolution<'a> {
                 pending.extend(&inner_pairs[pair]);
             }
         }
+        is_reached
+    }
 
+    /// Forgets what was found in the pairs of records that are never used to read data. They were
+    /// only compared to choose the member of a union.
+    fn drop_unreached(&mut self, is_reached: &[bool]) {
         // Avro refuses a default that cannot be written even if nothing uses its field.
         self.faults.retain(|fault| {
             is_reached[fault.site.owner] || fault.kind == ProblemKind::InvalidDefault
@@ -114,15 +123,16 @@ impl<'a> Resolution<'a> {
 /// A record of the writer, and one of the reader that it was compared with.
 pub(super) struct RecordPair {
     pub(super) ids: WriterReader<TypeId>,
-    /// Whether the records *fit at a glance* (section 4 of the contract), so that a union can
-    /// choose this pair. While their fields are being compared, this is what is known so far.
+    /// Whether the reader's record can read the writer's, judging only by their own fields and not
+    /// by what is nested in those. A union chooses among the records that fit in this way (section
+    /// 4 of the contract). This starts as `true`, and is cleared at the first field that fails.
     pub(super) fits_at_a_glance: bool,
     /// Whether the reader has a field without a default that the writer lacks.
     pub(super) lacks_default: bool,
 }
 
 impl RecordPair {
-    /// Creates a pair against which nothing is known yet.
+    /// Creates a pair whose fields have not been compared yet. So far, it fits.
     pub(super) fn new(ids: WriterReader<TypeId>) -> Self {
         Self {
             ids,
@@ -174,7 +184,8 @@ impl UseSite {
         self.owner == TOP_LEVEL
     }
 
-    /// Looks up the field in each of the owner's records that has it.
+    /// Looks up this site's field in the two records that `owner` stands for. A side is `None` if
+    /// its record lacks the field.
     pub(super) fn fields_in(
         self,
         records: WriterReader<&AvroType>,

@@ -35,7 +35,8 @@ impl Problem {
         let mut difference = Difference::new(rule, self.element.clone());
         difference.edit = edit_for(self.kind, rule);
 
-        // A mere edit is the same whichever version reads, so it says nothing about readers.
+        // An edit such as an added field is the same whichever version reads. So it has no
+        // direction, and says nothing about a writer and a reader.
         if self.kind.is_edit() {
             return difference;
         }
@@ -109,7 +110,8 @@ fn rule_for(kind: ProblemKind) -> ProblemRule {
     }
 }
 
-/// Returns what was done to the element. Problems with the same edit become one finding.
+/// Returns what was done to the element. A check later merges the differences with the same element
+/// and the same edit into one finding.
 fn edit_for(kind: ProblemKind, rule: &Rule) -> Edit {
     match kind {
         ProblemKind::Type

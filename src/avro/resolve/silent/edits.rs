@@ -6,12 +6,16 @@
 
 use std::collections::{BTreeMap, HashSet};
 
-use super::{name_or_empty, type_offsets};
+use super::name_or_empty;
 use crate::avro::defaults::{DefaultChecker, DefaultCriterion};
 use crate::avro::resolve::problem::{AvroMember, MAX_PROBLEMS, Problem, ProblemKind};
 use crate::avro::resolve::writer_reader::WriterReader;
 use crate::avro::schema::{AvroSchema, AvroType, short_name_of};
 use crate::model::{Direction, OldNew};
+
+/// Unusable defaults matter more than added and removed members, so they are reported until there
+/// are this many problems in all. That leaves room for them if both sides have reached their limit.
+const MAX_PROBLEMS_WITH_DEFAULTS: usize = 3 * MAX_PROBLEMS;
 
 /// Returns the added and removed members in pairs of records and enums, and the unusable defaults.
 ///
@@ -65,10 +69,10 @@ struct MemberEdits<'a> {
     direction: Direction,
     /// The offsets of the fields that have been reported as renamed.
     renamed_offsets: WriterReader<HashSet<usize>>,
-    /// The reader's fields whose defaults common libraries cannot use.
+    /// The reader's fields whose defaults common libraries cannot use, with the default's offset.
     unusable_in_reader: &'a BTreeMap<AvroFieldName<'a>, usize>,
-    /// How many members only the writer has, and how many only the reader. Each side has a limit of
-    /// its own, so that harmless members do not crowd out the others.
+    /// How many members of each side have been reported as added or removed. Each side has a limit
+    /// of its own, so that many additions do not crowd out the removals, or the other way around.
     counts: WriterReader<usize>,
     problems: Vec<Problem>,
 }
@@ -87,78 +91,75 @@ impl MemberEdits<'_> {
                 Direction::Backward => ProblemKind::Removed(member.kind),
                 Direction::Forward => ProblemKind::Added(member.kind),
             };
-            let values = WriterReader {
-                writer: "present",
-                reader: "absent",
-            };
-            let offsets = WriterReader {
-                writer: member.offset,
-                ..type_offsets(types)
-            };
-            self.report(kind, types, member.name, values, offsets);
+            self.report_writer_member(kind, types, &member);
         }
     }
 
     /// Reports the fields or symbols of the reader's type that the writer's type lacks.
     fn add_reader_only_members(&mut self, types: WriterReader<&AvroType>) {
         for member in members_missing_from(types.reader, types.writer) {
-            let Some(kind) = self.classify_reader_only_member(types.reader, &member) else {
+            // The data lacks this field, so the reader depends on its default.
+            let has_unusable_default = self.unusable_in_reader.contains_key(&AvroFieldName {
+                record: name_or_empty(types.reader),
+                field: member.name,
+            });
+            if has_unusable_default && self.problems.len() < MAX_PROBLEMS_WITH_DEFAULTS {
+                self.report_reader_member(ProblemKind::UnusableDefault, types, &member);
                 continue;
+            }
+
+            let is_renamed = self.renamed_offsets.reader.contains(&member.offset);
+            if is_renamed || self.counts.reader >= MAX_PROBLEMS {
+                continue;
+            }
+            if !has_unusable_default {
+                self.counts.reader += 1;
+            }
+
+            let kind = match self.direction {
+                Direction::Backward => ProblemKind::Added(member.kind),
+                Direction::Forward => ProblemKind::Removed(member.kind),
             };
-            let values = WriterReader {
-                writer: "absent",
-                reader: "present",
-            };
-            let offsets = WriterReader {
-                reader: member.offset,
-                ..type_offsets(types)
-            };
-            self.report(kind, types, member.name, values, offsets);
+            self.report_reader_member(kind, types, &member);
         }
     }
 
-    /// Decides what to report for a member that only the reader has, and counts it. Returns `None`
-    /// if it has been reported as renamed, or if there are too many.
-    fn classify_reader_only_member(
-        &mut self,
-        owner: &AvroType,
-        member: &DeclaredMember<'_>,
-    ) -> Option<ProblemKind> {
-        // The reader needs the default of this field. If it cannot use it, that matters more than
-        // the edit, so there is room for it beyond the limits of the two sides.
-        let has_unusable_default = self.unusable_in_reader.contains_key(&AvroFieldName {
-            record: name_or_empty(owner),
-            field: member.name,
-        });
-        if has_unusable_default && self.problems.len() < 3 * MAX_PROBLEMS {
-            return Some(ProblemKind::UnusableDefault);
-        }
-
-        let is_renamed = self.renamed_offsets.reader.contains(&member.offset);
-        if is_renamed || self.counts.reader >= MAX_PROBLEMS {
-            return None;
-        }
-        if !has_unusable_default {
-            self.counts.reader += 1;
-        }
-
-        Some(match self.direction {
-            Direction::Backward => ProblemKind::Added(member.kind),
-            Direction::Forward => ProblemKind::Removed(member.kind),
-        })
-    }
-
-    /// Adds a problem for the member with this name in a pair of records or enums.
-    fn report(
+    /// Adds a problem for a member that only the writer's record or enum has.
+    fn report_writer_member(
         &mut self,
         kind: ProblemKind,
         owners: WriterReader<&AvroType>,
-        name: &str,
-        values: WriterReader<&str>,
-        offsets: WriterReader<usize>,
+        member: &DeclaredMember<'_>,
     ) {
-        let owner_name = name_or_empty(owners.in_new_version(self.direction));
-        let element = format!("{owner_name}.{name}");
+        let element = member.full_name(owners.in_new_version(self.direction));
+        let values = WriterReader {
+            writer: "present",
+            reader: "absent",
+        };
+        let offsets = WriterReader {
+            writer: member.offset,
+            reader: owners.reader.offset,
+        };
+        let problem = Problem::new(kind, element, values, offsets, self.direction);
+        self.problems.push(problem);
+    }
+
+    /// Adds a problem for a member that only the reader's record or enum has.
+    fn report_reader_member(
+        &mut self,
+        kind: ProblemKind,
+        owners: WriterReader<&AvroType>,
+        member: &DeclaredMember<'_>,
+    ) {
+        let element = member.full_name(owners.in_new_version(self.direction));
+        let values = WriterReader {
+            writer: "absent",
+            reader: "present",
+        };
+        let offsets = WriterReader {
+            writer: owners.writer.offset,
+            reader: member.offset,
+        };
         let problem = Problem::new(kind, element, values, offsets, self.direction);
         self.problems.push(problem);
     }
@@ -170,6 +171,13 @@ struct DeclaredMember<'a> {
     name: &'a str,
     /// The byte offset of a field. For a symbol, it is that of its enum.
     offset: usize,
+}
+
+impl DeclaredMember<'_> {
+    /// Returns the name of the member within a record or enum, such as `shop.Order.amount`.
+    fn full_name(&self, owner: &AvroType) -> String {
+        format!("{}.{}", name_or_empty(owner), self.name)
+    }
 }
 
 /// Returns the fields or symbols of `owner` that `other` lacks.
@@ -249,7 +257,7 @@ fn new_unusable_defaults(
         .filter(|(name, _)| !old_names.contains(&name.without_namespace()));
 
     let mut problems = Vec::new();
-    for (name, &offset) in new_defaults.take(MAX_PROBLEMS) {
+    for (name, &default_offset) in new_defaults.take(MAX_PROBLEMS) {
         problems.push(Problem {
             kind: ProblemKind::UnneededDefault,
             element: format!("{}.{}", name.record, name.field),
@@ -259,7 +267,7 @@ fn new_unusable_defaults(
             },
             offsets: OldNew {
                 old: None,
-                new: Some(offset),
+                new: Some(default_offset),
             },
             direction,
         });

@@ -18,12 +18,13 @@ use super::writer_reader::WriterReader;
 use crate::avro::schema::{AvroSchema, AvroType};
 use crate::model::Direction;
 
-/// Returns the silent problems in a resolution, in the order of the new version's text.
+/// Returns the problems that Avro's own check overlooks, in the order of the new version's text.
 pub(super) fn problems(resolution: &Resolution<'_>, direction: Direction) -> Vec<Problem> {
     let schemas = resolution.schemas;
-    let records = reached_records(resolution);
+    let record_pairs = reached_records(resolution);
 
-    // A pair of enums, fixed types or primitives can be used many times, but is reported once.
+    // A leaf is a pair of enums, fixed types or primitives. It can be used in many fields, but is
+    // reported once.
     let leaves = resolution
         .leaves
         .iter()
@@ -35,16 +36,17 @@ pub(super) fn problems(resolution: &Resolution<'_>, direction: Direction) -> Vec
     for leaf in &leaves {
         problems.extend(values::changed_value(leaf, resolution, direction));
     }
-    for &pair in &records.confused {
+    for &pair in &record_pairs.confused {
         problems.push(unions::confused_member(pair, direction));
     }
 
-    // For old readers, the default of an enum is there to take new symbols.
+    // An old reader that replaces a new symbol by its enum's default works as intended. That is
+    // only a problem if a new reader does it to a symbol that was removed.
     if direction == Direction::Backward {
         problems.extend(symbols::replaced_symbols(leaf_types.clone(), direction));
     }
 
-    let mut matched_types = records.matched;
+    let mut matched_types = record_pairs.matched;
     matched_types.extend(leaf_types);
     problems.extend(edit_problems(schemas, &matched_types, direction));
 
@@ -72,12 +74,13 @@ fn edit_problems(
         .flat_map(|&records| renames::renamed_fields(schemas, records, direction));
     problems.extend(renamed_fields.take(MAX_PROBLEMS));
 
-    // This comes last, because a renamed field is neither added nor removed.
+    // This needs the renames from above, so that it does not report a renamed field as one that
+    // was removed and one that was added.
     problems.extend(edits::problems(schemas, pairs, &problems, direction));
     problems
 }
 
-/// The pairs of records in which the reader's really reads the writer's.
+/// The pairs of a writer's record and the reader's record that Avro reads it as.
 #[derive(Default)]
 struct ReachedRecords<'a> {
     /// The pairs that are two versions of one record.
@@ -86,17 +89,19 @@ struct ReachedRecords<'a> {
     confused: Vec<WriterReader<&'a AvroType>>,
 }
 
-/// Sorts the pairs of records that the top level leads to by whether they belong together.
+/// Returns the pairs of records that are used when data is read, split by whether the two records
+/// are versions of the same one.
 fn reached_records<'a>(resolution: &Resolution<'a>) -> ReachedRecords<'a> {
-    let suspects = unions::suspect_pairs(resolution);
+    let confused_pairs = unions::confused_pairs(resolution);
 
     let mut reached = ReachedRecords::default();
     for &pair in &resolution.reached {
+        // This entry stands for the schemas as a whole, not for two records.
         if pair == TOP_LEVEL {
             continue;
         }
         let records = resolution.records(pair);
-        if suspects.contains(&pair) && records.writer.full_name() != records.reader.full_name() {
+        if confused_pairs.contains(&pair) {
             reached.confused.push(records);
         } else {
             reached.matched.push(records);

@@ -67,7 +67,8 @@ pub(super) fn renamed_fields(
 
 /// Pairs up fields that only one record has, where one has the other's name as an alias.
 ///
-/// These aliases had no effect, or else the names would match, but they show what was meant.
+/// Avro did not apply such an alias, for example because it is the writer's: the two fields would
+/// have the same name by now. But the alias still shows that a rename was meant.
 fn renames_by_alias<'a>(
     writer: &RecordFields<'a>,
     reader: &RecordFields<'a>,
@@ -90,13 +91,16 @@ fn renames_by_alias<'a>(
         }
     }
 
+    // If the other record also has a field of the same name, the field was not renamed.
     renames
         .retain(|fields| !reader.has_name_of(fields.writer) && !writer.has_name_of(fields.reader));
     renames
 }
 
-/// Pairs up fields that only one record has, where both have the same place and a similar type. If
-/// there are several candidates, they are paired in order.
+/// Pairs up fields that only one record has, where both have the same slot: they follow the same
+/// shared field, and have a similar type. Several fields in one slot are paired in order.
+///
+/// For example, if `id, amount: int` becomes `id, total: long`, then `amount` goes with `total`.
 fn renames_by_slot<'a>(
     writer: &RecordFields<'a>,
     reader: &RecordFields<'a>,
@@ -121,8 +125,8 @@ fn renames_by_slot<'a>(
 #[derive(PartialEq, Eq, Hash)]
 struct FieldSlot<'a> {
     /// The name of the last field before it that both records have.
-    after: Option<&'a str>,
-    /// See [`type_family`].
+    previous_shared_field: Option<&'a str>,
+    /// Its type, without the differences between numbers, and without `null`.
     type_family: String,
 }
 
@@ -160,14 +164,14 @@ impl<'a> RecordFields<'a> {
         &self,
         other: &Self,
     ) -> impl Iterator<Item = (FieldSlot<'a>, &'a AvroField)> {
-        let mut last_shared = None;
+        let mut previous_shared_field = None;
         self.fields.iter().filter_map(move |field| {
             if other.has_name_of(field) {
-                last_shared = Some(&*field.name);
+                previous_shared_field = Some(&*field.name);
                 return None;
             }
             let slot = FieldSlot {
-                after: last_shared,
+                previous_shared_field,
                 type_family: type_family(self.schema, field.type_id),
             };
             Some((slot, field))
@@ -182,6 +186,7 @@ fn type_family(schema: &AvroSchema, id: TypeId) -> String {
         AvroKind::Primitive(
             Primitive::Int | Primitive::Long | Primitive::Float | Primitive::Double,
         ) => "a number".to_owned(),
+        // An optional type is a union of `null` and one other type, in either order.
         kind => match *kind.members() {
             [first, second] if is_null(&schema.types[first]) => type_family(schema, second),
             [first, second] if is_null(&schema.types[second]) => type_family(schema, first),

@@ -12,20 +12,21 @@ use crate::avro::resolve::writer_reader::WriterReader;
 use crate::avro::schema::{AvroSchema, AvroType, TypeId};
 use crate::model::Direction;
 
-/// Returns the pairs in which a member of the writer's union is read as a record that is unlikely
-/// to be the same under a new name: one with mostly other fields, or one that the writer's union
-/// contains as well.
+/// Returns the pairs in which a member of the writer's union is read as a different record.
 ///
-/// This includes the members that kept their names, so the caller has to leave those out.
-pub(super) fn suspect_pairs(resolution: &Resolution<'_>) -> HashSet<RecordPairId> {
-    let mut suspects = HashSet::new();
+/// The reader's record has another name in these pairs, and a rename does not explain that: either
+/// the two records have little in common, or the writer's union contains both names.
+pub(super) fn confused_pairs(resolution: &Resolution<'_>) -> HashSet<RecordPairId> {
+    // A pair can be used in many unions, but its fields should only be compared once.
+    let mut confused = HashSet::new();
     for RecordUse { site, pair } in &resolution.record_uses {
         if site.writer_union.is_some() {
-            suspects.insert(*pair);
+            confused.insert(*pair);
         }
     }
-    suspects.retain(|&pair| are_unrelated(resolution.records(pair)));
+    confused.retain(|&pair| !could_be_same_record(resolution.records(pair)));
 
+    // `Refund` was not renamed to `Payment` if the writer's union has a `Payment` as well.
     let writer_members = named_members(resolution.schemas.writer);
     for RecordUse { site, pair } in &resolution.record_uses {
         let Some(union) = site.writer_union else {
@@ -33,10 +34,16 @@ pub(super) fn suspect_pairs(resolution: &Resolution<'_>) -> HashSet<RecordPairId
         };
         let reader_name = name_or_empty(resolution.records(*pair).reader);
         if writer_members.contains(&(union, reader_name)) {
-            suspects.insert(*pair);
+            confused.insert(*pair);
         }
     }
-    suspects
+
+    // A record that kept its name is the same record, however much its fields changed.
+    confused.retain(|&pair| {
+        let records = resolution.records(pair);
+        records.writer.full_name() != records.reader.full_name()
+    });
+    confused
 }
 
 /// Returns the problem that the writer's record is read as the reader's, which is a different one.
@@ -51,19 +58,18 @@ pub(super) fn confused_member(records: WriterReader<&AvroType>, direction: Direc
     )
 }
 
-/// Returns whether two records share at most half of the fields of the smaller one, and no alias of
-/// the writer says that they are the same. Two empty records count as related.
-fn are_unrelated(records: WriterReader<&AvroType>) -> bool {
-    if let Some(name) = &records.writer.name
-        && let Some(reader_name) = records.reader.full_name()
-        && name.aliases.iter().any(|alias| **alias == *reader_name)
-    {
-        return false;
+/// Returns whether two records could be versions of the same one, whatever their names.
+///
+/// They could if the writer's record has the name of the reader's as an alias, if both are empty,
+/// or if they share more than half of the fields of the smaller one.
+fn could_be_same_record(records: WriterReader<&AvroType>) -> bool {
+    if records.writer.has_alias(name_or_empty(records.reader)) {
+        return true;
     }
 
     let fields = records.map(|record| record.kind.fields());
     if fields.writer.is_empty() && fields.reader.is_empty() {
-        return false;
+        return true;
     }
 
     let writer_names: HashSet<&str> = fields.writer.iter().map(|field| &*field.name).collect();
@@ -73,10 +79,11 @@ fn are_unrelated(records: WriterReader<&AvroType>) -> bool {
         .filter(|field| writer_names.contains(&*field.name))
         .count();
     let smaller_count = fields.writer.len().min(fields.reader.len());
-    2 * shared_count <= smaller_count
+    2 * shared_count > smaller_count
 }
 
-/// Returns the members with a name of all unions in a schema, as the union and the full name.
+/// Lists the records, enums and fixed types in all unions of a schema. Each entry is the id of the
+/// union and the full name of the member.
 fn named_members(schema: &AvroSchema) -> HashSet<(TypeId, &str)> {
     let mut members = HashSet::new();
     for (union, avro_type) in schema.types.iter().enumerate() {

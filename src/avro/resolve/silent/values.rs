@@ -42,8 +42,10 @@ pub(super) fn changed_value(
     Some(Problem::new(kind, element, values, offsets, direction))
 }
 
-/// Names a use of a type as the new version has it: by the type's own name if it has one, else by
-/// the field that it is in, and outside of all records by the type of the whole schema.
+/// Returns the name under which a problem with a pair of types is reported.
+///
+/// That is the type's own name, else that of the field that uses it, such as `shop.Order.amount`.
+/// Outside of all records, it is the type of the whole schema. The names are the new version's.
 fn element_name(leaf: &LeafUse, resolution: &Resolution<'_>, direction: Direction) -> String {
     let schema = resolution.schemas.in_new_version(direction);
     let leaf_type = &schema.types[leaf.ids.in_new_version(direction)];
