@@ -1,12 +1,15 @@
 //! Finds the commit to compare with if the user names none.
 //!
-//! Usually, that is where the branch left the default branch or the target of a pull request. In
-//! CI, it can also be the commit before a push to that branch, or the release before a new one.
+//! That commit is called the base. Usually, it is where the checked branch left its target branch,
+//! which is the target of a pull request or else the default branch. If CI builds a push to the
+//! target branch itself, the base is the commit before the push. The base of a tag is the previous
+//! release.
 
 use itertools::Itertools;
 
 use super::ci::CiBuild;
 use super::fetch::{FetchDepth, fetch_branch_command, shell_quote};
+use super::objects::short_id;
 use super::release::Release;
 use super::repository::Repository;
 use super::tags::{CheckedTag, NAME_FORMAT};
@@ -16,7 +19,8 @@ use crate::source::disk;
 /// What the proposed schemas are compared with.
 #[derive(Debug)]
 pub struct ComparisonBase {
-    /// A tag, or the start of an id. `None` if everything is new.
+    /// The name of a tag, or the abbreviated id of a commit. `None` if there is no earlier commit,
+    /// so that all schemas are new.
     pub commit: Option<String>,
     /// The commit and why it was chosen: `71aa48a, where this branch left origin/main`.
     pub description: String,
@@ -48,7 +52,7 @@ impl ComparisonBase {
     /// lacks it, this fails with help on how to name or fetch it.
     pub fn find(repository: &Repository, checked: CheckedRevision<'_>) -> Result<Self> {
         // Git can list the files of the work tree while the base is chosen.
-        repository.prefetch_files(None);
+        repository.prefetch_work_tree_files();
 
         if checked == CheckedRevision::WorkTree
             && repository.commit_id("HEAD")?.is_none()
@@ -58,8 +62,10 @@ impl ComparisonBase {
         }
 
         let head = repository.require_commit(checked.name(), FetchDepth::OneCommit)?;
+
+        // Some workflows check out the target of a pull request. Its changes would then go unseen.
         let build = CiBuild::new(&repository.environment);
-        if build.wrong_checkout.as_ref() == Some(&head) {
+        if build.is_target_instead_of_pull_request(&head) {
             let message = "this is the target branch, not the pull request";
             let help =
                 "check out the pull request: `ref: ${{ github.event.pull_request.head.sha }}`";
@@ -100,8 +106,8 @@ impl ComparisonBase {
 /// A tag is usually a release, so its base is the previous release. The version numbers decide
 /// which one that is, because it may be on another branch.
 fn base_of_tag(repository: &Repository, tag: &str, head: &str) -> Result<ComparisonBase> {
-    // Some projects publish each release as a commit without a parent. So such a commit is only the
-    // first one if no tag points elsewhere.
+    // A commit without a parent is not always the first one: some projects publish each release as
+    // such a commit. The tags of their other releases give them away.
     if is_root_commit(repository, head)? {
         let unrelated_tags = repository.output(&["tag", "--no-contains", head])?;
         if unrelated_tags.is_empty() {
@@ -128,8 +134,9 @@ fn base_of_tag(repository: &Repository, tag: &str, head: &str) -> Result<Compari
     Err(repository.revision_error(message).help(help))
 }
 
-/// Returns the tag of the release before `release`, if the clone has one. `head` stands in for the
-/// commit of `release` if the clone lacks its tag.
+/// Returns the tag of the release before `release`, if the clone has one.
+///
+/// A clone in CI may lack the tag of `release` itself. Then `head` counts as its commit.
 fn previous_release(
     repository: &Repository,
     release: &Release<'_>,
@@ -139,12 +146,12 @@ fn previous_release(
 
     let tagged_commit = repository.commit_id(&format!("refs/tags/{}", release.tag))?;
     let commit = tagged_commit.as_deref().unwrap_or(head);
-    let tags_since = repository.output(&["tag", NAME_FORMAT, "--contains", commit])?;
+    let containing_tags = repository.output(&["tag", NAME_FORMAT, "--contains", commit])?;
 
     // Some projects also tag v2.1.0 as `v2` and `v2.1`, which only look like earlier releases.
-    let is_alias =
-        |tag: &str| release.tag.starts_with(tag) && tags_since.lines().any(|later| later == tag);
-    let candidates = all_tags.lines().filter(|tag| !is_alias(tag));
+    let mut aliases: Vec<&str> = containing_tags.lines().collect();
+    aliases.retain(|tag| release.tag.starts_with(tag));
+    let candidates = all_tags.lines().filter(|tag| !aliases.contains(tag));
 
     let previous = release.previous(candidates);
     Ok(previous.map(|previous| previous.tag.to_owned()))
@@ -165,34 +172,32 @@ fn is_root_commit(repository: &Repository, commit: &str) -> Result<bool> {
 
 /// Returns the main remote, unless nothing was ever pushed to it or fetched from it.
 fn remote_with_commits(repository: &Repository) -> Result<Option<String>> {
-    if has_never_used_remote(repository)? {
+    if !may_have_used_remote(repository)? {
         return Ok(None);
     }
     repository.main_remote()
 }
 
-/// Whether nothing suggests that this repository has exchanged commits with a remote.
-fn has_never_used_remote(repository: &Repository) -> Result<bool> {
+/// Whether anything suggests that this repository has exchanged commits with a remote.
+fn may_have_used_remote(repository: &Repository) -> Result<bool> {
     let fetch_head = repository.git_dir.join("FETCH_HEAD");
     let has_fetched = fetch_head.metadata().is_ok_and(|file| file.len() > 0);
     if has_fetched || repository.environment.is_ci() {
-        return Ok(false);
+        return Ok(true);
     }
 
     let remote_branch = repository.output(&["for-each-ref", "--count=1", "refs/remotes"])?;
-    Ok(remote_branch.is_empty() && !repository.is_shallow()?)
+    Ok(!remote_branch.is_empty() || repository.is_shallow()?)
 }
 
 /// The branch that is checked.
-///
-/// In its methods, `target` is the result of [`Self::target_branch`].
 struct CheckedBranch<'r> {
     repository: &'r Repository,
-    /// The remote that has the target branch. Without one, local branches count.
+    /// The remote that has the target branch. If this is `None`, the target is a local branch.
     remote: Option<String>,
     build: CiBuild,
     revision: CheckedRevision<'r>,
-    /// The id of its last commit.
+    /// The id of the last commit of the checked branch.
     head: String,
 }
 
@@ -204,11 +209,11 @@ struct TargetTip {
 }
 
 impl CheckedBranch<'_> {
-    /// Finds the base of this branch, which is where it left its target if it has commits of its
-    /// own.
+    /// Finds the commit to compare this branch with. Usually, that is where it left the branch that
+    /// it will be merged into.
     fn base(&self) -> Result<ComparisonBase> {
-        let target = self.target_branch()?;
-        let tip = self.target_tip(target.as_deref())?;
+        let target_branch = self.target_branch()?;
+        let tip = self.target_tip(target_branch.as_deref())?;
 
         let Some(fork_point) = self.fork_point(&tip)? else {
             let message = format!("cannot find where this branch left `{}`", tip.name);
@@ -218,7 +223,8 @@ impl CheckedBranch<'_> {
             return self.base_at(&fork_point, &format!("where this branch left {}", tip.name));
         }
 
-        // The target contains the checked commit, which would be compared with itself.
+        // The target branch already contains the checked commit. If the user named that commit,
+        // comparing it with itself would be pointless.
         if let CheckedRevision::Named(name) = self.revision
             && !self.is_built_by_ci()?
         {
@@ -226,7 +232,7 @@ impl CheckedBranch<'_> {
             let help = format!("compare it with an earlier commit: `--against git:{name}~1`");
             return Err(self.repository.revision_error(message).help(help));
         }
-        self.base_without_own_commits(target.as_deref())
+        self.base_without_own_commits(target_branch.as_deref())
     }
 
     /// Returns the id of the last commit that this branch has in common with `tip`. Returns `None`
@@ -247,9 +253,10 @@ impl CheckedBranch<'_> {
             return Ok(None);
         };
 
-        // A shallow clone may lack a later common commit, unless this one ends either branch.
-        let ends_a_branch = commit == self.head || commit == tip.id;
-        if is_shallow && !ends_a_branch {
+        // The branches may have a newer commit in common, which a shallow clone cannot see. That is
+        // only ruled out if git found the last commit of one of them.
+        let is_last_of_a_branch = commit == self.head || commit == tip.id;
+        if is_shallow && !is_last_of_a_branch {
             return Ok(None);
         }
         Ok(Some(commit))
@@ -264,24 +271,24 @@ impl CheckedBranch<'_> {
         Ok(checked_out.as_ref() == Some(&self.head))
     }
 
-    /// Finds the base of a branch that has no commits of its own.
-    fn base_without_own_commits(&self, target: Option<&str>) -> Result<ComparisonBase> {
+    /// Finds the base of a branch whose commits are all on `target_branch` already.
+    fn base_without_own_commits(&self, target_branch: Option<&str>) -> Result<ComparisonBase> {
         if !self.repository.environment.is_ci() {
             return self.base_at(&self.head, "the last commit");
         }
         if let Some(pushed) = self.build.pushed_branch.as_deref()
-            && Some(pushed) != target
+            && Some(pushed) != target_branch
         {
             return self.base_at(&self.head, "because this branch has no commit of its own");
         }
 
-        // In CI, the default branch never has commits of its own, because it has just been pushed.
-        self.base_before_push(target)
+        // CI builds a push to the target branch itself, so the pushed commits are what is new.
+        self.base_before_push(target_branch)
     }
 
     /// Finds the commit that the target branch had before the push that CI builds. Fails if the CI
     /// system does not name it, or if the clone lacks it.
-    fn base_before_push(&self, target: Option<&str>) -> Result<ComparisonBase> {
+    fn base_before_push(&self, target_branch: Option<&str>) -> Result<ComparisonBase> {
         let repository = self.repository;
 
         let Some(before) = &self.build.commit_before else {
@@ -295,20 +302,21 @@ impl CheckedBranch<'_> {
         };
 
         if repository.commit_id(before)?.is_none() {
-            let message = format!("this clone lacks {before:.12}, the commit before this push");
+            let id = short_id(before);
+            let message = format!("this clone lacks {id}, the commit before this push");
             let command = repository.fetch_command(&shell_quote(before), FetchDepth::OneCommit)?;
             let help = format!("fetch it with `{command}`");
             return Err(repository.revision_error(message).help(help));
         }
 
-        let branch = target.unwrap_or("the branch");
+        let branch = target_branch.unwrap_or("the branch");
         self.base_at(before, &format!("{branch} before this push"))
     }
 
     /// Makes a commit the base, under its abbreviated id.
     fn base_at(&self, commit: &str, reason: &str) -> Result<ComparisonBase> {
-        let short_id = self.repository.abbreviate(commit)?;
-        Ok(ComparisonBase::at_commit(&short_id, reason))
+        let abbreviated = self.repository.abbreviate(commit)?;
+        Ok(ComparisonBase::at_commit(&abbreviated, reason))
     }
 
     /// Returns the branch that changes are merged into, without the name of the remote: the target
@@ -332,7 +340,7 @@ impl CheckedBranch<'_> {
             }
         }
 
-        // Without a remote, the only branch is the default one, whatever its name is.
+        // If there is no remote and only one branch, that is the default one, whatever its name is.
         if self.remote.is_some() {
             return Ok(None);
         }
@@ -364,19 +372,19 @@ impl CheckedBranch<'_> {
         }
     }
 
-    /// Finds the commit that this branch will be merged with: the start of the range that
-    /// pre-commit checks, or else the last commit of the target branch.
-    fn target_tip(&self, target: Option<&str>) -> Result<TargetTip> {
+    /// Finds the commit that this branch will be merged with: the last one of `target_branch`, or
+    /// `REF` during `pre-commit run --from-ref REF`. Fails if it is unknown, or not in this clone.
+    fn target_tip(&self, target_branch: Option<&str>) -> Result<TargetTip> {
         if let Some(start) = self.start_of_pre_commit_range() {
             return self
                 .find_tip(start)?
                 .ok_or_else(|| self.missing_tip_error(start));
         }
 
-        let Some(target) = target else {
+        let Some(branch) = target_branch else {
             return Err(self.no_default_branch_error());
         };
-        let name = self.with_remote(target);
+        let name = self.with_remote(branch);
         if let Some(tip) = self.find_tip(&name)? {
             return Ok(tip);
         }
@@ -385,15 +393,16 @@ impl CheckedBranch<'_> {
         let Some(remote) = &self.remote else {
             return Err(error);
         };
-        let command = fetch_branch_command(remote, target);
+        let command = fetch_branch_command(remote, branch);
         Err(error.help(format!("fetch it with `{command}`")))
     }
 
-    /// Returns the start of the range that pre-commit was explicitly asked to check.
+    /// Returns `REF` during `pre-commit run --from-ref REF`.
     fn start_of_pre_commit_range(&self) -> Option<&str> {
         let environment = &self.repository.environment;
 
-        // For `git push`, pre-commit sets a range by itself, and also names the remote branch.
+        // During `git push`, pre-commit sets a range that the user did not ask for. Only then does
+        // it also name the remote branch.
         if environment.get("PRE_COMMIT_REMOTE_BRANCH").is_some() {
             return None;
         }

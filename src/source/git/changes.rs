@@ -1,6 +1,4 @@
 //! Asks git how an old snapshot differs from the proposed files.
-//!
-//! In this file, `new` is the snapshot of the proposed files, or `None` for the work tree.
 
 use std::path::PathBuf;
 
@@ -14,7 +12,8 @@ use crate::model::{OldNew, Result};
 /// The mode that git prints for a path that does not exist on one side.
 const ABSENT_MODE: &str = "000000";
 
-/// A path that may differ. Git also lists files that were only touched.
+/// A path that git lists as changed. A file in the work tree may still have its old content,
+/// because git also lists files whose time of modification has changed.
 pub struct ChangedPath {
     pub path: String,
     /// What is at the path, or `None` if nothing is.
@@ -66,32 +65,28 @@ pub(super) struct RenamedFile {
 }
 
 impl Snapshot {
-    /// Returns the files that may differ, including those on disk that `git diff` does not look at.
+    /// Returns the files that may differ between this snapshot and `new`, where `None` stands for
+    /// the work tree. Unlike [`Self::diff`], this includes files on disk that `git diff` does not
+    /// look at, such as untracked ones.
     pub fn changed_in(&self, new: Option<&Self>) -> Result<HashSet<String>> {
         let diff = self.diff(new)?;
         let mut paths: HashSet<String> = diff.into_iter().map(|changed| changed.path).collect();
 
         if new.is_none() {
-            let work_tree = self.repository.files(None)?;
+            let work_tree = self.repository.work_tree_files()?;
             paths.extend(work_tree.hidden_from_diff().map(str::to_owned));
         }
         Ok(paths)
     }
 
-    /// Starts listing the files of this snapshot and of the work tree in the background, because
-    /// comparing the two needs both lists.
-    pub fn prefetch(&self) {
-        self.repository.prefetch_files(Some(self));
-        self.repository.prefetch_files(None);
-    }
-
-    /// Returns the paths that `git diff` lists between this snapshot and `new`.
+    /// Returns the paths that `git diff` lists between this snapshot and `new`, where `None` stands
+    /// for the work tree.
     pub fn diff(&self, new: Option<&Self>) -> Result<Vec<ChangedPath>> {
-        // Hostile trees can contain billions of files. `git diff` prints nothing until it has
-        // compared them all, whereas a listing runs into the limit on output in time.
-        self.repository.files(Some(self))?;
+        // A hostile tree can contain billions of files, and `git diff` prints nothing until it has
+        // compared them all. Listing the files first fails early, because git's output is limited.
+        self.all_files()?;
         if let Some(new) = new {
-            self.repository.files(Some(new))?;
+            new.all_files()?;
         }
 
         let mut args = vec![
@@ -108,7 +103,7 @@ impl Snapshot {
         args.extend(self.tree_id());
         if let Some(new) = new {
             args.extend(new.tree_id());
-            // The index has no tree that could be named.
+            // The index has no tree id. `--cached` makes it one side of the comparison.
             if self.is_index() || new.is_index() {
                 args.push("--cached");
             }
@@ -125,8 +120,8 @@ impl Snapshot {
 
     /// Returns the files that were moved between this snapshot and `new`.
     ///
-    /// In the work tree, git only knows staged renames. If this snapshot is the index, there are
-    /// none.
+    /// If `new` is `None`, which stands for the work tree, only staged renames are found. If this
+    /// snapshot is the index, the result is empty.
     pub(super) fn renames(&self, new: Option<&Self>) -> Result<Vec<RenamedFile>> {
         let Some(old_tree) = self.tree_id() else {
             return Ok(Vec::new());

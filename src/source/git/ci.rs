@@ -1,7 +1,7 @@
 //! Finds out what a CI system says about the current build.
 //!
-//! Each system has its own environment variables for that. They only name branches, tags and
-//! commits: git decides what these mean.
+//! Each system has its own environment variables for that. This file only collects the names of
+//! branches, tags and commits from them. Whether the clone has those is for git to say.
 
 use std::fs;
 
@@ -28,7 +28,7 @@ const DEFAULT_BRANCH_VARIABLES: [&str; 2] =
 const COMMIT_BEFORE_VARIABLES: [&str; 2] =
     ["CI_COMMIT_BEFORE_SHA", "GIT_PREVIOUS_SUCCESSFUL_COMMIT"];
 
-/// The variables that name the tag that is built, each with what its value has before the name.
+/// The variables that name the tag that is built, each with the prefix before the tag's name.
 const TAG_VARIABLES: [(&str, &str); 6] = [
     ("GITHUB_REF", "refs/tags/"),
     ("CI_COMMIT_TAG", ""),
@@ -56,7 +56,7 @@ pub(super) fn built_tag(environment: &Environment) -> Option<&str> {
     Some(tag)
 }
 
-/// A build of a branch. Outside of CI, nothing is known about it.
+/// What a CI system says about the build of a branch. Outside of CI, all fields are `None`.
 pub(super) struct CiBuild {
     /// The branch that a pull request or a merge queue merges into.
     pub(super) target_branch: Option<String>,
@@ -65,9 +65,9 @@ pub(super) struct CiBuild {
     /// The commit before a push, or the last one that was built successfully. A new branch has
     /// none.
     pub(super) commit_before: Option<String>,
-    /// The commit of the target branch, if the CI system checks that out by default, and not the
-    /// pull request.
-    pub(super) wrong_checkout: Option<String>,
+    /// The last commit of the target branch, if the CI system checks it out by default. GitHub does
+    /// that for the event `pull_request_target`.
+    checked_out_target_commit: Option<String>,
 }
 
 impl CiBuild {
@@ -79,8 +79,14 @@ impl CiBuild {
             default_branch: context.default_branch().map(str::to_owned),
             pushed_branch: context.pushed_branch().map(str::to_owned),
             commit_before: context.commit_before().map(str::to_owned),
-            wrong_checkout: context.wrong_checkout().map(str::to_owned),
+            checked_out_target_commit: context.checked_out_target_commit().map(str::to_owned),
         }
+    }
+
+    /// Whether `commit` is the target branch, which the CI system checks out in place of the pull
+    /// request unless the workflow says otherwise.
+    pub(super) fn is_target_instead_of_pull_request(&self, commit: &str) -> bool {
+        self.checked_out_target_commit.as_deref() == Some(commit)
     }
 }
 
@@ -137,7 +143,7 @@ impl<'e> CiContext<'e> {
         Some(commit)
     }
 
-    fn wrong_checkout(&self) -> Option<&str> {
+    fn checked_out_target_commit(&self) -> Option<&str> {
         if !self.is_github_event("pull_request_target") {
             return None;
         }

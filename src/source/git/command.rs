@@ -24,7 +24,10 @@ pub(super) const HOOK_VARIABLES: [&str; 3] = [
     "GIT_ALTERNATE_OBJECT_DIRECTORIES",
 ];
 
-/// Builds a `git` command that runs in `directory`, without the environment of a hook.
+/// Builds a `git` command that runs in `directory` and only reads.
+///
+/// If this program runs as a git hook, it inherits variables that point to the hook's repository.
+/// The command does not get them, because `directory` may be in another repository.
 pub(super) fn git_command(directory: &Path, args: &[&str]) -> Command {
     let mut command = Command::new("git");
     command

@@ -23,7 +23,7 @@ use crate::source::paths::{absolute_path, relative_to_here};
 pub struct Repositories {
     environment: Environment,
     commands: Arc<Commands>,
-    /// Each repository, by all directories from which it was found.
+    /// The repository that contains each directory that was looked up.
     by_directory: Cache<PathBuf, Rc<Repository>>,
 }
 
@@ -120,8 +120,10 @@ impl Repositories {
             return Err(discovery_error(&directory, &reply));
         }
 
-        // /home/ada/shop/.git
-        // /home/ada/shop
+        // Git prints the git directory, and then the top of the work tree:
+        //
+        //     /home/ada/shop/.git
+        //     /home/ada/shop
         let mut paths = reply.stdout.lines().map(|line| canonical(Path::new(line)));
         let Some(git_dir) = paths.next() else {
             return Err(discovery_error(&directory, &reply));
@@ -138,8 +140,9 @@ impl Repositories {
         let args = ["rev-parse", "--absolute-git-dir", "--show-toplevel"];
         let mut command = git_command(directory, &args);
 
-        // Hooks inherit `GIT_DIR`, and git would then treat any directory as the top of the work
-        // tree. So that variable is only passed on if the directory is in `GIT_WORK_TREE`.
+        // A git hook inherits `GIT_DIR`. With only that variable, git would take `directory` for
+        // the top of the work tree, wherever it is. So `GIT_DIR` is only passed on together with a
+        // `GIT_WORK_TREE` that contains `directory`.
         if let Some(top) = self.environment.get_os("GIT_WORK_TREE")
             && let Some(git_dir) = self.environment.get_os("GIT_DIR")
         {

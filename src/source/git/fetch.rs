@@ -14,13 +14,13 @@ use crate::wording;
 /// Without the tags, a clone would look complete, but lack the releases on other branches.
 const WHOLE_HISTORY_OPTIONS: &str = "--depth=2147483647 --tags";
 
-/// The number of hex digits from which a name is taken for the id of a commit.
+/// A name needs at least this many hex digits to count as the id of a commit.
 const MIN_ID_LENGTH: usize = 7;
 
 /// The number of hex digits in an id that is not abbreviated.
 const FULL_ID_LENGTH: usize = 40;
 
-/// What starts the way from a commit to one of its ancestors, as in `main~2` and `main^`.
+/// The characters that select an ancestor of a commit, as in `main~2` and `main^`.
 const ANCESTOR_OPERATORS: [char; 2] = ['~', '^'];
 
 /// How much a shallow clone has to fetch if it lacks a commit.
@@ -32,14 +32,21 @@ pub(super) enum FetchDepth {
 }
 
 impl Repository {
-    /// Returns the files of a commit that the user named. `name` is what messages call it.
-    pub(super) fn snapshot(self: &Rc<Self>, name: &str, commit: &str) -> Result<Snapshot> {
+    /// Returns the files of a commit. If the clone lacks them, the error says how to fetch them.
+    pub(super) fn snapshot(self: &Rc<Self>, commit: &str) -> Result<Snapshot> {
+        self.snapshot_named(commit, commit)
+    }
+
+    /// Like [`Self::snapshot`], but messages call the commit `name`.
+    pub(super) fn snapshot_named(self: &Rc<Self>, name: &str, commit: &str) -> Result<Snapshot> {
         if let Some(tree) = self.object_id(&format!("{commit}^{{tree}}"))? {
             return Ok(Snapshot::of_tree(self, name, &tree));
         }
 
-        // Either the commit is unknown, or a partial clone has it without its tree.
+        // An unknown commit has an error of its own.
         self.require_commit(commit, FetchDepth::OneCommit)?;
+
+        // The commit exists, so this is a partial clone that has not fetched its tree.
         let message = format!("this clone lacks the files of `{name}`");
         Err(self.revision_error(message).help(REFETCH_HELP))
     }
@@ -77,7 +84,7 @@ impl Repository {
         let Some(remote) = self.main_remote()? else {
             return Ok(self.revision_error(message));
         };
-        // In a suggested command, such a name would be an option.
+        // No command is suggested for such a name, because git would read it as an option.
         if revision.starts_with('-') {
             return Ok(self.revision_error(message));
         }
@@ -87,7 +94,7 @@ impl Repository {
             // An abbreviated id cannot be fetched, but its commit may be in the missing history.
             name.len() < FULL_ID_LENGTH
         } else {
-            // In `HEAD~99`, `HEAD` exists, so it is the ancestor that is missing.
+            // If `HEAD~99` is unknown but `HEAD` exists, then the ancestor is what is missing.
             self.object_id(name)?.is_some()
         };
         if lacks_history {

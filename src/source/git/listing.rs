@@ -23,6 +23,9 @@ const TRACKED: &str = "H";
 /// The letter that `git ls-files -v` prints for a file that a sparse checkout leaves out.
 const SKIP_WORKTREE: &str = "S";
 
+/// The key of the work tree in [`Repository::sources`]. No snapshot has an empty id.
+const WORK_TREE_ID: &str = "";
+
 /// How the mode of a regular file starts: `100644`, or `100755` if it is executable.
 const FILE_MODE_PREFIX: &str = "100";
 
@@ -62,8 +65,8 @@ impl Listing {
 
     /// The paths at or below `ancestor`.
     pub fn below<'l>(&'l self, ancestor: &'l Path) -> impl Iterator<Item = &'l str> {
-        // Comparing texts first is much faster than comparing paths. That only works for the first
-        // part, because `ancestor` may have other separators than `/`.
+        // Comparing strings is much faster than comparing paths, so it weeds out most paths first.
+        // It only covers the first part of `ancestor`, which may have other separators than `/`.
         let first_part = ancestor.iter().next().and_then(|part| part.to_str());
         let first_part = first_part.unwrap_or_default();
 
@@ -91,29 +94,29 @@ impl Listing {
 impl Repository {
     /// Lists all files in a snapshot or, for `None`, in the work tree.
     pub fn files(&self, snapshot: Option<&Snapshot>) -> Result<Listing> {
-        let text = self.output(&self.listing_command(snapshot))?;
-        let separator = if snapshot.is_some() { '\t' } else { ' ' };
-        Ok(Listing { text, separator })
-    }
-
-    /// Starts the work of [`Self::files`] in the background.
-    pub(super) fn prefetch_files(&self, snapshot: Option<&Snapshot>) {
-        self.start_in_background(&self.listing_command(snapshot));
-    }
-
-    /// Returns the arguments with which git prints a [`Listing`].
-    fn listing_command<'s>(&self, snapshot: Option<&'s Snapshot>) -> Vec<&'s str> {
-        if let Some(snapshot) = snapshot {
-            return match snapshot.tree_id() {
-                Some(tree) => vec!["ls-tree", "-r", "-z", "--full-tree", tree],
-                None => LIST_INDEX.to_vec(),
-            };
+        match snapshot {
+            Some(snapshot) => snapshot.all_files(),
+            None => self.work_tree_files(),
         }
+    }
 
+    /// Lists the files in the work tree, except those that git ignores.
+    pub(super) fn work_tree_files(&self) -> Result<Listing> {
+        Ok(Listing {
+            text: self.output(&self.work_tree_listing_args())?,
+            separator: ' ',
+        })
+    }
+
+    /// Starts the work of [`Self::work_tree_files`] in the background.
+    pub(super) fn prefetch_work_tree_files(&self) {
+        self.start_in_background(&self.work_tree_listing_args());
+    }
+
+    fn work_tree_listing_args(&self) -> Vec<&'static str> {
         // `-v` puts a letter for its status before each path.
         let mut args = vec!["ls-files", "-z", "-v", "--cached"];
-        // New files count unless git ignores them, but they do not belong to the commit that a
-        // hook checks.
+        // A git hook checks what is committed, so it leaves out untracked files.
         if !self.environment.is_hook() {
             args.extend(["--others", "--exclude-standard"]);
         }
@@ -126,7 +129,7 @@ impl Repository {
             return Ok(HashSet::default());
         }
 
-        let listing = self.files(None)?;
+        let listing = self.work_tree_files()?;
         let left_out = listing.files().filter(|file| file.details == SKIP_WORKTREE);
         Ok(left_out.map(|file| file.path.to_owned()).collect())
     }
@@ -134,14 +137,16 @@ impl Repository {
     /// Returns the `.proto` and `.avsc` files in the work tree: those that git tracks, and new ones
     /// that it does not ignore.
     pub fn sources(&self) -> Result<Rc<FileIndex>> {
-        cached(&self.sources, "", || self.index_sources().map(Rc::new))
+        cached(&self.sources, WORK_TREE_ID, || {
+            self.index_sources().map(Rc::new)
+        })
     }
 
     /// Builds the index of the schema files in the work tree. Git only provides their paths: the
     /// disk says which of them exist, and which are symbolic links.
     fn index_sources(&self) -> Result<FileIndex> {
         let top = self.directory();
-        let listing = self.files(None)?;
+        let listing = self.work_tree_files()?;
         let mut left_out = self.left_out_files()?;
 
         let paths: Vec<&str> = listing.paths().filter(|path| is_schema(path)).collect();
@@ -155,7 +160,7 @@ impl Repository {
         for (path, file_type) in file_types {
             match file_type.map_err(|boxed| *boxed)? {
                 Some(file_type) => {
-                    // It is on disk, whatever a sparse checkout says.
+                    // A file that is on disk is not left out, even if git has marked it so.
                     left_out.remove(path);
                     if file_type.is_file() {
                         files.push(path.to_owned());
@@ -163,8 +168,9 @@ impl Repository {
                         links.push((path.to_owned(), link_target(top, path)?));
                     }
                 }
+                // A sparse checkout has left the file out, but it can be read from the index.
                 None if left_out.contains(path) => files.push(path.to_owned()),
-                // A name that is not UTF-8 was altered when git's output was decoded.
+                // Decoding git's output has altered a name that is not UTF-8. The file may exist.
                 None if path.contains(char::REPLACEMENT_CHARACTER) => not_utf8.push(path),
                 // The file was deleted, but is still in the index.
                 None => {}
@@ -212,6 +218,28 @@ fn link_target(top: &Path, link: &str) -> Result<Option<String>> {
 }
 
 impl Snapshot {
+    /// Lists all files of this snapshot.
+    pub(super) fn all_files(&self) -> Result<Listing> {
+        Ok(Listing {
+            text: self.repository.output(&self.listing_args())?,
+            separator: '\t',
+        })
+    }
+
+    /// Starts listing the files of this snapshot and of the work tree in the background, because
+    /// comparing the two needs both lists.
+    pub fn prefetch(&self) {
+        self.repository.start_in_background(&self.listing_args());
+        self.repository.prefetch_work_tree_files();
+    }
+
+    fn listing_args(&self) -> Vec<&str> {
+        match self.tree_id() {
+            Some(tree) => vec!["ls-tree", "-r", "-z", "--full-tree", tree],
+            None => LIST_INDEX.to_vec(),
+        }
+    }
+
     /// Returns all `.proto` and `.avsc` files of this snapshot.
     pub fn sources(&self) -> Result<Rc<FileIndex>> {
         let id = self.tree_id().unwrap_or(INDEX_ID);
@@ -223,7 +251,7 @@ impl Snapshot {
     /// Builds the index of the schema files in this snapshot, and of the symbolic links that are
     /// named like one.
     fn index_sources(&self) -> Result<FileIndex> {
-        let listing = self.repository.files(Some(self))?;
+        let listing = self.all_files()?;
 
         let mut files = Vec::new();
         let mut links = Vec::new();
@@ -241,15 +269,16 @@ impl Snapshot {
 
     /// Converts the path of a directory on disk to its path in the repository.
     ///
-    /// Returns `None` if only the disk has its files: if it is outside of the repository, in a
-    /// submodule, or ignored, as downloaded dependencies are.
+    /// Returns `None` if this repository does not track the directory: if it is outside of the work
+    /// tree, in a submodule, or ignored, as downloaded dependencies are.
     pub fn tracked_directory(&self, on_disk: &Path) -> Result<Option<PathBuf>> {
         let Some(path) = self.repository.path_from_top(on_disk) else {
             return Ok(None);
         };
 
+        // A directory that is on disk but not in this snapshot is either new or ignored.
         if !self.exists(&path)? && disk::is_dir(on_disk)? {
-            let work_tree = self.repository.files(None)?;
+            let work_tree = self.repository.work_tree_files()?;
             let is_ignored = work_tree.below(&path).next().is_none();
             if is_ignored {
                 return Ok(None);

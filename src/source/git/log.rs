@@ -13,11 +13,11 @@ use itertools::Itertools;
 use super::changes::ChangedPath;
 use super::objects::EntryKind;
 use super::repository::Repository;
-use crate::model::{ErrorKind, OldNew, Result};
+use crate::model::{ErrorKind, Result};
 use crate::source::max_size::MaxSize;
 
 /// How many earlier versions of one file are read.
-const MAX_VERSIONS: usize = 200;
+const MAX_VERSIONS_PER_FILE: usize = 200;
 
 /// How many bytes of earlier versions are read for all files together.
 const MAX_BYTES: usize = 64 << 20;
@@ -54,7 +54,8 @@ impl Repository {
 
         while let Some(query) = search.pending.pop() {
             if let Err(error) = search.run(query) {
-                // The known history simply ends at a limit, or at what a partial clone lacks.
+                // Older versions may be too large to read, or missing from a partial clone. That
+                // is no error: the versions that were read so far are all that is known.
                 let is_end_of_history = error.kind == ErrorKind::TooLarge || self.is_partial()?;
                 if !is_end_of_history {
                     return Err(error);
@@ -123,9 +124,23 @@ impl LogQuery {
     }
 }
 
+/// A commit that `git log` has listed.
+#[derive(Clone, Copy)]
+struct LoggedCommit<'o> {
+    id: &'o str,
+    /// The id of its first parent.
+    parent: &'o str,
+}
+
+impl<'o> LoggedCommit<'o> {
+    /// Decodes `COMMIT PARENT…`. Returns `None` for a commit without a parent.
+    fn parse(header: &'o str) -> Option<Self> {
+        let [id, parent] = header.split_whitespace().next_array()?;
+        Some(Self { id, parent })
+    }
+}
+
 /// The state of a search for earlier versions.
-///
-/// In its methods, `commits` are the ids of a commit (`new`) and of its first parent (`old`).
 struct LogSearch<'r> {
     repository: &'r Rc<Repository>,
     /// The queries that have not run yet.
@@ -146,7 +161,7 @@ impl LogSearch<'_> {
         //     71aa48a… 3c1f9d2…\0
         //     :100644 100644 8ab686e… 5716ca5… M\0shop/order.proto\0
         let mut fields = output.split('\0');
-        let mut commits = None;
+        let mut current_commit = None;
         while let Some(field) = fields.next() {
             if query.files.is_empty() || self.bytes_read >= MAX_BYTES {
                 break;
@@ -154,55 +169,63 @@ impl LogSearch<'_> {
 
             let is_header = !field.trim_start().starts_with(':');
             if is_header {
-                commits = parse_commit_header(field);
-            } else if let Some(path) = fields.next()
+                current_commit = LoggedCommit::parse(field);
+                continue;
+            }
+
+            let Some(path) = fields.next() else {
+                break;
+            };
+            // There is no `current_commit` for the first commit, which has replaced nothing.
+            if let Some(commit) = current_commit
                 && let Some(change) = ChangedPath::parse(field, path)
-                && let Some(commits) = commits
             {
-                self.follow_change(change, commits, &mut query)?;
+                self.follow_change(change, commit, &mut query)?;
             }
         }
         Ok(())
     }
 
-    /// Reads the version of a file before one change. The file leaves the query if there is nothing
-    /// more to find at its path.
+    /// Reads the version that a file had before `commit` changed it. Removes the file from `query`
+    /// if no older version is to be read from the same path.
     fn follow_change(
         &mut self,
         change: ChangedPath,
-        commits: OldNew<&str>,
+        commit: LoggedCommit<'_>,
         query: &mut LogQuery,
     ) -> Result<()> {
+        // The file is put back below if the search goes on at this path.
         let Some(mut file) = query.files.remove(&change.path) else {
             return Ok(());
         };
 
         match change.kinds.old {
             Some(EntryKind::File) => {
-                self.read_version(&mut file, &change.ids.old, commits.new)?;
-                if file.versions_read < MAX_VERSIONS {
+                self.record_version(&mut file, &change.ids.old, commit.id)?;
+                if file.versions_read < MAX_VERSIONS_PER_FILE {
                     query.files.insert(change.path, file);
                 }
             }
-            None => self.follow_added_file(change.path, file, commits, query)?,
+            None => self.follow_added_file(change.path, file, commit, query)?,
             // The path was a symbolic link or a submodule, so the file's history ends here.
             Some(_) => {}
         }
         Ok(())
     }
 
-    /// Goes on with a file that a commit has added at `path`. If the commit moved it there, this
-    /// reads its version at the old path, and follows that path from the parent on.
+    /// Continues the search for a file that `commit` has added at `path`.
+    ///
+    /// If the commit moved the file there, this reads the version at the old path, and queues a new
+    /// query for that path. Otherwise, the file is put back into `query`.
     fn follow_added_file(
         &mut self,
         path: String,
         mut file: FollowedFile,
-        commits: OldNew<&str>,
+        commit: LoggedCommit<'_>,
         query: &mut LogQuery,
     ) -> Result<()> {
-        let snapshots = commits.map(|commit| self.repository.snapshot(commit, commit));
-        let before = snapshots.old?;
-        let after = snapshots.new?;
+        let before = self.repository.snapshot(commit.parent)?;
+        let after = self.repository.snapshot(commit.id)?;
 
         let renames = before.renames(Some(&after))?;
         let Some(rename) = renames.iter().find(|rename| rename.to == Path::new(&path)) else {
@@ -214,16 +237,17 @@ impl LogSearch<'_> {
             return Ok(());
         };
 
-        self.read_version(&mut file, &object_id, commits.new)?;
-        if file.versions_read < MAX_VERSIONS {
+        self.record_version(&mut file, &object_id, commit.id)?;
+        if file.versions_read < MAX_VERSIONS_PER_FILE {
             let old_path = rename.from.to_string_lossy().into_owned();
-            self.follow_later(commits.old, old_path, file);
+            self.queue_file(commit.parent, old_path, file);
         }
         Ok(())
     }
 
-    /// Reads an object, and records it as the version of `file` that `commit` has replaced.
-    fn read_version(
+    /// Reads an object, and adds it to the results as the version of `file` that `commit` has
+    /// replaced. This counts toward the limits on bytes and on the versions of `file`.
+    fn record_version(
         &mut self,
         file: &mut FollowedFile,
         object_id: &str,
@@ -244,7 +268,7 @@ impl LogSearch<'_> {
 
     /// Adds a file to the pending queries, to be followed from the commit `start` on. Files that
     /// were moved together share a query while it has room.
-    fn follow_later(&mut self, start: &str, path: String, file: FollowedFile) {
+    fn queue_file(&mut self, start: &str, path: String, file: FollowedFile) {
         if let Some(query) = self.pending.iter_mut().find(|query| query.start == start)
             && query.files.len() < MAX_PATHS
         {
@@ -257,14 +281,4 @@ impl LogSearch<'_> {
             files: BTreeMap::from([(path, file)]),
         });
     }
-}
-
-/// Decodes `COMMIT PARENT…` into the ids of the commit (`new`) and of its first parent (`old`).
-/// Returns `None` for a commit without a parent.
-fn parse_commit_header(header: &str) -> Option<OldNew<&str>> {
-    let [commit, parent] = header.split_whitespace().next_array()?;
-    Some(OldNew {
-        old: parent,
-        new: commit,
-    })
 }

@@ -3,6 +3,9 @@
 //! This module finds the commits and paths that the user means, and reads the files of commits and
 //! of the index. It does so by running `git`, and never checks anything out.
 //!
+//! A *snapshot* is all files of one commit, or of the index. The *proposed* schemas are the ones
+//! being checked. They are in the work tree, in the index, or in a commit: the *checked commit*.
+//!
 //! | file | job |
 //! |---|---|
 //! | `command`, `repository`, `objects` | run git, and read its objects |

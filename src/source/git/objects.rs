@@ -75,6 +75,12 @@ impl Drop for ObjectReader {
     }
 }
 
+/// Shortens the id of a commit for a message. Unlike `Repository::abbreviate`, this does not run
+/// git, so it also works for a commit that the clone lacks.
+pub(super) fn short_id(id: &str) -> String {
+    format!("{id:.12}")
+}
+
 /// The id of the top folder of the index. The index has no tree objects, so the id of each of its
 /// folders is `:` and the folder's path.
 pub(super) const INDEX_ID: &str = ":";
@@ -185,8 +191,10 @@ fn parse_index_record(record: &str) -> Option<(&str, TreeEntry)> {
     Some((path, entry))
 }
 
-/// Adds an entry to its folder, and each folder that this creates to the one above it. The top
-/// folder must exist already.
+/// Adds the entry at `path` to its folder, and creates the missing folders above it. For
+/// `a/b/c.proto`, this adds `c.proto` to `a/b`, `b` to `a`, and `a` to the top folder.
+///
+/// The top folder, whose path is empty, must exist already.
 fn insert_with_parents(
     folders_by_path: &mut HashMap<String, Folder>,
     mut path: &str,

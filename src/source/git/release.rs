@@ -19,8 +19,8 @@ pub(super) struct Release<'t> {
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct VersionPart<'t> {
     number: u64,
-    /// Whether a final release can have this suffix. This field is compared before the suffix
-    /// itself, so that `10-rc` comes before `10`.
+    /// Whether a final release can have this suffix: an empty one, `.`, or `+` with build metadata.
+    /// This field is compared before the suffix itself, so that `10-rc` comes before `10`.
     is_final: bool,
     suffix: &'t str,
 }
@@ -40,7 +40,8 @@ impl<'t> Release<'t> {
         Some(Self { prefix, parts, tag })
     }
 
-    /// Finds the release before this one among `tags`. Pre-releases only count if this is one, too.
+    /// Finds the release before this one among `tags`. Pre-releases are skipped, unless this
+    /// release is a pre-release itself.
     pub(super) fn previous(&self, tags: impl Iterator<Item = &'t str>) -> Option<Self> {
         tags.filter_map(Self::parse)
             .filter(|other| other.is_in_same_series(self) && other.parts < self.parts)

@@ -46,16 +46,17 @@ pub struct Repository {
     /// Where git keeps its own files, which is usually `.git`.
     pub git_dir: PathBuf,
     pub(super) environment: Environment,
-    /// Whether the program runs in this repository, so that [`HOOK_VARIABLES`] apply.
+    /// Whether this program was started in this repository. Only then do the [`HOOK_VARIABLES`]
+    /// that it has inherited describe this repository.
     is_current: bool,
     commands: Arc<Commands>,
     /// The process that reads objects. It starts when the first one is needed.
     object_reader: RefCell<Option<ObjectReader>>,
-    /// The folders of commits by the ids of their trees, and those of the index by `:` and their
-    /// paths.
+    /// The folders that were read. The key is the id of a tree object or, for a folder of the
+    /// index, `:` followed by its path.
     folders: Cache<Rc<str>, Rc<Folder>>,
-    /// The schema files of snapshots by the ids of their top folders, and those of the work tree by
-    /// an empty id.
+    /// The schema files of each snapshot, by the id of its top folder. Those of the work tree have
+    /// an empty key.
     pub(super) sources: Cache<String, Rc<FileIndex>>,
 }
 
@@ -149,7 +150,7 @@ impl Repository {
         Ok(self.object_id(&format!("refs/tags/{name}"))?.is_some())
     }
 
-    /// Whether the index has a file.
+    /// Whether the index has a file at `path`, or below it.
     pub fn is_tracked(&self, path: &Path) -> Result<bool> {
         let files = self.output(&["ls-files", "-z", "--", &path.to_string_lossy()])?;
         Ok(!files.is_empty())
@@ -210,15 +211,16 @@ impl Repository {
         Ok(content)
     }
 
-    /// Returns the entries of a folder. See [`Self::folders`] for the ids, and
-    /// [`Self::read_object`] for `origin`.
+    /// Returns the entries of the tree object with this id. After [`Self::load_index`], `id` can
+    /// also name a folder of the index. `origin` is only called for an error, to say where it is.
     pub(super) fn folder(&self, id: &Rc<str>, origin: impl Fn() -> Origin) -> Result<Rc<Folder>> {
         cached(&self.folders, id, || {
             let tree = self.read_object(id, origin, MaxSize::default())?;
 
-            // The ids in the tree are as long as its own, which has two hex digits for each byte.
-            let id_length = id.len() / 2;
-            match parse_tree(&tree, id_length) {
+            // The length of ids depends on the repository's hash function. The tree stores them in
+            // binary, whereas `id` has two hex digits for each byte.
+            let bytes_per_id = id.len() / 2;
+            match parse_tree(&tree, bytes_per_id) {
                 Some(folder) => Ok(Rc::new(folder)),
                 None => Err(self.error(format!("the tree {id} is corrupt"))),
             }
@@ -274,7 +276,7 @@ impl Repository {
             return Ok(None);
         }
 
-        // The reply is remembered, so git does not run a second time.
+        // `output` turns a failure into an error. It reuses the reply, so git does not run again.
         let output = self.output(args)?;
         Ok(output.lines().next().map(str::to_owned))
     }

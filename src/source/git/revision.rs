@@ -6,6 +6,7 @@ use std::rc::Rc;
 use itertools::Itertools;
 
 use super::fetch::FetchDepth;
+use super::objects::short_id;
 use super::repository::Repository;
 use super::snapshot::Snapshot;
 use super::tags;
@@ -15,16 +16,18 @@ use crate::source::argument::Revision;
 /// The maximum number of commits that a revision can name.
 const MAX_VERSIONS: usize = 10_000;
 
-/// Returns the snapshots that a revision names, oldest first. There are none before the first
-/// commit or release. A range only has the commits that changed `path`.
+/// Returns the snapshots that a revision names, oldest first. The list is empty if the repository
+/// has no commit or release yet. Of a range, only the commits that changed `path` are included.
 ///
-/// If they are the history of a proposed schema, `checked` is its commit, or `HEAD` for the work
-/// tree.
+/// `checked_commit` is the commit that the snapshots will be compared with, if any. It only matters
+/// for a pattern such as `v*`: if that commit is a release, only earlier releases are returned.
+///
+/// Anything that the user should know about the result is added to `notices`.
 pub(super) fn snapshots(
     repository: &Rc<Repository>,
     revision: &Revision,
     path: &Path,
-    checked: Option<&str>,
+    checked_commit: Option<&str>,
     notices: &mut Vec<String>,
 ) -> Result<Vec<Snapshot>> {
     let snapshots = match revision {
@@ -33,11 +36,11 @@ pub(super) fn snapshots(
             notices.push("the repository has no commit yet".to_owned());
             Vec::new()
         }
-        Revision::Commit(name) => vec![repository.snapshot(name, name)?],
+        Revision::Commit(name) => vec![repository.snapshot(name)?],
         Revision::MergeBase(one, other) => {
             let commit = merge_base(repository, name_or_head(one), name_or_head(other))?;
             let name = repository.abbreviate(&commit)?;
-            vec![repository.snapshot(&name, &commit)?]
+            vec![repository.snapshot_named(&name, &commit)?]
         }
         Revision::Range(from, to) => {
             if repository.is_shallow()? {
@@ -47,13 +50,19 @@ pub(super) fn snapshots(
             }
             snapshots_in_range(repository, name_or_head(from), name_or_head(to), path)?
         }
-        Revision::Tags { first, pattern } => {
-            tags::releases(repository, first.as_deref(), pattern, checked, notices)?
-        }
+        Revision::Tags { first, pattern } => tags::releases(
+            repository,
+            first.as_deref(),
+            pattern,
+            checked_commit,
+            notices,
+        )?,
     };
 
     if snapshots.len() > MAX_VERSIONS {
-        let origin = revision.origin(String::new());
+        // The error is about the revision as a whole, so it names no file.
+        let no_path = String::new();
+        let origin = revision.origin(no_path);
         let message = format!("matches more than {MAX_VERSIONS} versions");
         return Err(InputError::new(ErrorKind::TooLarge, &origin, message));
     }
@@ -82,11 +91,11 @@ fn merge_base(repository: &Repository, one: &str, other: &str) -> Result<String>
     }
 }
 
-/// Returns the commit where the range `from..to` starts, followed by those in it that changed
-/// `path`, on any branch.
+/// Returns the commit where the range `from..to` starts, followed by the commits in the range that
+/// changed `path`, on any branch.
 ///
-/// Merges that chose between such changes count, too. Therefore the last snapshot always has the
-/// final state.
+/// A merge is included if it had to choose between versions of `path`. Therefore the last snapshot
+/// always has the final state of `path`.
 fn snapshots_in_range(
     repository: &Rc<Repository>,
     from: &str,
@@ -94,7 +103,7 @@ fn snapshots_in_range(
     path: &Path,
 ) -> Result<Vec<Snapshot>> {
     let start = merge_base(repository, from, to)?;
-    let mut snapshots = vec![repository.snapshot(&format!("{start:.12}"), &start)?];
+    let mut snapshots = vec![repository.snapshot_named(&short_id(&start), &start)?];
 
     let from_id = repository.require_commit(from, FetchDepth::WholeHistory)?;
     let to_id = repository.require_commit(to, FetchDepth::WholeHistory)?;
@@ -106,9 +115,9 @@ fn snapshots_in_range(
         // Parents come before their children, whatever their dates are.
         "--topo-order",
         "--reverse",
-        // With the trees, git does not have to run again for each commit.
+        // Print the id of each commit's tree, so that git does not have to run again for it.
         "--format=%T",
-        // That is enough for the caller to see that there are too many.
+        // One more than the limit is enough for the caller to see that there are too many.
         &format!("--max-count={}", MAX_VERSIONS + 1),
         "--end-of-options",
         &format!("{from_id}..{to_id}"),
@@ -120,8 +129,7 @@ fn snapshots_in_range(
     // Git prints two lines for each commit: `commit 71aa48a…`, and then the id of its tree.
     for (header, tree) in output.lines().tuples() {
         let commit = header.trim_start_matches("commit ");
-        let name = format!("{commit:.12}");
-        snapshots.push(Snapshot::of_tree(repository, &name, tree));
+        snapshots.push(Snapshot::of_tree(repository, &short_id(commit), tree));
     }
     Ok(snapshots)
 }

@@ -3,6 +3,7 @@
 //! Paths start at the top of the repository. Symbolic links are followed as on disk, but never out
 //! of the repository.
 
+use std::mem;
 use std::path::{Component, Path, PathBuf};
 use std::rc::Rc;
 
@@ -22,7 +23,7 @@ const MAX_LINK_LENGTH: usize = 4096;
 #[derive(Clone, Debug)]
 pub struct Snapshot {
     pub repository: Rc<Repository>,
-    /// A name that both users and git know it by, unless it is the index.
+    /// What messages call it: a name that git also understands, such as `v1.4`, or "the index".
     pub name: Rc<str>,
     /// The id of the top folder.
     root: Rc<str>,
@@ -203,26 +204,35 @@ impl Snapshot {
 
         while let Some(part) = remaining_parts.pop() {
             if part == ".." {
+                if position.is_at_top() {
+                    // The path leaves the repository.
+                    return Ok(None);
+                }
                 position.leave_folder();
                 continue;
             }
-            let Some(folder) = position.folders.last() else {
-                return Ok(None);
-            };
-            let Some(entry) = self.read_folder(folder)?.get(&part).cloned() else {
+            let Some(entry) = self.read_folder(&position.folder)?.get(&part).cloned() else {
                 return Ok(None);
             };
 
             match entry.kind {
                 EntryKind::Folder => position.enter_folder(&part, entry),
                 EntryKind::Link => {
-                    links_followed += 1;
-                    match self.follow_link(&entry, path, &mut position)? {
-                        Some(target) if links_followed <= MAX_LINKS => {
-                            remaining_parts.extend(parts_in_reverse(&target));
+                    let target = match self.read_link(&entry, path)? {
+                        LinkTarget::Relative(target) => target,
+                        LinkTarget::FromTop(target) => {
+                            position = TreePosition::at_top(&self.root);
+                            target
                         }
-                        _ => return Ok(None),
+                        LinkTarget::Broken => return Ok(None),
+                    };
+
+                    // Links can form a loop.
+                    links_followed += 1;
+                    if links_followed > MAX_LINKS {
+                        return Ok(None);
                     }
+                    remaining_parts.extend(parts_in_reverse(&target));
                 }
                 // The path goes on below something that is not a folder.
                 _ if !remaining_parts.is_empty() => return Ok(None),
@@ -232,72 +242,81 @@ impl Snapshot {
                 }
             }
         }
-        Ok(position.into_current_folder())
+
+        // The path ends at a folder.
+        Ok(Some(ResolvedEntry {
+            real_path: position.path,
+            entry: position.folder,
+        }))
     }
 
-    /// Reads the target of a symbolic link, and moves `position` to the folder where that target
-    /// starts. Errors name `path`.
-    ///
-    /// Returns `None` if the target is too long, or is an absolute path outside of the work tree.
-    fn follow_link(
-        &self,
-        link: &TreeEntry,
-        path: &Path,
-        position: &mut TreePosition,
-    ) -> Result<Option<PathBuf>> {
+    /// Reads where a symbolic link points. `path` is what an error names.
+    fn read_link(&self, link: &TreeEntry, path: &Path) -> Result<LinkTarget> {
         let origin = || self.origin(path);
         let content = self
             .repository
             .read_object(&link.id, origin, MaxSize::default())?;
         if content.len() > MAX_LINK_LENGTH {
-            return Ok(None);
+            return Ok(LinkTarget::Broken);
         }
 
         let target = PathBuf::from(String::from_utf8_lossy(&content).into_owned());
-        if target.has_root() {
-            *position = TreePosition::at_top(&self.root);
-            return Ok(self.repository.path_from_top(&target));
+        if !target.has_root() {
+            return Ok(LinkTarget::Relative(target));
         }
-        Ok(Some(target))
+        match self.repository.path_from_top(&target) {
+            Some(from_top) => Ok(LinkTarget::FromTop(from_top)),
+            None => Ok(LinkTarget::Broken),
+        }
     }
+}
+
+/// Where a symbolic link points.
+enum LinkTarget {
+    /// A path from the folder that contains the link.
+    Relative(PathBuf),
+    /// An absolute path into the work tree, converted to a path from the top of the repository.
+    FromTop(PathBuf),
+    /// The target is too long, or is an absolute path outside of the work tree.
+    Broken,
 }
 
 /// The folder that [`Snapshot::resolve`] has reached.
 struct TreePosition {
-    /// The folders from the top down to the current one. Empty once `..` has left the repository.
-    folders: Vec<TreeEntry>,
-    /// The path of the current folder, without symbolic links.
+    folder: TreeEntry,
+    /// The path of `folder`, without symbolic links.
     path: PathBuf,
+    /// The folders above `folder`, starting with the top one.
+    ancestors: Vec<TreeEntry>,
 }
 
 impl TreePosition {
     fn at_top(root: &Rc<str>) -> Self {
-        let top = TreeEntry {
-            kind: EntryKind::Folder,
-            id: Rc::clone(root),
-        };
         Self {
-            folders: vec![top],
+            folder: TreeEntry {
+                kind: EntryKind::Folder,
+                id: Rc::clone(root),
+            },
             path: PathBuf::new(),
+            ancestors: Vec::new(),
         }
     }
 
+    fn is_at_top(&self) -> bool {
+        self.ancestors.is_empty()
+    }
+
     fn enter_folder(&mut self, name: &str, folder: TreeEntry) {
-        self.folders.push(folder);
+        let parent = mem::replace(&mut self.folder, folder);
+        self.ancestors.push(parent);
         self.path.push(name);
     }
 
     fn leave_folder(&mut self) {
-        self.folders.pop();
-        self.path.pop();
-    }
-
-    /// Returns the current folder, unless it is outside of the repository.
-    fn into_current_folder(mut self) -> Option<ResolvedEntry> {
-        Some(ResolvedEntry {
-            entry: self.folders.pop()?,
-            real_path: self.path,
-        })
+        if let Some(parent) = self.ancestors.pop() {
+            self.folder = parent;
+            self.path.pop();
+        }
     }
 }
 

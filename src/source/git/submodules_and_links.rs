@@ -12,22 +12,23 @@ use foldhash::HashSet;
 use super::changes::ChangedPath;
 use super::discovery::Repositories;
 use super::fetch::shell_quote;
-use super::objects::EntryKind;
+use super::objects::{EntryKind, short_id};
 use super::repository::Repository;
 use super::snapshot::Snapshot;
 use super::tracked::TrackedPath;
 use crate::model::{FileChange, OldNew, Result};
 use crate::protobuf::FileSet;
 use crate::protobuf::rules::not_compared;
-use crate::source::argument::GitPath;
 use crate::source::context::LoadContext;
 use crate::source::disk;
 use crate::source::max_size::MaxSize;
 use crate::source::paths::{is_proto, is_schema, with_slashes};
 
 impl TrackedPath {
-    /// Returns the changes to submodules and symbolic links since `old` that a comparison of this
-    /// path misses. `files` are the sources that were read from this path.
+    /// Reports the submodules and symbolic links that lead to other schemas than they did in `old`.
+    /// A check of this path does not compare those schemas, so the user has to be told.
+    ///
+    /// `files` are the Protobuf files that were read from this path.
     pub fn changed_submodules_and_links(
         &self,
         old: &Snapshot,
@@ -59,7 +60,8 @@ impl TrackedPath {
     }
 
     /// Describes a changed submodule. Returns `None` if its schemas are known to be the same, or if
-    /// it is neither in this directory nor provides imports for `files`.
+    /// they do not matter to the check. They matter if the submodule is in the checked directory,
+    /// or if `files` import from it.
     fn submodule_change(
         &self,
         changed: &ChangedPath,
@@ -71,27 +73,29 @@ impl TrackedPath {
             return Ok(self.unavailable_submodule_change(changed, files));
         };
 
-        // The new version is the recorded commit or, in the work tree, whatever is checked out.
-        let top = self.repository.directory().join(path);
-        let mut new = Self::in_work_tree(&GitPath::OnDisk(top), None, repositories)?;
+        // In a commit or the index, the new version of the submodule is the commit recorded there.
+        // In the work tree, it is the files on disk.
         let mut commits = changed.ids.clone();
+        let mut new = Self::whole_work_tree(&submodule);
         if self.snapshot.is_some() {
-            new.snapshot = Some(submodule.snapshot(&commits.new, &commits.new)?);
+            new.snapshot = Some(submodule.snapshot(&commits.new)?);
         } else {
             commits.new = submodule.commit_id("HEAD")?.unwrap_or_default();
         }
 
-        let old = submodule.snapshot(&commits.old, &commits.old)?;
+        let old = submodule.snapshot(&commits.old)?;
         let changed_schemas =
             new.differing_files(&old, MaxSize::default(), |file| is_schema(file))?;
         if changed_schemas.is_empty() {
             return Ok(None);
         }
-        if !provides_imports(&old, path, files)? && !self.is_ancestor_of(Path::new(path)) {
+
+        let matters = provides_imports(&old, path, files)? || self.is_ancestor_of(Path::new(path));
+        if !matters {
             return Ok(None);
         }
 
-        let commits = abbreviate(&commits);
+        let commits = short_ids(&commits);
         let message = format!("the submodule `{path}` has other schemas now");
         let help = format!(
             "run `protoward check --against git:{}` in it, and accept this change",
@@ -124,8 +128,9 @@ impl TrackedPath {
         Ok(Some(submodule))
     }
 
-    /// Describes a changed submodule whose versions cannot be looked at. Returns `None` if it is
-    /// outside of this directory, and cannot be providing imports for `files`.
+    /// Describes a changed submodule that is not checked out, or lacks one of the two commits.
+    /// Returns `None` if it is outside of the checked directory, and `files` cannot be importing
+    /// from it.
     fn unavailable_submodule_change(
         &self,
         changed: &ChangedPath,
@@ -133,14 +138,16 @@ impl TrackedPath {
     ) -> Option<FileChange> {
         let path = &changed.path;
         let submodule = Path::new(path);
-        if !self.may_provide_imports(submodule, files) && !self.is_ancestor_of(submodule) {
+        let may_matter =
+            self.may_provide_imports(submodule, files) || self.is_ancestor_of(submodule);
+        if !may_matter {
             return None;
         }
 
         let message = format!("the submodule `{path}` may have other schemas now");
         let help = format!("check it out with its history, or leave it out: `--exclude {path}/`");
         let change = not_compared::change(path, message, help);
-        Some(change.with_values(abbreviate(&changed.ids)))
+        Some(change.with_values(short_ids(&changed.ids)))
     }
 
     /// Whether one of `files` was read from a submodule, or has a missing import that could be in
@@ -166,6 +173,7 @@ impl TrackedPath {
         let new_target = self.real_path(link)?;
 
         if let Some(new_target) = &new_target {
+            // If the check reads both targets under the name of the link, it compares them itself.
             let are_both_followed =
                 self.follows_link(link, &old_target) && self.follows_link(link, new_target);
             if *new_target == old_target || are_both_followed {
@@ -173,7 +181,7 @@ impl TrackedPath {
             }
         }
 
-        let old_files = self.repository.files(Some(old))?;
+        let old_files = old.all_files()?;
         if !old_files.below(&old_target).any(is_schema) {
             return Ok(None);
         }
@@ -190,8 +198,9 @@ impl TrackedPath {
         Ok(Some(change.with_values(targets)))
     }
 
-    /// Whether a check of this directory reads `target` under the name `link`. It follows a link to
-    /// a `.proto` file, unless the directory has that file anyway.
+    /// Whether a check of this directory reads `target` under the name `link`. It does if the link
+    /// is named `*.proto`, unless the target is in the directory, and so is read under its own
+    /// name.
     fn follows_link(&self, link: &Path, target: &Path) -> bool {
         // A link that was replaced by a regular file is its own target.
         is_proto(link) && (target == link || !self.is_ancestor_of(target))
@@ -219,7 +228,7 @@ fn provides_imports(submodule: &Snapshot, submodule_path: &str, files: &FileSet)
     let imports = files.pool().files.iter().flat_map(|file| &file.imports);
     let imported_names: HashSet<&str> = imports.map(|import| &*import.written).collect();
 
-    for file in submodule.repository.files(Some(submodule))?.paths() {
+    for file in submodule.all_files()?.paths() {
         // An import can start at any directory: `vendor/api/a.proto`, `api/a.proto` or `a.proto`.
         let path = format!("/{submodule_path}/{file}");
         for (slash, _) in path.match_indices('/') {
@@ -232,6 +241,6 @@ fn provides_imports(submodule: &Snapshot, submodule_path: &str, files: &FileSet)
 }
 
 /// Shortens the ids of a submodule's commits for a message.
-fn abbreviate(commits: &OldNew<String>) -> OldNew<String> {
-    commits.as_ref().map(|id| format!("{id:.12}"))
+fn short_ids(commits: &OldNew<String>) -> OldNew<String> {
+    commits.as_ref().map(|id| short_id(id))
 }

@@ -1,8 +1,8 @@
 //! Finds the releases that a pattern for tags matches: `git:v*`, or `git:v1.4..v*` to start at
 //! `v1.4`.
 //!
-//! If a tag is checked, it is compared with earlier releases only. Later ones have a higher
-//! version, or contain its commit.
+//! If the checked commit is a release itself, it is only compared with earlier releases. A release
+//! counts as later if it has a higher version, or if it contains the checked commit.
 
 use std::collections::HashSet;
 use std::rc::Rc;
@@ -20,16 +20,19 @@ pub(super) const NAME_FORMAT: &str = "--format=%(refname:strip=2)";
 
 /// Returns the releases that match `pattern`, in version order, starting at the tag `first`.
 ///
-/// `checked` is the revision that they are compared with; an audit has none. Fails if no release is
-/// found, unless that is expected, as for the first release of a project.
+/// `checked_commit` is the commit that the releases will be compared with. If it is a release
+/// itself, only earlier ones are returned. It is `None` in an audit, which checks no proposal.
+///
+/// Fails if no release is found, unless that is expected, as for the first release of a project.
+/// Then the reason is added to `notices`.
 pub(super) fn releases(
     repository: &Rc<Repository>,
     first: Option<&str>,
     pattern: &str,
-    checked: Option<&str>,
+    checked_commit: Option<&str>,
     notices: &mut Vec<String>,
 ) -> Result<Vec<Snapshot>> {
-    let search = ReleaseSearch::run(repository, first, pattern, checked)?;
+    let search = ReleaseSearch::run(repository, first, pattern, checked_commit)?;
     let tags = search.selected_tags();
 
     if tags.is_empty() {
@@ -64,22 +67,23 @@ pub(super) struct CheckedTag<'r> {
     /// The revision that has its files. A clone in CI may lack the tag itself.
     revision: &'r str,
     /// Whether CI builds it. Otherwise, the user named it.
-    is_built: bool,
+    is_built_by_ci: bool,
 }
 
 impl<'r> CheckedTag<'r> {
-    /// Returns the tag that the checked revision names or, if that revision is the current commit,
-    /// the tag that CI builds. Returns `None` if no tag is checked.
+    /// Finds out whether checking `revision` means checking a tag. It does if `revision` is the
+    /// name of a tag, or if CI builds a tag and `revision` is the commit that CI has checked out.
     pub(super) fn find(repository: &Repository, revision: &'r str) -> Result<Option<Self>> {
         // Git knows the tag `v1` as `tags/v1` and `refs/tags/v1`, too.
         let name = revision
             .trim_start_matches("refs/")
             .trim_start_matches("tags/");
-        if revision != "HEAD" && list_tags(repository, &["--", name])?.trim_end() == name {
+        let is_tag = revision != "HEAD" && list_tags(repository, &["--", name])?.trim_end() == name;
+        if is_tag {
             return Ok(Some(Self {
                 name: most_precise_name(repository, name, revision)?,
                 revision,
-                is_built: false,
+                is_built_by_ci: false,
             }));
         }
 
@@ -89,15 +93,17 @@ impl<'r> CheckedTag<'r> {
             return Ok(Some(Self {
                 name: most_precise_name(repository, name, "HEAD")?,
                 revision: "HEAD",
-                is_built: true,
+                is_built_by_ci: true,
             }));
         }
         Ok(None)
     }
 }
 
-/// Returns the highest final release that continues the name of `tag` and points at `revision`,
-/// such as `v1.4.0` for `v1`. If there is none, returns `tag` itself.
+/// Expands a short tag such as `v1` to the release that it stands for, such as `v1.4.0`.
+///
+/// That is the highest final release at `revision` whose name starts with `tag` and a dot. If there
+/// is none, returns `tag` itself.
 fn most_precise_name(repository: &Repository, tag: &str, revision: &str) -> Result<String> {
     let points_at = format!("--points-at={revision}^{{commit}}");
     let longer_names = list_tags(repository, &[&points_at, "--", &format!("{tag}.*")])?;
@@ -126,18 +132,19 @@ struct ReleaseSearch<'a> {
     /// Whether there is a proposed schema. An audit has none.
     has_proposed: bool,
     checked_tag: Option<CheckedTag<'a>>,
-    /// A line for each tag that matches, except those that contain the checked tag. See
-    /// [`ListedTag::parse`].
+    /// A line such as `4b825dc… v1.4.0` for each tag that matches, with the id of its tree. Tags
+    /// that contain the commit of the checked tag are left out.
     listing: Arc<str>,
 }
 
 impl<'a> ReleaseSearch<'a> {
-    /// Asks git for the tags that match `pattern`. The parameters are those of [`releases`].
+    /// Asks git for the tags that match `pattern`. If `checked_commit` is a tag, the tags that
+    /// contain it are left out. Fails if `first`, the tag to start at, has no version number.
     fn run(
         repository: &'a Repository,
         first: Option<&'a str>,
         pattern: &'a str,
-        checked: Option<&'a str>,
+        checked_commit: Option<&'a str>,
     ) -> Result<Self> {
         let first_release = first.and_then(Release::parse);
         if let Some(tag) = first
@@ -146,13 +153,13 @@ impl<'a> ReleaseSearch<'a> {
             return Err(repository.revision_error(format!("`{tag}` has no version number")));
         }
 
-        let checked_tag = match checked {
+        let checked_tag = match checked_commit {
             Some(revision) => CheckedTag::find(repository, revision)?,
             None => None,
         };
 
-        // With the trees, git does not have to run again for each tag. It fills in `%(tree)` for a
-        // lightweight tag, and `%(*tree)` for an annotated one.
+        // Print the id of each tag's tree, so that git does not have to run again for it. Git fills
+        // in `%(tree)` for a lightweight tag, and `%(*tree)` for an annotated one.
         let format = "--format=%(tree)%(*tree) %(refname:strip=2)";
         let mut args = vec!["tag", "--list", format];
         if let Some(tag) = &checked_tag {
@@ -166,7 +173,7 @@ impl<'a> ReleaseSearch<'a> {
             repository,
             pattern,
             first: first_release,
-            has_proposed: checked.is_some(),
+            has_proposed: checked_commit.is_some(),
             checked_tag,
             listing,
         })
@@ -192,7 +199,8 @@ impl<'a> ReleaseSearch<'a> {
             tags.retain(|tag| tag.is_at_least(first));
         }
 
-        // Pre-releases only count if there is no final release, or if one is named as the first.
+        // If there is a final release, skip the pre-releases, except one that the history starts
+        // at.
         if tags.iter().any(ListedTag::is_final_release) {
             tags.retain(|tag| !tag.is_prerelease() || tag.release == self.first);
         }
@@ -202,6 +210,7 @@ impl<'a> ReleaseSearch<'a> {
     /// Says why it is normal that no tag was selected. Returns `None` if that may be a mistake, or
     /// if the tags may not have been fetched.
     fn reason_to_expect_no_tag(&self) -> Result<Option<String>> {
+        // Nothing comes before the release at which the user has told the history to start.
         if let Some(first) = &self.first
             && let Some(checked_tag) = &self.checked_tag
         {
@@ -216,14 +225,18 @@ impl<'a> ReleaseSearch<'a> {
             return Ok(None);
         }
 
+        // While v2 is being developed, the history may start at `v2.0`, although the last tag is
+        // still `v1.9`.
         if let Some(first) = &self.first
             && self.is_next_major_version(first)
         {
             let reason = format!("the history starts at `{}`, which is no tag yet", first.tag);
             return Ok(Some(reason));
         }
+
+        // The user has named the oldest tag that matches the pattern.
         if let Some(checked_tag) = &self.checked_tag
-            && !checked_tag.is_built
+            && !checked_tag.is_built_by_ci
             && wording::matches(self.pattern, &checked_tag.name)
         {
             let reason = format!("no matching tag comes before `{}`", checked_tag.name);
@@ -245,7 +258,8 @@ impl<'a> ReleaseSearch<'a> {
             .is_some_and(|checked| checked.final_numbers() == release.final_numbers()))
     }
 
-    /// Whether `release` starts the major version after that of the listed tag before it.
+    /// Whether `release` starts a new major version right after the listed tags, as `v2.0` does if
+    /// the tag before it is `v1.9`.
     fn is_next_major_version(&self, release: &Release<'_>) -> bool {
         let names = self.listed_tags().map(|tag| tag.name);
         release
@@ -311,7 +325,7 @@ impl<'t> ListedTag<'t> {
     /// Returns the files of this tag. Git only runs if it has not listed the tree.
     fn snapshot(&self, repository: &Rc<Repository>) -> Result<Snapshot> {
         if self.tree.is_empty() {
-            return repository.snapshot(self.name, &format!("refs/tags/{}", self.name));
+            return repository.snapshot_named(self.name, &format!("refs/tags/{}", self.name));
         }
         Ok(Snapshot::of_tree(repository, self.name, self.tree))
     }
@@ -320,7 +334,8 @@ impl<'t> ListedTag<'t> {
 /// Removes the tags that are only a shorter name for another release with the same files. Some
 /// projects move `v1` to the latest of `v1.0`, `v1.1` and so on.
 fn remove_floating_tags(tags: &mut Vec<ListedTag<'_>>) {
-    // For `v1.4.0`, these are `v1` and `v1.4`, each with the tree of `v1.4.0`.
+    // Collect the names that could stand for each release, together with the tree of that release.
+    // For `v1.4.0`, the names are `v1` and `v1.4`.
     let mut shorter_names = HashSet::new();
     for tag in tags.iter().filter(|tag| !tag.is_prerelease()) {
         for (dot, _) in tag.name.match_indices('.') {
@@ -328,5 +343,6 @@ fn remove_floating_tags(tags: &mut Vec<ListedTag<'_>>) {
         }
     }
 
+    // A tag whose tree is unknown may have other files, so it stays.
     tags.retain(|tag| tag.tree.is_empty() || !shorter_names.contains(&(tag.name, tag.tree)));
 }

@@ -27,8 +27,9 @@ pub struct TrackedPath {
     pub path: PathBuf,
     /// The commit or the index that has it, or `None` for the work tree.
     pub snapshot: Option<Snapshot>,
-    /// The commit that is checked, or `HEAD` for the work tree and the index. An audit has none.
-    checked: Option<String>,
+    /// The commit that has the proposed schema, or `HEAD` if that is in the work tree or the index.
+    /// `None` if nothing is proposed, as in an audit.
+    checked_commit: Option<String>,
 }
 
 impl TrackedPath {
@@ -55,31 +56,44 @@ impl TrackedPath {
         }
     }
 
-    /// Finds a path in the work tree, whose versions are to be compared with `proposed`.
+    /// Finds a path in the work tree. `proposed` is the schema that the history of this path will
+    /// be compared with, if there is one.
     pub fn in_work_tree(
         path: &GitPath,
         proposed: Option<&Source>,
         repositories: &Repositories,
     ) -> Result<Self> {
         let LocatedPath { repository, path } = repositories.locate(path)?;
-        let checked = proposed.map(|source| source.commit().unwrap_or("HEAD").to_owned());
+        let checked_commit = proposed.map(|source| source.commit().unwrap_or("HEAD").to_owned());
         Ok(Self {
             repository,
             path,
             snapshot: None,
-            checked,
+            checked_commit,
         })
+    }
+
+    /// Returns the top directory of a repository's work tree.
+    pub(super) fn whole_work_tree(repository: &Rc<Repository>) -> Self {
+        Self {
+            repository: Rc::clone(repository),
+            path: PathBuf::new(),
+            snapshot: None,
+            checked_commit: None,
+        }
     }
 
     /// Returns the one snapshot that the revision of `source` names. Fails if it names none, or
     /// several.
     fn only_snapshot(&self, revision: &Revision, source: &Source) -> Result<Snapshot> {
+        // This snapshot is the proposal itself, so it is not compared with a checked commit.
+        let checked_commit = None;
         let mut ignored_notices = Vec::new();
         let snapshots = revision::snapshots(
             &self.repository,
             revision,
             &self.path,
-            None,
+            checked_commit,
             &mut ignored_notices,
         )?;
 
@@ -93,7 +107,7 @@ impl TrackedPath {
 
     /// Returns the snapshots that a revision names as the history of this path, oldest first.
     pub fn history(&self, revision: &Revision, notices: &mut Vec<String>) -> Result<Vec<Snapshot>> {
-        let checked = self.checked.as_deref();
+        let checked = self.checked_commit.as_deref();
         revision::snapshots(&self.repository, revision, &self.path, checked, notices)
     }
 
@@ -111,8 +125,8 @@ impl TrackedPath {
         }
     }
 
-    /// Returns the wanted files in the whole repository that were edited, added or deleted since
-    /// `old`.
+    /// Returns the files that were edited, added or deleted since `old`, and that `is_wanted`
+    /// accepts. This covers the whole repository, and not only this path.
     pub fn differing_files(
         &self,
         old: &Snapshot,
@@ -135,8 +149,8 @@ impl TrackedPath {
                 self.read(file, max_size)
             };
 
-            // Git also lists files that were only touched, so the texts decide. A file that cannot
-            // be read counts as changed, so that its check reports why.
+            // Git also lists files whose content is the same, so compare the texts. A file that
+            // cannot be read counts as changed: checking it later reports the error.
             if let Ok(new_text) = new_text
                 && let Ok(old_text) = old.read(file, max_size)
                 && new_text == old_text
@@ -178,10 +192,14 @@ impl TrackedPath {
         Ok(paths)
     }
 
-    /// Says where to look instead if a `.proto` file was moved away from this path since a
-    /// revision. It must not count as deleted, because a deletion can pass.
+    /// If a `.proto` file was moved away from this path since `revision`, returns a help text that
+    /// names its new path.
+    ///
+    /// A moved file must not be taken for a deleted one: the check could then pass without looking
+    /// at the changes in the file.
     pub fn help_if_moved_away(&self, revision: &Revision) -> Result<Option<String>> {
-        let Some(latest) = self.history(revision, &mut Vec::new())?.pop() else {
+        let mut ignored_notices = Vec::new();
+        let Some(latest) = self.history(revision, &mut ignored_notices)?.pop() else {
             return Ok(None);
         };
 
@@ -206,6 +224,7 @@ impl TrackedPath {
             return Ok(None);
         }
 
+        // Collect the `.proto` files that were deleted outside of this directory.
         let changes = old.diff(self.snapshot.as_ref())?;
         let mut deleted_by_name = HashMap::new();
         for change in &changes {
@@ -215,6 +234,7 @@ impl TrackedPath {
             }
         }
 
+        // Look for a new file in this directory that has the name of one of them.
         for file in self.all_files()?.below(directory) {
             if let Some(deleted) = deleted_by_name.get(&Path::new(file).file_name())
                 && !old.exists(Path::new(file))?
@@ -244,7 +264,7 @@ impl TrackedPath {
         revision: &Revision,
         latest: &Snapshot,
     ) -> Result<Option<String>> {
-        let Some(checked) = &self.checked else {
+        let Some(checked) = &self.checked_commit else {
             return Ok(None);
         };
         if !self.may_name_checked_commit_by_accident(revision) {
@@ -256,7 +276,7 @@ impl TrackedPath {
             return Ok(None);
         }
 
-        // Schemas that were edited on top of the commit are something to compare.
+        // If schemas were edited since that commit, the comparison is useful after all.
         let changes = latest.diff(self.snapshot.as_ref())?;
         if changes.iter().any(|change| is_schema(&change.path)) {
             return Ok(None);
@@ -268,8 +288,10 @@ impl TrackedPath {
         )))
     }
 
-    /// Whether the user may not expect a revision to be the checked commit. That goes for a pattern
-    /// for tags and, in CI, for a name such as `main`, but not for `HEAD` or an id.
+    /// Whether `revision` could be the checked commit without the user noticing.
+    ///
+    /// That can happen with a pattern such as `v*`, or with `main` when CI builds that branch. A
+    /// user who writes `HEAD` or an id knows which commit it is.
     fn may_name_checked_commit_by_accident(&self, revision: &Revision) -> bool {
         match revision {
             Revision::Commit(name) | Revision::MergeBase(name, _) => {

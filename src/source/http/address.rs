@@ -20,7 +20,8 @@ pub struct RegistryApi {
     user_info_variable: Option<&'static str>,
     /// The environment variable with a bearer token.
     token_variable: &'static str,
-    /// Whether credentials follow a redirect to another host.
+    /// Whether the registry consists of several hosts. If so, the credentials are also sent to
+    /// another host that a request is redirected to.
     pub is_cluster: bool,
     /// What to do if the address may be wrong.
     pub address_help: &'static str,
@@ -70,12 +71,12 @@ impl Address {
     /// repeat it, because it may contain a password.
     pub fn new(
         api: &'static RegistryApi,
-        option: Option<&str>,
+        registry_option: Option<&str>,
         environment: &Environment,
     ) -> Result<Self, RequestFailure> {
         let variable = |name: &str| environment.get(name).map(str::trim);
 
-        let Some(address) = option.or(variable(api.address_variable)) else {
+        let Some(address) = registry_option.or(variable(api.address_variable)) else {
             let message = "the address of the registry is not set";
             return Err(RequestFailure::new(message, api.address_help));
         };
@@ -138,7 +139,8 @@ impl RegistryUrl {
         let base = format!("{scheme}://{location}{path_prefix}");
         let uri: Uri = base.parse().ok()?;
 
-        // What follows a `:` must be a port, and not a password without a host.
+        // Only a port may follow the host. Otherwise, `https://user:password` would be accepted,
+        // and errors would show the password.
         let is_only_host = uri.host() == uri.authority().map(Authority::as_str);
         if !is_only_host && uri.port().is_none() {
             return None;

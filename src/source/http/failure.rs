@@ -1,7 +1,7 @@
 //! Says why a registry gave no usable answer.
 //!
-//! A failure keeps the HTTP status, because some statuses are answers to the caller: 404 can mean
-//! that a topic has no schema yet. Only what the caller does not handle becomes an [`InputError`].
+//! A failure keeps the HTTP status, because callers expect some statuses: 404 can mean that a topic
+//! has no schema yet. Only a failure that the caller does not handle becomes an [`InputError`].
 
 use crate::model::{ErrorKind, InputError, Origin};
 
@@ -41,8 +41,8 @@ impl RequestFailure {
         self
     }
 
-    /// If the credentials do not allow the request, offers `help` as an alternative to getting
-    /// other ones.
+    /// If the server has denied the request, puts `help` before the advice to use other
+    /// credentials. Any other failure stays as it is.
     pub fn with_help_if_denied(mut self, help: &str) -> Self {
         if self.has_status(&DENIED_STATUSES) {
             self.help = format!("{help}, or {}", self.help);

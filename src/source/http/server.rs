@@ -1,7 +1,7 @@
 //! Sends requests to one registry, with redirects, retries and limits.
 //!
-//! Redirects are followed here, and not by ureq, because it depends on the registry where its
-//! credentials may go.
+//! Redirects are followed here, and not by ureq, because the kind of registry decides whether
+//! credentials may be sent on to another host.
 
 use std::io;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -42,8 +42,8 @@ const RETRY_PAUSES: [Duration; 3] = [
 /// The longest pause that a server can ask for.
 const MAX_RETRY_PAUSE: Duration = Duration::from_secs(10);
 
-/// After this many unanswered requests in a row, the server counts as down.
-const MAX_UNANSWERED: usize = 2 * CONCURRENT_REQUESTS;
+/// If the server was unavailable for this many requests in a row, it counts as down.
+const MAX_UNAVAILABLE_IN_A_ROW: usize = 2 * CONCURRENT_REQUESTS;
 
 /// The HTTP statuses with which a server, or a proxy before it, says that it is busy.
 const BUSY_STATUSES: [u16; 4] = [429, 502, 503, 504];
@@ -65,8 +65,9 @@ pub struct Server {
     timeout: Duration,
     /// The answers that several topics or subjects need, by path.
     shared_answers: Mutex<HashMap<String, Arc<SharedAnswer>>>,
-    /// How many requests in a row got no answer, or only heard that the server is busy.
-    unanswered: AtomicUsize,
+    /// For how many requests in a row the server was unavailable: even their last attempt got no
+    /// complete response, or one that says that the server is busy.
+    unavailable_in_a_row: AtomicUsize,
 }
 
 /// An answer that the first thread to need it fetches, while the others wait.
@@ -79,7 +80,7 @@ struct SharedAnswer {
 struct OutgoingRequest<'a> {
     uri: &'a Uri,
     /// The JSON to send with `POST`. Without it, the method is `GET`.
-    body: Option<&'a str>,
+    post_body: Option<&'a str>,
     /// The value of the `Authorization` header.
     authorization: Option<&'a str>,
 }
@@ -105,7 +106,7 @@ impl Server {
             agent: config.into(),
             timeout,
             shared_answers: Mutex::default(),
-            unanswered: AtomicUsize::new(0),
+            unavailable_in_a_row: AtomicUsize::new(0),
         }
     }
 
@@ -124,8 +125,9 @@ impl Server {
         }
     }
 
-    /// Returns the place for the answer at a path. The lock on all answers is released on return,
-    /// so that it is not held during a request.
+    /// Returns the shared answer for a path, which is still empty if nobody has fetched it. The
+    /// lock on the map is released on return, so that a request does not block those for other
+    /// paths.
     fn shared_answer(&self, path: &str) -> Arc<SharedAnswer> {
         let mut answers = self
             .shared_answers
@@ -134,7 +136,8 @@ impl Server {
         Arc::clone(answers.entry(path.to_owned()).or_default())
     }
 
-    /// Posts a question in JSON, and parses the answer. The question may be sent more than once.
+    /// Posts JSON, and parses the answer. The request may be repeated, so it must only ask a
+    /// question, and change nothing on the server.
     pub fn post<T: DeserializeOwned>(
         &self,
         path: &str,
@@ -167,9 +170,10 @@ impl Server {
     }
 
     /// Requests a path, follows all redirects, and returns the body of the successful answer. If
-    /// there is a `question`, it is sent with `POST`.
-    fn fetch(&self, path: &str, question: Option<&str>) -> Result<Vec<u8>, RequestFailure> {
+    /// there is a `post_body`, the method is `POST`, and otherwise `GET`.
+    fn fetch(&self, path: &str, post_body: Option<&str>) -> Result<Vec<u8>, RequestFailure> {
         let url = format!("{}{path}", self.address.base_url);
+        // The address is valid and names are percent-encoded, so only the length can be wrong.
         let Ok(first_uri) = url.parse::<Uri>() else {
             return Err(self.failure(path, "the name is too long"));
         };
@@ -178,7 +182,7 @@ impl Server {
         for _ in 0..=MAX_REDIRECTS {
             let request = OutgoingRequest {
                 uri: &uri,
-                body: question,
+                post_body,
                 authorization: self.authorization_for(&uri, &first_uri),
             };
             let response = self.send_with_retries(path, &request)?;
@@ -191,8 +195,9 @@ impl Server {
             };
             uri = redirect_target(&uri, location).map_err(|why| self.failure(path, why))?;
 
-            // At another path, the same body could register a schema.
-            if question.is_some() && uri.path() != first_uri.path() {
+            // A `POST` only asks a question, such as whether a schema is known. Posted to another
+            // path, the same body could register that schema.
+            if post_body.is_some() && uri.path() != first_uri.path() {
                 let why = "the server redirects the question to another path";
                 return Err(self.failure(path, why));
             }
@@ -212,13 +217,16 @@ impl Server {
 
     /// Sends a request, and repeats it a few times while the server is busy or closes the
     /// connection. Returns the last response, whatever its status is.
+    ///
+    /// Fails without sending anything if the server was unavailable for too many requests in a row.
+    /// `path` is only used in failures.
     fn send_with_retries(
         &self,
         path: &str,
         request: &OutgoingRequest<'_>,
     ) -> Result<Response<Vec<u8>>, RequestFailure> {
         // If the server seems to be down, a thousand topics should not each wait for it.
-        if self.unanswered.load(Ordering::Relaxed) >= MAX_UNANSWERED {
+        if self.unavailable_in_a_row.load(Ordering::Relaxed) >= MAX_UNAVAILABLE_IN_A_ROW {
             let failure = self.failure(path, "the server has stopped answering");
             return Err(failure.with_help("try again later"));
         }
@@ -236,11 +244,11 @@ impl Server {
             result = self.send_once(request);
         }
 
-        let is_answered = result.as_ref().is_ok_and(|response| !is_busy(response));
-        if is_answered {
-            self.unanswered.store(0, Ordering::Relaxed);
+        let was_available = result.as_ref().is_ok_and(|response| !is_busy(response));
+        if was_available {
+            self.unavailable_in_a_row.store(0, Ordering::Relaxed);
         } else {
-            self.unanswered.fetch_add(1, Ordering::Relaxed);
+            self.unavailable_in_a_row.fetch_add(1, Ordering::Relaxed);
         }
         result.map_err(|error| self.transport_failure(path, request.uri, &error))
     }
@@ -252,7 +260,7 @@ impl Server {
             builder = builder.header("authorization", authorization);
         }
 
-        let response = match request.body {
+        let response = match request.post_body {
             Some(json) => {
                 let post = builder
                     .method("POST")
@@ -276,7 +284,8 @@ impl Server {
             ureq::Error::BodyExceedsLimit(_) => {
                 format!("the answer is larger than {MAX_BODY_MIB} MiB")
             }
-            // The request could not be built, and only its credentials have not been checked yet.
+            // The request could not be built. Its URL is valid, so the credentials must contain
+            // something that is not allowed in a header.
             ureq::Error::Http(_) => "the credentials are not valid".to_owned(),
             ureq::Error::Io(io_error) => io_error.to_string(),
             _ => error.to_string(),
@@ -310,6 +319,7 @@ impl Server {
 
         let help = match status.as_u16() {
             number if DENIED_STATUSES.contains(&number) => self.address.api.credentials_help,
+            // Too many requests, or an error in the server.
             429 | 500.. => "try again later, or look into the server's log",
             _ => self.address.api.address_help,
         };
@@ -365,7 +375,7 @@ fn redirect_target(from: &Uri, location: &HeaderValue) -> Result<Uri, &'static s
         location.to_owned()
     };
 
-    // The default has no scheme, so an invalid URL is refused below.
+    // An invalid URL becomes `/`, which has no scheme and is refused below.
     let target: Uri = url.parse().unwrap_or_default();
     match target.scheme_str() {
         Some("https") => Ok(target),
