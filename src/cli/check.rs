@@ -25,19 +25,21 @@ pub fn check(args: &CheckArgs) -> anyhow::Result<Verdict> {
     finish(args, run)
 }
 
-/// With `--fix`, makes the edits, and checks again after each kind. Returns the last run.
+/// With `--fix`, edits the schemas, and then removes obsolete `[[allow]]` entries from the
+/// settings. After each step that has changed a file, the check runs again. Returns the last run.
 pub fn fix(args: &CheckArgs, mut run: Run) -> anyhow::Result<Run> {
     if !args.fix {
         return Ok(run);
     }
 
-    // Schemas come first, because an entry may be about the finding that replaces a fixed one.
+    // Schemas come first. A fix can turn one finding into another, and an entry that is unused now
+    // may accept that new finding.
     if edit::fix_schemas(&run.report)? {
         run = run::check(args, Purpose::Edit)?;
     }
 
-    // An entry may be needed for what this run left out, or by other repositories that share a
-    // file that is named with `--config`.
+    // An entry that is unused here may still be needed: by schemas that the arguments leave out, or
+    // by other repositories that share the file named with `--config`.
     if !args.proposed.is_empty() || args.comparison.config.is_some() {
         return Ok(run);
     }
@@ -64,8 +66,8 @@ pub fn finish(args: &CheckArgs, run: Run) -> anyhow::Result<Verdict> {
         report.notices.push(unused_notice(&unused.entry));
     }
 
-    let asks_broker = args.report.iter().any(|file| file.format == Format::Broker);
-    if asks_broker && !report.outcomes.iter().all(is_about_topic) {
+    let wants_broker_report = args.report.iter().any(|file| file.format == Format::Broker);
+    if wants_broker_report && !report.outcomes.iter().all(is_about_topic) {
         bail!(
             "the broker only answers questions about topics: add `--root MESSAGE`, with the \
              profile `pulsar`"
@@ -73,9 +75,11 @@ pub fn finish(args: &CheckArgs, run: Run) -> anyhow::Result<Verdict> {
     }
 
     let paths = repository();
-    ensure_writable(&report, &args.output, &args.report)?;
+    ensure_no_usage_error(&report)?;
+    ensure_nothing_overwritten(&report, &args.output, &args.report)?;
     print_report_details(&report, args.format, &args.output);
 
+    // First the main result, and then one file for each `--report`.
     let result = output::render_check(&report, args.format, args.output.result_style(), &paths);
     files::write(args.output.file.as_deref(), &result)?;
     for file in &args.report {
@@ -86,10 +90,11 @@ pub fn finish(args: &CheckArgs, run: Run) -> anyhow::Result<Verdict> {
     Ok(into_verdict(report))
 }
 
-/// Whether one root message was compared as Pulsar's broker does it.
+/// Whether an outcome is about a topic: one root message, compared as Pulsar's broker does it.
 fn is_about_topic(outcome: &Outcome) -> bool {
-    // Only a comparison of whole files has a size.
-    outcome.profile == Profile::Pulsar && outcome.size.is_none()
+    // Only a comparison of whole files records their size.
+    let compares_whole_files = outcome.size.is_some();
+    outcome.profile == Profile::Pulsar && !compares_whole_files
 }
 
 /// Tells the user about an entry in the settings that matches no finding.
@@ -111,7 +116,9 @@ pub fn audit(args: &AuditArgs) -> anyhow::Result<Verdict> {
     let paths = repository();
     let report = run::audit(args)?.report;
 
-    ensure_writable(&report, &args.output, &args.report)?;
+    ensure_no_usage_error(&report)?;
+    ensure_nothing_overwritten(&report, &args.output, &args.report)?;
+    // No format of `audit` changes what goes to standard error.
     print_report_details(&report, Format::Text, &args.output);
 
     let result = output::render_audit(&report, args.format, args.output.result_style(), &paths);
@@ -124,14 +131,9 @@ pub fn audit(args: &AuditArgs) -> anyhow::Result<Verdict> {
     Ok(into_verdict(report))
 }
 
-/// Fails if no report should be written: after a mistake on the command line, or if one would
-/// overwrite an input or another report.
-fn ensure_writable<F>(
-    report: &Report,
-    args: &OutputArgs,
-    report_files: &[ReportFile<F>],
-) -> anyhow::Result<()> {
-    // Like the mistakes that clap finds, these leave the reports of earlier runs alone.
+/// Fails if nothing was checked because of a mistake on the command line. As after the mistakes
+/// that clap finds, no report is written then, so the reports of earlier runs stay as they are.
+fn ensure_no_usage_error(report: &Report) -> anyhow::Result<()> {
     let mut errors = report.errors.iter();
     if report.outcomes.is_empty()
         && let Some(mistake) = errors.find(|error| error.kind == ErrorKind::Usage)
@@ -141,7 +143,15 @@ fn ensure_writable<F>(
             None => bail!("{}", mistake.message),
         }
     }
+    Ok(())
+}
 
+/// Fails if `--output` or a `--report` would overwrite an input or another report.
+fn ensure_nothing_overwritten<F>(
+    report: &Report,
+    args: &OutputArgs,
+    report_files: &[ReportFile<F>],
+) -> anyhow::Result<()> {
     let mut outputs: Vec<&Path> = Vec::new();
     outputs.extend(args.file.as_deref());
     outputs.extend(report_files.iter().map(|file| file.path.as_path()));

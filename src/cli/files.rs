@@ -96,7 +96,8 @@ fn replace(path: &Path, text: &[u8]) -> anyhow::Result<()> {
     try_to_replace(path, text).with_context(|| format!("cannot write to {}", path.display()))
 }
 
-/// Creates or replaces a file in one step, by renaming a temporary file over it.
+/// Creates or replaces a file in one step, by renaming a temporary file over it. A device or a pipe
+/// cannot be replaced, so the text is appended to it.
 fn try_to_replace(path: &Path, text: &[u8]) -> io::Result<()> {
     let existing = fs::metadata(path).ok();
     if let Some(metadata) = &existing
@@ -106,27 +107,28 @@ fn try_to_replace(path: &Path, text: &[u8]) -> io::Result<()> {
         return stream.write_all(text);
     }
 
-    // Through a new directory, `..` could lead to an input without being noticed.
+    // Create missing directories, but not for a path like `new/../order.proto`. That path only
+    // leads to a file once `new` exists, so `refuse_overwrite` could not see that it is an input.
     if let Some(directory) = path.parent()
-        && !turns_back(directory)
+        && !has_inner_parent_step(directory)
     {
         fs::create_dir_all(directory)?;
     }
 
     // If the path is a symbolic link, replace its target, so that the link stays.
-    let path = path.canonicalize().unwrap_or_else(|_| path.to_owned());
-    let file = write_temporary_file(&path, text)?;
+    let target = path.canonicalize().unwrap_or_else(|_| path.to_owned());
+    let temporary = write_temporary_file(&target, text)?;
 
-    // Renaming ignores the permissions of the old file, and would lose them.
+    // Renaming would replace even a read-only file, and would lose the old permissions.
     if let Some(metadata) = existing {
         let permissions = metadata.permissions();
         if permissions.readonly() {
             return Err(ErrorKind::PermissionDenied.into());
         }
-        file.as_file().set_permissions(permissions)?;
+        temporary.as_file().set_permissions(permissions)?;
     }
 
-    file.persist(path)?;
+    temporary.persist(target)?;
     Ok(())
 }
 
@@ -138,7 +140,7 @@ fn is_stream(path: &Path, metadata: &fs::Metadata) -> bool {
 }
 
 /// Whether a path has a `..` after another component: `out/../proto` does, `../out` does not.
-fn turns_back(path: &Path) -> bool {
+fn has_inner_parent_step(path: &Path) -> bool {
     path.components()
         .skip_while(|component| *component == Component::ParentDir)
         .any(|component| component == Component::ParentDir)

@@ -13,7 +13,7 @@ use crate::source::{Input, Inputs, load_all};
 pub fn run(args: &InspectArgs) -> anyhow::Result<Verdict> {
     let schemas = load_schemas(args);
 
-    // What Pulsar stores names its root message.
+    // Schema data from Pulsar names its own root message, so `--root` has no effect on it.
     let all_have_roots = schemas.iter().all(|schema| schema.stored().is_some());
     if all_have_roots && !args.root.is_empty() {
         bail!("--root cannot be used: every input specifies its own root message");

@@ -14,13 +14,26 @@ use crate::parallel;
 use crate::settings::{self, FILE_NAME, Selection, Settings, UnusedEntry};
 use crate::source::{self, Branch, Inputs, Locator, SettingsFile, Source};
 
+/// Fewer subjects than this are checked without starting threads.
+const MIN_PARALLEL_SUBJECTS: usize = 2;
+
 /// The result of a run.
 pub struct Run {
     pub report: Report,
     /// The settings file, if there is a valid one.
     pub settings: Option<PathBuf>,
-    /// The entries in it that match no finding.
+    /// The `[[allow]]` entries in the settings file that match no finding.
     pub unused: Vec<UnusedEntry>,
+}
+
+impl Run {
+    /// Returns a run that has checked nothing, and only reports an error.
+    fn failed(error: InputError) -> Self {
+        Self::from(Report {
+            errors: vec![error],
+            ..Report::default()
+        })
+    }
 }
 
 impl From<Report> for Run {
@@ -48,7 +61,7 @@ pub enum Purpose {
 ///
 /// If the arguments contradict each other or the settings. Errors in inputs are part of the report.
 pub fn check(args: &CheckArgs, purpose: Purpose) -> anyhow::Result<Run> {
-    let options = Settings {
+    let command_line = Settings {
         proposed: args.proposed.clone(),
         against: args.against.clone(),
         operation: args.operation,
@@ -57,19 +70,22 @@ pub fn check(args: &CheckArgs, purpose: Purpose) -> anyhow::Result<Run> {
         ..args.comparison.settings()
     };
 
-    let mut common = Subject {
+    let mut template = Subject {
         inputs: args.comparison.reading.inputs(),
         is_brief: !lists_harmless_changes(args),
         ..Subject::default()
     };
-    common.inputs.staged = args.staged;
+    template.inputs.staged = args.staged;
     if args.format == Format::Broker {
-        common.broker = Some(Broker::default());
+        template.broker = Some(Broker::default());
     }
 
-    with_settings(&args.comparison, options, common, |selection, file| {
-        check_selection(args, purpose, selection, file)
-    })
+    with_settings(
+        &args.comparison,
+        command_line,
+        template,
+        |selection, file| check_selection(args, purpose, selection, file),
+    )
 }
 
 /// Whether any of the reports shows additions one by one, instead of only counting them.
@@ -87,6 +103,8 @@ fn check_selection(
     settings_file: Option<&SettingsFile>,
 ) -> anyhow::Result<Run> {
     let mut subjects = selection.to_check().map_err(Error::msg)?;
+
+    // After an edit, all inputs are read and checked again.
     if purpose == Purpose::Edit {
         for subject in &subjects {
             if args.fix {
@@ -96,18 +114,20 @@ fn check_selection(
         }
     }
 
-    // These changes belong to no subject, so the first one reports them.
-    let changes = changes_of_branch(&args.comparison, selection, settings_file, &subjects);
-    if let Ok(changes) = &changes
-        && let Some(first) = subjects.first_mut()
-    {
-        first.inputs.changes.clone_from(changes);
+    // The branch may also have changed the settings, or schemas outside of all subjects. Such
+    // changes have no subject of their own, so they are reported with the first one.
+    let mut branch_error = None;
+    match changes_of_branch(&args.comparison, selection, settings_file, &subjects) {
+        Ok(changes) => {
+            if let Some(first) = subjects.first_mut() {
+                first.inputs.changes = changes;
+            }
+        }
+        Err(error) => branch_error = Some(error),
     }
 
     let mut report = run_all(&subjects, check::check, args.output.verbosity());
-    if let Err(error) = changes {
-        report.errors.push(error);
-    }
+    report.errors.extend(branch_error);
 
     Ok(Run {
         unused: selection.unused_entries(&report),
@@ -140,8 +160,8 @@ fn is_pipe(path: &Path) -> bool {
     path.exists() && !path.is_file() && !path.is_dir()
 }
 
-/// What the current branch has changed outside of the subjects: the settings, and schemas that
-/// belong to no subject.
+/// Reports what the current branch has changed outside of the subjects: the settings file, and
+/// schemas that belong to no subject.
 fn changes_of_branch(
     args: &ComparisonArgs,
     selection: &Selection,
@@ -149,16 +169,18 @@ fn changes_of_branch(
     subjects: &[Subject],
 ) -> Result<Vec<FileChange>, InputError> {
     let inputs = Inputs {
-        proposed: selection.options.proposed.clone(),
-        against: selection.options.against.clone(),
-        ..selection.common.inputs.clone()
+        proposed: selection.command_line.proposed.clone(),
+        against: selection.command_line.against.clone(),
+        ..selection.template.inputs.clone()
     };
 
     // If there is no settings file, the branch may have deleted it. That is only worth looking into
     // if git is asked anyway.
     if settings_file.is_none() {
-        let mut old_versions = inputs.against.iter();
-        let compares_with_git = old_versions.all(|source| source.bare_revision().is_some());
+        let compares_with_git = inputs
+            .against
+            .iter()
+            .all(|source| source.bare_revision().is_some());
         if args.no_config || !compares_with_git {
             return Ok(Vec::new());
         }
@@ -167,17 +189,20 @@ fn changes_of_branch(
         return Ok(Vec::new());
     };
 
-    let default_name = match args.config {
+    // Without `--config`, the settings were searched for by name. The branch may then have deleted
+    // a file with that name which would have been found first.
+    let searched_name = match args.config {
         Some(_) => None,
         None => Some(FILE_NAME),
     };
-    let mut changes = branch.settings(settings_file, default_name)?;
+    let mut changes = branch.settings(settings_file, searched_name)?;
 
-    // A subject without paths covers the whole repository, and a user who selects some subjects
-    // leaves out the rest on purpose.
+    // Look for changed schemas that no subject covers. There are none if a subject has no paths,
+    // because it covers the whole repository. And a user who selects only some subjects leaves out
+    // the rest on purpose.
     let checked: Vec<&Inputs> = subjects.iter().map(|subject| &subject.inputs).collect();
-    let all_name_paths = checked.iter().all(|inputs| !inputs.proposed.is_empty());
-    if selection.is_everything() && all_name_paths {
+    let all_have_paths = checked.iter().all(|inputs| !inputs.proposed.is_empty());
+    if selection.selects_all_subjects() && all_have_paths {
         changes.extend(branch.uncovered(&checked)?);
     }
     Ok(changes)
@@ -189,21 +214,21 @@ fn changes_of_branch(
 ///
 /// If the arguments contradict each other or the settings. Errors in inputs are part of the report.
 pub fn audit(args: &AuditArgs) -> anyhow::Result<Run> {
-    let options = Settings {
+    let command_line = Settings {
         against: args.history.clone(),
         ..args.comparison.settings()
     };
 
-    let mut common = Subject {
+    let mut template = Subject {
         inputs: args.comparison.reading.inputs(),
         ..Subject::default()
     };
     // Only the HTML page shows why each pair of versions is incompatible.
     if args.writes(AuditFormat::Html) {
-        common.explained_versions = output::MAX_VERSIONS;
+        template.explained_versions = output::MAX_VERSIONS;
     }
 
-    with_settings(&args.comparison, options, common, |selection, _| {
+    with_settings(&args.comparison, command_line, template, |selection, _| {
         if let Some(locators) = separate_histories(&args.history) {
             return audit_each(&locators, selection, args.output.verbosity());
         }
@@ -212,8 +237,8 @@ pub fn audit(args: &AuditArgs) -> anyhow::Result<Run> {
     })
 }
 
-/// The names in a registry, if the sources stand for several topics or subjects, each with a
-/// history of its own. `None` if they are the versions of one history.
+/// Returns the topics or subjects to audit one by one, if the sources are several of them or a
+/// pattern such as `pulsar:shop/prod/*`. Returns `None` if the sources form a single history.
 fn separate_histories(sources: &[Source]) -> Option<Vec<&Locator>> {
     let mut locators = Vec::new();
     for source in sources {
@@ -236,7 +261,7 @@ fn audit_each(
     let mut histories = Vec::new();
     let mut errors = Vec::new();
     for locator in locators {
-        match source::expand(locator, &selection.common.inputs) {
+        match source::expand(locator, &selection.template.inputs) {
             Ok(matches) => histories.extend(matches),
             Err(error) => errors.push(error),
         }
@@ -253,53 +278,53 @@ fn audit_each(
     Ok(Run::from(report))
 }
 
-/// Reads the settings file, and runs a command with it.
+/// Reads the settings file, and runs a `command` with it.
 ///
-/// `options` are the settings on the command line, and `common` is what all subjects share. A
-/// mistake in the file becomes a report of its own, so that every format shows it.
+/// `command_line` and `template` become part of the [`Selection`] that the command gets. If the
+/// settings file is unreadable or invalid, the command does not run. The error is then returned in
+/// a report, so that every output format shows it.
 fn with_settings(
     args: &ComparisonArgs,
-    options: Settings,
-    mut common: Subject,
+    command_line: Settings,
+    mut template: Subject,
     command: impl FnOnce(&Selection, Option<&SettingsFile>) -> anyhow::Result<Run>,
 ) -> anyhow::Result<Run> {
-    let (settings_file, parsed) = match find_settings_file(args, &common.inputs) {
-        Ok(Some(file)) => {
-            let parsed = settings::parse(&file.bytes, &file.path);
-            (Some(file), parsed)
+    // No report may overwrite an input, even if the run ends before it reads that input.
+    let mut input_paths = named_files(&command_line);
+
+    let settings_file = match find_settings_file(args, &template.inputs) {
+        Ok(settings_file) => settings_file,
+        Err(error) => {
+            let mut run = Run::failed(error);
+            run.report.files = input_paths;
+            return Ok(run);
         }
-        Ok(None) => (None, Ok(Settings::default())),
-        Err(error) => (None, Err(error)),
     };
 
-    // Paths in the file are relative to its directory.
-    if let Some(directory) = settings_file.as_ref().and_then(|file| file.path.parent()) {
-        common.inputs.base = PathBuf::from(directory);
+    template.denies_warnings = args.deny.contains(&Denial::Warnings);
+    let mut top_level = Ok(Settings::default());
+    if let Some(file) = &settings_file {
+        top_level = settings::parse(&file.bytes, &file.path);
+        template.inputs.base = file.path.parent().map(PathBuf::from).unwrap_or_default();
+        input_paths.push(file.path.clone());
     }
-    common.denies_warnings = args.deny.contains(&Denial::Warnings);
 
-    let named_files = named_files(&options);
-    let mut run = match parsed {
-        Ok(file) => {
+    let mut run = match top_level {
+        Ok(top_level) => {
             let selection = Selection {
-                options,
-                file,
-                common,
+                command_line,
+                top_level,
+                template,
             };
             command(&selection, settings_file.as_ref())?
         }
-        Err(error) => Run::from(Report {
-            errors: vec![error],
-            ..Report::default()
-        }),
+        Err(error) => Run::failed(error),
     };
 
-    // No report may overwrite these, even if the run ended before it read them.
-    run.report.files.extend(named_files);
-    if let Some(file) = settings_file {
-        run.report.files.push(file.path);
-        run.report.notices.extend(file.notice);
-    }
+    run.report.files.extend(input_paths);
+    run.report
+        .notices
+        .extend(settings_file.and_then(|file| file.notice));
     Ok(run)
 }
 
@@ -318,8 +343,8 @@ fn find_settings_file(
 }
 
 /// The files and directories on the command line.
-fn named_files(options: &Settings) -> Vec<PathBuf> {
-    let sources = options.proposed.iter().chain(&options.against);
+fn named_files(command_line: &Settings) -> Vec<PathBuf> {
+    let sources = command_line.proposed.iter().chain(&command_line.against);
     sources
         .filter_map(Source::path)
         .map(Path::to_owned)
@@ -348,7 +373,7 @@ fn run_all(subjects: &[Subject], run: fn(&Subject) -> Report, verbosity: Verbosi
     let reports = if asks_registry {
         parallel::map_requests(subjects, run_and_count)
     } else {
-        parallel::map(subjects, 2, run_and_count)
+        parallel::map(subjects, MIN_PARALLEL_SUBJECTS, run_and_count)
     };
 
     progress.finish_and_clear();

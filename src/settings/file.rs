@@ -46,9 +46,9 @@ pub fn parse(bytes: &[u8], path: &Path) -> Result<Settings, InputError> {
     file.check_top(&top)?;
     file.check_subjects(&top)?;
 
-    file.resolve(&mut top);
+    file.make_independent(&mut top);
     for subject in &mut top.subject {
-        file.resolve(subject.get_mut());
+        file.make_independent(subject.get_mut());
     }
     Ok(top)
 }
@@ -77,7 +77,7 @@ impl SettingsText<'_> {
 
     /// Fails if the top of the file has a key that belongs in a subject, or that has no effect.
     fn check_top(&self, top: &Settings) -> Result<(), InputError> {
-        // `Settings` does not say where its keys are, so the text is parsed again.
+        // Errors point at keys, but `Settings` has no positions. So the text is parsed again.
         let table: BTreeMap<Spanned<String>, toml::Value> =
             toml::from_slice(self.bytes).unwrap_or_default();
 
@@ -88,6 +88,7 @@ impl SettingsText<'_> {
             }
         }
 
+        // `auto-update = false` only matters when a schema is registered.
         let mut subjects = top.subject.iter().map(Spanned::get_ref);
         let anything_registers =
             registers(top, top) || subjects.any(|subject| registers(subject, top));
@@ -98,8 +99,7 @@ impl SettingsText<'_> {
         Ok(())
     }
 
-    /// Fails at the first `[[subject]]` that has no name of its own, or whose keys do not fit
-    /// together.
+    /// Fails at the first `[[subject]]` without a unique name, or whose keys do not fit together.
     fn check_subjects(&self, top: &Settings) -> Result<(), InputError> {
         let mut names = HashSet::default();
         for table in &top.subject {
@@ -119,7 +119,8 @@ impl SettingsText<'_> {
                 return Err(self.error(span, NEEDS_REGISTER));
             }
 
-            // Without `proposed`, a subject is the whole repository, and so must its history be.
+            // A subject without `proposed` checks the whole repository. It can only be compared
+            // with whole commits, such as `git:main`, and not with a single file or topic.
             let is_against_whole_commits = subject
                 .against
                 .iter()
@@ -133,7 +134,7 @@ impl SettingsText<'_> {
 
     /// Makes a layer independent of this file: its paths then start at the working directory, and
     /// its `[[allow]]` entries move to `accepted`, with their lines.
-    fn resolve(&self, layer: &mut Settings) {
+    fn make_independent(&self, layer: &mut Settings) {
         for source in layer.proposed.iter_mut().chain(&mut layer.against) {
             *source = source.under(self.directory);
         }
@@ -175,8 +176,10 @@ impl SettingsText<'_> {
     }
 }
 
-/// Whether a layer asks the broker to register its schema: by its own `as`, by that at the `top` of
-/// the file, or by default, because it is checked against a live topic.
+/// Whether a layer is checked as if Pulsar's broker were asked to register the schema.
+///
+/// The key `as` decides that, in the layer or else at the `top` of the file. Without the key,
+/// registering is the default for a check against a live topic.
 fn registers(layer: &Settings, top: &Settings) -> bool {
     match layer.operation.or(top.operation) {
         Some(operation) => operation == Operation::Register,

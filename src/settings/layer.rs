@@ -143,7 +143,7 @@ impl<'de, T: ValueEnum> Deserialize<'de> for EnumName<T> {
 ///
 /// If there is none. The message lists the names, except for hidden ones.
 pub fn by_name<T: ValueEnum>(name: &str) -> Result<T, String> {
-    let mut other_names = Vec::new();
+    let mut valid_names = Vec::new();
     for value in T::value_variants() {
         let Some(spelling) = value.to_possible_value() else {
             continue;
@@ -152,10 +152,10 @@ pub fn by_name<T: ValueEnum>(name: &str) -> Result<T, String> {
             return Ok(value.clone());
         }
         if !spelling.is_hide_set() {
-            other_names.push(spelling.get_name().to_owned());
+            valid_names.push(spelling.get_name().to_owned());
         }
     }
-    Err(format!("expected one of {}", other_names.join(", ")))
+    Err(format!("expected one of {}", valid_names.join(", ")))
 }
 
 /// Deserializes a key that names a value of an enum. If the key is absent, this is not called.
@@ -177,7 +177,7 @@ fn rule_levels<'de, D: Deserializer<'de>>(
 
     let mut levels = Vec::new();
     for (RuleName(rule), EnumName(level)) in table {
-        // Settings cannot hide their own edit.
+        // This rule reports edits of the settings, so the settings must not be able to turn it off.
         if *rule == settings_changed::RULE {
             continue;
         }

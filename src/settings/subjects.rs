@@ -17,16 +17,17 @@ use crate::wording;
 const NEEDS_PULSAR: &str =
     "`--as`, `--checker`, their settings and `--format broker` require the profile `pulsar`";
 
-/// The options and the settings file of a run.
+/// The command line and the settings file of a run.
 #[derive(Debug)]
 pub struct Selection {
-    /// The options that can also be in the file. Their `proposed` may name subjects.
-    pub options: Settings,
-    /// The top of the file.
-    pub file: Settings,
-    /// The other options, which all subjects have in common. If it has a broker, the options ask
-    /// what the broker would do.
-    pub common: Subject,
+    /// The arguments that also have a key in the settings file. `proposed` holds the positional
+    /// arguments, which may also be names of subjects.
+    pub command_line: Settings,
+    /// The top level of the settings file, which contains the `[[subject]]` tables.
+    pub top_level: Settings,
+    /// What every subject starts from: the arguments that have no key in the settings file. Its
+    /// `broker` is only set by `--format broker`.
+    pub template: Subject,
 }
 
 /// An `[[allow]]` entry that matches no finding.
@@ -48,20 +49,21 @@ struct CheckArguments<'a> {
 impl Selection {
     /// Returns the subjects that `check` runs on. There is at least one.
     ///
-    /// These are the subjects of the file whose names or paths are on the command line, or all of
-    /// them if there are no arguments. All other arguments are schemas, which form one more subject
-    /// without a name.
+    /// An argument selects a `[[subject]]` by its name or by a path that it checks. Without
+    /// arguments, every `[[subject]]` is selected. Arguments that select nothing are schemas, and
+    /// together they form one more subject without a name.
     ///
     /// # Errors
     ///
     /// If a name is unknown, or the settings contradict each other.
     pub fn to_check(&self) -> Result<Vec<Subject>, String> {
-        let arguments = self.check_arguments();
+        let arguments = self.split_arguments();
 
         let mut chosen: Vec<&Settings> = Vec::new();
         if arguments.sources.is_empty() {
             chosen.extend(self.configured_subjects());
         }
+
         let mut unnamed = Settings::default();
         for argument in arguments.sources {
             let subjects = self.subjects_for(argument)?;
@@ -70,16 +72,19 @@ impl Selection {
             }
             chosen.extend(subjects);
         }
-        // Without arguments and configured subjects, it stands for the whole repository.
+
+        // If nothing is chosen, there are neither arguments nor configured subjects. The unnamed
+        // subject then has no paths, which means that it checks the whole repository.
         if !unnamed.proposed.is_empty() || chosen.is_empty() {
             chosen.push(&unnamed);
         }
 
         // Several arguments can mean the same subject.
+        let against = &self.command_line.against;
         chosen
             .into_iter()
             .unique_by(|settings| &settings.name)
-            .map(|settings| self.build_subject(settings, arguments.revision, &self.options.against))
+            .map(|settings| self.build_subject(settings, arguments.revision, against))
             .collect()
     }
 
@@ -95,7 +100,8 @@ impl Selection {
             .configured_subjects()
             .find(|subject| are_same_sources(&subject.against, history))
             .unwrap_or(&no_settings);
-        let mut subject = self.build_subject(settings, None, history)?;
+        let revision = None;
+        let mut subject = self.build_subject(settings, revision, history)?;
 
         if let Some(strategy) = subject.strategy
             && strategy.directions().is_empty()
@@ -111,17 +117,17 @@ impl Selection {
     }
 
     /// Whether every subject in the file is checked, and nothing else.
-    pub fn is_everything(&self) -> bool {
-        self.options.proposed.is_empty()
+    pub fn selects_all_subjects(&self) -> bool {
+        self.command_line.proposed.is_empty()
     }
 
     /// Returns the `[[allow]]` entries that match no finding of a report. Entries with a pattern
     /// are never unused, because they are meant for later breaks, too.
     ///
-    /// There are none if the run failed, or if options made it differ from what the file describes:
-    /// then it is normal that some entries are not needed.
+    /// Returns nothing if the run failed, or if the command line overrides the settings file. In
+    /// such a run, even an entry that is still needed may match no finding.
     pub fn unused_entries(&self, report: &Report) -> Vec<UnusedEntry> {
-        if self.options_override_file() || !report.errors.is_empty() {
+        if self.command_line_overrides_file() || !report.errors.is_empty() {
             return Vec::new();
         }
 
@@ -139,16 +145,16 @@ impl Selection {
         }
 
         // The entries at the top of the file apply to all subjects, so any of them may need one.
-        if self.is_everything() {
+        if self.selects_all_subjects() {
             let outcomes: Vec<&Outcome> = report.outcomes.iter().collect();
-            unused.extend(unused_entries_of(&self.file, &outcomes));
+            unused.extend(unused_entries_of(&self.top_level, &outcomes));
         }
         unused
     }
 
-    /// Whether the options can lead to other findings than the settings in the file alone.
-    fn options_override_file(&self) -> bool {
-        let options = &self.options;
+    /// Whether the command line can lead to other findings than the settings in the file alone.
+    fn command_line_overrides_file(&self) -> bool {
+        let options = &self.command_line;
         let changes_question = options.profile.is_some()
             || options.strategy.is_some()
             || options.operation.is_some()
@@ -167,28 +173,29 @@ impl Selection {
 
     /// Returns the `[[subject]]` tables of the file.
     fn configured_subjects(&self) -> impl Iterator<Item = &Settings> {
-        self.file.subject.iter().map(toml::Spanned::get_ref)
+        self.top_level.subject.iter().map(toml::Spanned::get_ref)
     }
 
     fn has_configured_subjects(&self) -> bool {
-        !self.file.subject.is_empty()
+        !self.top_level.subject.is_empty()
     }
 
     /// Separates a revision from the other arguments, as in `protoward check orders git:v2`.
     ///
-    /// That takes a single `git:REF`, beside nothing but names of subjects. Otherwise, a `git:REF`
-    /// is a schema like any other argument.
-    fn check_arguments(&self) -> CheckArguments<'_> {
-        let arguments = &self.options.proposed;
+    /// A `git:REF` only counts as a revision if it is the only one, and all other arguments are
+    /// names of subjects. Otherwise, it is a schema like any other argument.
+    fn split_arguments(&self) -> CheckArguments<'_> {
+        let arguments = &self.command_line.proposed;
         let (revisions, others): (Vec<&Source>, Vec<&Source>) = arguments
             .iter()
             .partition(|argument| argument.bare_revision().is_some());
 
+        let others_name_subjects = others
+            .iter()
+            .all(|other| self.subject_named(other).is_some());
         if let [revision] = revisions[..]
             && self.has_configured_subjects()
-            && others
-                .iter()
-                .all(|other| self.subject_named(other).is_some())
+            && others_name_subjects
         {
             return CheckArguments {
                 sources: others,
@@ -214,7 +221,8 @@ impl Selection {
     /// Returns the subjects of the file that an argument means: the one with this name, or else all
     /// that check this path. There are none if the argument is some other schema.
     ///
-    /// Fails if the file has subjects, and the argument is neither one of them nor exists.
+    /// Fails if the argument looks like a misspelled name: the file has subjects, but the argument
+    /// matches none of them, and is a path that does not exist.
     fn subjects_for(&self, argument: &Source) -> Result<Vec<&Settings>, String> {
         if let Some(subject) = self.subject_named(argument) {
             return Ok(vec![subject]);
@@ -229,7 +237,7 @@ impl Selection {
         }
 
         // With `--against`, a missing path may be a schema that was deleted.
-        if self.options.against.is_empty() && is_missing_path(argument) {
+        if self.command_line.against.is_empty() && is_missing_path(argument) {
             let names = wording::list(self.configured_subjects().filter_map(name_of));
             return Err(format!(
                 "`{argument}` is neither a subject nor a file: the subjects are {names}"
@@ -239,35 +247,36 @@ impl Selection {
     }
 
     /// Whether `source` is one of the schemas that a subject proposes. A subject without `proposed`
-    /// checks the whole base directory.
+    /// checks the directory of the settings file.
     fn checks_source(&self, subject: &Settings, source: &Source) -> bool {
         if !subject.proposed.is_empty() {
             let mut proposed = subject.proposed.iter();
             return proposed.any(|proposed| is_same_source(proposed, source));
         }
 
-        // `--against` may need a path, which a subject for the whole repository lacks.
-        if !self.options.against.is_empty() {
+        // A history such as `--against old/` may need a proposed path to compare with. This
+        // subject has none, so the argument is better checked as a schema of its own.
+        if !self.command_line.against.is_empty() {
             return false;
         }
-        let base = Source::Path(Path::new(".").join(&self.common.inputs.base));
+        let base = Source::Path(Path::new(".").join(&self.template.inputs.base));
         is_same_source(&base, source)
     }
 
-    /// Combines the `settings` of one subject with the options and the top of the file.
+    /// Combines the `settings` of one subject with the command line and the top of the file.
     ///
-    /// `revision` is a `git:REF` at which the subject is checked. `against` is the history on the
-    /// command line, which replaces that of the subject unless it is empty.
+    /// `revision` is a `git:REF` at which the subject is checked. `requested_history` comes from
+    /// the command line. Unless it is empty, it replaces the `against` of the subject.
     fn build_subject(
         &self,
         settings: &Settings,
         revision: Option<&Source>,
-        against: &[Source],
+        requested_history: &[Source],
     ) -> Result<Subject, String> {
-        let against = if against.is_empty() {
+        let against = if requested_history.is_empty() {
             &settings.against
         } else {
-            against
+            requested_history
         };
         if against.iter().filter_map(Source::locator).count() > 1 {
             let message = "a history has one topic or subject: give each its own `[[subject]]`";
@@ -275,10 +284,10 @@ impl Selection {
         }
 
         let layers = SubjectLayers {
-            options: &self.options,
+            command_line: &self.command_line,
             subject: settings,
-            file: &self.file,
-            common: &self.common,
+            top_level: &self.top_level,
+            template: &self.template,
             against,
         };
         layers
@@ -293,13 +302,13 @@ impl Selection {
 /// All that decides the settings of one subject.
 struct SubjectLayers<'a> {
     /// The first layer, which takes precedence.
-    options: &'a Settings,
-    /// The second layer.
+    command_line: &'a Settings,
+    /// The second layer: a `[[subject]]` table.
     subject: &'a Settings,
-    /// The last layer, which is the top of the file.
-    file: &'a Settings,
-    /// The options that have no key in the file.
-    common: &'a Subject,
+    /// The last layer: the top level of the settings file.
+    top_level: &'a Settings,
+    /// The arguments that have no key in the settings file.
+    template: &'a Subject,
     /// The history of the subject. A live registry in it changes some defaults.
     against: &'a [Source],
 }
@@ -307,6 +316,7 @@ struct SubjectLayers<'a> {
 /// What one layer says that matters for the choice of the profile.
 struct ProfileRequest {
     profile: Option<Profile>,
+    /// Whether the layer asks what Pulsar's broker would do with the schema.
     asks_broker: bool,
 }
 
@@ -318,7 +328,7 @@ impl SubjectLayers<'_> {
         let broker = self.broker(profile);
 
         let operation = broker.and_then(|broker| broker.operation);
-        if self.options.auto_update.is_some() && operation != Some(Operation::Register) {
+        if self.command_line.auto_update.is_some() && operation != Some(Operation::Register) {
             return Err("--no-auto-update requires `--as register`");
         }
 
@@ -328,7 +338,7 @@ impl SubjectLayers<'_> {
             against: self.against.to_vec(),
             exclude: self.exclude(),
             proto_paths: proto_paths.unwrap_or_default(),
-            ..self.common.inputs.clone()
+            ..self.template.inputs.clone()
         };
         Ok(Subject {
             name: name_of(self.subject).map(str::to_owned),
@@ -338,15 +348,16 @@ impl SubjectLayers<'_> {
             profile,
             levels: self.levels(),
             broker,
-            accepted: [&self.subject.accepted[..], &self.file.accepted].concat(),
-            ..*self.common
+            accepted: [&self.subject.accepted[..], &self.top_level.accepted].concat(),
+            ..*self.template
         })
     }
 
     /// Chooses the profile, or returns `None` if no layer has a preference.
     ///
-    /// The first layer decides that either names a profile or asks what the broker would do. Asking
-    /// the broker implies the profile `pulsar`, so it is an error together with any other profile.
+    /// A layer has a preference if it names a profile, or if it asks what Pulsar's broker would do.
+    /// The first such layer decides. Asking the broker implies the profile `pulsar`, so it is an
+    /// error together with any other profile.
     fn profile(&self) -> Result<Option<Profile>, &'static str> {
         for request in self.profile_requests() {
             if request.asks_broker {
@@ -364,33 +375,36 @@ impl SubjectLayers<'_> {
 
     /// Returns what each layer says about the profile, in the order of precedence.
     fn profile_requests(&self) -> [ProfileRequest; 3] {
-        let mut options = ProfileRequest {
-            profile: self.options.profile,
-            asks_broker: asks_broker(self.options) || self.common.broker.is_some(),
+        let mut command_line = ProfileRequest {
+            profile: self.command_line.profile,
+            asks_broker: asks_broker(self.command_line) || self.template.broker.is_some(),
         };
-        // By asking the broker, the options cannot silently change the profile of a subject.
-        if options.asks_broker && options.profile.is_none() {
-            options.profile = self.subject.profile;
+        // An option such as `--as` must not silently switch a subject from its own profile to
+        // `pulsar`. Taking over the subject's profile here makes that an error.
+        if command_line.asks_broker && command_line.profile.is_none() {
+            command_line.profile = self.subject.profile;
         }
 
         let mut subject = ProfileRequest {
             profile: self.subject.profile,
             asks_broker: asks_broker(self.subject),
         };
-        // A live topic replaces the profile at the top of the file.
+        // A check against a live topic uses `pulsar`, whatever the top of the file says.
         if self.is_against_topic() && subject.profile.is_none() {
             subject.profile = Some(Profile::Pulsar);
         }
 
-        let file = ProfileRequest {
-            profile: self.file.profile,
-            asks_broker: asks_broker(self.file),
+        let top_level = ProfileRequest {
+            profile: self.top_level.profile,
+            asks_broker: asks_broker(self.top_level),
         };
-        [options, subject, file]
+        [command_line, subject, top_level]
     }
 
-    /// Returns what Pulsar's broker is asked. It is only asked in the profile `pulsar`, and only if
-    /// a layer asks for that or the subject is checked against a live topic.
+    /// Returns how Pulsar's broker is imitated, or `None` if it is not.
+    ///
+    /// Imitating it takes the profile `pulsar`, and either a layer that asks what the broker would
+    /// do, or a live topic to check against.
     fn broker(&self, profile: Option<Profile>) -> Option<Broker> {
         if profile != Some(Profile::Pulsar) {
             return None;
@@ -412,14 +426,16 @@ impl SubjectLayers<'_> {
         })
     }
 
-    /// Returns the schemas that the subject proposes, as they are in a `git:REF` if there is one.
-    fn proposed(&self, whole_commit: Option<&Source>) -> Vec<Source> {
+    /// Returns the schemas that the subject proposes. With a `commit` such as `git:v2`, they are
+    /// read from that commit: `order.proto` becomes `git:v2:order.proto`.
+    fn proposed(&self, commit: Option<&Source>) -> Vec<Source> {
         let proposed = &self.subject.proposed;
-        if let Some(whole_commit) = whole_commit
-            && let Some(revision) = whole_commit.bare_revision()
+        if let Some(commit) = commit
+            && let Some(revision) = commit.bare_revision()
         {
+            // A subject without paths checks all schemas of the commit.
             if proposed.is_empty() {
-                return vec![whole_commit.clone()];
+                return vec![commit.clone()];
             }
             let at_revision = proposed.iter().map(|source| source.at_revision(revision));
             return at_revision.collect();
@@ -427,48 +443,49 @@ impl SubjectLayers<'_> {
         proposed.clone()
     }
 
-    /// Returns the patterns to leave out. Those of the subject replace those at the top of the
-    /// file, but those of the options are added.
+    /// Returns the patterns to leave out: those on the command line, followed by those of the
+    /// subject or, if it has no `exclude`, those at the top of the file.
     fn exclude(&self) -> Vec<String> {
-        let mut patterns = self.options.exclude.clone().unwrap_or_default();
-        if let Some(configured) = self.subject.exclude.as_ref().or(self.file.exclude.as_ref()) {
+        let mut patterns = self.command_line.exclude.clone().unwrap_or_default();
+        let of_subject = self.subject.exclude.as_ref();
+        if let Some(configured) = of_subject.or(self.top_level.exclude.as_ref()) {
             patterns.extend_from_slice(configured);
         }
         patterns
     }
 
-    /// Returns the root messages of the options or else of the subject, each once.
+    /// Returns the root messages of the command line or else of the subject, each once.
     fn roots(&self) -> Vec<String> {
-        let roots = if self.options.root.is_empty() {
+        let roots = if self.command_line.root.is_empty() {
             &self.subject.root
         } else {
-            &self.options.root
+            &self.command_line.root
         };
         roots.iter().unique().cloned().collect()
     }
 
-    /// Returns the strategy, if one is set. A live registry has its own, which replaces that at the
-    /// top of the file.
+    /// Returns the strategy, if one is set. The top of the file does not apply to a live registry,
+    /// which is asked for its own strategy instead.
     fn strategy(&self) -> Option<Strategy> {
         let has_registry = self.against.iter().any(|source| source.locator().is_some());
         if has_registry {
-            return self.options.strategy.or(self.subject.strategy);
+            return self.command_line.strategy.or(self.subject.strategy);
         }
         self.first_set(|layer| layer.strategy)
     }
 
     /// Returns the levels of single rules from all layers. The last entry for a rule counts, so the
-    /// options come last.
+    /// command line comes last.
     fn levels(&self) -> Vec<(&'static Rule, Level)> {
-        let mut levels = self.file.rules.clone();
+        let mut levels = self.top_level.rules.clone();
         levels.extend_from_slice(&self.subject.rules);
-        levels.extend_from_slice(&self.options.rules);
+        levels.extend_from_slice(&self.command_line.rules);
         levels
     }
 
     /// Returns the value of a key from the first layer that sets it.
     fn first_set<T>(&self, key: impl Fn(&Settings) -> Option<T>) -> Option<T> {
-        let layers = [self.options, self.subject, self.file];
+        let layers = [self.command_line, self.subject, self.top_level];
         layers.into_iter().find_map(key)
     }
 

@@ -16,8 +16,8 @@ use crate::source::avro_index::AvroIndex;
 use crate::source::context::LoadContext;
 use crate::source::file_tree::FileTree;
 
-/// Reads the files that define the types which the schema at `path` lacks, and those that these
-/// files lack in turn. `text` is the text of the schema.
+/// Reads the `.avsc` files that define the types which a schema uses without defining them. These
+/// files may need further files, which are read too. `path` and `text` belong to the schema.
 ///
 /// The files around the schema are searched first, and the `-I` directories last. A type that no
 /// file defines is no error here: it is reported when the schema is parsed.
@@ -32,8 +32,8 @@ pub fn avro_files(
         return Ok(Vec::new());
     }
 
-    let (nearby, path_in_index) = index_around(context, tree, path)?;
-    let mut indexes = vec![nearby];
+    let (nearby_index, path_in_index) = index_around(context, tree, path)?;
+    let mut indexes = vec![nearby_index];
     for directory in &context.inputs.proto_paths {
         indexes.push(context.avro_in_directory(directory)?);
     }
@@ -42,20 +42,22 @@ pub fn avro_files(
     let max_size = context.inputs.max_size;
     let mut defined: HashSet<&String> = names.defined.iter().collect();
     let mut missing = names.missing;
+
     let mut files = Vec::new();
     let mut total_size = 0;
     while let Some(name) = missing.pop() {
         if defined.contains(&name) {
             continue;
         }
-        let Some((index, file)) = find_definition(&name, &indexes, &path_in_index) else {
+        let Some((index, defining_file)) = find_definition(&name, &indexes, &path_in_index) else {
             continue;
         };
-        let names_in_file = &index.files[file];
+
+        let names_in_file = &index.files[defining_file];
         defined.extend(&names_in_file.defined);
         missing.extend_from_slice(&names_in_file.missing);
 
-        let (origin, bytes) = index.import(file, &importer, max_size)?;
+        let (origin, bytes) = index.import(defining_file, &importer, max_size)?;
         total_size += bytes.len() as u64;
         max_size.check(total_size, &importer)?;
         files.push(AvroFile::new(origin, bytes));
@@ -94,8 +96,8 @@ fn count_shared_components(one: &Path, other: &Path) -> usize {
 
 /// Returns the index of the Avro schemas around a file, and the path that the file has there.
 ///
-/// If git knows the file, these are all schemas of its repository. Otherwise, they are those in its
-/// directory.
+/// If git knows the file, the index covers the whole repository. Otherwise, it covers the directory
+/// of the file.
 fn index_around(
     context: &LoadContext<'_>,
     tree: &FileTree,
@@ -107,7 +109,8 @@ fn index_around(
     }
 
     if let Some(located) = context.repositories.try_locate(path)? {
-        let index = context.avro_in_git(&located.repository, None)?;
+        let work_tree = None;
+        let index = context.avro_in_git(&located.repository, work_tree)?;
         if index.files.contains_key(&located.path) {
             return Ok((index, located.path));
         }

@@ -27,8 +27,8 @@ const BATCH_SIZE: usize = 512;
 /// A batch with fewer files is parsed on one thread.
 const MIN_PARALLEL_FILES: usize = 8;
 
-/// The sources that an input consists of, as opposed to those that it imports. Each has the name
-/// that it gets in the [`Pool`](crate::protobuf::schema::Pool).
+/// The input's own files: the sources that it consists of, as opposed to those that it imports.
+/// Each has the name that it gets in the [`Pool`](crate::protobuf::schema::Pool).
 pub enum InputSources {
     /// Files in a repository or on disk.
     Files(Vec<NamedFile>),
@@ -37,7 +37,7 @@ pub enum InputSources {
         name: String,
         /// `None` if the text is from standard input or from a registry.
         place: Option<TreePlace>,
-        /// The text itself, and those that a registry response has for its imports, all by name.
+        /// The text itself under `name`, and any imported texts that came from the same registry.
         texts: HashMap<String, SourceText>,
     },
 }
@@ -91,9 +91,9 @@ struct ImportLoader<'a, 'context> {
 /// A file that has its name, and is yet to be read.
 struct QueuedFile {
     name: Arc<str>,
-    /// `None` if the file is built in.
+    /// `None` if the file is bundled with this program, like `google/protobuf/any.proto`.
     text: Option<SourceText>,
-    /// `None` if the file is built in, or comes from a registry or from standard input.
+    /// `None` if the file is bundled, or comes from a registry or from standard input.
     place: Option<TreePlace>,
     /// The first import statement for it. `None` for the input's own files.
     imported_by: Option<ImportStatement>,
@@ -140,7 +140,7 @@ impl ImportLoader<'_, '_> {
                 let mut queue = Vec::with_capacity(files.len());
                 for NamedFile { name, place } in files {
                     let text = self.resolver.source_text(&place)?;
-                    queue.push(self.loaded.name_own_file(name, Some(text), Some(place)));
+                    queue.push(self.loaded.record_own_file(name, Some(text), Some(place)));
                 }
                 Ok(queue)
             }
@@ -151,7 +151,7 @@ impl ImportLoader<'_, '_> {
             } => {
                 let text = texts.remove(&name);
                 self.loaded.registry_texts = texts;
-                Ok(vec![self.loaded.name_own_file(name, text, place)])
+                Ok(vec![self.loaded.record_own_file(name, text, place)])
             }
         }
     }
@@ -165,9 +165,9 @@ impl ImportLoader<'_, '_> {
             let batch_size = queue.len().min(BATCH_SIZE);
             let batch: Vec<QueuedFile> = queue.drain(..batch_size).collect();
 
-            let both_have_work = !batch.is_empty() && !previous_batch.is_empty();
+            let is_worth_a_thread = !batch.is_empty() && !previous_batch.is_empty();
             let (parsed_batch, new_imports) = parallel::join_if(
-                both_have_work,
+                is_worth_a_thread,
                 || parse_batch(batch, input),
                 || self.add_batch(previous_batch),
             );
@@ -195,8 +195,8 @@ impl ImportLoader<'_, '_> {
         Ok(new_imports)
     }
 
-    /// Adds one parsed file, and resolves its imports. Those that are not known yet are pushed to
-    /// `new_imports`. Of a file with syntax errors, only the text and the errors are kept.
+    /// Adds one parsed file, and resolves its imports. Imported files that are not known yet are
+    /// pushed to `new_imports`. Of a file with syntax errors, only the text and errors are kept.
     ///
     /// Fails if the input has become too large.
     fn add_file(
@@ -251,9 +251,11 @@ impl ImportLoader<'_, '_> {
         Ok(())
     }
 
-    /// Finds the file that an import means, and gives it a name if it is new. The texts of a
-    /// registry response come first, then the files that the resolver finds, and then those that
-    /// are built into this program.
+    /// Finds the file that an import means. A file that is imported for the first time is recorded
+    /// under a unique name, and returned as [`ImportTarget::New`] for the caller to queue.
+    ///
+    /// `importer` is the place of the file with the import statement. It is `None` if that file is
+    /// not on disk or in git. For `import_root`, see [`ImportResolver::find`].
     fn find_target(
         &mut self,
         import: &str,
@@ -262,35 +264,30 @@ impl ImportLoader<'_, '_> {
     ) -> Result<ImportTarget> {
         let loaded = &mut self.loaded;
 
-        // An importer without a place has no directories around it, so it gets the file that
-        // already has this name.
+        // The meaning of an import can depend on the directory of the importer. If the importer is
+        // in no directory, any file that already has this name will do.
         if importer.is_none() && loaded.taken_names.contains(import) {
             return Ok(ImportTarget::Known(import.into()));
         }
 
+        // The texts that came from a registry take precedence.
         if let Some(text) = loaded.registry_texts.remove(import) {
-            let file = loaded.name_file(import.into(), Some(text), None);
+            let file = loaded.record_file(import.into(), Some(text), None);
             return Ok(ImportTarget::New(file));
         }
 
+        // Next are the files on disk or in git.
         if let Some(place) = self.resolver.find(import, importer, import_root)? {
             if let Some(name) = loaded.names_by_place.get(&place) {
                 return Ok(ImportTarget::Known(Arc::clone(name)));
             }
             let name = loaded.unused_name(import, &place);
             let text = self.resolver.source_text(&place)?;
-            let file = loaded.name_file(name, Some(text), Some(place));
+            let file = loaded.record_file(name, Some(text), Some(place));
             return Ok(ImportTarget::New(file));
         }
 
-        if syntax::bundled(import).is_none() {
-            return Ok(ImportTarget::Missing);
-        }
-        if let Some(name) = loaded.taken_names.get(import) {
-            return Ok(ImportTarget::Known(Arc::clone(name)));
-        }
-        let built_in = loaded.name_file(import.into(), None, None);
-        Ok(ImportTarget::New(built_in))
+        Ok(loaded.find_bundled(import))
     }
 
     /// Fails if the files that are known so far are too many or too large, or declare too much.
@@ -347,9 +344,24 @@ struct LoadedFiles {
 }
 
 impl LoadedFiles {
-    /// Like [`Self::name_file`], for one of the input's own files. The first one whose path ends
-    /// with its name sets the prefix of all paths.
-    fn name_own_file(
+    /// Looks for an import among the files that are bundled with this program, and records the file
+    /// if it is imported for the first time.
+    fn find_bundled(&mut self, import: &str) -> ImportTarget {
+        if syntax::bundled(import).is_none() {
+            return ImportTarget::Missing;
+        }
+        if let Some(name) = self.taken_names.get(import) {
+            return ImportTarget::Known(Arc::clone(name));
+        }
+
+        let text = None;
+        let place = None;
+        ImportTarget::New(self.record_file(import.into(), text, place))
+    }
+
+    /// Like [`Self::record_file`], for one of the input's own files. The first such file whose path
+    /// ends with its name also sets [`Self::path_prefix`].
+    fn record_own_file(
         &mut self,
         name: String,
         text: Option<SourceText>,
@@ -360,11 +372,11 @@ impl LoadedFiles {
         {
             self.path_prefix = place.path.strip_suffix(&name).map(str::to_owned);
         }
-        self.name_file(name.into(), text, place)
+        self.record_file(name.into(), text, place)
     }
 
     /// Records that a file has this name, and returns the file for the queue.
-    fn name_file(
+    fn record_file(
         &mut self,
         name: Arc<str>,
         text: Option<SourceText>,
@@ -382,9 +394,11 @@ impl LoadedFiles {
         }
     }
 
-    /// Chooses the name of an imported file. Usually, that is the import itself. But the same
-    /// import may mean different files in different directories. Those that come later are named by
-    /// their path or, if that is taken too, like `money.proto (2)`.
+    /// Chooses a name for an imported file that no other file has.
+    ///
+    /// Usually, the name is the import itself. But `import "money.proto"` may mean different files
+    /// in different directories. The second such file is named by its path or, if that is taken
+    /// too, with a number: `money.proto (2)`.
     fn unused_name(&self, import: &str, place: &TreePlace) -> Arc<str> {
         if !self.taken_names.contains(import) {
             return import.into();
@@ -411,8 +425,8 @@ impl LoadedFiles {
             .saturating_add(file.declaration_count);
     }
 
-    /// Records a file with syntax errors. Once there are as many such files as errors can be
-    /// reported, only the first error of each is kept.
+    /// Records a file with syntax errors. Only [`MAX_ERRORS`] errors can be reported, so once that
+    /// many files are broken, each further file keeps only its first error.
     fn add_broken_file(&mut self, name: Arc<str>, errors: Vec<InputError>) {
         let max_errors = if self.broken_files.len() >= MAX_ERRORS {
             1
@@ -440,7 +454,8 @@ impl LoadedFiles {
             }
         }
 
-        let (pool, link_errors) = link(self.declarations, None);
+        let root_file = None;
+        let (pool, link_errors) = link(self.declarations, root_file);
         let mut files = FileSet::new(pool, own_names);
         files.texts = self.texts;
         files.prefix = self.path_prefix.unwrap_or_default();
@@ -463,12 +478,13 @@ fn parse_file(file: &QueuedFile, input: &Origin) -> Result<ParsedFile> {
     let bytes = if let Some(text) = &file.text {
         text.read()?
     } else {
-        let built_in = syntax::bundled(&file.name).unwrap_or_default();
-        Cow::Borrowed(built_in.as_bytes())
+        let bundled = syntax::bundled(&file.name).unwrap_or_default();
+        Cow::Borrowed(bundled.as_bytes())
     };
 
-    // Texts without a place come from a registry, perhaps through standard input. They may be
-    // descriptors in base64, or sources that the registry printed from descriptors.
+    // A file on disk or in git is an ordinary source. Any other text may come from a registry,
+    // perhaps through standard input. It can then be a descriptor in base64, or a source that the
+    // registry has printed from a descriptor.
     let parsed = if file.place.is_some() {
         syntax::parse(&file.name, &bytes)
     } else if let Some(descriptor) = decode_base64_descriptor(&file.name, &bytes) {

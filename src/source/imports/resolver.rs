@@ -8,6 +8,7 @@
 //! absolute paths, `.`, `..` and backslashes, and it follows symbolic links only inside. It also
 //! refuses everything in `.git`.
 
+use std::borrow::Cow;
 use std::cell::OnceCell;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
@@ -15,7 +16,7 @@ use std::rc::Rc;
 use foldhash::HashSet;
 
 use super::tree::{INPUT_TREE, ImportTree, TreePlace};
-use crate::model::{ErrorKind, InputError, Origin, Result};
+use crate::model::{ErrorKind, InputError, Result};
 use crate::protobuf::{SourceText, syntax};
 use crate::source::cache::{Cache, cached};
 use crate::source::context::LoadContext;
@@ -24,10 +25,10 @@ use crate::source::file_index::{FileIndex, directories};
 use crate::source::file_tree::FileTree;
 use crate::source::git::Snapshot;
 use crate::source::inputs::Inputs;
-use crate::source::max_size::MaxSize;
 use crate::source::paths::{absolute_path, is_in_git_directory, path_below, repository_top};
 
-/// For fewer files, asking git what has changed takes longer than reading them all from git.
+/// From this number of files on, it pays to ask git which ones have changed. For fewer files, that
+/// takes longer than reading them all from git.
 pub const MANY_FILES: usize = 200;
 
 /// Finds the imports of one input.
@@ -53,6 +54,13 @@ pub struct NamedFile {
     /// The path from that directory.
     pub name: String,
     pub place: TreePlace,
+}
+
+/// Where the text of a file is read from.
+enum TextStorage<'a> {
+    Disk(PathBuf),
+    /// A commit or the git index.
+    Git(Cow<'a, Snapshot>),
 }
 
 impl<'a> ImportResolver<'a> {
@@ -103,7 +111,7 @@ impl<'a> ImportResolver<'a> {
             .map(|directory| directory.join(import));
         let in_import_directory = self.first_file(candidates, None)?;
 
-        // Only `-I` directories can replace built-in files.
+        // Only an `-I` directory can replace a file that is bundled with this program.
         if syntax::bundled(import).is_some() {
             return Ok(in_import_directory);
         }
@@ -111,47 +119,36 @@ impl<'a> ImportResolver<'a> {
             return self.find_nearest(import, importer, import_root);
         };
 
-        // If the file has left the repository since the commit, today's version in the `-I`
-        // directory must not replace the old one.
-        if let Some(snapshot) = self.snapshot()
-            && !file.is_in_input_tree()
-            && let Some(old_file) = self.find_nearest(import, importer, import_root)?
-            && old_file.is_in_input_tree()
-            && snapshot
-                .repository
-                .work_tree_lacks(Path::new(&*old_file.path))?
+        // The input may be an old commit that still has its own copy of the file, which has since
+        // moved out of the repository. Today's version in the `-I` directory must not replace it.
+        if !file.is_in_input_tree()
+            && let Some(old_copy) = self.find_since_deleted(import, importer, import_root)?
         {
-            return Ok(Some(old_file));
+            return Ok(Some(old_copy));
         }
         Ok(Some(file))
     }
 
-    /// Returns the text of a file. A file in git is read at once. A file on disk is only read when
-    /// its text is needed, so that many can be read in parallel.
+    /// Returns the text of a file, or a way to get it.
+    ///
+    /// Whenever the right text is on disk, it is only read later, so that many files can be read in
+    /// parallel. A text that only git has is read at once.
     pub fn source_text(&self, file: &TreePlace) -> Result<SourceText> {
         let max_size = self.context.inputs.max_size;
         let tree = &self.trees[file.tree];
         let path = tree.path_to_read(&file.path);
         let origin = tree.files.editable(&path);
 
-        if let Some(snapshot) = tree.files.snapshot() {
-            if self.is_same_on_disk(file)
-                && let Some(in_work_tree) = snapshot.repository.path_on_disk(&path)
-            {
-                return Ok(text_on_disk(origin, in_work_tree, max_size));
+        match self.storage_of(file, path)? {
+            TextStorage::Disk(path) => {
+                let read_later = move || disk::read(&path, max_size);
+                Ok(SourceText::on_demand(origin, read_later))
             }
-            let bytes = snapshot.read(Path::new(&*file.path), max_size)?;
-            return Ok(SourceText::new(origin, bytes));
+            TextStorage::Git(snapshot) => {
+                let bytes = snapshot.read(Path::new(&*file.path), max_size)?;
+                Ok(SourceText::new(origin, bytes))
+            }
         }
-
-        if self.is_outside_sparse_checkout(file) {
-            let repository = self.context.repositories.open(&tree.top)?;
-            let git_index = Snapshot::of_index(&repository)?;
-            let bytes = git_index.read(Path::new(&*file.path), max_size)?;
-            return Ok(SourceText::new(origin, bytes));
-        }
-
-        Ok(text_on_disk(origin, path, max_size))
     }
 
     /// Returns the place of a file or directory of the input. Fails if its path is not UTF-8.
@@ -196,14 +193,18 @@ impl<'a> ImportResolver<'a> {
         Ok(Some(files.collect()))
     }
 
-    /// Prepares for reading these files, which are known to exist, so that they are not looked up
-    /// again. If they are many and in git, this also asks which of them can be read from disk.
+    /// Remembers that these files exist, so that imports of them need no lookup.
+    ///
+    /// If there are many and they are in a commit, this also asks git which files differ in the
+    /// work tree. All other files can then be read from disk, which is faster.
     pub fn prepare_to_read(&self, files: &[NamedFile]) -> Result<()> {
+        // A bare repository has no `top`, and no work tree.
         if files.len() >= MANY_FILES
             && let Some(snapshot) = self.snapshot()
             && snapshot.repository.top.is_some()
         {
-            let changed = snapshot.changed_in(None)?;
+            let work_tree = None;
+            let changed = snapshot.changed_in(work_tree)?;
             self.changed_on_disk.get_or_init(|| changed);
         }
 
@@ -219,8 +220,8 @@ impl<'a> ImportResolver<'a> {
         self.lookups.take();
     }
 
-    /// Adds an `-I` directory. If it is not part of the input's tree, as when a commit lacks it, it
-    /// becomes a tree of its own, on disk.
+    /// Adds an `-I` directory. If the input's tree lacks it, for example because it is not
+    /// committed, the directory on disk becomes a tree of its own.
     fn add_import_directory(&mut self, path: &Path) -> Result<()> {
         if let Some(directory) = self.directory_in_input_tree(path)? {
             self.import_directories.push(directory);
@@ -249,7 +250,7 @@ impl<'a> ImportResolver<'a> {
             return Ok(tree.path_from_top(&tracked).map(TreePlace::in_input_tree));
         }
 
-        // A symbolic link may lead out of the repository.
+        // A symbolic link may lead out of the tree, so the real path must be inside, too.
         let Some(real_path) = disk::real(path)? else {
             return Ok(None);
         };
@@ -281,9 +282,28 @@ impl<'a> ImportResolver<'a> {
         self.find_in_repository(import, importer)
     }
 
-    /// Looks for the file of the repository whose path ends with the import, and which is nearest
-    /// to the `importer`. An importer that git does not know finds nothing here, unless it is in
-    /// an `-I` directory elsewhere.
+    /// Like [`Self::find_nearest`], but only finds a file that the input's commit has and the work
+    /// tree no longer has. Returns `None` if the input is not read from git.
+    fn find_since_deleted(
+        &self,
+        import: &str,
+        importer: Option<&TreePlace>,
+        import_root: Option<&str>,
+    ) -> Result<Option<TreePlace>> {
+        let Some(snapshot) = self.snapshot() else {
+            return Ok(None);
+        };
+        let Some(file) = self.find_nearest(import, importer, import_root)? else {
+            return Ok(None);
+        };
+
+        let path = Path::new(&*file.path);
+        let was_deleted = file.is_in_input_tree() && snapshot.repository.work_tree_lacks(path)?;
+        Ok(was_deleted.then_some(file))
+    }
+
+    /// Looks in the whole repository for files whose path ends with the import, and returns the one
+    /// that is nearest to the `importer`.
     fn find_in_repository(&self, import: &str, importer: &TreePlace) -> Result<Option<TreePlace>> {
         let Some(index) = self.file_index()? else {
             return Ok(None);
@@ -294,6 +314,7 @@ impl<'a> ImportResolver<'a> {
         } else if index.contains(&importer.path) {
             index.find(import, &importer.path)
         } else {
+            // Git does not know the importer, for example because it is ignored.
             None
         };
         Ok(path.map(TreePlace::in_input_tree))
@@ -389,6 +410,30 @@ impl<'a> ImportResolver<'a> {
         Ok(self.file_index.get_or_init(|| index).as_deref())
     }
 
+    /// Decides whether the text of a file is read from disk or from git. `path` is the result of
+    /// [`ImportTree::path_to_read`] for the file.
+    fn storage_of(&self, file: &TreePlace, path: PathBuf) -> Result<TextStorage<'_>> {
+        let tree = &self.trees[file.tree];
+
+        // A file in a commit is faster to read from the work tree, if it is unchanged there.
+        if let Some(snapshot) = tree.files.snapshot() {
+            if self.is_same_on_disk(file)
+                && let Some(in_work_tree) = snapshot.repository.path_on_disk(&path)
+            {
+                return Ok(TextStorage::Disk(in_work_tree));
+            }
+            return Ok(TextStorage::Git(Cow::Borrowed(snapshot)));
+        }
+
+        // A file of the work tree is not on disk if a sparse checkout leaves it out.
+        if self.is_outside_sparse_checkout(file) {
+            let repository = self.context.repositories.open(&tree.top)?;
+            let git_index = Snapshot::of_index(&repository)?;
+            return Ok(TextStorage::Git(Cow::Owned(git_index)));
+        }
+        Ok(TextStorage::Disk(path))
+    }
+
     /// Whether a file in git is known to have the same text in the work tree.
     fn is_same_on_disk(&self, file: &TreePlace) -> bool {
         self.changed_on_disk
@@ -415,15 +460,10 @@ impl<'a> ImportResolver<'a> {
     }
 }
 
-/// Returns a text that is read from `path` whenever it is needed.
-fn text_on_disk(origin: Origin, path: PathBuf, max_size: MaxSize) -> SourceText {
-    SourceText::on_demand(origin, move || disk::read(&path, max_size))
-}
-
 /// Returns the highest directory whose files an input in `directory` can import.
 ///
-/// That is the top of the repository. Outside of a repository, it is the highest `-I` directory
-/// around `directory`, or else the base directory if that is around it, or else `directory` itself.
+/// That is the first of these that contains `directory`: a repository, the highest `-I` directory,
+/// the directory of the settings file (`inputs.base`), and `directory` itself.
 fn highest_importable_directory(directory: &Path, inputs: &Inputs) -> PathBuf {
     if let Some(top) = repository_top(directory) {
         return top;

@@ -4,6 +4,7 @@
 //! would accept a proposed schema.
 
 use std::collections::BTreeSet;
+use std::path::Path;
 use std::sync::Arc;
 
 use clap::ValueEnum;
@@ -39,7 +40,14 @@ const PAGE_SIZE: usize = 1_000;
 /// wrong.
 const SUBJECT_NOT_FOUND: u64 = 40_401;
 
-/// How the imports start that the registry has built in, and does not list as references.
+/// The HTTP status with which a registry answers a request that the credentials do not allow.
+const FORBIDDEN: u16 = 403;
+
+/// The HTTP status with which a registry answers if it cannot parse a schema.
+const UNPARSABLE_SCHEMA: u16 = 422;
+
+/// The registry has its own copy of the files in these directories. A schema can import them
+/// without listing them as references.
 const BUILT_IN_PREFIXES: [&str; 3] = ["google/protobuf/", "google/type/", "confluent/"];
 
 /// A subject in a live registry.
@@ -72,7 +80,7 @@ struct VersionAnswer {
     size: usize,
 }
 
-/// The registry's answer with the settings of a subject, or with its own.
+/// The registry's answer with the settings of a subject, or with its global settings.
 #[derive(Deserialize)]
 #[serde(
     rename_all = "camelCase",
@@ -93,7 +101,7 @@ struct CompatibilityAnswer {
 /// Some versions of a subject, and all that they reference.
 #[derive(Default)]
 struct FetchedVersions {
-    /// The Protobuf and Avro schemas. Those that were asked for come before their references.
+    /// The Protobuf and Avro schemas: first the requested versions, then their references.
     responses: Vec<Response>,
     /// One finding for each schema in another language, which cannot be compared.
     unsupported: Vec<FileChange>,
@@ -102,19 +110,24 @@ struct FetchedVersions {
 /// What the registry says about a proposed schema.
 enum RegistryVerdict {
     Accepted,
-    Refused { reasons: String },
-    NotAsked { why: &'static str },
+    Refused {
+        reasons: String,
+    },
+    /// The registry could not be asked, or did not judge the schema.
+    Unknown {
+        why: &'static str,
+    },
 }
 
 impl ConfluentSubject<'_> {
-    /// Fetches the versions of the subject with their references, and its strategy unless a
-    /// `strategy` is given.
+    /// Fetches the versions of the subject with their references. Also fetches its strategy, unless
+    /// the user has chosen one.
     ///
     /// If a schema is `proposed`, only the versions that the strategy compares it with are fetched,
     /// and the history also tells what the registry itself says about that schema.
     pub(super) fn fetch_history(
         &self,
-        strategy: Option<Strategy>,
+        chosen_strategy: Option<Strategy>,
         proposed: Option<&Input>,
     ) -> Result<History> {
         let to_error = |failure: RequestFailure| failure.into_input_error(self.origin);
@@ -124,12 +137,13 @@ impl ConfluentSubject<'_> {
             return Ok(self.history_of_unknown_subject());
         };
 
-        let registry_strategy = match strategy {
+        let registry_strategy = match chosen_strategy {
             Some(_) => None,
             None => Some(self.fetch_strategy().map_err(to_error)?),
         };
-        let strategy = strategy.or(registry_strategy);
-        if proposed.is_some() && !strategy.is_some_and(Strategy::is_transitive) {
+        let strategy = chosen_strategy.or(registry_strategy);
+        let compares_with_all = strategy.is_some_and(Strategy::is_transitive);
+        if proposed.is_some() && !compares_with_all {
             numbers = BTreeSet::from([latest_number]);
         }
 
@@ -138,7 +152,7 @@ impl ConfluentSubject<'_> {
         let mut history = self.read_versions(&versions, &fetched.responses, proposed)?;
         history.strategy = registry_strategy;
         if !fetched.unsupported.is_empty() {
-            // They are not among the versions, so there may be none to compare with.
+            // Schemas in other languages are left out, so the history may well be empty.
             history.may_be_first = true;
             history.changes.extend(fetched.unsupported);
         }
@@ -196,8 +210,8 @@ impl ConfluentSubject<'_> {
         })
     }
 
-    /// Fetches the name of the compatibility level from the subject's settings at `path`, or else
-    /// from those of the registry. It is empty if neither has one.
+    /// Fetches the compatibility level, which is Confluent's word for a strategy, from the settings
+    /// of the subject at `path`, or else from the global ones. It is empty if neither has a level.
     fn fetch_compatibility_level(&self, path: &str) -> Result<String, RequestFailure> {
         let of_subject: Option<ConfigAnswer> = self.server.get(path).none_if_status(&[404])?;
         if let Some(level) = of_subject.and_then(|config| config.compatibility_level) {
@@ -221,6 +235,7 @@ impl ConfluentSubject<'_> {
         }
         let mut seen: HashSet<SubjectVersion> = queue.iter().cloned().collect();
 
+        let max_size = self.context.inputs.max_size;
         let mut fetched = FetchedVersions::default();
         let mut total_size = 0;
         while !queue.is_empty() {
@@ -241,10 +256,7 @@ impl ConfluentSubject<'_> {
                     continue;
                 };
                 total_size += answer.size as u64;
-                self.context
-                    .inputs
-                    .max_size
-                    .check(total_size, self.origin)?;
+                max_size.check(total_size, self.origin)?;
 
                 match self.to_response(version, answer) {
                     Ok(response) => {
@@ -293,8 +305,8 @@ impl ConfluentSubject<'_> {
         })
     }
 
-    /// Returns the responses that are versions of this subject with these numbers. The others were
-    /// only fetched as references.
+    /// Returns the responses that belong to this subject and have one of the `numbers`. This leaves
+    /// out the responses that were only fetched as references.
     fn select_versions<'r>(
         &self,
         responses: &'r [Response],
@@ -320,15 +332,17 @@ impl ConfluentSubject<'_> {
         responses: &[Response],
         proposed: Option<&Input>,
     ) -> Result<History> {
-        let resolver = ImportResolver::new(self.context, &FileTree::DISK, "".as_ref())?;
+        let working_directory = Path::new("");
+        let resolver = ImportResolver::new(self.context, &FileTree::DISK, working_directory)?;
         let built_in = proposed.map(built_in_files).unwrap_or_default();
         history::of_subject(versions, responses, &built_in, self.origin, &resolver)
     }
 
     /// Asks the registry whether it would accept the `proposed` schema.
     ///
-    /// The question must say which subjects the imports stand for, and only the `latest` version
-    /// shows that. So the registry is not asked if the imports have changed.
+    /// For each import, the request needs a reference: the subject and version under which the
+    /// imported file is registered. A schema on disk has no references, so those of the `latest`
+    /// registered version are sent. That only works if both versions have the same imports.
     fn ask_for_verdict(
         &self,
         proposed: &Input,
@@ -336,19 +350,19 @@ impl ConfluentSubject<'_> {
     ) -> Result<RegistryVerdict, RequestFailure> {
         let Some(upload) = SchemaUpload::from_input(proposed) else {
             let why = "it needs one `.proto` or `.avsc` file";
-            return Ok(RegistryVerdict::NotAsked { why });
+            return Ok(RegistryVerdict::Unknown { why });
         };
-        if !upload.needs_exactly(&latest.references) {
+        if !upload.imports_match(&latest.references) {
             let why = "its imports differ from the references of the latest version";
-            return Ok(RegistryVerdict::NotAsked { why });
+            return Ok(RegistryVerdict::Unknown { why });
         }
 
-        let question = json!({
+        let request = json!({
             "schemaType": upload.language,
             "schema": String::from_utf8_lossy(&upload.text),
             "references": latest.references,
         });
-        match self.post_compatibility(&question) {
+        match self.post_compatibility(&request) {
             Ok(answer) if answer.is_compatible => Ok(RegistryVerdict::Accepted),
             Ok(answer) => {
                 let messages = answer.messages.unwrap_or_default();
@@ -356,15 +370,16 @@ impl ConfluentSubject<'_> {
                 Ok(RegistryVerdict::Refused { reasons })
             }
             Err(failure) => match failure.status {
-                Some(403) => Ok(RegistryVerdict::NotAsked {
+                Some(FORBIDDEN) => Ok(RegistryVerdict::Unknown {
                     why: "the credentials do not allow that",
                 }),
-                // The registry cannot parse the schema. If it has references, the reason may only
-                // be that it needs newer versions of them.
-                Some(422) if latest.references.is_empty() => Ok(RegistryVerdict::Refused {
-                    reasons: failure.why,
-                }),
-                Some(422) => Ok(RegistryVerdict::NotAsked {
+                Some(UNPARSABLE_SCHEMA) if latest.references.is_empty() => {
+                    Ok(RegistryVerdict::Refused {
+                        reasons: failure.why,
+                    })
+                }
+                // The schema may be valid, and merely need newer versions of the imported files.
+                Some(UNPARSABLE_SCHEMA) => Ok(RegistryVerdict::Unknown {
                     why: "it cannot parse it with the old references",
                 }),
                 _ => Err(failure),
@@ -375,29 +390,29 @@ impl ConfluentSubject<'_> {
     /// Sends a compatibility request for this subject, which changes nothing in the registry.
     fn post_compatibility(
         &self,
-        question: &serde_json::Value,
+        request: &serde_json::Value,
     ) -> Result<CompatibilityAnswer, RequestFailure> {
         let versions = format!("/compatibility/subjects/{}/versions", encode(self.name));
 
         let path = format!("{versions}?verbose=true");
-        let answer = self.server.post(&path, question);
+        let answer = self.server.post(&path, request);
         if let Some(answer) = answer.none_if_status(&[404, 405])? {
             return Ok(answer);
         }
 
-        // Apicurio only has this path.
+        // The Apicurio registry lacks the path above, but has this one.
         let path = format!("{versions}/latest?verbose=true");
-        self.server.post(&path, question)
+        self.server.post(&path, request)
     }
 
-    /// Adds a refusal to the history, or a notice if the registry was not asked.
+    /// Adds a refusal to the history, or a notice if the verdict is unknown.
     fn record_verdict(&self, verdict: RegistryVerdict, history: &mut History) {
         match verdict {
             RegistryVerdict::Accepted => {}
             RegistryVerdict::Refused { reasons } => {
                 history.refusal = Some(registry_rejects::subject_refusal(self.name, &reasons));
             }
-            RegistryVerdict::NotAsked { why } => history.notices.push(format!(
+            RegistryVerdict::Unknown { why } => history.notices.push(format!(
                 "the registry was not asked whether it accepts the schema: {why}"
             )),
         }
@@ -426,8 +441,10 @@ pub(super) fn matching_subjects(
     Err(server.unexpected("/subjects", "the list does not end"))
 }
 
-/// Fetches one version. Those of the `checked_subject` must exist. Those of other subjects are
-/// references, and `None` if they do not exist.
+/// Fetches one version of a subject.
+///
+/// A missing version of the `checked_subject` is an error. Any other subject is only fetched as a
+/// reference, and a missing version of it is `None`.
 fn fetch_version(
     server: &Server,
     version: &SubjectVersion,
@@ -442,7 +459,7 @@ fn fetch_version(
     let json: Box<RawValue> = if version.subject == checked_subject {
         server.get(&path)?
     } else {
-        // Many subjects may have the same reference, which is only fetched once.
+        // Many subjects may have the same reference, so they share one request for it.
         match server.get_shared(&path).none_if_status(&[404])? {
             Some(json) => json,
             None => return Ok(None),
@@ -454,8 +471,8 @@ fn fetch_version(
     Ok(Some(answer))
 }
 
-/// Adds the versions that a response references to the `queue`, unless they were `seen` before or
-/// have no name that can be part of a URL.
+/// Adds the versions that a response references to the `queue` and to `seen`. Skips versions that
+/// were seen before, and subjects whose name cannot be part of a URL.
 fn queue_new_references(
     response: &Response,
     seen: &mut HashSet<SubjectVersion>,
@@ -475,8 +492,10 @@ fn queue_new_references(
     }
 }
 
-/// Puts references without a context into the context of their `parent` subject, as the registry
-/// does. For the parent `:.shop:orders`, a reference to `money` means `:.shop:money`.
+/// Adds the context of the `parent` subject to each reference that has none, as the registry does.
+///
+/// A context is a namespace for subjects, written as a prefix such as `:.shop:`. In the subject
+/// `:.shop:orders`, a reference to `money` means `:.shop:money`.
 fn inherit_context(references: &mut [Reference], parent: &str) {
     let Some(qualified) = parent.strip_prefix(":.") else {
         return;
@@ -494,8 +513,11 @@ fn inherit_context(references: &mut [Reference], parent: &str) {
     }
 }
 
-/// Returns the proposed schema's copies of the files that the registry has built in. The registry
-/// does not list these as references, so the copies serve the registered versions, too.
+/// Returns the files that the proposed schema imports and that the registry has built in, such as
+/// `google/type/date.proto`.
+///
+/// The registry does not list such files as references, so they cannot be fetched. The registered
+/// versions are read with the proposed schema's copies instead.
 fn built_in_files(proposed: &Input) -> Vec<BuiltInFile> {
     let Some(files) = proposed.files() else {
         return Vec::new();
@@ -558,7 +580,7 @@ impl SchemaUpload {
 
     /// Whether there is a reference for each import, and an import for each reference. Imports that
     /// the registry has built in may have a reference, but need none.
-    fn needs_exactly(&self, references: &[Reference]) -> bool {
+    fn imports_match(&self, references: &[Reference]) -> bool {
         let provided: BTreeSet<&str> = references
             .iter()
             .map(|reference| reference.name.as_str())

@@ -1,7 +1,7 @@
 //! Turns registry responses into a history.
 //!
 //! Not every response is a version of the schema. Some were deleted, and others are only there
-//! because a version references them, as a registry's way to import a file.
+//! because a version references them. A reference is a registry's way to import a file.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::fmt::Display;
@@ -29,8 +29,8 @@ pub(super) struct BuiltInFile {
 
 /// Reads the versions in a file with saved responses, oldest first.
 ///
-/// `new_resolver` is only called if the schemas can have imports. Its resolver finds those that the
-/// responses do not contain.
+/// Imports that the responses do not contain are looked up with a resolver. `new_resolver` creates
+/// it, and is only called if the schemas can have imports.
 pub fn read<'r>(
     json: &[u8],
     file: &Version,
@@ -43,6 +43,7 @@ pub fn read<'r>(
     // Responses without a number come last, in their order in the file.
     responses.sort_by_key(|response| response.version.unwrap_or(u64::MAX));
 
+    // Protobuf sources and schemas with references must be read together with their imports.
     let has_sources = are_protobuf_sources(&responses, origin)?;
     let has_references = responses
         .iter()
@@ -51,7 +52,10 @@ pub fn read<'r>(
         let mut history = History::default();
         let versions = select_versions(&responses, origin, &mut history)?;
         let resolver = new_resolver()?;
-        history.append(of_subject(&versions, &responses, &[], origin, &resolver)?);
+        let built_in = [];
+        history.append(of_subject(
+            &versions, &responses, &built_in, origin, &resolver,
+        )?);
         return Ok(history);
     }
 
@@ -65,18 +69,18 @@ pub fn read<'r>(
     Ok(history)
 }
 
-/// Reads the versions that a running broker lists for a topic. The error says why a broker would
-/// not give this answer.
+/// Reads the versions that a running broker lists for a topic. Fails with a message if the list is
+/// malformed.
 pub(super) fn of_topic(versions: &[Box<RawValue>], topic: &Version) -> Result<History, String> {
     let items: Vec<&RawValue> = versions.iter().map(|json| &**json).collect();
     let mut responses = parse_list(&items, topic)?;
 
-    // Only a response without a `type` has a text: it is taken for one of Confluent's.
-    let is_incomplete = responses
-        .iter()
-        .any(|response| response.version.is_none() || !response.text.is_empty());
-    if is_incomplete {
-        return Err("a schema lacks its type or version".to_owned());
+    for response in &responses {
+        // A response without a `type` is parsed in Confluent's format, and only that sets `text`.
+        let lacks_type = !response.text.is_empty();
+        if lacks_type || response.version.is_none() {
+            return Err("a schema lacks its type or version".to_owned());
+        }
     }
 
     responses.sort_by_key(|response| response.version);
@@ -86,8 +90,10 @@ pub(super) fn of_topic(versions: &[Box<RawValue>], topic: &Version) -> Result<Hi
 /// Reads the `versions` of a subject, each with all that it references.
 ///
 /// An import is looked for among all `responses` first, then among the `built_in` files, and last
-/// with the `resolver`. A reference that no response contains becomes a finding. This only fails if
-/// the versions are too large together, for which a shared reference counts once for each version.
+/// with the `resolver`. A reference that no response contains becomes a finding.
+///
+/// This only fails if the versions are too large together. A file that several versions reference
+/// counts once for each of them.
 pub(super) fn of_subject(
     versions: &[&Response],
     responses: &[Response],
@@ -111,8 +117,8 @@ pub(super) fn of_subject(
         let missing = index.missing_references(&files);
         let content = files.read(built_in, &version, resolver);
 
-        // An Avro schema cannot even be read without its references, so it has no place in the
-        // history.
+        // A Protobuf source can be read without some of its references, but an Avro schema cannot.
+        // Such a version is left out of the history, which may then be empty.
         if content.is_err() && !missing.is_empty() {
             for reference in missing {
                 history.changes.push(report_missing(reference, &version));
@@ -120,6 +126,8 @@ pub(super) fn of_subject(
             history.may_be_first = true;
             continue;
         }
+
+        // This version stays in the history, so the findings are tied to it.
         for reference in missing {
             let mut finding = report_missing(reference, &version);
             finding.existing = Some(Arc::clone(&version));
@@ -166,6 +174,7 @@ fn of_stored_schemas(responses: Vec<Response>, origin: &Origin) -> History {
         if response.is_deleted {
             // In Pulsar, which has no subjects, a deleted version deletes all versions before it.
             if response.subject.is_none() {
+                // Appending a history that restarts drops the versions collected so far.
                 history.append(History {
                     restarts: true,
                     ..History::default()
@@ -200,10 +209,11 @@ fn are_protobuf_sources(responses: &[Response], origin: &Origin) -> Result<bool>
     Ok(has_sources)
 }
 
-/// Returns the responses that are versions of the schema: those that are neither deleted nor of a
-/// subject that another one references. The others are logged in `history` as skipped.
+/// Returns the responses that are versions of the schema to check.
 ///
-/// Fails unless exactly one subject remains.
+/// A saved file may also contain deleted versions, and subjects that are only there because another
+/// subject references them. Both are left out, and logged in `history` as skipped. Fails unless
+/// exactly one subject remains.
 fn select_versions<'r>(
     responses: &'r [Response],
     origin: &Origin,
@@ -218,7 +228,7 @@ fn select_versions<'r>(
         }
     }
 
-    let (references, mut versions): (Vec<_>, Vec<_>) = responses
+    let (only_referenced, mut versions): (Vec<_>, Vec<_>) = responses
         .iter()
         .partition(|response| referenced_subjects.contains(&response.subject));
     if versions.is_empty() {
@@ -227,7 +237,7 @@ fn select_versions<'r>(
     }
     ensure_one_history(&versions, origin)?;
 
-    for response in references {
+    for response in only_referenced {
         let subject = wording::cut(response.subject.as_deref().unwrap_or_default());
         let name = with_version(format!("{origin}#{subject}"), response.version);
         history.skip(name, "only a reference");
@@ -272,13 +282,14 @@ struct ResponseKey<'r> {
 }
 
 impl<'r> ResponseIndex<'r> {
-    /// Indexes responses. The last one of a subject counts as its latest version. If a version is
-    /// repeated, the last one counts, too.
+    /// Indexes each response under its version number, and as the latest version of its subject.
+    /// Later responses replace earlier ones with the same key.
     fn new(all: &'r [Response]) -> Self {
         let mut responses = HashMap::new();
         for response in all {
             let subject = response.subject.as_deref();
-            for version in [None, response.version] {
+            let latest = None;
+            for version in [latest, response.version] {
                 responses.insert(ResponseKey { subject, version }, response);
             }
         }
@@ -294,7 +305,7 @@ impl<'r> ResponseIndex<'r> {
     }
 
     /// Collects a version and all responses that it references, directly or indirectly. If several
-    /// are imported with the same path, the one that is reached first counts.
+    /// responses are imported with the same path, the one that is reached first counts.
     fn files_of(&self, version: &'r Response) -> VersionFiles<'r> {
         let main_name = file_name_of(version);
 
@@ -319,8 +330,8 @@ impl<'r> ResponseIndex<'r> {
         }
     }
 
-    /// Returns the references of these files for which there is neither a response nor a file that
-    /// is built into this program.
+    /// Returns the references in `files` that cannot be followed: there is no response for them,
+    /// and they do not name a file that is bundled with this program.
     fn missing_references(&self, files: &VersionFiles<'r>) -> Vec<&'r Reference> {
         files
             .by_name
@@ -405,8 +416,8 @@ impl VersionFiles<'_> {
     }
 }
 
-/// Makes up a file name for a version, such as `orders-value.proto`. If its subject is not fit for
-/// a path, the name starts with `schema`.
+/// Makes up a file name for a version from its subject, such as `orders-value.proto`. If there is
+/// no subject, or it is not a valid import path, the name is `schema.proto` or `schema.avsc`.
 fn file_name_of(response: &Response) -> String {
     let stem = match response.subject.as_deref() {
         Some(subject) if is_import_path(subject) => subject,
@@ -423,8 +434,8 @@ fn origin_of_file(name: &str, version: &Version) -> Origin {
     version.origin.with_suffix(&format!("#{name}"))
 }
 
-/// Reports that no response contains a reference of a version. A file on disk with the same name is
-/// no substitute, because it may have changed since.
+/// Reports that a version references a schema for which there is no response. A file on disk with
+/// the same name is no substitute, because it may have changed since the version was registered.
 fn report_missing(reference: &Reference, version: &Version) -> FileChange {
     let name = wording::cut(&reference.name);
     let message = format!(

@@ -28,18 +28,19 @@ impl<'a> RawObject<'a> {
     }
 
     /// Returns the text of a member, or `None` if it is absent or `null`.
-    pub(super) fn get(&self, name: &str) -> Option<&'a RawValue> {
-        self.get_nullable(name).filter(|json| json.get() != "null")
+    pub(super) fn member(&self, name: &str) -> Option<&'a RawValue> {
+        self.member_or_null(name)
+            .filter(|json| json.get() != "null")
     }
 
     /// Returns the text of a member, even if that is `null`.
-    pub(super) fn get_nullable(&self, name: &str) -> Option<&'a RawValue> {
+    pub(super) fn member_or_null(&self, name: &str) -> Option<&'a RawValue> {
         self.members.get(name).copied()
     }
 
     /// Parses a member. Returns `None` if it is absent or `null`, and fails if it has another type.
     pub(super) fn parse_member<T: Deserialize<'a>>(&self, name: &str) -> Result<Option<T>, String> {
-        let Some(json) = self.get(name) else {
+        let Some(json) = self.member(name) else {
             return Ok(None);
         };
         let value = parse_json(json.get()).map_err(|why| format!("`{name}`: {why}"))?;

@@ -22,8 +22,8 @@ use confluent::ConfluentSubject;
 
 /// Asks a live registry for the versions of a topic or subject.
 ///
-/// Unless a `strategy` is given, the registry is also asked for its own. With a `proposed` schema,
-/// only those versions of a subject are fetched that the strategy needs.
+/// Without a `strategy`, the registry is also asked which strategy it applies. With a `proposed`
+/// schema, only those versions of a subject are fetched that the strategy compares it with.
 pub(super) fn fetch(
     context: &LoadContext<'_>,
     locator: &Locator,

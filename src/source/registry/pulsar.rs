@@ -33,14 +33,14 @@ struct TopicSchemas {
     get_schema_responses: Vec<Box<RawValue>>,
 }
 
-/// Fetches all versions of a topic, and its strategy unless a `strategy` is given.
+/// Fetches all versions of a topic. Also fetches its strategy, unless the user has chosen one.
 ///
-/// If a schema is `proposed` for the topic, a notice warns if producers cannot register it.
+/// If a schema is `proposed` and producers are not allowed to register it, a notice says so.
 pub(super) fn fetch_history(
     server: &Server,
     topic: &Topic,
     origin: &Origin,
-    strategy: Option<Strategy>,
+    chosen_strategy: Option<Strategy>,
     proposed: Option<&Input>,
 ) -> Result<History, RequestFailure> {
     let path = format!("/schemas/{}/schemas", topic.encoded_name());
@@ -67,7 +67,7 @@ pub(super) fn fetch_history(
         history.notices.push(format!("`{topic}` has no schema yet"));
     }
 
-    if strategy.is_none() {
+    if chosen_strategy.is_none() {
         history.strategy = fetch_strategy(server, topic).map_err(|failure| {
             failure.with_help_if_denied("name the topic's strategy with `--strategy`")
         })?;
@@ -109,8 +109,8 @@ fn fetch_strategy(server: &Server, topic: &Topic) -> Result<Option<Strategy>, Re
     let path = topic.resource_path("schemaCompatibilityStrategy?applied=true");
     let unexpected = |why: String| server.unexpected(&path, &why);
 
-    // The status is 404 for a schema without a topic, and 405 if the broker keeps no policies for
-    // topics. Then it only tells those of the namespace.
+    // The status is 404 if the topic has a schema but does not exist, and 405 if the broker keeps
+    // no policies for single topics. In both cases, the policies of the namespace apply.
     let name: Option<String> = server.get(&path).none_if_status(&[404, 405])?.flatten();
     if let Some(strategy) = parse_strategy(name.as_deref()).map_err(unexpected)? {
         return Ok(Some(strategy));
@@ -132,7 +132,8 @@ fn parse_strategy(name: Option<&str>) -> Result<Option<Strategy>, String> {
         return Ok(None);
     };
 
-    // The older policy spells `FULL_TRANSITIVE` as `FullTransitive`, and has one name of its own.
+    // The older policy, `schemaAutoUpdateCompatibilityStrategy`, spells `FULL_TRANSITIVE` as
+    // `FullTransitive`, and `ALWAYS_INCOMPATIBLE` as `AutoUpdateDisabled`.
     let wanted = name
         .replace("AutoUpdateDisabled", "AlwaysIncompatible")
         .replace('_', "");
@@ -156,11 +157,12 @@ pub(super) fn matching_topics(
     server: &Server,
     pattern: &Topic,
 ) -> Result<BTreeSet<Topic>, RequestFailure> {
-    // One copy of the pattern for each namespace that it matches.
-    let mut patterns = Vec::new();
+    // Topics can only be listed by namespace. So `shop/*/orders-*` is first expanded to
+    // `shop/prod/orders-*`, `shop/test/orders-*` and so on.
+    let mut expanded_patterns = Vec::new();
     for tenant in matching_names(server, "/tenants", &pattern.tenant)? {
         for namespace in matching_namespaces(server, &tenant, &pattern.namespace)? {
-            patterns.push(Topic {
+            expanded_patterns.push(Topic {
                 tenant: tenant.clone(),
                 namespace,
                 ..pattern.clone()
@@ -168,13 +170,17 @@ pub(super) fn matching_topics(
         }
     }
 
-    let listings =
-        parallel::map_requests(patterns, |pattern| topics_in_namespace(server, &pattern));
+    let listings = parallel::map_requests(expanded_patterns, |expanded| {
+        topics_in_namespace(server, &expanded)
+    });
+    let wants_only_non_persistent = !pattern.is_persistent;
     let mut matches = BTreeSet::new();
     for listing in listings {
         for topic in listing? {
-            let has_wanted_persistence = pattern.is_persistent || !topic.is_persistent;
-            if has_wanted_persistence && wording::matches(&pattern.name, &topic.name) {
+            if wants_only_non_persistent && topic.is_persistent {
+                continue;
+            }
+            if wording::matches(&pattern.name, &topic.name) {
                 matches.insert(topic);
             }
         }
@@ -197,7 +203,7 @@ fn matching_names(
     path: &str,
     pattern: &str,
 ) -> Result<Vec<String>, RequestFailure> {
-    // Few users may read these lists, so they are only asked for if they are needed.
+    // Few users are allowed to read these lists, so they are only requested for a wildcard.
     if !pattern.contains('*') {
         return Ok(vec![pattern.to_owned()]);
     }
@@ -231,16 +237,15 @@ fn topics_in_namespace(server: &Server, topic: &Topic) -> Result<Vec<Topic>, Req
 ///
 /// Returns `None` if nothing is similar, or if the broker does not tell.
 fn similar_topic(server: &Server, topic: &Topic) -> Option<Topic> {
-    let neighbors = topics_in_namespace(server, topic)
-        .none_if_status(&[404])
-        .ok()?;
-    if let Some(neighbors) = neighbors {
+    let listing = topics_in_namespace(server, topic).none_if_status(&[404]);
+    if let Some(neighbors) = listing.ok()? {
         let names = neighbors.iter().map(|neighbor| neighbor.name.as_str());
         let name = wording::nearest(&topic.name, names)?;
         let nearest = neighbors.iter().find(|neighbor| neighbor.name == name);
         return nearest.cloned();
     }
 
+    // The status was 404, so the namespace does not exist.
     let namespaces = matching_namespaces(server, &topic.tenant, "*").ok()?;
     let namespace = wording::nearest(&topic.namespace, namespaces.iter().map(String::as_str))?;
     Some(Topic {

@@ -41,7 +41,7 @@ pub(super) enum ResponseSchema {
     ProtobufSource,
 }
 
-/// An import of a source whose text belongs to another subject, or to another version.
+/// Says where the text of an imported file is registered: under which subject and version.
 #[derive(Deserialize, Serialize)]
 pub(super) struct Reference {
     /// The import path.
@@ -70,16 +70,18 @@ pub(super) fn parse_versions(text: &[u8], file: &Version) -> Result<Vec<Response
         .map_err(|error| error.to_string())?;
 
     let only_value = match values[..] {
+        // This fails below, with the same message as any other text that is no object.
         [] => "",
         [value] => value.get(),
         _ => return parse_list(&values, file),
     };
     let array = if only_value.starts_with('[') {
         only_value
-    } else if let Some(array) = RawObject::parse(only_value)?.get(ALL_VERSIONS) {
+    } else if let Some(array) = RawObject::parse(only_value)?.member(ALL_VERSIONS) {
         array.get()
     } else {
-        return Ok(vec![parse_version(only_value, None, file)?]);
+        let position = None;
+        return Ok(vec![parse_version(only_value, position, file)?]);
     };
 
     let items: Vec<&RawValue> = parse_json(array)?;
@@ -101,17 +103,19 @@ pub(super) fn parse_list(items: &[&RawValue], file: &Version) -> Result<Vec<Resp
     Ok(responses)
 }
 
-/// Parses the only version of a `file`, or the one at a `position` in its list. A version that does
-/// not say its number has that of the file.
+/// Parses the JSON object for one version of a schema.
+///
+/// `position` is its position in the list of versions in `file`, or `None` if it is in no list. If
+/// the object has no version number, the number of the `file` is used.
 fn parse_version(text: &str, position: Option<usize>, file: &Version) -> Result<Response, String> {
     let outer = RawObject::parse(text)?;
-    let stated_number = outer.get("version").and_then(parse_version_number);
+    let stated_number = outer.member("version").and_then(parse_version_number);
     let number = stated_number.or(file.number);
     let is_deleted = outer
-        .get("deleted")
+        .member("deleted")
         .is_some_and(|json| json.get() == "true");
 
-    // Versions without numbers need different names.
+    // Reports must tell the items of a list apart, even if they have no version numbers.
     let origin = match position {
         Some(position) if number.is_none() => {
             file.origin.with_suffix(&format!(" (item {position})"))
@@ -120,8 +124,8 @@ fn parse_version(text: &str, position: Option<usize>, file: &Version) -> Result<
     };
     let version = Arc::new(Version { origin, number });
 
-    // `pulsar-admin` nests the type and the schema.
-    let object = match outer.get("schemaInfo") {
+    // `pulsar-admin` puts the type and the schema into an inner object.
+    let object = match outer.member("schemaInfo") {
         Some(inner) => RawObject::parse(inner.get())?,
         None => outer,
     };
@@ -131,12 +135,13 @@ fn parse_version(text: &str, position: Option<usize>, file: &Version) -> Result<
         parse_schema(&object, version)?
     };
 
-    // Only Confluent's responses, which have no `type`, can have or be references.
+    // A response without a `type` is in Confluent's format. Only that format has references, and
+    // the text is kept because another response may reference this one.
     let mut references = Vec::new();
     let mut text = Vec::new();
-    if object.get("type").is_none() {
+    if object.member("type").is_none() {
         references = object.parse_member("references")?.unwrap_or_default();
-        if let Some(json) = object.get("schema") {
+        if let Some(json) = object.member("schema") {
             text = schema_bytes(json).unwrap_or_default();
         }
     }
@@ -151,7 +156,7 @@ fn parse_version(text: &str, position: Option<usize>, file: &Version) -> Result<
     })
 }
 
-/// Parses the schema of a response. It is one of Pulsar's if it has a `type`.
+/// Parses the schema of a response: in Pulsar's format if it has a `type`, or else in Confluent's.
 fn parse_schema(object: &RawObject<'_>, version: Arc<Version>) -> Result<ResponseSchema, String> {
     let Some(type_name) = object.parse_member::<String>("type")? else {
         return parse_confluent_schema(object, version);
@@ -176,7 +181,9 @@ fn parse_deleted_schema(
 
 /// Returns the member with the schema itself, under whichever name it has.
 fn find_data<'a>(object: &RawObject<'a>) -> Option<&'a RawValue> {
-    DATA_MEMBERS.into_iter().find_map(|name| object.get(name))
+    DATA_MEMBERS
+        .into_iter()
+        .find_map(|name| object.member(name))
 }
 
 /// Parses the data of one of Pulsar's responses. Missing data counts as empty.
@@ -213,45 +220,51 @@ fn parse_key_value(
     Ok(StoredSchema::key_value(version, key, value))
 }
 
-/// Parses the component of a `KEY_VALUE` schema whose `name` is `key` or `value`. Its type is
-/// `BYTES`, unless the component itself or a property such as `key.schema.type` names another one.
+/// Parses the key or the value of a `KEY_VALUE` schema. `name` is `key` or `value`.
 fn parse_component(
     name: &str,
     components: &RawObject<'_>,
     properties: &RawObject<'_>,
     version: &Arc<Version>,
 ) -> Result<StoredSchema, String> {
-    let Some(component) = components.get_nullable(name) else {
+    let Some(component) = components.member_or_null(name) else {
         return Err(invalid_key_value(format!("`{name}` is missing")));
     };
 
-    // `pulsar-admin` nests a complete response, with a `type` and a `schema`.
-    if let Ok(nested) = RawObject::parse(component.get())
-        && let Ok(Some(type_name)) = nested.parse_member::<String>("type")
-        && let Ok(schema_type) = SchemaType::known(&type_name)
-        && let Some(schema) = nested.get("schema")
-    {
-        let data = schema_bytes(schema)?;
-        return Ok(StoredSchema::from_data(
-            Arc::clone(version),
-            schema_type,
-            data,
-        ));
-    }
-
-    let property = format!("{name}.schema.type");
-    let schema_type = match properties.parse_member::<String>(&property) {
-        Ok(Some(type_name)) => {
-            SchemaType::known(&type_name).map_err(|why| format!("`{property}`: {why}"))?
-        }
-        Ok(None) | Err(_) => SchemaType::BYTES,
+    // `pulsar-admin` wraps the schema in an object that names its type. The broker returns the bare
+    // schema, and names the type in the properties.
+    let (schema_type, schema) = match unwrap_typed_schema(component) {
+        Some(typed_schema) => typed_schema,
+        None => (component_type(name, properties)?, component),
     };
-    let data = schema_bytes(component)?;
+
+    let data = schema_bytes(schema)?;
     Ok(StoredSchema::from_data(
         Arc::clone(version),
         schema_type,
         data,
     ))
+}
+
+/// Takes an object such as `{"type": "AVRO", "schema": …}` apart.
+///
+/// Returns `None` for any other JSON, which may well be a bare schema: an Avro record has a `type`,
+/// too, but not one of Pulsar's.
+fn unwrap_typed_schema(json: &RawValue) -> Option<(SchemaType, &RawValue)> {
+    let object = RawObject::parse(json.get()).ok()?;
+    let type_name: String = parse_json(object.member("type")?.get()).ok()?;
+    let schema_type = SchemaType::known(&type_name).ok()?;
+    Some((schema_type, object.member("schema")?))
+}
+
+/// Returns the type that the property `key.schema.type` or `value.schema.type` names. The type is
+/// `BYTES` if the property is absent or no string. Fails for an unknown type.
+fn component_type(name: &str, properties: &RawObject<'_>) -> Result<SchemaType, String> {
+    let property = format!("{name}.schema.type");
+    let Ok(Some(type_name)) = properties.parse_member::<String>(&property) else {
+        return Ok(SchemaType::BYTES);
+    };
+    SchemaType::known(&type_name).map_err(|why| format!("`{property}`: {why}"))
 }
 
 fn invalid_key_value(why: impl std::fmt::Display) -> String {
@@ -263,7 +276,7 @@ fn parse_confluent_schema(
     object: &RawObject<'_>,
     version: Arc<Version>,
 ) -> Result<ResponseSchema, String> {
-    let Some(schema) = object.get("schema") else {
+    let Some(schema) = object.member("schema") else {
         return Err("neither `type` nor `schema` is present".to_owned());
     };
     let text = schema_bytes(schema)?;
@@ -274,7 +287,7 @@ fn parse_confluent_schema(
     parse_confluent_text(language.as_deref(), text, subject, version)
 }
 
-/// Returns the schema with this text, of a subject in a registry with Confluent's interface.
+/// Turns the `text` that a registry with Confluent's interface has for a `subject` into a schema.
 ///
 /// `language` is its `schemaType`, which is absent for Avro. Fails for other languages than
 /// Protobuf and Avro, such as JSON Schema.
