@@ -99,12 +99,12 @@ fn blame_version(
     existing: Option<&Version>,
     proposed: &Version,
 ) -> Difference {
-    let (version, role) = match existing {
+    let (version, blamed_role) = match existing {
         Some(existing) => (existing, Role::Existing),
         None => (proposed, Role::Proposed),
     };
 
     let mut difference = Difference::new(rule, version.origin.to_string());
-    difference.facts.schema = Some(role);
+    difference.facts.schema = Some(blamed_role);
     difference
 }
