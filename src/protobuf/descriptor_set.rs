@@ -21,12 +21,12 @@ const BUF_IS_IMPORT: u32 = 1;
 const FILE_TAG: u8 = 0x0a;
 
 /// Decodes and links a descriptor set. All files belong to the input, except those that buf marks
-/// as imports. The set may lack the files that define common options.
+/// as imports. It is not an error if the set lacks one of the [`OPTION_FILES`].
 ///
 /// # Errors
 ///
 /// If the bytes are not a descriptor set, or if it is empty or too large. Files that cannot be
-/// linked are not an error here, but [`FileSet::broken`].
+/// linked are not an error here. They are listed in [`FileSet::broken`].
 pub fn read(bytes: Vec<u8>, input: &Origin) -> Result<FileSet> {
     let descriptors = decode_set(&bytes).map_err(|error| decoding_error(error, input))?;
     if descriptors.is_empty() {
@@ -42,11 +42,17 @@ pub fn read(bytes: Vec<u8>, input: &Origin) -> Result<FileSet> {
     // The linker only needs the declarations, so free the memory first.
     drop(descriptors);
 
-    let (pool, errors) = link(declarations, None);
+    // Without a root file, all files are linked.
+    let root_file = None;
+    let (pool, link_errors) = link(declarations, root_file);
+
     let mut files = FileSet::new(pool, &own_names);
     files.source_info = Some(SourceInfo::new(bytes));
     files.is_tree = true;
-    files.add_errors(Vec::new(), errors, input);
+
+    // Only sources can have syntax errors.
+    let unparsed_files = Vec::new();
+    files.add_errors(unparsed_files, link_errors, input);
     Ok(files)
 }
 
@@ -62,8 +68,8 @@ fn invalid_set(message: &str, input: &Origin) -> InputError {
         .help("create one with `protoc --include_imports -o FILE` or `buf build -o FILE`")
 }
 
-/// Marks the imports of those [`OPTION_FILES`] that the set lacks, so that the types in them are
-/// known only by their names.
+/// Marks an import as missing if it names one of the [`OPTION_FILES`], and the set lacks that file.
+/// The linker then accepts names of types that the file may declare.
 fn mark_missing_option_files(
     declarations: &mut [Declarations],
     descriptors: &[FileDescriptor<'_>],
@@ -98,7 +104,7 @@ fn own_file_names(descriptors: &[FileDescriptor<'_>], encoded_set: &[u8]) -> Vec
 fn is_marked_as_import(encoded_file: &[u8]) -> bool {
     let mut is_import = false;
     for extension in bytes_fields(encoded_file, BUF_IMAGE_FILE) {
-        for record in WireReader::new(extension).well_formed_fields() {
+        for record in WireReader::new(extension).well_formed_records() {
             if record.number == BUF_IS_IMPORT {
                 is_import = record.value != WireValue::Varint(0);
             }
@@ -119,7 +125,7 @@ fn is_message_with_field(bytes: &[u8], wanted: u32) -> bool {
     let mut reader = WireReader::new(bytes);
     let mut has_field = false;
     while !reader.is_at_end() {
-        let Ok(Some(record)) = reader.next_field() else {
+        let Ok(Some(record)) = reader.next_record() else {
             return false;
         };
         if record.number == wanted && matches!(record.value, WireValue::Bytes(_)) {
@@ -141,13 +147,13 @@ pub fn is_truncated_set(bytes: &[u8]) -> bool {
     let Ok(file_length) = reader.read_varint() else {
         return false;
     };
-    let Ok(Some(first)) = reader.next_field() else {
+    let Ok(Some(record)) = reader.next_record() else {
         return false;
     };
-    let (file::NAME, WireValue::Bytes(name)) = (first.number, first.value) else {
+    let (file::NAME, WireValue::Bytes(name)) = (record.number, record.value) else {
         return false;
     };
 
-    let is_inside_file = (name.len() as u64) < file_length;
-    is_inside_file && name.ends_with(b".proto") && !name.iter().any(u8::is_ascii_control)
+    let name_fits_in_file = (name.len() as u64) < file_length;
+    name_fits_in_file && name.ends_with(b".proto") && !name.iter().any(u8::is_ascii_control)
 }

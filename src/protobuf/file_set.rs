@@ -3,6 +3,9 @@
 //! A [`Pool`] only has declarations. A [`FileSet`] adds what reports need to know about an input:
 //! which files it consists of, which of them have errors, where a declaration is in the text, and
 //! which message is the root.
+//!
+//! The files that the input consists of are called its *own* files. All other files are only there
+//! because an own file imports them.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -24,7 +27,7 @@ pub const MAX_ERRORS: usize = 100;
 #[derive(Debug, Default)]
 pub struct FileSet {
     pool: Arc<Pool>,
-    /// The files that the input consists of, sorted by name. The others are only imported.
+    /// The files that the input consists of, sorted by name.
     own_files: Vec<FileId>,
     /// For each file of the pool, whether it is in `own_files`.
     is_own: Vec<bool>,
@@ -34,12 +37,15 @@ pub struct FileSet {
     pub(super) source_info: Option<SourceInfo>,
     /// Files with errors, sorted by name.
     broken: Vec<BrokenFile>,
-    /// The files that were excluded, and whether each was an own file.
-    excluded: HashMap<FileId, bool>,
-    /// Whether it is a directory or a descriptor set, in which the names of files say how they are
-    /// imported.
+    /// The own and the imported files that were excluded.
+    excluded: HashSet<FileId>,
+    /// How many of the excluded files were own files before.
+    excluded_own_count: usize,
+    /// Whether the input is a directory or a descriptor set. Then the name of each file is its
+    /// import path, whereas a single file may have any name.
     pub is_tree: bool,
-    /// What the paths of own files have before their names, from the top of the repository.
+    /// What turns the name of an own file into its path in the repository: `proto/` if the file
+    /// `proto/shop/order.proto` is named `shop/order.proto`.
     pub prefix: String,
 }
 
@@ -109,7 +115,7 @@ impl FileSet {
             .filter(|id| !imported.contains(&*self.pool[*id].name))
             .collect();
 
-        // There are none if all files import each other in a cycle.
+        // If the files import each other in a cycle, each one is imported. Use the last one then.
         if top_files.is_empty()
             && let Some(&last) = self.own_files.last()
         {
@@ -133,17 +139,17 @@ impl FileSet {
                 self.exclude_packages(pattern);
             }
         }
-        self.own_files.retain(|id| self.is_own[id.0 as usize]);
     }
 
     /// Excludes the files whose name or path in the repository matches, and forgets their errors.
     fn exclude_paths(&mut self, pattern: &str) {
         let matches = wording::exclusion_matcher(pattern);
         let prefix = self.prefix.clone();
-        let has_path = |name: &str| matches(name) || matches(&format!("{prefix}{name}"));
+        let matches_name_or_path =
+            |name: &str| matches(name) || matches(&format!("{prefix}{name}"));
 
-        self.broken.retain(|file| !has_path(&file.name));
-        self.exclude_where(|file| has_path(&file.name));
+        self.broken.retain(|file| !matches_name_or_path(&file.name));
+        self.exclude_where(|file| matches_name_or_path(&file.name));
     }
 
     /// Excludes the files whose package matches.
@@ -152,25 +158,31 @@ impl FileSet {
         self.exclude_where(|file| matches(&file.package));
     }
 
-    /// Marks files as excluded and no longer own. The caller has to update `own_files`.
+    /// Marks the files that `should_exclude` selects as excluded. They are no longer own files.
     fn exclude_where(&mut self, should_exclude: impl Fn(&File) -> bool) {
         for id in self.pool.file_ids() {
-            if should_exclude(&self.pool[id]) {
-                let was_own = std::mem::replace(&mut self.is_own[id.0 as usize], false);
-                // If an earlier pattern matched the file, that one saw whether it was own.
-                self.excluded.entry(id).or_insert(was_own);
+            if !should_exclude(&self.pool[id]) {
+                continue;
+            }
+            self.excluded.insert(id);
+
+            let is_own = &mut self.is_own[id.0 as usize];
+            if *is_own {
+                *is_own = false;
+                self.excluded_own_count += 1;
             }
         }
+        self.own_files.retain(|id| self.is_own[id.0 as usize]);
     }
 
     /// Returns how many own files were excluded.
     pub fn excluded_count(&self) -> usize {
-        self.excluded.values().filter(|was_own| **was_own).count()
+        self.excluded_own_count
     }
 
     /// Whether an own or imported file was excluded.
     pub fn is_excluded(&self, file: FileId) -> bool {
-        self.excluded.contains_key(&file)
+        self.excluded.contains(&file)
     }
 }
 
@@ -190,8 +202,8 @@ impl FileSet {
             .collect();
 
         for error in link_errors {
-            // After many broken files, one error of each is enough. But no file may be left out,
-            // because those without errors are compared.
+            // Once there are more broken files than errors to report, keep only one error for each
+            // file. That one is needed: a file without errors would be compared as if it were fine.
             let has_many_files = errors_by_file.len() > MAX_ERRORS;
             let errors = errors_by_file.entry(Arc::clone(&error.file)).or_default();
             if errors.is_empty() || !has_many_files {
@@ -208,7 +220,8 @@ impl FileSet {
         }
     }
 
-    /// Gives an error of the linker its position. If that is not known, the message names the file.
+    /// Converts an error of the linker, and looks up its position. If there is no position, the
+    /// message starts with the name of the file instead.
     fn to_input_error(&self, error: LinkError, input: &Origin) -> InputError {
         let LinkError {
             file,
@@ -330,6 +343,7 @@ impl FileSet {
             return Ok(message);
         }
 
+        // No message has this full name, so try it as an alias.
         for file in self.top_files() {
             if let Some(message) = self.pool.find_root_in(file, name) {
                 return Ok(message);
@@ -346,25 +360,26 @@ impl FileSet {
             .message_ids()
             .filter(|id| *pool[*id].name == *name && !pool[*id].map_entry)
             .collect();
-
-        let mut in_own_files = candidates
+        let in_own_files: Vec<MessageId> = candidates
             .iter()
             .copied()
-            .filter(|id| self.is_own(pool[*id].file));
-        let Some(first) = in_own_files.next() else {
-            return Ok(candidates.first().copied());
-        };
-        let Some(second) = in_own_files.next() else {
-            return Ok(Some(first));
-        };
+            .filter(|id| self.is_own(pool[*id].file))
+            .collect();
 
-        let message = format!(
-            "two files declare `{}`: `{}` and `{}`",
-            wording::cut(name),
-            wording::cut(self.file_name_of(first)),
-            wording::cut(self.file_name_of(second)),
-        );
-        Err(InputError::new(ErrorKind::NoRoot, input, message).help("pass only one of them"))
+        match in_own_files[..] {
+            [] => Ok(candidates.first().copied()),
+            [only] => Ok(Some(only)),
+            [first, second, ..] => {
+                let message = format!(
+                    "two files declare `{}`: `{}` and `{}`",
+                    wording::cut(name),
+                    wording::cut(self.file_name_of(first)),
+                    wording::cut(self.file_name_of(second)),
+                );
+                let help = "pass only one of them";
+                Err(InputError::new(ErrorKind::NoRoot, input, message).help(help))
+            }
+        }
     }
 
     /// Returns the name of the file that declares a message.

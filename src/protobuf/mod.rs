@@ -43,4 +43,4 @@ pub use source_info::SourceInfo;
 pub use source_text::SourceText;
 pub use users::{Usage, Users};
 #[cfg(test)]
-pub use {example::PooledMessage, example::ProtobufEvidence, matching::Start};
+pub use {example::MatchBy, example::PooledMessage, example::ProtobufEvidence, matching::Start};

@@ -4,6 +4,9 @@
 //! few are printed. So the set stays encoded, and each step of finding a location is done when it
 //! is first needed: finding the files, sorting the locations of a file by their top-level
 //! declaration, and decoding those of one declaration.
+//!
+//! A location names its declaration with a *path* of field numbers and indices in the descriptor:
+//! `[4, 0, 2, 1]` is `message_type[0].field[1]`.
 
 use std::ops::Range;
 use std::sync::{Mutex, OnceLock};
@@ -17,6 +20,12 @@ use crate::model::{Location, Origin};
 
 /// Stands for a number that is malformed or missing. No valid path or span contains it.
 const INVALID: i32 = -1;
+
+/// The length of the shortest path that is looked up. The empty path would be the whole file.
+const MIN_PATH_LENGTH: usize = 1;
+
+/// A span consists of at most two line numbers and two columns.
+const MAX_SPAN_NUMBERS: usize = 4;
 
 /// The source info of a descriptor set. Nothing is read before the first position is needed.
 #[derive(Debug)]
@@ -87,11 +96,12 @@ impl SourceInfo {
         let file = files.get(&*wanted.file)?;
 
         let span = match &wanted.map_field {
-            // If nothing in the entry of a map has a position, the map field stands in for it.
+            // The declaration is in the entry message that the compiler made up for a map field.
+            // Look for a span within that message, and otherwise use the span of the map field.
             Some(map_field) => self
                 .nearest_span(file, &wanted.path, map_field.entry_depth)
-                .or_else(|| self.nearest_span(file, &map_field.path, 1))?,
-            None => self.nearest_span(file, &wanted.path, 1)?,
+                .or_else(|| self.nearest_span(file, &map_field.path, MIN_PATH_LENGTH))?,
+            None => self.nearest_span(file, &wanted.path, MIN_PATH_LENGTH)?,
         };
 
         // Reports count lines and columns from 1.
@@ -128,16 +138,16 @@ impl SourceInfo {
         let spans = decoded
             .entry(top_level)
             .or_insert_with(|| self.decode_spans(locations, top_level));
-        spans
-            .by_path_hash
-            .get(&hash_path(path.iter().copied()))
-            .copied()
+
+        let path_hash = hash_path(path.iter().copied());
+        spans.by_path_hash.get(&path_hash).copied()
     }
 
     /// Finds the name and the bytes of each file in the set.
     fn find_files(&self) -> HashMap<Box<str>, FileSourceInfo> {
         let mut files = HashMap::default();
         for encoded_file in bytes_fields(&self.set, set::FILE) {
+            // If a field occurs several times, the last value counts.
             let name = bytes_fields(encoded_file, file::NAME)
                 .last()
                 .unwrap_or_default();
@@ -203,7 +213,7 @@ impl SourceInfo {
 }
 
 impl TopLevelPath {
-    /// Takes the start of a path, which may have fewer than two numbers.
+    /// Takes the first two numbers of a path. Missing ones become [`INVALID`].
     fn new(mut path: impl Iterator<Item = i32>) -> Self {
         let field = path.next().unwrap_or(INVALID);
         let index = path.next().unwrap_or(INVALID);
@@ -214,9 +224,9 @@ impl TopLevelPath {
 impl LocationSpan {
     /// Decodes the span of a `SourceCodeInfo.Location`. Returns `None` if it is invalid.
     fn decode(encoded_location: &[u8]) -> Option<Self> {
-        // A span has at most four numbers, so five are enough to tell that it has too many.
+        // One extra number is enough to tell that there are too many.
         let mut numbers = Vec::new();
-        for number in repeated_int32(encoded_location, location::SPAN).take(5) {
+        for number in repeated_int32(encoded_location, location::SPAN).take(MAX_SPAN_NUMBERS + 1) {
             numbers.push(u32::try_from(number).ok()?);
         }
 
@@ -249,7 +259,7 @@ impl LocationSpan {
 /// Malformed ones become [`INVALID`].
 fn repeated_int32(message: &[u8], wanted: u32) -> impl Iterator<Item = i32> {
     WireReader::new(message)
-        .well_formed_fields()
+        .well_formed_records()
         .filter(move |record| record.number == wanted)
         .flat_map(|record| record.value.int32_values())
         .map(|value| value.unwrap_or(INVALID))

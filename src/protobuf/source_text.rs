@@ -84,7 +84,8 @@ impl SourceText {
         }
     }
 
-    /// Reads a text that was already compared. It is empty if the file was removed since.
+    /// Returns the bytes of a text that was read successfully before. They are empty if reading
+    /// fails now, such as when the file was removed in the meantime.
     pub(super) fn read_again(&self) -> Cow<'_, [u8]> {
         self.read().unwrap_or_default()
     }
@@ -107,14 +108,14 @@ impl SourceText {
     /// `path`. Returns `None` if there is none, or if the text is embedded.
     pub(super) fn insertion(&self, path: &[i32]) -> Option<Insertion> {
         let index = self.index();
-        let name = index.outline.nearest(&index.text, path)?;
+        let name_span = index.outline.nearest(&index.text, path)?;
         if self.is_embedded {
             return None;
         }
-        Insertion::new(&index.text, name)
+        Insertion::new(&index.text, name_span)
     }
 
-    /// Returns the text that positions refer to. The file may have changed since it was read.
+    /// Returns the bytes that all positions refer to, even if the file has changed since.
     pub(super) fn parsed_text(&self) -> Arc<[u8]> {
         Arc::clone(&self.index().text)
     }

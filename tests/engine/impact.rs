@@ -6,7 +6,7 @@ use super::schemas::link_root;
 use crate::model::Impact;
 use crate::protobuf::compare::{Scope, can_read_files};
 use crate::protobuf::schema::{MessageId, Pool};
-use crate::protobuf::{PooledMessage, ProtobufEvidence, Start, syntax};
+use crate::protobuf::{MatchBy, PooledMessage, ProtobufEvidence, Start, syntax};
 
 const TYPES: [&str; 19] = [
     "int32", "int64", "uint32", "uint64", "sint32", "sint64", "bool", "fixed32", "fixed64",
@@ -92,9 +92,9 @@ fn no_message_shows_more_than_the_impact() {
                     pool: Arc::clone(reader),
                     id: pair[1],
                 },
-                fields: [1; 2],
-                values: Vec::new(),
-                by_name: false,
+                field_numbers: [1; 2],
+                enum_numbers: Vec::new(),
+                match_by: MatchBy::Number,
             };
             let find = |wanted| Some((wanted, evidence.example_showing(wanted)?));
             let worst = [Impact::Refused, Impact::Misread, Impact::Lost]

@@ -27,6 +27,9 @@ pub const MAX_DECLARED: usize = 2_000_000;
 pub const TOO_MANY: &str =
     "more than 2000000 messages, fields and values (long names count several times)";
 
+/// How compilers encode a `bool` option that is `true`.
+const ENCODED_TRUE: WireValue<'static> = Varint(1);
+
 /// Decodes all files of a `FileDescriptorSet`, in order.
 ///
 /// # Errors
@@ -38,7 +41,7 @@ pub fn decode_set(bytes: &[u8]) -> Result<Vec<FileDescriptor<'_>>, WireError> {
     let mut decoder = DescriptorDecoder::new(bytes, &mut budget);
 
     let mut files = Vec::new();
-    while let Some(WireRecord { number, value }) = decoder.wire.next_field()? {
+    while let Some(WireRecord { number, value }) = decoder.wire.next_record()? {
         if let (set::FILE, Bytes(bytes)) = (number, value) {
             let file = read_file(decoder.nested(bytes)?)?;
             decoder.spend(file.cost_of_long_names())?;
@@ -95,15 +98,17 @@ impl<'a, 'budget> DescriptorDecoder<'a, 'budget> {
         Ok(())
     }
 
-    /// Adds the element that was just read to `list`, which holds the repeated field `number`.
+    /// Adds the element that was just read to `list`, which collects the values of the repeated
+    /// field `number`.
     ///
-    /// The first element pays for the whole list, and fails if the list exceeds the budget.
+    /// When the first element is added, all elements of that field are counted and taken from the
+    /// budget at once. Fails if they exceed it.
     fn push<T>(&mut self, list: &mut Vec<T>, number: u32, element: T) -> Result<(), WireError> {
         // Two bytes of input can take up hundreds of bytes in memory. So count the elements first,
         // and only reserve memory if they are within the limit.
         if list.is_empty() {
-            let later_fields = self.wire.clone().well_formed_fields();
-            let count = 1 + later_fields.filter(|later| later.number == number).count();
+            let later_records = self.wire.clone().well_formed_records();
+            let count = 1 + later_records.filter(|later| later.number == number).count();
             self.spend(count)?;
             list.reserve_exact(count);
         }
@@ -112,9 +117,8 @@ impl<'a, 'budget> DescriptorDecoder<'a, 'budget> {
         Ok(())
     }
 
-    /// Decodes the nested message in `bytes` with `read`, and adds it to `list` as [`Self::push`]
-    /// does.
-    fn append<T>(
+    /// Decodes the nested message in `bytes` with `read`, and then calls [`Self::push`] with it.
+    fn read_and_push<T>(
         &mut self,
         list: &mut Vec<T>,
         number: u32,
@@ -129,7 +133,7 @@ impl<'a, 'budget> DescriptorDecoder<'a, 'budget> {
 /// Reads a `FileDescriptorProto`, with everything that it declares.
 fn read_file<'a>(mut decoder: DescriptorDecoder<'a, '_>) -> Result<FileDescriptor<'a>, WireError> {
     let mut file = FileDescriptor::default();
-    while let Some(WireRecord { number, value }) = decoder.wire.next_field()? {
+    while let Some(WireRecord { number, value }) = decoder.wire.next_record()? {
         match (number, value) {
             (file::NAME, Bytes(bytes)) => file.name = text(bytes),
             (file::PACKAGE, Bytes(bytes)) => file.package = text(bytes),
@@ -137,7 +141,9 @@ fn read_file<'a>(mut decoder: DescriptorDecoder<'a, '_>) -> Result<FileDescripto
             (file::EDITION, Varint(edition)) if is_known_edition(to_int32(edition)) => {
                 file.edition = Some(to_int32(edition));
             }
-            (file::OPTIONS, Bytes(bytes)) => read_file_options(&decoder.wire, bytes, &mut file)?,
+            (file::OPTIONS, Bytes(bytes)) => {
+                read_file_options(decoder.wire.nested(bytes)?, &mut file)?;
+            }
 
             // Imports.
             (file::DEPENDENCY, Bytes(bytes)) => {
@@ -151,16 +157,16 @@ fn read_file<'a>(mut decoder: DescriptorDecoder<'a, '_>) -> Result<FileDescripto
 
             // Declarations.
             (file::MESSAGE_TYPE, Bytes(bytes)) => {
-                decoder.append(&mut file.messages, number, bytes, read_message)?;
+                decoder.read_and_push(&mut file.messages, number, bytes, read_message)?;
             }
             (file::ENUM_TYPE, Bytes(bytes)) => {
-                decoder.append(&mut file.enums, number, bytes, read_enum)?;
+                decoder.read_and_push(&mut file.enums, number, bytes, read_enum)?;
             }
             (file::SERVICE, Bytes(bytes)) => {
-                decoder.append(&mut file.services, number, bytes, read_service)?;
+                decoder.read_and_push(&mut file.services, number, bytes, read_service)?;
             }
             (file::EXTENSION, Bytes(bytes)) => {
-                decoder.append(&mut file.extensions, number, bytes, read_field)?;
+                decoder.read_and_push(&mut file.extensions, number, bytes, read_field)?;
             }
             _ => {}
         }
@@ -173,27 +179,31 @@ fn read_message<'a>(
     mut decoder: DescriptorDecoder<'a, '_>,
 ) -> Result<MessageDescriptor<'a>, WireError> {
     let mut message = MessageDescriptor::default();
-    while let Some(WireRecord { number, value }) = decoder.wire.next_field()? {
+    while let Some(WireRecord { number, value }) = decoder.wire.next_record()? {
         let Bytes(bytes) = value else { continue };
         match number {
             message::NAME => message.name = text(bytes),
-            message::OPTIONS => read_message_options(&decoder.wire, bytes, &mut message)?,
-            message::FIELD => decoder.append(&mut message.fields, number, bytes, read_field)?,
+            message::OPTIONS => read_message_options(decoder.wire.nested(bytes)?, &mut message)?,
+            message::FIELD => {
+                decoder.read_and_push(&mut message.fields, number, bytes, read_field)?;
+            }
             message::ONEOF_DECL => {
-                decoder.append(&mut message.oneofs, number, bytes, read_oneof)?;
+                decoder.read_and_push(&mut message.oneofs, number, bytes, read_oneof)?;
             }
             message::NESTED_TYPE => {
-                decoder.append(&mut message.messages, number, bytes, read_message)?;
+                decoder.read_and_push(&mut message.messages, number, bytes, read_message)?;
             }
-            message::ENUM_TYPE => decoder.append(&mut message.enums, number, bytes, read_enum)?,
+            message::ENUM_TYPE => {
+                decoder.read_and_push(&mut message.enums, number, bytes, read_enum)?;
+            }
             message::EXTENSION => {
-                decoder.append(&mut message.extensions, number, bytes, read_field)?;
+                decoder.read_and_push(&mut message.extensions, number, bytes, read_field)?;
             }
             message::EXTENSION_RANGE => {
-                decoder.append(&mut message.extension_ranges, number, bytes, read_range)?;
+                decoder.read_and_push(&mut message.extension_ranges, number, bytes, read_range)?;
             }
             message::RESERVED_RANGE => {
-                decoder.append(&mut message.reserved_ranges, number, bytes, read_range)?;
+                decoder.read_and_push(&mut message.reserved_ranges, number, bytes, read_range)?;
             }
             message::RESERVED_NAME => {
                 decoder.push(&mut message.reserved_names, number, text(bytes))?;
@@ -202,7 +212,8 @@ fn read_message<'a>(
         }
     }
 
-    // Compilers repeat the features of a map field on its key and value.
+    // Compilers copy the features of a map field to the key and the value of its entry message.
+    // Nobody wrote these options, so they are not kept.
     if message.map_entry {
         for field in &mut message.fields {
             field.options = KeptOptions::NONE;
@@ -215,7 +226,7 @@ fn read_message<'a>(
 fn read_range(mut decoder: DescriptorDecoder<'_, '_>) -> Result<(i32, i32), WireError> {
     let mut start = 0;
     let mut end = 0;
-    while let Some(record) = decoder.wire.next_field()? {
+    while let Some(record) = decoder.wire.next_record()? {
         match (record.number, record.value) {
             (range::START, Varint(number)) => start = to_int32(number),
             (range::END, Varint(number)) => end = to_int32(number),
@@ -231,7 +242,7 @@ fn read_field<'a>(
 ) -> Result<FieldDescriptor<'a>, WireError> {
     let mut field = FieldDescriptor::default();
     let mut json_name = None;
-    while let Some(record) = decoder.wire.next_field()? {
+    while let Some(record) = decoder.wire.next_record()? {
         match (record.number, record.value) {
             (field::NAME, Bytes(bytes)) => field.name = text(bytes),
             (field::JSON_NAME, Bytes(bytes)) => json_name = Some(text(bytes)),
@@ -241,7 +252,9 @@ fn read_field<'a>(
             (field::DEFAULT_VALUE, Bytes(bytes)) => field.default = Some(Box::new(text(bytes))),
             (field::ONEOF_INDEX, Varint(index)) => field.oneof_index = Some(to_int32(index)),
             (field::PROTO3_OPTIONAL, Varint(flag)) => field.proto3_optional = flag != 0,
-            (field::OPTIONS, Bytes(bytes)) => read_field_options(&decoder.wire, bytes, &mut field)?,
+            (field::OPTIONS, Bytes(bytes)) => {
+                read_field_options(decoder.wire.nested(bytes)?, &mut field)?;
+            }
 
             // An unknown enum value counts as missing, so it does not replace an earlier one.
             (field::LABEL, Varint(label)) => {
@@ -254,7 +267,7 @@ fn read_field<'a>(
         }
     }
 
-    // Whether the JSON name is kept depends on the name and the extendee, which may come after it.
+    // Setting the JSON name needs the name and the extendee, whose records may come later.
     field.set_json_name(json_name);
     Ok(field)
 }
@@ -264,10 +277,12 @@ fn read_oneof<'a>(
     mut decoder: DescriptorDecoder<'a, '_>,
 ) -> Result<OneofDescriptor<'a>, WireError> {
     let mut oneof = OneofDescriptor::default();
-    while let Some(record) = decoder.wire.next_field()? {
+    while let Some(record) = decoder.wire.next_record()? {
         match (record.number, record.value) {
             (oneof::NAME, Bytes(bytes)) => oneof.name = text(bytes),
-            (oneof::OPTIONS, Bytes(bytes)) => read_oneof_options(&decoder.wire, bytes, &mut oneof)?,
+            (oneof::OPTIONS, Bytes(bytes)) => {
+                read_oneof_options(decoder.wire.nested(bytes)?, &mut oneof)?;
+            }
             _ => {}
         }
     }
@@ -277,16 +292,23 @@ fn read_oneof<'a>(
 /// Reads an `EnumDescriptorProto`, with its values.
 fn read_enum<'a>(mut decoder: DescriptorDecoder<'a, '_>) -> Result<EnumDescriptor<'a>, WireError> {
     let mut enumeration = EnumDescriptor::default();
-    while let Some(WireRecord { number, value }) = decoder.wire.next_field()? {
+    while let Some(WireRecord { number, value }) = decoder.wire.next_record()? {
         let Bytes(bytes) = value else { continue };
         match number {
             enumeration::NAME => enumeration.name = text(bytes),
-            enumeration::OPTIONS => read_enum_options(&decoder.wire, bytes, &mut enumeration)?,
+            enumeration::OPTIONS => {
+                read_enum_options(decoder.wire.nested(bytes)?, &mut enumeration)?;
+            }
             enumeration::VALUE => {
-                decoder.append(&mut enumeration.values, number, bytes, read_enum_value)?;
+                decoder.read_and_push(&mut enumeration.values, number, bytes, read_enum_value)?;
             }
             enumeration::RESERVED_RANGE => {
-                decoder.append(&mut enumeration.reserved_ranges, number, bytes, read_range)?;
+                decoder.read_and_push(
+                    &mut enumeration.reserved_ranges,
+                    number,
+                    bytes,
+                    read_range,
+                )?;
             }
             enumeration::RESERVED_NAME => {
                 decoder.push(&mut enumeration.reserved_names, number, text(bytes))?;
@@ -302,12 +324,12 @@ fn read_enum_value<'a>(
     mut decoder: DescriptorDecoder<'a, '_>,
 ) -> Result<EnumValueDescriptor<'a>, WireError> {
     let mut value = EnumValueDescriptor::default();
-    while let Some(record) = decoder.wire.next_field()? {
+    while let Some(record) = decoder.wire.next_record()? {
         match (record.number, record.value) {
             (enum_value::NAME, Bytes(bytes)) => value.name = text(bytes),
             (enum_value::NUMBER, Varint(number)) => value.number = to_int32(number),
             (enum_value::OPTIONS, Bytes(bytes)) => {
-                read_enum_value_options(&decoder.wire, bytes, &mut value)?;
+                read_enum_value_options(decoder.wire.nested(bytes)?, &mut value)?;
             }
             _ => {}
         }
@@ -320,11 +342,13 @@ fn read_service<'a>(
     mut decoder: DescriptorDecoder<'a, '_>,
 ) -> Result<ServiceDescriptor<'a>, WireError> {
     let mut service = ServiceDescriptor::default();
-    while let Some(WireRecord { number, value }) = decoder.wire.next_field()? {
+    while let Some(WireRecord { number, value }) = decoder.wire.next_record()? {
         let Bytes(bytes) = value else { continue };
         match number {
             service::NAME => service.name = text(bytes),
-            service::METHOD => decoder.append(&mut service.methods, number, bytes, read_method)?,
+            service::METHOD => {
+                decoder.read_and_push(&mut service.methods, number, bytes, read_method)?;
+            }
             service::OPTIONS => {
                 service.is_deprecated |= is_option_true(bytes, service_options::DEPRECATED);
             }
@@ -339,7 +363,7 @@ fn read_method<'a>(
     mut decoder: DescriptorDecoder<'a, '_>,
 ) -> Result<MethodDescriptor<'a>, WireError> {
     let mut method = MethodDescriptor::default();
-    while let Some(record) = decoder.wire.next_field()? {
+    while let Some(record) = decoder.wire.next_record()? {
         match (record.number, record.value) {
             (method::NAME, Bytes(bytes)) => method.name = text(bytes),
             (method::INPUT_TYPE, Bytes(bytes)) => method.input = text(bytes),
@@ -356,107 +380,113 @@ fn read_method<'a>(
     Ok(method)
 }
 
-/// Merges the `FileOptions` in `encoded`, a field that `parent` just read, into `file`.
+/// Reads an encoded `FileOptions` message, and merges its options into `file`.
 fn read_file_options(
-    parent: &WireReader<'_>,
-    encoded: &[u8],
+    mut options: WireReader<'_>,
     file: &mut FileDescriptor<'_>,
 ) -> Result<(), WireError> {
-    let mut options = parent.nested(encoded)?;
-    while let Some(option) = options.next_field()? {
+    while let Some(option) = options.next_record()? {
         match (option.number, option.value) {
             (file_options::JAVA_STRING_CHECK_UTF8, Varint(flag)) => {
                 file.java_string_check_utf8 = Some(flag != 0);
             }
             (file_options::FEATURES, Bytes(bytes)) => {
-                read_features(&options, bytes, &mut file.features)?;
+                read_features(options.nested(bytes)?, &mut file.features)?;
             }
             _ => {}
         }
     }
 
-    keep_options(encoded, OptionTarget::File, &mut file.options);
+    keep_options(
+        options.whole_message(),
+        OptionTarget::File,
+        &mut file.options,
+    );
     Ok(())
 }
 
-/// Merges the `MessageOptions` in `encoded`, a field that `parent` just read, into `message`.
+/// Reads an encoded `MessageOptions` message, and merges its options into `message`.
 fn read_message_options(
-    parent: &WireReader<'_>,
-    encoded: &[u8],
+    mut options: WireReader<'_>,
     message: &mut MessageDescriptor<'_>,
 ) -> Result<(), WireError> {
-    let mut options = parent.nested(encoded)?;
-    while let Some(option) = options.next_field()? {
+    while let Some(option) = options.next_record()? {
         match (option.number, option.value) {
             (message_options::MESSAGE_SET_WIRE_FORMAT, Varint(flag)) => {
                 message.message_set_wire_format = flag != 0;
             }
             (message_options::MAP_ENTRY, Varint(flag)) => message.map_entry = flag != 0,
-            (message_options::DEPRECATED, Varint(1)) => message.is_deprecated = true,
+            (message_options::DEPRECATED, ENCODED_TRUE) => message.is_deprecated = true,
             (message_options::FEATURES, Bytes(bytes)) => {
-                read_features(&options, bytes, &mut message.features)?;
+                read_features(options.nested(bytes)?, &mut message.features)?;
             }
             _ => {}
         }
     }
 
-    keep_options(encoded, OptionTarget::Message, &mut message.options);
+    keep_options(
+        options.whole_message(),
+        OptionTarget::Message,
+        &mut message.options,
+    );
     Ok(())
 }
 
-/// Merges the `FieldOptions` in `encoded`, a field that `parent` just read, into `field`.
+/// Reads an encoded `FieldOptions` message, and merges its options into `field`.
 fn read_field_options(
-    parent: &WireReader<'_>,
-    encoded: &[u8],
+    mut options: WireReader<'_>,
     field: &mut FieldDescriptor<'_>,
 ) -> Result<(), WireError> {
-    let mut options = parent.nested(encoded)?;
-    while let Some(option) = options.next_field()? {
+    while let Some(option) = options.next_record()? {
         match (option.number, option.value) {
             (field_options::PACKED, Varint(flag)) => field.packed = Some(flag != 0),
-            (field_options::DEPRECATED, Varint(1)) => field.is_deprecated = true,
+            (field_options::DEPRECATED, ENCODED_TRUE) => field.is_deprecated = true,
             (field_options::FEATURES, Bytes(bytes)) => {
-                read_features(&options, bytes, &mut field.features)?;
+                read_features(options.nested(bytes)?, &mut field.features)?;
             }
             (Behaviors::OPTION_NUMBER, value) => add_behaviors(value, &mut field.behaviors),
             _ => {}
         }
     }
 
-    keep_options(encoded, OptionTarget::Field, &mut field.options);
+    keep_options(
+        options.whole_message(),
+        OptionTarget::Field,
+        &mut field.options,
+    );
     Ok(())
 }
 
-/// Merges the `OneofOptions` in `encoded`, a field that `parent` just read, into `oneof`.
+/// Reads an encoded `OneofOptions` message, and merges its options into `oneof`.
 fn read_oneof_options(
-    parent: &WireReader<'_>,
-    encoded: &[u8],
+    mut options: WireReader<'_>,
     oneof: &mut OneofDescriptor<'_>,
 ) -> Result<(), WireError> {
-    let mut options = parent.nested(encoded)?;
-    while let Some(option) = options.next_field()? {
+    while let Some(option) = options.next_record()? {
         if let (oneof_options::FEATURES, Bytes(bytes)) = (option.number, option.value) {
-            read_features(&options, bytes, &mut oneof.features)?;
+            read_features(options.nested(bytes)?, &mut oneof.features)?;
         }
     }
 
-    keep_options(encoded, OptionTarget::Oneof, &mut oneof.options);
+    keep_options(
+        options.whole_message(),
+        OptionTarget::Oneof,
+        &mut oneof.options,
+    );
     Ok(())
 }
 
-/// Merges the `EnumOptions` in `encoded`, a field that `parent` just read, into `enumeration`.
+/// Reads an encoded `EnumOptions` message, and merges its options into `enumeration`.
 fn read_enum_options(
-    parent: &WireReader<'_>,
-    encoded: &[u8],
+    mut options: WireReader<'_>,
     enumeration: &mut EnumDescriptor<'_>,
 ) -> Result<(), WireError> {
-    let mut options = parent.nested(encoded)?;
-    while let Some(option) = options.next_field()? {
+    while let Some(option) = options.next_record()? {
         match (option.number, option.value) {
             (enum_options::ALLOW_ALIAS, Varint(flag)) => enumeration.allow_alias = flag != 0,
-            (enum_options::DEPRECATED, Varint(1)) => enumeration.is_deprecated = true,
+            (enum_options::DEPRECATED, ENCODED_TRUE) => enumeration.is_deprecated = true,
             (enum_options::FEATURES, Bytes(bytes)) => {
-                read_features(&options, bytes, &mut enumeration.features)?;
+                read_features(options.nested(bytes)?, &mut enumeration.features)?;
             }
             _ => {}
         }
@@ -464,18 +494,16 @@ fn read_enum_options(
     Ok(())
 }
 
-/// Merges the `EnumValueOptions` in `encoded`, a field that `parent` just read, into `value`.
+/// Reads an encoded `EnumValueOptions` message, and merges its options into `value`.
 fn read_enum_value_options(
-    parent: &WireReader<'_>,
-    encoded: &[u8],
+    mut options: WireReader<'_>,
     value: &mut EnumValueDescriptor<'_>,
 ) -> Result<(), WireError> {
-    let mut options = parent.nested(encoded)?;
-    while let Some(option) = options.next_field()? {
+    while let Some(option) = options.next_record()? {
         match (option.number, option.value) {
-            (enum_value_options::DEPRECATED, Varint(1)) => value.is_deprecated = true,
+            (enum_value_options::DEPRECATED, ENCODED_TRUE) => value.is_deprecated = true,
             (enum_value_options::FEATURES, Bytes(bytes)) => {
-                read_features(&options, bytes, &mut value.features)?;
+                read_features(options.nested(bytes)?, &mut value.features)?;
             }
             _ => {}
         }
@@ -483,29 +511,26 @@ fn read_enum_value_options(
     Ok(())
 }
 
-/// Appends the `FeatureSet` in `encoded`, a field that `parent` just read, to `features`.
-///
-/// It stays encoded, but it has to be well-formed, and so do the Java features in it.
+/// Appends a `FeatureSet` to `features`, without decoding it. Fails if it is malformed, or if the
+/// Java features in it are.
 fn read_features(
-    parent: &WireReader<'_>,
-    encoded: &[u8],
+    mut feature_set: WireReader<'_>,
     features: &mut EncodedFeatures,
 ) -> Result<(), WireError> {
-    let mut feature_set = parent.nested(encoded)?;
-    while let Some(feature) = feature_set.next_field()? {
+    while let Some(feature) = feature_set.next_record()? {
         if let (JAVA, Bytes(bytes)) = (feature.number, feature.value) {
             check_well_formed(feature_set.nested(bytes)?)?;
         }
     }
 
-    features.extend(encoded);
+    features.extend(feature_set.whole_message());
     Ok(())
 }
 
-/// Reads all fields of a message, only to find out whether one is malformed.
+/// Reads all records of a message, only to find out whether one is malformed.
 fn check_well_formed(mut message: WireReader<'_>) -> Result<(), WireError> {
     while !message.is_at_end() {
-        message.next_field()?;
+        message.next_record()?;
     }
     Ok(())
 }
@@ -515,22 +540,28 @@ fn check_well_formed(mut message: WireReader<'_>) -> Result<(), WireError> {
 fn keep_options(encoded: &[u8], target: OptionTarget, kept: &mut KeptOptions) {
     let mut options = WireReader::new(encoded);
     let mut start = 0;
-    while let Ok(Some(record)) = options.next_field() {
+    while let Ok(Some(record)) = options.next_record() {
         let end = options.position();
-        for (index, option) in (0..).zip(&KEPT) {
-            if option.target == target && option.number == record.number {
-                kept.add(index, WrittenOption::Encoded(&encoded[start..end]));
-                break;
-            }
+        if let Some(index) = index_of_kept_option(target, record.number) {
+            kept.add(index, WrittenOption::Encoded(&encoded[start..end]));
         }
         start = end;
     }
 }
 
-/// Adds the values in one record of the option `google.api.field_behavior`, up to the first
-/// malformed one. Those that do not matter to any rule are left out.
-fn add_behaviors(record: WireValue<'_>, behaviors: &mut Behaviors) {
-    for number in record.int32_values().map_while(Result::ok) {
+/// Returns the index in [`KEPT`] of the option with this field number, or `None` if no rule looks
+/// at that option.
+fn index_of_kept_option(target: OptionTarget, number: u32) -> Option<u8> {
+    let index = KEPT
+        .iter()
+        .position(|option| option.target == target && option.number == number)?;
+    u8::try_from(index).ok()
+}
+
+/// Adds the behaviors in one value of the option `google.api.field_behavior`, which may be a packed
+/// list. Skips behaviors that no rule looks at, and stops at a malformed number.
+fn add_behaviors(value: WireValue<'_>, behaviors: &mut Behaviors) {
+    for number in value.int32_values().map_while(Result::ok) {
         if let Some(behavior) = Behavior::from_repr(discriminant(number)) {
             behaviors.add(behavior);
         }
@@ -541,13 +572,13 @@ fn add_behaviors(record: WireValue<'_>, behaviors: &mut Behaviors) {
 /// malformed byte.
 fn is_option_true(options: &[u8], number: u32) -> bool {
     WireReader::new(options)
-        .well_formed_fields()
-        .any(|option| option.number == number && option.value == Varint(1))
+        .well_formed_records()
+        .any(|option| option.number == number && option.value == ENCODED_TRUE)
 }
 
-/// Adds the values in one record of a repeated `int32` field to `list`.
-fn append_int32s(list: &mut Vec<i32>, record: WireValue<'_>) -> Result<(), WireError> {
-    for number in record.int32_values() {
+/// Adds the numbers in one record of a repeated `int32` field to `list`.
+fn append_int32s(list: &mut Vec<i32>, value: WireValue<'_>) -> Result<(), WireError> {
+    for number in value.int32_values() {
         list.push(number?);
     }
     Ok(())

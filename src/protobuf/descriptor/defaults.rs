@@ -8,6 +8,9 @@ use std::ops::Range;
 
 use super::types::Kind;
 
+const OCTAL: u32 = 8;
+const HEXADECIMAL: u32 = 16;
+
 /// The value that readers see if a singular scalar or enum field is not set.
 #[derive(Clone, Debug)]
 pub enum DefaultValue {
@@ -130,7 +133,7 @@ fn format_like_java(value: impl Copy + Into<f64> + fmt::Debug + fmt::UpperExp) -
         return format!("{value:?}");
     }
 
-    // Where Rust prints `1E10`, Java prints `1.0E10`.
+    // Java always prints a digit after the point: `1.0E10`, where Rust prints `1E10`.
     let shortest = format!("{value:E}");
     if shortest.contains('.') {
         shortest
@@ -147,7 +150,7 @@ fn parse_signed(text: &str) -> Option<i128> {
     }
 }
 
-/// Parses a `uint32`. Unlike in the other integer types, Java accepts no minus sign anywhere.
+/// Parses a `uint32`. Java refuses both `-1` and `0x-1`.
 fn parse_uint32(text: &str) -> Option<u32> {
     if text.starts_with('-') {
         return None;
@@ -155,8 +158,8 @@ fn parse_uint32(text: &str) -> Option<u32> {
     u32::try_from(parse_digits(text)?).ok()
 }
 
-/// Parses a `uint64`. It must not start with a minus sign, but Java accepts one after `0x`. Such a
-/// number becomes its two's complement.
+/// Parses a `uint64`. Java refuses `-1`, but accepts `0x-1`. Such a negative number becomes its
+/// two's complement.
 fn parse_uint64(text: &str) -> Option<u64> {
     if text.starts_with('-') {
         return None;
@@ -174,8 +177,8 @@ fn parse_uint64(text: &str) -> Option<u64> {
 /// octal ones after `0`. As in Java, the digits may have a second sign, so `--1` is 1.
 fn parse_digits(text: &str) -> Option<i128> {
     let parsed = match text.strip_prefix("0x") {
-        Some(digits) => i128::from_str_radix(digits, 16),
-        None if text.starts_with('0') => i128::from_str_radix(text, 8),
+        Some(digits) => i128::from_str_radix(digits, HEXADECIMAL),
+        None if text.starts_with('0') => i128::from_str_radix(text, OCTAL),
         None => text.parse(),
     };
     parsed.ok()
@@ -194,6 +197,7 @@ fn parse_float(text: &str) -> Option<RoundedFloat> {
         "inf" => "Infinity",
         "-inf" => "-Infinity",
         "nan" => "NaN",
+        // Java ignores spaces and control characters around the number.
         _ => text.trim_matches(|c| c <= ' '),
     };
 
@@ -263,7 +267,7 @@ fn parse_hexadecimal_float(text: &str) -> Option<f64> {
     // Read the digits as if there were no point, and make up for that in the exponent.
     let mut value = 0.0;
     for digit in whole.chars().chain(fraction.chars()) {
-        value = value * 16.0 + f64::from(digit.to_digit(16)?);
+        value = value * 16.0 + f64::from(digit.to_digit(HEXADECIMAL)?);
     }
     let exponent: i32 = exponent.parse().ok()?;
     let fraction_bits = BITS_PER_DIGIT * i32::try_from(fraction.len()).ok()?;
@@ -294,11 +298,17 @@ pub enum EscapeSyntax {
     Descriptor,
 }
 
-/// The first halves of the pairs that UTF-16 has for characters above U+FFFF.
+/// UTF-16 writes a character above U+FFFF as a pair of surrogates. The first is in this range.
 const HIGH_SURROGATES: Range<u32> = 0xd800..0xdc00;
 
-/// The second halves of these pairs.
+/// The second surrogate of a pair is in this range.
 const LOW_SURROGATES: Range<u32> = 0xdc00..0xe000;
+
+/// The number of digits in an escape such as `\u00e9`.
+const SHORT_UNICODE_DIGITS: usize = 4;
+
+/// The number of digits in an escape such as `\U0001f600`.
+const LONG_UNICODE_DIGITS: usize = 8;
 
 /// Replaces C escape sequences with the bytes that they stand for. Returns `None` if one is
 /// invalid.
@@ -311,59 +321,77 @@ pub fn unescape(text: &[u8], syntax: EscapeSyntax) -> Option<Vec<u8>> {
             continue;
         }
 
-        // An octal escape has no letter: `\101`. Of a value above 255, the lowest byte counts.
-        if let Some(value) = take_digits(&mut rest, 8, 3) {
-            bytes.push(lowest_byte(value));
+        // An octal escape has no letter after the backslash: `\101`.
+        if let Some(escaped) = take_octal_byte(&mut rest) {
+            bytes.push(escaped);
             continue;
         }
 
-        match *rest.split_off_first()? {
+        let letter = *rest.split_off_first()?;
+        match letter {
+            // protobuf-java, which reads descriptors, accepts `\x41` but not `\X41`.
             b'X' if syntax == EscapeSyntax::Descriptor => return None,
-            b'x' | b'X' => bytes.push(lowest_byte(take_digits(&mut rest, 16, 2)?)),
-            b'u' => unescape_code_point(&mut rest, 4, syntax, &mut bytes)?,
-            b'U' => unescape_code_point(&mut rest, 8, syntax, &mut bytes)?,
-            letter => bytes.push(simple_escape(letter)?),
+            b'x' | b'X' => bytes.push(take_hexadecimal_byte(&mut rest)?),
+            b'u' => {
+                let code_point = take_code_point(&mut rest, SHORT_UNICODE_DIGITS, syntax)?;
+                push_as_utf8(&mut bytes, code_point, syntax)?;
+            }
+            b'U' => {
+                let code_point = take_code_point(&mut rest, LONG_UNICODE_DIGITS, syntax)?;
+                push_as_utf8(&mut bytes, code_point, syntax)?;
+            }
+            _ => bytes.push(simple_escape(letter)?),
         }
     }
     Some(bytes)
 }
 
-/// Takes the `length` hexadecimal digits after `\u` or `\U` from `rest`, and appends the character
-/// to `bytes` in UTF-8. Returns `None` if digits are missing, or if they are not a character.
-fn unescape_code_point(
-    rest: &mut &[u8],
-    length: usize,
-    syntax: EscapeSyntax,
-    bytes: &mut Vec<u8>,
-) -> Option<()> {
-    let mut code_point = take_hexadecimal(rest, length)?;
+/// Takes one to three octal digits from `rest`. Of a value above 255, the lowest byte counts.
+fn take_octal_byte(rest: &mut &[u8]) -> Option<u8> {
+    take_digits(rest, OCTAL, 3).map(lowest_byte)
+}
 
-    if syntax == EscapeSyntax::Source {
-        // Two escapes may be the halves of one character: `\ud83d\ude00`.
-        if HIGH_SURROGATES.contains(&code_point)
-            && let Some(low) = take_low_surrogate(rest)
-        {
-            let high_bits = (code_point - HIGH_SURROGATES.start) << 10;
-            let low_bits = low - LOW_SURROGATES.start;
-            code_point = 0x1_0000 + high_bits + low_bits;
-        }
+/// Takes one or two hexadecimal digits from `rest`.
+fn take_hexadecimal_byte(rest: &mut &[u8]) -> Option<u8> {
+    take_digits(rest, HEXADECIMAL, 2).map(lowest_byte)
+}
 
-        // `protoc` encodes a lone surrogate like any other character.
-        if HIGH_SURROGATES.contains(&code_point) || LOW_SURROGATES.contains(&code_point) {
-            bytes.extend(encode_surrogate(code_point));
-            return Some(());
-        }
+/// Takes the `length` hexadecimal digits after `\u` or `\U` from `rest`, and returns their value.
+/// Returns `None` if digits are missing.
+fn take_code_point(rest: &mut &[u8], length: usize, syntax: EscapeSyntax) -> Option<u32> {
+    let code_point = take_hexadecimal(rest, length)?;
+
+    // In a source, this escape and the next may be the halves of one character: `\ud83d\ude00`.
+    if syntax == EscapeSyntax::Source
+        && HIGH_SURROGATES.contains(&code_point)
+        && let Some(low) = take_low_surrogate(rest)
+    {
+        // Each half has ten bits of the character's distance from U+10000.
+        let high_bits = (code_point - HIGH_SURROGATES.start) << 10;
+        let low_bits = low - LOW_SURROGATES.start;
+        return Some(0x1_0000 + high_bits + low_bits);
     }
+    Some(code_point)
+}
 
-    let character = char::from_u32(code_point)?;
-    bytes.extend(character.encode_utf8(&mut [0; 4]).bytes());
+/// Appends a code point to `bytes` in UTF-8. Returns `None` if it is not a character.
+fn push_as_utf8(bytes: &mut Vec<u8>, code_point: u32, syntax: EscapeSyntax) -> Option<()> {
+    // A surrogate without its other half is not a character, but `protoc` encodes it like one.
+    let is_surrogate =
+        HIGH_SURROGATES.contains(&code_point) || LOW_SURROGATES.contains(&code_point);
+    if is_surrogate && syntax == EscapeSyntax::Source {
+        bytes.extend(encode_surrogate(code_point));
+    } else {
+        let character = char::from_u32(code_point)?;
+        bytes.extend(character.encode_utf8(&mut [0; 4]).bytes());
+    }
     Some(())
 }
 
 /// Takes an escape such as `\ude00` from `rest`, but only if it is a low surrogate.
 fn take_low_surrogate(rest: &mut &[u8]) -> Option<u32> {
     let mut ahead = rest.strip_prefix(b"\\u")?;
-    let code_point = take_hexadecimal(&mut ahead, 4)?;
+    let code_point = take_hexadecimal(&mut ahead, SHORT_UNICODE_DIGITS)?;
     if !LOW_SURROGATES.contains(&code_point) {
         return None;
     }
@@ -385,7 +413,7 @@ fn encode_surrogate(code_point: u32) -> [u8; 3] {
 /// if there are fewer.
 fn take_hexadecimal(rest: &mut &[u8], length: usize) -> Option<u32> {
     let length_before = rest.len();
-    let value = take_digits(rest, 16, length)?;
+    let value = take_digits(rest, HEXADECIMAL, length)?;
     if length_before - rest.len() < length {
         return None;
     }

@@ -21,7 +21,7 @@ pub const EDITION_2024: i32 = 1001;
 pub const EDITION_2026: i32 = 1002;
 /// What a file without an edition has.
 const EDITION_UNKNOWN: i32 = 0;
-/// Like [`EDITION_2026`], this one is built, but not covered.
+/// The edition in development. The reference runtime builds it, but the contract does not cover it.
 const EDITION_UNSTABLE: i32 = 9999;
 
 /// The syntaxes and editions that the contract covers, as [`dialect`] names them.
@@ -222,8 +222,8 @@ pub static JAVA_FEATURES: [FeatureDefinition; 5] = [
 pub const JAVA: u32 = 1001;
 
 // The numbers of the values that matter to readers, which are indices in the tables above.
-// `UNKNOWN` stands for `FIELD_PRESENCE_UNKNOWN`, `ENUM_TYPE_UNKNOWN` and so on.
-const UNKNOWN: usize = 0;
+// `PLACEHOLDER` stands for `FIELD_PRESENCE_UNKNOWN`, `ENUM_TYPE_UNKNOWN` and so on.
+const PLACEHOLDER: usize = 0;
 const IMPLICIT: usize = 2;
 const LEGACY_REQUIRED: usize = 3;
 const CLOSED: usize = 2;
@@ -274,13 +274,13 @@ impl Features {
         }
     }
 
-    /// Returns the features that apply inside an element that inherits these, and has the encoded
-    /// feature set `encoded`. Unknown features and values change nothing.
+    /// Returns these inherited features, overridden with those that an element sets in its encoded
+    /// `FeatureSet`. Features and values that the reference runtime does not know change nothing.
     #[must_use]
     pub fn merge(mut self, encoded: &[u8]) -> Self {
         use FeatureFamily::{Core, Java};
 
-        for setting in read_settings(encoded, Core) {
+        for setting in read_feature_set(encoded) {
             let Some(value) = setting.value else { continue };
             match (setting.family, setting.number) {
                 (Core, feature_set::FIELD_PRESENCE) => {
@@ -307,7 +307,7 @@ impl Features {
 /// Returns the first feature in an encoded feature set that the contract does not cover, or `None`
 /// if it covers all of them.
 pub fn unsupported(encoded: &[u8]) -> Option<Box<Unsupported>> {
-    let settings = read_settings(encoded, FeatureFamily::Core);
+    let settings = read_feature_set(encoded);
     if settings.is_empty() {
         return None;
     }
@@ -315,8 +315,8 @@ pub fn unsupported(encoded: &[u8]) -> Option<Box<Unsupported>> {
     Some(Box::new(Unsupported::Feature(detail)))
 }
 
-/// Says in the broker's words which of the settings the contract does not cover. The order of the
-/// checks is part of the contract ("Feature sets").
+/// Returns the broker's message for the first of the settings that the contract does not cover, or
+/// `None` if it covers all. The order of the checks is part of the contract ("Feature sets").
 fn describe_unsupported(settings: &[FeatureSetting]) -> Option<String> {
     use FeatureFamily::{Core, Java};
 
@@ -324,18 +324,19 @@ fn describe_unsupported(settings: &[FeatureSetting]) -> Option<String> {
         return Some(format!("unknown FeatureSet field {number}"));
     }
 
-    // The later features do not affect readers, so they may be `UNKNOWN`.
+    // A feature that affects readers must not be set to its placeholder value, such as
+    // `ENUM_TYPE_UNKNOWN`. These features are the first ones in `FEATURES`.
     let affecting_readers = feature_set::FIELD_PRESENCE..=feature_set::MESSAGE_ENCODING;
     for (number, feature) in affecting_readers.zip(&FEATURES) {
-        if last_value(settings, Core, number) == Some(UNKNOWN) {
-            return Some(format!("{}={}", feature.name, feature.values[UNKNOWN]));
+        if last_value(settings, Core, number) == Some(PLACEHOLDER) {
+            return Some(format!("{}={}", feature.name, feature.values[PLACEHOLDER]));
         }
     }
 
     if let Some(number) = smallest_unrecognized(settings, Java) {
         return Some(format!("unknown Java feature field {number}"));
     }
-    if last_value(settings, Java, java_features::UTF8_VALIDATION) == Some(UNKNOWN) {
+    if last_value(settings, Java, java_features::UTF8_VALIDATION) == Some(PLACEHOLDER) {
         return Some("java.utf8_validation=UTF8_VALIDATION_UNKNOWN".to_owned());
     }
     None
@@ -368,6 +369,18 @@ struct FeatureSetting {
     /// The number of the value. `None` if the reference runtime does not know the feature or the
     /// value.
     value: Option<usize>,
+}
+
+impl FeatureSetting {
+    /// Decodes a record of the message that declares the features of `family`.
+    fn decode(family: FeatureFamily, record: WireRecord<'_>) -> Self {
+        let definition = family.feature(record.number);
+        Self {
+            family,
+            number: record.number,
+            value: definition.and_then(|definition| definition.known_value(record.value)),
+        }
+    }
 }
 
 /// The message that declares a feature.
@@ -406,27 +419,19 @@ impl FeatureDefinition {
     }
 }
 
-/// Lists the features that are set in an encoded message of a family, in order. This includes the
-/// Java features inside a `FeatureSet`.
-fn read_settings(encoded: &[u8], family: FeatureFamily) -> Vec<FeatureSetting> {
+/// Lists the features that are set in an encoded `FeatureSet`, in order, including those in the
+/// message of Java features that is nested in it.
+fn read_feature_set(encoded: &[u8]) -> Vec<FeatureSetting> {
     let mut settings = Vec::new();
     // Reading stops at malformed bytes, which no compiler writes.
-    for WireRecord { number, value } in WireReader::new(encoded).well_formed_fields() {
-        if family == FeatureFamily::Core
-            && number == JAVA
-            && let WireValue::Bytes(java) = value
-        {
-            settings.extend(read_settings(java, FeatureFamily::Java));
-            continue;
+    for record in WireReader::new(encoded).well_formed_records() {
+        if let (JAVA, WireValue::Bytes(java_message)) = (record.number, record.value) {
+            for java_record in WireReader::new(java_message).well_formed_records() {
+                settings.push(FeatureSetting::decode(FeatureFamily::Java, java_record));
+            }
+        } else {
+            settings.push(FeatureSetting::decode(FeatureFamily::Core, record));
         }
-
-        let feature = family.feature(number);
-        let value = feature.and_then(|feature| feature.known_value(value));
-        settings.push(FeatureSetting {
-            family,
-            number,
-            value,
-        });
     }
     settings
 }

@@ -44,6 +44,7 @@ const fn option(target: OptionTarget, name: &'static str, number: u32) -> Option
 
 /// The options that are kept. All others are skipped.
 pub static KEPT: [OptionDefinition; 31] = [
+    // HTTP routes and validation rules.
     option(OptionTarget::Method, HTTP, 72_295_728),
     option(OptionTarget::Field, "(buf.validate.field)", 1159),
     option(OptionTarget::Field, "(validate.rules)", 1071),
@@ -52,7 +53,7 @@ pub static KEPT: [OptionDefinition; 31] = [
     option(OptionTarget::Message, "(buf.validate.message)", 1159),
     option(OptionTarget::Message, "(validate.disabled)", 1071),
     option(OptionTarget::Message, "(validate.ignored)", 1072),
-    // The others are about generated code.
+    // Options that affect generated code.
     option(OptionTarget::Method, "idempotency_level", 34),
     option(OptionTarget::Field, "ctype", 1),
     option(OptionTarget::Field, "jstype", 6),
@@ -78,13 +79,13 @@ pub static KEPT: [OptionDefinition; 31] = [
     option(OptionTarget::File, "features", 50),
 ];
 
-/// The kept options of one declaration. Two are equal if they mean the same.
+/// The kept options of one declaration. `==` compares what they mean, not how they are written.
 ///
-/// There are many, so they share one buffer. In it, each option has a header of five bytes, and
-/// then the bytes that were written:
+/// To save memory, all options of the declaration share one buffer. In it, each option has a header
+/// of five bytes, and then the bytes that were written:
 ///
 /// - The first byte is the index in [`KEPT`], shifted left by one bit. Its lowest bit is set for
-///   text.
+///   [`WrittenOption::Text`].
 /// - The other four are the length of what follows, in little-endian order.
 #[derive(Clone, Debug, Default)]
 #[expect(clippy::box_collection, reason = "most declarations have none")]
@@ -116,7 +117,7 @@ impl KeptOptions {
             WrittenOption::Encoded(encoded) => (index << 1, encoded),
         };
 
-        // The length is filled in at the end, because text gets shorter while it is copied.
+        // The length is filled in at the end, because text is copied without its indentation.
         let buffer = self.0.get_or_insert_default();
         buffer.reserve(HEADER_SIZE + bytes.len());
         buffer.push(first_byte);
@@ -163,8 +164,8 @@ impl KeptOptions {
         Some(definition_in_header(first_byte).target)
     }
 
-    /// Returns bytes that are only the same for options that were written alike, or `None` if there
-    /// are no options.
+    /// Returns the raw buffer, or `None` if there are no options. Declarations with the same buffer
+    /// have the same options, which is much cheaper to check than what the options mean.
     pub fn as_written(&self) -> Option<&[u8]> {
         self.0.as_deref().map(Vec::as_slice)
     }
@@ -186,7 +187,7 @@ pub enum OptionValue {
     Message(Vec<(String, OptionValue)>),
 }
 
-/// A value of `google.api.field_behavior` (AIP-203). Those that do not matter are left out.
+/// A value of `google.api.field_behavior` (AIP-203). Only those that rules look at are listed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, EnumString, FromRepr, IntoStaticStr, VariantArray)]
 #[strum(serialize_all = "SCREAMING_SNAKE_CASE")]
 pub enum Behavior {

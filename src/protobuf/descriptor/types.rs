@@ -122,8 +122,8 @@ pub struct FieldDescriptor<'a> {
 }
 
 impl<'a> FieldDescriptor<'a> {
-    /// Sets the JSON name, but only keeps one that is not the default. Extension fields have no
-    /// JSON names of their own. So `name` and `extendee` must be set before.
+    /// Sets the JSON name, unless it is the default one or the field is an extension, which cannot
+    /// have a custom JSON name. Call this after `name` and `extendee` are set.
     pub fn set_json_name(&mut self, json_name: Option<Cow<'a, str>>) {
         self.json_name = match json_name {
             None => None,
@@ -339,23 +339,23 @@ const LONG_SCOPE: usize = 128;
 const LONG_PACKAGE: usize = 32;
 
 impl FileDescriptor<'_> {
-    /// Returns how much the long names in this file add to its number of declarations, which is
-    /// limited. It is 0 for names of a usual length.
+    /// Returns how many extra declarations the long names in this file count as, towards the limit
+    /// on declarations. It is 0 for names of a usual length.
     ///
     /// Long names are expensive: each full name repeats the names of all enclosing scopes, and each
     /// use of a name is looked up in all of them.
     pub fn cost_of_long_names(&self) -> usize {
         let package_length = self.package.len();
 
-        // Each prefix of a package is a name, too.
+        // The package `a.b.c` also declares the names `a` and `a.b`.
         let package_cost = (package_length / LONG_PACKAGE).saturating_pow(2);
         let types_cost = cost_of_types(&self.messages, &self.enums, package_length);
-        let other_declarations = self.services.len() + self.extensions.len();
-        let others_cost = cost_in_scope(other_declarations, package_length);
+        let services_and_extensions = self.services.len() + self.extensions.len();
+        let services_and_extensions_cost = cost_in_scope(services_and_extensions, package_length);
 
         package_cost
             .saturating_add(types_cost)
-            .saturating_add(others_cost)
+            .saturating_add(services_and_extensions_cost)
     }
 }
 
@@ -378,11 +378,9 @@ fn cost_of_types(
         let name_length = scope_length + ".".len() + message.name.len();
         let declarations = 1 + message.fields.len() + message.extensions.len();
         cost = cost.saturating_add(cost_in_scope(declarations, name_length));
-        cost = cost.saturating_add(cost_of_types(
-            &message.messages,
-            &message.enums,
-            name_length,
-        ));
+
+        let nested_cost = cost_of_types(&message.messages, &message.enums, name_length);
+        cost = cost.saturating_add(nested_cost);
     }
     cost
 }

@@ -1,8 +1,9 @@
 //! The Protobuf wire format, read as protobuf-java reads it.
 //!
-//! [`WireReader`] yields the fields of one message in order. It exists because generated decoders
-//! behave differently from the reference runtime, which ignores known fields with an unexpected
-//! wire type, and rejects messages and groups that are nested more than 100 levels deep.
+//! An encoded message is a sequence of records, each with a field number and a value.
+//! [`WireReader`] yields them in order. It exists because generated decoders behave differently
+//! from protobuf-java, which ignores known fields with an unexpected wire type, and rejects
+//! messages and groups that are nested more than 100 levels deep.
 
 /// How deep messages and groups may nest. This is the default limit of protobuf-java.
 const MAX_DEPTH: u32 = 100;
@@ -23,13 +24,13 @@ const FIXED32: u32 = 5;
 
 const TRUNCATED_NUMBER: &str = "the bytes end inside a number";
 
-/// Reads the fields of one encoded message, in order.
+/// Reads the records of one encoded message, in order.
 #[derive(Clone)]
 pub struct WireReader<'a> {
     bytes: &'a [u8],
     /// How many of the bytes were read.
     offset: usize,
-    /// How many messages and groups are around the next field, not counting the outermost.
+    /// How many messages and groups are around the next record, not counting the outermost.
     depth: u32,
 }
 
@@ -92,13 +93,13 @@ impl<'a> WireReader<'a> {
         })
     }
 
-    /// Reads the next field. Returns `None` at the end of the message.
+    /// Reads the next record. Returns `None` at the end of the message.
     #[expect(
         clippy::inline_always,
         reason = "returning its large result for millions of fields is slow"
     )]
     #[inline(always)]
-    pub fn next_field(&mut self) -> Result<Option<WireRecord<'a>>, WireError> {
+    pub fn next_record(&mut self) -> Result<Option<WireRecord<'a>>, WireError> {
         if self.is_at_end() {
             return Ok(None);
         }
@@ -119,14 +120,19 @@ impl<'a> WireReader<'a> {
         }))
     }
 
-    /// Returns the remaining fields, up to the first malformed one.
-    pub fn well_formed_fields(mut self) -> impl Iterator<Item = WireRecord<'a>> {
-        std::iter::from_fn(move || self.next_field().ok().flatten())
+    /// Returns the remaining records, up to the first malformed one.
+    pub fn well_formed_records(mut self) -> impl Iterator<Item = WireRecord<'a>> {
+        std::iter::from_fn(move || self.next_record().ok().flatten())
     }
 
     /// Whether all bytes were read.
     pub fn is_at_end(&self) -> bool {
         self.offset == self.bytes.len()
+    }
+
+    /// Returns all bytes of the message, including those that were already read.
+    pub fn whole_message(&self) -> &'a [u8] {
+        self.bytes
     }
 
     /// How many bytes were read.
@@ -199,8 +205,8 @@ impl<'a> WireReader<'a> {
     /// Reads a length, and then that many bytes.
     #[inline]
     fn read_length_delimited(&mut self) -> Result<&'a [u8], WireError> {
-        // The reference runtime reads lengths as 32-bit integers and rejects negative ones. Here,
-        // those are simply too long.
+        // The reference runtime reads lengths as 32-bit integers and rejects negative ones. Read
+        // as unsigned numbers, such lengths go past the end, so they are rejected here, too.
         let length = self.read_varint()?;
         self.read_bytes(length, "a length goes past the end")
     }
@@ -223,7 +229,7 @@ impl<'a> WireReader<'a> {
             return Err(self.error("groups nested more than 100 deep"));
         }
 
-        // A group has no length, so its end is only found by reading all fields in it.
+        // A group has no length, so its end is only found by reading all records in it.
         let group_start = self.offset;
         self.depth += 1;
         while !self.is_at_end() {
@@ -234,9 +240,9 @@ impl<'a> WireReader<'a> {
                 return Ok(&self.bytes[group_start..tag_start]);
             }
 
-            // The tag belongs to a field of the group. Go back, and skip the whole field.
+            // The tag starts a record inside the group. Go back, and skip that whole record.
             self.offset = tag_start;
-            self.next_field()?;
+            self.next_record()?;
         }
         Err(self.error("the bytes end inside a group"))
     }
@@ -246,6 +252,7 @@ impl WireValue<'_> {
     /// Returns the numbers in one record of a repeated `int32` field: a single one, or a packed
     /// list. Records of other wire types have none.
     pub fn int32_values(self) -> impl Iterator<Item = Result<i32, WireError>> {
+        // At most one of these two yields anything.
         let mut single = None;
         let mut packed = WireReader::new(&[]);
         match self {
@@ -278,8 +285,8 @@ pub fn to_int32(varint: u64) -> i32 {
 /// Returns the strings or messages that an encoded message has in the field with the number
 /// `wanted`, up to the first malformed byte.
 pub fn bytes_fields(message: &[u8], wanted: u32) -> impl Iterator<Item = &[u8]> {
-    let fields = WireReader::new(message).well_formed_fields();
-    fields.filter_map(move |record| match record.value {
+    let records = WireReader::new(message).well_formed_records();
+    records.filter_map(move |record| match record.value {
         WireValue::Bytes(bytes) if record.number == wanted => Some(bytes),
         _ => None,
     })
@@ -292,7 +299,7 @@ mod tests {
     fn read_all(bytes: &[u8]) -> Result<Vec<WireRecord<'_>>, WireError> {
         let mut reader = WireReader::new(bytes);
         let mut fields = Vec::new();
-        while let Some(field) = reader.next_field()? {
+        while let Some(field) = reader.next_record()? {
             fields.push(field);
         }
         Ok(fields)

@@ -8,21 +8,20 @@ use std::borrow::Cow;
 use prost_reflect::prost::encoding;
 use prost_reflect::{DynamicMessage, MessageDescriptor, ReflectMessage as _, Value};
 
-use super::content::MatchBy;
 use super::descriptor::{describe, nested_fields};
-use super::evidence::{PooledMessage, ProtobufEvidence};
+use super::evidence::{MatchBy, PooledMessage, ProtobufEvidence};
 use crate::protobuf::descriptor::WireType;
 use crate::protobuf::descriptor::wire::{CONTINUATION_BIT, WireReader, WireRecord, WireValue};
 use crate::protobuf::schema::{Field, MessageId, Pool, Target};
 
-/// The schema of the writer or of the reader, reduced to what matters for an example.
+/// The schema of the writer or of the reader, reduced to the declarations that an example needs.
 pub(super) struct Codec<'a> {
     pub(super) pool: &'a Pool,
     /// The outermost message of the example.
     pub(super) root: MessageId,
     /// The root message as prost-reflect knows it.
     pub(super) descriptor: MessageDescriptor,
-    /// The fields of the root message that matter.
+    /// The fields of the root message that the example is about.
     pub(super) fields: Vec<&'a Field>,
     /// Whether one of these fields is a map, for the writer as well as for the reader.
     pub(super) is_map_on_both_sides: bool,
@@ -47,8 +46,8 @@ impl<'a> Codec<'a> {
         })
     }
 
-    /// Returns the fields that matter in `message`, which has the type `id`. The root message has
-    /// fewer of them than a nested message of the same type.
+    /// Returns the fields that are described for `message`, which has the type `id`. For the root
+    /// message, these are only the fields that the example is about.
     pub(super) fn fields_of(&self, message: &DynamicMessage, id: MessageId) -> Vec<&'a Field> {
         if message.descriptor() == self.descriptor {
             self.fields.clone()
@@ -70,28 +69,31 @@ impl<'a> Codec<'a> {
     /// Whether all required fields of a root message are set. A number that a closed enum does not
     /// contain counts as missing.
     pub(super) fn has_required_fields(&self, message: &DynamicMessage) -> bool {
-        self.fields
-            .iter()
-            .filter(|field| field.must_be_set())
-            .all(|field| {
-                value_if_set(message, field).is_some_and(|value| {
-                    self.value_content(field, &value, MatchBy::Number).is_some()
-                })
-            })
+        for field in self.fields.iter().filter(|field| field.must_be_set()) {
+            let Some(value) = value_if_set(message, field) else {
+                return false;
+            };
+            if self.value_content(field, &value, MatchBy::Number).is_none() {
+                return false;
+            }
+        }
+        true
     }
 
     /// Copies an encoded message, but only the records that one of `fields` can read, also inside
     /// nested messages. Returns `None` if the bytes are malformed.
     ///
-    /// Runtimes treat a record of another wire type as an unknown field, but prost would refuse the
-    /// whole message.
+    /// Real readers skip a record whose wire type does not fit its field, like an unknown field.
+    /// prost would refuse the whole message instead, so it must not see such records.
     fn without_unknown_records(&self, fields: &[&Field], bytes: &[u8]) -> Option<Vec<u8>> {
-        let mut known = Vec::new();
-        let mut records = WireReader::new(bytes);
-        while !records.is_at_end() {
-            let start = records.position();
-            let WireRecord { number, value } = records.next_field().ok()??;
-            let record = &bytes[start..records.position()];
+        let mut output = Vec::new();
+        let mut reader = WireReader::new(bytes);
+        while !reader.is_at_end() {
+            let start = reader.position();
+            let Ok(Some(WireRecord { number, value })) = reader.next_record() else {
+                return None;
+            };
+            let whole_record = &bytes[start..reader.position()];
 
             let Some(field) = fields.iter().find(|field| wire_number(field) == number) else {
                 continue;
@@ -101,39 +103,44 @@ impl<'a> Codec<'a> {
             }
 
             match (value, field.target) {
-                (WireValue::Bytes(contents), Target::Message(id)) => {
-                    let inner_fields = nested_fields(self.pool, id);
-                    let known_contents = self.without_unknown_records(&inner_fields, contents)?;
-                    encoding::bytes::encode(number, &known_contents, &mut known);
+                (WireValue::Bytes(nested), Target::Message(id)) => {
+                    let filtered = self.filter_nested_message(id, nested)?;
+                    encoding::bytes::encode(number, &filtered, &mut output);
                 }
-                (WireValue::Group(contents), Target::Message(id)) => {
-                    let inner_fields = nested_fields(self.pool, id);
-                    let known_contents = self.without_unknown_records(&inner_fields, contents)?;
-                    copy_group(record, contents, &known_contents, &mut known)?;
+                (WireValue::Group(nested), Target::Message(id)) => {
+                    let tags = GroupTags::find(whole_record, nested.len())?;
+                    output.extend(tags.start);
+                    output.extend(self.filter_nested_message(id, nested)?);
+                    output.extend(tags.end);
                 }
-                _ => known.extend(record),
+                _ => output.extend(whole_record),
             }
         }
-        Some(known)
+        Some(output)
+    }
+
+    /// Calls [`Self::without_unknown_records`] for a nested message of the type `id`.
+    fn filter_nested_message(&self, id: MessageId, bytes: &[u8]) -> Option<Vec<u8>> {
+        self.without_unknown_records(&nested_fields(self.pool, id), bytes)
     }
 }
 
-/// Appends the record of a group to `output`, with `new_contents` in the place of its `contents`.
-/// Returns `None` if the record does not start with a tag.
-fn copy_group(
-    record: &[u8],
-    contents: &[u8],
-    new_contents: &[u8],
-    output: &mut Vec<u8>,
-) -> Option<()> {
-    let last_byte_of_tag = record.iter().position(|byte| *byte < CONTINUATION_BIT)?;
-    let (start_tag, rest) = record.split_at(last_byte_of_tag + 1);
-    let end_tag = &rest[contents.len()..];
+/// The encoded tags before and after the contents of a group.
+struct GroupTags<'a> {
+    start: &'a [u8],
+    end: &'a [u8],
+}
 
-    output.extend(start_tag);
-    output.extend(new_contents);
-    output.extend(end_tag);
-    Some(())
+impl<'a> GroupTags<'a> {
+    /// Finds the tags in the record of a group, which has `contents_length` bytes between them.
+    /// Returns `None` if it does not start with a tag.
+    fn find(record: &'a [u8], contents_length: usize) -> Option<Self> {
+        // A tag is a varint, so it ends with the first byte that lacks the continuation bit.
+        let last_byte_of_tag = record.iter().position(|byte| *byte < CONTINUATION_BIT)?;
+        let (start, rest) = record.split_at(last_byte_of_tag + 1);
+        let end = &rest[contents_length..];
+        Some(Self { start, end })
+    }
 }
 
 /// Whether a field reads a value that is encoded like this, alone or as a packed list.

@@ -7,6 +7,7 @@ use itertools::Itertools;
 use prost_reflect::{DynamicMessage, Value};
 
 use super::codec::{Codec, value_if_set, value_or_default};
+use super::evidence::MatchBy;
 use crate::model::Impact;
 use crate::protobuf::schema::{Enum, Field, MessageId, Target};
 
@@ -34,13 +35,6 @@ pub(super) struct FieldContent {
     values: Vec<ValueContent>,
 }
 
-/// What identifies fields and enum values.
-#[derive(Clone, Copy, PartialEq)]
-pub(super) enum MatchBy {
-    Name,
-    Number,
-}
-
 /// Returns the worst that happened to a value, or to any value inside it, on its way to the reader.
 pub(super) fn observed_impact(written: &ValueContent, read: &ValueContent) -> Impact {
     if written == read {
@@ -65,10 +59,10 @@ fn impact_on_fields(written: &[FieldContent], read: &[FieldContent]) -> Impact {
         worst = worst.max(impact);
     }
 
-    let sees_unwritten_field = read
+    let has_field_that_was_not_written = read
         .iter()
         .any(|field| find_field(written, &field.key).is_none());
-    if sees_unwritten_field {
+    if has_field_that_was_not_written {
         worst = worst.max(Impact::Misread);
     }
     worst
@@ -88,9 +82,9 @@ fn impact_on_list(written: &[ValueContent], read: &[ValueContent]) -> Impact {
         return impacts.max().unwrap_or(Impact::None);
     }
 
-    let only_lacks_values =
+    let is_part_of_written =
         read.len() < written.len() && read.iter().all(|value| written.contains(value));
-    if only_lacks_values {
+    if is_part_of_written {
         Impact::Lost
     } else {
         Impact::Misread
@@ -131,13 +125,14 @@ impl Codec<'_> {
     /// Whether a field of the message `parent` has a value even if none was written. That is so for
     /// the key and the value in the entry of a map.
     fn is_always_set(&self, parent: MessageId, field: &Field) -> bool {
-        // Handwritten entries may contain themselves.
+        // A handwritten entry message may have a field of its own type. Treating that field as
+        // always set would nest default entries without end.
         let contains_entry = matches!(field.target, Target::Message(id) if self.pool[id].map_entry);
         self.is_map_on_both_sides && self.pool[parent].map_entry && !contains_entry
     }
 
-    /// Returns the content of each item that a program sees in a field with this value. A value
-    /// that is not a list is a single item.
+    /// Returns the content of each item of a repeated field, or of the one value of a singular
+    /// field. Leaves out the enum values that [`enum_content`] drops, and overwritten map entries.
     fn contents_of_field(
         &self,
         field: &Field,
@@ -157,7 +152,7 @@ impl Codec<'_> {
     }
 
     /// Returns the content of a single value of a field. Returns `None` for a list, and for an enum
-    /// value that a program does not see.
+    /// value that [`enum_content`] drops.
     pub(super) fn value_content(
         &self,
         field: &Field,
@@ -186,8 +181,10 @@ impl Codec<'_> {
     }
 }
 
-/// Returns the name or the number of an enum value. A number that the enum does not declare has no
-/// name, and a closed enum drops it; then this returns `None`.
+/// Returns the name or the number of an enum value.
+///
+/// Returns `None` if the enum does not declare the number, and either the name is wanted or the
+/// enum is closed. Readers of a closed enum drop the numbers that it does not declare.
 fn enum_content(enumeration: &Enum, number: i32, match_by: MatchBy) -> Option<ValueContent> {
     let declared = enumeration
         .values
@@ -207,7 +204,7 @@ fn last_of_each_key(entries: Vec<ValueContent>) -> Vec<ValueContent> {
     last_entries
 }
 
-/// Returns a text that is the same for entries of a map with the same key, their first field.
+/// Returns the key of a map entry, which is its first field, as text that can be hashed.
 fn key_of_entry(entry: &ValueContent) -> String {
     match entry {
         ValueContent::Message(fields) => format!("{:?}", fields.first()),

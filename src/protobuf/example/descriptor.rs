@@ -17,7 +17,10 @@ use crate::protobuf::schema::{EnumId, Field, Kind, MessageId, Pool, Target};
 /// The name of the outermost message.
 const ROOT: &str = "Root";
 
-/// How deep messages are described.
+/// The depth of the outermost message. The messages in its fields are one level deeper, and so on.
+pub(super) const ROOT_DEPTH: usize = 0;
+
+/// The depth of the innermost messages that are described.
 pub(super) const MAX_DEPTH: usize = 2;
 
 /// How many fields of a nested message are described.
@@ -33,9 +36,9 @@ pub(super) fn describe(pool: &Pool, id: MessageId, fields: &[&Field]) -> Option<
     let mut builder = ExampleFileBuilder {
         pool,
         file,
-        described: HashSet::new(),
+        added_names: HashSet::new(),
     };
-    builder.add_message(id, fields, 0);
+    builder.add_message(id, fields, ROOT_DEPTH);
 
     let mut descriptors = DescriptorPool::new();
     descriptors.add_file_descriptor_proto(builder.file).ok()?;
@@ -52,20 +55,21 @@ struct ExampleFileBuilder<'a> {
     pool: &'a Pool,
     file: FileDescriptorProto,
     /// The names of the messages and enums that are in the file, or are being added to it.
-    described: HashSet<String>,
+    added_names: HashSet<String>,
 }
 
 impl ExampleFileBuilder<'_> {
     /// Adds a message with `fields` and their types, unless it is already in the file. It is nested
     /// `depth` levels below the root. Returns its name.
     fn add_message(&mut self, id: MessageId, fields: &[&Field], depth: usize) -> String {
-        // The root has only some fields, so a nested message of the same type needs another name.
-        let name = if depth == 0 {
+        // The root has only the fields that the example is about. A nested message of the same type
+        // has the other fields, too, so the two need different names.
+        let name = if depth == ROOT_DEPTH {
             ROOT.to_owned()
         } else {
             format!("M{}", id.0)
         };
-        let is_new = self.described.insert(name.clone());
+        let is_new = self.added_names.insert(name.clone());
         if !is_new {
             return name;
         }
@@ -108,7 +112,8 @@ impl ExampleFileBuilder<'_> {
             Target::Enum(id) => Some(self.add_enum(id)),
         };
 
-        // prost-reflect checks the UTF-8 of all strings. One that is not checked is like bytes.
+        // prost-reflect refuses invalid UTF-8 in every string. So a string that real readers do not
+        // validate is declared as bytes.
         let kind = match field.kind {
             Kind::String if !field.utf8_validated => Kind::Bytes,
             kind => kind,
@@ -138,11 +143,11 @@ impl ExampleFileBuilder<'_> {
 
     /// Adds an enum, unless it is already in the file. Returns its name.
     ///
-    /// One value is enough: prost-reflect accepts all numbers, and `Codec` knows which of them a
-    /// reader accepts.
+    /// It gets a single made-up value, because prost-reflect decodes undeclared numbers anyway.
+    /// The real values are looked up in the schema after decoding.
     fn add_enum(&mut self, id: EnumId) -> String {
         let name = format!("E{}", id.0);
-        let is_new = self.described.insert(name.clone());
+        let is_new = self.added_names.insert(name.clone());
         if !is_new {
             return name;
         }

@@ -13,12 +13,22 @@ pub struct ProtobufEvidence {
     pub writer: PooledMessage,
     /// The message that it is read as.
     pub reader: PooledMessage,
-    /// The numbers of the fields that the example contains. For one field, they are the same.
-    pub fields: [i32; 2],
-    /// The numbers that a changed enum value has for the writer and for the reader.
-    pub values: Vec<i32>,
-    /// Whether to match fields and enum values by name, because their numbers changed.
-    pub by_name: bool,
+    /// The numbers of the fields that the example contains. If it contains only one field, both
+    /// numbers are the same.
+    pub field_numbers: [i32; 2],
+    /// If an enum value changed, its number for the writer, and for the reader if that has it.
+    pub enum_numbers: Vec<i32>,
+    /// How to tell which of the reader's fields and enum values corresponds to the writer's.
+    pub match_by: MatchBy,
+}
+
+/// What identifies a field or an enum value in both schemas.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum MatchBy {
+    /// Its name. This is for declarations whose number changed.
+    Name,
+    /// Its number, as in the wire format.
+    Number,
 }
 
 /// A message, with the pool that declares it.
@@ -28,77 +38,90 @@ pub struct PooledMessage {
     pub id: MessageId,
 }
 
+impl PooledMessage {
+    fn new(pool: &Arc<Pool>, id: MessageId) -> Self {
+        Self {
+            pool: Arc::clone(pool),
+            id,
+        }
+    }
+}
+
 impl ProtobufEvidence {
     /// Returns the evidence for a violation, given the pools of the writer and of the reader.
     /// Returns `None` if it is not about a field of two messages that are completely known.
     pub fn new(violation: &Violation, pools: [&Arc<Pool>; 2]) -> Option<Self> {
         let [writer_pool, reader_pool] = pools;
-        let [mut writer_id, mut reader_id] = violation.messages?;
-        let mut number = violation.field?;
+        let [writer_id, reader_id] = violation.messages?;
+        let number = violation.field?;
         if writer_pool.is_incomplete(writer_id) || reader_pool.is_incomplete(reader_id) {
             return None;
         }
 
-        // If a field got another message or enum as its type, the example is about that field, and
-        // not about the declarations inside these types.
-        let [mut written, mut read] = violation.declarations;
+        let mut evidence = Self {
+            writer: PooledMessage::new(writer_pool, writer_id),
+            reader: PooledMessage::new(reader_pool, reader_id),
+            field_numbers: [number, number],
+            enum_numbers: Vec::new(),
+            match_by: MatchBy::Number,
+        };
+
         if let Some([writer_field, reader_field]) = violation.replaced
             && let ElementId::Field(writer_parent, ..) = writer_field
             && let ElementId::Field(reader_parent, index, _) = reader_field
         {
-            writer_id = writer_parent;
-            reader_id = reader_parent;
-            written = Some(writer_field);
-            read = Some(reader_field);
-            number = field_number(reader_pool, reader_parent, index);
+            // A field got another message or enum as its type. The example is about that field,
+            // and not about the declarations that differ inside the two types.
+            evidence.writer.id = writer_parent;
+            evidence.reader.id = reader_parent;
+            let reader_number = field_number(reader_pool, reader_parent, index);
+            evidence.focus_on(writer_field, Some(reader_field), reader_number)?;
+        } else if let [Some(in_writer), in_reader] = violation.declarations {
+            evidence.focus_on(in_writer, in_reader, number)?;
         }
 
-        let mut evidence = Self {
-            writer: PooledMessage {
-                pool: Arc::clone(writer_pool),
-                id: writer_id,
-            },
-            reader: PooledMessage {
-                pool: Arc::clone(reader_pool),
-                id: reader_id,
-            },
-            fields: [number, number],
-            values: Vec::new(),
-            by_name: false,
-        };
-        if let Some(written) = written {
-            evidence.focus_on(written, read, number)?;
-        }
-        evidence.show_entries_in_their_map();
+        evidence.move_from_entries_to_map_fields();
         Some(evidence)
     }
 
-    /// Chooses the fields and enum values that show how the writer's declaration `written` differs
-    /// from the reader's declaration `read`. `number` is the field that the violation is about.
+    /// Sets the field numbers and enum numbers that show how the declaration `in_writer` differs
+    /// from the declaration `in_reader`. `number` is the field that the violation is about.
     ///
-    /// Returns `None` if it is about a oneof, but the writer has no second field of that oneof.
-    fn focus_on(&mut self, written: ElementId, read: Option<ElementId>, number: i32) -> Option<()> {
+    /// Returns `None` if the reader's declaration is a oneof, of which the writer has only one
+    /// field.
+    fn focus_on(
+        &mut self,
+        in_writer: ElementId,
+        in_reader: Option<ElementId>,
+        number: i32,
+    ) -> Option<()> {
         let writer = &*self.writer.pool;
         let reader = &*self.reader.pool;
 
-        match (written, read) {
-            // It takes two fields to show that the reader keeps only one of them.
+        match (in_writer, in_reader) {
+            // The reader keeps only one field of its oneof. It takes two fields to show that.
             (ElementId::Field(parent, index, _), Some(ElementId::Oneof(reader_parent, oneof))) => {
-                let offender = field_number(writer, parent, index);
-                let rival =
-                    rival_in_oneof(offender, &writer[parent], &reader[reader_parent], oneof)?;
-                self.fields = [rival, offender];
+                let member = field_number(writer, parent, index);
+                let other_member =
+                    other_member_of_oneof(member, &writer[parent], &reader[reader_parent], oneof)?;
+                self.field_numbers = [other_member, member];
             }
             (ElementId::Field(parent, index, _), _) => {
-                let written_number = field_number(writer, parent, index);
-                self.fields = [written_number, number];
-                self.by_name = written_number != number;
+                let writer_number = field_number(writer, parent, index);
+                self.field_numbers = [writer_number, number];
+                if writer_number != number {
+                    self.match_by = MatchBy::Name;
+                }
             }
-            (ElementId::EnumValue(id, index), _) => {
-                self.values.push(writer[id].values[index as usize].number);
-                if let Some(ElementId::EnumValue(id, index)) = read {
-                    self.values.push(reader[id].values[index as usize].number);
-                    self.by_name = true;
+            (ElementId::EnumValue(writer_enum, index), _) => {
+                let writer_value = &writer[writer_enum].values[index as usize];
+                self.enum_numbers.push(writer_value.number);
+
+                // If both enums have the value, the example shows which name the reader gets.
+                if let Some(ElementId::EnumValue(reader_enum, index)) = in_reader {
+                    let reader_value = &reader[reader_enum].values[index as usize];
+                    self.enum_numbers.push(reader_value.number);
+                    self.match_by = MatchBy::Name;
                 }
             }
             _ => {}
@@ -107,7 +130,7 @@ impl ProtobufEvidence {
     }
 
     /// If both messages are entries of maps, makes the example about the map fields instead.
-    fn show_entries_in_their_map(&mut self) {
+    fn move_from_entries_to_map_fields(&mut self) {
         let writer_map = self.writer.pool.field_of_entry(self.writer.id);
         let reader_map = self.reader.pool.field_of_entry(self.reader.id);
 
@@ -117,7 +140,7 @@ impl ProtobufEvidence {
             let number = field_number(&self.writer.pool, writer_parent, index);
             self.writer.id = writer_parent;
             self.reader.id = reader_parent;
-            self.fields = [number, number];
+            self.field_numbers = [number, number];
         }
     }
 
@@ -125,17 +148,17 @@ impl ProtobufEvidence {
     /// once, ordered by number.
     pub(super) fn fields_in<'a>(&self, side: &'a PooledMessage) -> Vec<&'a Field> {
         let message = &side.pool[side.id];
-        BTreeSet::from(self.fields)
+        BTreeSet::from(self.field_numbers)
             .into_iter()
             .filter_map(|number| message.field(number))
             .collect()
     }
 }
 
-/// Returns the number of a field that the writer declares, and that shares the reader's oneof at
-/// `oneof_index` with the field `offender`.
-fn rival_in_oneof(
-    offender: i32,
+/// Returns the number of a field other than `member` that is in the reader's oneof at
+/// `oneof_index`, and that the writer declares, too.
+fn other_member_of_oneof(
+    member: i32,
     writer: &Message,
     reader: &Message,
     oneof_index: u32,
@@ -143,7 +166,7 @@ fn rival_in_oneof(
     let oneof = &reader.oneofs[oneof_index as usize];
     reader
         .numbers_in(oneof)
-        .find(|number| *number != offender && writer.field(*number).is_some())
+        .find(|number| *number != member && writer.field(*number).is_some())
 }
 
 /// Returns the number of the field at `index` in a message.

@@ -8,7 +8,8 @@ use prost_reflect::{DynamicMessage, Value};
 use serde_json::{Map, Number, Value as Json};
 
 use super::codec::{Codec, value_if_set, value_or_default};
-use super::content::{MatchBy, ValueContent};
+use super::content::ValueContent;
+use super::evidence::MatchBy;
 use crate::protobuf::schema::{Field, Kind, MessageId, Target};
 
 impl Codec<'_> {
@@ -26,7 +27,7 @@ impl Codec<'_> {
     }
 
     /// Returns the value of a field in JSON. Returns `None` for a number that a closed enum does
-    /// not contain, and for a list that has nothing else.
+    /// not declare, and for a list that is empty without such numbers.
     fn value_to_json(&self, field: &Field, value: &Value) -> Option<Json> {
         let json = match (value, field.target) {
             (Value::List(entries), Target::Message(id)) if field.map => {
@@ -34,7 +35,7 @@ impl Codec<'_> {
             }
             (Value::List(items), _) => self.list_to_json(field, items)?,
             (Value::Message(message), Target::Message(id)) => self.message_to_json(message, id),
-            // A string whose UTF-8 is not checked was declared as bytes.
+            // prost-reflect was told that strings without UTF-8 validation are bytes.
             (Value::Bytes(bytes), _) if field.kind == Kind::String => {
                 Json::from(String::from_utf8_lossy(bytes))
             }
@@ -60,7 +61,7 @@ impl Codec<'_> {
         }
     }
 
-    /// Returns an array with the items that a program sees, or `None` if it sees none.
+    /// Returns an array with the items that the reader does not drop, or `None` if none are left.
     fn list_to_json(&self, field: &Field, items: &[Value]) -> Option<Json> {
         let array: Vec<Json> = items
             .iter()
@@ -90,11 +91,11 @@ impl Codec<'_> {
         let value = value_or_default(entry, value_field)?;
 
         // The keys of an object are strings, also for a map with numbers as keys.
-        let key = match self.value_to_json(key_field, &key)? {
+        let key_text = match self.value_to_json(key_field, &key)? {
             Json::String(text) => text,
             other => other.to_string(),
         };
-        Some((key, self.value_to_json(value_field, &value)?))
+        Some((key_text, self.value_to_json(value_field, &value)?))
     }
 }
 

@@ -4,9 +4,10 @@
 //! that contain only the declarations that it needs. So an example is evidence that does not depend
 //! on the rules.
 //!
-//! `evidence` chooses the fields, `descriptor` describes them, and `samples` makes up messages with
-//! them. `codec` reads each of these as the reader would, and `content` finds out what happened to
-//! its values. `json` prints the first message that shows the impact.
+//! `evidence` chooses the fields of the example, `descriptor` describes them to prost-reflect, and
+//! `samples` makes up messages with these fields. `codec` reads each message as the reader would,
+//! and `content` finds out what happened to its values. `json` prints the first message that shows
+//! the impact.
 
 mod evidence;
 mod descriptor;
@@ -16,10 +17,10 @@ mod content;
 mod json;
 
 use codec::Codec;
-use content::{MatchBy, observed_impact};
-#[cfg(test)]
-pub use evidence::PooledMessage;
+use content::observed_impact;
 pub use evidence::ProtobufEvidence;
+#[cfg(test)]
+pub use evidence::{MatchBy, PooledMessage};
 use prost_reflect::prost::Message as _;
 
 use crate::model::{Evidence, Example, Impact};
@@ -28,7 +29,8 @@ impl Evidence for ProtobufEvidence {
     fn example(&self, impact: Impact) -> Option<Example> {
         let example = self.example_showing(impact);
 
-        // A field that reads the value of another one may need that one to show it.
+        // A field may misread the value of another field, which the example does not contain. Then
+        // the example can only show that the written value is lost.
         if example.is_none() && impact == Impact::Misread {
             return self.example_showing(Impact::Lost);
         }
@@ -38,34 +40,32 @@ impl Evidence for ProtobufEvidence {
 
 impl ProtobufEvidence {
     /// Writes a few simple messages with the writer's schema, and reads them with the reader's.
-    /// Returns the first one that has exactly this impact, or `None` if none has.
-    pub(crate) fn example_showing(&self, impact: Impact) -> Option<Example> {
-        if impact == Impact::None {
+    /// Returns the first one that has exactly the `wanted` impact, or `None` if none has.
+    pub(crate) fn example_showing(&self, wanted: Impact) -> Option<Example> {
+        if wanted == Impact::None {
             return None;
         }
 
         let writer = Codec::new(self, &self.writer)?;
         let reader = Codec::new(self, &self.reader)?;
-        let match_by = if self.by_name {
-            MatchBy::Name
-        } else {
-            MatchBy::Number
-        };
 
-        for written in writer.sample_messages(self) {
-            let read = reader.decode(&written.encode_to_vec());
-            let observed = match &read {
-                Some(read) => observed_impact(
-                    &writer.message_content(&written, writer.root, match_by),
-                    &reader.message_content(read, reader.root, match_by),
-                ),
-                None => Impact::Refused,
+        for sent in writer.sample_messages(self) {
+            let Some(received) = reader.decode(&sent.encode_to_vec()) else {
+                if wanted == Impact::Refused {
+                    return Some(Example {
+                        written: writer.message_to_json(&sent, writer.root),
+                        read: None,
+                    });
+                }
+                continue;
             };
 
-            if observed == impact {
+            let sent_content = writer.message_content(&sent, writer.root, self.match_by);
+            let received_content = reader.message_content(&received, reader.root, self.match_by);
+            if observed_impact(&sent_content, &received_content) == wanted {
                 return Some(Example {
-                    written: writer.message_to_json(&written, writer.root),
-                    read: read.map(|read| reader.message_to_json(&read, reader.root)),
+                    written: writer.message_to_json(&sent, writer.root),
+                    read: Some(reader.message_to_json(&received, reader.root)),
                 });
             }
         }

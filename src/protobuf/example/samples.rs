@@ -5,7 +5,7 @@
 use prost_reflect::{DynamicMessage, MessageDescriptor, Value};
 
 use super::codec::{Codec, wire_number};
-use super::descriptor::{MAX_DEPTH, nested_fields};
+use super::descriptor::{MAX_DEPTH, ROOT_DEPTH, nested_fields};
 use super::evidence::ProtobufEvidence;
 use crate::protobuf::schema::{Enum, Field, Kind, MessageId, Target};
 
@@ -18,7 +18,10 @@ const MAX_ENUM_VALUES: usize = 8;
 /// Numbers that an enum probably does not declare.
 const UNDECLARED_NUMBERS: [i32; 3] = [99, 500, -1];
 
-/// The values to try for one field.
+/// The index of the first sample of a field, which is the simplest.
+const SIMPLEST: usize = 0;
+
+/// The values to try for one field, simple ones first.
 struct FieldSamples {
     number: u32,
     values: Vec<Value>,
@@ -26,48 +29,49 @@ struct FieldSamples {
 
 impl FieldSamples {
     /// Sets the field in `message` to the value at `index`. Does nothing if there are fewer values.
-    fn set(&self, message: &mut DynamicMessage, index: usize) {
+    fn set_in(&self, message: &mut DynamicMessage, index: usize) {
         if let Some(value) = self.values.get(index) {
             message.set_field_by_number(self.number, value.clone());
         }
     }
 
     /// Returns a message in which only this field is set, to the value at `index`.
-    fn alone(&self, descriptor: &MessageDescriptor, index: usize) -> DynamicMessage {
+    fn message_with(&self, descriptor: &MessageDescriptor, index: usize) -> DynamicMessage {
         let mut message = DynamicMessage::new(descriptor.clone());
-        self.set(&mut message, index);
+        self.set_in(&mut message, index);
         message
     }
 }
 
 impl Codec<'_> {
-    /// Returns a few root messages to try: each field of the evidence alone with each of its
-    /// values, then the fields together, and then the empty message. Those that lack a required
-    /// field are left out.
+    /// Returns a few root messages to try. First come messages in which a single field of the
+    /// evidence is set, one for each sample value. Then comes a message with all these fields, and
+    /// then the empty message. Messages that lack a required field are left out.
     pub(super) fn sample_messages(&self, evidence: &ProtobufEvidence) -> Vec<DynamicMessage> {
         let empty = DynamicMessage::new(self.descriptor.clone());
-        let mut together = empty.clone();
+        let mut with_all_fields = empty.clone();
         let mut messages = Vec::new();
 
         let declared_fields = evidence
-            .fields
+            .field_numbers
             .iter()
             .filter_map(|number| self.fields.iter().find(|field| field.number == *number));
-        for (position, field) in declared_fields.enumerate() {
-            let samples = self.field_samples(field, &self.descriptor, &evidence.values, 0);
-            for index in 0..samples.values.len() {
-                messages.push(samples.alone(&self.descriptor, index));
+        for (field_index, field) in declared_fields.enumerate() {
+            let samples =
+                self.field_samples(field, &self.descriptor, &evidence.enum_numbers, ROOT_DEPTH);
+            for sample_index in 0..samples.values.len() {
+                messages.push(samples.message_with(&self.descriptor, sample_index));
             }
 
-            // Different values show which one the reader gets.
-            let index = if position < samples.values.len() {
-                position
+            // The first field gets its first sample, and the second field its second, if it has
+            // one. With different values, the example shows whose value the reader ends up with.
+            if field_index < samples.values.len() {
+                samples.set_in(&mut with_all_fields, field_index);
             } else {
-                0
-            };
-            samples.set(&mut together, index);
+                samples.set_in(&mut with_all_fields, SIMPLEST);
+            }
         }
-        messages.push(together);
+        messages.push(with_all_fields);
         messages.push(empty);
 
         messages.retain(|message| self.has_required_fields(message));
@@ -84,6 +88,7 @@ impl Codec<'_> {
         depth: usize,
     ) -> FieldSamples {
         let number = wire_number(field);
+        // The descriptor leaves out fields that would nest messages too deeply.
         let Some(described) = parent.get_field(number) else {
             return FieldSamples {
                 number,
@@ -115,9 +120,11 @@ impl Codec<'_> {
         descriptor: &MessageDescriptor,
         depth: usize,
     ) -> Vec<DynamicMessage> {
+        // The enum value that changed is only preferred in the fields of the root message.
+        let no_preferred_numbers = &[];
         let fields: Vec<FieldSamples> = nested_fields(self.pool, id)
             .into_iter()
-            .map(|field| self.field_samples(field, descriptor, &[], depth))
+            .map(|field| self.field_samples(field, descriptor, no_preferred_numbers, depth))
             .collect();
 
         if self.pool[id].map_entry
@@ -130,14 +137,14 @@ impl Codec<'_> {
         for index in 0..MAX_NESTED_VALUES {
             for field in &fields {
                 if index < field.values.len() {
-                    messages.push(field.alone(descriptor, index));
+                    messages.push(field.message_with(descriptor, index));
                 }
             }
         }
 
         let mut with_all_fields = DynamicMessage::new(descriptor.clone());
         for field in &fields {
-            field.set(&mut with_all_fields, 0);
+            field.set_in(&mut with_all_fields, SIMPLEST);
         }
         messages.push(with_all_fields);
         messages
@@ -153,20 +160,20 @@ fn entry_samples(
 ) -> Vec<DynamicMessage> {
     let mut entries = Vec::new();
     for value_index in 0..value.values.len() {
-        let mut entry = key.alone(descriptor, 0);
-        value.set(&mut entry, value_index);
+        let mut entry = key.message_with(descriptor, SIMPLEST);
+        value.set_in(&mut entry, value_index);
         entries.push(entry);
     }
     for key_index in 1..key.values.len() {
-        let mut entry = key.alone(descriptor, key_index);
-        value.set(&mut entry, 0);
+        let mut entry = key.message_with(descriptor, key_index);
+        value.set_in(&mut entry, SIMPLEST);
         entries.push(entry);
     }
     entries
 }
 
-/// Returns lists for a repeated field: one with each of the items, and unless the field is a map,
-/// one with two different items and one with the same item twice.
+/// Returns lists to try for a repeated field. For the items `a`, `b` and `c`, they are `[a]`, `[b]`
+/// and `[c]`, and unless the field is a map, also `[a, b]` and `[a, a]`.
 fn list_samples(field: &Field, items: &[Value]) -> Vec<Value> {
     let mut lists = Vec::new();
     for item in items {
@@ -209,38 +216,43 @@ fn enum_samples(enumeration: &Enum, preferred_numbers: &[i32]) -> Vec<Value> {
     numbers.into_iter().map(Value::EnumNumber).collect()
 }
 
-/// Returns values of a scalar type: simple ones first, then those that other types cannot
-/// represent. Returns none for messages and enums.
+/// Returns values to try for a scalar field: simple ones first, then those that change if the
+/// reader has a type with fewer bits or another sign. Returns none for messages and enums.
 fn scalar_samples(field: &Field) -> Vec<Value> {
     use Value::{Bool, Bytes, F32, F64, I32, I64, U32, U64};
+
+    // A reader that keeps only the low 32 bits gets 5 and 1.
+    const FIVE_IF_TRUNCATED: u64 = (1 << 32) + 5;
+    const ONE_IF_TRUNCATED: u64 = (1 << 32) + 1;
+    const TOO_LARGE_FOR_INT32: u32 = 3_000_000_000;
+    const INVALID_UTF8: &[u8] = b"\xff";
 
     match field.kind {
         Kind::Double => vec![F64(1.5), F64(-1.5)],
         Kind::Float => vec![F32(1.5), F32(-1.5)],
-        // If they are cut to 32 bits, the large numbers become 5 and 1.
-        Kind::Int64 | Kind::Sint64 | Kind::Sfixed64 => {
-            vec![I64(500), I64(-1), I64(4_294_967_301), I64(4_294_967_297)]
-        }
-        Kind::Uint64 | Kind::Fixed64 => {
-            vec![
-                U64(500),
-                U64(4_294_967_301),
-                U64(4_294_967_297),
-                U64(u64::MAX),
-            ]
-        }
+        Kind::Int64 | Kind::Sint64 | Kind::Sfixed64 => vec![
+            I64(500),
+            I64(-1),
+            I64(FIVE_IF_TRUNCATED.cast_signed()),
+            I64(ONE_IF_TRUNCATED.cast_signed()),
+        ],
+        Kind::Uint64 | Kind::Fixed64 => vec![
+            U64(500),
+            U64(FIVE_IF_TRUNCATED),
+            U64(ONE_IF_TRUNCATED),
+            U64(u64::MAX),
+        ],
         Kind::Int32 | Kind::Sint32 | Kind::Sfixed32 => vec![I32(500), I32(-1)],
-        Kind::Uint32 | Kind::Fixed32 => vec![U32(500), U32(3_000_000_000)],
+        Kind::Uint32 | Kind::Fixed32 => vec![U32(500), U32(TOO_LARGE_FOR_INT32)],
         Kind::Bool => vec![Bool(true)],
         Kind::String if field.utf8_validated => vec![
             Value::String("abc".to_owned()),
             Value::String("xyz".to_owned()),
             Value::String("é".to_owned()),
         ],
-        // prost-reflect checks all strings, so `descriptor` declares the others as bytes.
+        // prost-reflect has no strings without UTF-8 validation, so it knows this field as bytes.
         Kind::String => vec![Bytes("abc".into()), Bytes("xyz".into())],
-        // The second value is not valid UTF-8.
-        Kind::Bytes => vec![Bytes("abc".into()), Bytes(vec![0xff].into())],
+        Kind::Bytes => vec![Bytes("abc".into()), Bytes(INVALID_UTF8.into())],
         Kind::Group | Kind::Message | Kind::Enum => Vec::new(),
     }
 }

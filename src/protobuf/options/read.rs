@@ -111,7 +111,7 @@ fn decode(
     message: Option<MessageId>,
 ) -> Option<Vec<(String, OptionValue)>> {
     let mut all = Vec::new();
-    while let Some(WireRecord { number, value }) = encoded.next_field().ok()? {
+    while let Some(WireRecord { number, value }) = encoded.next_record().ok()? {
         let field = fields(message).find(|it| it.number.unsigned_abs() == number);
         let value = match (value, field.map(|it| it.kind)) {
             (Bytes(it), Some(Kind::Message)) => {
