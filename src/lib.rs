@@ -1,7 +1,8 @@
 //! Finds changes to Protobuf and Avro schemas that break other programs or stored data.
 //!
-//! A [`Subject`] says what to compare, and how. [`check`] compares a proposed schema with its earlier versions, and [`audit`] each
-//! version of a history with the others. Both return a [`Report`] with a [`Verdict`], and a [`Finding`] for each edit.
+//! A [`Subject`] says what to compare, and how. [`check()`] compares a proposed schema with its
+//! earlier versions, and [`audit()`] each version of a history with the others. Both return a
+//! [`Report`] with a [`Verdict`], and a [`Finding`] for each edit.
 //!
 //! ```
 //! use protoward::{Profile, Source, Strategy, Subject, Verdict, check};

@@ -48,8 +48,11 @@ fn name_distance(wanted: &str, name: &str) -> f64 {
 }
 
 /// Returns the last part of a full name: `Order` for `shop.Order`.
-fn simple_name(name: &str) -> &str {
-    name.rsplit('.').next().unwrap_or(name)
+pub fn simple_name(full_name: &str) -> &str {
+    match full_name.bytes().rposition(|byte| byte == b'.') {
+        Some(dot) => &full_name[dot + 1..],
+        None => full_name,
+    }
 }
 
 /// Returns the start of a name, in lowercase.

@@ -10,6 +10,7 @@ use strum::{EnumString, IntoStaticStr, VariantArray};
 
 use super::error::ParseError;
 use super::json::{JsonMember, JsonNode};
+use crate::wording::simple_name;
 
 /// A parsed schema. It remembers the position of each declaration in its text.
 #[derive(Clone, Debug)]
@@ -87,7 +88,7 @@ impl AvroType {
 
     /// Returns the name without its namespace, such as `Order`.
     pub(super) fn short_name(&self) -> Option<&str> {
-        self.full_name().map(short_name_of)
+        self.full_name().map(simple_name)
     }
 
     /// Returns whether the type has this full name as an alias.
@@ -272,13 +273,5 @@ pub(super) fn namespace_of(full_name: &str) -> &str {
     match full_name.rsplit_once('.') {
         Some((namespace, _)) => namespace,
         None => "",
-    }
-}
-
-/// Returns a full name without its namespace.
-pub(super) fn short_name_of(full_name: &str) -> &str {
-    match full_name.rsplit_once('.') {
-        Some((_, short_name)) => short_name,
-        None => full_name,
     }
 }

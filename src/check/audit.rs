@@ -9,7 +9,7 @@ use super::select::Question;
 use super::timeline::Timeline;
 use crate::model::{
     Cell, Comparison, Difference, Direction, FileChange, Impact, Levels, Matrix, Obstacle,
-    Strategy, Verdict,
+    Strategy, Verdict, WriterReader,
 };
 use crate::parallel;
 
@@ -45,7 +45,7 @@ struct Row {
     comparisons: Vec<Comparison>,
     /// For each later version, the cells for `BACKWARD` and `FORWARD`.
     cells: Vec<[Cell; 2]>,
-    obstacles: Vec<([usize; 2], Vec<Obstacle>)>,
+    obstacles: Vec<(WriterReader<usize>, Vec<Obstacle>)>,
 }
 
 impl Audit {
@@ -197,7 +197,7 @@ impl Row {
                 .filter(|it| edits.insert((it.edit, &it.element)))
                 .take(Obstacle::MAX_PER_CELL);
             self.obstacles.push((
-                direction.writer_reader([old, new].into()),
+                WriterReader::from_versions([old, new].into(), direction),
                 first.map(obstacle).collect(),
             ));
         }

@@ -7,10 +7,11 @@ use itertools::Itertools;
 
 use super::subject::Subject;
 use crate::model::{Component, ErrorKind, InputError, Profile, Strategy, Version};
-use crate::protobuf::schema::{Message, MessageId, Pool, simple_name};
+use crate::protobuf::schema::{Message, MessageId, Pool};
 use crate::protobuf::{FileSet, PackageHistory};
 use crate::pulsar::StoredSchema;
 use crate::source::{History, Input, Locator};
+use crate::wording::simple_name;
 
 /// A version, or all of its errors.
 type VersionOrErrors<T> = Result<T, Vec<InputError>>;

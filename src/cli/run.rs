@@ -174,16 +174,11 @@ fn changes_of_branch(
         ..selection.template.inputs.clone()
     };
 
-    // If there is no settings file, the branch may have deleted it. That is only worth looking into
-    // if git is asked anyway.
-    if settings_file.is_none() {
-        let compares_with_git = inputs
-            .against
-            .iter()
-            .all(|source| source.bare_revision().is_some());
-        if args.no_config || !compares_with_git {
-            return Ok(Vec::new());
-        }
+    // Where no settings file was found, the branch may have deleted it. That is only looked into if
+    // the check runs git anyway.
+    let looks_for_deletion = !args.no_config && compares_with_git(&inputs);
+    if settings_file.is_none() && !looks_for_deletion {
+        return Ok(Vec::new());
     }
     let Some(branch) = Branch::find(&inputs)? else {
         return Ok(Vec::new());
@@ -197,15 +192,31 @@ fn changes_of_branch(
     };
     let mut changes = branch.settings(settings_file, searched_name)?;
 
-    // Look for changed schemas that no subject covers. There are none if a subject has no paths,
-    // because it covers the whole repository. And a user who selects only some subjects leaves out
-    // the rest on purpose.
-    let checked: Vec<&Inputs> = subjects.iter().map(|subject| &subject.inputs).collect();
-    let all_have_paths = checked.iter().all(|inputs| !inputs.proposed.is_empty());
-    if selection.selects_all_subjects() && all_have_paths {
+    if may_miss_schemas(selection, subjects) {
+        let checked: Vec<&Inputs> = subjects.iter().map(|subject| &subject.inputs).collect();
         changes.extend(branch.uncovered(&checked)?);
     }
     Ok(changes)
+}
+
+/// Whether all old versions are revisions of this repository, such as `git:main` or the default.
+fn compares_with_git(inputs: &Inputs) -> bool {
+    inputs
+        .against
+        .iter()
+        .all(|source| source.bare_revision().is_some())
+}
+
+/// Whether a changed schema could lie outside of all subjects without the user meaning it to.
+fn may_miss_schemas(selection: &Selection, subjects: &[Subject]) -> bool {
+    // A user who selects only some subjects leaves out the rest on purpose.
+    if !selection.selects_all_subjects() {
+        return false;
+    }
+    // A subject without paths covers the whole repository.
+    subjects
+        .iter()
+        .all(|subject| !subject.inputs.proposed.is_empty())
 }
 
 /// Audits one history, or several topics or subjects of a registry.
@@ -225,7 +236,7 @@ pub fn audit(args: &AuditArgs) -> anyhow::Result<Run> {
     };
     // Only the HTML page shows why each pair of versions is incompatible.
     if args.writes(AuditFormat::Html) {
-        template.explained_versions = output::MAX_VERSIONS;
+        template.explained_versions = output::MAX_HTML_VERSIONS;
     }
 
     with_settings(&args.comparison, command_line, template, |selection, _| {
@@ -290,41 +301,54 @@ fn with_settings(
     command: impl FnOnce(&Selection, Option<&SettingsFile>) -> anyhow::Result<Run>,
 ) -> anyhow::Result<Run> {
     // No report may overwrite an input, even if the run ends before it reads that input.
-    let mut input_paths = named_files(&command_line);
+    let input_paths = named_files(&command_line);
+    template.denies_warnings = args.deny.contains(&Denial::Warnings);
 
-    let settings_file = match find_settings_file(args, &template.inputs) {
-        Ok(settings_file) => settings_file,
-        Err(error) => {
-            let mut run = Run::failed(error);
-            run.report.files = input_paths;
-            return Ok(run);
+    let mut run = match find_settings_file(args, &template.inputs) {
+        Ok(Some(file)) => with_settings_file(file, command_line, template, command)?,
+        Ok(None) => {
+            let selection = Selection {
+                command_line,
+                top_level: Settings::default(),
+                template,
+            };
+            command(&selection, None)?
         }
+        Err(error) => Run::failed(error),
     };
 
-    template.denies_warnings = args.deny.contains(&Denial::Warnings);
-    let mut top_level = Ok(Settings::default());
-    if let Some(file) = &settings_file {
-        top_level = settings::parse(&file.bytes, &file.path);
-        template.inputs.base = file.path.parent().map(PathBuf::from).unwrap_or_default();
-        input_paths.push(file.path.clone());
+    run.report.files.extend(input_paths);
+    Ok(run)
+}
+
+/// Parses a settings file, and runs a `command` with it. If the file is invalid, the run only
+/// reports that.
+fn with_settings_file(
+    file: SettingsFile,
+    command_line: Settings,
+    mut template: Subject,
+    command: impl FnOnce(&Selection, Option<&SettingsFile>) -> anyhow::Result<Run>,
+) -> anyhow::Result<Run> {
+    // Paths in the file are relative to its directory.
+    if let Some(directory) = file.path.parent() {
+        template.inputs.base = PathBuf::from(directory);
     }
 
-    let mut run = match top_level {
+    let mut run = match settings::parse(&file.bytes, &file.path) {
         Ok(top_level) => {
             let selection = Selection {
                 command_line,
                 top_level,
                 template,
             };
-            command(&selection, settings_file.as_ref())?
+            command(&selection, Some(&file))?
         }
         Err(error) => Run::failed(error),
     };
 
-    run.report.files.extend(input_paths);
-    run.report
-        .notices
-        .extend(settings_file.and_then(|file| file.notice));
+    // The file is an input, too, which no report may overwrite.
+    run.report.files.push(file.path);
+    run.report.notices.extend(file.notice);
     Ok(run)
 }
 

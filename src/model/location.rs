@@ -16,7 +16,7 @@ const CHECKPOINT_DISTANCE: usize = 4096;
 const MAX_QUOTED_LINE: usize = 4096;
 
 /// The byte order mark, in UTF-8.
-const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
+pub const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
 
 /// A range in a file. Lines and columns start at 1; columns count characters.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -38,7 +38,7 @@ pub struct Location {
 impl Location {
     /// Finds the lines and columns of a range of bytes in the text of a file.
     ///
-    /// This reads the whole text; use [`Lines`] for many positions.
+    /// This reads the whole text, so it is too slow for many positions in one file.
     pub fn in_text(file: &Origin, text: &[u8], range: Range<usize>) -> Self {
         Lines::new(text).locate(file, text, range)
     }
@@ -117,10 +117,10 @@ impl Lines {
         let end = self.position(text, range.end);
         Location {
             file: file.clone(),
-            line: saturate(start.line),
-            column: saturate(start.column),
-            end_line: saturate(end.line),
-            end_column: saturate(end.column),
+            line: to_u32(start.line),
+            column: to_u32(start.column),
+            end_line: to_u32(end.line),
+            end_column: to_u32(end.column),
             text: line_around(text, range.start),
         }
     }
@@ -180,8 +180,9 @@ fn count_characters(bytes: &[u8]) -> usize {
     String::from_utf8_lossy(bytes).chars().count()
 }
 
-/// Converts a line or a column to the type that a [`Location`] has, or to its maximum.
-fn saturate(number: usize) -> u32 {
+/// Converts an offset, a length or an index to the `u32` that most types store. The limits on input
+/// are far below the maximum, which is returned for anything larger.
+pub fn to_u32(number: usize) -> u32 {
     u32::try_from(number).unwrap_or(u32::MAX)
 }
 
@@ -192,7 +193,7 @@ mod tests {
     /// Checks that counting from a checkpoint gives the same as counting from the start.
     #[track_caller]
     fn assert_same_position(lines: &Lines, text: &[u8], offset: usize) {
-        let expected = position(text, saturate(offset));
+        let expected = position(text, to_u32(offset));
         assert_eq!(lines.position(text, offset), expected, "{offset}");
     }
 
@@ -207,7 +208,7 @@ mod tests {
             ('z', 2, 6),
         ] {
             let offset = text.find(needle).expect("a character of the text");
-            let found = position(text.as_bytes(), saturate(offset));
+            let found = position(text.as_bytes(), to_u32(offset));
             assert_eq!(found, Position { line, column }, "{needle}");
         }
 

@@ -11,6 +11,7 @@ use super::origin::Version;
 use super::rule::Rule;
 use super::strategy::Strategy;
 use super::verdict::Verdict;
+use super::writer_reader::WriterReader;
 
 /// The result of an audit for each pair of versions.
 ///
@@ -23,7 +24,7 @@ pub struct Matrix {
     pub cells: Vec<Vec<Cell>>,
     /// The first [`Obstacle::MAX_PER_CELL`] reasons for the verdict of each cell, if the subject
     /// asks for them. The keys are the indices of the writer and the reader.
-    pub obstacles: HashMap<[usize; 2], Vec<Obstacle>>,
+    pub obstacles: HashMap<WriterReader<usize>, Vec<Obstacle>>,
 }
 
 impl Matrix {
@@ -35,23 +36,23 @@ impl Matrix {
             .filter(|strategy| !strategy.directions().is_empty())
     }
 
-    /// Returns the two versions that violate a strategy the most, as the indices
-    /// `[writer, reader]`, or `None` if the history satisfies the strategy.
+    /// Returns the indices of the two versions that violate a strategy the most, or `None` if the
+    /// history satisfies the strategy.
     ///
     /// Of several pairs that are equally bad, the one whose newer version is the oldest wins.
-    pub fn worst_pair(&self, strategy: Strategy) -> Option<[usize; 2]> {
+    pub fn worst_pair(&self, strategy: Strategy) -> Option<WriterReader<usize>> {
         let mut worst_pair = None;
         let mut worst_cell = None;
 
         for versions in self.compared_versions(strategy) {
             for direction in strategy.directions() {
-                let [writer, reader] = direction.writer_reader(versions);
-                let cell = self.cells[writer][reader];
+                let pair = WriterReader::from_versions(versions, *direction);
+                let cell = self.cells[pair.writer][pair.reader];
                 if cell.verdict == Verdict::Compatible {
                     continue;
                 }
                 if worst_cell.is_none_or(|worst| cell.is_worse_than(worst)) {
-                    worst_pair = Some([writer, reader]);
+                    worst_pair = Some(pair);
                     worst_cell = Some(cell);
                 }
             }

@@ -8,6 +8,7 @@ mod origin;
 mod location;
 mod error;
 mod strategy;
+mod writer_reader;
 mod broker;
 mod profile;
 mod rule;
@@ -30,7 +31,7 @@ pub use error::{ErrorKind, InputError};
 pub use file_change::FileChange;
 pub use finding::{Description, Evidence, Example, Finding, Occurrence, Status, UsedBy};
 pub use fix::Fix;
-pub use location::{Lines, Location, Position, position};
+pub use location::{BYTE_ORDER_MARK, Lines, Location, Position, position, to_u32};
 pub use matrix::{Cell, Matrix, Obstacle};
 pub use old_new::OldNew;
 pub use origin::{Origin, Version};
@@ -40,6 +41,7 @@ pub(crate) use rule::rule;
 pub use rule::{Levels, Rule};
 pub use strategy::{Direction, Strategy};
 pub use verdict::Verdict;
+pub use writer_reader::WriterReader;
 
 /// Implements `Display` for enums, so that their values are shown as users write them in options.
 macro_rules! display_as_value {

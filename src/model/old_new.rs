@@ -1,7 +1,7 @@
 //! Two versions of something.
 //!
-//! Either version can be the writer or the reader. Pairs of a writer and a reader are therefore
-//! arrays instead, so that the two orders cannot be confused.
+//! Either version can be the writer or the reader. Those roles have a type of their own,
+//! [`WriterReader`](super::WriterReader), so that the two orders cannot be confused.
 
 /// Something in the existing and in the proposed version.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]

@@ -1,7 +1,5 @@
 //! Which versions must be able to read each other's data (contract, sections 1 and 9).
 
-use super::old_new::OldNew;
-
 /// Which readers must understand which writers. The names are those of schema registries.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, clap::ValueEnum)]
 #[value(rename_all = "SCREAMING_SNAKE_CASE")]
@@ -81,28 +79,6 @@ impl Direction {
         match self {
             Self::Backward => Self::Forward,
             Self::Forward => Self::Backward,
-        }
-    }
-
-    /// Orders an old and a new value as `[writer, reader]`.
-    pub fn writer_reader<T>(self, OldNew { old, new }: OldNew<T>) -> [T; 2] {
-        match self {
-            Self::Backward => [old, new],
-            Self::Forward => [new, old],
-        }
-    }
-
-    /// Tells which of a writer and a reader is the old one. This undoes [`Self::writer_reader`].
-    pub fn old_new<T>(self, [writer, reader]: [T; 2]) -> OldNew<T> {
-        match self {
-            Self::Backward => OldNew {
-                old: writer,
-                new: reader,
-            },
-            Self::Forward => OldNew {
-                old: reader,
-                new: writer,
-            },
         }
     }
 }

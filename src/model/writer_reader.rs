@@ -1,15 +1,17 @@
 //! Two of a thing: one for the schema that wrote the data, and one for the schema that reads it.
 //!
-//! Resolution only cares about who writes and who reads, whereas people think of an old and a new
+//! A comparison only cares about who writes and who reads, whereas people think of an old and a new
 //! version. The direction of a comparison translates between the two.
 
-use crate::avro::schema::{AvroSchema, AvroType, TypeId};
-use crate::model::{Direction, OldNew};
+use super::old_new::OldNew;
+use super::strategy::Direction;
 
 /// Something of the writer's schema, and its counterpart in the reader's.
-#[derive(Clone, Copy, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct WriterReader<T> {
+    /// In the schema that wrote the data.
     pub writer: T,
+    /// In the schema that reads it.
     pub reader: T,
 }
 
@@ -56,12 +58,16 @@ impl<T> WriterReader<T> {
     }
 }
 
-impl<'a> WriterReader<&'a AvroSchema> {
-    /// Looks up a type in each of the schemas.
-    pub(super) fn types(self, ids: WriterReader<TypeId>) -> WriterReader<&'a AvroType> {
-        WriterReader {
-            writer: &self.writer.types[ids.writer],
-            reader: &self.reader.types[ids.reader],
-        }
+// The comparison of Protobuf schemas indexes its pairs by side, so it needs them as arrays.
+impl Direction {
+    /// Orders an old and a new value as `[writer, reader]`.
+    pub fn writer_reader<T>(self, versions: OldNew<T>) -> [T; 2] {
+        let WriterReader { writer, reader } = WriterReader::from_versions(versions, self);
+        [writer, reader]
+    }
+
+    /// Tells which of a writer and a reader is the old one. This undoes [`Self::writer_reader`].
+    pub fn old_new<T>(self, [writer, reader]: [T; 2]) -> OldNew<T> {
+        WriterReader { writer, reader }.versions(self)
     }
 }

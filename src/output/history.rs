@@ -9,7 +9,7 @@ use itertools::Itertools;
 use super::entry::{Entry, Severity};
 use super::summary::PassingCounts;
 use super::words;
-use crate::model::{Cell, Finding, Impact, Matrix, Outcome, Strategy, Verdict};
+use crate::model::{Cell, Finding, Impact, Matrix, Outcome, Strategy, Verdict, WriterReader};
 
 /// The audit of one history of versions.
 pub(super) struct AuditedHistory<'a> {
@@ -87,7 +87,7 @@ impl<'a> AuditedHistory<'a> {
     fn strategy_failures(&self) -> Vec<StrategyFailure> {
         let mut failures: Vec<StrategyFailure> = Vec::new();
         for strategy in Matrix::strategies() {
-            let Some([writer, reader]) = self.matrix.worst_pair(strategy) else {
+            let Some(WriterReader { writer, reader }) = self.matrix.worst_pair(strategy) else {
                 continue;
             };
 

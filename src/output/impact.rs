@@ -5,7 +5,7 @@ use std::cmp::Reverse;
 use serde_json::Value;
 
 use super::words::{self, Detail};
-use crate::model::{Direction, Finding, Impact, Levels, Occurrence, Profile, Status};
+use crate::model::{Direction, Finding, Impact, Levels, Occurrence, Profile, Status, WriterReader};
 
 /// Returns whether a finding fails only because its rule is conservative. The `wire` profile would
 /// pass it.
@@ -76,7 +76,8 @@ fn describe_direction(finding: &Finding, direction: Direction) -> Option<Detail>
 /// Says what a reader gets from a writer, with an example if one can be made.
 fn describe_reading(occurrence: &Occurrence, direction: Direction, impact: Impact) -> String {
     // `writer` and `reader` are phrases that name a version, such as `on main` and `here`.
-    let [writer, reader] = direction.writer_reader(occurrence.places());
+    let WriterReader { writer, reader } =
+        WriterReader::from_versions(occurrence.places(), direction);
 
     let Some(example) = occurrence.example() else {
         return match impact {

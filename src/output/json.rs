@@ -191,15 +191,15 @@ fn matrix_keys<'a>(outcome: &'a Outcome, matrix: &'a Matrix) -> impl Serialize {
 /// with the rule that objects to them.
 fn strategy_result(matrix: &Matrix, strategy: Strategy) -> impl Serialize {
     let worst_pair = matrix.worst_pair(strategy);
-    let worst_cell = worst_pair.map(|[writer, reader]| matrix.cells[writer][reader]);
+    let worst_cell = worst_pair.map(|pair| matrix.cells[pair.writer][pair.reader]);
     let verdict = worst_cell.map_or(Verdict::Compatible, |cell| cell.verdict);
     let rule = worst_cell.and_then(|cell| cell.rule);
 
     object! {
         strategy: strategy.to_string(),
         satisfied: is_compatible(verdict),
-        writer: worst_pair.map(|[writer, _]| writer),
-        reader: worst_pair.map(|[_, reader]| reader),
+        writer: worst_pair.map(|pair| pair.writer),
+        reader: worst_pair.map(|pair| pair.reader),
         rule: rule.map(|rule| rule.id),
     }
 }

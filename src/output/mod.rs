@@ -28,7 +28,7 @@ mod junit;
 pub mod explain;
 pub mod inspect;
 
-pub use html::MAX_VERSIONS;
+pub use html::MAX_HTML_VERSIONS;
 use printer::Printer;
 pub use printer::{Style, Verbosity, escape};
 pub use words::count;

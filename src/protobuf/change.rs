@@ -12,8 +12,9 @@ use std::sync::Arc;
 
 use foldhash::HashMap;
 
-use super::schema::{ElementId, Field, File, MessageId, Pool, Reserved, Target, simple_name};
+use super::schema::{ElementId, Field, File, MessageId, Pool, Reserved, Target};
 use crate::model::{Description, OldNew};
+use crate::wording::simple_name;
 
 /// The declarations that differ. For one that a version lacks, the message, enum, service or file that would contain it.
 pub type Site = OldNew<Option<ElementId>>;
@@ -155,8 +156,10 @@ impl<'a> Change<'a> {
         }
         let file = pool[owners.new].file;
         let label = match new {
-            Field { map: true, .. } => "",
-            Field { repeated: true, .. } => "repeated ",
+            Field { is_map: true, .. } => "",
+            Field {
+                is_repeated: true, ..
+            } => "repeated ",
             Field { oneof: None, .. } if pool[file].dialect == "proto2" => "optional ",
             _ => "",
         };

@@ -18,9 +18,9 @@ use super::rules::{
     DiffRule, Facts, Hit, MAX_VALUE, ReadRule, comparison_limit_exceeded, not_compared,
     unsupported_feature,
 };
-use super::schema::{ElementId, Message, Pool, simple_name};
+use super::schema::{ElementId, Message, Pool};
 use crate::model::{self, Description, Difference, Direction, Edit, Levels, OldNew, Role, Side};
-use crate::wording::cut_utf16;
+use crate::wording::{cut_utf16, simple_name};
 
 /// The files of both versions.
 pub type Pools<'p> = OldNew<&'p Arc<Pool>>;

@@ -17,9 +17,9 @@ use itertools::Itertools;
 use super::descriptor::WireType;
 use super::schema::{
     DefaultValue, ElementId, Enum, EnumId, Field, Kind, Message, MessageId, Oneof, Pool, Target,
-    is_short_for, to_u32,
+    is_short_for,
 };
-use crate::model::Impact;
+use crate::model::{Impact, to_u32};
 
 /// What a comparison has already compared. Changes there are findings of their own, so they do not make another one worse.
 #[derive(Debug, Default)]
@@ -179,7 +179,7 @@ impl<'a> Impacts<'a> {
                 {
                     worst = worst.max(self.of_moved_field([writer, reader], [moved, field]));
                 }
-                if field.must_be_set() && !written.is_some_and(|it| it.required) {
+                if field.must_be_set() && !written.is_some_and(|it| it.is_required) {
                     worst = Impact::Refused;
                 }
                 let Some(written) = written else { continue };
@@ -232,7 +232,7 @@ impl<'a> Impacts<'a> {
         } else {
             Impact::Lost
         };
-        let impact = if writer.packed {
+        let impact = if writer.is_packed {
             match (reader.is_packable(), read) {
                 (true, read) if read == sent => self.of_values(writer, reader),
                 (true, _) | (false, WireType::Length) => self.of_packed(writer, reader),
@@ -247,7 +247,7 @@ impl<'a> Impacts<'a> {
         } else {
             missing
         };
-        let differs_if_unset = !writer.required && has_other_default(writer, reader);
+        let differs_if_unset = !writer.is_required && has_other_default(writer, reader);
         if differs_if_unset {
             impact.max(Impact::Misread)
         } else {
@@ -271,12 +271,12 @@ impl<'a> Impacts<'a> {
 
     /// Both fields are encoded alike, but one may be a list or a map.
     fn of_cardinality(writer: &Field, reader: &Field) -> Impact {
-        match (writer.repeated, reader.repeated) {
+        match (writer.is_repeated, reader.is_repeated) {
             // The reader merges messages, and keeps the last one of other values.
             (true, false) if writer.kind.is_message() => Impact::Misread,
             (true, false) => Impact::Lost,
             // Of several entries with the same key, a map keeps the last one.
-            (true, true) if reader.map && !writer.map => Impact::Lost,
+            (true, true) if reader.is_map && !writer.is_map => Impact::Lost,
             _ => Impact::None,
         }
     }

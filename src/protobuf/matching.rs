@@ -18,8 +18,9 @@ use super::packages::PackageHistory;
 use super::{FileSet, shared_parts};
 use crate::model::OldNew;
 use crate::protobuf::schema::{
-    ElementId, EnumId, File, FileId, MessageId, Method, Pool, ServiceId, is_short_for, simple_name,
+    ElementId, EnumId, File, FileId, MessageId, Method, Pool, ServiceId, is_short_for,
 };
+use crate::wording::simple_name;
 
 /// The methods that both versions have, and their responses.
 type Methods = (Vec<[ElementId; 2]>, Vec<Start>);

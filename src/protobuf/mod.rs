@@ -1,9 +1,11 @@
 //! Everything that knows Protobuf: how schemas are parsed and linked, and how two versions differ.
 //!
-//! `syntax` parses a source into a `descriptor`, `link` joins descriptors to a `schema`, and a [`FileSet`] is the result. `matching`
-//! pairs the types of two versions. `options` reads routes and validation rules.
+//! `syntax` parses a source into a `descriptor`, `link` joins descriptors to a `schema`, and a
+//! [`FileSet`] is the result. `matching` pairs the types of two versions. `options` reads routes
+//! and validation rules.
 //!
-//! `compare` walks over the pairs as a reader would, `diff` lists the edits, and the `rules` say what is wrong with either.
+//! `compare` walks over the pairs as a reader would, `diff` lists the edits, and the `rules` say
+//! what is wrong with either.
 
 pub mod descriptor;
 pub mod schema;

@@ -15,8 +15,8 @@ use foldhash::HashMap;
 
 use super::descriptor::numbers::{file, location, set, source_code_info};
 use super::descriptor::wire::{WireReader, bytes_fields};
-use super::schema::{DescriptorPath, hash_path, to_u32};
-use crate::model::{Location, Origin};
+use super::schema::{DescriptorPath, hash_path};
+use crate::model::{Location, Origin, to_u32};
 
 /// Stands for a number that is malformed or missing. No valid path or span contains it.
 const INVALID: i32 = -1;

@@ -11,7 +11,7 @@ use serde::de::{Deserializer as _, MapAccess, Visitor};
 use serde_json::value::RawValue;
 
 use super::base_64;
-use crate::model::{Position, position};
+use crate::model::{Position, position, to_u32};
 use crate::wording;
 
 const DESCRIPTOR_SET_KEY: &str = "fileDescriptorSet";
@@ -120,7 +120,7 @@ fn position_of_value(text: &[u8], value: &RawValue) -> Position {
     // The value borrows from the text, so their addresses tell its offset.
     let value_address = value.get().as_ptr().addr();
     let offset = value_address.saturating_sub(text.as_ptr().addr());
-    position(text, u32::try_from(offset).unwrap_or(u32::MAX))
+    position(text, to_u32(offset))
 }
 
 /// Reads a name from a valid JSON value. Returns `None` for null.

@@ -182,15 +182,15 @@ impl SchemaProposal<'_> {
 
     /// Whether it is known that Pulsar stores a schema as AVRO, and not as JSON or PROTOBUF.
     fn is_stored_with_type_avro(&self, schema: &StoredSchema) -> bool {
-        let source_of_type = self.source_of_type(schema);
-        !source_of_type.is_from_files() && source_of_type.schema_type().name() == "AVRO"
+        let typed_schema = self.schema_deciding_type(schema);
+        !typed_schema.is_from_files() && typed_schema.schema_type().name() == "AVRO"
     }
 
     /// Returns the schema whose type the registry would give to `schema`.
     ///
     /// That is usually `schema` itself. But an `.avsc` file could be stored as AVRO, JSON or
     /// PROTOBUF. If the topic's latest version has one of these types, it is that version.
-    fn source_of_type<'s>(&'s self, schema: &'s StoredSchema) -> &'s StoredSchema {
+    fn schema_deciding_type<'s>(&'s self, schema: &'s StoredSchema) -> &'s StoredSchema {
         if schema.is_from_files()
             && let Some(latest) = self.registered.last()
             && latest.schema.has_type_of(schema)
@@ -223,7 +223,8 @@ impl SchemaProposal<'_> {
     /// The registry parses the schemas strictly for this. At the first one with an invalid default,
     /// it stops looking and refuses the proposed schema.
     fn plan_avro_reuse(&self, plan: &mut RegistryPlan) {
-        let source_of_type = self.source_of_type(self.proposed);
+        // An `.avsc` file does not say its type, and takes that of the latest version.
+        let typed_schema = self.schema_deciding_type(self.proposed);
         let proposed = match self.proposed.parse_avro_strictly() {
             Ok(proposed) => proposed,
             Err(unreadable) => {
@@ -233,7 +234,7 @@ impl SchemaProposal<'_> {
         };
 
         for &ExistingVersion { index, schema } in self.registered {
-            if !schema.has_type_of(source_of_type) {
+            if !schema.has_type_of(typed_schema) {
                 continue;
             }
             let registered = match schema.parse_avro_strictly() {
@@ -256,7 +257,7 @@ impl SchemaProposal<'_> {
     /// Returns the refusal of an Avro schema that cannot be parsed, with the type that the registry
     /// would give to it.
     fn invalid_avro(&self, schema: &StoredSchema, unreadable: Unreadable) -> Refusal {
-        let schema_type = self.source_of_type(schema).schema_type();
+        let schema_type = self.schema_deciding_type(schema).schema_type();
         Refusal::Invalid(schema_type.clone(), unreadable)
     }
 }
@@ -286,16 +287,17 @@ impl SchemaProposal<'_> {
     ///
     /// If there are versions of another type, the oldest of them causes a refusal.
     fn plan_comparisons(&self, strategy: Strategy, plan: &mut RegistryPlan) {
-        let source_of_type = self.source_of_type(self.proposed);
+        // An `.avsc` file does not say its type, and takes that of the latest version.
+        let typed_schema = self.schema_deciding_type(self.proposed);
         let (comparable, of_other_type): (Vec<ExistingVersion<'_>>, Vec<_>) = self
             .compared
             .iter()
-            .partition(|version| version.schema.has_type_of(source_of_type));
+            .partition(|version| version.schema.has_type_of(typed_schema));
 
         if let Some(version) = of_other_type.first() {
             let reason = RejectionReason::OtherType(OldNew {
                 old: version.schema.schema_type().clone(),
-                new: source_of_type.schema_type().clone(),
+                new: typed_schema.schema_type().clone(),
             });
             plan.refuse_because_of(version.index, reason);
             if comparable.is_empty() {

@@ -15,7 +15,7 @@ use super::unreadable::Unreadable;
 use super::{envelope, native};
 use crate::avro::{AvroSchema, ParseError};
 use crate::model::{
-    Component, ErrorKind, Fingerprint, InputError, Location, Origin, Profile, Version,
+    Component, ErrorKind, Fingerprint, InputError, Location, Origin, Profile, Version, to_u32,
 };
 use crate::protobuf::schema::{ElementId, MessageId, Pool, Schema};
 use crate::protobuf::{FileSet, SourceInfo};
@@ -470,7 +470,7 @@ fn encode_key_value(key: &[u8], value: &[u8]) -> Vec<u8> {
 }
 
 fn encode_length(data: &[u8]) -> [u8; 4] {
-    u32::try_from(data.len()).unwrap_or(u32::MAX).to_be_bytes()
+    to_u32(data.len()).to_be_bytes()
 }
 
 /// Makes a schema of a message in linked files. Fails if the broker's runtime cannot build the
@@ -482,7 +482,10 @@ fn reconstruct_root(pool: &Arc<Pool>, root: MessageId) -> Result<Schema, Unreada
     };
 
     // An unsupported syntax or edition counts in any file, not only in that of the root.
-    let has_unsupported_language = pool.files.iter().any(|file| file.language.is_some());
+    let has_unsupported_language = pool
+        .files
+        .iter()
+        .any(|file| file.unsupported_syntax.is_some());
     Err(Unreadable {
         unsupported: has_unsupported_language,
         why: wording::shorten(error.to_string()),

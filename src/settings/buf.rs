@@ -229,13 +229,13 @@ impl Translation {
             .iter()
             .filter(|it| used.iter().any(|name| name == it.id));
         let named = named.flat_map(BufRule::counterparts).collect_vec();
-        for BufRule { id, .. } in excepted.iter().filter(|it| it.is_special_case()) {
+        for BufRule { id, .. } in excepted.iter().filter(|it| it.is_special_case) {
             let help = "`protoward accept` accepts such changes";
             self.note(&format!("`except: {id}` would turn off much more; {help}"));
         }
         for rule in excepted
             .iter()
-            .filter(|it| !it.is_special_case())
+            .filter(|it| !it.is_special_case)
             .flat_map(BufRule::counterparts)
         {
             let is_shared = active

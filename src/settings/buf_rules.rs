@@ -1,6 +1,12 @@
-//! The rules of `buf breaking`, and our counterparts. The table is `buf_rules.txt`.
-
-#![expect(clippy::disallowed_names, reason = "old style, to be replaced")]
+//! The rules of `buf breaking`, and our counterparts, for teams that come from buf.
+//!
+//! The table is `buf_rules.txt`. Each line has a rule of buf, its categories, and our rules for the
+//! same changes:
+//!
+//! ```text
+//! FIELD_NO_DELETE     | CSR FILE PACKAGE | FIELD_REMOVED NOT_RESERVED
+//! EXTENSION_NO_DELETE | FILE             | part of FIELD_REMOVED
+//! ```
 
 use crate::model::Rule;
 use crate::wording;
@@ -10,66 +16,76 @@ use crate::wording;
 pub struct BufRule {
     /// Its name, such as `RPC_NO_DELETE`.
     pub id: &'static str,
+    /// The categories that contain it, such as `FILE`, separated by spaces.
     categories: &'static str,
-    counterparts: &'static str,
+    /// The ids of our rules for the same changes, separated by spaces.
+    counterpart_ids: &'static str,
+    /// Whether it is only a small part of our counterpart. An exception for it must then not turn
+    /// off our whole rule.
+    pub is_special_case: bool,
 }
 
 impl BufRule {
-    /// All of them.
+    /// Returns all rules of buf.
     pub fn all() -> impl Iterator<Item = Self> {
-        include_str!("buf_rules.txt").lines().filter_map(|line| {
-            let mut columns = line.split('|').map(str::trim);
-            Some(Self {
-                id: columns.next()?,
-                categories: columns.next()?,
-                counterparts: columns.next()?,
-            })
+        include_str!("buf_rules.txt")
+            .lines()
+            .filter_map(Self::parse)
+    }
+
+    /// Parses a line of the table. A comment has no columns, so the result is `None`.
+    fn parse(line: &'static str) -> Option<Self> {
+        let mut columns = line.split('|').map(str::trim);
+        let id = columns.next()?;
+        let categories = columns.next()?;
+        let counterparts = columns.next()?;
+
+        let wider_rules = counterparts.strip_prefix("part of ");
+        Some(Self {
+            id,
+            categories,
+            counterpart_ids: wider_rules.unwrap_or(counterparts),
+            is_special_case: wider_rules.is_some(),
         })
     }
 
-    /// The one with this name. Case does not matter.
+    /// Returns the rule with this name. Case does not matter.
     pub fn named(name: &str) -> Option<Self> {
-        Self::all().find(|it| wording::is_same_name(it.id, name))
+        Self::all().find(|rule| wording::is_same_name(rule.id, name))
     }
 
-    /// Whether one of the names is its own, or that of one of its categories.
+    /// Whether a list in `buf.yaml` names this rule or one of its categories.
     pub fn is_in(&self, names: &[String]) -> bool {
-        let mut own = self.categories.split_whitespace().chain([self.id]);
-        own.any(|own| names.iter().any(|it| it == own))
+        names
+            .iter()
+            .any(|name| name == self.id || self.has_category(name))
     }
 
-    /// Whether it is only a small part of our counterpart, which an exception for it must therefore not turn off.
-    pub fn is_special_case(&self) -> bool {
-        self.counterparts.starts_with("part of ")
+    fn has_category(&self, name: &str) -> bool {
+        self.categories
+            .split_whitespace()
+            .any(|category| category == name)
     }
 
-    /// Our rules for the same changes, the closest one first.
+    /// Returns our rules for the same changes, the closest one first.
     pub fn counterparts(&self) -> impl Iterator<Item = &'static Rule> + use<> {
-        let ids = self
-            .counterparts
-            .trim_start_matches("part of ")
-            .split_whitespace();
-        ids.filter_map(|id| Rule::named(id).ok())
+        self.counterpart_ids
+            .split_whitespace()
+            .filter_map(|id| Rule::named(id).ok())
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::BufRule;
+    use super::{BufRule, Rule};
 
     #[test]
     fn all_counterparts_exist() {
         assert!(BufRule::all().count() > 60);
         for rule in BufRule::all() {
-            assert_eq!(
-                rule.counterparts().count(),
-                rule.counterparts
-                    .trim_start_matches("part of ")
-                    .split_whitespace()
-                    .count(),
-                "{}",
-                rule.id
-            );
+            for id in rule.counterpart_ids.split_whitespace() {
+                assert!(Rule::named(id).is_ok(), "{}: {id}", rule.id);
+            }
         }
     }
 }

@@ -10,7 +10,7 @@ use toml::Spanned;
 use toml_edit::{Array, DocumentMut, Item, Table, TomlError, Value, value};
 
 use crate::check::AcceptedBreak;
-use crate::model::position;
+use crate::model::{position, to_u32};
 
 /// The text with more entries, in a subject or else at the top, where they apply to all subjects.
 pub fn with_entries(
@@ -97,7 +97,7 @@ struct EntrySpans {
 /// The text without some of the entries that were read from it.
 pub fn without_entries(text: &str, entries: &[&AcceptedBreak]) -> Result<String, toml::de::Error> {
     let is_one = |at: usize| {
-        let at = position(text.as_bytes(), u32::try_from(at).unwrap_or(u32::MAX));
+        let at = position(text.as_bytes(), to_u32(at));
         let mut known = entries.iter().flat_map(|it| &it.location);
         known.any(|it| (it.line as usize, it.column as usize) == (at.line, at.column))
     };

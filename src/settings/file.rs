@@ -10,7 +10,7 @@ use toml::Spanned;
 
 use super::layer::{Allow, NonBlank, RuleName, SUBJECT_KEYS, Settings};
 use crate::check::AcceptedBreak;
-use crate::model::{ErrorKind, InputError, Location, Operation, Origin};
+use crate::model::{BYTE_ORDER_MARK, ErrorKind, InputError, Location, Operation, Origin};
 use crate::source::Source;
 
 /// The name of the settings file.
@@ -22,8 +22,6 @@ pub const NEW_FILE: &str = include_str!("new.toml");
 /// The maximum size of the file in MiB, which is enough for thousands of subjects.
 const MAX_MIB: usize = 1;
 const MAX_BYTES: usize = MAX_MIB * 1024 * 1024;
-
-const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
 
 const NEEDS_PROPOSED: &str =
     "this subject needs `proposed`: only `git:REF` has all schemas of the repository";

@@ -19,7 +19,7 @@ use super::rules::file_skipped;
 use super::version_name;
 use crate::model::{ErrorKind, FileChange, Origin};
 use crate::protobuf::rules::{added, message_removed};
-use crate::protobuf::schema::simple_name;
+use crate::wording::simple_name;
 
 /// An Avro schema in one version of a directory.
 #[derive(Clone)]

@@ -1,6 +1,6 @@
 //! Finds and reads schemas. Only this module reads their files, runs git, and asks registries.
 //!
-//! A [`Source`] names one schema or a history of schemas: `order.proto`, `schemas/`, `git:main`. [`load`] completes what the user
+//! A [`Source`] names one schema or a history of schemas: `order.proto`, `schemas/`, `git:main`. [`load()`] completes what the user
 //! left out, and turns the sources into a [`History`] for each proposed schema.
 //!
 //! | file | job |

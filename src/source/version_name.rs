@@ -8,7 +8,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use crate::protobuf::schema::simple_name;
+use crate::wording::simple_name;
 
 /// The numbers of the version in a name without its extension, the most significant one first.
 pub(super) fn of(stem: &str) -> Option<Vec<u64>> {

@@ -5,8 +5,8 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use crate::avro::error::ParseError;
-use crate::avro::schema::{AvroKind, AvroSchema, TypeId, short_name_of};
-use crate::wording;
+use crate::avro::schema::{AvroKind, AvroSchema, TypeId};
+use crate::wording::{self, simple_name};
 
 /// A schema whose types may still refer to an [`AvroKind::Reference`].
 pub(super) struct UnlinkedSchema {
@@ -61,7 +61,7 @@ impl UnlinkedSchema {
     fn undefined_type_error(&self, name: &str, offset: usize) -> ParseError {
         // A keyword in place of a name comes from a field that lacks a level of nesting, such as
         // `{"name": "tags", "type": "array", "items": "string"}`.
-        let short_name = short_name_of(name);
+        let short_name = simple_name(name);
         if matches!(short_name, "record" | "enum" | "fixed" | "array" | "map") {
             let example = format!(r#""type": {{"type": "{short_name}", …}}"#);
             let message = format!(
@@ -87,9 +87,7 @@ impl UnlinkedSchema {
         let full_names = self.definitions.keys().map(|name| &**name);
 
         // A long namespace would make all full names look similar.
-        let nearest = wording::nearest(short_name, full_names.clone().map(short_name_of))?;
-        full_names
-            .filter(|name| short_name_of(name) == nearest)
-            .min()
+        let nearest = wording::nearest(short_name, full_names.clone().map(simple_name))?;
+        full_names.filter(|name| simple_name(name) == nearest).min()
     }
 }

@@ -13,9 +13,9 @@ use crate::avro::error::ParseError;
 use crate::avro::json::{self, JsonNode, JsonValue};
 use crate::avro::schema::{
     AvroField, AvroKind, AvroSchema, AvroType, DeclaredName, FieldOrder, Primitive, TypeId,
-    namespace_of, short_name_of,
+    namespace_of,
 };
-use crate::wording;
+use crate::wording::{self, simple_name};
 
 /// The keys of a type that are never properties, even if its kind has no use for them.
 const TYPE_KEYS: [&str; 10] = [
@@ -270,7 +270,7 @@ impl AvroParser {
         let mut aliases = object.take_aliases()?;
         for alias in &mut aliases {
             // Avro does not check the namespace of an alias.
-            self.check_name(short_name_of(alias), NameRole::Alias, offset)?;
+            self.check_name(simple_name(alias), NameRole::Alias, offset)?;
             *alias = self.qualify(alias, namespace_of(&full_name), offset)?;
         }
 

@@ -302,7 +302,8 @@ impl Rebuild<'_> {
             return Ok(());
         };
 
-        // Until its last field is rebuilt, no default may contain a value of this record.
+        // Avro cannot make a value of a record before it knows all of its fields. So while they are
+        // visited, `accepts_default` refuses each default that contains a value of this record.
         self.defaults.unfinished_records.insert(id);
         for (index, field) in fields.iter().enumerate() {
             self.visit(field.type_id, depth + 1)?;

@@ -5,10 +5,9 @@ use std::thread;
 
 use super::aliases::{self, AliasError};
 use super::problem::Problem;
-use super::writer_reader::WriterReader;
 use super::{read, rejected, silent};
 use crate::avro::schema::AvroSchema;
-use crate::model::{Direction, OldNew};
+use crate::model::{Direction, OldNew, WriterReader};
 
 /// The size of the stack for a comparison, which is enough for [`read::MAX_DEPTH`]. Only the part
 /// that is used takes up memory.

@@ -9,7 +9,6 @@
 //! 3. `rejected` names the declarations at which it fails.
 //! 4. `silent` looks through the resolution for what Avro accepts, although it does harm.
 
-mod writer_reader;
 mod problem;
 mod endless;
 mod resolution;
@@ -21,4 +20,3 @@ mod compare;
 
 pub use compare::{AvroEncoding, compare};
 pub use problem::{AvroMember, Problem, ProblemKind};
-pub(super) use writer_reader::WriterReader;

@@ -1,7 +1,6 @@
 //! The results of a comparison, as data. The words for them are in [`crate::avro::rules`].
 
-use super::writer_reader::WriterReader;
-use crate::model::{Direction, OldNew};
+use crate::model::{Direction, OldNew, WriterReader};
 
 /// How many problems of one kind are reported. This limits the memory for a large enum that many
 /// small ones replace.

@@ -11,10 +11,10 @@ use super::problem::ProblemKind;
 use super::resolution::{
     ENDLESS, Fault, LeafUse, RecordPair, RecordPairId, RecordUse, Resolution, UseSite,
 };
-use super::writer_reader::WriterReader;
 use crate::avro::defaults::{DefaultChecker, DefaultCriterion};
 use crate::avro::equality::TypeRelation;
 use crate::avro::schema::{AvroField, AvroKind, AvroSchema, AvroType, TypeId};
+use crate::model::WriterReader;
 
 /// The limit for nested types, including those that are used by name. Avro itself overflows its
 /// stack at a similar depth.

@@ -8,9 +8,8 @@ use itertools::Itertools;
 use super::aliases::RefusedDeclaration;
 use super::problem::{Problem, ProblemKind};
 use super::resolution::{Fault, Resolution};
-use super::writer_reader::WriterReader;
 use crate::avro::schema::{AvroField, AvroSchema, AvroType, TypeId};
-use crate::model::{Direction, OldNew};
+use crate::model::{Direction, OldNew, WriterReader};
 use crate::wording::shorten;
 
 /// Returns a problem for each declaration at which Avro's own check fails, in the order of the new

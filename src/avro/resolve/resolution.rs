@@ -4,8 +4,8 @@
 
 use super::endless;
 use super::problem::ProblemKind;
-use super::writer_reader::WriterReader;
 use crate::avro::schema::{AvroField, AvroSchema, AvroType, TypeId};
+use crate::model::WriterReader;
 
 /// An index into [`Resolution::pairs`].
 pub(super) type RecordPairId = usize;
@@ -233,6 +233,16 @@ impl Fault {
         match site.writer_union {
             Some(_) => Self::new(site, ProblemKind::UnionMember),
             None => Self::new(site, ProblemKind::Type),
+        }
+    }
+}
+
+impl<'a> WriterReader<&'a AvroSchema> {
+    /// Looks up a type in each of the schemas.
+    pub(super) fn types(self, ids: WriterReader<TypeId>) -> WriterReader<&'a AvroType> {
+        WriterReader {
+            writer: &self.writer.types[ids.writer],
+            reader: &self.reader.types[ids.reader],
         }
     }
 }

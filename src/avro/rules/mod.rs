@@ -9,8 +9,8 @@ pub mod avro_union_not_readable;
 pub mod avro_value_not_readable;
 pub mod avro_values_affected;
 
-use super::resolve::{AvroMember, Problem, ProblemKind, WriterReader};
-use crate::model::{BrokerFacts, Description, Difference, Edit, Impact, Rule};
+use super::resolve::{AvroMember, Problem, ProblemKind};
+use crate::model::{BrokerFacts, Description, Difference, Edit, Impact, Rule, WriterReader};
 use crate::protobuf::rules::{added, enum_value_removed, field_removed, package_renamed};
 
 /// All rules for Avro.

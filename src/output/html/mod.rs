@@ -14,10 +14,10 @@ use super::overview::OverviewTable;
 use super::printer::escape;
 use super::summary::{self, Summary, UpgradeAdvice};
 use super::{admission, words};
-use crate::model::{Obstacle, Outcome, Report};
+use crate::model::{Obstacle, Outcome, Report, WriterReader};
 
 /// How many of the latest versions the grid has. Browsers get slow with more.
-pub const MAX_VERSIONS: usize = 150;
+pub const MAX_HTML_VERSIONS: usize = 150;
 /// A history with more versions than this gets a grid with small cells.
 const DENSE_GRID_VERSIONS: usize = 16;
 /// A history with more versions than this gets even smaller cells, and the whole window.
@@ -106,7 +106,7 @@ impl<'a> HtmlGrid<'a> {
             .matrix
             .obstacles
             .iter()
-            .sorted_unstable_by_key(|(pair, _)| **pair)
+            .sorted_unstable_by_key(|(pair, _)| (pair.writer, pair.reader))
             .flat_map(|(_, obstacles)| obstacles)
             .unique()
             .collect();
@@ -117,7 +117,7 @@ impl<'a> HtmlGrid<'a> {
             .collect();
 
         Self {
-            first_shown: history.steps.len().saturating_sub(MAX_VERSIONS),
+            first_shown: history.steps.len().saturating_sub(MAX_HTML_VERSIONS),
             history,
             obstacles,
             obstacle_indices,
@@ -138,7 +138,8 @@ impl<'a> HtmlGrid<'a> {
 
     /// Returns why a reader cannot read a writer, as indices into [`Self::obstacles`].
     fn obstacles_between(&self, writer: usize, reader: usize) -> Vec<usize> {
-        let Some(obstacles) = self.history.matrix.obstacles.get(&[writer, reader]) else {
+        let pair = WriterReader { writer, reader };
+        let Some(obstacles) = self.history.matrix.obstacles.get(&pair) else {
             return Vec::new();
         };
         obstacles

@@ -85,7 +85,7 @@ fn message_object(message: &Message, pool: &Pool) -> impl Serialize {
 /// Describes a field of `message`. A property that such a field cannot have is `null`, as `packed`
 /// is for a string.
 fn field_object(field: &Field, message: &Message, pool: &Pool) -> impl Serialize {
-    let presence = if field.repeated {
+    let presence = if field.is_repeated {
         None
     } else if field.has_presence {
         Some("explicit")
@@ -99,13 +99,13 @@ fn field_object(field: &Field, message: &Message, pool: &Pool) -> impl Serialize
         name: &*field.name,
         r#type: field.kind.name(),
         type_name: pool.target_name(field.target),
-        cardinality: if field.repeated { "repeated" } else { "singular" },
-        required: field.required,
+        cardinality: if field.is_repeated { "repeated" } else { "singular" },
+        required: field.is_required,
         presence: presence,
-        packed: field.is_packable().then_some(field.packed),
+        packed: field.is_packable().then_some(field.is_packed),
         utf8_validated: is_string.then_some(field.utf8_validated),
         default: field.default_value().map(ToString::to_string),
-        map: field.map,
+        map: field.is_map,
         oneof: field.oneof.map(|index| &*message.oneofs[index as usize].name),
     }
 }

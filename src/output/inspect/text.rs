@@ -314,10 +314,10 @@ fn describe_type(field: &Field, message: &Message, pool: &Pool) -> String {
 
     let kind = field.kind.name();
     match type_name {
-        Some(entry) if field.map => format!("map of {entry}"),
-        Some(name) if field.repeated => format!("repeated {kind} {name}"),
+        Some(entry) if field.is_map => format!("map of {entry}"),
+        Some(name) if field.is_repeated => format!("repeated {kind} {name}"),
         Some(name) => format!("{kind} {name}"),
-        None if field.repeated => format!("repeated {kind}"),
+        None if field.is_repeated => format!("repeated {kind}"),
         None => kind.to_owned(),
     }
 }
@@ -363,13 +363,13 @@ fn describe_properties(field: &Field, message: &Message) -> Vec<String> {
 /// Returns the word for the presence of a singular field, or for the encoding of a repeated one.
 /// `None` for a repeated field that cannot be packed, because it has only one encoding.
 fn presence_or_encoding(field: &Field) -> Option<&'static str> {
-    if field.required {
+    if field.is_required {
         Some("required")
-    } else if field.repeated && field.packed {
+    } else if field.is_repeated && field.is_packed {
         Some("packed")
     } else if field.is_packable() {
         Some("expanded")
-    } else if field.repeated {
+    } else if field.is_repeated {
         None
     } else if field.has_presence {
         Some("explicit")

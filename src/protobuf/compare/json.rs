@@ -5,13 +5,13 @@ use std::cell::OnceCell;
 use foldhash::{HashMap, HashSet, HashSetExt};
 
 use super::violation::Violation;
-use crate::model::Impact;
+use crate::model::{Impact, to_u32};
 use crate::protobuf::impact::Impacts;
 use crate::protobuf::rules::{
     Facts, ReadRule, json_enum_value_renamed, json_form_changed, json_name_changed,
 };
 use crate::protobuf::schema::element::Aspect;
-use crate::protobuf::schema::{ElementId, EnumId, Field, MessageId, Pool, Target, to_u32};
+use crate::protobuf::schema::{ElementId, EnumId, Field, MessageId, Pool, Target};
 
 /// Two messages that were compared, and their users if one replaces the other.
 type Walked = ([MessageId; 2], Option<[ElementId; 2]>);

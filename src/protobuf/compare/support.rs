@@ -93,7 +93,9 @@ fn is_changed(
         (Target::Enum(was), Target::Enum(is)) => {
             *equal_enums.entry([was, is]).or_insert_with(|| {
                 let (was, is) = (&writer[was], &reader[is]);
-                was.closed == is.closed && was.values == is.values && was.features == is.features
+                was.closed == is.closed
+                    && was.values == is.values
+                    && was.unsupported_feature == is.unsupported_feature
             })
         }
         (Target::Message(was), Target::Message(is)) => writer[was].name == reader[is].name,
@@ -105,9 +107,9 @@ fn is_changed(
             let Field {
                 number,
                 kind,
-                repeated,
-                required,
-                map,
+                is_repeated: repeated,
+                is_required: required,
+                is_map: map,
                 utf8_validated,
                 oneof,
                 ..
@@ -124,7 +126,8 @@ fn is_changed(
             )
         };
         facts(was) == facts(is)
-            && (was.default_value(), was.features()) == (is.default_value(), is.features())
+            && (was.default_value(), was.unsupported_feature())
+                == (is.default_value(), is.unsupported_feature())
             && has_same_type(was, is)
     };
     let (was, is) = (&writer[old], &reader[new]);
@@ -136,14 +139,15 @@ fn is_changed(
         .iter()
         .filter_map(|it| Some((extended.field(it.number)?, it)));
     was.fields.len() != is.fields.len()
-        || (was.extensible, was.message_set, &was.features)
-            != (is.extensible, is.message_set, &is.features)
-        || (&old_file.language, &old_file.features) != (&new_file.language, &new_file.features)
+        || (was.extensible, was.message_set, &was.unsupported_feature)
+            != (is.extensible, is.message_set, &is.unsupported_feature)
+        || (&old_file.unsupported_syntax, &old_file.unsupported_feature)
+            != (&new_file.unsupported_syntax, &new_file.unsupported_feature)
         || !was
             .oneofs
             .iter()
-            .map(|oneof| &oneof.features)
-            .eq(is.oneofs.iter().map(|oneof| &oneof.features))
+            .map(|oneof| &oneof.unsupported_feature)
+            .eq(is.oneofs.iter().map(|oneof| &oneof.unsupported_feature))
         || !was
             .fields
             .iter()
@@ -213,13 +217,16 @@ impl<'s> Scanner<'s> {
             self.charge(1);
             let oneof = &message.oneofs[at as usize];
             self.path[1] = &oneof.name;
-            self.add(oneof.features.as_deref(), ElementId::Oneof(id, at));
+            self.add(
+                oneof.unsupported_feature.as_deref(),
+                ElementId::Oneof(id, at),
+            );
         }
     }
 
     fn field(&mut self, field: &Field, element: impl Fn(Aspect) -> ElementId) {
         self.charge(1);
-        self.add(field.features(), element(Aspect::Whole));
+        self.add(field.unsupported_feature(), element(Aspect::Whole));
         match field.target {
             Target::Scalar => {}
             Target::Message(target) => self.queue(target),
@@ -247,9 +254,15 @@ impl<'s> Scanner<'s> {
         self.charge(1 + enumeration.values.len());
         self.file(enumeration.file, field);
         self.scopes(enumeration.parent);
-        self.add(enumeration.features.as_deref(), ElementId::Enum(id));
+        self.add(
+            enumeration.unsupported_feature.as_deref(),
+            ElementId::Enum(id),
+        );
         for (at, value) in (0..).zip(&enumeration.values) {
-            self.add(value.features.as_deref(), ElementId::EnumValue(id, at));
+            self.add(
+                value.unsupported_feature.as_deref(),
+                ElementId::EnumValue(id, at),
+            );
         }
     }
 
@@ -257,8 +270,11 @@ impl<'s> Scanner<'s> {
     fn file(&mut self, id: FileId, from: ElementId) {
         if self.files.insert(id) {
             self.charge(1);
-            self.add(self.pool[id].language.as_ref(), ElementId::File(id));
-            self.add(self.pool[id].features.as_deref(), from);
+            self.add(
+                self.pool[id].unsupported_syntax.as_ref(),
+                ElementId::File(id),
+            );
+            self.add(self.pool[id].unsupported_feature.as_deref(), from);
         }
     }
 
@@ -269,7 +285,10 @@ impl<'s> Scanner<'s> {
             self.charge(1);
             let message = &self.pool[id];
             let path = std::mem::replace(&mut self.path, [&message.name, ""]);
-            self.add(message.features.as_deref(), ElementId::Message(id));
+            self.add(
+                message.unsupported_feature.as_deref(),
+                ElementId::Message(id),
+            );
             self.path = path;
             scope = message.parent;
         }

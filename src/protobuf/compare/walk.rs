@@ -6,6 +6,7 @@ use foldhash::HashMap;
 
 use super::progress::Progress;
 use super::violation::Violation;
+use crate::model::to_u32;
 use crate::protobuf::impact::{AlreadyCompared, uncertain_types};
 use crate::protobuf::matching::Start;
 use crate::protobuf::rules::{
@@ -14,8 +15,9 @@ use crate::protobuf::rules::{
 };
 use crate::protobuf::schema::element::Aspect;
 use crate::protobuf::schema::{
-    ElementId, EnumId, Field, Message, MessageId, Pool, Target, is_short_for, simple_name, to_u32,
+    ElementId, EnumId, Field, Message, MessageId, Pool, Target, is_short_for,
 };
+use crate::wording::simple_name;
 
 /// What is compared, and by whose rules.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -137,7 +139,7 @@ impl<'s> Walk<'s> {
                 self.add_field(&field_number_changed::RULE, facts, (written, index), at);
             }
         }
-        for ((index, field), written) in fields().filter(|((_, field), _)| field.required) {
+        for ((index, field), written) in fields().filter(|((_, field), _)| field.is_required) {
             if let Some(facts) = required_field_not_guaranteed::check(written.map(|it| it.1), field)
             {
                 let written = written.map(|it| it.0);
@@ -315,7 +317,7 @@ impl<'s> Walk<'s> {
         let (writer, reader) = (&self.writer[pair[0]], &self.reader[pair[1]]);
         let from = self.steps[at];
         let field = &self.reader[from.pair[1]].fields[indices[1] as usize];
-        if field.required {
+        if field.is_required {
             self.compared.required_enums.insert(pair[1]);
         }
         let is_version = self.is_version(&writer.name, &reader.name);

@@ -9,6 +9,8 @@ use std::fmt;
 use itertools::Itertools;
 use strum::{EnumString, FromRepr, IntoStaticStr, VariantArray};
 
+use crate::model::to_u32;
+
 /// A kind of declaration that has options. `File` stands for `FileOptions` in `descriptor.proto`,
 /// and so on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr)]
@@ -135,7 +137,7 @@ impl KeptOptions {
             WrittenOption::Encoded(encoded) => buffer.extend(encoded),
         }
 
-        let length = u32::try_from(buffer.len() - value_start).unwrap_or(u32::MAX);
+        let length = to_u32(buffer.len() - value_start);
         buffer[length_start..value_start].copy_from_slice(&length.to_le_bytes());
     }
 

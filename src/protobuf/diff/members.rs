@@ -5,8 +5,9 @@ use itertools::Itertools;
 
 use crate::protobuf::schema::element::Aspect;
 use crate::protobuf::schema::{
-    ElementId, EnumValue, Field, File, Kind, Message, Pool, Reserved, Target, is_name, simple_name,
+    ElementId, EnumValue, Field, File, Kind, Message, Pool, Reserved, Target, is_name,
 };
+use crate::wording::simple_name;
 
 /// A field or an enum value.
 #[derive(Clone, Copy, Debug)]
@@ -45,7 +46,7 @@ impl<'p> Member<'p> {
             .split_inclusive(',')
             .map(|part| simple_name(part.trim()))
             .collect();
-        let label = if field.repeated && !field.map {
+        let label = if field.is_repeated && !field.is_map {
             "repeated "
         } else {
             ""

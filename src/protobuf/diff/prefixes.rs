@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use foldhash::HashMap;
 
 use super::members::{Member, Type};
-use crate::protobuf::schema::simple_name;
+use crate::wording::simple_name;
 
 /// How many words a prefix can have.
 const MAX_WORDS: usize = 8;

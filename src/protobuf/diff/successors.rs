@@ -3,10 +3,10 @@
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
-use crate::model::OldNew;
+use crate::model::{OldNew, to_u32};
 use crate::protobuf::FileSet;
 use crate::protobuf::matching::Matches;
-use crate::protobuf::schema::{ElementId, FileId, Kind, Pool, ServiceId, to_u32};
+use crate::protobuf::schema::{ElementId, FileId, Kind, Pool, ServiceId};
 
 /// A removed message or enum, with the message that seems to replace it, or else the file that lacks it.
 pub type Removed = (ElementId, Option<ElementId>);
@@ -95,6 +95,6 @@ fn shape(pool: &Pool, element: ElementId) -> Option<Vec<(i32, &str, Kind, bool)>
     let fields = pool[id]
         .fields
         .iter()
-        .map(|it| (it.number, &*it.name, it.kind, it.repeated));
+        .map(|it| (it.number, &*it.name, it.kind, it.is_repeated));
     Some(fields.collect_vec()).filter(|it| !it.is_empty())
 }

@@ -6,10 +6,10 @@ use itertools::Itertools;
 use super::edited::Edited;
 use super::memory::{Earlier, Memory};
 use super::{files, successors};
-use crate::model::OldNew;
+use crate::model::{OldNew, to_u32};
 use crate::protobuf::matching::{Matches, Start};
 use crate::protobuf::schema::element::Aspect;
-use crate::protobuf::schema::{ElementId, Field, FileId, MessageId, Pool, Schema, Target, to_u32};
+use crate::protobuf::schema::{ElementId, Field, FileId, MessageId, Pool, Schema, Target};
 use crate::protobuf::{FileSet, is_test_or_third_party};
 
 /// How many fields of replaced messages are compared for their rules. Each message can be in many pairs.

@@ -34,7 +34,7 @@ impl<'a> Codec<'a> {
         let fields = evidence.fields_in(side);
         let descriptor = describe(&side.pool, side.id, &fields)?;
 
-        let has_map = |side| evidence.fields_in(side).iter().any(|field| field.map);
+        let has_map = |side| evidence.fields_in(side).iter().any(|field| field.is_map);
         let is_map_on_both_sides = has_map(&evidence.writer) && has_map(&evidence.reader);
 
         Some(Self {

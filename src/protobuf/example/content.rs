@@ -144,7 +144,7 @@ impl Codec<'_> {
             .iter()
             .filter_map(|item| self.value_content(field, item, match_by))
             .collect();
-        if field.map {
+        if field.is_map {
             last_of_each_key(contents)
         } else {
             contents

@@ -118,7 +118,7 @@ impl ExampleFileBuilder<'_> {
             Kind::String if !field.utf8_validated => Kind::Bytes,
             kind => kind,
         };
-        let label = if field.repeated {
+        let label = if field.is_repeated {
             Label::Repeated
         } else {
             Label::Optional
@@ -134,7 +134,7 @@ impl ExampleFileBuilder<'_> {
         };
         if field.is_packable() {
             described.options = Some(FieldOptions {
-                packed: Some(field.packed),
+                packed: Some(field.is_packed),
                 ..FieldOptions::default()
             });
         }

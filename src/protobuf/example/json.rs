@@ -30,7 +30,7 @@ impl Codec<'_> {
     /// not declare, and for a list that is empty without such numbers.
     fn value_to_json(&self, field: &Field, value: &Value) -> Option<Json> {
         let json = match (value, field.target) {
-            (Value::List(entries), Target::Message(id)) if field.map => {
+            (Value::List(entries), Target::Message(id)) if field.is_map => {
                 self.map_to_json(entries, id)
             }
             (Value::List(items), _) => self.list_to_json(field, items)?,

@@ -105,7 +105,7 @@ impl Codec<'_> {
             (Target::Enum(id), _) => enum_samples(&self.pool[id], preferred_numbers),
             _ => scalar_samples(field),
         };
-        if field.repeated {
+        if field.is_repeated {
             values = list_samples(field, &values);
         }
         FieldSamples { number, values }
@@ -179,7 +179,7 @@ fn list_samples(field: &Field, items: &[Value]) -> Vec<Value> {
     for item in items {
         lists.push(Value::List(vec![item.clone()]));
     }
-    if field.map {
+    if field.is_map {
         return lists;
     }
 

@@ -13,6 +13,7 @@ use super::declarations::{
 };
 use super::error::ElementError;
 use super::fields::{FieldBuilder, PartialField};
+use crate::model::to_u32;
 use crate::protobuf::descriptor::features::{self, Features, PROTO2};
 use crate::protobuf::descriptor::{
     EnumDescriptor, EnumValueDescriptor, FieldDescriptor, FileDescriptor, MessageDescriptor,
@@ -20,7 +21,7 @@ use crate::protobuf::descriptor::{
 };
 use crate::protobuf::schema::{
     Enum, EnumId, EnumValue, Field, File, FileId, Import, ImportKind, LinkError, Message,
-    MessageId, Method, NestedExtension, Oneof, Reserved, Service, Target, is_name, to_u32,
+    MessageId, Method, NestedExtension, Oneof, Reserved, Service, Target, is_name,
 };
 
 /// The number of `name`, which is the same in the descriptors of all kinds of elements.
@@ -201,7 +202,7 @@ impl Collector {
             map_entry: descriptor.map_entry,
             is_deprecated: descriptor.is_deprecated,
             options: descriptor.options.clone(),
-            features: features::unsupported(descriptor.features.as_bytes()),
+            unsupported_feature: features::unsupported(descriptor.features.as_bytes()),
             extensions: nested_extensions(descriptor),
             reserved: Reserved::new(reserved_ranges, &descriptor.reserved_names),
             extension_ranges: Reserved::from_ranges(extension_ranges),
@@ -284,7 +285,7 @@ impl Collector {
             values,
             closed: scope.features.merge(encoded_features).closed,
             reserved: Reserved::new(reserved_ranges, &descriptor.reserved_names),
-            features: features::unsupported(encoded_features),
+            unsupported_feature: features::unsupported(encoded_features),
             is_deprecated: descriptor.is_deprecated,
             // This is set when the files are linked.
             file: FileId(0),
@@ -505,8 +506,8 @@ fn build_header(descriptor: &FileDescriptor<'_>, name: Arc<str>) -> File {
         package: descriptor.package.as_ref().into(),
         dialect: features::dialect(descriptor).into(),
         imports: build_imports(descriptor),
-        language: features::unsupported_language(descriptor),
-        features: features::unsupported(descriptor.features.as_bytes()),
+        unsupported_syntax: features::unsupported_language(descriptor),
+        unsupported_feature: features::unsupported(descriptor.features.as_bytes()),
         error,
         options: descriptor.options.clone(),
         ..File::default()
@@ -603,7 +604,7 @@ fn build_empty_oneof(oneof: &OneofDescriptor<'_>) -> Oneof {
         name: oneof.name.as_ref().into(),
         members: Vec::new(),
         synthetic: false,
-        features: features::unsupported(oneof.features.as_bytes()),
+        unsupported_feature: features::unsupported(oneof.features.as_bytes()),
         options: oneof.options.clone(),
     }
 }
@@ -634,7 +635,7 @@ fn build_enum_value(value: &EnumValueDescriptor<'_>) -> EnumValue {
         name: value.name.as_ref().into(),
         number: value.number,
         is_deprecated: value.is_deprecated,
-        features: features::unsupported(value.features.as_bytes()),
+        unsupported_feature: features::unsupported(value.features.as_bytes()),
     }
 }
 

@@ -6,9 +6,10 @@
 use std::sync::Arc;
 
 use super::fields::FieldType;
+use crate::model::to_u32;
 use crate::protobuf::schema::{
     Enum, EnumId, ExtensionField, Field, File, Import, LinkError, Message, MessageId, Service,
-    Target, Unsupported, to_u32,
+    Target, Unsupported,
 };
 
 /// What one file declares.
@@ -175,25 +176,25 @@ impl Declarations {
 
 /// Describes the syntax, edition or feature of a file, if the contract does not cover it.
 fn unsupported_in_file(file: &File) -> Option<String> {
-    if let Some(language) = &file.language {
+    if let Some(language) = &file.unsupported_syntax {
         return Some(format!("syntax or edition: {language}"));
     }
-    let feature = file.features.as_ref()?;
+    let feature = file.unsupported_feature.as_ref()?;
     Some(format!("file options: {feature}"))
 }
 
 /// Describes the first feature of a message, its fields or its oneofs that is not covered.
 fn unsupported_in_message(message: &Message) -> Option<String> {
-    if let Some(feature) = &message.features {
+    if let Some(feature) = &message.unsupported_feature {
         return Some(format!("{}: {feature}", message.name));
     }
     for field in &message.fields {
-        if let Some(feature) = field.features() {
+        if let Some(feature) = field.unsupported_feature() {
             return Some(describe_in_member(&message.name, &field.name, feature));
         }
     }
     for oneof in &message.oneofs {
-        if let Some(feature) = &oneof.features {
+        if let Some(feature) = &oneof.unsupported_feature {
             return Some(describe_in_member(&message.name, &oneof.name, feature));
         }
     }
@@ -202,11 +203,11 @@ fn unsupported_in_message(message: &Message) -> Option<String> {
 
 /// Describes the first feature of an enum or its values that is not covered.
 fn unsupported_in_enum(enumeration: &Enum) -> Option<String> {
-    if let Some(feature) = &enumeration.features {
+    if let Some(feature) = &enumeration.unsupported_feature {
         return Some(format!("{}: {feature}", enumeration.name));
     }
     for value in &enumeration.values {
-        if let Some(feature) = &value.features {
+        if let Some(feature) = &value.unsupported_feature {
             return Some(describe_in_member(&enumeration.name, &value.name, feature));
         }
     }

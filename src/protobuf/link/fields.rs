@@ -56,8 +56,8 @@ impl FieldBuilder {
         let mut field = Field {
             name: descriptor.name.as_ref().into(),
             number: descriptor.number,
-            repeated,
-            required: features.required,
+            is_repeated: repeated,
+            is_required: features.required,
             // Members of a oneof, even of a synthetic one, always have presence.
             has_presence: !repeated && (features.explicit || oneof.is_some()),
             utf8_validated: descriptor.kind == Some(Kind::String) && validates_strings,
@@ -71,8 +71,8 @@ impl FieldBuilder {
             // These are placeholders, which `FieldType::apply_to` replaces.
             kind: Kind::Message,
             target: Target::Scalar,
-            packed: false,
-            map: false,
+            is_packed: false,
+            is_map: false,
         };
 
         let field_type = FieldType::new(descriptor, message, features);
@@ -154,7 +154,7 @@ fn rare_facts(field: &FieldDescriptor<'_>) -> Option<Box<RareFacts>> {
     Some(Box::new(RareFacts {
         json_name,
         default: None,
-        features: unsupported_feature,
+        unsupported_feature,
         options: field.options.clone(),
     }))
 }
@@ -225,7 +225,7 @@ impl FieldType {
         resolved: ResolvedType<'_>,
     ) -> Result<(), ElementError> {
         let kind = self.resolve_kind(resolved.target)?;
-        let is_packable = field.repeated && kind.is_packable();
+        let is_packable = field.is_repeated && kind.is_packable();
         if self.packed_option == Some(true) && !is_packable {
             let problem = "is packed, but only repeated numbers, bools and enums can be";
             return Err(ElementError::new(numbers::field::OPTIONS, problem));
@@ -246,9 +246,9 @@ impl FieldType {
         field.kind = if is_delimited { Kind::Group } else { kind };
 
         field.target = resolved.target;
-        field.packed = is_packable && self.features.packed;
-        field.map = field.repeated && resolved.is_map_entry && kind == Kind::Message;
-        if kind.is_message() && !field.repeated {
+        field.is_packed = is_packable && self.features.packed;
+        field.is_map = field.is_repeated && resolved.is_map_entry && kind == Kind::Message;
+        if kind.is_message() && !field.is_repeated {
             field.has_presence = true;
         }
         Ok(())
@@ -305,7 +305,7 @@ fn parse_default(
     kind: Kind,
     enumeration: Option<&Enum>,
 ) -> Result<DefaultValue, ElementError> {
-    if field.repeated {
+    if field.is_repeated {
         let problem = "is repeated and cannot have a default value";
         return Err(ElementError::new(numbers::field::DEFAULT_VALUE, problem));
     }
@@ -333,7 +333,7 @@ fn parse_default(
 /// The default of a singular enum field that declares none: the first value of the enum. `None` for
 /// any other field.
 fn implicit_default(field: &Field, enumeration: Option<&Enum>) -> Option<DefaultValue> {
-    if field.repeated {
+    if field.is_repeated {
         return None;
     }
     let first = enumeration?.values.first()?;

@@ -3,8 +3,9 @@
 use foldhash::{HashMap, HashMapExt};
 
 use super::declarations::Declarations;
+use crate::model::to_u32;
 use crate::protobuf::descriptor::numbers;
-use crate::protobuf::schema::{FileId, Import, ImportKind, LinkError, to_u32};
+use crate::protobuf::schema::{FileId, Import, ImportKind, LinkError};
 
 /// How many times an `import public` may be followed, for all files together. Without a limit, long
 /// chains of them would take quadratic time and memory.

@@ -13,11 +13,12 @@ use super::imports::{ImportGraph, sort_by_imports};
 use super::resolve::TypeResolver;
 use super::symbols::{Symbol, SymbolTable};
 use super::unknown::UnknownTypes;
+use crate::model::to_u32;
 use crate::parallel;
 use crate::protobuf::descriptor::numbers;
 use crate::protobuf::schema::{
     Enum, EnumId, ExtendedMessage, ExtensionField, File, FileId, LinkError, Message, MessageId,
-    Pool, Service, Target, enum_path, message_path, to_u32,
+    Pool, Service, Target, enum_path, message_path,
 };
 
 /// With fewer files than this, starting threads is not worth it.

@@ -161,7 +161,7 @@ impl<'a> TypeResolver<'a> {
         {
             field.target = target;
             field.kind = Kind::Message;
-            field.has_presence |= !field.repeated;
+            field.has_presence |= !field.is_repeated;
             return Ok(());
         }
 

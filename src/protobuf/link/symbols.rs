@@ -8,7 +8,9 @@ use std::sync::Arc;
 use foldhash::{HashMap, HashMapExt, HashSet, HashSetExt};
 
 use super::declarations::TypeReference;
-use crate::protobuf::schema::{FileId, Target, simple_name, to_u32};
+use crate::model::to_u32;
+use crate::protobuf::schema::{FileId, Target};
+use crate::wording::simple_name;
 
 /// The names of all files that are linked together.
 pub(super) struct SymbolTable<'a> {

@@ -10,7 +10,8 @@ use strum::VariantArray as _;
 
 use super::declarations::Declarations;
 use super::symbols::SymbolTable;
-use crate::protobuf::schema::{FileId, Import, ImportKind, Kind, MessageId, to_u32};
+use crate::model::to_u32;
+use crate::protobuf::schema::{FileId, Import, ImportKind, Kind, MessageId};
 
 /// The types that no file declares, but that a missing import may.
 pub(super) struct UnknownTypes {

@@ -147,7 +147,7 @@ fn normalize(
     all.sort_by(|one, other| one.0.cmp(&other.0));
     all.dedup_by(|(name, next), (known, value)| match (next, value) {
         (OptionValue::Message(next), OptionValue::Message(fields))
-            if name == known && named(message, name).is_some_and(|it| !it.repeated) =>
+            if name == known && named(message, name).is_some_and(|it| !it.is_repeated) =>
         {
             fields.append(next);
             true

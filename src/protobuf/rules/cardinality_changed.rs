@@ -16,12 +16,12 @@ pub static RULE: ReadRule = ReadRule {
 };
 
 fn check(writer: &Field, reader: &Field) -> Option<Facts> {
-    (writer.repeated != reader.repeated)
+    (writer.is_repeated != reader.is_repeated)
         .then(|| Facts::change(cardinality(writer), cardinality(reader)))
 }
 
 fn cardinality(field: &Field) -> &'static str {
-    if field.repeated {
+    if field.is_repeated {
         "repeated"
     } else {
         "singular"
@@ -39,7 +39,11 @@ fn describe(
         values.old,
         values.new
     );
-    let suffix = if change.each_field().new.is_some_and(|field| field.repeated) {
+    let suffix = if change
+        .each_field()
+        .new
+        .is_some_and(|field| field.is_repeated)
+    {
         "_list"
     } else {
         "_single"

@@ -46,7 +46,7 @@ fn check(writer: &Field, reader: &Field) -> Option<Facts> {
 fn impact(declarations: [Option<ElementId>; 2], impacts: &mut Impacts<'_>) -> Impact {
     let may_be_missing = impacts
         .fields(declarations)
-        .is_some_and(|[writer, _]| !writer.required);
+        .is_some_and(|[writer, _]| !writer.is_required);
     if may_be_missing {
         Impact::Misread
     } else {

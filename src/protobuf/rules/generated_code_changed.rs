@@ -7,9 +7,10 @@ use itertools::Itertools;
 
 use super::oneof_conflict;
 use super::prelude::*;
+use crate::model::to_u32;
 use crate::protobuf::descriptor::options::{KEPT, KeptOptions};
-use crate::protobuf::schema::{Reserved, is_short_for, simple_name, to_u32};
-use crate::wording;
+use crate::protobuf::schema::{Reserved, is_short_for};
+use crate::wording::{self, simple_name};
 
 /// The rule.
 pub static RULE: DiffRule = DiffRule {

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use super::json_name_changed::describe_names;
 use super::prelude::*;
-use crate::protobuf::schema::to_u32;
+use crate::model::to_u32;
 
 /// The rule.
 pub static RULE: ReadRule = ReadRule {

@@ -37,7 +37,7 @@ pub fn check_fields(writer: &Field, reader: &Field) -> Option<Facts> {
             Kind::Bool => "boolean",
             _ => "number",
         };
-        match (field.map, field.repeated) {
+        match (field.is_map, field.is_repeated) {
             (true, _) => "a map".to_owned(),
             (_, true) => format!("an array of {value}s"),
             _ => format!("a {value}"),

@@ -10,7 +10,7 @@ pub static RULE: ReadRule = ReadRule {
         "a field became a map, or stopped being a map"
     ),
     check: Some(|writer, reader| {
-        (writer.map != reader.map).then(|| Facts::change(writer.map, reader.map))
+        (writer.is_map != reader.is_map).then(|| Facts::change(writer.is_map, reader.is_map))
     }),
     describe,
     ..ReadRule::DEFAULT
@@ -18,7 +18,7 @@ pub static RULE: ReadRule = ReadRule {
 
 fn describe(change: &Change<'_>, _: OldNew<&str>, context: &mut Context<'_, '_>) -> Description {
     let subject = change.subject();
-    if change.each_field().new.is_some_and(|field| field.map) {
+    if change.each_field().new.is_some_and(|field| field.is_map) {
         Description::new(
             format!("{subject} became a map"),
             change.add_field_instead("_map", context),

@@ -34,7 +34,7 @@ fn find(diff: &Diff<'_>) -> Vec<Hit> {
 
 /// Lists, messages and required fields have no choice, so there it follows from another edit.
 fn has_other_presence(OldNew { old, new }: OldNew<&Field>) -> bool {
-    let has_choice = |it: &Field| !it.repeated && !it.required && !it.kind.is_message();
+    let has_choice = |it: &Field| !it.is_repeated && !it.is_required && !it.kind.is_message();
     old.has_presence != new.has_presence && has_choice(old) && has_choice(new)
 }
 

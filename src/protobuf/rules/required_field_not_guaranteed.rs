@@ -19,11 +19,13 @@ pub static RULE: ReadRule = ReadRule {
 /// The reader requires the field, and the writer does not, or has no such field.
 pub fn check(writer: Option<&Field>, reader: &Field) -> Option<Facts> {
     let written = match writer {
-        Some(field) if field.required => return None,
+        Some(field) if field.is_required => return None,
         Some(_) => "optional",
         None => "absent",
     };
-    reader.required.then(|| Facts::change(written, "required"))
+    reader
+        .is_required
+        .then(|| Facts::change(written, "required"))
 }
 
 /// Lists may be empty, and maps have entries without a value.
@@ -32,7 +34,7 @@ fn impact(declarations: [Option<ElementId>; 2], impacts: &mut Impacts<'_>) -> Im
         return Impact::Refused;
     };
     let owner = &impacts.pools[1][owner];
-    if owner.map_entry || owner.fields[at as usize].repeated {
+    if owner.map_entry || owner.fields[at as usize].is_repeated {
         Impact::None
     } else {
         Impact::Refused
@@ -45,7 +47,7 @@ fn describe(
     context: &mut Context<'_, '_>,
 ) -> Description {
     let (subject, name, fields) = (change.subject(), change.name(), change.each_field());
-    let is_required = fields.new.is_some_and(|field| field.required);
+    let is_required = fields.new.is_some_and(|field| field.is_required);
     let help = match fields.new {
         _ if is_required => format!("make `{name}` optional: existing data may not contain it"),
         Some(_) => format!(

@@ -5,8 +5,8 @@ use std::cell::LazyCell;
 use foldhash::HashSet;
 
 use super::prelude::*;
+use crate::model::to_u32;
 use crate::protobuf::options::validation::{Tighter, Validation};
-use crate::protobuf::schema::to_u32;
 use crate::wording;
 
 /// The rule.
@@ -47,7 +47,7 @@ fn find(diff: &Diff<'_>) -> Vec<Hit> {
                 continue;
             };
             // If the form of the value changed, other rules say so.
-            let form = |it: &Field| (it.repeated, it.map, it.kind.is_message());
+            let form = |it: &Field| (it.is_repeated, it.is_map, it.kind.is_message());
             if old
                 .iter()
                 .chain([&new])

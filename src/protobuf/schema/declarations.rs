@@ -9,8 +9,9 @@ use std::sync::Arc;
 use ecow::EcoString;
 
 use super::error::LinkError;
-use super::pool::{EnumId, FileId, MessageId, to_u32};
+use super::pool::{EnumId, FileId, MessageId};
 use super::reserved::Reserved;
+use crate::model::to_u32;
 use crate::protobuf::descriptor::defaults::DefaultValue;
 use crate::protobuf::descriptor::features::Unsupported;
 use crate::protobuf::descriptor::options::{Behaviors, KeptOptions};
@@ -28,9 +29,9 @@ pub struct File {
     /// Imports in source order, except that every `import option` comes last.
     pub imports: Vec<Import>,
     /// The syntax or edition, if the contract does not cover it.
-    pub language: Option<Unsupported>,
+    pub unsupported_syntax: Option<Unsupported>,
     /// A feature of the file that the contract does not cover.
-    pub features: Option<Box<Unsupported>>,
+    pub unsupported_feature: Option<Box<Unsupported>>,
     /// Whether it declares extension fields.
     pub has_extensions: bool,
     /// Whether the file has errors. If so, its messages are incomplete, and only their names are
@@ -148,7 +149,7 @@ pub struct Message {
     /// If it is the entry of a map field: the index of that field in `fields` of the parent.
     pub(in crate::protobuf) map_field: u32,
     /// A feature of the message that the contract does not cover.
-    pub features: Option<Box<Unsupported>>,
+    pub unsupported_feature: Option<Box<Unsupported>>,
     /// The extension fields that are declared inside the message, ordered by name.
     pub extensions: Box<[NestedExtension]>,
     /// Numbers and names that fields must not use.
@@ -220,17 +221,17 @@ pub struct Field {
     /// The message or enum that the field uses, if any.
     pub target: Target,
     /// Whether it is repeated. This includes maps.
-    pub repeated: bool,
+    pub is_repeated: bool,
     /// Whether a message without this field is invalid.
-    pub required: bool,
+    pub is_required: bool,
     /// Whether readers can distinguish an unset field from one that is set to its default value.
     /// Repeated fields never have presence.
     pub has_presence: bool,
     /// Whether writers put all values of a repeated field into one record. Readers accept both
     /// encodings.
-    pub packed: bool,
+    pub is_packed: bool,
     /// Whether it is a map.
-    pub map: bool,
+    pub is_map: bool,
     /// Whether readers reject strings that are not valid UTF-8.
     pub utf8_validated: bool,
     /// Whether the Java runtime treats the field's enum as closed.
@@ -255,7 +256,7 @@ pub(in crate::protobuf) struct RareFacts {
     /// The default value, unless it is zero or empty.
     pub default: Option<DefaultValue>,
     /// A feature of the field that the contract does not cover.
-    pub features: Option<Box<Unsupported>>,
+    pub unsupported_feature: Option<Box<Unsupported>>,
     /// The options that rules look at.
     pub options: KeptOptions,
 }
@@ -268,15 +269,15 @@ impl Field {
         {
             return Some(default);
         }
-        if self.repeated {
+        if self.is_repeated {
             return None;
         }
         DefaultValue::zero(self.kind)
     }
 
     /// A feature of the field that the contract does not cover.
-    pub fn features(&self) -> Option<&Unsupported> {
-        self.rare.as_ref()?.features.as_deref()
+    pub fn unsupported_feature(&self) -> Option<&Unsupported> {
+        self.rare.as_ref()?.unsupported_feature.as_deref()
     }
 
     /// The options that rules look at.
@@ -294,17 +295,17 @@ impl Field {
 
     /// Whether a message without this field cannot be parsed. Lists may always be empty.
     pub fn must_be_set(&self) -> bool {
-        self.required && !self.repeated
+        self.is_required && !self.is_repeated
     }
 
     /// Whether several values may be written as one block of bytes.
     pub fn is_packable(&self) -> bool {
-        self.repeated && self.kind.is_packable()
+        self.is_repeated && self.kind.is_packable()
     }
 
     /// The message that holds a key and a value of the map. `None` if the field is not a map.
     pub fn map_entry(&self) -> Option<MessageId> {
-        if self.map {
+        if self.is_map {
             self.target.message()
         } else {
             None
@@ -361,7 +362,7 @@ pub struct Oneof {
     /// Whether the compiler generated it for a proto3 `optional` field, its only member.
     pub synthetic: bool,
     /// A feature of the oneof that the contract does not cover.
-    pub features: Option<Box<Unsupported>>,
+    pub unsupported_feature: Option<Box<Unsupported>>,
     /// The options that rules look at.
     pub options: KeptOptions,
 }
@@ -384,7 +385,7 @@ pub struct Enum {
     /// Numbers and names that values must not use.
     pub reserved: Reserved,
     /// A feature of the enum that the contract does not cover.
-    pub features: Option<Box<Unsupported>>,
+    pub unsupported_feature: Option<Box<Unsupported>>,
     /// Indices in `values`, ordered by name.
     pub(in crate::protobuf) by_name: Box<[u32]>,
     /// The option `deprecated`.
@@ -411,7 +412,7 @@ pub struct EnumValue {
     /// The number. Aliases share one.
     pub number: i32,
     /// A feature of the value that the contract does not cover.
-    pub features: Option<Box<Unsupported>>,
+    pub unsupported_feature: Option<Box<Unsupported>>,
     /// The option `deprecated`.
     pub is_deprecated: bool,
 }

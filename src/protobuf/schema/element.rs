@@ -3,9 +3,10 @@
 use itertools::Itertools;
 
 use super::declarations::{Field, Method, Target};
-use super::names::simple_name;
-use super::pool::{EnumId, FileId, MessageId, Pool, ServiceId, to_u32};
+use super::pool::{EnumId, FileId, MessageId, Pool, ServiceId};
+use crate::model::to_u32;
 use crate::protobuf::descriptor::options::KeptOptions;
+use crate::wording::simple_name;
 
 /// An element of a schema that a finding points at.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -224,7 +225,7 @@ impl Pool {
             let key_and_value = self[entry].fields.iter().take(2);
             let types = key_and_value
                 // Handwritten entries may contain themselves, and the recursion has to end.
-                .filter(|part| !part.map)
+                .filter(|part| !part.is_map)
                 .map(|part| self.type_name(file, part))
                 .join(", ");
             return format!("map<{types}>");

@@ -153,7 +153,7 @@ fn file_ids_by_name(pool: &Pool) -> HashMap<&str, FileId> {
 /// Whether two files agree in what matters apart from their declarations.
 fn has_same_header(left: &File, right: &File) -> bool {
     left.dialect == right.dialect
-        && left.features == right.features
+        && left.unsupported_feature == right.unsupported_feature
         && left.has_extensions == right.has_extensions
         && left.imports.len() == right.imports.len()
 }
@@ -163,7 +163,7 @@ fn is_same_enum(left: &Enum, right: &Enum) -> bool {
         && left.values == right.values
         && left.closed == right.closed
         && left.reserved == right.reserved
-        && left.features == right.features
+        && left.unsupported_feature == right.unsupported_feature
         && left.is_deprecated == right.is_deprecated
 }
 

@@ -7,7 +7,8 @@ use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 
 use super::declarations::{Field, Message};
-use super::pool::{FileId, MessageId, Pool, to_u32};
+use super::pool::{FileId, MessageId, Pool};
+use crate::model::to_u32;
 
 /// A message with its extension fields among its own. The ids of such messages follow those of
 /// [`Pool::messages`].

@@ -22,7 +22,7 @@ pub use descriptor_path::{DescriptorPath, enum_path, hash_path, message_path};
 pub use element::{Aspect, ElementId};
 pub use error::LinkError;
 pub use extended::{ExtendedMessage, ExtensionField, ExtensionLocation};
-pub use names::{is_name, is_short_for, is_word, simple_name};
+pub use names::{is_name, is_short_for, is_word};
 pub use pool::*;
 pub use reserved::Reserved;
 

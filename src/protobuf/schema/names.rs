@@ -1,14 +1,6 @@
 //! The spelling of names. A *simple name* is one word, such as `Order`. A *full name* also has the
 //! package and the enclosing messages, separated by dots: `shop.Order`.
 
-/// Returns the last part of a full name: `Order` for `shop.Order`.
-pub fn simple_name(full_name: &str) -> &str {
-    match full_name.bytes().rposition(|byte| byte == b'.') {
-        Some(dot) => &full_name[dot + 1..],
-        None => full_name,
-    }
-}
-
 /// Whether `name` is the last parts of a full name, or all of it: `type.Date` may mean
 /// `google.type.Date`.
 pub fn is_short_for(name: &str, full_name: &str) -> bool {

@@ -7,6 +7,7 @@ use foldhash::HashSet;
 
 use super::declarations::{Enum, Field, File, Message, Method, Service, Target};
 use super::extended::ExtendedMessage;
+use crate::model::to_u32;
 
 /// The number of the field `value` in the entry of a map.
 const MAP_VALUE_NUMBER: i32 = 2;
@@ -266,9 +267,4 @@ impl Index<ServiceId> for Pool {
     fn index(&self, id: ServiceId) -> &Service {
         &self.services[id.0 as usize]
     }
-}
-
-/// Converts a length or index. The limits on input are far below the maximum.
-pub fn to_u32(length: usize) -> u32 {
-    u32::try_from(length).unwrap_or(u32::MAX)
 }

@@ -9,14 +9,12 @@ use std::borrow::Cow;
 use memchr::{memchr, memchr2_iter, memchr3};
 
 use super::span::{Diagnostic, NO_HELP, Span};
+use crate::model::BYTE_ORDER_MARK;
 use crate::protobuf::descriptor::defaults::{EscapeSyntax, simple_escape, unescape};
 use crate::protobuf::schema::is_word;
 
 /// How many errors of one file are reported. A hostile file could have millions.
 pub(super) const MAX_ERRORS: usize = 100;
-
-/// The byte order mark in UTF-8.
-const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
 
 /// One token.
 #[derive(Clone, Copy, Debug, Default)]

@@ -33,7 +33,7 @@ const FILE_MODE_PREFIX: &str = "100";
 const LINK_MODE_PREFIX: &str = "120";
 
 /// From this number of files on, their types are looked up in parallel.
-const MANY_FILES: usize = 1_000;
+const MIN_PARALLEL_FILES: usize = 1_000;
 
 /// Paths from the top of a repository, as git prints them.
 ///
@@ -150,7 +150,7 @@ impl Repository {
         let mut left_out = self.left_out_files()?;
 
         let paths: Vec<&str> = listing.paths().filter(|path| is_schema(path)).collect();
-        let file_types = parallel::map(paths, MANY_FILES, |path| {
+        let file_types = parallel::map(paths, MIN_PARALLEL_FILES, |path| {
             (path, disk::file_type(&top.join(path)).map_err(Box::new))
         });
 

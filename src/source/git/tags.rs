@@ -37,7 +37,8 @@ pub(super) fn releases(
 
     if tags.is_empty() {
         let Some(reason) = search.reason_to_expect_no_tag()? else {
-            return Err(search.no_tag_error()?);
+            let error = search.no_tag_error()?;
+            return Err(error);
         };
         notices.push(format!("there is nothing to compare: {reason}"));
         return Ok(Vec::new());
@@ -49,6 +50,8 @@ pub(super) fn releases(
         let error = repository.revision_error(format!("unknown revision `{first}`"));
         return Err(error.help(repository.missing_tag_help()?));
     }
+
+    // Nothing tells whether a shallow clone has fetched all tags, so remind the user to do that.
     if repository.is_shallow()? {
         let help = repository.missing_tag_help()?;
         notices.push(format!(

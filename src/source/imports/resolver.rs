@@ -57,7 +57,7 @@ pub struct NamedFile {
 }
 
 /// Where the text of a file is read from.
-enum TextStorage<'a> {
+enum FileLocation<'a> {
     Disk(PathBuf),
     /// A commit or the git index.
     Git(Cow<'a, Snapshot>),
@@ -140,11 +140,11 @@ impl<'a> ImportResolver<'a> {
         let origin = tree.files.editable(&path);
 
         match self.storage_of(file, path)? {
-            TextStorage::Disk(path) => {
+            FileLocation::Disk(path) => {
                 let read_later = move || disk::read(&path, max_size);
                 Ok(SourceText::on_demand(origin, read_later))
             }
-            TextStorage::Git(snapshot) => {
+            FileLocation::Git(snapshot) => {
                 let bytes = snapshot.read(Path::new(&*file.path), max_size)?;
                 Ok(SourceText::new(origin, bytes))
             }
@@ -412,7 +412,7 @@ impl<'a> ImportResolver<'a> {
 
     /// Decides whether the text of a file is read from disk or from git. `path` is the result of
     /// [`ImportTree::path_to_read`] for the file.
-    fn storage_of(&self, file: &TreePlace, path: PathBuf) -> Result<TextStorage<'_>> {
+    fn storage_of(&self, file: &TreePlace, path: PathBuf) -> Result<FileLocation<'_>> {
         let tree = &self.trees[file.tree];
 
         // A file in a commit is faster to read from the work tree, if it is unchanged there.
@@ -420,18 +420,18 @@ impl<'a> ImportResolver<'a> {
             if self.is_same_on_disk(file)
                 && let Some(in_work_tree) = snapshot.repository.path_on_disk(&path)
             {
-                return Ok(TextStorage::Disk(in_work_tree));
+                return Ok(FileLocation::Disk(in_work_tree));
             }
-            return Ok(TextStorage::Git(Cow::Borrowed(snapshot)));
+            return Ok(FileLocation::Git(Cow::Borrowed(snapshot)));
         }
 
         // A file of the work tree is not on disk if a sparse checkout leaves it out.
         if self.is_outside_sparse_checkout(file) {
             let repository = self.context.repositories.open(&tree.top)?;
             let git_index = Snapshot::of_index(&repository)?;
-            return Ok(TextStorage::Git(Cow::Owned(git_index)));
+            return Ok(FileLocation::Git(Cow::Owned(git_index)));
         }
-        Ok(TextStorage::Disk(path))
+        Ok(FileLocation::Disk(path))
     }
 
     /// Whether a file in git is known to have the same text in the work tree.

@@ -9,9 +9,9 @@ use std::collections::{BTreeMap, HashSet};
 use super::name_or_empty;
 use crate::avro::defaults::{DefaultChecker, DefaultCriterion};
 use crate::avro::resolve::problem::{AvroMember, MAX_PROBLEMS, Problem, ProblemKind};
-use crate::avro::resolve::writer_reader::WriterReader;
-use crate::avro::schema::{AvroSchema, AvroType, short_name_of};
-use crate::model::{Direction, OldNew};
+use crate::avro::schema::{AvroSchema, AvroType};
+use crate::model::{Direction, OldNew, WriterReader};
+use crate::wording::simple_name;
 
 /// Unusable defaults matter more than added and removed members, so they are reported until there
 /// are this many problems in all. That leaves room for them if both sides have reached their limit.
@@ -215,7 +215,7 @@ struct AvroFieldName<'a> {
 impl AvroFieldName<'_> {
     /// Returns a name such as `Order.amount`, which stays the same if the namespace changes.
     fn without_namespace(&self) -> String {
-        format!("{}.{}", short_name_of(self.record), self.field)
+        format!("{}.{}", simple_name(self.record), self.field)
     }
 }
 

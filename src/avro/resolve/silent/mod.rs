@@ -14,9 +14,8 @@ use itertools::Itertools;
 
 use super::problem::{MAX_PROBLEMS, Problem};
 use super::resolution::{Resolution, TOP_LEVEL};
-use super::writer_reader::WriterReader;
 use crate::avro::schema::{AvroSchema, AvroType};
-use crate::model::Direction;
+use crate::model::{Direction, WriterReader};
 
 /// Returns the problems that Avro's own check overlooks, in the order of the new version's text.
 pub(super) fn problems(resolution: &Resolution<'_>, direction: Direction) -> Vec<Problem> {

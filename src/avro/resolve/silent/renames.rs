@@ -7,11 +7,11 @@ use std::collections::{HashMap, VecDeque};
 
 use super::{name_or_empty, type_offsets};
 use crate::avro::resolve::problem::{MAX_PROBLEMS, Problem, ProblemKind};
-use crate::avro::resolve::writer_reader::WriterReader;
 use crate::avro::schema::{
-    AvroField, AvroKind, AvroSchema, AvroType, Primitive, TypeId, namespace_of, short_name_of,
+    AvroField, AvroKind, AvroSchema, AvroType, Primitive, TypeId, namespace_of,
 };
-use crate::model::Direction;
+use crate::model::{Direction, WriterReader};
+use crate::wording::simple_name;
 
 /// Returns the problem with two types whose full names differ, or `None` if they are the same.
 ///
@@ -21,7 +21,7 @@ pub(super) fn renamed_type(
     direction: Direction,
 ) -> Option<Problem> {
     let full_names = types.map(name_or_empty);
-    let short_names = full_names.map(short_name_of);
+    let short_names = full_names.map(simple_name);
     let namespaces = full_names.map(namespace_of);
 
     let (kind, values) = if short_names.writer != short_names.reader {

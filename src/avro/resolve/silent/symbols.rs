@@ -7,9 +7,8 @@ use std::collections::HashSet;
 
 use super::{name_or_empty, type_offsets};
 use crate::avro::resolve::problem::{MAX_PROBLEMS, Problem, ProblemKind};
-use crate::avro::resolve::writer_reader::WriterReader;
 use crate::avro::schema::AvroType;
-use crate::model::Direction;
+use crate::model::{Direction, WriterReader};
 
 /// Returns the symbols that the reader fails on. Pairs of other types than enums are ignored.
 pub(super) fn unknown_symbols<'a>(

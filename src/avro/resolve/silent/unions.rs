@@ -8,9 +8,8 @@ use std::collections::HashSet;
 use super::{name_or_empty, type_offsets};
 use crate::avro::resolve::problem::{Problem, ProblemKind};
 use crate::avro::resolve::resolution::{RecordPairId, RecordUse, Resolution};
-use crate::avro::resolve::writer_reader::WriterReader;
 use crate::avro::schema::{AvroSchema, AvroType, TypeId};
-use crate::model::Direction;
+use crate::model::{Direction, WriterReader};
 
 /// Returns the pairs in which a member of the writer's union is read as a different record.
 ///

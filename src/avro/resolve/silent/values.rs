@@ -7,9 +7,8 @@ use super::type_offsets;
 use crate::avro::json::JsonValue;
 use crate::avro::resolve::problem::{Problem, ProblemKind};
 use crate::avro::resolve::resolution::{LeafUse, Resolution};
-use crate::avro::resolve::writer_reader::WriterReader;
 use crate::avro::schema::{AvroKind, AvroSchema, AvroType, Primitive};
-use crate::model::Direction;
+use crate::model::{Direction, WriterReader};
 
 /// Returns the problem with a pair of types whose scale or unit differs, or whose promotion is not
 /// exact. Returns `None` if the reader gets all values as they were written.
