@@ -59,7 +59,7 @@ fn print_timeline(out: &mut Printer, history: &AuditedHistory<'_>) {
 
     let name_width = longest_name_width(history);
     for step in &history.steps {
-        out.paint(BOLD, format!("{:name_width$}  ", step.name));
+        out.paint(BOLD, format!("{}  ", words::pad(&step.name, name_width)));
         print_sentence(out, &step.result);
 
         for entry in &step.entries {
@@ -227,7 +227,7 @@ fn print_grid_rows(out: &mut Printer, history: &AuditedHistory<'_>, layout: &Gri
     let rows = history.steps.iter().zip(&history.matrix.cells);
     for (writer, cells) in rows.skip(first_shown) {
         out.paint(BOLD, format!("{:number_width$}", writer.number))
-            .put(format!(" {:name_width$} ", writer.name));
+            .put(format!(" {} ", words::pad(&writer.name, name_width)));
         for cell in &cells[first_shown..] {
             let sign = GridSign::from_cell(cell);
             out.put(" ").paint(sign_color(sign), sign.symbol());

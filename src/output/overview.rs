@@ -53,7 +53,7 @@ fn print_row(
     let mut padded = cells
         .iter()
         .zip(widths)
-        .map(|(cell, width)| format!("{cell:width$}"));
+        .map(|(cell, width)| words::pad(cell, *width));
     let first = padded.next().unwrap_or_default();
     let others = padded.join(GAP);
 

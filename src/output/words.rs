@@ -108,6 +108,14 @@ pub(super) fn percent_encode_path(path: &str) -> impl Display {
     utf8_percent_encode(path, ENCODED)
 }
 
+/// Appends spaces to a text until it has `width` characters.
+///
+/// Use this if the input decides the width, because `format!` panics on a width above 65,535.
+pub(super) fn pad(text: &str, width: usize) -> String {
+    let missing = width.saturating_sub(text.chars().count());
+    format!("{text}{}", " ".repeat(missing))
+}
+
 /// Returns the file, line and column at which a location starts: `money.proto:9:3`.
 pub(super) fn position(location: &Location) -> String {
     format!("{}:{}:{}", location.file, location.line, location.column)

@@ -457,3 +457,22 @@ fn nothing_is_asked_unless_a_source_names_a_registry() {
     .exits_with(0, &[]);
     assert_eq!(server.requests().len(), 0);
 }
+
+#[test]
+fn a_huge_name_is_an_error_in_the_overview() {
+    let server = Server::start(None, |request, out| {
+        if !request.line.starts_with("GET /subjects?") {
+            return registry(request, out);
+        }
+        let subjects = if request.line.contains("offset=0") {
+            json!(["users", "x".repeat(70_000)])
+        } else {
+            json!([])
+        };
+        answer(out, 200, "", &subjects.to_string())
+    });
+
+    let args = ["audit", "confluent:*", "--registry", &server.url];
+    let output = Scratch::new().run("", &args, &[]);
+    output.exits_with(2, &["cannot read", "Details: protoward audit"]);
+}
