@@ -12,7 +12,9 @@ mod writer_reader;
 mod broker;
 mod profile;
 mod rule;
+mod change;
 mod difference;
+mod claim;
 mod fix;
 mod finding;
 mod file_change;
@@ -25,6 +27,8 @@ pub use admission::{Admission, Rejection};
 pub use broker::{
     Broker, BrokerFacts, Checker, Component, Fingerprint, Operation, Role, Side, Work,
 };
+pub use change::{Change, InnerProperty, Property};
+pub use claim::{Claim, Concern};
 pub use difference::{Difference, Edit, Impact};
 pub(crate) use error::Result;
 pub use error::{ErrorKind, InputError};

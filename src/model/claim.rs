@@ -1,0 +1,115 @@
+//! What a rule says about some changes.
+//!
+//! Claims have no level and no prose. `check` judges them, merges those about the same concern, and
+//! only then puts them into words as findings.
+
+use super::broker::BrokerFacts;
+use super::change::{Change, Property};
+use super::difference::Impact;
+use super::rule::{Levels, Rule};
+use super::strategy::Direction;
+
+/// Some changes of one declaration that a rule understands, and whom they affect.
+///
+/// `S` is the site of the claim: whatever its schema language needs to find the declaration in the
+/// text, and to put the claim into words.
+#[derive(Clone, Debug)]
+pub struct Claim<S> {
+    /// The rule that makes the claim.
+    pub rule: &'static Rule,
+    /// Usually the levels of the rule. They are raised for a rule about JSON if a method with an
+    /// HTTP route uses the element.
+    pub levels: Levels,
+    /// The full name of the edited declaration, as in the proposed schema if it is still there.
+    pub element: String,
+    /// The changes, with the most important one first. There are none if a schema is refused as a
+    /// whole, or could not be compared.
+    pub changes: Vec<Change>,
+    /// Claims about the same element with the same concern become one finding.
+    pub concern: Concern,
+    /// Whether the claim is that something could not be compared.
+    pub is_undecided: bool,
+    /// Which readers it affects. `None` if the rule is not about reading.
+    pub direction: Option<Direction>,
+    /// Whether the response of a method contains the element. Responses go the opposite way, so the
+    /// claim counts in any direction.
+    pub is_in_response: bool,
+    /// What happens to a value in the worst case, if that is known.
+    pub impact: Option<Impact>,
+    /// What Pulsar's broker logs, if it is asked and rejects the change. Only `pulsar` sets this.
+    pub rejection: Option<Box<BrokerFacts>>,
+    /// Where the declaration is, and how to describe the claim.
+    pub site: S,
+}
+
+impl<S> Claim<S> {
+    /// Makes a claim that is not about reading. Its concern follows from the first change.
+    pub fn new(rule: &'static Rule, element: String, changes: Vec<Change>, site: S) -> Self {
+        let concern = match changes.first() {
+            Some(change) => Concern::of(&change.property),
+            None => Concern::Rule(rule.id),
+        };
+        Self {
+            rule,
+            levels: rule.levels,
+            element,
+            changes,
+            concern,
+            is_undecided: rule.levels == Levels::Undecided,
+            direction: None,
+            is_in_response: false,
+            impact: None,
+            rejection: None,
+            site,
+        }
+    }
+
+    /// Converts the site, so that claims about different languages fit into one list.
+    pub fn map_site<T>(self, convert: impl FnOnce(S) -> T) -> Claim<T> {
+        Claim {
+            rule: self.rule,
+            levels: self.levels,
+            element: self.element,
+            changes: self.changes,
+            concern: self.concern,
+            is_undecided: self.is_undecided,
+            direction: self.direction,
+            is_in_response: self.is_in_response,
+            impact: self.impact,
+            rejection: self.rejection,
+            site: convert(self.site),
+        }
+    }
+
+    /// Whether the claim counts for a strategy that asks about this direction.
+    pub fn counts_for(&self, direction: Direction) -> bool {
+        let counts_in_any_direction = self.is_in_response || self.direction.is_none();
+        counts_in_any_direction || self.direction == Some(direction)
+    }
+}
+
+/// What a claim is about. Several rules may have something to say about it, but users get only one
+/// finding: a removed field is not also reported as one that is not reserved.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Concern {
+    /// The declaration was added, removed, moved, renamed or renumbered.
+    Identity,
+    /// Any other of its properties changed.
+    Property(Property),
+    /// The root message was replaced. All such claims belong together, even if their elements
+    /// differ.
+    Root,
+    /// Something that only the rule with this id describes.
+    Rule(&'static str),
+}
+
+impl Concern {
+    /// Returns the concern of a claim about this property.
+    pub fn of(property: &Property) -> Self {
+        if property.is_identity() {
+            Self::Identity
+        } else {
+            Self::Property(property.clone())
+        }
+    }
+}
