@@ -171,6 +171,24 @@ pub fn cut(text: &str) -> String {
     }
 }
 
+/// Cuts two values like [`cut`], but keeps the place at which they start to differ in sight.
+pub fn cut_alike(one: &str, other: &str) -> [String; 2] {
+    /// How much of what both values start with is shown.
+    const CONTEXT_CHARS: usize = 40;
+
+    let pairs = one.chars().zip(other.chars());
+    let shared_chars = pairs.take_while(|(one, other)| one == other).count();
+    let both_fit = cut(one) == one && cut(other) == other;
+    if both_fit || shared_chars <= CONTEXT_CHARS {
+        return [cut(one), cut(other)];
+    }
+
+    [one, other].map(|value| {
+        let rest: String = value.chars().skip(shared_chars - CONTEXT_CHARS).collect();
+        format!("…{}", cut(&rest))
+    })
+}
+
 /// Cuts a text to `max_units` UTF-16 units, as the broker does (contract, section 3).
 ///
 /// A text that is too long ends in `...`, which counts towards the limit. If the cut leaves half of

@@ -4,6 +4,7 @@ use std::fmt;
 use std::sync::Arc;
 
 use super::broker::{BrokerFacts, Component, Fingerprint};
+use super::change::Change;
 use super::difference::Impact;
 use super::fix::Fix;
 use super::location::Location;
@@ -12,6 +13,7 @@ use super::origin::Version;
 use super::profile::Level;
 use super::rule::Rule;
 use super::strategy::Direction;
+use crate::wording;
 
 /// An edit that a rule reports.
 #[derive(Debug)]
@@ -114,6 +116,29 @@ impl Description {
             help: help.into(),
             ..Self::default()
         }
+    }
+
+    /// Says in plain words that a property of an element changed, and shows both values.
+    pub(crate) fn of_change(element: &str, change: &Change, help: impl Into<String>) -> Self {
+        let property = &change.property;
+        let message = match change.values.as_ref().map(Option::as_deref) {
+            OldNew {
+                old: Some(old),
+                new: Some(new),
+            } => {
+                let OldNew { old, new } = wording::cut_alike(old, new).into();
+                format!("`{property}` of `{element}` changed from `{old}` to `{new}`")
+            }
+            OldNew { old: Some(old), .. } => {
+                let old = wording::cut(old);
+                format!("`{element}` no longer has `{property}`, which was `{old}`")
+            }
+            OldNew { new, .. } => {
+                let new = wording::cut(new.unwrap_or_default());
+                format!("`{element}` now has `{property}`, which is `{new}`")
+            }
+        };
+        Self::new(message, help)
     }
 
     /// Sets the texts beside the old and the new line.
