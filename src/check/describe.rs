@@ -8,7 +8,7 @@ use super::accept::{self, AcceptedBreak};
 use super::advice::Advice;
 use super::merge::{MergedChange, Seen};
 use super::pair::{EngineCause, FoundDifference, Pair};
-use super::timeline::Timeline;
+use super::timeline::{Mode, Timeline};
 use crate::model::{
     Description, Difference, Evidence, Finding, Fix, Level, Levels, Location, Occurrence, OldNew,
     Profile, Role, Status,
@@ -185,7 +185,7 @@ impl<'a> Describer<'a> {
             .all(Level::Info)
             .find_map(|seen| match &seen.found.cause {
                 EngineCause::Protobuf(cause)
-                    if !cause.fix.is_empty() && !self.timeline.is_audit =>
+                    if !cause.fix.is_empty() && self.timeline.mode == Mode::Check =>
                 {
                     Some((seen, cause))
                 }

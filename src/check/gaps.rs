@@ -3,7 +3,7 @@
 use super::missing_types;
 use super::pair::{Gap, Pair};
 use super::select::Question;
-use super::timeline::Timeline;
+use super::timeline::{Mode, Timeline};
 use crate::model::{ErrorKind, InputError, OldNew};
 use crate::protobuf::{BrokenFile, FileSet};
 use crate::pulsar::StoredSchema;
@@ -169,11 +169,13 @@ impl<'a> Gaps<'a> {
                 .as_ref()
                 .is_none_or(|it| it == timeline.version(proposed));
             let counts = match existing {
-                Some(at) if timeline.is_audit => at + 1 == proposed,
+                Some(at) if timeline.mode == Mode::Audit => at + 1 == proposed,
                 Some(at) => question.compared().contains(&at),
                 None => {
                     proposed == timeline.last()
-                        && (is_recent || timeline.is_audit || question.strategy.is_transitive())
+                        && (is_recent
+                            || timeline.mode == Mode::Audit
+                            || question.strategy.is_transitive())
                 }
             };
             counts.then(|| Pair::of_file(existing, proposed, change.clone()))

@@ -15,7 +15,7 @@ use super::pair::{FoundDifference, Pair};
 use super::remark::{accepts_all, remark};
 use super::select::Question;
 use super::subject::Subject;
-use super::timeline::Timeline;
+use super::timeline::{Mode, Timeline};
 use crate::model::{
     Comparison, ErrorKind, Finding, Level, Outcome, Profile, Report, SchemaSize, Verdict,
 };
@@ -39,7 +39,7 @@ pub fn check(subject: &Subject) -> Report {
     report(
         subject,
         source::load(&subject.inputs, extent, subject.strategy),
-        false,
+        Mode::Check,
     )
 }
 
@@ -51,11 +51,11 @@ pub fn audit(subject: &Subject) -> Report {
     report(
         subject,
         source::load_history(&subject.inputs, subject.strategy),
-        true,
+        Mode::Audit,
     )
 }
 
-fn report(subject: &Subject, loaded: Loaded, is_audit: bool) -> Report {
+fn report(subject: &Subject, loaded: Loaded, mode: Mode) -> Report {
     let Loaded {
         histories,
         errors,
@@ -73,10 +73,10 @@ fn report(subject: &Subject, loaded: Loaded, is_audit: bool) -> Report {
         .map(|root| Some(&**root))
         .pad_using(1, |_| None);
     let all = histories.iter().cartesian_product(roots);
-    let timelines = all.map(|(history, root)| Timeline::new(subject, history, root, is_audit));
+    let timelines = all.map(|(history, root)| Timeline::new(subject, history, root, mode));
     let outcomes = timelines
         .map(|it| {
-            if is_audit {
+            if mode == Mode::Audit {
                 check_all(&it)
             } else {
                 check_last(&it)

@@ -32,8 +32,17 @@ pub struct Timeline<'a> {
     pub schemas: Vec<VersionOrErrors<TimelineSchema<'a>>>,
     /// Which packages existed side by side.
     pub packages: PackageHistory,
-    /// Whether every version counts as proposed in its turn, and not only the last one.
-    pub is_audit: bool,
+    /// Which versions count as proposed.
+    pub mode: Mode,
+}
+
+/// Which versions of a timeline count as proposed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Mode {
+    /// Only the last one.
+    Check,
+    /// Each one in its turn.
+    Audit,
 }
 
 /// What is compared of a version. All versions of a timeline have the same kind.
@@ -50,7 +59,7 @@ impl<'a> Timeline<'a> {
         subject: &'a Subject,
         history: &'a History,
         root: Option<&'a str>,
-        is_audit: bool,
+        mode: Mode,
     ) -> Self {
         let inputs = &history.versions;
         let stored = || inputs.iter().filter_map(Input::stored);
@@ -111,7 +120,7 @@ impl<'a> Timeline<'a> {
             root,
             schemas,
             packages,
-            is_audit,
+            mode,
         }
     }
 
@@ -127,7 +136,10 @@ impl<'a> Timeline<'a> {
 
     /// The name of a proposed version, if there are several.
     pub fn later_version(&self, at: usize) -> Option<Arc<Version>> {
-        self.is_audit.then(|| Arc::clone(self.version(at)))
+        match self.mode {
+            Mode::Check => None,
+            Mode::Audit => Some(Arc::clone(self.version(at))),
+        }
     }
 
     /// A version, if it could be read and whole files are compared.
