@@ -47,7 +47,7 @@ pub use check::{AcceptedBreak, Subject, audit, check};
 #[doc(hidden)]
 pub use cli::main;
 pub use model::{
-    Broker, Checker, Finding, InputError, Level, Location, Occurrence, Operation, Outcome, Profile,
-    Report, Rule, Status, Strategy, Verdict,
+    Broker, Change, Checker, Finding, InnerProperty, InputError, Level, Location, Occurrence,
+    Operation, Outcome, Profile, Property, Report, Rule, Status, Strategy, Verdict,
 };
 pub use source::{Inputs, Source};

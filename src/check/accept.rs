@@ -17,7 +17,7 @@ pub struct AcceptedBreak {
     pub from: Option<String>,
     /// The proposed value. `None` accepts any value.
     pub to: Option<String>,
-    /// The [details](Finding::details) that the change may have. `None` accepts any.
+    /// The details that the change may have. `None` accepts any.
     pub details: Option<Vec<String>>,
     /// Why the break is accepted.
     pub reason: String,
@@ -28,11 +28,11 @@ pub struct AcceptedBreak {
 impl AcceptedBreak {
     /// The entries that accept a finding, and no other change. It takes several if the existing versions differ.
     pub fn of(finding: &Finding, reason: &str) -> Vec<Self> {
-        let entry = |values: Option<&OldNew<String>>| Self {
+        let entry = |values: Option<OldNew<&str>>| Self {
             rule: Some(finding.rule),
             element: finding.element.clone(),
-            from: values.map(|it| it.old.clone()),
-            to: values.map(|it| it.new.clone()),
+            from: values.map(|it| it.old.to_owned()),
+            to: values.map(|it| it.new.to_owned()),
             details: Some(finding.details.clone()).filter(|it| !it.is_empty()),
             reason: reason.to_owned(),
             location: None,
@@ -81,9 +81,10 @@ impl AcceptedBreak {
     }
 
     /// Whether it accepts a change between these values. It cannot name those of a rule that has none.
-    pub(super) fn has_values(&self, values: Option<&OldNew<String>>) -> bool {
-        let matches = |wanted: &Option<String>, value| wanted.is_none() || wanted.as_ref() == value;
-        matches(&self.from, values.map(|it| &it.old)) && matches(&self.to, values.map(|it| &it.new))
+    pub(super) fn has_values(&self, values: Option<OldNew<&str>>) -> bool {
+        let matches =
+            |wanted: &Option<String>, value| wanted.is_none() || wanted.as_deref() == value;
+        matches(&self.from, values.map(|it| it.old)) && matches(&self.to, values.map(|it| it.new))
     }
 
     /// Whether it accepts a change with these details.
@@ -110,10 +111,10 @@ pub fn reason<'a>(
 }
 
 /// The values of some occurrences, newest first, or only `None` if they have none.
-fn values(occurrences: &[Occurrence]) -> Vec<Option<&OldNew<String>>> {
+fn values(occurrences: &[Occurrence]) -> Vec<Option<OldNew<&str>>> {
     let newest_first = occurrences.iter().sorted_by_key(|it| it.age);
     let all = newest_first
-        .filter_map(|it| it.values.as_ref())
+        .filter_map(|it| Some(it.changes.first()?.texts()))
         .dedup()
         .map(Some)
         .collect_vec();

@@ -4,18 +4,17 @@
 use std::sync::Arc;
 
 use super::compare::compare;
-use super::describe::broker_line;
+use super::pair::AnyClaim;
 use super::select::Question;
 use super::timeline::Timeline;
 use crate::model::{
-    Admission, Broker, Checker, Difference, Level, Matrix, OldNew, Operation, Profile, Rejection,
-    Verdict,
+    Admission, Broker, Checker, Level, Matrix, OldNew, Operation, Profile, Rejection, Verdict,
 };
 use crate::parallel;
 use crate::pulsar::{self, Action, PlannedStep};
 
 /// Why the broker refuses a schema, and the line that it logs.
-type Refused = (Difference, String);
+type Refused = (AnyClaim, String);
 
 /// `None` unless the history is that of a topic, and all of it could be read.
 pub fn admission(timeline: &Timeline<'_>, matrix: Option<&Matrix>) -> Option<Admission> {
@@ -114,32 +113,26 @@ fn first_rejection(
         .filter(|step| !is_known(step));
     steps
         .flat_map(|step| compare(timeline, question, vec![step]))
-        .find_map(|pair| {
-            pair.found
-                .iter()
-                .find_map(|it| Some((it.difference.clone(), broker_line(timeline, &pair, it)?)))
+        .find_map(|mut pair| {
+            std::mem::take(&mut pair.claims).into_iter().find_map(|it| {
+                let line = pair.broker_line(timeline, &it)?;
+                Some((it, line))
+            })
         })
 }
 
 /// A refusal counts like the break that causes it. For a consumer with an old version, the old and the new value are swapped.
-fn verdict(timeline: &Timeline<'_>, difference: &Difference) -> Verdict {
-    let Difference {
-        rule,
-        element,
-        values,
-        ..
-    } = difference;
-    let swapped = values
-        .clone()
-        .map(|OldNew { old, new }| OldNew { old: new, new: old });
+fn verdict(timeline: &Timeline<'_>, difference: &AnyClaim) -> Verdict {
+    let AnyClaim { rule, element, .. } = difference;
+    let values = difference.changes.first().map(crate::model::Change::texts);
+    let swapped = values.map(|OldNew { old, new }| OldNew { old: new, new: old });
     let mut entries = timeline
         .subject
         .accepted
         .iter()
         .filter(|it| it.is_about(rule, element));
-    let is_accepted =
-        entries.any(|it| it.has_values(values.as_ref()) || it.has_values(swapped.as_ref()));
-    if is_accepted || timeline.level(difference, true) < Level::Error {
+    let is_accepted = entries.any(|it| it.has_values(values) || it.has_values(swapped));
+    if is_accepted || timeline.level(difference) < Level::Error {
         return Verdict::Compatible;
     }
     if difference.is_undecided {

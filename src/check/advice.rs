@@ -5,28 +5,27 @@ use std::collections::HashMap;
 use itertools::Itertools;
 
 use super::merge::{MergedChange, identity};
-use super::pair::{FoundDifference, Pair};
+use super::pair::{AnyClaim, Pair};
 use super::timeline::Timeline;
-use crate::model::{Component, Direction, Edit, Impact, Level, Operation, Profile};
+use crate::model::{Component, Concern, Direction, Impact, Level, Operation, Profile};
 
 /// The differences of each edit in both directions, whether the strategy asks about them or not.
 pub struct Advice<'a> {
     timeline: &'a Timeline<'a>,
-    by_edit: HashMap<(Option<Component>, Edit, &'a str), Vec<&'a FoundDifference>>,
+    by_edit: HashMap<(Option<Component>, &'a Concern, &'a str), Vec<&'a AnyClaim>>,
 }
 
 impl<'a> Advice<'a> {
     /// Indexes the differences of one proposed version.
     pub fn new(timeline: &'a Timeline<'a>, pairs: &'a [Pair]) -> Self {
         let all = pairs.iter().flat_map(|pair| {
-            pair.found
+            pair.claims
                 .iter()
                 .chain(&pair.opposite)
                 .map(move |it| (pair, it))
         });
-        let all = all.filter(|(_, it)| {
-            it.difference.direction.is_some() || it.level(timeline) == Level::Error
-        });
+        let all =
+            all.filter(|(_, it)| it.direction.is_some() || timeline.level(it) == Level::Error);
         Self {
             timeline,
             by_edit: all
@@ -44,11 +43,7 @@ impl<'a> Advice<'a> {
             .by_edit
             .get(&identity(main.pair, main.found))
             .filter(|_| !is_consumer)?;
-        let harmful = || {
-            all.iter()
-                .map(|it| &it.difference)
-                .filter(|it| it.impact != Some(Impact::None))
-        };
+        let harmful = || all.iter().filter(|it| it.impact != Some(Impact::None));
         let broken = harmful().next()?.direction?;
         if harmful().any(|it| it.direction != Some(broken) || it.impact.is_none()) {
             return None;
@@ -77,9 +72,7 @@ impl<'a> Advice<'a> {
         } else {
             ""
         };
-        let fails = |it: &&FoundDifference| {
-            it.difference.counts_for(safe) && it.level(timeline) == Level::Error
-        };
+        let fails = |it: &&AnyClaim| it.counts_for(safe) && timeline.level(it) == Level::Error;
         let how = match (all.iter().any(fails), timeline.profile) {
             (false, _) if timeline.history.strategy.is_some() => {
                 format!("set the strategy in the registry to {safe}{transitive}")

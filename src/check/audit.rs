@@ -4,12 +4,12 @@ use foldhash::HashSet;
 
 use super::compare::compare;
 use super::merge::identity;
-use super::pair::{FoundDifference, Pair};
+use super::pair::{AnyClaim, Pair};
 use super::select::Question;
 use super::timeline::Timeline;
 use crate::model::{
-    Cell, Comparison, Difference, Direction, FileChange, Impact, Levels, Matrix, Obstacle,
-    Strategy, Verdict, WriterReader,
+    Cell, Comparison, Direction, Impact, Levels, Matrix, Obstacle, StatedClaim, Strategy, Verdict,
+    WriterReader,
 };
 use crate::parallel;
 
@@ -108,14 +108,14 @@ impl Row {
     fn new(timeline: &Timeline<'_>, old: usize, has_matrix: bool) -> Self {
         let run =
             |question: &Question| compare(timeline, question, question.select(timeline).steps);
-        let key = |pair: &Pair, found: &FoundDifference| {
+        let key = |pair: &Pair, found: &AnyClaim| {
             let (component, edit, element) = identity(pair, found);
             (
                 component,
-                edit,
+                edit.clone(),
                 element.to_owned(),
-                found.difference.values.clone(),
-                found.level(timeline),
+                found.changes.first().cloned(),
+                timeline.level(found),
             )
         };
         let (mut row, mut known) = (Self::default(), HashSet::default());
@@ -145,7 +145,7 @@ impl Row {
             // What the version before had, too, was made earlier.
             let keys = pairs
                 .iter()
-                .flat_map(|pair| pair.found.iter().map(|found| key(pair, found)))
+                .flat_map(|pair| pair.claims.iter().map(|found| key(pair, found)))
                 .collect();
             let before = if is_read {
                 std::mem::replace(&mut known, keys)
@@ -153,13 +153,15 @@ impl Row {
                 HashSet::default()
             };
             for mut pair in pairs {
-                let found = std::mem::take(&mut pair.found).into_iter();
+                let found = std::mem::take(&mut pair.claims).into_iter();
                 let found: Vec<_> = found
                     .filter(|found| !before.contains(&key(&pair, found)))
                     .collect();
                 let is_needed = !found.is_empty() || pair.gap.is_some() || pair.is_latest();
-                row.pairs
-                    .extend(is_needed.then_some(Pair { found, ..pair }));
+                row.pairs.extend(is_needed.then_some(Pair {
+                    claims: found,
+                    ..pair
+                }));
             }
         }
         row
@@ -177,16 +179,16 @@ impl Row {
             return;
         }
         for direction in Direction::BOTH {
-            let obstacle = |Difference {
+            let obstacle = |AnyClaim {
                                 rule,
                                 element,
-                                values,
+                                changes,
                                 impact,
                                 ..
-                            }: &Difference| Obstacle {
+                            }: &AnyClaim| Obstacle {
                 rule: rule.id,
                 element: element.clone(),
-                values: values.clone(),
+                change: changes.first().cloned(),
                 impact: *impact,
             };
             let mut edits = HashSet::default();
@@ -194,7 +196,7 @@ impl Row {
                 .iter()
                 .flat_map(|pair| pair.obstacles(timeline, direction));
             let first = all
-                .filter(|it| edits.insert((it.edit, &it.element)))
+                .filter(|it| edits.insert((&it.concern, &it.element)))
                 .take(Obstacle::MAX_PER_CELL);
             self.obstacles.push((
                 WriterReader::from_versions([old, new].into(), direction),
@@ -211,13 +213,13 @@ fn gaps(timeline: &Timeline<'_>) -> Vec<Option<Cell>> {
             .history
             .changes
             .iter()
-            .filter(|it| it.difference.levels == Levels::Undecided)
+            .filter(|it| it.levels == Levels::Undecided)
     };
-    let gap = |at| undecided().find(|it| it.existing.as_ref() == Some(timeline.version(at)));
-    let cell = |it: &FileChange| Cell {
+    let gap = |at| undecided().find(|it| it.site.existing.as_ref() == Some(timeline.version(at)));
+    let cell = |it: &StatedClaim| Cell {
         verdict: Verdict::Undecided,
         impact: None,
-        rule: Some(it.difference.rule),
+        rule: Some(it.rule),
     };
     (0..timeline.schemas.len())
         .map(|at| gap(at).map(cell))

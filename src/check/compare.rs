@@ -1,10 +1,10 @@
 //! Carries out the steps of a plan: hands each pair of versions to the engine for its kind of schema.
 
-use super::pair::{EngineCause, FoundDifference, Gap, Pair};
+use super::pair::{AnyClaim, AnySite, Gap, Pair};
 use super::select::Question;
 use super::timeline::Timeline;
-use crate::model::{Checker, Difference, Direction, Level, Levels, OldNew, Profile, Rule};
-use crate::protobuf::rules::{added, comparison_limit_exceeded, not_compared};
+use crate::model::{Checker, Direction, Level, Levels, OldNew, Profile, Rule, StatedClaim};
+use crate::protobuf::rules::{added, comparison_limit_exceeded};
 use crate::pulsar::{Action, PlannedStep, StoredSchema};
 use crate::{avro, protobuf};
 
@@ -24,14 +24,13 @@ pub fn compare(timeline: &Timeline<'_>, question: &Question, steps: Vec<PlannedS
         match (action, existing) {
             (Action::Refuse(refusal), _) => {
                 let existing = existing.map(|at| &**timeline.version(at));
-                let difference = refusal.difference(existing, timeline.version(question.proposed));
-                let found = FoundDifference {
-                    difference,
-                    cause: EngineCause::Refusal(refusal),
-                    is_rejected: true,
-                };
+                let claim = refusal.claim(
+                    existing,
+                    timeline.version(question.proposed),
+                    timeline.profile,
+                );
                 Pair {
-                    found: vec![found],
+                    claims: vec![claim.into()],
                     ..pair
                 }
             }
@@ -138,30 +137,19 @@ fn of_protobuf(
         false if broken.any(|it| has_changed(&it.name)) => Some(Gap::BrokenFile),
         false => is_unrelated.then_some(Gap::NothingInCommon),
     };
-    let is_rejected = |it: &Difference| {
-        let is_brokers = matches!(it.levels, Levels::Break | Levels::Undecided);
-        as_broker && is_brokers && *it.rule != not_compared::RULE.rule && !it.is_in_response
-    };
     let found = compared
         .differences
         .into_iter()
-        .map(|(difference, cause)| FoundDifference {
-            is_rejected: is_rejected(&difference),
-            difference,
-            cause: EngineCause::Protobuf(cause),
-        });
-    let (found, opposite) = found.partition(|it| {
-        pair.directions()
-            .iter()
-            .any(|own| it.difference.counts_for(*own))
-    });
+        .map(|it| it.map_site(AnySite::Protobuf));
+    let (found, opposite) =
+        found.partition(|it| pair.directions().iter().any(|own| it.counts_for(*own)));
     let unlisted = if counts_additions && pair.is_latest() {
         compared.additions.len()
     } else {
         0
     };
     Pair {
-        found,
+        claims: found,
         opposite,
         unlisted,
         work: compared.work,
@@ -191,17 +179,15 @@ fn of_avro(
     let read = |&direction: &Direction| {
         let (compared, mut found) = (avro::compare(schemas, direction, encoding), Vec::new());
         for problem in compared.problems {
-            let difference = problem.difference();
             let is_plausible = !is_legacy && (pair.is_latest() || !problem.kind.is_guess());
-            if difference.levels.is_about_reading()
-                || (is_plausible && is_wanted(timeline, question, &pair, difference.rule))
+            let mut claim = problem.into_claim().map_site(AnySite::Avro);
+            if claim.levels.is_about_reading()
+                || (is_plausible && is_wanted(timeline, question, &pair, claim.rule))
             {
-                let is_rejected = problem.kind.is_rejected() && !is_legacy;
-                found.push(FoundDifference {
-                    difference,
-                    cause: EngineCause::Avro(problem),
-                    is_rejected,
-                });
+                if timeline.profile == Profile::Pulsar && !is_legacy {
+                    claim.rejection = crate::pulsar::avro_rejection(&claim);
+                }
+                found.push(claim);
             }
         }
         if compared.is_too_complex {
@@ -209,28 +195,23 @@ fn of_avro(
                 .new
                 .name()
                 .map_or_else(|| stored.new.version.origin.to_string(), str::to_owned);
-            let difference = Difference::new(&comparison_limit_exceeded::RULE.rule, element);
-            let difference = Difference {
-                direction: Some(direction),
-                ..difference
-            };
-            found.push(FoundDifference {
-                difference,
-                cause: EngineCause::TooComplex,
-                is_rejected: false,
-            });
+            let description = comparison_limit_exceeded::describe(&element);
+            let mut claim =
+                StatedClaim::stated(&comparison_limit_exceeded::RULE.rule, element, description);
+            claim.direction = Some(direction);
+            found.push(claim.into());
         }
         found
     };
     // The broker looks at the other direction first.
-    let found: Vec<FoundDifference> = pair.directions().iter().rev().flat_map(read).collect();
-    let is_broken = found.iter().any(|it| it.difference.direction.is_some());
+    let found: Vec<AnyClaim> = pair.directions().iter().rev().flat_map(read).collect();
+    let is_broken = found.iter().any(|it| it.direction.is_some());
     let others = Direction::BOTH
         .iter()
         .filter(|it| is_broken && !pair.directions().contains(it));
     let opposite = others.flat_map(read).collect();
     Pair {
-        found,
+        claims: found,
         opposite,
         ..pair
     }

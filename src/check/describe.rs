@@ -4,20 +4,19 @@ use std::cell::LazyCell;
 use std::cmp::Reverse;
 use std::sync::Arc;
 
+use itertools::Itertools;
+
 use super::accept::{self, AcceptedBreak};
 use super::advice::Advice;
 use super::merge::{MergedChange, Seen};
-use super::pair::{EngineCause, FoundDifference, Pair};
+use super::pair::{AnyClaim, AnySite, Pair};
 use super::timeline::{Mode, Timeline};
 use crate::model::{
-    Description, Difference, Evidence, Finding, Fix, Level, Levels, Location, Occurrence, OldNew,
-    Profile, Role, Status,
+    Description, Evidence, Finding, Fix, Level, Levels, Location, Occurrence, OldNew, Status,
 };
 use crate::parallel;
-use crate::protobuf::rules::comparison_limit_exceeded;
 use crate::protobuf::schema::Pool;
 use crate::protobuf::{self, FixEffect, Fixer, FreeNumbers, Usage, Users};
-use crate::pulsar::line;
 use crate::source::Input;
 
 /// Why changes in some directories do not count.
@@ -76,9 +75,9 @@ impl<'a> Describer<'a> {
         for change in changes {
             let Seen { pair, found, .. } = change.main();
             // Who uses an addition does not matter, and those files may not have been read.
-            let usage = match (&found.cause, files, self.pools(pair)) {
-                _ if found.difference.levels == Levels::Info => None,
-                (EngineCause::Protobuf(cause), Some(files), Some(pools)) => users
+            let usage = match (&found.site, files, self.pools(pair)) {
+                _ if found.levels == Levels::Info => None,
+                (AnySite::Protobuf(cause), Some(files), Some(pools)) => users
                     .get_or_insert_with(|| Users::new(files))
                     .usage(cause.at, &pools.old),
                 _ => None,
@@ -102,12 +101,12 @@ impl<'a> Describer<'a> {
         advice: Option<String>,
     ) -> Finding {
         let main = change.main();
-        let Difference {
+        let AnyClaim {
             rule,
             element,
             is_undecided,
             ..
-        } = &main.found.difference;
+        } = main.found;
         let entries: Vec<_> = self
             .timeline
             .subject
@@ -143,7 +142,6 @@ impl<'a> Describer<'a> {
         // Requests are only affected in the directions of the strategy.
         let is_asked = |it: &Seen<'_>| {
             it.found
-                .difference
                 .direction
                 .is_none_or(|own| it.pair.directions().contains(&own))
         };
@@ -166,6 +164,14 @@ impl<'a> Describer<'a> {
             status,
             element: element.clone(),
             details,
+            changes: [main]
+                .into_iter()
+                .chain(change.all(Level::Info))
+                .filter(|it| it.pair.existing == main.pair.existing)
+                .flat_map(|it| &it.found.changes)
+                .unique()
+                .cloned()
+                .collect(),
             fix,
             component: main.pair.component,
             location: all.find_map(|seen| locate(self.timeline, seen, true)),
@@ -183,8 +189,8 @@ impl<'a> Describer<'a> {
     fn fix(&mut self, change: &MergedChange<'_>) -> Option<Fix> {
         let (seen, cause) = change
             .all(Level::Info)
-            .find_map(|seen| match &seen.found.cause {
-                EngineCause::Protobuf(cause)
+            .find_map(|seen| match &seen.found.site {
+                AnySite::Protobuf(cause)
                     if !cause.fix.is_empty() && self.timeline.mode == Mode::Check =>
                 {
                     Some((seen, cause))
@@ -192,7 +198,7 @@ impl<'a> Describer<'a> {
                 _ => None,
             })?;
         let files = self.timeline.history.versions[seen.pair.proposed].files()?;
-        let effect = if seen.found.difference.rule == change.main().found.difference.rule {
+        let effect = if seen.found.rule == change.main().found.rule {
             FixEffect::RemovesFinding
         } else {
             FixEffect::LeavesFinding
@@ -201,8 +207,8 @@ impl<'a> Describer<'a> {
     }
 
     fn description(&mut self, Seen { pair, found, .. }: Seen<'_>) -> Description {
-        match &found.cause {
-            EngineCause::Protobuf(cause) => {
+        match &found.site {
+            AnySite::Protobuf(cause) => {
                 self.pools(pair).map_or_else(Description::default, |pools| {
                     let change = protobuf::Change {
                         pools: pools.as_ref().map(|pool| &**pool),
@@ -222,31 +228,21 @@ impl<'a> Describer<'a> {
                     )
                 })
             }
-            EngineCause::Avro(problem) => problem.describe(),
-            EngineCause::TooComplex => {
-                comparison_limit_exceeded::describe(&found.difference.element)
-            }
-            EngineCause::Refusal(refusal) => refusal.describe(
-                self.timeline
-                    .version(pair.existing.unwrap_or(pair.proposed)),
-            ),
-            EngineCause::File(change) => change.description.clone(),
+            AnySite::Avro(problem) => problem.describe(),
+            AnySite::Stated(change) => change.description.clone(),
         }
     }
 
     /// A rule says how to correct the proposed version. That does not help if only earlier versions are at fault.
     fn help(&self, change: &MergedChange<'_>, of_rule: String) -> String {
-        let is_in_existing = change
-            .seen
-            .iter()
-            .all(|it| it.found.difference.facts.schema == Some(Role::Existing));
+        let is_in_existing = change.seen.iter().all(|it| it.found.blames_existing);
         let is_recent = change
             .seen
             .iter()
             .any(|it| it.pair.existing.is_none() || it.pair.is_latest());
         match (
             is_in_existing,
-            is_recent || matches!(change.main().found.cause, EngineCause::File(_)),
+            is_recent || matches!(change.main().found.site, AnySite::Stated(_)),
         ) {
             (false, true) => of_rule,
             (true, true) => {
@@ -269,7 +265,7 @@ impl<'a> Describer<'a> {
 
     fn occurrence(&self, seen: Seen<'_>, with_example: bool) -> Occurrence {
         let (Seen { pair, found, worst }, timeline) = (seen, self.timeline);
-        let evidence = if let EngineCause::Protobuf(cause) = &worst.cause {
+        let evidence = if let AnySite::Protobuf(cause) = &worst.site {
             cause.evidence.clone()
         } else {
             None
@@ -278,16 +274,16 @@ impl<'a> Describer<'a> {
             existing: pair.existing.map(|at| Arc::clone(timeline.version(at))),
             age: pair.existing.map_or(0, |at| pair.proposed - at - 1),
             proposed: timeline.later_version(pair.proposed),
-            direction: found.difference.direction,
+            direction: found.direction,
             location: locate(timeline, seen, false),
-            values: found.difference.values.clone(),
-            impact: worst.difference.impact,
+            changes: found.changes.clone(),
+            impact: worst.impact,
             evidence: evidence
                 .filter(|_| with_example)
                 .map(|it| Box::new(it) as Box<dyn Evidence>),
             fingerprint: pair.fingerprint(timeline),
-            facts: found.difference.facts.clone(),
-            broker_line: broker_line(timeline, pair, found),
+            facts: found.rejection.as_deref().cloned().unwrap_or_default(),
+            broker_line: pair.broker_line(timeline, found),
         }
     }
 
@@ -300,11 +296,7 @@ impl<'a> Describer<'a> {
 
 /// If entries accept the details of the main difference, one whose details they lack. That is what the user needs to see.
 fn unaccepted<'a>(change: &MergedChange<'a>, entries: &[&AcceptedBreak]) -> Option<Seen<'a>> {
-    let is_accepted = |seen: &Seen<'_>| {
-        entries
-            .iter()
-            .any(|it| it.has_details(&seen.found.difference.details))
-    };
+    let is_accepted = |seen: &Seen<'_>| entries.iter().any(|it| it.has_details(&seen.details()));
     change
         .all(Level::Warning)
         .find(|it| !is_accepted(it))
@@ -320,8 +312,8 @@ fn locate(timeline: &Timeline<'_>, seen: Seen<'_>, in_proposed: bool) -> Option<
         pair.existing?
     };
     let stored = || timeline.stored(at, pair.component);
-    match &found.cause {
-        EngineCause::Protobuf(cause) => {
+    match &found.site {
+        AnySite::Protobuf(cause) => {
             let element = if in_proposed {
                 cause.at.new
             } else {
@@ -331,42 +323,15 @@ fn locate(timeline: &Timeline<'_>, seen: Seen<'_>, in_proposed: bool) -> Option<
                 .files(at)
                 .map_or_else(|| stored()?.locate(element), |files| files.locate(element))
         }
-        EngineCause::Avro(it) => stored()?.avro_location(if in_proposed {
+        AnySite::Avro(it) => stored()?.avro_location(if in_proposed {
             it.offsets.new
         } else {
             it.offsets.old
         }?),
-        EngineCause::File(change) => change.location.clone().filter(|_| in_proposed),
-        EngineCause::TooComplex | EngineCause::Refusal(_) => None,
+        AnySite::Stated(change) => change.location.clone().filter(|_| in_proposed),
     }
 }
 
 fn position(finding: &Finding) -> impl Ord {
     (Reverse(finding.level), &finding.location, &finding.element)
-}
-
-/// The line that Pulsar's broker logs for a difference, if it is asked about a topic and rejects it.
-pub fn broker_line(
-    timeline: &Timeline<'_>,
-    pair: &Pair,
-    found: &FoundDifference,
-) -> Option<String> {
-    if timeline.profile != Profile::Pulsar
-        || !found.is_rejected
-        || timeline.files(pair.proposed).is_some()
-    {
-        return None;
-    }
-    let version = pair.existing.and_then(|at| timeline.version(at).number);
-    Some(match &found.cause {
-        EngineCause::Refusal(refusal) => line::for_refusal(refusal, &found.difference, version),
-        EngineCause::Avro(_) | EngineCause::TooComplex => line::for_avro(pair.strategy?),
-        EngineCause::File(_) => return None,
-        EngineCause::Protobuf(_) => line::for_protobuf(
-            &found.difference,
-            pair.strategy?,
-            version,
-            pair.fingerprint(timeline),
-        ),
-    })
 }

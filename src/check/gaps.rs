@@ -118,7 +118,7 @@ impl<'a> Gaps<'a> {
             };
             let found =
                 missing_types::find(timeline.version(at), OldNew { old: &old, new }).into_iter();
-            changes.extend(found.map(|change| Pair::of_file(Some(at), proposed, change)));
+            changes.extend(found.map(|change| Pair::stated(Some(at), proposed, change)));
         }
         for &(at, old) in &existing {
             if timeline.files(proposed).is_some() && old.has_sources() {
@@ -129,7 +129,7 @@ impl<'a> Gaps<'a> {
                     .filter(|it| !new.is_broken(&it.name) && !is_unchanged(it, old));
                 let found =
                     corrected.map(|file| file_skipped::had_errors(&file.name, &file.errors[0]));
-                changes.extend(found.map(|change| Pair::of_file(Some(at), proposed, change)));
+                changes.extend(found.map(|change| Pair::stated(Some(at), proposed, change)));
             } else if timeline.files(proposed).is_some() {
                 self.errors.extend(old.errors());
             }
@@ -159,12 +159,14 @@ impl<'a> Gaps<'a> {
         let changes = timeline.history.changes.iter().filter_map(|change| {
             let place = |version| (0..=timeline.last()).find(|at| timeline.version(*at) == version);
             let existing = change
+                .site
                 .existing
                 .as_ref()
                 .and_then(place)
                 .filter(|at| *at < timeline.last());
             // A version that was left out is never the latest one.
             let is_recent = change
+                .site
                 .existing
                 .as_ref()
                 .is_none_or(|it| it == timeline.version(proposed));
@@ -178,7 +180,7 @@ impl<'a> Gaps<'a> {
                             || question.strategy.is_transitive())
                 }
             };
-            counts.then(|| Pair::of_file(existing, proposed, change.clone()))
+            counts.then(|| Pair::stated(existing, proposed, change.clone()))
         });
         changes.collect()
     }

@@ -1,28 +1,30 @@
 //! How much a difference matters: the profile sets its level, and the settings may change that.
 
 use super::timeline::Timeline;
-use crate::model::{Difference, Impact, Level, Profile, Rule};
+use crate::model::{Claim, Impact, Level, Profile, Rule};
 
 impl Timeline<'_> {
-    /// The level of a difference in the profile. `is_rejected` says whether Pulsar's broker would reject it.
-    pub fn level_in_profile(&self, difference: &Difference, is_rejected: bool) -> Level {
-        match (difference.levels.in_profile(self.profile), self.profile) {
-            _ if difference.is_undecided => Level::Error,
-            (Level::Error, Profile::Wire) if difference.impact == Some(Impact::None) => Level::Info,
-            (Level::Error, Profile::Pulsar) if !is_rejected => Level::Warning,
+    /// The level of a difference in the profile.
+    pub fn level_in_profile(&self, claim: &Claim<impl Sized>) -> Level {
+        match (claim.levels.in_profile(self.profile), self.profile) {
+            _ if claim.is_undecided => Level::Error,
+            (Level::Error, Profile::Wire) if claim.impact == Some(Impact::None) => Level::Info,
+            (Level::Error, Profile::Pulsar) if claim.rejection.is_none() => Level::Warning,
             (level, _) => level,
         }
     }
 
     /// The level of a difference. An unfinished comparison is never lowered to a pass.
-    pub fn level(&self, difference: &Difference, is_rejected: bool) -> Level {
-        if difference.is_undecided {
+    pub fn level(&self, claim: &Claim<impl Sized>) -> Level {
+        if claim.is_undecided {
             return Level::Error;
         }
-        self.configured(
-            difference.rule,
-            self.level_in_profile(difference, is_rejected),
-        )
+        self.configured(claim.rule, self.level_in_profile(claim))
+    }
+
+    /// Whether the profile alone makes a claim an error.
+    pub fn is_break(&self, claim: &Claim<impl Sized>) -> bool {
+        self.level_in_profile(claim) == Level::Error
     }
 
     /// The highest level that the differences of a rule can have.

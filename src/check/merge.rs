@@ -5,9 +5,9 @@ use std::cmp::Reverse;
 use foldhash::HashMap;
 use itertools::Itertools;
 
-use super::pair::{FoundDifference, Pair};
+use super::pair::{AnyClaim, Pair};
 use super::timeline::Timeline;
-use crate::model::{Component, Edit, Level, Levels};
+use crate::model::{Component, Concern, Level, Levels};
 
 /// An edit, with the differences of the highest level that describe it.
 pub struct MergedChange<'a> {
@@ -25,21 +25,20 @@ pub struct Seen<'a> {
     /// The comparison.
     pub pair: &'a Pair,
     /// The difference.
-    pub found: &'a FoundDifference,
+    pub found: &'a AnyClaim,
     /// The difference that shows the worst impact in this comparison and direction. Usually the same.
-    pub worst: &'a FoundDifference,
+    pub worst: &'a AnyClaim,
 }
 
 /// What differences have in common if they describe the same edit.
-pub fn identity<'a>(pair: &Pair, found: &'a FoundDifference) -> (Option<Component>, Edit, &'a str) {
-    let difference = &found.difference;
+pub fn identity<'a>(pair: &Pair, found: &'a AnyClaim) -> (Option<Component>, &'a Concern, &'a str) {
     (
         pair.component,
-        difference.edit,
-        if difference.edit == Edit::Root {
+        &found.concern,
+        if found.concern == Concern::Root {
             ""
         } else {
-            &difference.element
+            &found.element
         },
     )
 }
@@ -49,8 +48,8 @@ pub fn identity<'a>(pair: &Pair, found: &'a FoundDifference) -> (Option<Componen
 pub fn merge<'a>(timeline: &Timeline<'_>, pairs: &'a [Pair]) -> Vec<MergedChange<'a>> {
     let all = pairs
         .iter()
-        .flat_map(|pair| pair.found.iter().map(move |found| (pair, found)));
-    let all = all.map(|(pair, found)| (found.level(timeline), pair, found));
+        .flat_map(|pair| pair.claims.iter().map(move |found| (pair, found)));
+    let all = all.map(|(pair, found)| (timeline.level(found), pair, found));
     let all = all.sorted_by_key(|(level, _, found)| (Reverse(*level), rank(found)));
 
     let (mut changes, mut places) = (Vec::<MergedChange<'_>>::new(), HashMap::default());
@@ -75,20 +74,33 @@ pub fn merge<'a>(timeline: &Timeline<'_>, pairs: &'a [Pair]) -> Vec<MergedChange
 }
 
 /// The broker's rules keep their order.
-fn rank(found: &FoundDifference) -> Levels {
-    Some(found.difference.levels)
+fn rank(found: &AnyClaim) -> Levels {
+    Some(found.levels)
         .filter(|it| *it != Levels::Undecided)
         .unwrap_or(Levels::Break)
+}
+
+impl Seen<'_> {
+    /// The changes after the first.
+    pub fn details(&self) -> Vec<String> {
+        self.found
+            .changes
+            .iter()
+            .skip(1)
+            .map(ToString::to_string)
+            .collect()
+    }
 }
 
 impl<'a> MergedChange<'a> {
     /// Adds a difference, unless its comparison has already said the same. An edit of an enum is seen through many fields.
     fn add(&mut self, next: Seen<'a>) {
-        let new = &next.found.difference;
+        let new = next.found;
         let is_same = |seen: &&mut Seen<'_>| {
-            let known = &seen.found.difference;
+            let known = seen.found;
             let has_direction = new.direction.is_none() || new.direction == known.direction;
-            has_direction && (new.rule != known.rule || new.values == known.values)
+            has_direction
+                && (new.rule != known.rule || new.changes.first() == known.changes.first())
         };
         let in_pair = self
             .seen
@@ -98,7 +110,7 @@ impl<'a> MergedChange<'a> {
         let Some(seen) = in_pair.into_iter().find(is_same) else {
             return self.seen.push(next);
         };
-        if new.impact > seen.worst.difference.impact {
+        if new.impact > seen.worst.impact {
             seen.worst = next.found;
         }
         self.hidden.push((self.level, next));
@@ -115,26 +127,24 @@ impl<'a> MergedChange<'a> {
 
     /// The details of all its errors and warnings, sorted.
     pub fn details(&self) -> Vec<String> {
-        let all = self
-            .all(Level::Warning)
-            .flat_map(|it| &it.found.difference.details);
-        all.sorted().dedup().cloned().collect()
+        let all = self.all(Level::Warning).flat_map(|it| it.details());
+        all.sorted().dedup().collect()
     }
 
     /// The difference that names the rule and is described: the one with the newest version. If any is about reading, it has the rule
     /// that the broker would report.
     pub fn main(&self) -> Seen<'a> {
         let is_about_reading =
-            |it: &&Seen<'_>| it.found.difference.direction.is_some() || it.found.is_rejected;
+            |it: &&Seen<'_>| it.found.direction.is_some() || it.found.rejection.is_some();
         let rule = self
             .seen
             .iter()
             .find(is_about_reading)
-            .map(|it| it.found.difference.rule);
+            .map(|it| it.found.rule);
         let alike = self
             .seen
             .iter()
-            .filter(|it| rule.is_none_or(|rule| it.found.difference.rule == rule));
+            .filter(|it| rule.is_none_or(|rule| it.found.rule == rule));
         *alike
             .min_by_key(|it| Reverse(it.pair.existing))
             .unwrap_or(&self.seen[0])

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use foldhash::HashMap;
 use itertools::Itertools;
 
-use crate::model::{Difference, Edit, FileChange, OldNew, Version};
+use crate::model::{Concern, OldNew, Property, StatedClaim, Version};
 use crate::protobuf::FileSet;
 use crate::protobuf::rules::not_compared;
 use crate::protobuf::schema::element::Aspect;
@@ -15,7 +15,7 @@ use crate::wording;
 
 /// The fields and methods whose types are missing, the first in each file: the file of the type was removed, or the name or the
 /// import is wrong. A type that was always missing has not changed.
-pub fn find(version: &Version, OldNew { old, new }: OldNew<&FileSet>) -> Vec<FileChange> {
+pub fn find(version: &Version, OldNew { old, new }: OldNew<&FileSet>) -> Vec<StatedClaim> {
     let (pool, mut used) = (&**new.pool(), users(new.pool()));
     let known = LazyCell::new(|| users(old.pool()));
     used.retain(|key, user| !new.is_excluded(pool.file(*user)) && !known.contains_key(key));
@@ -30,8 +30,7 @@ pub fn find(version: &Version, OldNew { old, new }: OldNew<&FileSet>) -> Vec<Fil
         let help =
             "restore it, correct the name or the import, or add `-I DIR` if another repository has it now";
         let change = not_compared::change(element, message, format!("it was in `{file}`: {help}"));
-        let difference = Difference { edit: Edit::Type, ..change.difference };
-        Some(FileChange { difference, location: new.locate(user), ..change })
+        Some(StatedClaim { concern: Concern::Property(Property::Type), ..change.located(new.locate(user)) })
     });
     changes.collect()
 }

@@ -4,11 +4,10 @@ use std::sync::Arc;
 
 use super::timeline::Timeline;
 use crate::model::{
-    Cell, Comparison, Component, Difference, Direction, FileChange, Fingerprint, Impact, Level,
-    OldNew, Strategy, Verdict, Work,
+    Cell, Claim, Comparison, Component, Direction, Fingerprint, Impact, OldNew, StatedClaim,
+    StatedSite, Strategy, Verdict, Work,
 };
-use crate::pulsar::Refusal;
-use crate::pulsar::rules::registry_rejects;
+use crate::pulsar::line::{self, LineContext};
 use crate::{avro, protobuf};
 
 /// Two versions, and what differs between them.
@@ -29,9 +28,9 @@ pub struct Pair {
     /// The broker's work in each direction in which it finishes.
     pub work: Vec<(Direction, Work)>,
     /// What differs, in the broker's order.
-    pub found: Vec<FoundDifference>,
+    pub claims: Vec<AnyClaim>,
     /// What would differ in the direction that the strategy does not ask about. It is only known if something was found.
-    pub opposite: Vec<FoundDifference>,
+    pub opposite: Vec<AnyClaim>,
     /// How many additions were only counted.
     pub unlisted: usize,
 }
@@ -47,60 +46,50 @@ pub enum Gap {
     NothingInCommon,
 }
 
-/// A difference, with what later steps need to know about it.
-pub struct FoundDifference {
-    /// The difference.
-    pub difference: Difference,
-    /// Where it is, and how to describe it.
-    pub cause: EngineCause,
-    /// Whether Pulsar's broker would reject it.
-    pub is_rejected: bool,
-}
+/// A claim about schemas of any kind.
+pub type AnyClaim = Claim<AnySite>;
 
-/// A difference in the terms of the engine that found it.
-pub enum EngineCause {
+/// Where a claim is, in the terms of the engine that made it.
+pub enum AnySite {
     /// Two Protobuf declarations.
     Protobuf(protobuf::Cause),
     /// Two Avro declarations.
     Avro(avro::Problem),
-    /// Two Avro schemas with too many combinations of types.
-    TooComplex,
-    /// A whole schema.
-    Refusal(Refusal),
-    /// A file, or something else around the declarations.
-    File(Box<FileChange>),
+    /// A whole schema, a file, or something else around the declarations.
+    Stated(Box<StatedSite>),
 }
 
-impl FoundDifference {
-    /// Its level, with the settings.
-    pub fn level(&self, timeline: &Timeline<'_>) -> Level {
-        timeline.level(&self.difference, self.is_rejected)
-    }
-
-    /// Whether the profile alone makes it an error.
-    pub fn is_break(&self, timeline: &Timeline<'_>) -> bool {
-        timeline.level_in_profile(&self.difference, self.is_rejected) == Level::Error
+impl From<StatedClaim> for AnyClaim {
+    fn from(claim: StatedClaim) -> Self {
+        claim.map_site(|site| AnySite::Stated(Box::new(site)))
     }
 }
 
 impl Pair {
-    /// A change that no comparison finds.
-    pub fn of_file(existing: Option<usize>, proposed: usize, change: FileChange) -> Self {
-        let (difference, is_rejected) = (
-            change.difference.clone(),
-            *change.difference.rule == registry_rejects::RULE,
-        );
-        let found = FoundDifference {
-            difference,
-            is_rejected,
-            cause: EngineCause::File(change.into()),
-        };
+    /// Makes a pair for a claim that no comparison makes.
+    pub fn stated(existing: Option<usize>, proposed: usize, claim: StatedClaim) -> Self {
         Self {
             existing,
             proposed,
-            found: vec![found],
+            claims: vec![claim.into()],
             ..Self::default()
         }
+    }
+
+    /// Returns the line that Pulsar's broker logs for one of the claims, if it rejects that.
+    pub fn broker_line(&self, timeline: &Timeline<'_>, claim: &AnyClaim) -> Option<String> {
+        // The broker never sees whole files.
+        if claim.rejection.is_none() || timeline.files(self.proposed).is_some() {
+            return None;
+        }
+        let context = LineContext {
+            strategy: self.strategy,
+            existing_version: self
+                .existing
+                .and_then(|index| timeline.version(index).number),
+            existing_fingerprint: self.fingerprint(timeline),
+        };
+        line::for_claim(claim, context)
     }
 
     /// The directions of the comparison. A refusal has none.
@@ -152,13 +141,11 @@ impl Pair {
 
     /// The differences that decide whether the reader of one direction can read the writer. If it is a server, its clients must also
     /// be able to read its responses.
-    fn about_reading(&self, direction: Direction) -> impl Iterator<Item = &FoundDifference> {
+    fn about_reading(&self, direction: Direction) -> impl Iterator<Item = &AnyClaim> {
         let is_about_reading =
-            |it: &Difference| it.direction.is_some() || it.levels.is_about_reading();
-        let found = self.found.iter();
-        found.filter(move |it| {
-            it.difference.counts_for(direction) && is_about_reading(&it.difference)
-        })
+            |it: &AnyClaim| it.direction.is_some() || it.levels.is_about_reading();
+        let found = self.claims.iter();
+        found.filter(move |it| it.counts_for(direction) && is_about_reading(it))
     }
 
     /// Those of them that are errors by the profile alone.
@@ -166,10 +153,9 @@ impl Pair {
         &self,
         timeline: &Timeline<'_>,
         reader: Direction,
-    ) -> impl Iterator<Item = &Difference> {
+    ) -> impl Iterator<Item = &AnyClaim> {
         self.about_reading(reader)
-            .filter(|it| it.is_break(timeline))
-            .map(|it| &it.difference)
+            .filter(|it| timeline.is_break(it))
     }
 
     /// Whether the reader of one direction can read the writer.
@@ -177,7 +163,7 @@ impl Pair {
         let obstacles = self.obstacles(timeline, direction);
         let worst = obstacles.min_by_key(|it| (it.is_undecided, it.impact == Some(Impact::None)));
         let verdict = match worst {
-            Some(Difference {
+            Some(AnyClaim {
                 is_undecided: false,
                 ..
             }) => Verdict::Incompatible,
@@ -187,7 +173,7 @@ impl Pair {
         let least = (verdict == Verdict::Compatible).then_some(Impact::None);
         let impact = self
             .about_reading(direction)
-            .map(|it| it.difference.impact)
+            .map(|it| it.impact)
             .fold(least, Option::max);
         Cell {
             verdict,

@@ -8,10 +8,10 @@ use itertools::Itertools;
 use super::admission::{admission, with_other_bytes};
 use super::audit::Audit;
 use super::compare::compare;
-use super::describe::{Describer, broker_line};
+use super::describe::Describer;
 use super::gaps::Gaps;
 use super::merge::merge;
-use super::pair::{FoundDifference, Pair};
+use super::pair::{AnyClaim, Pair};
 use super::remark::{accepts_all, remark};
 use super::select::Question;
 use super::subject::Subject;
@@ -116,9 +116,9 @@ fn check_last(timeline: &Timeline<'_>) -> Outcome {
     );
 
     let broker_line = pairs.iter().find_map(|pair| {
-        pair.found
+        pair.claims
             .iter()
-            .find_map(|it| broker_line(timeline, pair, it))
+            .find_map(|it| pair.broker_line(timeline, it))
     });
     let is_compatible = Verdict::of(&findings, &gaps.errors) == Verdict::Compatible;
     let remark = is_compatible
@@ -142,10 +142,9 @@ fn check_last(timeline: &Timeline<'_>) -> Outcome {
 /// The refusal of a live registry, unless an error explains it.
 fn refusal(timeline: &Timeline<'_>, pairs: &[Pair]) -> Option<Pair> {
     let refusal = timeline.history.refusal.clone()?;
-    let is_error =
-        |it: &FoundDifference| !it.difference.is_undecided && it.level(timeline) == Level::Error;
-    let is_explained = pairs.iter().flat_map(|pair| &pair.found).any(is_error);
-    (!is_explained).then(|| Pair::of_file(None, timeline.last(), refusal))
+    let is_error = |it: &AnyClaim| !it.is_undecided && timeline.level(it) == Level::Error;
+    let is_explained = pairs.iter().flat_map(|pair| &pair.claims).any(is_error);
+    (!is_explained).then(|| Pair::stated(None, timeline.last(), refusal))
 }
 
 /// Checks all versions.

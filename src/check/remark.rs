@@ -30,8 +30,8 @@ pub fn remark(
     // A break is still one if the settings lower it.
     let has_breaks = pairs
         .iter()
-        .flat_map(|pair| &pair.found)
-        .any(|it| it.is_break(timeline));
+        .flat_map(|pair| &pair.claims)
+        .any(|it| timeline.is_break(it));
     let needs_attention = has_breaks
         || findings
             .iter()

@@ -8,7 +8,7 @@ use itertools::Itertools;
 
 use super::args::{AuditArgs, CheckArgs, ComparisonArgs, Denial};
 use crate::check::{self, Subject};
-use crate::model::{Broker, FileChange, InputError, Report};
+use crate::model::{Broker, InputError, Report, StatedClaim};
 use crate::output::{self, AuditFormat, Format, Verbosity};
 use crate::parallel;
 use crate::settings::{self, FILE_NAME, Selection, Settings, UnusedEntry};
@@ -167,7 +167,7 @@ fn changes_of_branch(
     selection: &Selection,
     settings_file: Option<&SettingsFile>,
     subjects: &[Subject],
-) -> Result<Vec<FileChange>, InputError> {
+) -> Result<Vec<StatedClaim>, InputError> {
     let inputs = Inputs {
         proposed: selection.command_line.proposed.clone(),
         against: selection.command_line.against.clone(),

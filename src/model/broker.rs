@@ -94,6 +94,23 @@ pub struct BrokerFacts {
     pub work: Option<u64>,
     /// The limit that was exceeded.
     pub limit: Option<u64>,
+    /// How they become a line.
+    #[serde(skip)]
+    pub form: LineForm,
+}
+
+/// The kinds of lines that the broker logs.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub enum LineForm {
+    /// The checker for native schemas names its rule, the comparison and the facts.
+    #[default]
+    Native,
+    /// The checker for Avro only names the strategy.
+    Avro,
+    /// This whole line. It does not depend on a comparison, because none is made.
+    Verbatim(String),
+    /// There is no line, because it is another registry that refuses the schema.
+    Unlogged,
 }
 
 /// The work of a comparison, in the units in which the broker limits it (contract, section 5).

@@ -5,7 +5,7 @@
 
 use super::broker::BrokerFacts;
 use super::change::{Change, Property};
-use super::difference::Impact;
+use super::impact::Impact;
 use super::rule::{Levels, Rule};
 use super::strategy::Direction;
 
@@ -29,6 +29,9 @@ pub struct Claim<S> {
     pub concern: Concern,
     /// Whether the claim is that something could not be compared.
     pub is_undecided: bool,
+    /// Whether the existing version is at fault, so that no edit of the proposed one can help: it
+    /// is invalid, or has a construct that is not supported.
+    pub blames_existing: bool,
     /// Which readers it affects. `None` if the rule is not about reading.
     pub direction: Option<Direction>,
     /// Whether the response of a method contains the element. Responses go the opposite way, so the
@@ -56,6 +59,7 @@ impl<S> Claim<S> {
             changes,
             concern,
             is_undecided: rule.levels == Levels::Undecided,
+            blames_existing: false,
             direction: None,
             is_in_response: false,
             impact: None,
@@ -73,6 +77,7 @@ impl<S> Claim<S> {
             changes: self.changes,
             concern: self.concern,
             is_undecided: self.is_undecided,
+            blames_existing: self.blames_existing,
             direction: self.direction,
             is_in_response: self.is_in_response,
             impact: self.impact,

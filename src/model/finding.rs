@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use super::broker::{BrokerFacts, Component, Fingerprint};
 use super::change::Change;
-use super::difference::Impact;
 use super::fix::Fix;
+use super::impact::Impact;
 use super::location::Location;
 use super::old_new::OldNew;
 use super::origin::Version;
@@ -31,9 +31,12 @@ pub struct Finding {
     pub component: Option<Component>,
     /// What happened and what to do, for people.
     pub description: Description,
-    /// What the old and the new value do not say, such as a difference inside a replaced type.
-    /// `details` in `protoward.toml` refers to this.
-    pub details: Vec<String>,
+    /// What differs from the newest existing version that it affects, with the most important
+    /// change first. There are none if a schema is refused as a whole, or could not be compared.
+    pub changes: Vec<Change>,
+    /// What `details` in `protoward.toml` refers to: the changes of its errors and warnings that
+    /// are not the first one of an occurrence.
+    pub(crate) details: Vec<String>,
     /// An edit of the proposed file that helps. There is none in an audit, or for something that is
     /// accepted as it is.
     pub fix: Option<Box<Fix>>,
@@ -185,15 +188,16 @@ pub struct Occurrence {
     pub direction: Option<Direction>,
     /// The position in the existing schema, if it is known.
     pub location: Option<Location>,
-    /// The old and the new value. `from` and `to` in `protoward.toml` refer to them.
-    pub values: Option<OldNew<String>>,
+    /// What differs from the existing version. `from` and `to` in `protoward.toml` refer to the
+    /// first change.
+    pub changes: Vec<Change>,
     /// What happens to a value in the worst case, if that is known.
     pub impact: Option<Impact>,
     /// What [`Self::example`] needs to show the impact.
     pub evidence: Option<Box<dyn Evidence>>,
     /// The fingerprint of the existing schema, if Pulsar stores it.
     pub fingerprint: Option<Fingerprint>,
-    /// The values in the broker's line.
+    /// The values in the broker's line. There are none unless the broker is asked, and rejects it.
     pub facts: BrokerFacts,
     /// The line that Pulsar's broker logs for it. `None` in other profiles, or if the broker
     /// accepts it.

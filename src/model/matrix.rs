@@ -5,7 +5,8 @@ use std::sync::Arc;
 use clap::ValueEnum;
 use foldhash::HashMap;
 
-use super::difference::Impact;
+use super::change::Change;
+use super::impact::Impact;
 use super::old_new::OldNew;
 use super::origin::Version;
 use super::rule::Rule;
@@ -98,8 +99,8 @@ pub struct Obstacle {
     pub rule: &'static str,
     /// The declaration, as in a finding.
     pub element: String,
-    /// The values in the earlier and in the later version.
-    pub values: Option<OldNew<String>>,
+    /// The most important change from the earlier to the later version.
+    pub change: Option<Change>,
     /// What happens to a value in the worst case, if that is known.
     pub impact: Option<Impact>,
 }

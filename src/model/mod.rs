@@ -13,11 +13,11 @@ mod broker;
 mod profile;
 mod rule;
 mod change;
-mod difference;
+mod impact;
 mod claim;
 mod fix;
 mod finding;
-mod file_change;
+mod stated;
 mod verdict;
 mod matrix;
 mod admission;
@@ -25,16 +25,15 @@ mod report;
 
 pub use admission::{Admission, Rejection};
 pub use broker::{
-    Broker, BrokerFacts, Checker, Component, Fingerprint, Operation, Role, Side, Work,
+    Broker, BrokerFacts, Checker, Component, Fingerprint, LineForm, Operation, Role, Side, Work,
 };
 pub use change::{Change, InnerProperty, Property};
 pub use claim::{Claim, Concern};
-pub use difference::{Difference, Edit, Impact};
 pub(crate) use error::Result;
 pub use error::{ErrorKind, InputError};
-pub use file_change::FileChange;
 pub use finding::{Description, Evidence, Example, Finding, Occurrence, Status, UsedBy};
 pub use fix::Fix;
+pub use impact::Impact;
 pub use location::{BYTE_ORDER_MARK, Lines, Location, Position, position, to_u32};
 pub use matrix::{Cell, Matrix, Obstacle};
 pub use old_new::OldNew;
@@ -43,6 +42,7 @@ pub use profile::{Level, Profile};
 pub use report::{Calls, Comparison, Outcome, Remark, Report, SchemaSize};
 pub(crate) use rule::rule;
 pub use rule::{Levels, Rule};
+pub use stated::{StatedClaim, StatedSite};
 pub use strategy::{Direction, Strategy};
 pub use verdict::Verdict;
 pub use writer_reader::WriterReader;

@@ -9,8 +9,8 @@ use serde::Serialize;
 use super::document::{self, array, object};
 use super::entry;
 use crate::model::{
-    Admission, Comparison, Component, Finding, Fix, InputError, Location, Matrix, Occurrence,
-    Operation, Outcome, Rejection, Report, Status, Strategy, UsedBy, Verdict, Version,
+    Admission, Change, Comparison, Component, Finding, Fix, InputError, Location, Matrix,
+    Occurrence, Operation, Outcome, Rejection, Report, Status, Strategy, UsedBy, Verdict, Version,
 };
 
 const FORMAT_VERSION: u32 = 3;
@@ -114,6 +114,7 @@ fn finding(finding: &Finding) -> impl Serialize {
         level: finding.level.to_string(),
         undecided: finding.status == Status::Undecided,
         element: &finding.element,
+        changes: array(&finding.changes, change),
         message: &finding.description.message,
         help: if help.is_empty() { None } else { Some(help) },
         fix: finding.fix.as_deref().map(fix),
@@ -122,6 +123,15 @@ fn finding(finding: &Finding) -> impl Serialize {
         methods: finding.methods.as_ref().map(users),
         location: finding.location.as_ref().map(location),
         occurrences: array(&finding.occurrences, |item| occurrence(item, finding.component)),
+    }
+}
+
+/// Converts a change. A value that a version lacks is `null`.
+fn change(change: &Change) -> impl Serialize {
+    object! {
+        property: change.property.to_string(),
+        from: &change.values.old,
+        to: &change.values.new,
     }
 }
 

@@ -38,11 +38,13 @@ pub fn only_adds(files: OldNew<&FileSet>, earlier: &[Earlier]) -> bool {
         && files.new.broken().is_empty()
         && extensions.old == extensions.new
         && !compared.is_incomplete
-        && compared.differences.iter().all(|(difference, cause)| {
-            // A request in any other file may use a new field.
-            let field = cause.at.new.and_then(|it| files.new.pool().field(it));
-            difference.levels == Levels::Info && !field.is_some_and(is_required)
-        })
+        && compared.differences.iter().all(
+            |difference @ super::difference::Found { site: cause, .. }| {
+                // A request in any other file may use a new field.
+                let field = cause.at.new.and_then(|it| files.new.pool().field(it));
+                difference.levels == Levels::Info && !field.is_some_and(is_required)
+            },
+        )
 }
 
 /// The names of the own files that may mean something else to those that import them: a new type can hide one with the same name in

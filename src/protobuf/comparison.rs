@@ -18,10 +18,10 @@ use super::difference::{Found, Pools, of_hit, of_violation};
 use super::matching::{Matches, Start};
 use super::packages::PackageHistory;
 use super::routes::Routes;
-use super::rules::{DIFF_RULES, READ_RULES, name_reused, number_reused};
+use super::rules::{DIFF_RULES, READ_RULES, name_reused, not_compared, number_reused};
 use super::schema::element::Aspect;
 use super::schema::{ElementId, EnumId, Pool, Schema, Service};
-use crate::model::{Difference, Direction, Edit, Impact, Levels, OldNew, Rule, Work};
+use crate::model::{Concern, Direction, Impact, Levels, OldNew, Property, Rule, Work};
 use crate::parallel;
 
 /// How to compare.
@@ -140,19 +140,20 @@ impl Compared {
                 let found = violations
                     .iter()
                     .map(move |it| of_violation(it, direction, pools, in_route(it)));
-                found.map(move |(found, cause)| {
-                    (
-                        Difference {
-                            is_in_response,
-                            ..found
-                        },
-                        cause,
-                    )
+                found.map(move |mut found| {
+                    found.is_in_response = is_in_response;
+                    let is_brokers = matches!(found.levels, Levels::Break | Levels::Undecided)
+                        && *found.rule != not_compared::RULE.rule;
+                    if !as_broker || !is_brokers || is_in_response {
+                        found.rejection = None;
+                    }
+                    found
                 })
             },
         );
         let (mut moved, mut described) = (HashSet::default(), HashSet::default());
-        for (mut found, cause) in walked.chain(edits.differences) {
+        for mut found in walked.chain(edits.differences) {
+            let cause = &found.site;
             let fields = Change {
                 pools: pools.map(|pool| &**pool),
                 at: cause.at,
@@ -165,19 +166,21 @@ impl Compared {
                         found.impact = Some(Impact::None);
                     }
                 }
-                _ if as_broker && found.edit == Edit::Type => {}
+                _ if as_broker && found.concern == Concern::Property(Property::Type) => {}
                 // A field with a new number is also compared with the one that had that number, but that is the same edit.
                 (_, Some(OldNew { old, new }))
                     if old.name != new.name && moved.contains(&found.element) =>
                 {
-                    found.edit = Edit::Identity;
+                    found.concern = Concern::Identity;
                 }
                 _ => {}
             }
-            if found.edit == Edit::Identity && directions.iter().any(|it| found.counts_for(*it)) {
+            if found.concern == Concern::Identity
+                && directions.iter().any(|it| found.counts_for(*it))
+            {
                 described.extend(cause.at.new.map(ElementId::whole));
             }
-            differences.push((found, cause));
+            differences.push(found);
         }
         let additions = edits
             .additions
@@ -196,7 +199,7 @@ impl Compared {
     fn without_well_known(mut self, pools: Pools<'_>) -> Self {
         self.additions
             .retain(|it| !pools.new[pools.new.file(*it)].is_well_known());
-        self.differences.retain(|(_, cause)| {
+        self.differences.retain(|Found { site: cause, .. }| {
             let OldNew { old, new } = pools
                 .zip(cause.at)
                 .map(|(pool, at)| Some(pool[pool.file(at?)].is_well_known()));

@@ -19,7 +19,9 @@ use super::rules::{
     unsupported_feature,
 };
 use super::schema::{ElementId, Message, Pool};
-use crate::model::{self, Description, Difference, Direction, Edit, Levels, OldNew, Role, Side};
+use crate::model::{
+    self, Claim, Concern, Description, Direction, Levels, OldNew, Property, Role, Side,
+};
 use crate::wording::{cut_utf16, simple_name};
 
 /// The files of both versions.
@@ -62,24 +64,25 @@ pub fn of_hit(rule: &'static DiffRule, hit: Hit) -> Found {
         details,
         fix,
     } = hit;
-    let (difference, details) = (Difference::new(&rule.rule, element), details.into());
-    let difference = Difference {
-        edit: edit.unwrap_or(difference.edit),
-        values,
-        details,
-        ..difference
+    let cause = Cause {
+        fix: fix.into(),
+        ..Cause::new(at, describe)
     };
-    (
-        difference,
-        Cause {
-            fix: fix.into(),
-            ..Cause::new(at, describe)
-        },
-    )
+    let mut claim = Claim::new(&rule.rule, element, changes(values, details), cause);
+    claim.concern = edit.unwrap_or(Concern::Rule(rule.rule.id));
+    claim
 }
 
-/// A difference, and where it is.
-pub type Found = (Difference, Cause);
+fn changes(values: Option<OldNew<String>>, details: Vec<String>) -> Vec<model::Change> {
+    let first = values.map(|it| model::Change::new(Property::Content, it));
+    let others = details
+        .iter()
+        .map(|it| model::Change::added(Property::Content, it));
+    first.into_iter().chain(others).collect()
+}
+
+/// A claim, and where it is.
+pub type Found = Claim<Cause>;
 
 /// The difference of a rule about reading. `in_route` says whether it is about JSON that HTTP clients see.
 pub fn of_violation(
@@ -102,13 +105,10 @@ pub fn of_violation(
     };
     let path = &violation.path;
     let undecided = |element: &str, text: Description| {
-        let difference = Difference::new(&violation.rule.rule, element.to_owned());
-        (
-            difference,
-            Cause::new(at, Box::new(move |_, _| text.clone())),
-        )
+        let cause = Cause::new(at, Box::new(move |_, _| text.clone()));
+        Claim::new(&violation.rule.rule, element.to_owned(), Vec::new(), cause)
     };
-    let (difference, cause) = match &violation.facts {
+    let mut claim = match &violation.facts {
         Facts::Change { writer, reader } => {
             let own = changed(
                 violation.rule,
@@ -141,15 +141,12 @@ pub fn of_violation(
     };
     let (impact, facts) = (violation.impact, facts(violation, direction));
     let evidence = ProtobufEvidence::new(violation, direction.writer_reader(pools));
-    (
-        Difference {
-            direction: Some(direction),
-            impact,
-            facts,
-            ..difference
-        },
-        Cause { evidence, ..cause },
-    )
+    claim.direction = Some(direction);
+    claim.impact = impact;
+    claim.blames_existing = facts.schema == Some(Role::Existing);
+    claim.rejection = Some(Box::new(facts));
+    claim.site.evidence = evidence;
+    claim
 }
 
 /// Two declarations that differ. `values` are in the broker's words.
@@ -164,23 +161,7 @@ fn changed(
         ..found
     };
     let values = (rule.values)(&change).unwrap_or_else(|| values.map(String::clone));
-    let difference = Difference::new(&rule.rule, change.element());
-    let edit = (rule.edit)(&change).unwrap_or(difference.edit);
-    let (details, levels) = (
-        details(&change, &values).into(),
-        if in_route {
-            Levels::Route
-        } else {
-            difference.levels
-        },
-    );
-    let difference = Difference {
-        levels,
-        edit,
-        values: Some(values.clone()),
-        details,
-        ..difference
-    };
+    let changes = changes(Some(values.clone()), details(&change, &values));
     let describe: Describe = Box::new(move |change, context| {
         let own = (rule.describe)(change, values.as_ref().map(String::as_str), context);
         let why = if in_route {
@@ -193,7 +174,17 @@ fn changed(
             ..own
         }
     });
-    (difference, Cause::new(change.at, describe))
+    let mut claim = Claim::new(
+        &rule.rule,
+        change.element(),
+        changes,
+        Cause::new(change.at, describe),
+    );
+    claim.concern = (rule.edit)(&change).unwrap_or(Concern::Rule(rule.rule.id));
+    if in_route {
+        claim.levels = Levels::Route;
+    }
+    claim
 }
 
 /// What tells a change from others with the same values: the whole types of two fields or methods, or the old fields in a oneof.
@@ -242,15 +233,16 @@ fn whole_type((pool, at): (&Pool, Option<ElementId>)) -> Option<String> {
 }
 
 /// A difference between two types that are not versions of each other. The edit is that of the field or method that uses them.
-fn replaced((difference, inner): Found, users: Change<'_>, omitted: Option<u32>) -> Found {
+fn replaced(difference: Found, users: Change<'_>, omitted: Option<u32>) -> Found {
     let element = users
         .at
         .new
         .map_or_else(String::new, |user| users.pools.new.full_name(user));
     let types = used_types(&users);
-    let inside = difference.values.iter().map(from_to);
-    let inside = inside
-        .chain(difference.details)
+    let inner = difference.site;
+    let inside = difference
+        .changes
+        .iter()
         .map(|it| format!("{}: {it}", difference.element));
     let others = omitted.map(|hash| format!("others: {hash:08x}"));
     let details = details(&users, &types)
@@ -284,16 +276,13 @@ fn replaced((difference, inner): Found, users: Change<'_>, omitted: Option<u32>)
             ..Description::new(message, help)
         }
     });
-    (
-        Difference {
-            element,
-            edit: Edit::Type,
-            values,
-            details,
-            ..difference
-        },
-        Cause::new(users.at, describe),
-    )
+    Claim {
+        element,
+        concern: Concern::Property(Property::Type),
+        changes: changes(values, details),
+        site: Cause::new(users.at, describe),
+        ..difference
+    }
 }
 
 /// The types of two fields, or those of two methods that differ. Simple names are enough if they differ.

@@ -5,70 +5,74 @@
 use std::fmt::Display;
 
 use super::refusal::Refusal;
-use crate::model::{BrokerFacts, Difference, Fingerprint, Rule, Strategy};
+use crate::model::{BrokerFacts, Claim, Fingerprint, LineForm, Rule, Strategy};
 use crate::wording::cut_utf16;
 
 /// The length of the longest line, in UTF-16 units.
 const MAX_LINE_LENGTH: usize = 2_048;
 
-/// Returns the line for a difference between two native schemas.
-///
-/// The number and the fingerprint of the existing version are left out if they are not known.
-pub fn for_protobuf(
-    difference: &Difference,
-    strategy: Strategy,
-    existing_version: Option<u64>,
-    existing_fingerprint: Option<Fingerprint>,
-) -> String {
-    let mut line = RuleLine::new(difference.rule);
-    line.add_existing_version(existing_version);
-    line.add("strategy", strategy);
-    line.add_if_known("direction", difference.direction);
-    line.add_if_known("existingSchemaSha256", existing_fingerprint);
-    line.add_facts(&difference.facts);
-    line.finish()
+/// The comparison in which the broker rejects a claim.
+#[derive(Clone, Copy, Debug)]
+pub struct LineContext {
+    /// The strategy that the checker was called with.
+    pub strategy: Option<Strategy>,
+    /// The number of the existing version, if it is known.
+    pub existing_version: Option<u64>,
+    /// The fingerprint of the existing version, if it is known.
+    pub existing_fingerprint: Option<Fingerprint>,
 }
 
-/// Returns the first line of the message about Avro schemas, which gives no reason.
-pub fn for_avro(strategy: Strategy) -> String {
-    format!(
-        "Error during schema compatibility check with strategy {strategy}: \
-         org.apache.avro.SchemaValidationException: Unable to read schema:"
-    )
+/// Returns the line for a claim, or `None` if the broker does not reject it.
+pub fn for_claim<S>(claim: &Claim<S>, context: LineContext) -> Option<String> {
+    let facts = claim.rejection.as_deref()?;
+    match &facts.form {
+        LineForm::Native => {
+            let mut line = RuleLine::new(claim.rule);
+            line.add_existing_version(context.existing_version);
+            line.add("strategy", context.strategy?);
+            line.add_if_known("direction", claim.direction);
+            line.add_if_known("existingSchemaSha256", context.existing_fingerprint);
+            line.add_facts(facts);
+            Some(line.finish())
+        }
+        // This is only the first line of the message, which gives no reason.
+        LineForm::Avro => Some(format!(
+            "Error during schema compatibility check with strategy {}: \
+             org.apache.avro.SchemaValidationException: Unable to read schema:",
+            context.strategy?
+        )),
+        LineForm::Verbatim(line) => Some(line.clone()),
+        LineForm::Unlogged => None,
+    }
 }
 
 /// Returns the line for a schema that is rejected without a comparison.
 ///
-/// `difference` is what [`Refusal::difference`] made of the refusal. `existing_version` is the
-/// number of the version that the refusal is about, if any.
-pub fn for_refusal(
+/// `existing_version` is the number of the version that the refusal is about, if any.
+pub(super) fn for_refusal(
     refusal: &Refusal,
-    difference: &Difference,
+    facts: &BrokerFacts,
     existing_version: Option<u64>,
 ) -> String {
+    let mut line = RuleLine::new(refusal.rule());
     match refusal {
-        Refusal::AlwaysIncompatible | Refusal::UnknownStrategy => {
-            let mut line = RuleLine::new(difference.rule);
-            // The element of these two differences is the name of the strategy.
-            line.add("strategy", &difference.element);
-            line.finish()
-        }
+        Refusal::AlwaysIncompatible => line.add("strategy", Strategy::AlwaysIncompatible),
+        Refusal::UnknownStrategy => line.add("strategy", Strategy::Undefined),
         Refusal::Invalid(schema_type, unreadable) if schema_type.is_native() => {
-            let mut line = RuleLine::new(difference.rule);
             line.add_existing_version(existing_version);
             if unreadable.unsupported {
-                line.add_facts(&difference.facts);
+                line.add_facts(facts);
             } else {
                 line.add_text("invalid native descriptor");
             }
-            line.finish()
         }
         Refusal::Invalid(schema_type, _) => {
-            format!("Invalid schema definition data for {schema_type} schema")
+            return format!("Invalid schema definition data for {schema_type} schema");
         }
-        Refusal::Union => "Avro schema typed [UNION] is not supported".to_owned(),
-        Refusal::Other(reason) => cut_utf16(&reason.broker_line(), MAX_LINE_LENGTH),
+        Refusal::Union => return "Avro schema typed [UNION] is not supported".to_owned(),
+        Refusal::Other(reason) => return cut_utf16(&reason.broker_line(), MAX_LINE_LENGTH),
     }
+    line.finish()
 }
 
 /// Builds a line of the checker for native schemas: `RULE: key=value, key=value`.

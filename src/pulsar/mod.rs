@@ -19,9 +19,11 @@ mod stored_schema;
 pub mod rules;
 mod refusal;
 pub mod line;
+mod avro_checker;
 mod plan;
 mod registry;
 
+pub use avro_checker::avro_rejection;
 pub use avro_file::AvroFile;
 pub use plan::{Action, PlannedStep, RegistryPlan};
 pub use refusal::Refusal;

@@ -1,12 +1,16 @@
 //! The reasons for rejecting a schema without comparing it.
 //!
-//! A refusal becomes a finding like any other difference, so it needs a rule and a description.
+//! A refusal becomes a finding like any other claim, so it needs a rule and a description.
 
+use super::line;
 use super::rules::registry_rejects::{self, RejectionReason};
 use super::rules::{always_incompatible, schema_reconstruction_failed, unknown_strategy};
 use super::schema_type::SchemaType;
 use super::unreadable::Unreadable;
-use crate::model::{Description, Difference, Edit, Role, Rule, Strategy, Version};
+use crate::model::{
+    BrokerFacts, Concern, Description, LineForm, Profile, Role, Rule, StatedClaim, Strategy,
+    Version,
+};
 use crate::protobuf::rules::unsupported_feature;
 
 /// What the broker says about a schema that it cannot build, if that has an unsupported construct
@@ -29,46 +33,77 @@ pub enum Refusal {
 }
 
 impl Refusal {
-    /// Turns the refusal into a difference with the rule that reports it.
+    /// Turns the refusal into a claim. In the profile `pulsar`, it has the broker's words, too.
     ///
     /// `existing` is the version that caused the refusal, such as one that cannot be read. It is
     /// `None` if the `proposed` version is refused whatever exists.
-    pub fn difference(&self, existing: Option<&Version>, proposed: &Version) -> Difference {
-        match self {
-            Self::AlwaysIncompatible => {
-                let strategy = Strategy::AlwaysIncompatible.to_string();
-                Difference::new(&always_incompatible::RULE, strategy)
-            }
-            Self::UnknownStrategy => {
-                let strategy = Strategy::Undefined.to_string();
-                Difference::new(&unknown_strategy::RULE, strategy)
-            }
-            Self::Invalid(_, unreadable) if unreadable.unsupported => {
-                let rule = &unsupported_feature::RULE.rule;
-                let mut difference = blame_version(rule, existing, proposed);
-                difference.facts.detail = Some(UNSUPPORTED_DETAIL.to_owned());
-                difference
-            }
-            Self::Invalid(..) | Self::Union => {
-                blame_version(&schema_reconstruction_failed::RULE, existing, proposed)
-            }
-            Self::Other(reason) => {
-                let input = proposed.origin.to_string();
-                let mut difference = Difference::new(&registry_rejects::RULE, input);
-                // Comparing the two schemas reports a changed root message as `Edit::Root`, too.
-                // Differences with the same edit are merged, so the user gets only one finding.
-                if matches!(reason, RejectionReason::OtherRoot(_)) {
-                    difference.edit = Edit::Root;
-                }
-                difference
-            }
+    pub fn claim(
+        &self,
+        existing: Option<&Version>,
+        proposed: &Version,
+        profile: Profile,
+    ) -> StatedClaim {
+        let culprit = existing.unwrap_or(proposed);
+        let element = match self {
+            Self::AlwaysIncompatible => Strategy::AlwaysIncompatible.to_string(),
+            Self::UnknownStrategy => Strategy::Undefined.to_string(),
+            Self::Invalid(..) | Self::Union => culprit.origin.to_string(),
+            Self::Other(_) => proposed.origin.to_string(),
+        };
+
+        let mut claim = StatedClaim::stated(self.rule(), element, self.describe(culprit));
+        claim.blames_existing = self.is_about_validity() && existing.is_some();
+        // Comparing the two schemas finds a changed root message, too. With the same concern, the
+        // user gets only one finding.
+        if matches!(self, Self::Other(RejectionReason::OtherRoot(_))) {
+            claim.concern = Concern::Root;
         }
+        if profile == Profile::Pulsar {
+            claim.rejection = Some(Box::new(self.facts(existing)));
+        }
+        claim
+    }
+
+    /// Returns the rule that reports the refusal.
+    pub(super) fn rule(&self) -> &'static Rule {
+        match self {
+            Self::AlwaysIncompatible => &always_incompatible::RULE,
+            Self::UnknownStrategy => &unknown_strategy::RULE,
+            Self::Invalid(_, unreadable) if unreadable.unsupported => {
+                &unsupported_feature::RULE.rule
+            }
+            Self::Invalid(..) | Self::Union => &schema_reconstruction_failed::RULE,
+            Self::Other(_) => &registry_rejects::RULE,
+        }
+    }
+
+    /// Whether one version is invalid or unsupported on its own.
+    fn is_about_validity(&self) -> bool {
+        matches!(self, Self::Invalid(..) | Self::Union)
+    }
+
+    /// Returns what the broker logs. `existing` is the version that caused the refusal, if any.
+    fn facts(&self, existing: Option<&Version>) -> BrokerFacts {
+        let mut facts = BrokerFacts::default();
+        if self.is_about_validity() {
+            facts.schema = Some(match existing {
+                Some(_) => Role::Existing,
+                None => Role::Proposed,
+            });
+        }
+        if matches!(self, Self::Invalid(_, unreadable) if unreadable.unsupported) {
+            facts.detail = Some(UNSUPPORTED_DETAIL.to_owned());
+        }
+
+        let existing_version = existing.and_then(|version| version.number);
+        facts.form = LineForm::Verbatim(line::for_refusal(self, &facts, existing_version));
+        facts
     }
 
     /// Puts the refusal into words.
     ///
     /// `version` is the existing version that it is about, or else the proposed one.
-    pub fn describe(&self, version: &Version) -> Description {
+    fn describe(&self, version: &Version) -> Description {
         match self {
             Self::AlwaysIncompatible => always_incompatible::describe(),
             Self::UnknownStrategy => unknown_strategy::describe(),
@@ -90,21 +125,4 @@ impl From<RejectionReason> for Refusal {
     fn from(reason: RejectionReason) -> Self {
         Self::Other(reason)
     }
-}
-
-/// Makes a difference that names a whole version as the invalid or unsupported one: `existing` if
-/// it is given, and otherwise `proposed`.
-fn blame_version(
-    rule: &'static Rule,
-    existing: Option<&Version>,
-    proposed: &Version,
-) -> Difference {
-    let (version, blamed_role) = match existing {
-        Some(existing) => (existing, Role::Existing),
-        None => (proposed, Role::Proposed),
-    };
-
-    let mut difference = Difference::new(rule, version.origin.to_string());
-    difference.facts.schema = Some(blamed_role);
-    difference
 }

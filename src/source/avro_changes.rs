@@ -18,7 +18,7 @@ use super::avro_sets;
 use super::context::LoadContext;
 use super::git::{Snapshot, TrackedPath};
 use super::paths::{is_avro, with_slashes};
-use crate::model::{FileChange, Result};
+use crate::model::{Result, StatedClaim};
 use crate::protobuf::shared_parts;
 
 /// What happened to the Avro schemas in a directory. Paths start at the top of the repository.
@@ -27,7 +27,7 @@ pub(super) struct AvroChanges {
     /// The schemas to check.
     pub(super) changed: BTreeSet<PathBuf>,
     /// The schemas of the latest commit that were deleted.
-    pub(super) deleted: Vec<FileChange>,
+    pub(super) deleted: Vec<StatedClaim>,
 }
 
 impl AvroChanges {

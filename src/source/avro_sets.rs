@@ -17,7 +17,7 @@ use itertools::Itertools;
 use super::input::{History, Input};
 use super::rules::file_skipped;
 use super::version_name;
-use crate::model::{ErrorKind, FileChange, Origin};
+use crate::model::{ErrorKind, Origin, StatedClaim};
 use crate::protobuf::rules::{added, message_removed};
 use crate::wording::simple_name;
 
@@ -82,17 +82,11 @@ pub(super) fn split(mut history: History, is_audit: bool) -> Vec<History> {
         let before = |at: usize| Some(Arc::clone(&history.versions[at.checked_sub(1)?].version));
         if newest.at < last && (is_audit || newest.at + 1 == last) {
             let change = removed(newest.element(), &newest.input.version.origin);
-            history.changes.push(FileChange {
-                existing: before(newest.at + 1),
-                ..change
-            });
+            history.changes.push(change.against(before(newest.at + 1)));
         }
         if oldest.at > 0 && !is_one_file && (is_audit || oldest.at == last && chain.len() == 1) {
             let change = new(oldest.element(), &oldest.input.version.origin);
-            history.changes.push(FileChange {
-                existing: before(oldest.at),
-                ..change
-            });
+            history.changes.push(change.against(before(oldest.at)));
         }
         let mut versions: Vec<Input> = chain.iter().rev().map(|it| it.input.clone()).collect();
         let is_changed = versions.windows(2).any(|it| !is_same(&it[0], &it[1]));
@@ -134,14 +128,14 @@ pub(super) fn split(mut history: History, is_audit: bool) -> Vec<History> {
 }
 
 /// An Avro schema that only the new version of a directory has.
-pub(super) fn new(name: &str, file: &Origin) -> FileChange {
-    FileChange::new(&added::RULE.rule, name, added::describe("schema", name)).in_file(file)
+pub(super) fn new(name: &str, file: &Origin) -> StatedClaim {
+    StatedClaim::stated(&added::RULE.rule, name, added::describe("schema", name)).in_file(file)
 }
 
 /// An Avro schema that only the old version of a directory has.
-pub(super) fn removed(name: &str, file: &Origin) -> FileChange {
+pub(super) fn removed(name: &str, file: &Origin) -> StatedClaim {
     let description = message_removed::describe_removed("schema", name);
-    FileChange::new(&message_removed::RULE.rule, name, description).in_file(file)
+    StatedClaim::stated(&message_removed::RULE.rule, name, description).in_file(file)
 }
 
 fn is_same(old: &Input, new: &Input) -> bool {

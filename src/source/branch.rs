@@ -14,7 +14,7 @@ use super::paths::{is_proto, is_schema, repository_top};
 use super::rules::{file_skipped, settings_changed};
 use super::settings_file::SettingsFile;
 use super::{Input, proposed};
-use crate::model::{ErrorKind, FileChange, Result};
+use crate::model::{ErrorKind, Result, StatedClaim};
 use crate::protobuf::syntax;
 use crate::wording;
 
@@ -74,7 +74,7 @@ impl<'a> Branch<'a> {
         &self,
         file: Option<&SettingsFile>,
         name: Option<&str>,
-    ) -> Result<Vec<FileChange>> {
+    ) -> Result<Vec<StatedClaim>> {
         let Self {
             new: TrackedPath { repository, .. },
             old,
@@ -111,7 +111,7 @@ impl<'a> Branch<'a> {
     }
 
     /// The changed schemas below the settings that none of these subjects contains, imports or excludes.
-    pub fn uncovered(&self, subjects: &[&Inputs]) -> Result<Vec<FileChange>> {
+    pub fn uncovered(&self, subjects: &[&Inputs]) -> Result<Vec<StatedClaim>> {
         let Self { new, old, context } = self;
         let inside = |path: &Path| new.repository.path_from_top(path);
         let mut named = Vec::new();

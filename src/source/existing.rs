@@ -23,7 +23,7 @@ use super::paths::is_avro;
 use super::reader::Reader;
 use super::rules::file_skipped;
 use super::{avro_changes, avro_sets, directory, disk, proposed, registry, version_name};
-use crate::model::{ErrorKind, FileChange, InputError, Result};
+use crate::model::{ErrorKind, InputError, Result};
 use crate::wording;
 
 /// The schema that existing versions are compared with. An audit has none.
@@ -287,10 +287,9 @@ impl Commits<'_> {
             (next.path, next.snapshot) = (path.to_owned(), Some(new.clone()));
             let files = last.files().cloned().unwrap_or_default();
             for change in next.changed_submodules_and_links(old, &files, self.context)? {
-                self.out.changes.push(FileChange {
-                    existing: Some(Arc::clone(&last.version)),
-                    ..change
-                });
+                self.out
+                    .changes
+                    .push(change.against(Some(Arc::clone(&last.version))));
             }
         }
         Ok(())
@@ -332,10 +331,8 @@ impl Commits<'_> {
                     .map_or(&only.origin, |at| &at.file)
                     .path();
                 let existing = (!is_latest).then(|| Arc::clone(only));
-                self.out.changes.push(FileChange {
-                    existing,
-                    ..file_skipped::had_errors(file, error)
-                });
+                let skipped = file_skipped::had_errors(file, error);
+                self.out.changes.push(skipped.against(existing));
             }
             _ => self.out.append(version),
         }

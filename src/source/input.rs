@@ -5,7 +5,7 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use crate::model::{ErrorKind, FileChange, InputError, Origin, Strategy, Version};
+use crate::model::{ErrorKind, InputError, Origin, StatedClaim, Strategy, Version};
 use crate::protobuf::schema::Pool;
 use crate::protobuf::{Earlier, FileSet};
 use crate::pulsar::StoredSchema;
@@ -190,11 +190,11 @@ pub struct History {
     /// Whether it is expected that there is no existing version, as for a new file or the first commit.
     pub may_be_first: bool,
     /// What changed besides the declarations of these versions.
-    pub changes: Vec<FileChange>,
+    pub changes: Vec<StatedClaim>,
     /// The strategy of a live registry, if it was asked for one.
     pub strategy: Option<Strategy>,
     /// A live registry's refusal of the proposed schema.
-    pub refusal: Option<FileChange>,
+    pub refusal: Option<StatedClaim>,
     /// What git remembers from before the latest existing version, once it was asked.
     pub memory: Option<Vec<Earlier>>,
     /// How many files were left out on both sides, because no change can affect them.

@@ -8,7 +8,7 @@ use super::environment::Environment;
 use super::http::Registries;
 use super::locator::Locator;
 use super::max_size::MaxSize;
-use crate::model::FileChange;
+use crate::model::StatedClaim;
 
 /// The schemas of a check, and how to read them.
 #[derive(Clone, Debug, Default)]
@@ -35,7 +35,7 @@ pub struct Inputs {
     /// How to reach live registries.
     pub registries: Registries,
     /// Changes that belong to no subject, but are reported with this one.
-    pub changes: Vec<FileChange>,
+    pub changes: Vec<StatedClaim>,
 }
 
 impl Inputs {

@@ -15,7 +15,7 @@ use super::input::{Content, History, Input};
 use super::inputs::Inputs;
 use super::resolve::{Plan, in_git};
 use super::{additions, avro_sets, memory, proposed};
-use crate::model::{ErrorKind, FileChange, InputError, Origin, Result, Strategy};
+use crate::model::{ErrorKind, InputError, Origin, Result, StatedClaim, Strategy};
 use crate::parallel;
 
 /// What a check compares. That decides which files have to be read.
@@ -247,8 +247,8 @@ fn other_changes(
     context: &LoadContext<'_>,
     plan: &Plan,
     proposed: &[Input],
-) -> Result<Vec<FileChange>> {
-    let mut changes: Vec<FileChange> = plan
+) -> Result<Vec<StatedClaim>> {
+    let mut changes: Vec<StatedClaim> = plan
         .changes
         .iter()
         .flat_map(|(_, changes)| changes.clone())

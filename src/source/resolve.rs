@@ -17,7 +17,7 @@ use super::git::{
     ChangedPath, CheckedRevision, ComparisonBase, LocatedPath, Repositories, Snapshot, TrackedPath,
 };
 use super::paths::{is_avro, is_proto, repository_top};
-use crate::model::{ErrorKind, FileChange, InputError, Result};
+use crate::model::{ErrorKind, InputError, Result, StatedClaim};
 
 /// A source in git, and the commits that it is compared with.
 type InGit = (TrackedPath, Vec<Snapshot>);
@@ -34,7 +34,7 @@ pub(super) struct Plan {
     /// Whether `against` has only revisions without a path, so that each proposed schema is compared with itself.
     pub(super) follows: bool,
     /// The changes in a directory that belong to no proposed schema.
-    pub(super) changes: Vec<(Source, Vec<FileChange>)>,
+    pub(super) changes: Vec<(Source, Vec<StatedClaim>)>,
 }
 
 impl Plan {

@@ -10,7 +10,7 @@ pub mod avro_value_not_readable;
 pub mod avro_values_affected;
 
 use super::resolve::{AvroMember, Problem, ProblemKind};
-use crate::model::{BrokerFacts, Description, Difference, Edit, Impact, Rule, WriterReader};
+use crate::model::{Change, Claim, Concern, Description, Impact, Property, Rule};
 use crate::protobuf::rules::{added, enum_value_removed, field_removed, package_renamed};
 
 /// All rules for Avro.
@@ -29,29 +29,20 @@ struct ProblemRule {
 }
 
 impl Problem {
-    /// Returns the problem as a difference, which is what profiles and strategies judge.
-    pub fn difference(&self) -> Difference {
+    /// Returns the problem as a claim, which is what profiles and strategies judge.
+    pub fn into_claim(self) -> Claim<Self> {
         let rule = rule_for(self.kind).rule;
-        let mut difference = Difference::new(rule, self.element.clone());
-        difference.edit = edit_for(self.kind, rule);
+        let mut claim = Claim::new(rule, self.element.clone(), Vec::new(), self);
+        let problem = &claim.site;
+        claim.concern = concern_for(problem.kind, rule);
 
-        // An edit such as an added field is the same whichever version reads. So it has no
-        // direction, and says nothing about a writer and a reader.
-        if self.kind.is_edit() {
-            return difference;
+        // An edit such as an added field is the same whichever version reads.
+        if !problem.kind.is_edit() {
+            claim.direction = Some(problem.direction);
+            claim.impact = impact_for(problem.kind);
+            claim.changes = vec![Change::new(Property::Type, problem.values.as_ref())];
         }
-
-        let values = WriterReader::from_versions(self.values.clone(), self.direction);
-        difference.facts = BrokerFacts {
-            path: Some(self.element.clone()),
-            writer: Some(values.writer),
-            reader: Some(values.reader),
-            ..BrokerFacts::default()
-        };
-        difference.direction = Some(self.direction);
-        difference.impact = impact_for(self.kind);
-        difference.values = Some(self.values.clone());
-        difference
+        claim
     }
 
     /// Puts the problem into the words of its rule.
@@ -112,15 +103,15 @@ fn rule_for(kind: ProblemKind) -> ProblemRule {
 
 /// Returns what was done to the element. A check later merges the differences with the same element
 /// and the same edit into one finding.
-fn edit_for(kind: ProblemKind, rule: &Rule) -> Edit {
+fn concern_for(kind: ProblemKind, rule: &Rule) -> Concern {
     match kind {
         ProblemKind::Type
         | ProblemKind::Root
         | ProblemKind::Unresolvable(_)
         | ProblemKind::UnionMember
-        | ProblemKind::Inexact => Edit::Type,
-        ProblemKind::Scale | ProblemKind::RenamedNamespace => Edit::Other(rule.id),
-        _ => Edit::Identity,
+        | ProblemKind::Inexact => Concern::Property(Property::Type),
+        ProblemKind::Scale | ProblemKind::RenamedNamespace => Concern::Rule(rule.id),
+        _ => Concern::Identity,
     }
 }
 

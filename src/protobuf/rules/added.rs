@@ -17,7 +17,7 @@ fn find(diff: &Diff<'_>) -> Vec<Hit> {
         Hit::new(diff, at, move |change, _| {
             describe(id.noun(), &change.element())
         })
-        .edit(Edit::Identity)
+        .edit(Concern::Identity)
     });
     hits.collect()
 }

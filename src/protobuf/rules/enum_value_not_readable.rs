@@ -12,7 +12,7 @@ pub static RULE: ReadRule = ReadRule {
         "a reader misses an enum value, or reads another one"
     ),
     impact,
-    edit: |_| Some(Edit::Identity),
+    edit: |_| Some(Concern::Identity),
     describe,
     ..ReadRule::DEFAULT
 };

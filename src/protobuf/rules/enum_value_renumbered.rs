@@ -46,5 +46,5 @@ fn hit(diff: &Diff<'_>, edited: &Edited<'_>, values: OldNew<Member<'_>>) -> Hit 
                 places.old, places.new
             ))
     });
-    hit.edit(Edit::Identity).values(numbers)
+    hit.edit(Concern::Identity).values(numbers)
 }

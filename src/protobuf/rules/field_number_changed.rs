@@ -7,7 +7,7 @@ pub static RULE: ReadRule = ReadRule {
     rule: rule!(FIELD_NUMBER_CHANGED, Break, "a field's number changed"),
     aspect: Aspect::Number,
     impact,
-    edit: |_| Some(Edit::Identity),
+    edit: |_| Some(Concern::Identity),
     describe,
     ..ReadRule::DEFAULT
 };

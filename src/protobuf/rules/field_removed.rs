@@ -22,7 +22,7 @@ pub(super) fn removed_members(diff: &Diff<'_>, of_enums: bool) -> Vec<Hit> {
             describe(at.old.noun(), &change.element())
         })
     });
-    hits.map(|hit| hit.edit(Edit::Identity)).collect()
+    hits.map(|hit| hit.edit(Concern::Identity)).collect()
 }
 
 /// Says that a declaration was removed.

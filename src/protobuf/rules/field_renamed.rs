@@ -21,7 +21,7 @@ pub(super) fn renamed_members(diff: &Diff<'_>, of_enums: bool) -> Vec<Hit> {
         .flat_map(Edited::renamed);
     let hits = renamed
         .map(|both| Hit::new(diff, both.map(|it| it.id), describe).values(both.map(|it| it.name)));
-    hits.map(|hit| hit.edit(Edit::Identity)).collect()
+    hits.map(|hit| hit.edit(Concern::Identity)).collect()
 }
 
 fn describe(change: &Change<'_>, _: &mut Context<'_, '_>) -> Description {

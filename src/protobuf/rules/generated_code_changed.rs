@@ -94,7 +94,7 @@ fn replaced_or_moved(diff: &Diff<'_>) -> Vec<Hit> {
             .filter(|_| !is_same);
         hits.extend(hit.map(|hit| {
             hit.named(diff.pools.new.full_name(users.new))
-                .edit(Edit::Type)
+                .edit(Concern::Property(crate::model::Property::Type))
         }));
     }
     let moved = diff
@@ -122,7 +122,7 @@ fn replaced_or_moved(diff: &Diff<'_>) -> Vec<Hit> {
         let OldNew { old, new } = diff.pools.files(*at);
         let hit = changed(diff, *at, property, values, "code that imports it")
             .filter(|_| old.package == new.package);
-        hits.extend(hit.map(|it| it.edit(Edit::Identity)));
+        hits.extend(hit.map(|it| it.edit(Concern::Identity)));
     }
     hits
 }
@@ -183,7 +183,7 @@ fn options(diff: &Diff<'_>, at: OldNew<ElementId>) -> Vec<Hit> {
                 details: vec![name.to_owned()],
                 ..hit
             }
-            .edit(Edit::Other(option.name)),
+            .edit(Concern::Rule(option.name)),
         )
     });
     hits.collect()
@@ -246,7 +246,7 @@ fn oneofs(diff: &Diff<'_>, ids: OldNew<MessageId>) -> Vec<Hit> {
         let hit = changed(diff, at, "oneof", names, "code that uses it")?;
         Some(
             hit.named(format!("{}.{oneof}", new.name))
-                .edit(Edit::Other(oneof_conflict::RULE.rule.id)),
+                .edit(Concern::Rule(oneof_conflict::RULE.rule.id)),
         )
     });
     hits.collect()

@@ -14,7 +14,7 @@ pub static RULE: ReadRule = ReadRule {
         "an enum value has a different name in JSON"
     ),
     impact: |_, _| Impact::Refused,
-    edit: |_| Some(Edit::Identity),
+    edit: |_| Some(Concern::Identity),
     describe,
     ..ReadRule::DEFAULT
 };

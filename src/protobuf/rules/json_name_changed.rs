@@ -10,7 +10,7 @@ pub static RULE: ReadRule = ReadRule {
         "a field has a different name in JSON"
     ),
     impact: |_, _| Impact::Refused,
-    edit: |_| Some(Edit::Identity),
+    edit: |_| Some(Concern::Identity),
     describe,
     ..ReadRule::DEFAULT
 };

@@ -25,7 +25,7 @@ fn find(diff: &Diff<'_>) -> Vec<Hit> {
         .named(diff.pools.old.full_name(removed))
     });
     hits.map(|hit| Hit {
-        edit: diff.has_root.then_some(Edit::Root),
+        edit: diff.has_root.then_some(Concern::Root),
         ..hit
     })
     .collect()

@@ -60,7 +60,7 @@ pub use rule::{DiffRule, Facts, Hit, MAX_VALUE, ReadRule};
 /// What rules are written with.
 mod prelude {
     pub use super::rule::{DiffRule, Facts, Hit, ReadRule};
-    pub(crate) use crate::model::{Description, Edit, Impact, OldNew, rule};
+    pub(crate) use crate::model::{Concern, Description, Impact, OldNew, rule};
     pub use crate::protobuf::change::{Change, Context};
     pub use crate::protobuf::diff::{Diff, Edited, Member};
     pub use crate::protobuf::impact::Impacts;

@@ -65,5 +65,5 @@ fn reuse(diff: &Diff<'_>, edited: &Edited<'_>, member: Member<'_>) -> Option<Hit
             &help,
         )
     });
-    Some(hit.edit(Edit::Identity))
+    Some(hit.edit(Concern::Identity))
 }

@@ -1,7 +1,7 @@
 //! Something changed, but cannot be compared. `NOT_COMPARED.md` explains it to users.
 
 use super::prelude::*;
-use crate::model::FileChange;
+use crate::model::StatedClaim;
 
 /// The rule.
 pub static RULE: ReadRule = ReadRule {
@@ -11,7 +11,7 @@ pub static RULE: ReadRule = ReadRule {
         "something changed, but cannot be compared"
     ),
     aspect: Aspect::Type,
-    edit: |_| Some(Edit::Type),
+    edit: |_| Some(Concern::Property(crate::model::Property::Type)),
     values,
     describe: |change, OldNew { old, new }, _| {
         let help = "check the names of the types, or add the directory with their files: `-I DIR`";
@@ -28,6 +28,6 @@ fn values(change: &Change<'_>) -> Option<OldNew<String>> {
 }
 
 /// Something other than a pair of declarations that cannot be compared.
-pub fn change(element: impl Into<String>, message: String, help: impl Into<String>) -> FileChange {
-    FileChange::new(&RULE.rule, element, Description::new(message, help))
+pub fn change(element: impl Into<String>, message: String, help: impl Into<String>) -> StatedClaim {
+    StatedClaim::stated(&RULE.rule, element, Description::new(message, help))
 }

@@ -58,7 +58,7 @@ fn removed_members<'a>(
                     .labels("", change.without() + " now")
             },
         );
-        Some(Hit { fix, ..hit }.edit(Edit::Identity))
+        Some(Hit { fix, ..hit }.edit(Concern::Identity))
     })
 }
 

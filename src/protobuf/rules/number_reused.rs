@@ -64,7 +64,7 @@ fn reuse(diff: &Diff<'_>, edited: &Edited<'_>, member: Member<'_>) -> Option<Hit
         },
     );
     Some(
-        hit.edit(Edit::Identity)
+        hit.edit(Concern::Identity)
             .values(["absent".to_owned(), number.to_string()].into()),
     )
 }

@@ -11,7 +11,7 @@ pub static RULE: ReadRule = ReadRule {
     ),
     aspect: Aspect::Label,
     impact,
-    edit: |change| change.fields().is_none().then_some(Edit::Identity),
+    edit: |change| change.fields().is_none().then_some(Concern::Identity),
     describe,
     ..ReadRule::DEFAULT
 };

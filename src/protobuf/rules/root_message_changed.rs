@@ -11,7 +11,7 @@ pub static RULE: ReadRule = ReadRule {
         "the root message's full name changed"
     ),
     impact,
-    edit: |_| Some(Edit::Root),
+    edit: |_| Some(Concern::Root),
     describe: |_, names, _| {
         let message = format!(
             "the root message changed from `{}` to `{}`",

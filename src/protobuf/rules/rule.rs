@@ -1,6 +1,6 @@
 //! The two kinds of rules: those about reading, which a walk applies in each direction, and those about edits, which look at a diff.
 
-use crate::model::{Description, Edit, Impact, Levels, OldNew, Rule, Side};
+use crate::model::{Concern, Description, Impact, Levels, OldNew, Rule, Side};
 use crate::protobuf::change::{Change, Context, Describe, Site};
 use crate::protobuf::diff::Diff;
 use crate::protobuf::impact::Impacts;
@@ -21,7 +21,7 @@ pub struct ReadRule {
     /// What was really edited, if that is not the field: for example its enum.
     pub cause: fn(&Change<'_>) -> Option<OldNew<ElementId>>,
     /// What was done to the element, if other rules may describe that, too.
-    pub edit: fn(&Change<'_>) -> Option<Edit>,
+    pub edit: fn(&Change<'_>) -> Option<Concern>,
     /// What both versions have, if users write that differently than the broker.
     pub values: fn(&Change<'_>) -> Option<OldNew<String>>,
     /// Puts a change into words. It also gets the values.
@@ -92,7 +92,7 @@ pub struct Hit {
     /// The full name of the edited declaration.
     pub element: String,
     /// What was done to it, if other rules may describe that, too.
-    pub edit: Option<Edit>,
+    pub edit: Option<Concern>,
     /// The declarations.
     pub at: Site,
     /// Puts it into words.
@@ -135,7 +135,7 @@ impl Hit {
     }
 
     /// Says what was done.
-    pub fn edit(self, edit: Edit) -> Self {
+    pub fn edit(self, edit: Concern) -> Self {
         Self {
             edit: Some(edit),
             ..self

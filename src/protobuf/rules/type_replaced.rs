@@ -37,7 +37,10 @@ fn find(diff: &Diff<'_>) -> Vec<Hit> {
             describe(change, types, &lacking)
         });
         let hit = Hit { details, ..hit }.named(diff.pools.new.full_name(users.new));
-        Some(hit.edit(Edit::Type).values(diff.pools.names(types)))
+        Some(
+            hit.edit(Concern::Property(crate::model::Property::Type))
+                .values(diff.pools.names(types)),
+        )
     });
     hits.collect()
 }

@@ -2,7 +2,7 @@
 //! it to users.
 
 use super::always_incompatible;
-use crate::model::{Description, FileChange, OldNew, Rule, rule};
+use crate::model::{BrokerFacts, Description, LineForm, OldNew, Rule, StatedClaim, rule};
 use crate::pulsar::SchemaType;
 use crate::pulsar::key_value::KeyValue;
 
@@ -109,7 +109,7 @@ impl RejectionReason {
 /// Reports that a registry with Confluent's interface refuses a schema for a `subject`.
 ///
 /// `reasons` is what that registry said, which may be nothing.
-pub fn subject_refusal(subject: &str, reasons: &str) -> FileChange {
+pub fn subject_refusal(subject: &str, reasons: &str) -> StatedClaim {
     let reasons = if reasons.is_empty() {
         "it gives no reason; removed fields and messages are common ones"
     } else {
@@ -121,7 +121,13 @@ pub fn subject_refusal(subject: &str, reasons: &str) -> FileChange {
         "undo what the registry objects to, change the subject's compatibility level, or use a \
          new subject",
     );
-    FileChange::new(&RULE, subject, description)
+    let mut claim = StatedClaim::stated(&RULE, subject, description);
+    // The profile `pulsar` only fails for what is rejected.
+    claim.rejection = Some(Box::new(BrokerFacts {
+        form: LineForm::Unlogged,
+        ..BrokerFacts::default()
+    }));
+    claim
 }
 
 /// Returns the names of the types of a key and a value, or `nothing` twice if there are none.

@@ -16,7 +16,7 @@ use super::objects::{EntryKind, short_id};
 use super::repository::Repository;
 use super::snapshot::Snapshot;
 use super::tracked::TrackedPath;
-use crate::model::{FileChange, OldNew, Result};
+use crate::model::{OldNew, Result, StatedClaim};
 use crate::protobuf::FileSet;
 use crate::protobuf::rules::not_compared;
 use crate::source::context::LoadContext;
@@ -34,7 +34,7 @@ impl TrackedPath {
         old: &Snapshot,
         files: &FileSet,
         context: &LoadContext<'_>,
-    ) -> Result<Vec<FileChange>> {
+    ) -> Result<Vec<StatedClaim>> {
         let mut changes = Vec::new();
         for changed in old.diff(self.snapshot.as_ref())? {
             let path = Path::new(&changed.path);
@@ -67,7 +67,7 @@ impl TrackedPath {
         changed: &ChangedPath,
         files: &FileSet,
         repositories: &Repositories,
-    ) -> Result<Option<FileChange>> {
+    ) -> Result<Option<StatedClaim>> {
         let path = &changed.path;
         let Some(submodule) = self.open_submodule(changed, repositories)? else {
             return Ok(self.unavailable_submodule_change(changed, files));
@@ -102,7 +102,7 @@ impl TrackedPath {
             commits.old
         );
         let change = not_compared::change(path, message, help);
-        Ok(Some(change.with_values(commits)))
+        Ok(Some(change.with_content(commits)))
     }
 
     /// Opens a changed submodule. Returns `None` if it is not checked out, or lacks a commit that
@@ -135,7 +135,7 @@ impl TrackedPath {
         &self,
         changed: &ChangedPath,
         files: &FileSet,
-    ) -> Option<FileChange> {
+    ) -> Option<StatedClaim> {
         let path = &changed.path;
         let submodule = Path::new(path);
         let may_matter =
@@ -147,7 +147,7 @@ impl TrackedPath {
         let message = format!("the submodule `{path}` may have other schemas now");
         let help = format!("check it out with its history, or leave it out: `--exclude {path}/`");
         let change = not_compared::change(path, message, help);
-        Some(change.with_values(short_ids(&changed.ids)))
+        Some(change.with_content(short_ids(&changed.ids)))
     }
 
     /// Whether one of `files` was read from a submodule, or has a missing import that could be in
@@ -166,7 +166,7 @@ impl TrackedPath {
 
     /// Describes a symbolic link that has changed since `old`. Returns `None` if it led to no
     /// schemas, or if the check compares them anyway.
-    fn link_change(&self, old: &Snapshot, link: &Path) -> Result<Option<FileChange>> {
+    fn link_change(&self, old: &Snapshot, link: &Path) -> Result<Option<StatedClaim>> {
         let Some(old_target) = old.real_path(link)? else {
             return Ok(None);
         };
@@ -195,7 +195,7 @@ impl TrackedPath {
             new: with_slashes(&new_target.unwrap_or_default()),
         };
         let change = not_compared::change(&path, message, help);
-        Ok(Some(change.with_values(targets)))
+        Ok(Some(change.with_content(targets)))
     }
 
     /// Whether a check of this directory reads `target` under the name `link`. It does if the link

@@ -16,7 +16,7 @@ use serde_json::value::RawValue;
 use super::history::{self, BuiltInFile};
 use super::response::{Reference, Response, parse_confluent_text};
 use crate::avro::AvroNames;
-use crate::model::{ErrorKind, FileChange, InputError, Origin, Result, Strategy, Version};
+use crate::model::{ErrorKind, InputError, Origin, Result, StatedClaim, Strategy, Version};
 use crate::protobuf::rules::not_compared;
 use crate::pulsar::rules::registry_rejects;
 use crate::source::context::LoadContext;
@@ -104,7 +104,7 @@ struct FetchedVersions {
     /// The Protobuf and Avro schemas: first the requested versions, then their references.
     responses: Vec<Response>,
     /// One finding for each schema in another language, which cannot be compared.
-    unsupported: Vec<FileChange>,
+    unsupported: Vec<StatedClaim>,
 }
 
 /// What the registry says about a proposed schema.
@@ -276,7 +276,7 @@ impl ConfluentSubject<'_> {
         &self,
         version: SubjectVersion,
         answer: VersionAnswer,
-    ) -> Result<Response, FileChange> {
+    ) -> Result<Response, StatedClaim> {
         let SubjectVersion { subject, number } = version;
         let text = answer.text.into_bytes();
         let version = Arc::new(Version {

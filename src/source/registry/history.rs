@@ -11,7 +11,7 @@ use itertools::Itertools;
 use serde_json::value::RawValue;
 
 use super::response::{Reference, Response, ResponseSchema, parse_list, parse_versions};
-use crate::model::{ErrorKind, FileChange, InputError, Origin, Result, Version};
+use crate::model::{ErrorKind, InputError, Origin, Result, StatedClaim, Version};
 use crate::protobuf::descriptor::decode::{MAX_DECLARED, TOO_MANY};
 use crate::protobuf::rules::not_compared;
 use crate::protobuf::{SourceText, syntax};
@@ -130,7 +130,7 @@ pub(super) fn of_subject(
         // This version stays in the history, so the findings are tied to it.
         for reference in missing {
             let mut finding = report_missing(reference, &version);
-            finding.existing = Some(Arc::clone(&version));
+            finding.site.existing = Some(Arc::clone(&version));
             history.changes.push(finding);
         }
 
@@ -436,7 +436,7 @@ fn origin_of_file(name: &str, version: &Version) -> Origin {
 
 /// Reports that a version references a schema for which there is no response. A file on disk with
 /// the same name is no substitute, because it may have changed since the version was registered.
-fn report_missing(reference: &Reference, version: &Version) -> FileChange {
+fn report_missing(reference: &Reference, version: &Version) -> StatedClaim {
     let name = wording::cut(&reference.name);
     let message = format!(
         "{} references `{name}`, which it does not contain",

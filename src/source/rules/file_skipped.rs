@@ -1,6 +1,6 @@
 //! A changed file was not compared. `FILE_SKIPPED.md` explains it to users.
 
-use crate::model::{Description, FileChange, InputError, Origin, Rule, rule};
+use crate::model::{Description, InputError, Origin, Rule, StatedClaim, rule};
 
 /// The rule.
 pub static RULE: Rule = rule!(
@@ -10,21 +10,18 @@ pub static RULE: Rule = rule!(
 );
 
 /// Reports that a file, or all files of a version, were skipped because the old text has an error.
-pub fn had_errors(name: &str, error: &InputError) -> FileChange {
+pub fn had_errors(name: &str, error: &InputError) -> StatedClaim {
     let message = format!(
         "`{name}` was not compared, because its old version has errors: {}",
         error.message
     );
     let description = Description::new(message, "review its changes by hand");
-    FileChange {
-        location: error.location.clone(),
-        ..FileChange::new(&RULE, name, description)
-    }
+    StatedClaim::stated(&RULE, name, description).located(error.location.clone())
 }
 
 /// Reports that a file changed, but that no subject checks it.
-pub fn has_no_subject(file: &Origin) -> FileChange {
+pub fn has_no_subject(file: &Origin) -> StatedClaim {
     let message = format!("`{file}` changed, but belongs to no subject");
     let help = "add a `[[subject]]` for it or one without `proposed`, or `exclude` it";
-    FileChange::new(&RULE, file.path(), Description::new(message, help)).in_file(file)
+    StatedClaim::stated(&RULE, file.path(), Description::new(message, help)).in_file(file)
 }

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use crate::model::{Description, FileChange, Location, Origin, Rule, rule};
+use crate::model::{Description, Location, Origin, Rule, StatedClaim, rule};
 
 /// The rule.
 pub static RULE: Rule = rule!(SETTINGS_CHANGED, Warning, "the branch edits the settings");
@@ -16,7 +16,7 @@ pub fn compare(
     commit: &str,
     old: Option<&[u8]>,
     new: Option<&[u8]>,
-) -> Option<FileChange> {
+) -> Option<StatedClaim> {
     let old_text = String::from_utf8_lossy(old.unwrap_or_default());
     let new_text = String::from_utf8_lossy(new.unwrap_or_default());
     if old_text.lines().eq(new_text.lines()) {
@@ -31,13 +31,13 @@ pub fn compare(
     let message =
         format!("`{file}` was {verb} since {commit}, and this check already follows that");
     let help = "review it together with the schemas: settings can hide a break";
-    let mut change =
-        FileChange::new(&RULE, file.path(), Description::new(message, help)).in_file(file);
+    let mut claim =
+        StatedClaim::stated(&RULE, file.path(), Description::new(message, help)).in_file(file);
 
     if let Some(line) = first_changed_line(&old_text, &new_text) {
-        change.location = Some(Location::in_text(file, new_text.as_bytes(), line));
+        claim.site.location = Some(Location::in_text(file, new_text.as_bytes(), line));
     }
-    Some(change)
+    Some(claim)
 }
 
 /// Returns the byte range of the first line of `new` that differs from `old`, without its line
