@@ -7,7 +7,7 @@ use std::sync::OnceLock;
 use foldhash::HashSet;
 
 use super::compare::Violation;
-use super::options::route::has_route;
+use super::http::has_route;
 use super::schema::{Pool, Target};
 use crate::model::Direction;
 

@@ -1,4 +1,4 @@
-//! What options mean: HTTP routes and validation rules.
+//! What options mean: validation rules.
 //!
 //! `read` turns the options of a declaration into a [`OptionValue`], which is the same for all spellings and for descriptors. Nothing here
 //! fails: what cannot be read stays as it is, so that it can still be compared with its old version.
@@ -11,7 +11,6 @@
 
 mod value;
 mod read;
-pub mod route;
 mod check;
 pub mod validation;
 

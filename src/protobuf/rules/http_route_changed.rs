@@ -4,7 +4,7 @@ use foldhash::HashSet;
 use itertools::Itertools;
 
 use super::prelude::*;
-use crate::protobuf::options::route::{Binding, bindings};
+use crate::protobuf::http::broken_routes;
 use crate::wording;
 
 /// The rule.
@@ -51,48 +51,17 @@ fn find(diff: &Diff<'_>) -> Vec<Hit> {
 }
 
 fn of_method(diff: &Diff<'_>, at: OldNew<ElementId>) -> Option<Hit> {
-    let methods = diff
-        .pools
-        .zip(at)
-        .map(|(pool, at)| Some((pool, pool.method(at)?)))
-        .both()?;
-    let options = methods.map(|(_, method)| method.options.read());
-    let (all, name) = (
-        options.as_ref().map(bindings),
-        diff.pools.old.full_name(at.old),
-    );
-    let texts = all
-        .as_ref()
-        .map(|it| it.iter().map(Binding::to_string).collect::<HashSet<_>>());
-    let mut consequence = None;
-    let lost = all.old.iter().filter(|binding| match binding {
-        Binding::Valid(it) => it
-            .first_break(&all.new, methods, &name)
-            .map(|it| consequence.get_or_insert(it))
-            .is_some(),
-        Binding::Malformed(text) => !texts.new.contains(text),
-    });
-    let lost = Some(lost.collect::<Vec<_>>()).filter(|it| !it.is_empty())?;
-    // A route is still there if only its field is gone.
-    let kept = &texts.old - &lost.iter().map(ToString::to_string).collect();
-    let now: Vec<_> = all
-        .new
-        .iter()
-        .filter(|it| !kept.contains(&it.to_string()))
-        .collect();
+    let broken = broken_routes(diff.pools, at)?;
+    let name = diff.pools.old.full_name(at.old);
     let keep = "keep the old route, as one of `additional_bindings` if you like, and the fields that it names";
-    let (what, help) = if now
-        .iter()
-        .chain(&lost)
-        .any(|it| matches!(it, Binding::Malformed(_)))
-    {
+    let (what, help) = if broken.is_malformed {
         (
             "changed, but is malformed",
             "correct the route; if that is what this change does, accept it",
         )
     } else {
         (
-            if now.is_empty() {
+            if broken.routes.new.is_empty() {
                 "was removed"
             } else {
                 "changed"
@@ -100,14 +69,10 @@ fn of_method(diff: &Diff<'_>, at: OldNew<ElementId>) -> Option<Hit> {
             keep,
         )
     };
-    let values = OldNew {
-        old: lost,
-        new: now,
-    }
-    .map(|it| wording::join_or_none(it, "; "));
+    let values = broken.routes.map(|it| wording::join_or_none(it, "; "));
     let description = Description::new(format!("an HTTP route of `{name}` {what}"), help);
     let description = Description {
-        consequence,
+        consequence: broken.consequence,
         ..description.label_values(values.as_ref().map(|it| wording::cut(it)))
     };
     Some(Hit::new(diff, at, move |_, _| description.clone()).values(values))
