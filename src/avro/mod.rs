@@ -13,9 +13,11 @@ mod schema;
 mod equality;
 mod defaults;
 mod parse;
+mod document;
 mod resolve;
 pub mod rules;
 
+pub use document::{AvroDocument, AvroFile};
 pub use error::ParseError;
 pub use parse::AvroNames;
 pub use resolve::{AvroEncoding, Problem, compare};

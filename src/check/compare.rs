@@ -1,11 +1,12 @@
 //! Carries out the steps of a plan: hands each pair of versions to the engine for its kind of schema.
 
+use super::language;
 use super::pair::{AnyClaim, AnySite, Gap, Pair};
 use super::select::Question;
-use super::timeline::Timeline;
+use super::timeline::{AvroVersion, Timeline};
 use crate::model::{Checker, Direction, Level, Levels, OldNew, Profile, Rule, StatedClaim};
 use crate::protobuf::rules::{added, comparison_limit_exceeded};
-use crate::pulsar::{Action, PlannedStep, StoredSchema};
+use crate::pulsar::{Action, PlannedStep};
 use crate::{avro, protobuf};
 
 /// The result of each step.
@@ -43,9 +44,14 @@ pub fn compare(timeline: &Timeline<'_>, question: &Question, steps: Vec<PlannedS
                     old,
                     new: question.proposed,
                 };
-                let schemas = places.map(|at| timeline.stored(at, component)).both();
-                match schemas.filter(|it| it.new.schema_type().is_avro()) {
-                    Some(schemas) => of_avro(timeline, question, pair, schemas),
+                if let Some(change) = language::change(timeline, places) {
+                    return Pair {
+                        claims: vec![change.into()],
+                        ..pair
+                    };
+                }
+                match places.map(|at| timeline.avro(at, component)).both() {
+                    Some(schemas) => of_avro(timeline, question, pair, schemas.as_ref()),
                     None => of_protobuf(timeline, question, &pair, places),
                 }
             }
@@ -163,19 +169,12 @@ fn of_avro(
     timeline: &Timeline<'_>,
     question: &Question,
     pair: Pair,
-    stored: OldNew<&StoredSchema>,
+    versions: OldNew<&AvroVersion<'_>>,
 ) -> Pair {
-    let Some(schemas) = stored.map(|schema| schema.avro().ok()).both() else {
-        return pair;
-    };
-    let schemas = schemas.as_ref().map(|schema| &**schema);
-    let encoding = if stored.old.schema_type().is_json() {
-        avro::AvroEncoding::Json
-    } else {
-        avro::AvroEncoding::Binary
-    };
+    let schemas = versions.map(|version| &*version.schema);
+    let encoding = versions.old.encoding;
     // The data of these topics is Protobuf, so brokers do not check them, and only Avro's own check says anything about it.
-    let is_legacy = stored.old.schema_type().is_legacy() || stored.new.schema_type().is_legacy();
+    let is_legacy = versions.old.describes_protobuf || versions.new.describes_protobuf;
     let read = |&direction: &Direction| {
         let (compared, mut found) = (avro::compare(schemas, direction, encoding), Vec::new());
         for problem in compared.problems {
@@ -191,10 +190,10 @@ fn of_avro(
             }
         }
         if compared.is_too_complex {
-            let element = schemas
-                .new
-                .name()
-                .map_or_else(|| stored.new.version.origin.to_string(), str::to_owned);
+            let element = schemas.new.name().map_or_else(
+                || timeline.version(pair.proposed).origin.to_string(),
+                str::to_owned,
+            );
             let description = comparison_limit_exceeded::describe(&element);
             let mut claim =
                 StatedClaim::stated(&comparison_limit_exceeded::RULE.rule, element, description);

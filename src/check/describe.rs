@@ -323,7 +323,7 @@ fn locate(timeline: &Timeline<'_>, seen: Seen<'_>, in_proposed: bool) -> Option<
                 .files(at)
                 .map_or_else(|| stored()?.locate(element), |files| files.locate(element))
         }
-        AnySite::Avro(it) => stored()?.avro_location(if in_proposed {
+        AnySite::Avro(it) => timeline.avro(at, pair.component)?.locate(if in_proposed {
             it.offsets.new
         } else {
             it.offsets.old

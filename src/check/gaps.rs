@@ -47,7 +47,7 @@ impl<'a> Gaps<'a> {
             && history
                 .versions
                 .iter()
-                .all(|input| input.stored().is_some())
+                .all(crate::source::Input::names_root)
         {
             let help = "leave out `--root`, or `root` in the settings";
             gaps.fail(

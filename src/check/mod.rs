@@ -24,6 +24,7 @@ mod subject;
 mod timeline;
 mod judge;
 mod select;
+mod language;
 mod pair;
 mod compare;
 mod merge;

@@ -1,17 +1,25 @@
-//! Decides which versions a proposed one is compared with, or why it is rejected without a comparison.
+//! Decides which versions a proposed one is compared with, or why it is rejected without a
+//! comparison.
+//!
+//! For a topic, that is up to Pulsar's registry, which `pulsar` imitates. For anything else, the
+//! strategy alone decides.
 
 use std::ops::Range;
 
 use super::timeline::{Timeline, TimelineSchema};
+use crate::avro::AvroDocument;
 use crate::model::{Broker, Operation, Strategy};
-use crate::pulsar::{self, Action, ExistingVersion, Refusal, RegistryPlan, SchemaProposal};
+use crate::pulsar::{
+    self, Action, ExistingVersion, Refusal, RegistryPlan, SchemaProposal, SchemaType, StoredSchema,
+    Unreadable,
+};
 
 /// A version that is proposed after others.
 #[derive(Clone, Debug)]
 pub struct Question {
-    /// The places of the versions that count as its history.
+    /// The indices of the versions that count as its history.
     pub existing: Range<usize>,
-    /// Its place.
+    /// Its own index.
     pub proposed: usize,
     /// Who must read whom.
     pub strategy: Strategy,
@@ -24,88 +32,64 @@ pub struct Question {
 }
 
 impl Question {
-    /// The subject's question about a version.
+    /// Asks what the subject wants to know about a version, after all versions before it.
     pub fn new(timeline: &Timeline<'_>, proposed: usize) -> Self {
-        let (strategy, broker) = (
-            timeline.strategy,
-            timeline.subject.broker.unwrap_or_default(),
-        );
-        // A consumer edits nothing.
-        let is_about_edits = broker.operation != Some(Operation::Consume);
+        let broker = timeline.subject.broker.unwrap_or_default();
         Self {
             existing: 0..proposed,
             proposed,
-            strategy,
+            strategy: timeline.strategy,
             broker,
-            is_about_edits,
+            // A consumer edits nothing.
+            is_about_edits: broker.operation != Some(Operation::Consume),
             has_other_bytes: false,
         }
     }
 
-    /// The question for the broker's checker about only two versions.
+    /// Asks about only two versions. For a topic, that goes to the broker's checker, without the
+    /// registry around it.
     pub fn between(timeline: &Timeline<'_>, old: usize, new: usize) -> Self {
-        let question = Self::new(timeline, new);
-        let broker = Broker {
-            operation: None,
-            ..question.broker
-        };
-        Self {
-            existing: old..old + 1,
-            broker,
-            is_about_edits: true,
-            ..question
-        }
+        let mut question = Self::new(timeline, new);
+        question.existing = old..old + 1;
+        question.broker.operation = None;
+        question.is_about_edits = true;
+        question
     }
 
-    /// The places of the versions that the strategy selects, whether they could be read or not.
+    /// Returns the indices of the versions that the strategy selects, whether they could be read
+    /// or not.
     pub fn compared(&self) -> Range<usize> {
-        let Range { start, end } = self.existing;
-        end.saturating_sub(pulsar::compared_version_count(
-            self.strategy,
-            self.broker.operation,
-        ))
-        .max(start)..end
+        let count = pulsar::compared_version_count(self.strategy, self.broker.operation);
+        let end = self.existing.end;
+        end - count.min(self.existing.len())..end
     }
 
-    /// What is to be done. Nothing, if the proposed version could not be read.
+    /// Returns what is to be done, which is nothing if the proposed version could not be read.
     pub fn select(&self, timeline: &Timeline<'_>) -> RegistryPlan {
-        let proposed = match &timeline.schemas[self.proposed] {
-            Ok(TimelineSchema::Root(proposed)) => proposed,
-            Ok(TimelineSchema::Files(_)) => return self.select_files(timeline),
-            Err(_) => return RegistryPlan::default(),
-        };
-        let stored = |index| {
-            let schema = timeline.stored(index, None)?;
-            Some(ExistingVersion { index, schema })
-        };
-        let registered = &self.existing.clone().filter_map(stored).collect::<Vec<_>>();
-        let compared = &registered
-            [registered.partition_point(|version| version.index < self.compared().start)..];
-        let is_first = self.existing.is_empty() && timeline.history.errors.is_empty();
-        let (
-            &Self {
-                strategy,
-                broker,
-                has_other_bytes,
-                ..
-            },
-            profile,
-        ) = (self, timeline.profile);
-        SchemaProposal {
-            strategy,
-            broker,
-            profile,
-            registered,
-            compared,
-            is_first,
-            proposed,
-            has_other_bytes,
+        match &timeline.schemas[self.proposed] {
+            Ok(TimelineSchema::Files(_)) => self.select_by_strategy(timeline, self.compared()),
+            Ok(TimelineSchema::Avro(document)) => self.select_for_avro(timeline, document),
+            Ok(TimelineSchema::Root(schema)) => self.select_as_registry(timeline, schema),
+            Err(_) => RegistryPlan::default(),
         }
-        .plan()
     }
 
-    /// No registry stores whole files, so only the strategy decides.
-    fn select_files(&self, timeline: &Timeline<'_>) -> RegistryPlan {
+    fn select_for_avro(&self, timeline: &Timeline<'_>, proposed: &AvroDocument) -> RegistryPlan {
+        if let Some(refusal) = refusal_if_invalid(proposed) {
+            let mut plan = RegistryPlan::default();
+            plan.refuse(refusal);
+            return plan;
+        }
+        // Avro's own validator starts with the newest version, too.
+        self.select_by_strategy(timeline, self.compared().rev())
+    }
+
+    /// Plans a comparison with each of the `compared` versions, in that order.
+    fn select_by_strategy(
+        &self,
+        timeline: &Timeline<'_>,
+        compared: impl Iterator<Item = usize>,
+    ) -> RegistryPlan {
         let mut plan = RegistryPlan::default();
         match self.strategy {
             Strategy::Undefined => plan.refuse(Refusal::UnknownStrategy),
@@ -114,9 +98,51 @@ impl Question {
             }
             _ => {}
         }
-        for at in self.compared().filter(|at| timeline.files(*at).is_some()) {
-            plan.add(Some(at), None, Action::Compare(self.strategy));
+
+        for index in compared {
+            let refusal = match timeline.schemas[index] {
+                Ok(TimelineSchema::Avro(document)) => refusal_if_invalid(document),
+                Ok(_) => None,
+                // Its errors are reported instead.
+                Err(_) => continue,
+            };
+            let action = refusal.map_or(Action::Compare(self.strategy), Action::Refuse);
+            plan.add(Some(index), None, action);
         }
         plan
     }
+
+    fn select_as_registry(&self, timeline: &Timeline<'_>, proposed: &StoredSchema) -> RegistryPlan {
+        let mut registered = Vec::new();
+        for index in self.existing.clone() {
+            if let Some(schema) = timeline.stored(index, None) {
+                registered.push(ExistingVersion { index, schema });
+            }
+        }
+        let oldest_compared = self.compared().start;
+        let too_old = registered.partition_point(|version| version.index < oldest_compared);
+
+        let proposal = SchemaProposal {
+            strategy: self.strategy,
+            broker: self.broker,
+            profile: timeline.profile,
+            registered: &registered,
+            compared: &registered[too_old..],
+            // An error may hide versions.
+            is_first: self.existing.is_empty() && timeline.history.errors.is_empty(),
+            proposed,
+            has_other_bytes: self.has_other_bytes,
+        };
+        proposal.plan()
+    }
+}
+
+/// Returns the refusal of an Avro schema that cannot be parsed.
+///
+/// A file like that is an error as soon as it is read. But what a registry has cannot be corrected,
+/// so it becomes a finding, which can be accepted.
+fn refusal_if_invalid(document: &AvroDocument) -> Option<Refusal> {
+    let error = document.schema().err()?;
+    let unreadable = Unreadable::invalid(document.explain(error));
+    Some(Refusal::Invalid(SchemaType::AVRO, unreadable))
 }

@@ -14,7 +14,6 @@ mod schema_type;
 mod key_value;
 mod unreadable;
 mod native;
-mod avro_file;
 mod stored_schema;
 pub mod rules;
 mod refusal;
@@ -24,7 +23,6 @@ mod plan;
 mod registry;
 
 pub use avro_checker::avro_rejection;
-pub use avro_file::AvroFile;
 pub use plan::{Action, PlannedStep, RegistryPlan};
 pub use refusal::Refusal;
 pub use registry::{ExistingVersion, SchemaProposal, compared_version_count};

@@ -183,7 +183,7 @@ impl SchemaProposal<'_> {
     /// Whether it is known that Pulsar stores a schema as AVRO, and not as JSON or PROTOBUF.
     fn is_stored_with_type_avro(&self, schema: &StoredSchema) -> bool {
         let typed_schema = self.schema_deciding_type(schema);
-        !typed_schema.is_from_files() && typed_schema.schema_type().name() == "AVRO"
+        !typed_schema.is_from_files() && *typed_schema.schema_type() == SchemaType::AVRO
     }
 
     /// Returns the schema whose type the registry would give to `schema`.

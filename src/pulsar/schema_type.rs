@@ -3,6 +3,7 @@
 use std::borrow::Cow;
 use std::fmt;
 
+use crate::avro::AvroEncoding;
 use crate::wording;
 
 /// The names of all types that the broker knows.
@@ -42,6 +43,8 @@ pub struct SchemaType(Cow<'static, str>);
 impl SchemaType {
     /// A Protobuf schema as native schema data.
     pub const PROTOBUF_NATIVE: Self = Self(Cow::Borrowed("PROTOBUF_NATIVE"));
+    /// An Avro schema for values in Avro's binary encoding.
+    pub const AVRO: Self = Self(Cow::Borrowed("AVRO"));
     /// A pair of schemas.
     pub const KEY_VALUE: Self = Self(Cow::Borrowed("KEY_VALUE"));
     /// A schema that only clients understand.
@@ -77,9 +80,13 @@ impl SchemaType {
         *self == Self::PROTOBUF_NATIVE
     }
 
-    /// Whether the values are JSON texts.
-    pub fn is_json(&self) -> bool {
-        self.name() == "JSON"
+    /// Returns how values are encoded, or `None` if schemas of this type are no Avro schemas.
+    pub fn avro_encoding(&self) -> Option<AvroEncoding> {
+        match self.name() {
+            "AVRO" | "PROTOBUF" => Some(AvroEncoding::Binary),
+            "JSON" => Some(AvroEncoding::Json),
+            _ => None,
+        }
     }
 
     /// Whether this is the legacy type `PROTOBUF`, for which brokers have no checker by default.
@@ -89,7 +96,7 @@ impl SchemaType {
 
     /// Whether schemas of this type are Avro schemas, however the values are encoded.
     pub fn is_avro(&self) -> bool {
-        matches!(self.name(), "AVRO" | "JSON" | "PROTOBUF")
+        self.avro_encoding().is_some()
     }
 
     /// Whether the type needs no schema, so that the stored data must be empty.

@@ -8,15 +8,12 @@ use std::sync::{Arc, OnceLock};
 
 use sha2::{Digest as _, Sha256};
 
-use super::avro_file::AvroFile;
 use super::key_value::KeyValue;
 use super::schema_type::SchemaType;
 use super::unreadable::Unreadable;
 use super::{envelope, native};
-use crate::avro::{AvroSchema, ParseError};
-use crate::model::{
-    Component, ErrorKind, Fingerprint, InputError, Location, Origin, Profile, Version, to_u32,
-};
+use crate::avro::{AvroDocument, AvroSchema, ParseError};
+use crate::model::{Component, Fingerprint, InputError, Location, Profile, Version, to_u32};
 use crate::protobuf::schema::{ElementId, MessageId, Pool, Schema};
 use crate::protobuf::{FileSet, SourceInfo};
 use crate::wording;
@@ -36,7 +33,7 @@ struct StoredSchemaInner {
     definition: SchemaDefinition,
     /// The result of [`StoredSchema::reconstruct`].
     protobuf: OnceLock<Result<Schema, Unreadable>>,
-    /// The result of [`StoredSchema::avro`].
+    /// The result of [`StoredSchema::avro`] for data from a registry.
     avro: OnceLock<Result<Arc<AvroSchema>, Unreadable>>,
     /// The positions of the declarations in native data.
     source_info: OnceLock<SourceInfo>,
@@ -49,8 +46,8 @@ enum SchemaDefinition {
     Data(Vec<u8>),
     /// A root message of sources or descriptors, which are not stored in a registry.
     ProtobufFiles(Arc<FileSet>, MessageId),
-    /// An `.avsc` file, followed by the files that define the types it uses.
-    AvroFiles(Vec<AvroFile>),
+    /// An Avro schema that is not stored in Pulsar's registry, such as an `.avsc` file.
+    AvroFiles(Arc<AvroDocument>),
     /// A `KEY_VALUE` schema.
     KeyValue {
         /// What a registry stores. It is `None` if the key or the value comes from files.
@@ -87,26 +84,10 @@ impl StoredSchema {
         Self::new(version, SchemaType::PROTOBUF_NATIVE, definition)
     }
 
-    /// Parses the Avro schema in the first file. The other files define types that it may use.
-    ///
-    /// The result can be the schema of an AVRO, JSON or PROTOBUF topic. Fails if it is not valid.
-    pub fn from_avro_files(
-        version: Arc<Version>,
-        files: Vec<AvroFile>,
-    ) -> Result<Self, InputError> {
-        let schema = Self::from_unchecked_avro_files(version, files);
-        let parsed = AvroSchema::parse_all(&schema.avro_texts())
-            .map_err(|error| schema.avro_input_error(&error))?;
-
-        // Keep the result, so that `avro` does not parse the files again.
-        schema.inner.avro.get_or_init(|| Ok(Arc::new(parsed)));
-        Ok(schema)
-    }
-
-    /// Does the same as [`Self::from_avro_files`], but does not check that the schema is valid.
-    pub fn from_unchecked_avro_files(version: Arc<Version>, files: Vec<AvroFile>) -> Self {
-        let definition = SchemaDefinition::AvroFiles(files);
-        Self::new(version, SchemaType::named("AVRO"), definition)
+    /// Wraps an Avro schema, valid or not, as that of an AVRO, JSON or PROTOBUF topic.
+    pub fn from_avro(version: Arc<Version>, document: &Arc<AvroDocument>) -> Self {
+        let definition = SchemaDefinition::AvroFiles(Arc::clone(document));
+        Self::new(version, SchemaType::AVRO, definition)
     }
 
     /// Makes a `KEY_VALUE` schema of two others.
@@ -226,6 +207,21 @@ impl StoredSchema {
         let schema = self.reconstruct().ok()?;
         Some(schema.root_name().to_owned())
     }
+
+    /// Returns what a report calls the schema, which is usually its [`Self::root_name`].
+    ///
+    /// A key and a value are both named, by their type if they have no root: `STRING / shop.Order`.
+    pub fn title(&self) -> Option<String> {
+        let Some(KeyValue { key, value }) = self.components() else {
+            return self.root_name();
+        };
+        Some(format!("{} / {}", key.name_or_type(), value.name_or_type()))
+    }
+
+    fn name_or_type(&self) -> String {
+        self.root_name()
+            .unwrap_or_else(|| self.schema_type().to_string())
+    }
 }
 
 /// The ways in which two schemas can be the same.
@@ -283,9 +279,10 @@ impl StoredSchema {
                 let has_same_root = pool[*root].name == other_pool[*other_root].name;
                 has_same_root && (Arc::ptr_eq(pool, other_pool) || pool == other_pool)
             }
-            (SchemaDefinition::AvroFiles(_), SchemaDefinition::AvroFiles(_)) => {
-                self.avro_texts() == other.avro_texts()
-            }
+            (
+                SchemaDefinition::AvroFiles(document),
+                SchemaDefinition::AvroFiles(other_document),
+            ) => document.texts() == other_document.texts(),
             _ => self.has_same_data(other),
         }
     }
@@ -363,6 +360,10 @@ impl StoredSchema {
     /// Parses the Avro schema, without checking the default values of its fields. The result is
     /// kept for the next call.
     pub fn avro(&self) -> Result<Arc<AvroSchema>, Unreadable> {
+        if let Some(document) = self.avro_document() {
+            let unreadable = |error| Unreadable::invalid(document.explain(error));
+            return document.schema().cloned().map_err(unreadable);
+        }
         let parse = || self.parse_avro(DefaultValues::Ignore).map(Arc::new);
         self.inner.avro.get_or_init(parse).clone()
     }
@@ -398,67 +399,37 @@ impl StoredSchema {
     ///
     /// A schema from a registry has no files, so its lines are counted in `main_text`.
     fn unreadable_avro(&self, error: &ParseError, main_text: &[u8]) -> Unreadable {
-        let offset = error.offset;
-        let Location { line, column, .. } = match self.avro_location(offset) {
-            Some(location) => location,
-            None => Location::in_text(&self.version.origin, main_text, offset..offset),
-        };
-        Unreadable::invalid(format!("{} (line {line}, column {column})", error.message))
+        if let Some(document) = self.avro_document() {
+            return Unreadable::invalid(document.explain(error));
+        }
+        let position = error.offset..error.offset;
+        let location = Location::in_text(&self.version.origin, main_text, position);
+        Unreadable::invalid(error.with_position(&location))
     }
 
     /// Returns an error if this is an `.avsc` file with names that other registries allow, but
     /// Pulsar's does not.
     pub fn invalid_in_pulsar(&self) -> Option<InputError> {
-        let schema = self.avro().ok()?;
-        let error = self.avro_input_error(schema.hyphen_error.as_ref()?);
+        let document = self.avro_document()?;
+        let hyphen_error = document.schema().ok()?.hyphen_error.as_ref()?;
+        let error = document.input_error(hyphen_error, &self.version);
         Some(error.help("Pulsar does not allow hyphens in names; the other profiles do"))
-    }
-
-    /// Turns an error in an `.avsc` file into one for the user, which points at the mistake.
-    fn avro_input_error(&self, error: &ParseError) -> InputError {
-        let origin = &self.version.origin;
-        let mut input_error = InputError::new(ErrorKind::InvalidSchema, origin, &error.message);
-        input_error.location = self.avro_location(error.offset);
-
-        if error.lacks_type && self.version.number.is_none() {
-            let help = "add the `.avsc` file that defines it to the repository, or name its \
-                        directory: `-I DIR`";
-            input_error.help = Some(help.to_owned());
-        }
-        input_error
     }
 
     /// Returns the text of an Avro schema, followed by the texts that define the types it uses.
     pub fn avro_texts(&self) -> Vec<&[u8]> {
         match &self.inner.definition {
             SchemaDefinition::Data(data) if !self.schema_type().is_native() => vec![data],
-            _ => self.avro_files().iter().map(|file| &*file.text).collect(),
+            SchemaDefinition::AvroFiles(document) => document.texts(),
+            _ => Vec::new(),
         }
     }
 
-    /// Returns where the `.avsc` files of this schema were read, starting with the main one.
-    pub fn avro_origins(&self) -> impl Iterator<Item = &Origin> {
-        self.avro_files().iter().map(|file| &file.origin)
-    }
-
-    /// Finds the file and the line of an offset from [`AvroSchema::parse_all`].
-    ///
-    /// `None` for data from a registry, which has no positions.
-    pub fn avro_location(&self, mut offset: usize) -> Option<Location> {
-        for file in self.avro_files() {
-            if offset <= file.text.len() {
-                return Some(file.locate_token(offset));
-            }
-            // Offsets count as if all texts were joined by line feeds.
-            offset -= file.text.len() + 1;
-        }
-        None
-    }
-
-    fn avro_files(&self) -> &[AvroFile] {
+    /// Returns the Avro schema that this wraps. `None` for data from a registry.
+    pub fn avro_document(&self) -> Option<&AvroDocument> {
         match &self.inner.definition {
-            SchemaDefinition::AvroFiles(files) => files,
-            _ => &[],
+            SchemaDefinition::AvroFiles(document) => Some(document),
+            _ => None,
         }
     }
 }

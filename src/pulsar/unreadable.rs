@@ -14,7 +14,7 @@ pub struct Unreadable {
 
 impl Unreadable {
     /// Says that the data is invalid, and why.
-    pub(super) fn invalid(why: String) -> Self {
+    pub fn invalid(why: String) -> Self {
         Self {
             unsupported: false,
             why: wording::shorten(why),

@@ -14,7 +14,7 @@ use std::sync::Arc;
 use foldhash::HashMap;
 use itertools::Itertools;
 
-use super::input::{History, Input};
+use super::input::{Content, History, Input};
 use super::rules::file_skipped;
 use super::version_name;
 use crate::model::{ErrorKind, Origin, StatedClaim};
@@ -51,7 +51,7 @@ pub(super) fn split(mut history: History, is_audit: bool) -> Vec<History> {
     }
     let last = history.versions.len() - 1;
     let is_only_avro = |it: &Input| !it.avro.is_empty() && it.fails_with(ErrorKind::NoSchema);
-    let (is_one_file, members) = (history.versions[last].stored().is_some(), members(&history));
+    let (is_one_file, members) = (history.versions[last].names_root(), members(&history));
     // A directory with one schema is a version of it, whatever its name is.
     if history
         .versions
@@ -139,8 +139,10 @@ pub(super) fn removed(name: &str, file: &Origin) -> StatedClaim {
 }
 
 fn is_same(old: &Input, new: &Input) -> bool {
-    match (old.stored(), new.stored()) {
-        (Some(old), Some(new)) => old.is_identical(new),
+    match (&old.content, &new.content) {
+        (Ok(Content::Avro(old)), Ok(Content::Avro(new))) => old.texts() == new.texts(),
+        (Ok(Content::Stored(old)), Ok(Content::Stored(new))) => old.is_identical(new),
+        (Ok(_), Ok(_)) => false,
         _ => old
             .errors()
             .iter()

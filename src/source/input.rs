@@ -5,6 +5,7 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use crate::avro::AvroDocument;
 use crate::model::{ErrorKind, InputError, Origin, StatedClaim, Strategy, Version};
 use crate::protobuf::schema::Pool;
 use crate::protobuf::{Earlier, FileSet};
@@ -26,7 +27,9 @@ pub struct Input {
 pub enum Content {
     /// Sources or descriptors. Some of the files may have errors.
     Files(Arc<FileSet>),
-    /// Registry data or an Avro schema, which names its root.
+    /// An Avro schema from a file, or from a registry with Confluent's interface.
+    Avro(Arc<AvroDocument>),
+    /// The data in Pulsar's registry, of any type.
     Stored(StoredSchema),
 }
 
@@ -82,7 +85,7 @@ impl Input {
         }
     }
 
-    /// The schema, if it is registry data or an Avro schema.
+    /// The schema, if it is data from Pulsar's registry.
     pub fn stored(&self) -> Option<&StoredSchema> {
         if let Ok(Content::Stored(schema)) = &self.content {
             Some(schema)
@@ -91,9 +94,22 @@ impl Input {
         }
     }
 
-    /// Whether it is an Avro schema.
+    /// The schema, if it is an Avro schema that is not from Pulsar's registry.
+    pub fn avro_document(&self) -> Option<&AvroDocument> {
+        match &self.content {
+            Ok(Content::Avro(document)) => Some(document),
+            _ => None,
+        }
+    }
+
+    /// Whether it is one type with all that this reaches, so that nobody has to choose a root.
+    pub fn names_root(&self) -> bool {
+        matches!(self.content, Ok(Content::Avro(_) | Content::Stored(_)))
+    }
+
+    /// Whether it is an Avro schema, wherever it is from.
     pub(super) fn is_avro(&self) -> bool {
-        self.stored().is_some_and(|it| it.schema_type().is_avro())
+        self.avro_document().is_some() || self.stored().is_some_and(|it| it.schema_type().is_avro())
     }
 
     /// Why it cannot be read. Empty if it can, even if [`FileSet::errors`] is not.
@@ -104,17 +120,15 @@ impl Input {
     /// The full names of possible root messages. Registry data has one, which is that of the value if there is also a key; files have the top-level messages of all files that no
     /// other file imports.
     pub fn roots(&self) -> Vec<String> {
-        match self.files() {
-            Some(files) => files
+        match &self.content {
+            Ok(Content::Files(files)) => files
                 .roots()
                 .into_iter()
                 .map(|id| files.pool()[id].name.to_string())
                 .collect(),
-            None => self
-                .stored()
-                .and_then(|it| it.value().root_name())
-                .into_iter()
-                .collect(),
+            Ok(Content::Avro(document)) => Vec::from_iter(document.name().map(str::to_owned)),
+            Ok(Content::Stored(schema)) => Vec::from_iter(schema.value().root_name()),
+            Err(_) => Vec::new(),
         }
     }
 
@@ -135,7 +149,7 @@ impl Input {
             .or_else(|| Some(Arc::new(FileSet::new(self.pools().pop()?, &[]))))
     }
 
-    /// The schema of a topic with this root message. Registry data ignores `root`. Other inputs need it unless they have only
+    /// The schema of a topic with this root message. Registry data and Avro schemas ignore `root`. Other inputs need it unless they have only
     /// one top-level message.
     ///
     /// Fails if a source has errors, or if the root message cannot be chosen. The broker may accept errors in descriptors, so
@@ -143,6 +157,9 @@ impl Input {
     pub fn topic(&self, root: Option<&str>) -> Result<StoredSchema, Vec<InputError>> {
         let files = match self.content.as_ref().map_err(Vec::clone)? {
             Content::Stored(schema) => return Ok(schema.clone()),
+            Content::Avro(document) => {
+                return Ok(StoredSchema::from_avro(Arc::clone(&self.version), document));
+            }
             Content::Files(files) => files,
         };
         let root = files.root(root, &self.version.origin)?;
@@ -160,9 +177,9 @@ impl Input {
     pub fn paths(&self) -> impl Iterator<Item = PathBuf> {
         let sources = self.files().into_iter().flat_map(|files| files.origins());
         let avro = self
-            .stored()
+            .avro_document()
             .into_iter()
-            .flat_map(StoredSchema::avro_origins);
+            .flat_map(AvroDocument::origins);
         let tried = self
             .errors()
             .iter()

@@ -141,7 +141,7 @@ impl Loaded {
         changes.extend(inputs.changes.iter().cloned());
         // Other changes are reported with the Protobuf files, or else with the directory. An Avro schema has its own summary.
         let is_for_all = |it: &History| {
-            extent == Extent::Roots || it.versions.last().and_then(Input::stored).is_none()
+            extent == Extent::Roots || !it.versions.last().is_some_and(Input::names_root)
         };
         if !changes.is_empty() && !self.histories.iter().any(is_for_all) {
             self.histories.insert(0, without_schemas(&plan));
@@ -257,7 +257,7 @@ fn other_changes(
         .proposed
         .iter()
         .zip(proposed)
-        .filter(|(_, it)| it.stored().is_none());
+        .filter(|(_, it)| !it.names_root());
     let only_avro = plan
         .changes
         .iter()
@@ -378,7 +378,7 @@ fn no_versions(
 fn refuse_several_topics(versions: &[Input]) -> Result<()> {
     let mut firsts = versions
         .iter()
-        .filter(|it| it.stored().is_some() && it.version.number == Some(0));
+        .filter(|it| it.names_root() && it.version.number == Some(0));
     let (Some(one), Some(other)) = (firsts.next(), firsts.next()) else {
         return Ok(());
     };

@@ -63,7 +63,7 @@ pub use branch::Branch;
 pub use detect::InputType;
 pub use environment::Environment;
 pub use http::Registries;
-pub use input::{History, Input};
+pub use input::{Content, History, Input};
 pub use inputs::Inputs;
 pub use load::{Extent, Loaded, load, load_all, load_history};
 pub use locator::Locator;

@@ -18,9 +18,10 @@ use super::imports::{self, ImportResolver, InputSources, NamedFile};
 use super::input::{Content, History, Input};
 use super::paths::{is_avro, is_proto};
 use super::{directory, registry};
+use crate::avro::{AvroDocument, AvroFile};
 use crate::model::{ErrorKind, InputError, Origin, Result, Version};
 use crate::protobuf::{SourceText, descriptor_set};
-use crate::pulsar::{AvroFile, StoredSchema};
+use crate::pulsar::StoredSchema;
 use crate::wording;
 
 /// The versions in a file or directory, or all errors of its only version.
@@ -115,9 +116,10 @@ impl<'a> Reader<'a> {
             InputType::Avro => {
                 let imports =
                     path.map(|path| imports::avro_files(self.context, &self.tree, path, &bytes));
-                let mut files = imports.transpose()?.unwrap_or_default();
-                files.insert(0, AvroFile::new(editable, bytes));
-                Content::Stored(StoredSchema::from_avro_files(Arc::clone(version), files)?)
+                let imports = imports.transpose()?.unwrap_or_default();
+                let document = AvroDocument::new(AvroFile::new(editable, bytes), imports);
+                document.validate(version)?;
+                Content::Avro(Arc::new(document))
             }
             InputType::Proto => {
                 let resolver = resolver()?;

@@ -9,9 +9,8 @@ use std::rc::Rc;
 
 use foldhash::HashSet;
 
-use crate::avro::AvroNames;
+use crate::avro::{AvroFile, AvroNames};
 use crate::model::Result;
-use crate::pulsar::AvroFile;
 use crate::source::avro_index::AvroIndex;
 use crate::source::context::LoadContext;
 use crate::source::file_tree::FileTree;

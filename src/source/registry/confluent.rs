@@ -23,7 +23,7 @@ use crate::source::context::LoadContext;
 use crate::source::file_tree::FileTree;
 use crate::source::http::{OptionalAnswer, RequestFailure, Server, encode};
 use crate::source::imports::ImportResolver;
-use crate::source::input::{History, Input};
+use crate::source::input::{Content, History, Input};
 use crate::source::locator::is_name;
 use crate::{parallel, wording};
 
@@ -556,8 +556,12 @@ impl SchemaUpload {
     /// Returns the upload for a proposed schema, or `None` unless that is one `.proto` or `.avsc`
     /// file with its imports.
     fn from_input(proposed: &Input) -> Option<Self> {
-        if let Some(schema) = proposed.stored() {
-            let text = *schema.avro_texts().first()?;
+        let avro_texts = match &proposed.content {
+            Ok(Content::Avro(document)) => document.texts(),
+            Ok(Content::Stored(schema)) => schema.avro_texts(),
+            _ => Vec::new(),
+        };
+        if let Some(text) = avro_texts.first() {
             return Some(Self {
                 language: "AVRO",
                 text: text.to_vec(),

@@ -11,11 +11,12 @@ use itertools::Itertools;
 use serde_json::value::RawValue;
 
 use super::response::{Reference, Response, ResponseSchema, parse_list, parse_versions};
+use crate::avro::{AvroDocument, AvroFile};
 use crate::model::{ErrorKind, InputError, Origin, Result, StatedClaim, Version};
 use crate::protobuf::descriptor::decode::{MAX_DECLARED, TOO_MANY};
 use crate::protobuf::rules::not_compared;
 use crate::protobuf::{SourceText, syntax};
-use crate::pulsar::{AvroFile, StoredSchema, envelope};
+use crate::pulsar::envelope;
 use crate::source::imports::{self, ImportResolver, InputSources, is_import_path};
 use crate::source::input::{Content, History, Input};
 use crate::wording;
@@ -181,11 +182,19 @@ fn of_stored_schemas(responses: Vec<Response>, origin: &Origin) -> History {
                 });
             }
             history.skip(with_version(origin, response.version), "deleted");
-        } else if let ResponseSchema::Stored(schema) = response.schema {
-            let version = Arc::clone(&schema.version);
-            let input = Input::new(version, Ok(Content::Stored(schema)));
-            history.versions.push(input);
+            continue;
         }
+
+        let input = match response.schema {
+            ResponseSchema::Stored(schema) => {
+                Input::new(Arc::clone(&schema.version), Ok(Content::Stored(schema)))
+            }
+            ResponseSchema::Avro { version, document } => {
+                Input::new(version, Ok(Content::Avro(document)))
+            }
+            ResponseSchema::ProtobufSource => continue,
+        };
+        history.versions.push(input);
     }
     history
 }
@@ -198,7 +207,7 @@ fn are_protobuf_sources(responses: &[Response], origin: &Origin) -> Result<bool>
     for response in responses.iter().filter(|response| !response.is_deleted) {
         match response.schema {
             ResponseSchema::ProtobufSource => has_sources = true,
-            ResponseSchema::Stored(_) => has_other_types = true,
+            ResponseSchema::Avro { .. } | ResponseSchema::Stored(_) => has_other_types = true,
         }
     }
 
@@ -368,7 +377,7 @@ impl VersionFiles<'_> {
     ) -> Result<Content, Vec<InputError>> {
         match self.main.schema {
             ResponseSchema::ProtobufSource => self.read_protobuf(built_in, version, resolver),
-            ResponseSchema::Stored(_) => self.read_avro(version),
+            ResponseSchema::Avro { .. } | ResponseSchema::Stored(_) => self.read_avro(version),
         }
     }
 
@@ -403,16 +412,18 @@ impl VersionFiles<'_> {
     /// Parses the files as Avro schemas, of which the main one comes first.
     fn read_avro(&self, version: &Arc<Version>) -> Result<Content, Vec<InputError>> {
         let main_origin = origin_of_file(&self.main_name, version);
-        let mut files = vec![AvroFile::new(main_origin, self.main.text.clone())];
+        let main = AvroFile::new(main_origin, self.main.text.clone());
+        let mut imports = Vec::new();
         for (name, response) in &self.by_name {
             if *name != self.main_name {
                 let origin = origin_of_file(name, version);
-                files.push(AvroFile::new(origin, response.text.clone()));
+                imports.push(AvroFile::new(origin, response.text.clone()));
             }
         }
 
-        let schema = StoredSchema::from_avro_files(Arc::clone(version), files)?;
-        Ok(Content::Stored(schema))
+        let document = AvroDocument::new(main, imports);
+        document.validate(version)?;
+        Ok(Content::Avro(Arc::new(document)))
     }
 }
 
@@ -425,7 +436,7 @@ fn file_name_of(response: &Response) -> String {
     };
     match response.schema {
         ResponseSchema::ProtobufSource => format!("{stem}.proto"),
-        ResponseSchema::Stored(_) => format!("{stem}.avsc"),
+        ResponseSchema::Avro { .. } | ResponseSchema::Stored(_) => format!("{stem}.avsc"),
     }
 }
 

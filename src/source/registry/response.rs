@@ -10,8 +10,9 @@ use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::value::RawValue;
 
 use super::json::{RawObject, parse_json, schema_bytes};
+use crate::avro::{AvroDocument, AvroFile};
 use crate::model::Version;
-use crate::pulsar::{AvroFile, SchemaType, StoredSchema};
+use crate::pulsar::{SchemaType, StoredSchema};
 use crate::source::detect::ALL_VERSIONS;
 use crate::wording;
 
@@ -35,8 +36,13 @@ pub(super) struct Response {
 
 /// The schema in a response.
 pub(super) enum ResponseSchema {
-    /// One of Pulsar's schemas, or an Avro schema without its references.
+    /// One of Pulsar's schemas.
     Stored(StoredSchema),
+    /// An Avro schema from a registry with Confluent's interface, without its references.
+    Avro {
+        version: Arc<Version>,
+        document: Arc<AvroDocument>,
+    },
     /// A Protobuf source, which cannot be read without its imports. It is in [`Response::text`].
     ProtobufSource,
 }
@@ -302,8 +308,8 @@ pub(super) fn parse_confluent_text(
         "PROTOBUF" => Ok(ResponseSchema::ProtobufSource),
         "AVRO" => {
             let file = AvroFile::new(version.origin.with_suffix(&format!("#{name}.avsc")), text);
-            let schema = StoredSchema::from_unchecked_avro_files(version, vec![file]);
-            Ok(ResponseSchema::Stored(schema))
+            let document = Arc::new(AvroDocument::new(file, Vec::new()));
+            Ok(ResponseSchema::Avro { version, document })
         }
         other => Err(format!(
             "`{name}` has the type {other}, but only PROTOBUF and AVRO are supported"
@@ -336,7 +342,7 @@ mod tests {
         for response in parse_versions(json.as_bytes(), &FILE).expect("a response") {
             let schema = match response.schema {
                 ResponseSchema::Stored(schema) => Some(schema),
-                ResponseSchema::ProtobufSource => None,
+                ResponseSchema::Avro { .. } | ResponseSchema::ProtobufSource => None,
             };
             schemas.push(schema.expect("a stored schema"));
         }

@@ -1,0 +1,141 @@
+//! The texts of one Avro schema, and where they come from.
+//!
+//! An [`AvroSchema`] only knows offsets. Findings and errors need files and lines, so an
+//! [`AvroDocument`] keeps the texts next to their parsed form.
+
+use std::sync::{Arc, OnceLock};
+
+use super::error::ParseError;
+use super::schema::AvroSchema;
+use crate::model::{ErrorKind, InputError, Lines, Location, Origin, Version};
+
+/// The bytes that end a JSON key or a simple value.
+const TOKEN_ENDS: &[u8] = b",:]}\n";
+
+/// The text of an Avro schema, and the texts that define the types it uses. It may be invalid.
+#[derive(Debug)]
+pub struct AvroDocument {
+    main: AvroFile,
+    imports: Vec<AvroFile>,
+    /// The result of [`Self::schema`].
+    schema: OnceLock<Result<Arc<AvroSchema>, ParseError>>,
+}
+
+impl AvroDocument {
+    /// Wraps the schema in `main`, which may use the types in `imports`, without parsing it.
+    pub fn new(main: AvroFile, imports: Vec<AvroFile>) -> Self {
+        Self {
+            main,
+            imports,
+            schema: OnceLock::new(),
+        }
+    }
+
+    /// Parses the schema, without checking the default values of its fields. The result is kept
+    /// for the next call.
+    pub fn schema(&self) -> Result<&Arc<AvroSchema>, &ParseError> {
+        let parse = || AvroSchema::parse_all(&self.texts()).map(Arc::new);
+        self.schema.get_or_init(parse).as_ref()
+    }
+
+    /// Fails if the schema cannot be parsed. `version` is the one that the document stands for.
+    pub fn validate(&self, version: &Version) -> Result<(), InputError> {
+        match self.schema() {
+            Ok(_) => Ok(()),
+            Err(error) => Err(self.input_error(error, version)),
+        }
+    }
+
+    /// Returns the full name of the schema. `None` if it has none, or cannot be parsed.
+    pub fn name(&self) -> Option<&str> {
+        self.schema().ok()?.name()
+    }
+
+    /// Returns all texts, starting with the main one.
+    pub fn texts(&self) -> Vec<&[u8]> {
+        self.files().map(|file| &*file.text).collect()
+    }
+
+    /// Returns where the texts were read, starting with the main one.
+    pub fn origins(&self) -> impl Iterator<Item = &Origin> {
+        self.files().map(|file| &file.origin)
+    }
+
+    /// Finds the file and the line of an offset in the parsed schema.
+    pub fn locate(&self, mut offset: usize) -> Option<Location> {
+        for file in self.files() {
+            if offset <= file.text.len() {
+                return Some(file.locate_token(offset));
+            }
+            // Offsets count as if all texts were joined by line feeds.
+            offset -= file.text.len() + 1;
+        }
+        None
+    }
+
+    /// Puts an error in these texts into words, for a message that cannot point at it.
+    pub fn explain(&self, error: &ParseError) -> String {
+        match self.locate(error.offset) {
+            Some(location) => error.with_position(&location),
+            None => error.message.clone(),
+        }
+    }
+
+    /// Turns an error in these texts into one for the user, which points at the mistake.
+    pub fn input_error(&self, error: &ParseError, version: &Version) -> InputError {
+        let origin = &version.origin;
+        let mut input_error = InputError::new(ErrorKind::InvalidSchema, origin, &error.message);
+        input_error.location = self.locate(error.offset);
+
+        // A version with a number is registered, so no other file can complete it.
+        if error.lacks_type && version.number.is_none() {
+            let help = "add the `.avsc` file that defines it to the repository, or name its \
+                        directory: `-I DIR`";
+            input_error.help = Some(help.to_owned());
+        }
+        input_error
+    }
+
+    fn files(&self) -> impl Iterator<Item = &AvroFile> {
+        std::iter::once(&self.main).chain(&self.imports)
+    }
+}
+
+impl ParseError {
+    /// Returns the message, followed by the line and the column of the error's `location`.
+    pub fn with_position(&self, location: &Location) -> String {
+        let Location { line, column, .. } = location;
+        format!("{} (line {line}, column {column})", self.message)
+    }
+}
+
+/// One text of an [`AvroDocument`]: an `.avsc` file, or what a registry has for a subject.
+#[derive(Debug)]
+pub struct AvroFile {
+    /// Where it was read.
+    origin: Origin,
+    /// Its JSON text.
+    text: Vec<u8>,
+    /// The lines of the text, once a position was needed.
+    lines: OnceLock<Lines>,
+}
+
+impl AvroFile {
+    /// Wraps a text, without parsing it.
+    pub fn new(origin: Origin, text: Vec<u8>) -> Self {
+        Self {
+            origin,
+            text,
+            lines: OnceLock::new(),
+        }
+    }
+
+    /// Returns the range from a byte offset in the text to the end of the JSON token there.
+    fn locate_token(&self, start: usize) -> Location {
+        let rest = self.text.iter().skip(start);
+        let length = rest.take_while(|byte| !TOKEN_ENDS.contains(byte)).count();
+
+        let lines = self.lines.get_or_init(|| Lines::new(&self.text));
+        lines.locate(&self.origin, &self.text, start..start + length)
+    }
+}
