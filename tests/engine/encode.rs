@@ -12,7 +12,7 @@ use crate::protobuf::descriptor::numbers::{
     file_options, message, message_options, method, method_options, oneof, oneof_options, range,
     service, service_options, set,
 };
-use crate::protobuf::descriptor::options::{Behavior, Behaviors, KeptOptions, WrittenOption};
+use crate::protobuf::descriptor::options::{Behavior, Behaviors, WrittenOption, WrittenOptions};
 use crate::protobuf::descriptor::{
     EncodedFeatures, EnumDescriptor, EnumValueDescriptor, FieldDescriptor, FileDescriptor,
     MessageDescriptor, MethodDescriptor, OneofDescriptor, ServiceDescriptor,
@@ -220,8 +220,8 @@ impl Writer {
     }
 
     /// Writes the options that were read from a descriptor, as they were encoded there.
-    fn kept_options(&mut self, options: &KeptOptions) {
-        for (_, option) in options.iter() {
+    fn kept_options(&mut self, options: &WrittenOptions) {
+        for option in options.list().iter() {
             if let WrittenOption::Encoded(bytes) = option {
                 self.encoded.extend(bytes);
             }
@@ -231,15 +231,17 @@ impl Writer {
     /// Writes the kept options, and then the features, unless they are among those options.
     fn kept_options_and_features(
         &mut self,
-        options: &KeptOptions,
+        options: &WrittenOptions,
         features_number: u32,
         features: &EncodedFeatures,
     ) {
         self.kept_options(options);
 
-        let has_features = options.iter().any(|(name, option)| {
-            name == "features" && matches!(option, WrittenOption::Encoded(_))
-        });
+        let has_features = options
+            .list()
+            .iter()
+            .filter_map(WrittenOption::record)
+            .any(|record| record.number == features_number);
         if !has_features {
             self.bytes_unless_empty(features_number, features.as_bytes());
         }

@@ -9,15 +9,15 @@ use super::features::{JAVA, is_known_edition};
 use super::numbers::{
     enum_options, enum_value, enum_value_options, enumeration, field, field_options, file,
     file_options, message, message_options, method, method_options, oneof, oneof_options, range,
-    service, service_options, set,
+    service, service_options, set, symbol_visibility,
 };
-use super::options::{Behavior, Behaviors, KEPT, KeptOptions, OptionTarget, WrittenOption};
+use super::options::{Behaviors, OptionTarget, WrittenOption, WrittenOptions};
 use super::types::{
     EncodedFeatures, EnumDescriptor, EnumValueDescriptor, FieldDescriptor, FileDescriptor, Kind,
-    Label, MessageDescriptor, MethodDescriptor, OneofDescriptor, ServiceDescriptor,
+    Label, MessageDescriptor, MethodDescriptor, OneofDescriptor, ServiceDescriptor, Visibility,
 };
 use super::wire::WireValue::{self, Bytes, Varint};
-use super::wire::{WireError, WireReader, WireRecord, to_int32};
+use super::wire::{WireError, WireReader, WireRecord, bytes_fields, to_int32};
 
 /// How many files, messages, fields and other elements a schema may declare, with everything that
 /// it imports.
@@ -26,9 +26,6 @@ pub const MAX_DECLARED: usize = 2_000_000;
 /// The error for schemas that declare more than [`MAX_DECLARED`] elements.
 pub const TOO_MANY: &str =
     "more than 2000000 messages, fields and values (long names count several times)";
-
-/// How compilers encode a `bool` option that is `true`.
-const ENCODED_TRUE: WireValue<'static> = Varint(1);
 
 /// Decodes all files of a `FileDescriptorSet`, in order.
 ///
@@ -180,6 +177,9 @@ fn read_message<'a>(
 ) -> Result<MessageDescriptor<'a>, WireError> {
     let mut message = MessageDescriptor::default();
     while let Some(WireRecord { number, value }) = decoder.wire.next_record()? {
+        if let (message::VISIBILITY, Varint(keyword)) = (number, value) {
+            message.visibility = visibility(keyword);
+        }
         let Bytes(bytes) = value else { continue };
         match number {
             message::NAME => message.name = text(bytes),
@@ -201,6 +201,7 @@ fn read_message<'a>(
             }
             message::EXTENSION_RANGE => {
                 decoder.read_and_push(&mut message.extension_ranges, number, bytes, read_range)?;
+                keep_options_of_last_range(bytes, &mut message);
             }
             message::RESERVED_RANGE => {
                 decoder.read_and_push(&mut message.reserved_ranges, number, bytes, read_range)?;
@@ -216,7 +217,7 @@ fn read_message<'a>(
     // Nobody wrote these options, so they are not kept.
     if message.map_entry {
         for field in &mut message.fields {
-            field.options = KeptOptions::NONE;
+            field.options = WrittenOptions::NONE;
         }
     }
     Ok(message)
@@ -293,6 +294,9 @@ fn read_oneof<'a>(
 fn read_enum<'a>(mut decoder: DescriptorDecoder<'a, '_>) -> Result<EnumDescriptor<'a>, WireError> {
     let mut enumeration = EnumDescriptor::default();
     while let Some(WireRecord { number, value }) = decoder.wire.next_record()? {
+        if let (enumeration::VISIBILITY, Varint(keyword)) = (number, value) {
+            enumeration.visibility = visibility(keyword);
+        }
         let Bytes(bytes) = value else { continue };
         match number {
             enumeration::NAME => enumeration.name = text(bytes),
@@ -350,7 +354,7 @@ fn read_service<'a>(
                 decoder.read_and_push(&mut service.methods, number, bytes, read_method)?;
             }
             service::OPTIONS => {
-                service.is_deprecated |= is_option_true(bytes, service_options::DEPRECATED);
+                read_service_options(bytes, &mut service);
             }
             _ => {}
         }
@@ -371,8 +375,7 @@ fn read_method<'a>(
             (method::CLIENT_STREAMING, Varint(flag)) => method.client_streaming = flag != 0,
             (method::SERVER_STREAMING, Varint(flag)) => method.server_streaming = flag != 0,
             (method::OPTIONS, Bytes(bytes)) => {
-                method.is_deprecated |= is_option_true(bytes, method_options::DEPRECATED);
-                keep_options(bytes, OptionTarget::Method, &mut method.options);
+                read_method_options(bytes, &mut method);
             }
             _ => {}
         }
@@ -390,6 +393,7 @@ fn read_file_options(
             (file_options::JAVA_STRING_CHECK_UTF8, Varint(flag)) => {
                 file.java_string_check_utf8 = Some(flag != 0);
             }
+            (file_options::DEPRECATED, Varint(flag)) => file.is_deprecated = flag != 0,
             (file_options::FEATURES, Bytes(bytes)) => {
                 read_features(options.nested(bytes)?, &mut file.features)?;
             }
@@ -416,7 +420,7 @@ fn read_message_options(
                 message.message_set_wire_format = flag != 0;
             }
             (message_options::MAP_ENTRY, Varint(flag)) => message.map_entry = flag != 0,
-            (message_options::DEPRECATED, ENCODED_TRUE) => message.is_deprecated = true,
+            (message_options::DEPRECATED, Varint(flag)) => message.is_deprecated = flag != 0,
             (message_options::FEATURES, Bytes(bytes)) => {
                 read_features(options.nested(bytes)?, &mut message.features)?;
             }
@@ -440,11 +444,11 @@ fn read_field_options(
     while let Some(option) = options.next_record()? {
         match (option.number, option.value) {
             (field_options::PACKED, Varint(flag)) => field.packed = Some(flag != 0),
-            (field_options::DEPRECATED, ENCODED_TRUE) => field.is_deprecated = true,
+            (field_options::DEPRECATED, Varint(flag)) => field.is_deprecated = flag != 0,
             (field_options::FEATURES, Bytes(bytes)) => {
                 read_features(options.nested(bytes)?, &mut field.features)?;
             }
-            (Behaviors::OPTION_NUMBER, value) => add_behaviors(value, &mut field.behaviors),
+            (Behaviors::OPTION_NUMBER, value) => _ = add_behaviors(value, &mut field.behaviors),
             _ => {}
         }
     }
@@ -484,13 +488,19 @@ fn read_enum_options(
     while let Some(option) = options.next_record()? {
         match (option.number, option.value) {
             (enum_options::ALLOW_ALIAS, Varint(flag)) => enumeration.allow_alias = flag != 0,
-            (enum_options::DEPRECATED, ENCODED_TRUE) => enumeration.is_deprecated = true,
+            (enum_options::DEPRECATED, Varint(flag)) => enumeration.is_deprecated = flag != 0,
             (enum_options::FEATURES, Bytes(bytes)) => {
                 read_features(options.nested(bytes)?, &mut enumeration.features)?;
             }
             _ => {}
         }
     }
+
+    keep_options(
+        options.whole_message(),
+        OptionTarget::Enum,
+        &mut enumeration.options,
+    );
     Ok(())
 }
 
@@ -501,14 +511,51 @@ fn read_enum_value_options(
 ) -> Result<(), WireError> {
     while let Some(option) = options.next_record()? {
         match (option.number, option.value) {
-            (enum_value_options::DEPRECATED, ENCODED_TRUE) => value.is_deprecated = true,
+            (enum_value_options::DEPRECATED, Varint(flag)) => value.is_deprecated = flag != 0,
             (enum_value_options::FEATURES, Bytes(bytes)) => {
                 read_features(options.nested(bytes)?, &mut value.features)?;
             }
             _ => {}
         }
     }
+
+    keep_options(
+        options.whole_message(),
+        OptionTarget::EnumValue,
+        &mut value.options,
+    );
     Ok(())
+}
+
+/// Merges an encoded `ServiceOptions` message into `service`. It is no error if it is malformed.
+fn read_service_options(options: &[u8], service: &mut ServiceDescriptor<'_>) {
+    for option in WireReader::new(options).well_formed_records() {
+        if let (service_options::DEPRECATED, Varint(flag)) = (option.number, option.value) {
+            service.is_deprecated = flag != 0;
+        }
+    }
+    keep_options(options, OptionTarget::Service, &mut service.options);
+}
+
+/// Merges an encoded `MethodOptions` message into `method`. It is no error if it is malformed.
+fn read_method_options(options: &[u8], method: &mut MethodDescriptor<'_>) {
+    for option in WireReader::new(options).well_formed_records() {
+        if let (method_options::DEPRECATED, Varint(flag)) = (option.number, option.value) {
+            method.is_deprecated = flag != 0;
+        }
+    }
+    keep_options(options, OptionTarget::Method, &mut method.options);
+}
+
+/// Adds the options of an encoded `ExtensionRange` to those of `message`, whose last range it is.
+fn keep_options_of_last_range(encoded_range: &[u8], message: &mut MessageDescriptor<'_>) {
+    let mut options = WrittenOptions::NONE;
+    for encoded in bytes_fields(encoded_range, range::OPTIONS) {
+        keep_options(encoded, OptionTarget::ExtensionRange, &mut options);
+    }
+    if let Some(&range) = message.extension_ranges.last() {
+        message.options.add_in_ranges(&[range], &options);
+    }
 }
 
 /// Appends a `FeatureSet` to `features`, without decoding it. Fails if it is malformed, or if the
@@ -535,45 +582,66 @@ fn check_well_formed(mut message: WireReader<'_>) -> Result<(), WireError> {
     Ok(())
 }
 
-/// Copies the options that rules look at from an encoded options message to `kept`, each with its
-/// tag. Stops at the first malformed option.
-fn keep_options(encoded: &[u8], target: OptionTarget, kept: &mut KeptOptions) {
+/// Copies the options of an encoded options message to `kept`, each with its tag, except those that
+/// declarations have as attributes. All from the first malformed byte on counts as one option.
+fn keep_options(encoded: &[u8], target: OptionTarget, kept: &mut WrittenOptions) {
     let mut options = WireReader::new(encoded);
-    let mut start = 0;
-    while let Ok(Some(record)) = options.next_record() {
-        let end = options.position();
-        if let Some(index) = index_of_kept_option(target, record.number) {
-            kept.add(index, WrittenOption::Encoded(&encoded[start..end]));
+    while !options.is_at_end() {
+        let start = options.position();
+        let Ok(Some(record)) = options.next_record() else {
+            kept.add(target, WrittenOption::Encoded(&encoded[start..]));
+            return;
+        };
+        if !is_attribute(target, record) {
+            kept.add(
+                target,
+                WrittenOption::Encoded(&encoded[start..options.position()]),
+            );
         }
-        start = end;
     }
 }
 
-/// Returns the index in [`KEPT`] of the option with this field number, or `None` if no rule looks
-/// at that option.
-fn index_of_kept_option(target: OptionTarget, number: u32) -> Option<u8> {
-    let index = KEPT
-        .iter()
-        .position(|option| option.target == target && option.number == number)?;
-    u8::try_from(index).ok()
+/// Whether all that an option says is in an attribute of its declaration, such as `is_deprecated`.
+fn is_attribute(target: OptionTarget, option: WireRecord<'_>) -> bool {
+    if target == OptionTarget::Field && option.number == Behaviors::OPTION_NUMBER {
+        return add_behaviors(option.value, &mut Behaviors::default());
+    }
+
+    let flags: &[u32] = match target {
+        OptionTarget::File => &[file_options::DEPRECATED],
+        OptionTarget::Message => &[
+            message_options::DEPRECATED,
+            message_options::MAP_ENTRY,
+            message_options::MESSAGE_SET_WIRE_FORMAT,
+        ],
+        OptionTarget::Field => &[field_options::DEPRECATED, field_options::PACKED],
+        OptionTarget::Enum => &[enum_options::DEPRECATED],
+        OptionTarget::EnumValue => &[enum_value_options::DEPRECATED],
+        OptionTarget::Service => &[service_options::DEPRECATED],
+        OptionTarget::Method => &[method_options::DEPRECATED],
+        OptionTarget::Oneof | OptionTarget::ExtensionRange => &[],
+    };
+    matches!(option.value, Varint(_)) && flags.contains(&option.number)
 }
 
 /// Adds the behaviors in one value of the option `google.api.field_behavior`, which may be a packed
-/// list. Skips behaviors that no rule looks at, and stops at a malformed number.
-fn add_behaviors(value: WireValue<'_>, behaviors: &mut Behaviors) {
-    for number in value.int32_values().map_while(Result::ok) {
-        if let Some(behavior) = Behavior::from_repr(discriminant(number)) {
-            behaviors.add(behavior);
-        }
+/// list. Returns whether the value consists of nothing but known behaviors.
+fn add_behaviors(value: WireValue<'_>, behaviors: &mut Behaviors) -> bool {
+    let mut are_all_known = matches!(value, Varint(_) | Bytes(_));
+    for number in value.int32_values() {
+        let Ok(number) = number else { return false };
+        are_all_known &= behaviors.add_by_number(number);
     }
+    are_all_known
 }
 
-/// Whether an encoded options message sets the option `number` to `true` anywhere before its first
-/// malformed byte.
-fn is_option_true(options: &[u8], number: u32) -> bool {
-    WireReader::new(options)
-        .well_formed_records()
-        .any(|option| option.number == number && option.value == ENCODED_TRUE)
+/// Converts a value of `google.protobuf.SymbolVisibility`.
+fn visibility(varint: u64) -> Option<Visibility> {
+    match to_int32(varint) {
+        symbol_visibility::LOCAL => Some(Visibility::Local),
+        symbol_visibility::EXPORT => Some(Visibility::Exported),
+        _ => None,
+    }
 }
 
 /// Adds the numbers in one record of a repeated `int32` field to `list`.

@@ -5,7 +5,7 @@
 //! of Protobuf.
 
 use super::numbers::{feature_set, java_features};
-use super::types::FileDescriptor;
+use super::types::{FileDescriptor, Visibility};
 use super::wire::{WireReader, WireRecord, WireValue, to_int32};
 
 /// The number of proto2 in `google.protobuf.Edition`.
@@ -84,6 +84,14 @@ pub fn edition_of(file: &FileDescriptor<'_>) -> i32 {
         ("editions", Some(PROTO3)) | ("proto3", _) => PROTO3,
         ("editions", _) => EDITION_2023,
         _ => PROTO2,
+    }
+}
+
+/// Returns the number of the file's syntax or edition in `google.protobuf.Edition`.
+pub fn exact_edition_of(file: &FileDescriptor<'_>) -> i32 {
+    match file.edition {
+        Some(edition) if file.syntax == "editions" => edition,
+        _ => edition_of(file),
     }
 }
 
@@ -230,6 +238,9 @@ const CLOSED: usize = 2;
 const PACKED: usize = 1;
 const VERIFY: usize = 2;
 const DELIMITED: usize = 2;
+const EXPORT_ALL: usize = 1;
+const EXPORT_TOP_LEVEL: usize = 2;
+const STRICT: usize = 4;
 const FALSE: usize = 0;
 const TRUE: usize = 1;
 
@@ -301,6 +312,38 @@ impl Features {
             }
         }
         self
+    }
+}
+
+/// The visibility of the messages and enums of a file that have neither `export` nor `local`.
+#[derive(Clone, Copy)]
+pub struct DefaultVisibility {
+    pub top_level: Visibility,
+    pub nested: Visibility,
+}
+
+impl DefaultVisibility {
+    /// Returns what the feature `default_symbol_visibility` of a file says, or else its edition.
+    pub fn of(file: &FileDescriptor<'_>) -> Self {
+        use Visibility::{Exported, Local};
+
+        let settings = read_feature_set(file.features.as_bytes());
+        let number = feature_set::DEFAULT_SYMBOL_VISIBILITY;
+        let value = match last_value(&settings, FeatureFamily::Core, number) {
+            Some(PLACEHOLDER) | None => match exact_edition_of(file) {
+                ..EDITION_2024 => EXPORT_ALL,
+                EDITION_2024 => EXPORT_TOP_LEVEL,
+                _ => STRICT,
+            },
+            Some(value) => value,
+        };
+
+        let (top_level, nested) = match value {
+            EXPORT_ALL => (Exported, Exported),
+            EXPORT_TOP_LEVEL => (Exported, Local),
+            _ => (Local, Local),
+        };
+        Self { top_level, nested }
     }
 }
 

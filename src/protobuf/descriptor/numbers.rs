@@ -37,12 +37,21 @@ pub mod message {
     pub const ONEOF_DECL: u32 = 8;
     pub const RESERVED_RANGE: u32 = 9;
     pub const RESERVED_NAME: u32 = 10;
+    pub const VISIBILITY: u32 = 11;
 }
 
 /// `ExtensionRange`, `ReservedRange` and `EnumReservedRange`, which have the same numbers.
 pub mod range {
     pub const START: u32 = 1;
     pub const END: u32 = 2;
+    /// Only an `ExtensionRange` has it.
+    pub const OPTIONS: u32 = 3;
+}
+
+/// The values of `SymbolVisibility`.
+pub mod symbol_visibility {
+    pub const LOCAL: i32 = 1;
+    pub const EXPORT: i32 = 2;
 }
 
 /// `FieldDescriptorProto`.
@@ -73,6 +82,7 @@ pub mod enumeration {
     pub const OPTIONS: u32 = 3;
     pub const RESERVED_RANGE: u32 = 4;
     pub const RESERVED_NAME: u32 = 5;
+    pub const VISIBILITY: u32 = 6;
 }
 
 /// `EnumValueDescriptorProto`.
@@ -101,6 +111,7 @@ pub mod method {
 
 /// `FileOptions`.
 pub mod file_options {
+    pub const DEPRECATED: u32 = 23;
     pub const JAVA_STRING_CHECK_UTF8: u32 = 27;
     pub const FEATURES: u32 = 50;
 }
@@ -155,6 +166,7 @@ pub mod feature_set {
     pub const REPEATED_FIELD_ENCODING: u32 = 3;
     pub const UTF8_VALIDATION: u32 = 4;
     pub const MESSAGE_ENCODING: u32 = 5;
+    pub const DEFAULT_SYMBOL_VISIBILITY: u32 = 8;
 }
 
 /// `pb.JavaFeatures`, which `java_features.proto` adds to `FeatureSet`.

@@ -1,14 +1,14 @@
 //! The messages of `descriptor.proto` that describe a schema, before any name is resolved.
 //!
-//! Parsed sources and decoded descriptor sets both become these structs. They keep only what can
-//! affect a verdict or an error message, and borrow from the input. A schema may have millions of
-//! them, so rarely used parts are boxed. Invalid UTF-8 becomes U+FFFD, as in the reference runtime.
+//! Parsed sources and decoded descriptor sets both become these structs. They keep everything but
+//! comments and positions, and borrow from the input. A schema may have millions of them, so rarely
+//! used parts are boxed. Invalid UTF-8 becomes U+FFFD, as in the reference runtime.
 
 use std::borrow::Cow;
 
 use strum::{EnumString, FromRepr, IntoStaticStr, VariantArray};
 
-use super::options::{Behaviors, KeptOptions};
+use super::options::{Behaviors, WrittenOptions};
 
 /// `google.protobuf.FileDescriptorProto`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -41,16 +41,39 @@ pub struct FileDescriptor<'a> {
     pub syntax: Cow<'a, str>,
     /// The number of the `google.protobuf.Edition`.
     pub edition: Option<i32>,
-    /// The options that rules look at.
-    pub options: KeptOptions,
+    /// What it was read from.
+    pub format: FileFormat,
+    /// The option `deprecated`.
+    pub is_deprecated: bool,
+    /// The other options.
+    pub options: WrittenOptions,
+}
+
+/// What a file was read from.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum FileFormat {
+    /// An encoded `FileDescriptorProto`. Its options have numbers, and compilers leave out those
+    /// that only they need.
+    #[default]
+    Descriptor,
+    /// The text of a `.proto` file. Its options have names.
+    Source,
+}
+
+/// Whether other files can use a message or enum.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, strum::Display)]
+pub enum Visibility {
+    /// They can.
+    #[default]
+    #[strum(to_string = "export")]
+    Exported,
+    /// Only its own file can.
+    #[strum(to_string = "local")]
+    Local,
 }
 
 /// `google.protobuf.DescriptorProto`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[expect(
-    clippy::struct_excessive_bools,
-    reason = "they are independent flags of the descriptor"
-)]
 pub struct MessageDescriptor<'a> {
     /// The simple name.
     pub name: Cow<'a, str>,
@@ -76,13 +99,12 @@ pub struct MessageDescriptor<'a> {
     pub map_entry: bool,
     /// The feature set of the message.
     pub features: EncodedFeatures,
-    /// Whether a source declares it as `local`. Descriptor sets are read without this, as in the
-    /// reference runtime.
-    pub is_local: bool,
+    /// The keyword `export` or `local`, if it has one.
+    pub visibility: Option<Visibility>,
     /// The option `deprecated`.
     pub is_deprecated: bool,
-    /// The options that rules look at.
-    pub options: KeptOptions,
+    /// The other options.
+    pub options: WrittenOptions,
 }
 
 /// `google.protobuf.FieldDescriptorProto`.
@@ -115,8 +137,8 @@ pub struct FieldDescriptor<'a> {
     pub features: EncodedFeatures,
     /// The option `deprecated`.
     pub is_deprecated: bool,
-    /// The options that rules look at.
-    pub options: KeptOptions,
+    /// The other options.
+    pub options: WrittenOptions,
     /// The option `google.api.field_behavior`.
     pub behaviors: Behaviors,
 }
@@ -157,8 +179,8 @@ pub struct OneofDescriptor<'a> {
     pub name: Cow<'a, str>,
     /// The feature set of the oneof.
     pub features: EncodedFeatures,
-    /// The options that rules look at.
-    pub options: KeptOptions,
+    /// The other options.
+    pub options: WrittenOptions,
 }
 
 /// `google.protobuf.EnumDescriptorProto`.
@@ -177,10 +199,12 @@ pub struct EnumDescriptor<'a> {
     pub allow_alias: bool,
     /// The feature set of the enum.
     pub features: EncodedFeatures,
-    /// Whether a source declares it as `local`.
-    pub is_local: bool,
+    /// The keyword `export` or `local`, if it has one.
+    pub visibility: Option<Visibility>,
     /// The option `deprecated`.
     pub is_deprecated: bool,
+    /// The other options.
+    pub options: WrittenOptions,
 }
 
 /// `google.protobuf.EnumValueDescriptorProto`.
@@ -194,6 +218,8 @@ pub struct EnumValueDescriptor<'a> {
     pub features: EncodedFeatures,
     /// The option `deprecated`.
     pub is_deprecated: bool,
+    /// The other options.
+    pub options: WrittenOptions,
 }
 
 /// `google.protobuf.ServiceDescriptorProto`.
@@ -205,6 +231,8 @@ pub struct ServiceDescriptor<'a> {
     pub methods: Vec<MethodDescriptor<'a>>,
     /// The option `deprecated`.
     pub is_deprecated: bool,
+    /// The other options.
+    pub options: WrittenOptions,
 }
 
 /// `google.protobuf.MethodDescriptorProto`.
@@ -222,8 +250,8 @@ pub struct MethodDescriptor<'a> {
     pub server_streaming: bool,
     /// The option `deprecated`.
     pub is_deprecated: bool,
-    /// The options that rules look at.
-    pub options: KeptOptions,
+    /// The other options.
+    pub options: WrittenOptions,
 }
 
 /// `google.protobuf.FieldDescriptorProto.Label`.

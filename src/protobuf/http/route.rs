@@ -18,7 +18,7 @@ const MAX_BINDINGS: usize = 100;
 
 /// Whether a method has the option. This is cheap, because the option is not read.
 pub fn has_route(method: &Method) -> bool {
-    method.options.iter().any(|(name, _)| name == OPTION)
+    method.options.contains(OPTION)
 }
 
 /// Returns the numbers of the top-level fields of the request that no HTTP request of this method

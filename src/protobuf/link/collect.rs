@@ -14,14 +14,15 @@ use super::declarations::{
 use super::error::ElementError;
 use super::fields::{FieldBuilder, PartialField};
 use crate::model::to_u32;
-use crate::protobuf::descriptor::features::{self, Features, PROTO2};
+use crate::protobuf::descriptor::features::{self, DefaultVisibility, Features, PROTO2};
 use crate::protobuf::descriptor::{
     EnumDescriptor, EnumValueDescriptor, FieldDescriptor, FileDescriptor, MessageDescriptor,
     OneofDescriptor, ServiceDescriptor, numbers,
 };
 use crate::protobuf::schema::{
-    Enum, EnumId, EnumValue, Field, File, FileId, Import, ImportKind, LinkError, Message,
-    MessageId, Method, NestedExtension, Oneof, Reserved, Service, Target, is_name,
+    Enum, EnumId, EnumValue, Field, File, FileFormat, FileId, Import, ImportKind, LinkError,
+    Message, MessageId, Method, NestedExtension, Oneof, Reserved, Service, Target, Visibility,
+    is_name,
 };
 
 /// The number of `name`, which is the same in the descriptors of all kinds of elements.
@@ -67,6 +68,7 @@ struct Collector {
     declarations: Declarations,
     field_builder: FieldBuilder,
     member_names: MemberNames,
+    default_visibility: DefaultVisibility,
     /// The path of the current element, as `google.protobuf.SourceCodeInfo` identifies it.
     path: Vec<u32>,
 }
@@ -93,6 +95,7 @@ impl Collector {
             },
             declarations: empty_declarations(header, descriptor),
             member_names,
+            default_visibility: DefaultVisibility::of(descriptor),
             path: Vec::new(),
         };
         collector.add_file(descriptor, &package);
@@ -143,6 +146,21 @@ impl Collector {
         self.path.last().copied().unwrap_or(0)
     }
 
+    /// Returns the visibility of a type that has this keyword, and is declared in `parent`.
+    fn visibility(&self, keyword: Option<Visibility>, parent: Option<MessageId>) -> Visibility {
+        match (keyword, parent) {
+            (Some(visibility), _) => visibility,
+            (None, None) => self.default_visibility.top_level,
+            (None, Some(_)) => self.default_visibility.nested,
+        }
+    }
+
+    /// Whether it is an error if another file uses a type that has this keyword. The reference
+    /// runtime ignores the visibility in descriptors.
+    fn is_hidden_from_other_files(&self, keyword: Option<Visibility>) -> bool {
+        keyword == Some(Visibility::Local) && self.declarations.header.format == FileFormat::Source
+    }
+
     /// Adds a message, followed by everything that is declared inside it.
     fn add_message(&mut self, descriptor: &MessageDescriptor<'_>, outer: &EnclosingScope) {
         use numbers::message::{ENUM_TYPE, EXTENSION, NESTED_TYPE};
@@ -157,7 +175,7 @@ impl Collector {
         };
         let message = self.build_message(descriptor, id, outer.message, &inner);
         self.declarations.messages.push(Box::new(message));
-        if descriptor.is_local {
+        if self.is_hidden_from_other_files(descriptor.visibility) {
             self.declarations.local_types.push(Target::Message(id));
         }
         self.check_message_members(descriptor, &inner.name);
@@ -191,8 +209,14 @@ impl Collector {
         let reserved_ranges = to_inclusive(&descriptor.reserved_ranges);
         let extension_ranges = to_inclusive(&descriptor.extension_ranges);
         let is_message_set = descriptor.message_set_wire_format;
+        let visibility = if descriptor.map_entry {
+            Visibility::Exported
+        } else {
+            self.visibility(descriptor.visibility, parent)
+        };
         Message {
             name: Arc::clone(&scope.name),
+            visibility,
             parent,
             index: self.current_index(),
             fields,
@@ -269,7 +293,7 @@ impl Collector {
         let value_names = descriptor.values.iter().map(|value| &*value.name);
         self.check_members(numbers::enumeration::VALUE, value_names, &name);
 
-        if descriptor.is_local {
+        if self.is_hidden_from_other_files(descriptor.visibility) {
             let id = EnumId(to_u32(self.declarations.enums.len()));
             self.declarations.local_types.push(Target::Enum(id));
         }
@@ -277,8 +301,10 @@ impl Collector {
         let values: Vec<EnumValue> = descriptor.values.iter().map(build_enum_value).collect();
         let encoded_features = descriptor.features.as_bytes();
         let reserved_ranges = descriptor.reserved_ranges.iter().copied();
+        let visibility = self.visibility(descriptor.visibility, scope.message);
         self.declarations.enums.push(Enum {
             name,
+            visibility,
             parent: scope.message,
             index: self.current_index(),
             by_name: indices_by_name(&values),
@@ -287,6 +313,7 @@ impl Collector {
             reserved: Reserved::new(reserved_ranges, &descriptor.reserved_names),
             unsupported_feature: features::unsupported(encoded_features),
             is_deprecated: descriptor.is_deprecated,
+            options: descriptor.options.clone(),
             // This is set when the files are linked.
             file: FileId(0),
         });
@@ -322,6 +349,7 @@ impl Collector {
             index: self.current_index(),
             methods,
             is_deprecated: descriptor.is_deprecated,
+            options: descriptor.options.clone(),
             // This is set when the files are linked.
             file: FileId(0),
         });
@@ -365,6 +393,7 @@ impl Collector {
         Ok(UnresolvedExtension {
             path: self.path.clone(),
             scope: Arc::clone(&scope.name),
+            parent: scope.message,
             extendee: extendee.as_ref().into(),
             field: partial.field,
             field_type: partial.unresolved_type,
@@ -505,6 +534,9 @@ fn build_header(descriptor: &FileDescriptor<'_>, name: Arc<str>) -> File {
         name,
         package: descriptor.package.as_ref().into(),
         dialect: features::dialect(descriptor).into(),
+        edition: features::exact_edition_of(descriptor),
+        format: descriptor.format,
+        is_deprecated: descriptor.is_deprecated,
         imports: build_imports(descriptor),
         unsupported_syntax: features::unsupported_language(descriptor),
         unsupported_feature: features::unsupported(descriptor.features.as_bytes()),
@@ -635,6 +667,7 @@ fn build_enum_value(value: &EnumValueDescriptor<'_>) -> EnumValue {
         name: value.name.as_ref().into(),
         number: value.number,
         is_deprecated: value.is_deprecated,
+        options: value.options.clone(),
         unsupported_feature: features::unsupported(value.features.as_bytes()),
     }
 }

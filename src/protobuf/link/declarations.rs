@@ -65,6 +65,8 @@ pub(super) struct UnresolvedExtension {
     pub(super) path: Vec<u32>,
     /// The full name of the package or message that declares it.
     pub(super) scope: Arc<str>,
+    /// The message that declares it.
+    pub(super) parent: Option<MessageId>,
     /// The name of the extended message, as it is written.
     pub(super) extendee: Box<str>,
     pub(super) field: Field,

@@ -145,8 +145,7 @@ fn rare_facts(field: &FieldDescriptor<'_>) -> Option<Box<RareFacts>> {
         [] => None,
         encoded => features::unsupported(encoded),
     };
-    let has_options = field.options.target().is_some();
-    if field.json_name.is_none() && unsupported_feature.is_none() && !has_options {
+    if field.json_name.is_none() && unsupported_feature.is_none() && field.options.is_empty() {
         return None;
     }
 
@@ -154,6 +153,7 @@ fn rare_facts(field: &FieldDescriptor<'_>) -> Option<Box<RareFacts>> {
     Some(Box::new(RareFacts {
         json_name,
         default: None,
+        unresolved_default: None,
         unsupported_feature,
         options: field.options.clone(),
     }))
@@ -214,6 +214,13 @@ impl FieldType {
     /// The name of the message or enum as it is written. It is empty for a scalar type.
     pub(super) fn name(&self) -> &str {
         self.name.as_deref().unwrap_or_default()
+    }
+
+    /// Gives a field whose type is from a missing import the text of its default value, if any.
+    pub(super) fn keep_default_as_written(&self, field: &mut Field) {
+        if let Some(text) = &self.default {
+            field.rare.get_or_insert_default().unresolved_default = Some(text.clone());
+        }
     }
 
     /// Completes a field with everything that depends on its type.

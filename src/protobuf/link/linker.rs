@@ -188,7 +188,9 @@ fn build_pool(
         for map_field in file.map_fields {
             pool.messages[map_field.entry.index()].map_field = map_field.position;
         }
-        for (extended, extension) in file.extensions {
+        for (extended, mut extension) in file.extensions {
+            let parent = &mut extension.location.parent;
+            *parent = parent.map(|parent| offsets[id.index()].message(parent));
             extensions.entry(extended).or_default().push(extension);
         }
     }
@@ -271,8 +273,8 @@ fn extend_messages(
 ) -> Vec<ExtendedMessage> {
     let mut extended = Vec::with_capacity(extensions.len());
     for (id, mut fields) in extensions {
-        // Of two extensions with the same number, the first one wins. Sorting by file name keeps
-        // the winner independent of the order of imports.
+        // Of two extensions with the same number and name, the first one wins. Sorting by file name
+        // keeps the winner independent of the order of imports.
         fields.sort_by_key(|extension| &pool[extension.location.file].name);
         extended.push(ExtendedMessage::new(id, &pool[id], fields));
     }

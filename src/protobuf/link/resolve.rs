@@ -162,6 +162,7 @@ impl<'a> TypeResolver<'a> {
             field.target = target;
             field.kind = Kind::Message;
             field.has_presence |= !field.is_repeated;
+            field_type.keep_default_as_written(field);
             return Ok(());
         }
 
@@ -232,12 +233,18 @@ impl<'a> TypeResolver<'a> {
         let mut errors = Vec::new();
         for mut extension in mem::take(&mut file.unresolved_extensions) {
             let result = self.resolve_extension(file_id, &mut extension);
-            let UnresolvedExtension { field, path, .. } = extension;
+            let UnresolvedExtension {
+                field,
+                path,
+                parent,
+                ..
+            } = extension;
 
             match result {
                 Ok(extended) => {
                     let location = ExtensionLocation {
                         file: file_id,
+                        parent,
                         path,
                     };
                     file.extensions

@@ -14,4 +14,12 @@ mod read;
 mod check;
 pub mod validation;
 
+use super::descriptor::options::file_option_tag;
 pub use super::descriptor::options::{Behavior, OptionValue};
+use super::schema::{ElementId, FileId};
+
+/// Returns the element that points at the line of an option of a file, which must have the option.
+/// `name` is that of the property, such as `go_package`, `(acme.auth)` or `features.json_format`.
+pub fn file_option_element(file: FileId, name: &str) -> ElementId {
+    ElementId::FileOption(file, file_option_tag(name))
+}

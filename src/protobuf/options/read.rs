@@ -2,7 +2,7 @@
 
 use std::sync::LazyLock;
 
-use crate::protobuf::descriptor::options::{KeptOptions, OptionValue, WrittenOption};
+use crate::protobuf::descriptor::options::{OptionValue, WrittenOption, WrittenOptions};
 use crate::protobuf::descriptor::wire::WireValue::{Bytes, Fixed32, Fixed64, Group, Varint};
 use crate::protobuf::descriptor::wire::{WireReader, WireRecord, to_int32};
 use crate::protobuf::link::{Declarations, link};
@@ -30,7 +30,7 @@ static SCHEMA: LazyLock<Pool> = LazyLock::new(|| {
     link(files.collect(), None).0
 });
 
-impl KeptOptions {
+impl WrittenOptions {
     /// A message with the options by name, except those that have their default value. Of the features, it has those of languages:
     /// `features.(pb.go).api_level`. An option that cannot be read is a message with the field `malformed`.
     pub fn read(&self) -> OptionValue {
@@ -39,10 +39,21 @@ impl KeptOptions {
         };
         let name = format!("google.protobuf.{}Options", <&str>::from(place));
         let message = SCHEMA.message_ids().find(|id| *SCHEMA[*id].name == name);
-        let all = self.iter().flat_map(|(name, written)| {
-            let (read, bytes) = match written {
-                WrittenOption::Text(text) => (syntax::option_value(name, text), text),
-                WrittenOption::Encoded(bytes) => (decode(WireReader::new(bytes), message), bytes),
+        let all = self.list().iter().flat_map(|written| {
+            let (name, read, bytes) = match written {
+                WrittenOption::Text { name, rest } => {
+                    (name.to_owned(), syntax::option_value(name, rest), rest)
+                }
+                WrittenOption::Encoded(bytes) => {
+                    let number = written.record().map_or(0, |it| it.number);
+                    let name = fields(message).find(|it| it.number.unsigned_abs() == number);
+                    let name = name
+                        .map_or("", |it| &it.name)
+                        .replace('[', "(")
+                        .replace(']', ")");
+                    (name, decode(WireReader::new(bytes), message), bytes)
+                }
+                WrittenOption::InRange { .. } => return Vec::new(),
             };
             read.unwrap_or_else(|| {
                 vec![(
@@ -73,14 +84,6 @@ impl KeptOptions {
         OptionValue::Message(all)
     }
 }
-
-impl PartialEq for KeptOptions {
-    fn eq(&self, other: &Self) -> bool {
-        self.as_written() == other.as_written() || self.read() == other.read()
-    }
-}
-
-impl Eq for KeptOptions {}
 
 fn malformed(value: OptionValue) -> OptionValue {
     OptionValue::Message(vec![("malformed".to_owned(), value)])

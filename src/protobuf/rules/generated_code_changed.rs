@@ -8,7 +8,7 @@ use itertools::Itertools;
 use super::oneof_conflict;
 use super::prelude::*;
 use crate::model::to_u32;
-use crate::protobuf::descriptor::options::{KEPT, KeptOptions};
+use crate::protobuf::descriptor::options::WrittenOptions;
 use crate::protobuf::schema::{Reserved, is_short_for};
 use crate::wording::{self, simple_name};
 
@@ -157,7 +157,7 @@ fn options(diff: &Diff<'_>, at: OldNew<ElementId>) -> Vec<Hit> {
     if options.old.as_written() == options.new.as_written() {
         return Vec::new();
     }
-    let options = options.map(KeptOptions::read);
+    let options = options.map(WrittenOptions::read);
     let names: BTreeSet<&str> = options
         .old
         .fields()
@@ -169,10 +169,9 @@ fn options(diff: &Diff<'_>, at: OldNew<ElementId>) -> Vec<Hit> {
             .as_ref()
             .map(|it| Some(it.get(name)).filter(|it| it.is_set()));
         let whose = format!("{} that uses it", language(name, values.new.is_some())?);
-        let option = KEPT.iter().rfind(|it| name.starts_with(it.name))?;
         let at = at.zip(values).map(|both| match both {
             (ElementId::File(id), Some(_)) => {
-                ElementId::FileOption(id, option.number.cast_signed())
+                crate::protobuf::options::file_option_element(id, name)
             }
             (other, _) => other,
         });
@@ -183,7 +182,7 @@ fn options(diff: &Diff<'_>, at: OldNew<ElementId>) -> Vec<Hit> {
                 details: vec![name.to_owned()],
                 ..hit
             }
-            .edit(Concern::Rule(option.name)),
+            .edit(Concern::Rule("option")),
         )
     });
     hits.collect()

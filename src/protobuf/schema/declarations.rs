@@ -14,8 +14,8 @@ use super::reserved::Reserved;
 use crate::model::to_u32;
 use crate::protobuf::descriptor::defaults::DefaultValue;
 use crate::protobuf::descriptor::features::Unsupported;
-use crate::protobuf::descriptor::options::{Behaviors, KeptOptions};
-use crate::protobuf::descriptor::{Kind, default_json_name};
+use crate::protobuf::descriptor::options::{Behaviors, WrittenOptions};
+use crate::protobuf::descriptor::{FileFormat, Kind, Visibility, default_json_name};
 
 /// A `.proto` file.
 #[derive(Debug, Default, PartialEq)]
@@ -26,6 +26,10 @@ pub struct File {
     pub package: Arc<str>,
     /// The usual name of its syntax or edition: `proto2`, `proto3`, `edition 2023`.
     pub dialect: EcoString,
+    /// The number of that syntax or edition in `google.protobuf.Edition`.
+    pub edition: i32,
+    /// What it was read from.
+    pub format: FileFormat,
     /// Imports in source order, except that every `import option` comes last.
     pub imports: Vec<Import>,
     /// The syntax or edition, if the contract does not cover it.
@@ -40,8 +44,10 @@ pub struct File {
     /// Why the reference runtime cannot build the file or one of its imports. This can be set in a
     /// file that is not broken, because the runtime refuses some editions that `protoward` reads.
     pub error: Option<Arc<LinkError>>,
-    /// The options that rules look at.
-    pub options: KeptOptions,
+    /// The option `deprecated`.
+    pub is_deprecated: bool,
+    /// The other options.
+    pub options: WrittenOptions,
 }
 
 impl File {
@@ -156,10 +162,13 @@ pub struct Message {
     pub reserved: Reserved,
     /// The numbers that are left to extensions.
     pub extension_ranges: Reserved,
+    /// Whether other files can use it, by its keyword or by the default of its file. The entry of
+    /// a map always counts as exported.
+    pub visibility: Visibility,
     /// The option `deprecated`.
     pub is_deprecated: bool,
-    /// The options that rules look at.
-    pub options: KeptOptions,
+    /// The other options.
+    pub options: WrittenOptions,
 }
 
 impl Message {
@@ -255,10 +264,12 @@ pub(in crate::protobuf) struct RareFacts {
     pub json_name: Option<Box<str>>,
     /// The default value, unless it is zero or empty.
     pub default: Option<DefaultValue>,
+    /// The default value as it is written, if the type of the field is from a missing import.
+    pub unresolved_default: Option<Box<EcoString>>,
     /// A feature of the field that the contract does not cover.
     pub unsupported_feature: Option<Box<Unsupported>>,
-    /// The options that rules look at.
-    pub options: KeptOptions,
+    /// The other options.
+    pub options: WrittenOptions,
 }
 
 impl Field {
@@ -275,22 +286,27 @@ impl Field {
         DefaultValue::zero(self.kind)
     }
 
+    /// The default value as it is written, if it belongs to an enum from a missing import.
+    pub fn unresolved_default(&self) -> Option<&str> {
+        Some(self.rare.as_ref()?.unresolved_default.as_deref()?)
+    }
+
     /// A feature of the field that the contract does not cover.
     pub fn unsupported_feature(&self) -> Option<&Unsupported> {
         self.rare.as_ref()?.unsupported_feature.as_deref()
     }
 
-    /// The options that rules look at.
-    pub fn options(&self) -> &KeptOptions {
+    /// The options that it does not have as attributes.
+    pub fn options(&self) -> &WrittenOptions {
         match &self.rare {
             Some(rare) => &rare.options,
-            None => &KeptOptions::NONE,
+            None => &WrittenOptions::NONE,
         }
     }
 
-    /// Whether it has options or behaviors that rules look at.
+    /// Whether it has options or behaviors.
     pub fn has_rules(&self) -> bool {
-        self.options().target().is_some() || self.behaviors != Behaviors::default()
+        !self.options().is_empty() || self.behaviors != Behaviors::default()
     }
 
     /// Whether a message without this field cannot be parsed. Lists may always be empty.
@@ -363,8 +379,8 @@ pub struct Oneof {
     pub synthetic: bool,
     /// A feature of the oneof that the contract does not cover.
     pub unsupported_feature: Option<Box<Unsupported>>,
-    /// The options that rules look at.
-    pub options: KeptOptions,
+    /// The other options.
+    pub options: WrittenOptions,
 }
 
 /// An enum.
@@ -388,8 +404,12 @@ pub struct Enum {
     pub unsupported_feature: Option<Box<Unsupported>>,
     /// Indices in `values`, ordered by name.
     pub(in crate::protobuf) by_name: Box<[u32]>,
+    /// Whether other files can use it, by its keyword or by the default of its file.
+    pub visibility: Visibility,
     /// The option `deprecated`.
     pub is_deprecated: bool,
+    /// The other options.
+    pub options: WrittenOptions,
 }
 
 impl Enum {
@@ -415,6 +435,8 @@ pub struct EnumValue {
     pub unsupported_feature: Option<Box<Unsupported>>,
     /// The option `deprecated`.
     pub is_deprecated: bool,
+    /// The other options.
+    pub options: WrittenOptions,
 }
 
 /// A service.
@@ -430,6 +452,8 @@ pub struct Service {
     pub methods: Vec<Method>,
     /// The option `deprecated`.
     pub is_deprecated: bool,
+    /// The other options.
+    pub options: WrittenOptions,
 }
 
 /// A method of a service.
@@ -447,6 +471,6 @@ pub struct Method {
     pub server_streaming: bool,
     /// The option `deprecated`.
     pub is_deprecated: bool,
-    /// The options that rules look at.
-    pub options: KeptOptions,
+    /// The other options.
+    pub options: WrittenOptions,
 }

@@ -5,7 +5,7 @@ use itertools::Itertools;
 use super::declarations::{Field, Method, Target};
 use super::pool::{EnumId, FileId, MessageId, Pool, ServiceId};
 use crate::model::to_u32;
-use crate::protobuf::descriptor::options::KeptOptions;
+use crate::protobuf::descriptor::options::WrittenOptions;
 use crate::wording::simple_name;
 
 /// An element of a schema that a finding points at.
@@ -13,7 +13,7 @@ use crate::wording::simple_name;
 pub enum ElementId {
     /// The syntax or edition of a file.
     File(FileId),
-    /// An option of a file, by its number in `google.protobuf.FileOptions`.
+    /// An option of a file, which `options::file_option_element` finds by its name.
     FileOption(FileId, i32),
     /// The name of a message.
     Message(MessageId),
@@ -243,7 +243,8 @@ impl Pool {
     /// Whether a declaration has the option `deprecated`.
     pub fn is_deprecated(&self, element: ElementId) -> bool {
         match element {
-            ElementId::File(_) | ElementId::FileOption(..) | ElementId::Oneof(..) => false,
+            ElementId::File(id) | ElementId::FileOption(id, _) => self[id].is_deprecated,
+            ElementId::Oneof(..) => false,
             ElementId::Message(id) => self[id].is_deprecated,
             ElementId::Field(id, index, _) => self[id].fields[index as usize].is_deprecated,
             ElementId::Enum(id) => self[id].is_deprecated,
@@ -253,17 +254,43 @@ impl Pool {
         }
     }
 
-    /// The options that rules look at, for a file, message, field or method. For any other element,
-    /// the result is empty.
-    pub fn options(&self, element: ElementId) -> &KeptOptions {
+    /// The options of a declaration, except those that it has as attributes.
+    pub fn options(&self, element: ElementId) -> &WrittenOptions {
         match element {
-            ElementId::File(id) => &self[id].options,
+            ElementId::File(id) | ElementId::FileOption(id, _) => &self[id].options,
             ElementId::Message(id) => &self[id].options,
             ElementId::Field(id, index, _) => self[id].fields[index as usize].options(),
-            _ => match self.method(element) {
-                Some(method) => &method.options,
-                None => &KeptOptions::NONE,
-            },
+            ElementId::Oneof(id, index) => &self[id].oneofs[index as usize].options,
+            ElementId::Enum(id) => &self[id].options,
+            ElementId::EnumValue(id, index) => &self[id].values[index as usize].options,
+            ElementId::Service(id) => &self[id].options,
+            ElementId::Method(id, index) => &self[id].methods[index as usize].options,
+        }
+    }
+
+    /// The declaration whose braces are around an element, or else its file. A file has none.
+    pub fn enclosing(&self, element: ElementId) -> Option<ElementId> {
+        let message = match element {
+            ElementId::File(_) | ElementId::FileOption(..) => return None,
+            ElementId::EnumValue(id, _) => return Some(ElementId::Enum(id)),
+            ElementId::Method(id, _) => return Some(ElementId::Service(id)),
+            ElementId::Field(id, index, _) => {
+                if let Some(oneof) = self[id].fields[index as usize].oneof {
+                    return Some(ElementId::Oneof(id, oneof));
+                }
+                match self.extension_location(id, index) {
+                    Some(extension) => extension.parent,
+                    None => Some(id),
+                }
+            }
+            ElementId::Oneof(id, _) => Some(id),
+            ElementId::Message(_) | ElementId::Enum(_) | ElementId::Service(_) => {
+                self.parent(element)
+            }
+        };
+        match message {
+            Some(id) => Some(ElementId::Message(id)),
+            None => Some(ElementId::File(self.file(element))),
         }
     }
 }

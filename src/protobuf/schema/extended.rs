@@ -4,7 +4,6 @@
 //! fields among its own. So the code that looks at a message need not know about extensions.
 
 use std::collections::BTreeMap;
-use std::collections::btree_map::Entry;
 
 use super::declarations::{Field, Message};
 use super::pool::{FileId, MessageId, Pool};
@@ -15,11 +14,14 @@ use crate::model::to_u32;
 #[derive(Debug, PartialEq)]
 pub struct ExtendedMessage {
     /// The message with all fields. Extension fields have names such as `[shop.priority]`.
+    ///
+    /// Files that know nothing of each other may use the same number. So the fields are sorted by
+    /// number, and then by name.
     pub(super) message: Message,
     /// The id of the message as it is declared, without extension fields.
     original_id: MessageId,
-    /// Where each extension field is declared, by field number.
-    locations: BTreeMap<i32, ExtensionLocation>,
+    /// Where each extension field is declared, by its index among the fields.
+    locations: BTreeMap<u32, ExtensionLocation>,
 }
 
 /// An extension field whose type is resolved.
@@ -31,11 +33,20 @@ pub struct ExtensionField {
     pub location: ExtensionLocation,
 }
 
+impl ExtensionField {
+    /// What identifies it among the extensions of a message.
+    fn key(&self) -> (i32, &str) {
+        (self.field.number, &self.field.name)
+    }
+}
+
 /// Where an extension field is declared. That need not be the file of the message that it extends.
 #[derive(Debug, PartialEq)]
 pub struct ExtensionLocation {
     /// The file with the `extend` block.
     pub file: FileId,
+    /// The message around that block.
+    pub parent: Option<MessageId>,
     /// The path of the field in the descriptor of that file.
     pub path: Vec<u32>,
 }
@@ -43,19 +54,27 @@ pub struct ExtensionLocation {
 impl ExtendedMessage {
     /// Copies the message `original`, which has the id `id`, and adds extension fields to the copy.
     ///
-    /// An extension is left out if a field of the message or an earlier extension has its number.
-    pub fn new(id: MessageId, original: &Message, extensions: Vec<ExtensionField>) -> Self {
+    /// An extension is left out if a field of the message has its number, or if an earlier
+    /// extension has both its number and its name.
+    pub fn new(id: MessageId, original: &Message, mut extensions: Vec<ExtensionField>) -> Self {
+        extensions.retain(|extension| original.field(extension.field.number).is_none());
+        extensions.sort_by(|left, right| left.key().cmp(&right.key()));
+        extensions.dedup_by(|later, earlier| later.key() == earlier.key());
+
         let mut message = original.clone();
         let mut locations = BTreeMap::new();
-        for ExtensionField { field, location } in extensions {
-            if original.field(field.number).is_some() {
-                continue;
-            }
-            if let Entry::Vacant(entry) = locations.entry(field.number) {
-                entry.insert(location);
-                message.fields.push(field);
-            }
+        for (earlier_extensions, extension) in extensions.into_iter().enumerate() {
+            let number = extension.field.number;
+            let earlier_fields = original
+                .fields
+                .partition_point(|field| field.number < number);
+            locations.insert(
+                to_u32(earlier_fields + earlier_extensions),
+                extension.location,
+            );
+            message.fields.push(extension.field);
         }
+        // The sort is stable, so each extension ends up at the index that was just computed.
         message.fields.sort_by_key(|field| field.number);
 
         // Oneofs refer to their members by index, and sorting has moved the fields.
@@ -112,9 +131,7 @@ impl Pool {
         message: MessageId,
         index: u32,
     ) -> Option<&ExtensionLocation> {
-        let extended = self.extended_message(message)?;
-        let number = extended.message.fields[index as usize].number;
-        extended.locations.get(&number)
+        self.extended_message(message)?.locations.get(&index)
     }
 
     /// The extended message with this id, or `None` if it is the id of a message as it is declared.

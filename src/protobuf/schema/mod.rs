@@ -26,6 +26,7 @@ pub use names::{is_name, is_short_for, is_word};
 pub use pool::*;
 pub use reserved::Reserved;
 
-pub use super::descriptor::Kind;
 pub use super::descriptor::defaults::DefaultValue;
 pub use super::descriptor::features::Unsupported;
+pub use super::descriptor::options::WrittenOptions;
+pub use super::descriptor::{FileFormat, Kind, Visibility};

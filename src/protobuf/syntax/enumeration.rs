@@ -1,10 +1,9 @@
 //! Enums and their values.
 
-use std::mem;
-
-use super::options::{ElementOptions, OptionOwner};
+use super::options::ElementOptions;
 use super::parser::{DescriptorList, Parser};
 use super::tag;
+use crate::protobuf::descriptor::options::OptionTarget;
 use crate::protobuf::descriptor::{EnumDescriptor, EnumValueDescriptor};
 
 impl<'a> Parser<'a> {
@@ -21,11 +20,11 @@ impl<'a> Parser<'a> {
         let name = self.begin_declaration("an enum name", enums.tag, enums.items.len())?;
         let mut enumeration = EnumDescriptor {
             name,
-            is_local: mem::take(&mut self.next_is_local),
+            visibility: self.next_visibility.take(),
             ..EnumDescriptor::default()
         };
 
-        let mut options = ElementOptions::new(OptionOwner::Enum);
+        let mut options = ElementOptions::new(OptionTarget::Enum);
         self.parse_block(|parser| match parser.peek_word() {
             b"option" => parser.parse_option_statement(&mut options),
             b"reserved" => parser.parse_reserved_in_enum(&mut enumeration),
@@ -37,6 +36,7 @@ impl<'a> Parser<'a> {
         enumeration.allow_alias = options.allow_alias;
         enumeration.features = options.features;
         enumeration.is_deprecated = options.is_deprecated;
+        enumeration.options = options.written;
         enums.items.push(enumeration);
         Some(())
     }
@@ -53,7 +53,7 @@ impl<'a> Parser<'a> {
         let number = self.parse_integer("a number")?;
         self.record_span(&[tag::enum_value::NUMBER], self.span_from(number_start));
 
-        let options = self.parse_option_list()?;
+        let options = self.parse_option_list(OptionTarget::EnumValue)?;
         self.expect_semicolon()?;
         self.end_declaration(start);
 
@@ -62,6 +62,7 @@ impl<'a> Parser<'a> {
             number,
             features: options.features,
             is_deprecated: options.is_deprecated,
+            options: options.written,
         });
         Some(())
     }

@@ -13,6 +13,7 @@ use crate::protobuf::descriptor::EncodedFeatures;
 use crate::protobuf::descriptor::features::{
     EDITION_2023, FEATURES, FeatureDefinition, FeatureFamily, JAVA, JAVA_FEATURES,
 };
+use crate::protobuf::descriptor::numbers::feature_set;
 use crate::protobuf::descriptor::options::OptionValue;
 
 /// How many of the [`FEATURES`] are part of descriptors. The later ones only matter to compilers.
@@ -96,7 +97,7 @@ fn encode_features(value: &OptionValue, family: FeatureFamily) -> Result<Vec<u8>
 }
 
 /// Appends one field of `google.protobuf.FeatureSet`, such as `enum_type = CLOSED`, to `encoded`.
-/// An unknown name or value is an error. Features that only matter to compilers are left out.
+/// An unknown name or value is an error, except for a value that only matters to compilers.
 fn encode_core_feature(
     name: &str,
     value: &OptionValue,
@@ -113,6 +114,13 @@ fn encode_core_feature(
 
     let is_only_for_compilers = field_number as usize > RUNTIME_FEATURES;
     if is_only_for_compilers {
+        // The linker needs this one, to tell the visibility of types.
+        if field_number == feature_set::DEFAULT_SYMBOL_VISIBILITY
+            && let Some(number) = value_number(feature, value)
+            && number < feature.values.len() as u64
+        {
+            uint64::encode(field_number, &number, encoded);
+        }
         return Ok(());
     }
 

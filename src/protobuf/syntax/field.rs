@@ -7,11 +7,12 @@ use std::borrow::Cow;
 use std::ops::Range;
 
 use super::lexer::{self, TokenKind};
-use super::options::{ElementOptions, OptionOwner};
+use super::options::ElementOptions;
 use super::parser::{DescriptorList, Parser};
 use super::span::Span;
 use super::tag;
 use crate::protobuf::descriptor::features::{EDITION_2023, PROTO2, PROTO3};
+use crate::protobuf::descriptor::options::OptionTarget;
 use crate::protobuf::descriptor::{
     EncodedFeatures, FieldDescriptor, Kind, Label, MessageDescriptor, default_json_name,
 };
@@ -383,7 +384,7 @@ impl<'a> Parser<'a> {
             return Some(());
         }
 
-        let mut options = ElementOptions::new(OptionOwner::Field);
+        let mut options = ElementOptions::new(OptionTarget::Field);
         self.parse_list(|parser| match parser.peek_word() {
             // `default` and `json_name` look like options, but a descriptor has them in the field
             // itself.
@@ -393,7 +394,7 @@ impl<'a> Parser<'a> {
         })?;
 
         field.packed = options.packed;
-        field.options = options.kept;
+        field.options = options.written;
         field.behaviors = options.behaviors;
         field.features = options.features;
         field.is_deprecated = options.is_deprecated;

@@ -5,14 +5,15 @@ use std::cell::LazyCell;
 use std::mem;
 
 use super::lexer::{MAX_ERRORS, TokenKind};
-use super::options::{ElementOptions, OptionOwner};
+use super::options::ElementOptions;
 use super::parser::{DescriptorList, Parser, descriptor_index};
 use super::span::{Diagnostic, Span, Spans};
 use super::tag;
-use crate::protobuf::descriptor::FileDescriptor;
 use crate::protobuf::descriptor::features::{
     EDITION_2023, EDITION_2024, EDITION_2026, PROTO2, PROTO3,
 };
+use crate::protobuf::descriptor::options::OptionTarget;
+use crate::protobuf::descriptor::{FileDescriptor, FileFormat, Visibility};
 use crate::wording;
 
 /// The words that start a top-level statement, to suggest one for a misspelled word.
@@ -42,14 +43,16 @@ impl<'a> Parser<'a> {
     pub(super) fn parse_file(&mut self, name: &'a str) -> ParsedProto<'a> {
         let mut file = FileDescriptor {
             name: name.into(),
+            format: FileFormat::Source,
             ..FileDescriptor::default()
         };
-        let mut options = ElementOptions::new(OptionOwner::File);
+        let mut options = ElementOptions::new(OptionTarget::File);
         let reached_end = self.parse_file_content(&mut file, &mut options).is_some();
 
         file.java_string_check_utf8 = options.java_string_check_utf8;
         file.features = options.features;
-        file.options = options.kept;
+        file.is_deprecated = options.is_deprecated;
+        file.options = options.written;
 
         // Long names are expensive to link, so they count toward the limit on declarations.
         self.count_declarations(file.cost_of_long_names());
@@ -269,10 +272,14 @@ impl<'a> Parser<'a> {
     /// Parses the first word of `export message …` or `local enum …`, if it comes next. Before
     /// edition 2024, `export` and `local` are ordinary names.
     pub(super) fn parse_visibility(&mut self) -> Option<()> {
-        if self.edition < EDITION_2024 || !matches!(self.peek_word(), b"export" | b"local") {
+        if self.edition < EDITION_2024 {
             return Some(());
         }
-        self.next_is_local = self.peek_word() == b"local";
+        self.next_visibility = match self.peek_word() {
+            b"export" => Some(Visibility::Exported),
+            b"local" => Some(Visibility::Local),
+            _ => return Some(()),
+        };
         self.advance();
 
         if !matches!(self.peek_word(), b"message" | b"enum") {

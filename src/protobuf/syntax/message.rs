@@ -2,13 +2,13 @@
 
 use std::borrow::Cow;
 use std::collections::HashSet;
-use std::mem;
 
 use super::field::{FieldParent, MAX_FIELD_NUMBER};
-use super::options::{ElementOptions, OptionOwner};
+use super::options::ElementOptions;
 use super::parser::{DescriptorList, ParseMode, Parser, descriptor_index};
 use super::reserved::RANGE_TO_MAX;
 use super::tag;
+use crate::protobuf::descriptor::options::OptionTarget;
 use crate::protobuf::descriptor::{FieldDescriptor, MessageDescriptor, OneofDescriptor};
 
 /// How deep messages may nest in `protoc`.
@@ -24,7 +24,7 @@ impl<'a> Parser<'a> {
         let name = self.begin_declaration("a message name", messages.tag, messages.items.len())?;
         let mut message = MessageDescriptor {
             name,
-            is_local: mem::take(&mut self.next_is_local),
+            visibility: self.next_visibility.take(),
             ..MessageDescriptor::default()
         };
 
@@ -46,13 +46,13 @@ impl<'a> Parser<'a> {
             return self.fail(self.token.span, error, "move the inner messages out");
         }
 
-        let mut options = ElementOptions::new(OptionOwner::Message);
+        let mut options = ElementOptions::new(OptionTarget::Message);
         self.depth += 1;
         self.parse_block(|parser| parser.parse_message_statement(message, &mut options))?;
         self.depth -= 1;
 
         message.message_set_wire_format = options.message_set_wire_format;
-        message.options = options.kept;
+        message.options = options.written;
         message.features = options.features;
         message.is_deprecated = options.is_deprecated;
         message.fields.shrink_to_fit();
@@ -83,7 +83,7 @@ impl<'a> Parser<'a> {
                 let mut enums = DescriptorList::new(&mut message.enums, tag::message::ENUMS);
                 self.parse_enum(&mut enums)
             }
-            b"extensions" => self.parse_extension_ranges(message),
+            b"extensions" => self.parse_extension_ranges(message, &mut options.written),
             b"reserved" => self.parse_reserved_in_message(message),
             b"extend" => {
                 let mut extensions =
@@ -152,7 +152,7 @@ impl<'a> Parser<'a> {
         self.count_declarations(1);
 
         let index = descriptor_index(index);
-        let mut options = ElementOptions::new(OptionOwner::Oneof);
+        let mut options = ElementOptions::new(OptionTarget::Oneof);
         self.parse_block(|parser| match parser.peek_word() {
             b"option" => parser.parse_option_statement(&mut options),
             _ => parser.parse_message_field(message, FieldParent::Oneof { index }),
@@ -162,7 +162,7 @@ impl<'a> Parser<'a> {
         message.oneofs.push(OneofDescriptor {
             name,
             features: options.features,
-            options: options.kept,
+            options: options.written,
         });
         Some(())
     }

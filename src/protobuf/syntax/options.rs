@@ -1,29 +1,28 @@
 //! Options, in `option name = value;` and in `[name = value]`.
 //!
 //! The parser reads `deprecated` and the options that affect how values are read, most of which are
-//! features. It keeps the text of those that other rules look at, and skips the rest, even if they
-//! do not exist.
+//! features. It keeps the text of all others, even if they do not exist.
 
 use std::borrow::Cow;
 
 use super::lexer::TokenKind;
 use super::parser::{CONFLICT_START, Parser};
+use super::span::Span;
 use super::tag;
 use crate::protobuf::descriptor::EncodedFeatures;
 use crate::protobuf::descriptor::options::{
-    Behaviors, KEPT, KeptOptions, OptionDefinition, OptionTarget, WrittenOption,
+    Behaviors, KNOWN_OPTIONS, OptionTarget, WrittenOption, WrittenOptions, file_option_tag,
 };
 
 /// The options of one element, while it is parsed.
-#[derive(Default)]
 pub(super) struct ElementOptions {
-    owner: OptionOwner,
+    target: OptionTarget,
     pub(super) is_deprecated: bool,
     pub(super) features: EncodedFeatures,
     /// The values of `(google.api.field_behavior)`.
     pub(super) behaviors: Behaviors,
-    /// The text of the options that rules look at, which [`KEPT`] lists.
-    pub(super) kept: KeptOptions,
+    /// The text of all options that the element does not have as attributes.
+    pub(super) written: WrittenOptions,
 
     /// An option of files. `None` if it is not set.
     pub(super) java_string_check_utf8: Option<bool>,
@@ -37,40 +36,24 @@ pub(super) struct ElementOptions {
 
 impl ElementOptions {
     /// Starts without any options.
-    pub(super) fn new(owner: OptionOwner) -> Self {
+    pub(super) fn new(target: OptionTarget) -> Self {
         Self {
-            owner,
-            ..Self::default()
+            target,
+            is_deprecated: false,
+            features: EncodedFeatures::default(),
+            behaviors: Behaviors::default(),
+            written: WrittenOptions::NONE,
+            java_string_check_utf8: None,
+            message_set_wire_format: false,
+            packed: None,
+            allow_alias: false,
         }
     }
-}
 
-/// The kind of element that options are written on.
-#[derive(Clone, Copy, Default)]
-pub(super) enum OptionOwner {
-    File,
-    Message,
-    Field,
-    Oneof,
-    Enum,
-    Service,
-    Method,
-    /// An enum value or an extension range.
-    #[default]
-    Other,
-}
-
-impl OptionOwner {
-    /// Returns what [`KEPT`] calls such elements, or `None` if it lists no options for them.
-    fn target(self) -> Option<OptionTarget> {
-        match self {
-            Self::File => Some(OptionTarget::File),
-            Self::Message => Some(OptionTarget::Message),
-            Self::Field => Some(OptionTarget::Field),
-            Self::Oneof => Some(OptionTarget::Oneof),
-            Self::Method => Some(OptionTarget::Method),
-            Self::Enum | Self::Service | Self::Other => None,
-        }
+    /// Keeps the text of an option. `rest` is what follows its name.
+    fn keep(&mut self, name: &str, rest: &[u8]) {
+        self.written
+            .add(self.target, WrittenOption::Text { name, rest });
     }
 }
 
@@ -83,8 +66,8 @@ impl<'a> Parser<'a> {
     }
 
     /// Parses the `[name = value, …]` of an enum value or extension range, if it has one.
-    pub(super) fn parse_option_list(&mut self) -> Option<ElementOptions> {
-        let mut options = ElementOptions::new(OptionOwner::Other);
+    pub(super) fn parse_option_list(&mut self, target: OptionTarget) -> Option<ElementOptions> {
+        let mut options = ElementOptions::new(target);
         if self.eat(b'[') {
             self.parse_list(|parser| parser.parse_option(&mut options))?;
             self.expect(b']', "`,` or `]`")?;
@@ -94,17 +77,25 @@ impl<'a> Parser<'a> {
 
     /// Parses `name = value` into `options`.
     pub(super) fn parse_option(&mut self, options: &mut ElementOptions) -> Option<()> {
-        match (self.peek_word(), options.owner) {
-            (b"deprecated", _) => options.is_deprecated = self.parse_boolean_option()?,
-            (b"java_string_check_utf8", OptionOwner::File) => {
-                options.java_string_check_utf8 = Some(self.parse_boolean_option()?);
+        match (self.peek_word(), options.target) {
+            // These have no such attribute.
+            (b"deprecated", OptionTarget::Oneof | OptionTarget::ExtensionRange) => {
+                self.parse_and_keep_boolean_option(options)?;
             }
-            (b"message_set_wire_format", OptionOwner::Message) => {
+            (b"deprecated", _) => {
+                let start = self.token.span;
+                options.is_deprecated = self.parse_boolean_option()?;
+                self.record_option_span(options.target, "deprecated", start);
+            }
+            (b"java_string_check_utf8", OptionTarget::File) => {
+                options.java_string_check_utf8 = Some(self.parse_and_keep_boolean_option(options)?);
+            }
+            (b"message_set_wire_format", OptionTarget::Message) => {
                 options.message_set_wire_format = self.parse_boolean_option()?;
             }
-            (b"packed", OptionOwner::Field) => options.packed = Some(self.parse_boolean_option()?),
-            (b"allow_alias", OptionOwner::Enum) => {
-                options.allow_alias = self.parse_boolean_option()?;
+            (b"packed", OptionTarget::Field) => options.packed = Some(self.parse_boolean_option()?),
+            (b"allow_alias", OptionTarget::Enum) => {
+                options.allow_alias = self.parse_and_keep_boolean_option(options)?;
             }
             (name, _) => {
                 if let Some(message) = misplaced_option_error(name) {
@@ -114,6 +105,17 @@ impl<'a> Parser<'a> {
             }
         }
         Some(())
+    }
+
+    /// Like [`Self::parse_boolean_option`], but also adds the text of the option to `options`.
+    fn parse_and_keep_boolean_option(&mut self, options: &mut ElementOptions) -> Option<bool> {
+        let name_span = self.token.span;
+        let value = self.parse_boolean_option()?;
+
+        let name = self.text(name_span);
+        options.keep(&name, self.text_after(name_span));
+        self.record_option_span(options.target, &name, name_span);
+        Some(value)
     }
 
     /// Parses `name = true` or `name = false`, and returns the value.
@@ -128,10 +130,8 @@ impl<'a> Parser<'a> {
         self.expect(b'=', "`=`")
     }
 
-    /// Parses an option that is not one of the booleans in [`ElementOptions`].
-    ///
-    /// Features, field behaviors and the text of options that a rule needs are added to `options`.
-    /// All other options are only skipped.
+    /// Parses an option that is not one of the booleans in [`ElementOptions`], and adds it to
+    /// `options`.
     ///
     /// ```proto
     /// features.field_presence = IMPLICIT
@@ -141,45 +141,49 @@ impl<'a> Parser<'a> {
     fn parse_other_option(&mut self, options: &mut ElementOptions) -> Option<()> {
         let start = self.token.span;
         let name = self.parse_option_name()?;
-        let name_end = self.previous_span.end as usize;
+        let end_of_name = self.previous_span;
+        let is_whole_value = self.token.is(b'=');
         self.skip_rest_of_option()?;
-
-        let span = self.span_from(start);
-        let text_after_name = &self.lexer.text[name_end..self.previous_span.end as usize];
+        let rest = self.text_after(end_of_name);
 
         if name.refers_to("features", &self.package) {
-            self.encode_features_option(span, text_after_name, &mut options.features);
+            self.encode_features_option(self.span_from(start), rest, &mut options.features);
         }
 
-        if name.refers_to(Behaviors::OPTION_NAME, &self.package) {
-            // The value is the last token. Behaviors that do not matter to us fail to parse.
-            let value = self.text(self.previous_span);
-            if let Ok(behavior) = value.parse() {
-                options.behaviors.add(behavior);
-            }
-        } else if let Some((index, definition)) = self.find_kept_option(&name, options.owner) {
-            options
-                .kept
-                .add(index, WrittenOption::Text(text_after_name));
-            if definition.target == OptionTarget::File {
-                let option_tag = definition.number.cast_signed();
-                self.record_span(&[tag::file::OPTIONS, option_tag], span);
-            }
+        let is_behavior = options.target == OptionTarget::Field
+            && name.refers_to(Behaviors::OPTION_NAME, &self.package);
+        // The value is the last token.
+        if is_behavior
+            && is_whole_value
+            && options
+                .behaviors
+                .add_by_name(&self.text(self.previous_span))
+        {
+            return Some(());
         }
+
+        let name = if is_behavior {
+            Behaviors::OPTION_NAME.into()
+        } else {
+            name.into_stored(options.target, &self.package)
+        };
+        options.keep(&name, rest);
+        self.record_option_span(options.target, &name, start);
         Some(())
     }
 
-    /// Looks up an option of such an element in [`KEPT`], and returns its index and its definition.
-    /// `None` if no rule needs it.
-    fn find_kept_option(
-        &self,
-        name: &OptionName<'_>,
-        owner: OptionOwner,
-    ) -> Option<(u8, &'static OptionDefinition)> {
-        let target = owner.target()?;
-        (0..).zip(&KEPT).find(|(_, definition)| {
-            definition.target == target && name.refers_to(definition.name, &self.package)
-        })
+    /// Returns the source from the end of `span` to the end of the last token that was parsed.
+    fn text_after(&self, span: Span) -> &'a [u8] {
+        &self.lexer.text[span.end as usize..self.previous_span.end as usize]
+    }
+
+    /// Records where the option that began at `start` is, if it belongs to a file. Reports about
+    /// any other option point at its declaration.
+    fn record_option_span(&mut self, target: OptionTarget, name: &str, start: Span) {
+        if target == OptionTarget::File && self.spans.is_some() {
+            let path = [tag::file::OPTIONS, file_option_tag(name)];
+            self.record_span(&path, self.span_from(start));
+        }
     }
 
     /// Parses one part of the name of an option: `go_package` or `(google.api.http)`.
@@ -259,7 +263,21 @@ enum OptionName<'a> {
     Custom(Cow<'a, str>),
 }
 
-impl OptionName<'_> {
+impl<'a> OptionName<'a> {
+    /// Returns the name under which the option is stored: the full one for the [`KNOWN_OPTIONS`],
+    /// and otherwise the one that is written. Custom options have parentheses.
+    fn into_stored(self, target: OptionTarget, package: &str) -> Cow<'a, str> {
+        for known in &KNOWN_OPTIONS {
+            if known.target == target && self.refers_to(known.name, package) {
+                return known.name.into();
+            }
+        }
+        match self {
+            Self::BuiltIn(name) => name,
+            Self::Custom(name) => ["(", &name, ")"].concat().into(),
+        }
+    }
+
     /// Whether this name means the option `known` in a file of this package. `known` is a built-in
     /// option such as `go_package`, or a full name in parentheses such as `(google.api.http)`.
     fn refers_to(&self, known: &str, package: &str) -> bool {

@@ -17,6 +17,7 @@ use super::lexer::{self, Lexer, MAX_ERRORS, Token, TokenKind};
 use super::span::{Diagnostic, NO_HELP, Span, Spans};
 use super::tag;
 use crate::model::position;
+use crate::protobuf::descriptor::Visibility;
 use crate::protobuf::descriptor::decode::MAX_DECLARED;
 use crate::protobuf::descriptor::features::PROTO2;
 use crate::wording;
@@ -55,8 +56,8 @@ pub(super) struct Parser<'a> {
     pub(super) path: Vec<i32>,
     /// How many messages contain the current element.
     pub(super) depth: u32,
-    /// Whether the next message or enum is `local`.
-    pub(super) next_is_local: bool,
+    /// The keyword before the next message or enum.
+    pub(super) next_visibility: Option<Visibility>,
     /// How many elements were declared so far. [`MAX_DECLARED`] is the limit.
     pub(super) declared: usize,
 

@@ -7,24 +7,29 @@ use super::lexer::TokenKind;
 use super::parser::{DescriptorList, Parser, descriptor_index};
 use super::tag;
 use crate::protobuf::descriptor::features::EDITION_2023;
+use crate::protobuf::descriptor::options::{OptionTarget, WrittenOptions};
 use crate::protobuf::descriptor::{EnumDescriptor, MessageDescriptor};
 
 /// The end of a range that is written as `8 to max`.
 pub(super) const RANGE_TO_MAX: i32 = i32::MAX;
 
 impl<'a> Parser<'a> {
-    /// Parses `extensions 100 to 199, 500 to max [name = value];`. The options are not kept.
+    /// Parses `extensions 100 to 199, 500 to max [name = value];`. The options are added to
+    /// those of the message.
     pub(super) fn parse_extension_ranges(
         &mut self,
         message: &mut MessageDescriptor<'a>,
+        message_options: &mut WrittenOptions,
     ) -> Option<()> {
         self.skip_keyword(b"extensions");
+        let earlier_count = message.extension_ranges.len();
 
         let ranges = &mut message.extension_ranges;
         let mut ranges = DescriptorList::new(ranges, tag::message::EXTENSION_RANGES);
         self.parse_list(|parser| parser.parse_range(&mut ranges, MIN_FIELD_NUMBER))?;
 
-        self.parse_option_list()?;
+        let options = self.parse_option_list(OptionTarget::ExtensionRange)?;
+        message_options.add_in_ranges(&message.extension_ranges[earlier_count..], &options.written);
         self.expect_semicolon()
     }
 

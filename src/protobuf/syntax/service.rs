@@ -2,9 +2,10 @@
 
 use std::borrow::Cow;
 
-use super::options::{ElementOptions, OptionOwner};
+use super::options::ElementOptions;
 use super::parser::Parser;
 use super::tag;
+use crate::protobuf::descriptor::options::OptionTarget;
 use crate::protobuf::descriptor::{FileDescriptor, MethodDescriptor, ServiceDescriptor};
 
 /// The request or the response of a method.
@@ -26,7 +27,7 @@ impl<'a> Parser<'a> {
         let name = self.begin_declaration("a service name", tag::file::SERVICES, index)?;
 
         let mut methods = Vec::new();
-        let mut options = ElementOptions::new(OptionOwner::Service);
+        let mut options = ElementOptions::new(OptionTarget::Service);
         self.parse_block(|parser| match parser.peek_word() {
             b"option" => parser.parse_option_statement(&mut options),
             b"rpc" => parser.parse_method(&mut methods),
@@ -39,6 +40,7 @@ impl<'a> Parser<'a> {
             name,
             methods,
             is_deprecated: options.is_deprecated,
+            options: options.written,
         });
         Some(())
     }
@@ -60,7 +62,7 @@ impl<'a> Parser<'a> {
         }
         let response = self.parse_method_payload(tag::method::OUTPUT)?;
 
-        let mut options = ElementOptions::new(OptionOwner::Method);
+        let mut options = ElementOptions::new(OptionTarget::Method);
         if self.token.is(b'{') {
             self.parse_block(|parser| match parser.peek_word() {
                 b"option" => parser.parse_option_statement(&mut options),
@@ -79,7 +81,7 @@ impl<'a> Parser<'a> {
             client_streaming: request.is_stream,
             server_streaming: response.is_stream,
             is_deprecated: options.is_deprecated,
-            options: options.kept,
+            options: options.written,
         });
         Some(())
     }

@@ -4,7 +4,7 @@ use std::path::Path;
 use std::process::Command;
 
 use crate::protobuf::descriptor::decode::decode_set;
-use crate::protobuf::descriptor::options::KeptOptions;
+use crate::protobuf::descriptor::options::WrittenOptions;
 use crate::protobuf::descriptor::{
     EncodedFeatures, FieldDescriptor, FileDescriptor, MessageDescriptor,
 };
@@ -58,7 +58,7 @@ fn difference(ours: &[ParsedProto<'_>], theirs: &[u8], root: &str) -> Option<Str
         .chain(&mut files)
         .filter(|file| bundled(&file.name).is_some())
     {
-        file.options = KeptOptions::default();
+        file.options = WrittenOptions::default();
     }
     for wanted in &theirs {
         let Some(file) = files.iter_mut().find(|file| file.name == wanted.name) else {
@@ -154,7 +154,6 @@ fn sort_features(file: &mut FileDescriptor<'_>) {
         .for_each(|field| merge(&mut field.features));
     for declared in &mut file.enums {
         merge(&mut declared.features);
-        declared.is_local = false;
         declared
             .values
             .iter_mut()
@@ -164,8 +163,6 @@ fn sort_features(file: &mut FileDescriptor<'_>) {
 
 fn sort_message(message: &mut MessageDescriptor<'_>) {
     merge(&mut message.features);
-    // Descriptor sets do not have it.
-    message.is_local = false;
     message
         .fields
         .iter_mut()
@@ -177,7 +174,6 @@ fn sort_message(message: &mut MessageDescriptor<'_>) {
         .for_each(|oneof| merge(&mut oneof.features));
     for declared in &mut message.enums {
         merge(&mut declared.features);
-        declared.is_local = false;
         declared
             .values
             .iter_mut()
