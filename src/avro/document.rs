@@ -8,6 +8,7 @@ use std::sync::{Arc, OnceLock};
 use super::error::ParseError;
 use super::schema::AvroSchema;
 use crate::model::{ErrorKind, InputError, Lines, Location, Origin, Version};
+use crate::wording;
 
 /// The bytes that end a JSON key or a simple value.
 const TOKEN_ENDS: &[u8] = b",:]}\n";
@@ -44,6 +45,13 @@ impl AvroDocument {
             Ok(_) => Ok(()),
             Err(error) => Err(self.input_error(error, version)),
         }
+    }
+
+    /// Says which default value does not fit its field, if the schema is valid apart from that.
+    pub fn invalid_default(&self) -> Option<String> {
+        self.schema().ok()?;
+        let error = AvroSchema::parse_all_strictly(&self.texts()).err()?;
+        Some(wording::shorten(self.explain(&error)))
     }
 
     /// Returns the full name of the schema. `None` if it has none, or cannot be parsed.

@@ -1,5 +1,7 @@
-//! What happens to the clients of a topic when PIP-246 is switched on: each version comes back as a consumer, and the latest one as
-//! a schema with other bytes.
+//! Finds out which clients of a topic Pulsar's broker refuses, although their schemas are
+//! registered.
+//!
+//! `pulsar` knows what such a client asks the broker. This file runs the comparisons for it.
 
 use std::sync::Arc;
 
@@ -8,136 +10,162 @@ use super::pair::AnyClaim;
 use super::select::Question;
 use super::timeline::Timeline;
 use crate::model::{
-    Admission, Broker, Checker, Level, Matrix, OldNew, Operation, Profile, Rejection, Verdict,
+    Admission, Change, Checker, Level, Matrix, OldNew, Profile, Rejection, Verdict, WriterReader,
 };
 use crate::parallel;
-use crate::pulsar::{self, Action, PlannedStep};
+use crate::pulsar::{Action, PlannedStep, ReturningClient};
 
-/// Why the broker refuses a schema, and the line that it logs.
-type Refused = (AnyClaim, String);
+/// With fewer versions than this, starting threads takes longer than asking about their consumers.
+const MIN_PARALLEL_VERSIONS: usize = 16;
 
-/// `None` unless the history is that of a topic, and all of it could be read.
+/// The claim at which the broker stops.
+struct RejectedClaim {
+    claim: AnyClaim,
+    broker_line: String,
+}
+
+/// Lets each version come back with a consumer, and the latest one with other bytes.
+///
+/// Returns `None` unless the history is that of a topic, and all of it could be read. The `matrix`
+/// only saves work.
 pub fn admission(timeline: &Timeline<'_>, matrix: Option<&Matrix>) -> Option<Admission> {
-    let (versions, history) = (0..timeline.schemas.len(), timeline.history);
     if timeline.profile != Profile::Pulsar {
         return None;
     }
-    if versions
-        .clone()
-        .any(|at| timeline.stored(at, None).is_none())
-    {
-        // A new topic refuses nobody, but one that does not exist was not checked.
-        return (history.has_no_schema() && history.changes.is_empty()).then(Admission::default);
+
+    // A new topic refuses nobody. But one that does not exist has a finding, and was not checked.
+    let history = timeline.history;
+    if history.has_no_schema() && history.changes.is_empty() {
+        return Some(Admission::default());
     }
-    let ask = |proposed, operation| {
-        let oldest = versions.end.saturating_sub(pulsar::compared_version_count(
-            timeline.strategy,
-            Some(operation),
-        ));
-        let question = |checker| Question {
-            existing: if operation == Operation::Consume {
-                oldest
-            } else {
-                0
-            }..versions.end,
-            broker: Broker {
-                operation: Some(operation),
-                checker,
-                no_auto_update: false,
-            },
-            is_about_edits: false,
-            has_other_bytes: operation == Operation::Register,
-            ..Question::new(timeline, proposed)
-        };
-        let (difference, broker_line) =
-            first_rejection(timeline, &question(Checker::Advanced), matrix)?;
-        Some(Rejection {
-            version: Arc::clone(timeline.version(proposed)),
-            verdict: verdict(timeline, &difference),
-            rule: difference.rule,
-            element: difference.element,
-            broker_line,
-            is_new: first_rejection(timeline, &question(Checker::RootName), matrix).is_none(),
-        })
-    };
-    let consumers = parallel::map(versions.clone().collect(), 16, |at| {
-        ask(at, Operation::Consume)
+
+    let versions: Vec<usize> = (0..timeline.schemas.len()).collect();
+    let is_stored = |&index: &usize| timeline.stored(index, None).is_some();
+    if !versions.iter().all(is_stored) {
+        return None;
+    }
+
+    let consumers = parallel::map(versions, MIN_PARALLEL_VERSIONS, |index| {
+        rejection(timeline, ReturningClient::Consumer, index, matrix)
     });
-    let refused_consumers = consumers.into_iter().flatten().collect();
+    let producer = ReturningClient::ProducerWithOtherBytes;
     Some(Admission {
-        refused_consumers,
-        blocked: ask(timeline.last(), Operation::Register),
+        refused_consumers: consumers.into_iter().flatten().collect(),
+        blocked: rejection(timeline, producer, timeline.last(), matrix),
     })
 }
 
-/// A notice if a source counts as a registered version, but a client that sends other bytes for it would be refused.
+/// Returns a notice if a client would be refused for sending other bytes for Protobuf files that
+/// count as a registered version. We cannot know which bytes a client makes of them.
 pub fn with_other_bytes(timeline: &Timeline<'_>, question: &Question) -> Option<String> {
     let proposed = timeline.stored(question.proposed, None)?;
-    if proposed.data().is_some() || proposed.schema_type().is_avro() {
+    // The registry recognizes an Avro schema by its meaning, not by its bytes.
+    if !proposed.is_from_files() || proposed.schema_type().is_avro() {
         return None;
     }
+
     let question = Question {
         is_about_edits: false,
         has_other_bytes: true,
         ..question.clone()
     };
-    let notice = "the broker refuses a client that sends other bytes for this schema, as one in another language may";
-    first_rejection(timeline, &question, None).map(|(_, line)| format!("{notice}: {line}"))
+    let line = first_rejected(timeline, &question, None)?.broker_line;
+    Some(format!(
+        "the broker refuses a client that sends other bytes for this schema, as one in another \
+         language may: {line}"
+    ))
 }
 
-/// The difference that the broker stops at, and its line. Pairs that the matrix shows as readable are not compared again.
-fn first_rejection(
+/// Returns why the strict checker refuses a `client` that has the version with this `index`.
+fn rejection(
+    timeline: &Timeline<'_>,
+    client: ReturningClient,
+    index: usize,
+    matrix: Option<&Matrix>,
+) -> Option<Rejection> {
+    let mut question = Question {
+        existing: client.relevant_versions(timeline.strategy, timeline.schemas.len()),
+        proposed: index,
+        strategy: timeline.strategy,
+        broker: client.request(Checker::Advanced),
+        is_about_edits: false,
+        has_other_bytes: client == ReturningClient::ProducerWithOtherBytes,
+    };
+    let RejectedClaim { claim, broker_line } = first_rejected(timeline, &question, matrix)?;
+
+    question.broker = client.request(Checker::RootName);
+    let is_new = first_rejected(timeline, &question, matrix).is_none();
+
+    Some(Rejection {
+        version: Arc::clone(timeline.version(index)),
+        verdict: verdict(timeline, &claim),
+        rule: claim.rule,
+        element: claim.element,
+        broker_line,
+        is_new,
+    })
+}
+
+/// Carries out the plan for a question one step at a time, until the broker rejects something.
+fn first_rejected(
     timeline: &Timeline<'_>,
     question: &Question,
     matrix: Option<&Matrix>,
-) -> Option<Refused> {
-    let is_known = |step: &PlannedStep| match (&step.action, step.existing, matrix) {
-        (Action::Compare(strategy), Some(old), Some(matrix)) if !question.has_other_bytes => {
-            let places = OldNew {
-                old,
-                new: question.proposed,
-            };
-            let mut pairs = strategy
-                .directions()
-                .iter()
-                .map(|it| it.writer_reader(places));
-            pairs
-                .all(|[writer, reader]| matrix.cells[writer][reader].verdict == Verdict::Compatible)
+) -> Option<RejectedClaim> {
+    for step in question.select(timeline).steps {
+        if matrix.is_some_and(|matrix| is_known_to_pass(&step, question, matrix)) {
+            continue;
         }
-        _ => false,
-    };
-    let steps = question
-        .select(timeline)
-        .steps
-        .into_iter()
-        .filter(|step| !is_known(step));
-    steps
-        .flat_map(|step| compare(timeline, question, vec![step]))
-        .find_map(|mut pair| {
-            std::mem::take(&mut pair.claims).into_iter().find_map(|it| {
-                let line = pair.broker_line(timeline, &it)?;
-                Some((it, line))
-            })
-        })
+        for mut pair in compare(timeline, question, vec![step]) {
+            for claim in std::mem::take(&mut pair.claims) {
+                if let Some(broker_line) = pair.broker_line(timeline, &claim) {
+                    return Some(RejectedClaim { claim, broker_line });
+                }
+            }
+        }
+    }
+    None
 }
 
-/// A refusal counts like the break that causes it. For a consumer with an old version, the old and the new value are swapped.
-fn verdict(timeline: &Timeline<'_>, difference: &AnyClaim) -> Verdict {
-    let AnyClaim { rule, element, .. } = difference;
-    let values = difference.changes.first().map(crate::model::Change::texts);
-    let swapped = values.map(|OldNew { old, new }| OldNew { old: new, new: old });
-    let mut entries = timeline
-        .subject
-        .accepted
-        .iter()
-        .filter(|it| it.is_about(rule, element));
-    let is_accepted = entries.any(|it| it.has_values(values) || it.has_values(swapped));
-    if is_accepted || timeline.level(difference) < Level::Error {
-        return Verdict::Compatible;
+/// Whether a step compares two versions that the matrix shows as compatible.
+fn is_known_to_pass(step: &PlannedStep, question: &Question, matrix: &Matrix) -> bool {
+    // The matrix does not compare identical versions. With other bytes, the broker does.
+    if question.has_other_bytes {
+        return false;
     }
-    if difference.is_undecided {
+    let (Action::Compare(strategy), Some(old)) = (&step.action, step.existing) else {
+        return false;
+    };
+
+    let versions = OldNew {
+        old,
+        new: question.proposed,
+    };
+    strategy.directions().iter().all(|&direction| {
+        let WriterReader { writer, reader } = WriterReader::from_versions(versions, direction);
+        matrix.cells[writer][reader].verdict == Verdict::Compatible
+    })
+}
+
+/// Returns what a refusal means for the audit. It counts like the break that causes it.
+fn verdict(timeline: &Timeline<'_>, claim: &AnyClaim) -> Verdict {
+    if is_accepted(timeline, claim) || timeline.level(claim) < Level::Error {
+        Verdict::Compatible
+    } else if claim.is_undecided {
         Verdict::Undecided
     } else {
         Verdict::Incompatible
     }
+}
+
+/// Whether the settings accept the change that a claim is about.
+fn is_accepted(timeline: &Timeline<'_>, claim: &AnyClaim) -> bool {
+    let values = claim.changes.first().map(Change::texts);
+    // A consumer with an old version proposes to undo the change.
+    let undone = values.map(|OldNew { old, new }| OldNew { old: new, new: old });
+
+    timeline.subject.accepted.iter().any(|entry| {
+        entry.is_about(claim.rule, &claim.element)
+            && (entry.has_values(values) || entry.has_values(undone))
+    })
 }

@@ -1,93 +1,75 @@
-//! What was not compared although it should have been. That is an error if the user can correct it, and otherwise a finding.
+//! What was not compared although it should have been.
+//!
+//! A check must not pass because it could not look. So each gap becomes an error if the user can
+//! correct it, and otherwise a finding. A notice is enough where nothing can be hidden.
+
+use std::sync::Arc;
 
 use super::missing_types;
 use super::pair::{Gap, Pair};
 use super::select::Question;
-use super::timeline::{Mode, Timeline};
-use crate::model::{ErrorKind, InputError, OldNew};
+use super::timeline::{Mode, Timeline, TimelineSchema};
+use crate::model::{ErrorKind, InputError, OldNew, StatedClaim, Version};
 use crate::protobuf::{BrokenFile, FileSet};
-use crate::pulsar::StoredSchema;
+use crate::pulsar::notices;
+use crate::source::Input;
 use crate::source::rules::file_skipped;
 
-/// The errors and notices of a timeline.
+/// Collects the errors and notices of a timeline.
 pub struct Gaps<'a> {
     /// The versions.
     pub timeline: &'a Timeline<'a>,
-    /// The errors.
+    /// The errors so far. The same one may be there several times.
     pub errors: Vec<InputError>,
-    /// The notices.
+    /// The notices so far. The same one may be there several times.
     pub notices: Vec<String>,
 }
 
+/// What is known before anything is compared.
 impl<'a> Gaps<'a> {
-    /// What reading the versions found. Only those from `first_compared` on need the root message.
+    /// Starts with what reading the versions found. Only those from the index `first_compared` on
+    /// need the root message.
     pub fn new(timeline: &'a Timeline<'a>, first_compared: usize) -> Self {
-        let history = timeline.history;
-        // If no version has the root message, that is one mistake.
-        let first = if timeline.schemas.iter().any(Result::is_ok) {
-            first_compared
-        } else {
-            timeline.last()
-        };
-        let of_version = |at: usize| match &timeline.schemas[at] {
-            Err(errors) if at >= first => errors,
-            _ => history.versions[at].errors(),
-        };
-        let errors = (0..history.versions.len())
-            .flat_map(of_version)
-            .chain(&history.errors)
-            .cloned()
-            .collect();
         let mut gaps = Self {
             timeline,
-            errors,
-            notices: history.notices.clone(),
+            errors: reading_errors(timeline, first_compared),
+            notices: timeline.history.notices.clone(),
         };
-        if timeline.root.is_some()
-            && history
-                .versions
-                .iter()
-                .all(crate::source::Input::names_root)
-        {
-            let help = "leave out `--root`, or `root` in the settings";
+        gaps.notices.extend(registry_notices(timeline));
+
+        if timeline.root.is_some() && timeline.history.versions.iter().all(Input::names_root) {
             gaps.fail(
                 ErrorKind::Usage,
                 "every input specifies its own root message",
-                help,
+                "leave out `--root`, or `root` in the settings",
             );
         }
-        let [latest, proposed] =
-            [1, 0].map(|back| timeline.stored(timeline.last().checked_sub(back)?, None));
-        gaps.notices
-            .extend(legacy(latest.or(proposed)).or_else(|| other_components(latest?, proposed?)));
-        gaps.notices.extend(invalid_default(timeline));
-        let files = || (0..=timeline.last()).map(|at| timeline.files(at));
-        let is_empty =
-            history.unread == 0 && files().all(|it| it.is_some_and(|it| it.own_files().is_empty()));
-        if is_empty && files().flatten().any(|it| it.excluded_count() > 0) {
-            let help = "correct `--exclude` or `exclude` in the settings, or remove the subject";
-            gaps.fail(ErrorKind::NothingToCompare, "all files are excluded", help);
+        if excludes_everything(timeline) {
+            gaps.fail(
+                ErrorKind::NothingToCompare,
+                "all files are excluded",
+                "correct `--exclude` or `exclude` in the settings, or remove the subject",
+            );
         }
         gaps
     }
 
-    /// Adds why a check has less to compare than the user expects.
+    /// Adds why a check has fewer versions to compare than the user expects.
     pub fn add_check(&mut self, question: &Question) {
         let history = self.timeline.history;
-        let is_first = question.existing.is_empty() && self.errors.is_empty();
-        if is_first && !history.may_be_first && question.broker.operation.is_none() {
-            let help =
-                "for a first version, leave out `--against` or `against` to compare with git";
+
+        // A registry has an answer for a first version, too.
+        let needs_existing = !history.may_be_first && question.broker.operation.is_none();
+        if needs_existing && question.existing.is_empty() && self.errors.is_empty() {
             self.fail(
                 ErrorKind::NothingToCompare,
                 "there is no version to compare with",
-                help,
+                "for a first version, leave out `--against` or `against` to compare with git",
             );
         }
-        if question.strategy.is_transitive()
-            && history.compared_with.is_some()
-            && history.versions.len() == 2
-        {
+
+        let has_only_base_commit = history.compared_with.is_some() && history.versions.len() == 2;
+        if question.strategy.is_transitive() && has_only_base_commit {
             let name = self.timeline.version(0).name();
             self.notices.push(format!(
                 "`_TRANSITIVE` has no effect: `--against` names only {name}"
@@ -95,161 +77,216 @@ impl<'a> Gaps<'a> {
         }
     }
 
-    /// Adds the errors that the comparisons of a proposed version show. Returns the changes that they do not find.
-    pub fn add_comparisons(&mut self, question: &Question, pairs: &[Pair]) -> Vec<Pair> {
-        let (timeline, proposed) = (self.timeline, question.proposed);
-        let files = |at: usize| Some(&**timeline.history.versions[at].files()?);
-        let mut changes = self.file_changes(question);
-        let Some(new) = files(proposed) else {
-            return changes;
-        };
-        let existing: Vec<_> = question
-            .compared()
-            .filter_map(|at| Some((at, files(at)?)))
-            .collect();
-        let is_unchanged =
-            |file: &BrokenFile, old: &FileSet| old.text(&file.name) == new.text(&file.name);
-        for at in question
-            .compared()
-            .filter(|_| new.pool().unknown_types().next().is_some())
-        {
-            let Some(old) = timeline.history.versions[at].declarations() else {
-                continue;
-            };
-            let found =
-                missing_types::find(timeline.version(at), OldNew { old: &old, new }).into_iter();
-            changes.extend(found.map(|change| Pair::stated(Some(at), proposed, change)));
-        }
-        for &(at, old) in &existing {
-            if timeline.files(proposed).is_some() && old.has_sources() {
-                // Nobody can have used these files, and otherwise their correction could never be merged.
-                let corrected = old
-                    .broken()
-                    .iter()
-                    .filter(|it| !new.is_broken(&it.name) && !is_unchanged(it, old));
-                let found =
-                    corrected.map(|file| file_skipped::had_errors(&file.name, &file.errors[0]));
-                changes.extend(found.map(|change| Pair::stated(Some(at), proposed, change)));
-            } else if timeline.files(proposed).is_some() {
-                self.errors.extend(old.errors());
-            }
-        }
-        // A source that is equally broken in an existing version has not changed.
-        let is_known = |it: &BrokenFile| {
-            existing
-                .iter()
-                .any(|(_, old)| old.is_broken(&it.name) && is_unchanged(it, old))
-        };
-        let broken = timeline
-            .files(proposed)
-            .into_iter()
-            .flat_map(FileSet::broken);
-        let broken = broken.filter(|file| !(new.has_sources() && is_known(file)));
-        self.errors
-            .extend(broken.flat_map(|file| file.errors.iter().cloned()));
-        for (gap, old) in pairs.iter().filter_map(|pair| pair.gap.zip(pair.existing)) {
-            self.add_gap(gap, &timeline.version(old).name());
-        }
-        changes
-    }
-
-    /// The changes around the schemas that concern a proposed version.
-    fn file_changes(&self, question: &Question) -> Vec<Pair> {
-        let (timeline, proposed) = (self.timeline, question.proposed);
-        let changes = timeline.history.changes.iter().filter_map(|change| {
-            let place = |version| (0..=timeline.last()).find(|at| timeline.version(*at) == version);
-            let existing = change
-                .site
-                .existing
-                .as_ref()
-                .and_then(place)
-                .filter(|at| *at < timeline.last());
-            // A version that was left out is never the latest one.
-            let is_recent = change
-                .site
-                .existing
-                .as_ref()
-                .is_none_or(|it| it == timeline.version(proposed));
-            let counts = match existing {
-                Some(at) if timeline.mode == Mode::Audit => at + 1 == proposed,
-                Some(at) => question.compared().contains(&at),
-                None => {
-                    proposed == timeline.last()
-                        && (is_recent
-                            || timeline.mode == Mode::Audit
-                            || question.strategy.is_transitive())
-                }
-            };
-            counts.then(|| Pair::stated(existing, proposed, change.clone()))
-        });
-        changes.collect()
-    }
-
-    fn add_gap(&mut self, gap: Gap, old: &str) {
-        match gap {
-            Gap::TooManyNames => {
-                let message = "too many moved or renamed declarations have the same name, so some were not compared";
-                self.fail(
-                    ErrorKind::TooLarge,
-                    message,
-                    "check one directory at a time",
-                );
-            }
-            Gap::NothingInCommon => {
-                let message = format!("the schema has no message or service in common with {old}");
-                let help = "name an older version of it; if its message was renamed, add `--root NEW_NAME --profile wire`";
-                self.fail(ErrorKind::NothingToCompare, &message, help);
-            }
-            Gap::BrokenFile => {}
-        }
-    }
-
     /// Adds an error about the proposed schema.
     pub fn fail(&mut self, kind: ErrorKind, message: &str, help: &str) {
         let proposed = &self.timeline.version(self.timeline.last()).origin;
-        self.errors
-            .push(InputError::new(kind, proposed, message).help(help));
+        let error = InputError::new(kind, proposed, message).help(help);
+        self.errors.push(error);
     }
 }
 
-fn legacy(schema: Option<&StoredSchema>) -> Option<String> {
-    let notice = "a legacy PROTOBUF schema describes Protobuf data in Avro's terms, and by default, brokers accept any change to \
-                  it; to find out what happens to values, compare the `.proto` files";
-    schema?
-        .parts()
-        .iter()
-        .any(|part| part.schema.schema_type().is_legacy())
-        .then(|| notice.to_owned())
+/// What the comparisons leave out.
+impl Gaps<'_> {
+    /// Adds the errors that the comparisons of a proposed version show. Returns further pairs, for
+    /// the claims that no comparison makes.
+    pub fn add_comparisons(&mut self, question: &Question, pairs: &[Pair]) -> Vec<Pair> {
+        let timeline = self.timeline;
+        let mut stated = changes_around_schemas(timeline, question);
+        stated.extend(missing_types(timeline, question));
+
+        // With a root message, errors in sources were found when the version was read.
+        if let Some(new) = timeline.files(question.proposed) {
+            stated.extend(self.add_broken_existing_files(question, new));
+            self.add_broken_proposed_files(question, new);
+        }
+
+        for pair in pairs {
+            if let (Some(gap), Some(existing)) = (pair.gap, pair.existing) {
+                self.add_gap(gap, timeline.version(existing));
+            }
+        }
+        stated
+    }
+
+    /// Adds the errors of existing descriptors, and returns a pair for each existing source whose
+    /// errors were corrected.
+    ///
+    /// Nobody can have used such a source. If it were an error, too, its correction could never be
+    /// merged.
+    fn add_broken_existing_files(&mut self, question: &Question, new: &FileSet) -> Vec<Pair> {
+        let mut corrected = Vec::new();
+        for index in question.compared() {
+            let Some(old) = self.timeline.files(index) else {
+                continue;
+            };
+            if !old.has_sources() {
+                self.errors.extend(old.errors());
+                continue;
+            }
+
+            for file in old.broken() {
+                if !new.is_broken(&file.name) && !has_same_text(file, OldNew { old, new }) {
+                    let claim = file_skipped::had_errors(&file.name, &file.errors[0]);
+                    corrected.push(Pair::stated(Some(index), question.proposed, claim));
+                }
+            }
+        }
+        corrected
+    }
+
+    /// Adds the errors of the proposed files. A source that is equally broken in an existing
+    /// version has not changed, so it is left out.
+    fn add_broken_proposed_files(&mut self, question: &Question, new: &FileSet) {
+        let timeline = self.timeline;
+        for file in new.broken() {
+            let was_equally_broken = question
+                .compared()
+                .filter_map(|index| timeline.files(index))
+                .any(|old| old.is_broken(&file.name) && has_same_text(file, OldNew { old, new }));
+            if !(new.has_sources() && was_equally_broken) {
+                self.errors.extend_from_slice(&file.errors);
+            }
+        }
+    }
+
+    /// Adds the error for a comparison with an `existing` version that says less than it should.
+    fn add_gap(&mut self, gap: Gap, existing: &Version) {
+        match gap {
+            Gap::TooManyNames => self.fail(
+                ErrorKind::TooLarge,
+                "too many moved or renamed declarations have the same name, so some were not \
+                 compared",
+                "check one directory at a time",
+            ),
+            Gap::NothingInCommon => {
+                let name = existing.name();
+                self.fail(
+                    ErrorKind::NothingToCompare,
+                    &format!("the schema has no message or service in common with {name}"),
+                    "name an older version of it; if its message was renamed, add \
+                     `--root NEW_NAME --profile wire`",
+                );
+            }
+            // The file itself is reported.
+            Gap::BrokenFile => {}
+        }
+    }
 }
 
-/// The broker does not notice new types of key and value if the bytes stay the same.
-fn other_components(latest: &StoredSchema, proposed: &StoredSchema) -> Option<String> {
-    let types = |it: &StoredSchema| {
-        let parts = it.components()?;
-        Some(format!(
-            "{} / {}",
-            parts.key.schema_type(),
-            parts.value.schema_type()
-        ))
+/// Returns why versions could not be read. For those before the index `first_compared`, it does not
+/// count that they lack the root message.
+fn reading_errors(timeline: &Timeline<'_>, first_compared: usize) -> Vec<InputError> {
+    // If no version has the root message, that is only one mistake.
+    let first_needed = if timeline.schemas.iter().any(Result::is_ok) {
+        first_compared
+    } else {
+        timeline.last()
     };
-    let (was, is) = (types(latest)?, types(proposed)?);
-    (was != is).then(|| {
-        format!("the types of key and value changed from {was} to {is}, so readers may fail")
-    })
+
+    let mut errors = Vec::new();
+    for (index, input) in timeline.history.versions.iter().enumerate() {
+        errors.extend_from_slice(match &timeline.schemas[index] {
+            Err(schema_errors) if index >= first_needed => schema_errors,
+            _ => input.errors(),
+        });
+    }
+    errors.extend_from_slice(&timeline.history.errors);
+    errors
 }
 
-/// Pulsar refuses to register any schema if a version that it stores has an invalid default. Nor does a comparison
-/// find one in a first version.
-fn invalid_default(timeline: &Timeline<'_>) -> Option<String> {
-    (0..=timeline.last()).rev().find_map(|at| {
-        let schema = timeline
-            .stored(at, None)
-            .filter(|it| timeline.last() == 0 || it.data().is_some())?;
-        let error = (schema.schema_type().is_avro() && schema.avro().is_ok())
-            .then(|| schema.parse_avro_strictly().err());
-        let (name, why) = (schema.version.name(), error??.why);
-        Some(format!(
-            "because of {name}, a registry may refuse to register schemas: {why}"
-        ))
-    })
+/// Returns what a registry overlooks in these versions, or is going to object to.
+fn registry_notices(timeline: &Timeline<'_>) -> Vec<String> {
+    // Only a comparison finds an invalid default, and a first version has none.
+    if let [Ok(TimelineSchema::Avro(only))] = timeline.schemas[..]
+        && let Some(why) = only.invalid_default()
+    {
+        return vec![notices::invalid_default(timeline.version(0), &why)];
+    }
+
+    let stored: Vec<_> = (0..timeline.schemas.len())
+        .map(|index| timeline.stored(index, None))
+        .collect();
+    notices::about_topic(&stored)
+}
+
+/// Whether there are files, but the user's exclusions leave none of them in any version.
+fn excludes_everything(timeline: &Timeline<'_>) -> bool {
+    let has_only_files = timeline.all_files().count() == timeline.schemas.len();
+    if !has_only_files || timeline.history.unread > 0 {
+        return false;
+    }
+    timeline
+        .all_files()
+        .all(|files| files.own_files().is_empty())
+        && timeline.all_files().any(|files| files.excluded_count() > 0)
+}
+
+fn has_same_text(file: &BrokenFile, files: OldNew<&FileSet>) -> bool {
+    files.old.text(&file.name) == files.new.text(&file.name)
+}
+
+/// Returns a pair for each type that the proposed files use, and only a compared version declares.
+fn missing_types(timeline: &Timeline<'_>, question: &Question) -> Vec<Pair> {
+    let inputs = &timeline.history.versions;
+    let Some(new) = inputs[question.proposed].files() else {
+        return Vec::new();
+    };
+    if new.pool().unknown_types().next().is_none() {
+        return Vec::new();
+    }
+
+    let mut pairs = Vec::new();
+    for index in question.compared() {
+        let Some(old) = inputs[index].declarations() else {
+            continue;
+        };
+        for claim in missing_types::find(timeline.version(index), OldNew { old: &old, new }) {
+            pairs.push(Pair::stated(Some(index), question.proposed, claim));
+        }
+    }
+    pairs
+}
+
+/// Returns a pair for each claim that was made while the versions were read, such as one about a
+/// submodule, if it concerns the proposed version.
+fn changes_around_schemas(timeline: &Timeline<'_>, question: &Question) -> Vec<Pair> {
+    let mut pairs = Vec::new();
+    for claim in &timeline.history.changes {
+        let named_version = claim.site.existing.as_ref();
+        let existing = named_version.and_then(|version| existing_index(timeline, version));
+
+        let counts = match (existing, timeline.mode) {
+            (Some(index), Mode::Check) => question.compared().contains(&index),
+            // Each change belongs to the version that made it.
+            (Some(index), Mode::Audit) => index + 1 == question.proposed,
+            (None, _) => counts_without_existing(timeline, question, claim),
+        };
+        if counts {
+            pairs.push(Pair::stated(existing, question.proposed, claim.clone()));
+        }
+    }
+    pairs
+}
+
+/// Finds a version among those before the last one.
+fn existing_index(timeline: &Timeline<'_>, version: &Arc<Version>) -> Option<usize> {
+    (0..timeline.last()).find(|&index| timeline.version(index) == version)
+}
+
+/// Whether a claim that is about none of the existing versions concerns the proposed one.
+fn counts_without_existing(
+    timeline: &Timeline<'_>,
+    question: &Question,
+    claim: &StatedClaim,
+) -> bool {
+    if question.proposed != timeline.last() {
+        return false;
+    }
+    match &claim.site.existing {
+        // This version was left out of the history, which never happens to the latest one.
+        Some(version) if version != timeline.version(question.proposed) => {
+            timeline.mode == Mode::Audit || question.strategy.is_transitive()
+        }
+        _ => true,
+    }
 }

@@ -1,6 +1,9 @@
 //! Finds the types that an existing version declares, but that cannot be found any more.
+//!
+//! A schema may use types from imports that we do not have, so an unknown type is no mistake in
+//! itself. But if an earlier version declared it, then its file was removed, or a name or an import
+//! is wrong.
 
-use std::cell::LazyCell;
 use std::collections::BTreeMap;
 
 use foldhash::HashMap;
@@ -10,77 +13,135 @@ use crate::model::{Concern, OldNew, Property, StatedClaim, Version};
 use crate::protobuf::FileSet;
 use crate::protobuf::rules::not_compared;
 use crate::protobuf::schema::element::Aspect;
-use crate::protobuf::schema::{ElementId, Pool};
+use crate::protobuf::schema::{ElementId, MessageId, Pool};
 use crate::wording;
 
-/// The fields and methods whose types are missing, the first in each file: the file of the type was removed, or the name or the
-/// import is wrong. A type that was always missing has not changed.
-pub fn find(version: &Version, OldNew { old, new }: OldNew<&FileSet>) -> Vec<StatedClaim> {
-    let (pool, mut used) = (&**new.pool(), users(new.pool()));
-    let known = LazyCell::new(|| users(old.pool()));
-    used.retain(|key, user| !new.is_excluded(pool.file(*user)) && !known.contains_key(key));
-    let types = LazyCell::new(|| declaring_files(old, new));
-    let changes = used.into_iter().filter_map(|((name, _), user)| {
-        // If the file has errors, they are the reason.
-        let file = full_names(pool, user, name)
-            .find_map(|name| types.get(&*name))
-            .filter(|it| !new.is_broken(it))?;
-        let (element, name) = (pool.full_name(user), wording::cut(name));
-        let message = format!("`{element}` uses `{name}`, which only {} declares", version.name());
-        let help =
-            "restore it, correct the name or the import, or add `-I DIR` if another repository has it now";
-        let change = not_compared::change(element, message, format!("it was in `{file}`: {help}"));
-        Some(StatedClaim { concern: Concern::Property(Property::Type), ..change.located(new.locate(user)) })
-    });
-    changes.collect()
+/// A file that uses a type which it cannot find.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct UnknownUse<'a> {
+    /// The name of the type, as it is written.
+    type_name: &'a str,
+    file: &'a str,
 }
 
-/// What a name may mean in a field or method: it may lack any start of the full name of their message or service.
-fn full_names(pool: &Pool, user: ElementId, name: &str) -> impl Iterator<Item = String> {
-    let scope = match user {
-        ElementId::Field(id, ..) => &*pool[id].name,
-        ElementId::Method(id, _) => &pool[id].name,
-        _ => "",
+/// Reports each missing type once for each file, at the first field or method that uses it.
+///
+/// `existing` is the version that has the old files.
+pub fn find(existing: &Version, files: OldNew<&FileSet>) -> Vec<StatedClaim> {
+    let pool = &**files.new.pool();
+    let mut users = first_users(pool);
+    users.retain(|_, user| !files.new.is_excluded(pool.file(*user)));
+
+    // A type that was always missing has not changed.
+    if !users.is_empty() {
+        let old_users = first_users(files.old.pool());
+        users.retain(|unknown, _| !old_users.contains_key(unknown));
+    }
+    if users.is_empty() {
+        return Vec::new();
+    }
+
+    let old_files = declaring_files(files);
+    let mut claims = Vec::new();
+    for (UnknownUse { type_name, .. }, user) in users {
+        let mut meanings = possible_full_names(type_name, scope_of(pool, user));
+        let Some(old_file) = meanings.find_map(|name| old_files.get(&*name)) else {
+            continue;
+        };
+        // If that file has errors now, they are the reason, and are reported.
+        if files.new.is_broken(old_file) {
+            continue;
+        }
+
+        let claim = report(pool.full_name(user), type_name, existing, old_file);
+        claims.push(claim.located(files.new.locate(user)));
+    }
+    claims
+}
+
+fn report(element: String, type_name: &str, existing: &Version, old_file: &str) -> StatedClaim {
+    let message = format!(
+        "`{element}` uses `{}`, which only {} declares",
+        wording::cut(type_name),
+        existing.name()
+    );
+    let help = format!(
+        "it was in `{old_file}`: restore it, correct the name or the import, or add `-I DIR` if \
+         another repository has it now"
+    );
+
+    let mut claim = not_compared::change(element, message, help);
+    // A comparison may object to the same type, and users should get only one finding.
+    claim.concern = Concern::Property(Property::Type);
+    claim
+}
+
+/// Returns the first field or method in each file that uses each unknown type.
+fn first_users(pool: &Pool) -> BTreeMap<UnknownUse<'_>, ElementId> {
+    let mut users = BTreeMap::new();
+    let mut record = |used: MessageId, user: ElementId| {
+        if pool.is_unknown(used) {
+            let unknown = UnknownUse {
+                type_name: &pool[used].name,
+                file: &pool[pool.file(user)].name,
+            };
+            users.entry(unknown).or_insert(user);
+        }
     };
-    let scopes = std::iter::successors(Some(scope), |it| Some(it.rsplit_once('.')?.0));
+
+    for message in pool.message_ids() {
+        for (index, field) in (0..).zip(&pool[message].fields) {
+            if let Some(used) = field.target.message() {
+                record(used, ElementId::Field(message, index, Aspect::Type));
+            }
+        }
+    }
+    for id in pool.method_ids() {
+        if let Some(method) = pool.method(id) {
+            record(method.request, id);
+            record(method.response, id);
+        }
+    }
+    users
+}
+
+/// Returns the full name of the message around a field, or of the service around a method.
+fn scope_of(pool: &Pool, user: ElementId) -> &str {
+    match user {
+        ElementId::Field(message, ..) => &pool[message].name,
+        ElementId::Method(service, _) => &pool[service].name,
+        _ => "",
+    }
+}
+
+/// Returns what a name may mean in a scope, starting with the innermost meaning.
+fn possible_full_names(name: &str, scope: &str) -> impl Iterator<Item = String> {
+    let scopes = std::iter::successors(Some(scope), |scope| {
+        scope.rsplit_once('.').map(|(outer, _)| outer)
+    });
     scopes
         .map(move |scope| format!("{scope}.{name}"))
         .chain([name.to_owned()])
 }
 
-/// The unknown types of a schema, by name and file, each with the first field or method there that uses it.
-fn users(pool: &Pool) -> BTreeMap<(&str, &str), ElementId> {
-    let fields = pool.message_ids().flat_map(|id| {
-        let fields = (0..).zip(&pool[id].fields);
-        fields.filter_map(move |(at, it)| {
-            Some((it.target.message()?, ElementId::Field(id, at, Aspect::Type)))
-        })
-    });
-    let methods = pool
-        .method_ids()
-        .filter_map(|id| Some((id, pool.method(id)?)));
-    let methods = methods.flat_map(|(id, it)| [(it.request, id), (it.response, id)]);
-    let mut out = BTreeMap::new();
-    for (used, user) in fields
-        .chain(methods)
-        .filter(|(used, _)| pool.is_unknown(*used))
-    {
-        out.entry((&*pool[used].name, &*pool[pool.file(user)].name))
-            .or_insert(user);
-    }
-    out
-}
+/// Returns the file of each type in the old version, by the type's full name. Broken, excluded,
+/// test and third-party files do not count.
+fn declaring_files(files: OldNew<&FileSet>) -> HashMap<&str, &str> {
+    let pool = files.old.pool();
+    let messages = pool.messages.iter().map(|item| (&*item.name, item.file));
+    let enums = pool.enums.iter().map(|item| (&*item.name, item.file));
 
-/// The file of each type in an existing version, except excluded and third-party files. Of several copies, one that has errors now explains the most.
-fn declaring_files<'f>(existing: &'f FileSet, proposed: &'f FileSet) -> HashMap<&'f str, &'f str> {
-    let pool = existing.pool();
-    let types = pool.messages.iter().map(|it| (&*it.name, it.file));
-    let types = types.chain(pool.enums.iter().map(|it| (&*it.name, it.file)));
-    let types = types.filter(|(_, id)| {
-        !pool[*id].is_broken && !pool[*id].is_test() && !existing.is_excluded(*id)
-    });
-    let types = types.map(|(name, id)| (name, &*pool[id].name));
-    types
-        .sorted_by_cached_key(|(_, file)| (proposed.is_broken(file), *file))
+    let mut declarations = Vec::new();
+    for (type_name, id) in messages.chain(enums) {
+        let file = &pool[id];
+        if !file.is_broken && !file.is_test() && !files.old.is_excluded(id) {
+            declarations.push((type_name, &*file.name));
+        }
+    }
+
+    // Of several copies, the last one stays in the map. One that has errors now explains the most.
+    declarations
+        .into_iter()
+        .sorted_by_cached_key(|&(_, file)| (files.new.is_broken(file), file))
         .collect()
 }

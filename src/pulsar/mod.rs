@@ -21,8 +21,11 @@ pub mod line;
 mod avro_checker;
 mod plan;
 mod registry;
+mod client;
+pub mod notices;
 
 pub use avro_checker::avro_rejection;
+pub use client::ReturningClient;
 pub use plan::{Action, PlannedStep, RegistryPlan};
 pub use refusal::Refusal;
 pub use registry::{ExistingVersion, SchemaProposal, compared_version_count};
