@@ -1,89 +1,125 @@
-//! If a change breaks in one direction only, says whom to upgrade first, and how the check passes then.
+//! If a change breaks in one direction only, there is an order of upgrades in which it hurts
+//! nobody. This says whom to upgrade first, and how the check passes then.
 
-use std::collections::HashMap;
+use foldhash::HashMap;
 
-use itertools::Itertools;
-
-use super::merge::{MergedChange, identity};
+use super::merge::{ClaimGroup, GroupKey};
 use super::pair::{AnyClaim, Pair};
 use super::timeline::Timeline;
-use crate::model::{Component, Concern, Direction, Impact, Level, Operation, Profile};
+use crate::model::{Direction, Impact, Level, Operation, Profile};
+use crate::protobuf::Usage;
 
-/// The differences of each edit in both directions, whether the strategy asks about them or not.
+/// What is known about each concern in both directions, whether the strategy asks about them or
+/// not.
 pub struct Advice<'a> {
     timeline: &'a Timeline<'a>,
-    by_edit: HashMap<(Option<Component>, &'a Concern, &'a str), Vec<&'a AnyClaim>>,
+    /// The claims about reading, and the other errors.
+    claims_by_key: HashMap<GroupKey<'a>, Vec<&'a AnyClaim>>,
 }
 
 impl<'a> Advice<'a> {
-    /// Indexes the differences of one proposed version.
+    /// Indexes the claims about one proposed version.
     pub fn new(timeline: &'a Timeline<'a>, pairs: &'a [Pair]) -> Self {
-        let all = pairs.iter().flat_map(|pair| {
-            pair.claims
-                .iter()
-                .chain(&pair.opposite)
-                .map(move |it| (pair, it))
-        });
-        let all =
-            all.filter(|(_, it)| it.direction.is_some() || timeline.level(it) == Level::Error);
+        let mut claims_by_key: HashMap<_, Vec<_>> = HashMap::default();
+        for pair in pairs {
+            for claim in pair.claims.iter().chain(&pair.opposite) {
+                if claim.direction.is_some() || timeline.level(claim) == Level::Error {
+                    let key = GroupKey::new(pair, claim);
+                    claims_by_key.entry(key).or_default().push(claim);
+                }
+            }
+        }
         Self {
             timeline,
-            by_edit: all
-                .map(|(pair, it)| (identity(pair, it), it))
-                .into_group_map(),
+            claims_by_key,
         }
     }
 
-    /// The end of the help for an error. `is_in_request` says whether a server reads the edited declaration.
-    pub fn of(&self, change: &MergedChange<'_>, is_in_request: bool) -> Option<String> {
-        let (timeline, main) = (self.timeline, change.main());
-        let is_consumer =
-            timeline.subject.broker.and_then(|it| it.operation) == Some(Operation::Consume);
-        let all = self
-            .by_edit
-            .get(&identity(main.pair, main.found))
-            .filter(|_| !is_consumer)?;
-        let harmful = || all.iter().filter(|it| it.impact != Some(Impact::None));
-        let broken = harmful().next()?.direction?;
-        if harmful().any(|it| it.direction != Some(broken) || it.impact.is_none()) {
+    /// Returns another way out of an error than undoing the change, if there is one. `usage` says
+    /// who uses the edited declaration, if that is known.
+    pub fn for_error(&self, group: &ClaimGroup<'a>, usage: Option<&Usage>) -> Option<String> {
+        // A consumer has no say in the order of upgrades.
+        let broker = self.timeline.subject.broker.unwrap_or_default();
+        if broker.operation == Some(Operation::Consume) {
             return None;
         }
-        let safe = broken.opposite();
-        if harmful().any(|it| it.is_in_response) {
-            // No strategy passes that: each asks for responses in both directions.
-            let first = if safe == Direction::Backward {
-                "clients"
-            } else {
-                "servers"
+
+        let main = group.main();
+        let claims = self
+            .claims_by_key
+            .get(&GroupKey::new(main.pair, main.claim))?;
+        let safe = safe_direction(claims)?;
+        let is_in_request = usage.is_some_and(|usage| usage.is_in_request);
+
+        // No strategy passes a broken response, because each asks for those in both directions.
+        if harmful(claims).any(|claim| claim.is_in_response) {
+            if is_in_request {
+                return None;
+            }
+            let first = match safe {
+                Direction::Backward => "clients",
+                Direction::Forward => "servers",
             };
-            return (!is_in_request)
-                .then(|| format!("upgrade all {first} first, and accept the change"));
+            return Some(format!("upgrade all {first} first, and accept the change"));
         }
-        let who = match (safe, is_in_request) {
-            (Direction::Backward, true) => "all servers and other readers first",
-            (Direction::Backward, false) => "all readers first",
-            (Direction::Forward, true) => {
+
+        let who = match safe {
+            Direction::Backward if is_in_request => "all servers and other readers first",
+            Direction::Backward => "all readers first",
+            Direction::Forward if is_in_request => {
                 "all clients and other writers first, if no old data is stored"
             }
-            (Direction::Forward, false) => "all writers first, if no old data is stored",
+            Direction::Forward => "all writers first, if no old data is stored",
         };
-        let transitive = if timeline.strategy.is_transitive() {
-            "_TRANSITIVE"
-        } else {
-            ""
-        };
-        let fails = |it: &&AnyClaim| it.counts_for(safe) && timeline.level(it) == Level::Error;
-        let how = match (all.iter().any(fails), timeline.profile) {
-            (false, _) if timeline.history.strategy.is_some() => {
-                format!("set the strategy in the registry to {safe}{transitive}")
-            }
-            (false, _) => format!("use `--strategy {safe}{transitive}`"),
-            (true, Profile::Standard) => {
-                format!("use `--profile wire --strategy {safe}{transitive}`")
-            }
-            (true, Profile::Pulsar) => return None,
-            (true, _) => "accept the change".to_owned(),
-        };
+        let how = self.how_to_pass(claims, safe)?;
         Some(format!("upgrade {who}, and {how}"))
     }
+
+    /// Says what makes the check pass for those who upgrade in the safe order.
+    fn how_to_pass(&self, claims: &[&AnyClaim], safe: Direction) -> Option<String> {
+        let timeline = self.timeline;
+        let strategy = if timeline.strategy.is_transitive() {
+            format!("{safe}_TRANSITIVE")
+        } else {
+            safe.to_string()
+        };
+
+        // A conservative rule may object even where no value is affected.
+        let still_fails = claims.iter().any(|claim| {
+            claim.counts_for(safe) && timeline.level_for(claim, &[safe]) == Level::Error
+        });
+        if still_fails {
+            return match timeline.profile {
+                Profile::Standard => Some(format!("use `--profile wire --strategy {strategy}`")),
+                // The broker would reject the schema whatever is accepted here.
+                Profile::Pulsar => None,
+                _ => Some("accept the change".to_owned()),
+            };
+        }
+
+        if timeline.history.strategy.is_some() {
+            return Some(format!("set the strategy in the registry to {strategy}"));
+        }
+        Some(format!("use `--strategy {strategy}`"))
+    }
+}
+
+/// Returns the direction in which no value is affected, if values are known to be affected in the
+/// other one.
+fn safe_direction(claims: &[&AnyClaim]) -> Option<Direction> {
+    let broken = harmful(claims).next()?.direction?;
+    for claim in harmful(claims) {
+        if claim.direction != Some(broken) || claim.impact.is_none() {
+            return None;
+        }
+    }
+    Some(broken.opposite())
+}
+
+/// Returns the claims that are not known to be harmless.
+fn harmful<'c>(claims: &[&'c AnyClaim]) -> impl Iterator<Item = &'c AnyClaim> {
+    claims
+        .iter()
+        .copied()
+        .filter(|claim| claim.impact != Some(Impact::None))
 }

@@ -1,46 +1,59 @@
-//! How much a difference matters: the profile sets its level, and the settings may change that.
+//! How much a claim matters.
+//!
+//! Rules only say what a change means. The profile turns that into a level, and the settings have
+//! the last word. Nothing else decides on a level.
 
 use super::timeline::Timeline;
-use crate::model::{Claim, Impact, Level, Profile, Rule};
+use crate::model::{Claim, Direction, Impact, Level, Profile, Rule};
 
 impl Timeline<'_> {
-    /// The level of a difference in the profile.
-    pub fn level_in_profile(&self, claim: &Claim<impl Sized>) -> Level {
-        match (claim.levels.in_profile(self.profile), self.profile) {
-            _ if claim.is_undecided => Level::Error,
-            (Level::Error, Profile::Wire) if claim.impact == Some(Impact::None) => Level::Info,
-            (Level::Error, Profile::Pulsar) if claim.rejection.is_none() => Level::Warning,
-            (level, _) => level,
-        }
+    /// Returns the level of a claim if both directions are asked about.
+    pub fn level<S>(&self, claim: &Claim<S>) -> Level {
+        self.level_for(claim, &Direction::BOTH)
     }
 
-    /// The level of a difference. An unfinished comparison is never lowered to a pass.
-    pub fn level(&self, claim: &Claim<impl Sized>) -> Level {
+    /// Returns the level of a claim that counts for the directions that are asked about.
+    pub fn level_for<S>(&self, claim: &Claim<S>, asked: &[Direction]) -> Level {
+        // An unfinished comparison is never lowered to a pass.
         if claim.is_undecided {
             return Level::Error;
         }
-        self.configured(claim.rule, self.level_in_profile(claim))
+        self.apply_settings(claim.rule, self.level_in_profile(claim, asked))
     }
 
-    /// Whether the profile alone makes a claim an error.
-    pub fn is_break(&self, claim: &Claim<impl Sized>) -> bool {
-        self.level_in_profile(claim) == Level::Error
+    /// Whether the profile makes a claim an error, whatever the settings say about its rule.
+    pub fn is_break<S>(&self, claim: &Claim<S>, asked: &[Direction]) -> bool {
+        claim.is_undecided || self.level_in_profile(claim, asked) == Level::Error
     }
 
-    /// The highest level that the differences of a rule can have.
+    /// Returns the highest level that the claims of a rule can have.
     pub fn highest_level(&self, rule: &Rule) -> Level {
-        self.configured(rule, rule.levels.in_profile(self.profile))
+        self.apply_settings(rule, rule.levels.in_profile(self.profile))
     }
 
-    fn configured(&self, rule: &Rule, default: Level) -> Level {
-        let own = self
-            .subject
-            .levels
-            .iter()
-            .rfind(|(known, _)| *known == rule);
-        match own.map_or(default, |(_, level)| *level) {
-            Level::Warning if self.subject.denies_warnings => Level::Error,
-            level => level,
+    fn level_in_profile<S>(&self, claim: &Claim<S>, asked: &[Direction]) -> Level {
+        let level = claim.levels.in_profile(self.profile);
+        if level != Level::Error {
+            return level;
+        }
+        match self.profile {
+            Profile::Wire if claim.impact == Some(Impact::None) => Level::Info,
+            Profile::Pulsar if !is_rejected(claim, asked) => Level::Warning,
+            _ => Level::Error,
         }
     }
+
+    fn apply_settings(&self, rule: &Rule, level_in_profile: Level) -> Level {
+        let level = self.subject.level_of(rule).unwrap_or(level_in_profile);
+        if level == Level::Warning && self.subject.denies_warnings {
+            return Level::Error;
+        }
+        level
+    }
+}
+
+/// Whether the broker rejects a claim. It knows nothing about responses, so it never sees a claim
+/// that only counts because of them.
+fn is_rejected<S>(claim: &Claim<S>, asked: &[Direction]) -> bool {
+    claim.rejection.is_some() && claim.is_asked_directly(asked)
 }

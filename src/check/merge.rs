@@ -1,152 +1,219 @@
-//! One edit, one finding: merges the differences that all versions, directions and rules have about the same edit.
+//! One concern, one finding.
+//!
+//! A single edit is seen in several versions, in two directions, through many fields, and by more
+//! than one rule. Users want to hear about it once, at the highest level that any of these gives it.
 
 use std::cmp::Reverse;
+use std::collections::hash_map::Entry;
+use std::ptr;
 
 use foldhash::HashMap;
 use itertools::Itertools;
 
 use super::pair::{AnyClaim, Pair};
 use super::timeline::Timeline;
-use crate::model::{Component, Concern, Level, Levels};
+use crate::model::{Change, Component, Concern, Level, Levels};
 
-/// An edit, with the differences of the highest level that describe it.
-pub struct MergedChange<'a> {
-    /// Their level.
-    pub level: Level,
-    /// The differences, in the order in which they were found.
-    pub seen: Vec<Seen<'a>>,
-    /// The differences that only repeat one of them, or have a lower level. Each has its level.
-    pub hidden: Vec<(Level, Seen<'a>)>,
+/// Groups the claims that are not turned off.
+///
+/// The groups with the highest level come first. Within a level, they are ordered by the kind of
+/// their rule, and then as they were found.
+pub fn merge<'a>(timeline: &Timeline<'_>, pairs: &'a [Pair]) -> Vec<ClaimGroup<'a>> {
+    let mut claims = Vec::new();
+    for pair in pairs {
+        for claim in &pair.claims {
+            let level = pair.level(timeline, claim);
+            if level > Level::Off {
+                claims.push(JudgedClaim { pair, claim, level });
+            }
+        }
+    }
+    claims.sort_by_key(JudgedClaim::priority);
+
+    let mut groups: Vec<ClaimGroup<'_>> = Vec::new();
+    let mut index_by_key: HashMap<GroupKey<'_>, usize> = HashMap::default();
+    for judged in claims {
+        match index_by_key.entry(GroupKey::new(judged.pair, judged.claim)) {
+            Entry::Occupied(index) => groups[*index.get()].add(judged),
+            Entry::Vacant(slot) => {
+                slot.insert(groups.len());
+                groups.push(ClaimGroup::new(judged));
+            }
+        }
+    }
+    groups
 }
 
-/// A difference in a comparison.
+/// What claims have in common if they belong to one finding.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+pub struct GroupKey<'a> {
+    /// The part of a `KEY_VALUE` schema.
+    pub component: Option<Component>,
+    /// What the claims are about.
+    pub concern: &'a Concern,
+    /// Their element, unless they belong together whatever it is.
+    pub element: Option<&'a str>,
+}
+
+impl<'a> GroupKey<'a> {
+    /// Returns the key of one of the claims of a pair.
+    pub fn new(pair: &Pair, claim: &'a AnyClaim) -> Self {
+        let element = match claim.concern {
+            Concern::Root => None,
+            _ => Some(claim.element.as_str()),
+        };
+        Self {
+            component: pair.component,
+            concern: &claim.concern,
+            element,
+        }
+    }
+}
+
+/// A claim with its level, and the comparison that made it.
 #[derive(Clone, Copy)]
-pub struct Seen<'a> {
+pub struct JudgedClaim<'a> {
     /// The comparison.
     pub pair: &'a Pair,
-    /// The difference.
-    pub found: &'a AnyClaim,
-    /// The difference that shows the worst impact in this comparison and direction. Usually the same.
+    /// The claim.
+    pub claim: &'a AnyClaim,
+    /// Its level, with the settings.
+    pub level: Level,
+}
+
+impl JudgedClaim<'_> {
+    /// Returns a key that sorts the claims that matter most to the front.
+    fn priority(&self) -> (Reverse<Level>, Levels) {
+        // The broker stops at a break or at what it cannot compare, whichever it meets first. So
+        // those two keep their order.
+        let rank = match self.claim.levels {
+            Levels::Undecided => Levels::Break,
+            levels => levels,
+        };
+        (Reverse(self.level), rank)
+    }
+}
+
+/// A claim that becomes an occurrence of a finding.
+#[derive(Clone, Copy)]
+pub struct ShownClaim<'a> {
+    /// The claim.
+    pub judged: JudgedClaim<'a>,
+    /// The one with the worst impact, of that claim and those that repeat it.
     pub worst: &'a AnyClaim,
 }
 
-/// What differences have in common if they describe the same edit.
-pub fn identity<'a>(pair: &Pair, found: &'a AnyClaim) -> (Option<Component>, &'a Concern, &'a str) {
-    (
-        pair.component,
-        &found.concern,
-        if found.concern == Concern::Root {
-            ""
-        } else {
-            &found.element
-        },
-    )
-}
-
-/// The changes that are not turned off: the highest level first, then by the kind of their rule, and otherwise in the order
-/// in which they were found.
-pub fn merge<'a>(timeline: &Timeline<'_>, pairs: &'a [Pair]) -> Vec<MergedChange<'a>> {
-    let all = pairs
-        .iter()
-        .flat_map(|pair| pair.claims.iter().map(move |found| (pair, found)));
-    let all = all.map(|(pair, found)| (timeline.level(found), pair, found));
-    let all = all.sorted_by_key(|(level, _, found)| (Reverse(*level), rank(found)));
-
-    let (mut changes, mut places) = (Vec::<MergedChange<'_>>::new(), HashMap::default());
-    for (level, pair, found) in all.take_while(|(level, ..)| *level > Level::Off) {
-        let place = *places.entry(identity(pair, found)).or_insert(changes.len());
-        let seen = Seen {
-            pair,
-            found,
-            worst: found,
-        };
-        match changes.get_mut(place) {
-            Some(it) if it.level == level && rank(it.seen[0].found) == rank(found) => it.add(seen),
-            Some(change) => change.hidden.push((level, seen)),
-            None => changes.push(MergedChange {
-                level,
-                seen: vec![seen],
-                hidden: Vec::new(),
-            }),
+impl<'a> ShownClaim<'a> {
+    fn new(judged: JudgedClaim<'a>) -> Self {
+        Self {
+            judged,
+            worst: judged.claim,
         }
     }
-    changes
-}
 
-/// The broker's rules keep their order.
-fn rank(found: &AnyClaim) -> Levels {
-    Some(found.levels)
-        .filter(|it| *it != Levels::Undecided)
-        .unwrap_or(Levels::Break)
-}
-
-impl Seen<'_> {
-    /// The changes after the first.
-    pub fn details(&self) -> Vec<String> {
-        self.found
-            .changes
-            .iter()
-            .skip(1)
-            .map(ToString::to_string)
-            .collect()
+    /// Whether another claim of the same comparison adds nothing for users. For example, the edit
+    /// of an enum is seen through each field that uses it.
+    fn is_repeated_by(&self, other: &AnyClaim) -> bool {
+        let claim = self.judged.claim;
+        let adds_direction = other.direction.is_some() && other.direction != claim.direction;
+        let adds_values =
+            other.rule == claim.rule && other.changes.first() != claim.changes.first();
+        !adds_direction && !adds_values
     }
 }
 
-impl<'a> MergedChange<'a> {
-    /// Adds a difference, unless its comparison has already said the same. An edit of an enum is seen through many fields.
-    fn add(&mut self, next: Seen<'a>) {
-        let new = next.found;
-        let is_same = |seen: &&mut Seen<'_>| {
-            let known = seen.found;
-            let has_direction = new.direction.is_none() || new.direction == known.direction;
-            has_direction
-                && (new.rule != known.rule || new.changes.first() == known.changes.first())
-        };
-        let in_pair = self
-            .seen
+/// The claims that become one finding.
+pub struct ClaimGroup<'a> {
+    /// The claims with the highest priority, in the order in which they were found. There is at
+    /// least one.
+    pub shown: Vec<ShownClaim<'a>>,
+    /// The claims that only repeat one of them, or have a lower priority.
+    hidden: Vec<JudgedClaim<'a>>,
+}
+
+impl<'a> ClaimGroup<'a> {
+    fn new(first: JudgedClaim<'a>) -> Self {
+        Self {
+            shown: vec![ShownClaim::new(first)],
+            hidden: Vec::new(),
+        }
+    }
+
+    /// Adds a claim. It must not have a higher priority than the earlier ones.
+    fn add(&mut self, next: JudgedClaim<'a>) {
+        if next.priority() != self.shown[0].judged.priority() {
+            self.hidden.push(next);
+            return;
+        }
+
+        // The claims of one comparison arrive in a row.
+        let repeated = self
+            .shown
             .iter_mut()
             .rev()
-            .take_while(|seen| std::ptr::eq(seen.pair, next.pair));
-        let Some(seen) = in_pair.into_iter().find(is_same) else {
-            return self.seen.push(next);
+            .take_while(|shown| ptr::eq(shown.judged.pair, next.pair))
+            .find(|shown| shown.is_repeated_by(next.claim));
+        let Some(repeated) = repeated else {
+            self.shown.push(ShownClaim::new(next));
+            return;
         };
-        if new.impact > seen.worst.impact {
-            seen.worst = next.found;
+
+        if next.claim.impact > repeated.worst.impact {
+            repeated.worst = next.claim;
         }
-        self.hidden.push((self.level, next));
+        self.hidden.push(next);
     }
 
-    /// All differences with at least some level, hidden ones last.
-    pub fn all(&self, least: Level) -> impl Iterator<Item = Seen<'a>> {
-        let hidden = self.hidden.iter().filter(move |(level, _)| *level >= least);
-        self.seen
-            .iter()
-            .chain(hidden.map(|(_, seen)| seen))
-            .copied()
+    /// Returns the level of the finding.
+    pub fn level(&self) -> Level {
+        self.shown[0].judged.level
     }
 
-    /// The details of all its errors and warnings, sorted.
-    pub fn details(&self) -> Vec<String> {
-        let all = self.all(Level::Warning).flat_map(|it| it.details());
-        all.sorted().dedup().collect()
+    /// Returns the claims that become occurrences.
+    pub fn shown_claims(&self) -> impl Iterator<Item = JudgedClaim<'a>> {
+        self.shown.iter().map(|shown| shown.judged)
     }
 
-    /// The difference that names the rule and is described: the one with the newest version. If any is about reading, it has the rule
-    /// that the broker would report.
-    pub fn main(&self) -> Seen<'a> {
-        let is_about_reading =
-            |it: &&Seen<'_>| it.found.direction.is_some() || it.found.rejection.is_some();
+    /// Returns all claims, with the hidden ones last.
+    pub fn claims(&self) -> impl Iterator<Item = JudgedClaim<'a>> {
+        self.shown_claims().chain(self.hidden.iter().copied())
+    }
+
+    /// Returns the errors and warnings among all claims. Only those need to be accepted.
+    pub fn errors_and_warnings(&self) -> impl Iterator<Item = JudgedClaim<'a>> {
+        self.claims()
+            .filter(|judged| judged.level >= Level::Warning)
+    }
+
+    /// Returns the claim that names the rule and is put into words: the one against the newest
+    /// version. If any claim is about reading, it has the rule of the first such claim, which is
+    /// the one that the broker would report.
+    pub fn main(&self) -> JudgedClaim<'a> {
         let rule = self
-            .seen
+            .shown_claims()
+            .map(|judged| judged.claim)
+            .find(|claim| claim.direction.is_some() || claim.rejection.is_some())
+            .map(|claim| claim.rule);
+        self.shown_claims()
+            .filter(|judged| rule.is_none_or(|rule| judged.claim.rule == rule))
+            .min_by_key(|judged| Reverse(judged.pair.existing))
+            .unwrap_or(self.shown[0].judged)
+    }
+
+    /// Returns the changes of all claims against the version of the main claim, starting with its
+    /// own, and each once.
+    pub fn changes(&self) -> Vec<Change> {
+        let main = self.main();
+        let others = self
+            .claims()
+            .filter(|judged| judged.pair.existing == main.pair.existing)
+            .flat_map(|judged| &judged.claim.changes);
+        main.claim
+            .changes
             .iter()
-            .find(is_about_reading)
-            .map(|it| it.found.rule);
-        let alike = self
-            .seen
-            .iter()
-            .filter(|it| rule.is_none_or(|rule| it.found.rule == rule));
-        *alike
-            .min_by_key(|it| Reverse(it.pair.existing))
-            .unwrap_or(&self.seen[0])
+            .chain(others)
+            .unique()
+            .cloned()
+            .collect()
     }
 }

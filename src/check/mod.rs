@@ -1,23 +1,16 @@
-//! The pipeline from a subject to its report. No step edits the result of an earlier one.
+//! The way from a subject to its report. No step edits the result of an earlier one.
 //!
-//! | step | file | job |
+//! | step | module | job |
 //! |---|---|---|
-//! | load | [`source`](crate::source), `timeline` | reads the versions, and finds the root message in each |
-//! | select | `select`, `audit` | decides which versions are compared, or rejects the schema without comparing |
-//! | compare | `compare`, `pair` | finds the differences between two versions: typed, and without prose |
-//! | judge | `judge` | gives each difference a level |
-//! | merge | `merge` | makes one change of all differences that describe the same edit; the highest level counts |
-//! | describe | `describe`, `accept`, `advice` | makes it a finding: accepts it if the settings do, and puts it into words |
+//! | load | [`source`](crate::source), `timeline` | reads the versions, and finds their roots |
+//! | select | `select`, `audit` | decides which versions are compared |
+//! | compare | `compare`, `pair` | collects the claims about two versions, without prose |
+//! | judge | `judge` | gives each claim a level |
+//! | merge | `merge` | groups the claims about one concern; the highest level counts |
+//! | describe | `describe`, `accept`, `advice` | makes a finding of each group |
 //!
-//! `gaps` finds what could not be compared, `admission` whom Pulsar's broker refuses, and `pipeline` runs the steps.
-
-#![expect(
-    clippy::disallowed_names,
-    clippy::fn_params_excessive_bools,
-    clippy::too_many_lines,
-    clippy::type_complexity,
-    reason = "old style, to be replaced"
-)]
+//! `gaps` finds what could not be compared, `admission` whom Pulsar's broker refuses, and `remark`
+//! what a compatible verdict promises. Start with `pipeline`, which runs the steps.
 
 mod accept;
 mod subject;

@@ -1,4 +1,7 @@
-//! Runs the steps from a subject to its report, for the last version of a history or for all of them.
+//! Runs the steps from a subject to its report.
+//!
+//! A check and an audit take the same steps. A check takes them for the last version of a history,
+//! and an audit for each version in its turn.
 
 use std::cmp::Reverse;
 use std::sync::Arc;
@@ -10,9 +13,9 @@ use super::audit::Audit;
 use super::compare::compare;
 use super::describe::Describer;
 use super::gaps::Gaps;
-use super::merge::merge;
-use super::pair::{AnyClaim, Pair};
-use super::remark::{accepts_all, remark};
+use super::merge::{ClaimGroup, merge};
+use super::pair::Pair;
+use super::remark;
 use super::select::Question;
 use super::subject::Subject;
 use super::timeline::{Mode, Timeline};
@@ -23,38 +26,41 @@ use crate::parallel;
 use crate::protobuf::FileSet;
 use crate::source::{self, Extent, Loaded};
 
-/// How many findings one version can have. More would not be useful, and hostile input could fill the memory.
+/// How many findings one version can have. More would not be useful, and hostile input could fill
+/// the memory.
 const MAX_FINDINGS: usize = 20_000;
 
 /// Checks whether the proposed schemas of a subject are compatible with their earlier versions.
 ///
-/// This does not fail: an input that cannot be read is an error in the report, and part of its [verdict](Report::verdict).
+/// This does not fail: an input that cannot be read is an error in the report, and part of its
+/// [verdict](Report::verdict).
 pub fn check(subject: &Subject) -> Report {
-    let extent = match subject.profile {
-        _ if subject.has_root() => Extent::Roots,
-        // The broker's rules also object to messages that only use a changed enum.
-        Some(Profile::Pulsar) => Extent::Files,
-        _ => Extent::Changes,
-    };
-    report(
-        subject,
-        source::load(&subject.inputs, extent, subject.strategy),
-        Mode::Check,
-    )
+    let loaded = source::load(&subject.inputs, extent(subject), subject.strategy);
+    report(subject, loaded, Mode::Check)
 }
 
-/// Checks each version in `against` as if it were proposed after the earlier ones, and finds out which versions can read which
-/// others. The subject's proposed schemas are ignored.
+/// Checks each version in `against` as if it were proposed after the earlier ones, and finds out
+/// which versions can read which others. The subject's proposed schemas are ignored.
 ///
 /// A change is reported once, with the version that made it. Like [`check`], this does not fail.
 pub fn audit(subject: &Subject) -> Report {
-    report(
-        subject,
-        source::load_history(&subject.inputs, subject.strategy),
-        Mode::Audit,
-    )
+    let loaded = source::load_history(&subject.inputs, subject.strategy);
+    report(subject, loaded, Mode::Audit)
 }
 
+/// Returns how much of its inputs a check has to read.
+fn extent(subject: &Subject) -> Extent {
+    if subject.has_root() {
+        return Extent::Roots;
+    }
+    // The broker's rules also object to messages that only use a changed enum.
+    if subject.profile == Some(Profile::Pulsar) {
+        return Extent::Files;
+    }
+    Extent::Changes
+}
+
+/// Makes a report with an outcome for each history and root message.
 fn report(subject: &Subject, loaded: Loaded, mode: Mode) -> Report {
     let Loaded {
         histories,
@@ -62,28 +68,25 @@ fn report(subject: &Subject, loaded: Loaded, mode: Mode) -> Report {
         log,
         files,
     } = loaded;
+
     let mut notices = Vec::new();
     if histories.is_empty() && errors.is_empty() {
-        notices
-            .push("nothing to check: there is no schema, or no Avro schema was edited".to_owned());
+        let notice = "nothing to check: there is no schema, or no Avro schema was edited";
+        notices.push(notice.to_owned());
     }
-    let roots = subject
-        .roots
-        .iter()
-        .map(|root| Some(&**root))
-        .pad_using(1, |_| None);
-    let all = histories.iter().cartesian_product(roots);
-    let timelines = all.map(|(history, root)| Timeline::new(subject, history, root, mode));
-    let outcomes = timelines
-        .map(|it| {
-            if mode == Mode::Audit {
-                check_all(&it)
-            } else {
-                check_last(&it)
-            }
-        })
-        .collect();
+
+    let mut outcomes = Vec::new();
+    for history in &histories {
+        for scope in subject.scopes() {
+            let timeline = Timeline::new(subject, history, scope, mode);
+            outcomes.push(match mode {
+                Mode::Check => check_latest(&timeline),
+                Mode::Audit => check_every_version(&timeline),
+            });
+        }
+    }
     parallel::drop_later(histories);
+
     Report {
         outcomes,
         errors,
@@ -94,130 +97,142 @@ fn report(subject: &Subject, loaded: Loaded, mode: Mode) -> Report {
     }
 }
 
-/// Checks the last version.
-fn check_last(timeline: &Timeline<'_>) -> Outcome {
+/// Checks the last version of a timeline.
+fn check_latest(timeline: &Timeline<'_>) -> Outcome {
     let question = Question::new(timeline, timeline.last());
     let plan = question.select(timeline);
-    let mut pairs = compare(timeline, &question, plan.steps);
+    let reused = plan.reused.map(|index| timeline.version(index));
 
     let mut gaps = Gaps::new(timeline, question.compared().start);
     gaps.add_check(&question);
-    let reused = plan.reused.map(|at| timeline.version(at));
-    gaps.notices
-        .extend(reused.map(|it| format!("already registered as {}, which is reused", it.name())));
-    gaps.notices
-        .extend(reused.and_then(|_| with_other_bytes(timeline, &question)));
-    pairs.extend(refusal(timeline, &pairs));
-    let findings = findings(
-        &mut Describer::new(timeline),
-        &question,
-        &mut pairs,
-        &mut gaps,
-    );
+    if let Some(version) = reused {
+        let notice = format!("already registered as {}, which is reused", version.name());
+        gaps.notices.push(notice);
+        gaps.notices.extend(with_other_bytes(timeline, &question));
+    }
 
-    let broker_line = pairs.iter().find_map(|pair| {
-        pair.claims
-            .iter()
-            .find_map(|it| pair.broker_line(timeline, it))
-    });
-    let is_compatible = Verdict::of(&findings, &gaps.errors) == Verdict::Compatible;
-    let remark = is_compatible
-        .then(|| remark(timeline, &pairs, &findings, broker_line.is_some()))
-        .flatten();
+    let mut pairs = compare(timeline, &question, plan.steps);
+    pairs.extend(unexplained_refusal(timeline, &pairs));
+    pairs.extend(gaps.add_comparisons(&question, &pairs));
+
+    let groups = merge(timeline, &pairs);
+    let listed = within_limit(&groups, &mut gaps);
+    let findings = Describer::new(timeline).findings(question.proposed, &pairs, listed);
+
+    let remark = match Verdict::of(&findings, &gaps.errors) {
+        Verdict::Compatible => remark::for_check(timeline, &pairs, &findings),
+        _ => None,
+    };
     let comparisons = pairs
         .iter()
         .flat_map(|pair| pair.comparisons(timeline))
         .collect();
-    let reused_version = reused.and_then(|version| version.number);
-    let unlisted = pairs.iter().map(|pair| pair.unlisted).sum();
     Outcome {
-        unlisted,
-        broker_line,
-        reused_version,
+        unlisted: pairs.iter().map(|pair| pair.unlisted).sum(),
+        broker_line: remark::broker_line(timeline, &pairs),
+        reused_version: reused.and_then(|version| version.number),
         remark,
-        ..outcome(gaps, comparisons, findings)
+        ..outcome(timeline, gaps, comparisons, findings)
     }
 }
 
-/// The refusal of a live registry, unless an error explains it.
-fn refusal(timeline: &Timeline<'_>, pairs: &[Pair]) -> Option<Pair> {
-    let refusal = timeline.history.refusal.clone()?;
-    let is_error = |it: &AnyClaim| !it.is_undecided && timeline.level(it) == Level::Error;
-    let is_explained = pairs.iter().flat_map(|pair| &pair.claims).any(is_error);
-    (!is_explained).then(|| Pair::stated(None, timeline.last(), refusal))
-}
+/// Checks each version of a timeline against the earlier ones.
+fn check_every_version(timeline: &Timeline<'_>) -> Outcome {
+    let audit = Audit::new(timeline);
+    let mut gaps = gaps_of_audit(timeline, &audit);
 
-/// Checks all versions.
-fn check_all(timeline: &Timeline<'_>) -> Outcome {
-    let Audit {
-        mut rounds,
-        comparisons,
-        matrix,
-    } = Audit::new(timeline);
-    let mut gaps = Gaps::new(timeline, 0);
-    // Each version has to be compared with the next one, too.
-    gaps.errors.extend(
-        (0..rounds.len())
-            .filter_map(|at| timeline.files(at))
-            .flat_map(FileSet::errors),
-    );
-    let has_schema = !timeline.history.has_no_schema();
-    if has_schema && rounds.len() < 2 && gaps.errors.is_empty() {
-        gaps.notices
-            .push("nothing to compare: there is only one version".to_owned());
-    } else if matrix.is_none() {
-        gaps.notices.push(
-            "the history is too large to show who can read whom: name fewer versions".to_owned(),
-        );
+    let mut describer = Describer::new(timeline);
+    let mut findings = Vec::new();
+    for (proposed, mut pairs) in audit.rounds.into_iter().enumerate() {
+        let question = Question::new(timeline, proposed);
+        pairs.extend(gaps.add_comparisons(&question, &pairs));
+
+        let groups = merge(timeline, &pairs);
+        let listed = within_limit(&groups, &mut gaps);
+        findings.extend(describer.findings(proposed, &pairs, listed));
     }
-    let (mut describer, mut all) = (Describer::new(timeline), Vec::new());
-    for (proposed, pairs) in rounds.iter_mut().enumerate() {
-        all.extend(findings(
-            &mut describer,
-            &Question::new(timeline, proposed),
-            pairs,
-            &mut gaps,
-        ));
-    }
-    all.sort_by_key(|finding| Reverse(finding.level));
-    let admission = admission(timeline, matrix.as_ref());
-    let (matrix, remark) = (matrix.filter(|_| has_schema), accepts_all(timeline));
+    findings.sort_by_key(|finding| Reverse(finding.level));
+
+    let admission = admission(timeline, audit.matrix.as_ref());
+    let matrix = if timeline.history.has_no_schema() {
+        None
+    } else {
+        audit.matrix
+    };
     Outcome {
-        remark,
+        remark: remark::for_registry(timeline),
         matrix,
         admission,
-        ..outcome(gaps, comparisons, all)
+        ..outcome(timeline, gaps, audit.comparisons, findings)
     }
 }
 
-/// Merges, judges and describes the differences of one proposed version.
-fn findings(
-    describer: &mut Describer<'_>,
-    question: &Question,
-    pairs: &mut Vec<Pair>,
-    gaps: &mut Gaps<'_>,
-) -> Vec<Finding> {
-    pairs.extend(gaps.add_comparisons(question, pairs));
-    let changes = merge(describer.timeline, pairs);
-    let (listed, omitted) = changes.split_at(changes.len().min(MAX_FINDINGS));
+/// Returns what keeps an audit from comparing all versions.
+fn gaps_of_audit<'a>(timeline: &'a Timeline<'a>, audit: &Audit) -> Gaps<'a> {
+    let mut gaps = Gaps::new(timeline, 0);
+    let count = timeline.schemas.len();
+
+    // Each version is an existing and a proposed one, so the errors of all of them count.
+    for files in (0..count).filter_map(|index| timeline.files(index)) {
+        gaps.errors.extend(files.errors());
+    }
+
+    if count < 2 && !timeline.history.has_no_schema() && gaps.errors.is_empty() {
+        let notice = "nothing to compare: there is only one version";
+        gaps.notices.push(notice.to_owned());
+    } else if audit.matrix.is_none() {
+        let notice = "the history is too large to show who can read whom: name fewer versions";
+        gaps.notices.push(notice.to_owned());
+    }
+    gaps
+}
+
+/// Returns the refusal of a live registry, unless one of our own errors explains it.
+fn unexplained_refusal(timeline: &Timeline<'_>, pairs: &[Pair]) -> Option<Pair> {
+    let refusal = timeline.history.refusal.as_ref()?;
+    for pair in pairs {
+        for claim in &pair.claims {
+            if !claim.is_undecided && pair.level(timeline, claim) == Level::Error {
+                return None;
+            }
+        }
+    }
+    Some(Pair::stated(None, timeline.last(), refusal.clone()))
+}
+
+/// Returns the first [`MAX_FINDINGS`] groups, and notes in `gaps` if there are more.
+fn within_limit<'g, 'p>(groups: &'g [ClaimGroup<'p>], gaps: &mut Gaps<'_>) -> &'g [ClaimGroup<'p>] {
+    if groups.len() <= MAX_FINDINGS {
+        return groups;
+    }
+
+    let (listed, omitted) = groups.split_at(MAX_FINDINGS);
     let message = format!("there are {} more findings", omitted.len());
-    match omitted.first().map(|change| change.level) {
+    if omitted[0].level() == Level::Error {
         // The check must fail even if all listed findings are accepted.
-        Some(Level::Error) => gaps.fail(
+        gaps.fail(
             ErrorKind::TooLarge,
             &message,
             "check one directory at a time",
-        ),
-        Some(_) => gaps.notices.push(message),
-        None => {}
+        );
+    } else {
+        gaps.notices.push(message);
     }
-    describer.findings(question.proposed, pairs, listed)
+    listed
 }
 
-fn outcome(gaps: Gaps<'_>, comparisons: Vec<Comparison>, findings: Vec<Finding>) -> Outcome {
-    let timeline @ Timeline {
+/// Makes an outcome with what a check and an audit have in common.
+fn outcome(
+    timeline: &Timeline<'_>,
+    gaps: Gaps<'_>,
+    comparisons: Vec<Comparison>,
+    findings: Vec<Finding>,
+) -> Outcome {
+    let Timeline {
         subject, history, ..
-    } = gaps.timeline;
+    } = timeline;
+    let proposed_files = timeline.files(timeline.last());
+
     Outcome {
         name: subject.name.clone(),
         proposed: Arc::clone(timeline.version(timeline.last())),
@@ -227,9 +242,7 @@ fn outcome(gaps: Gaps<'_>, comparisons: Vec<Comparison>, findings: Vec<Finding>)
         profile: timeline.profile,
         broker: subject.broker,
         compared_with: history.compared_with.clone(),
-        size: timeline
-            .files(timeline.last())
-            .map(|files| size(files, history.unread)),
+        size: proposed_files.map(|files| size(files, history.unread)),
         comparisons,
         findings,
         unlisted: 0,
@@ -243,23 +256,26 @@ fn outcome(gaps: Gaps<'_>, comparisons: Vec<Comparison>, findings: Vec<Finding>)
     }
 }
 
+/// Counts what some files declare. `unread` is the number of further files that were not read.
 fn size(files: &FileSet, unread: usize) -> SchemaSize {
-    let pool = &**files.pool();
-    let counts = |file| files.is_own(file) && !pool[file].is_broken;
+    let pool = files.pool();
+    let is_counted = |file| files.is_own(file) && !pool[file].is_broken;
+
+    let read_files = files.own_files().iter().filter(|file| is_counted(**file));
+    let messages = pool
+        .messages
+        .iter()
+        .filter(|message| !message.map_entry && is_counted(message.file));
+    let services = pool
+        .services
+        .iter()
+        .filter(|service| is_counted(service.file));
+
     SchemaSize {
-        files: files
-            .own_files()
-            .iter()
-            .filter(|file| counts(**file))
-            .count()
-            + unread,
-        unread,
-        messages: pool
-            .messages
-            .iter()
-            .filter(|it| !it.map_entry && counts(it.file))
-            .count(),
-        services: pool.services.iter().filter(|it| counts(it.file)).count(),
+        files: read_files.count() + unread,
+        messages: messages.count(),
+        services: services.count(),
         excluded: files.excluded_count(),
+        unread,
     }
 }

@@ -1,60 +1,80 @@
-//! What a compatible result means. It promises an order of upgrades only if everything was compared, and nothing needs attention.
+//! What a compatible verdict means.
+//!
+//! People act on the last line of a report. So it promises an order of upgrades only if everything
+//! was compared, and nothing needs attention.
 
+use super::compare;
 use super::pair::Pair;
 use super::timeline::Timeline;
-use crate::model::{Calls, Finding, Level, Operation, Remark, Strategy};
-use crate::protobuf;
+use crate::model::{Finding, Level, Operation, Remark, Strategy};
 
-/// The remark if the user has set no strategy, and that of the registry compares nothing.
-pub fn accepts_all(timeline: &Timeline<'_>) -> Option<Remark> {
-    (timeline.history.strategy == Some(Strategy::AlwaysCompatible))
-        .then_some(Remark::RegistryAcceptsAll)
+/// Returns the remark for a check whose verdict is compatible.
+pub fn for_check(timeline: &Timeline<'_>, pairs: &[Pair], findings: &[Finding]) -> Option<Remark> {
+    if broker_line(timeline, pairs).is_some() {
+        return Some(Remark::BrokerRejects);
+    }
+    if timeline.history.refusal.is_some() {
+        return Some(Remark::RegistryRejects);
+    }
+
+    let directions = timeline.strategy.directions();
+    if directions.is_empty() {
+        return for_registry(timeline);
+    }
+    if needs_attention(timeline, pairs, findings) {
+        return None;
+    }
+
+    let broker = timeline.subject.broker.unwrap_or_default();
+    let operation = broker.operation.unwrap_or(Operation::Test);
+    if pairs.iter().all(|pair| pair.strategy.is_none()) {
+        return match operation {
+            Operation::Test => Some(Remark::NothingCompared),
+            Operation::Register | Operation::Consume => None,
+        };
+    }
+    if pairs.iter().all(Pair::is_unchanged) {
+        return Some(Remark::Unchanged);
+    }
+    // A consumer changes nothing on the topic, so nobody else has to upgrade.
+    if operation == Operation::Consume {
+        return None;
+    }
+
+    let only_direction = match directions {
+        [only] => Some(*only),
+        _ => None,
+    };
+    Some(Remark::Order(
+        only_direction,
+        compare::calls(timeline, pairs),
+    ))
 }
 
-/// The remark for a check whose verdict is compatible. `is_rejected` says whether Pulsar's broker would reject the schema.
-pub fn remark(
-    timeline: &Timeline<'_>,
-    pairs: &[Pair],
-    findings: &[Finding],
-    is_rejected: bool,
-) -> Option<Remark> {
-    let operation = timeline
-        .subject
-        .broker
-        .and_then(|broker| broker.operation)
-        .unwrap_or(Operation::Test);
-    let directions = timeline.strategy.directions();
-    let files = |pair: &Pair| pair.places()?.map(|at| timeline.files(at)).both();
-    let has_services =
-        |files: &protobuf::FileSet| files.pool().services.iter().any(|it| files.is_own(it.file));
-    // A break is still one if the settings lower it.
-    let has_breaks = pairs
+/// Returns a remark if the user has set no strategy, and that of the registry compares nothing.
+pub fn for_registry(timeline: &Timeline<'_>) -> Option<Remark> {
+    match timeline.history.strategy {
+        Some(Strategy::AlwaysCompatible) => Some(Remark::RegistryAcceptsAll),
+        _ => None,
+    }
+}
+
+/// Returns the line for the first claim that Pulsar's broker rejects, which is where it stops.
+pub fn broker_line(timeline: &Timeline<'_>, pairs: &[Pair]) -> Option<String> {
+    for pair in pairs {
+        for claim in &pair.claims {
+            if let Some(line) = pair.broker_line(timeline, claim) {
+                return Some(line);
+            }
+        }
+    }
+    None
+}
+
+/// Whether there is a warning or a break. A break is still one if the settings lower or accept it.
+fn needs_attention(timeline: &Timeline<'_>, pairs: &[Pair], findings: &[Finding]) -> bool {
+    findings
         .iter()
-        .flat_map(|pair| &pair.claims)
-        .any(|it| timeline.is_break(it));
-    let needs_attention = has_breaks
-        || findings
-            .iter()
-            .any(|finding| finding.level >= Level::Warning);
-    let mut compared = pairs
-        .iter()
-        .filter(|pair| pair.strategy.is_some())
-        .peekable();
-    let calls = || match timeline.files(timeline.last()).is_some_and(has_services) {
-        false => Calls::None,
-        true if pairs.iter().filter_map(files).any(protobuf::adds_methods) => Calls::New,
-        true => Calls::Known,
-    };
-    Some(match directions {
-        _ if is_rejected => Remark::BrokerRejects,
-        _ if timeline.history.refusal.is_some() => Remark::RegistryRejects,
-        [] => return accepts_all(timeline),
-        _ if needs_attention => return None,
-        _ if compared.peek().is_none() && operation == Operation::Test => Remark::NothingCompared,
-        _ if compared.peek().is_none() => return None,
-        _ if findings.is_empty() && compared.all(|pair| pair.is_identical) => Remark::Unchanged,
-        _ if operation == Operation::Consume => return None,
-        [only] => Remark::Order(Some(*only), calls()),
-        _ => Remark::Order(None, calls()),
-    })
+        .any(|finding| finding.level >= Level::Warning)
+        || pairs.iter().any(|pair| pair.has_break(timeline))
 }

@@ -91,6 +91,17 @@ impl<S> Claim<S> {
         let counts_in_any_direction = self.is_in_response || self.direction.is_none();
         counts_in_any_direction || self.direction == Some(direction)
     }
+
+    /// Whether the claim counts for a strategy that asks about these directions.
+    pub fn counts_for_any(&self, asked: &[Direction]) -> bool {
+        asked.iter().any(|direction| self.counts_for(*direction))
+    }
+
+    /// Whether the claim would count for these directions even if it were in no response.
+    pub fn is_asked_directly(&self, asked: &[Direction]) -> bool {
+        self.direction
+            .is_none_or(|direction| asked.contains(&direction))
+    }
 }
 
 /// What a claim is about. Several rules may have something to say about it, but users get only one

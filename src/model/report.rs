@@ -197,7 +197,8 @@ pub enum Remark {
     RegistryAcceptsAll,
     /// There was no version to compare with.
     NothingCompared,
-    /// The declarations are the same. Comments and most options are not compared.
+    /// There is no change, not even a harmless one. Comments, the layout and the order of
+    /// declarations may differ.
     Unchanged,
     /// In which order programs can be upgraded: in any if the direction is `None`, and otherwise
     /// in the one that this direction needs.

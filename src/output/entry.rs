@@ -467,6 +467,8 @@ fn finding_details(outcome: &Outcome, finding: &Finding) -> Vec<Detail> {
         && let Some(path) = broker_path(finding)
     {
         details.push(Detail::new("path", path));
+    } else if let Some(component) = finding.component {
+        details.push(Detail::new("component", component.to_string()));
     }
     details
 }
@@ -513,7 +515,7 @@ fn list_users(users: Option<&UsedBy>, max_items: usize, noun: &str) -> Option<St
 }
 
 /// Returns what operators search the broker's log for: `shop.Order.id, field 1 (key)`. Returns
-/// `None` if the broker's line has no path.
+/// `None` if the broker is not asked, accepts the change, or logs no path.
 fn broker_path(finding: &Finding) -> Option<String> {
     let facts = &finding.occurrences.first()?.facts;
 

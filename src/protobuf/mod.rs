@@ -36,7 +36,7 @@ mod fix;
 
 pub use additions::{changed_for_importers, only_adds};
 pub use change::{Change, Context, FreeNumbers};
-pub use comparison::{Options, adds_methods, compare_files, compare_roots};
+pub use comparison::{Compared, Options, adds_methods, compare_files, compare_roots};
 pub use diff::{Earlier, files_with_new_members};
 pub use difference::Cause;
 pub use file_set::{BrokenFile, FileSet, MAX_ERRORS};

@@ -1,0 +1,65 @@
+//! The comparisons of an audit.
+//!
+//! Each version is compared with the earlier ones, as if it were proposed after them. An edit then
+//! shows in every later version, too, but is only reported for the one that made it.
+
+mod matrix;
+mod row;
+
+use std::cmp::Reverse;
+
+use matrix::MatrixRow;
+use row::AuditRow;
+
+use super::pair::Pair;
+use super::timeline::Timeline;
+use crate::model::{Comparison, Matrix};
+use crate::parallel;
+
+/// From how many versions on they are compared in parallel.
+const MANY_VERSIONS: usize = 3;
+
+/// The comparisons of all versions.
+pub struct Audit {
+    /// For each version, the pairs that the strategy asks for. They only have the claims about what
+    /// this version changed.
+    pub rounds: Vec<Vec<Pair>>,
+    /// The results of the same pairs, with all their claims.
+    pub comparisons: Vec<Comparison>,
+    /// Who can read whom. `None` if the history is too large.
+    pub matrix: Option<Matrix>,
+}
+
+impl Audit {
+    /// Compares the versions of a timeline.
+    pub fn new(timeline: &Timeline<'_>) -> Self {
+        let count = timeline.schemas.len();
+        let has_matrix = matrix::is_affordable(timeline);
+        let rows = parallel::map((0..count).collect(), MANY_VERSIONS, |existing| {
+            let matrix_row = has_matrix.then(MatrixRow::default);
+            AuditRow::new(timeline, existing, matrix_row)
+        });
+
+        let mut rounds: Vec<Vec<Pair>> = (0..count).map(|_| Vec::new()).collect();
+        let mut comparisons = Vec::new();
+        let mut matrix_rows = Vec::new();
+        for row in rows {
+            for pair in row.pairs {
+                rounds[pair.proposed].push(pair);
+            }
+            comparisons.extend(row.comparisons);
+            matrix_rows.extend(row.matrix_row);
+        }
+
+        // The nearest version shows best what an edit did.
+        for round in &mut rounds {
+            round.sort_by_key(|pair| Reverse(pair.existing));
+        }
+
+        Self {
+            rounds,
+            comparisons,
+            matrix: has_matrix.then(|| matrix::assemble(timeline, matrix_rows)),
+        }
+    }
+}

@@ -1,0 +1,155 @@
+//! Compares one version with all later ones, and finds out which of them made each change.
+
+use std::mem;
+
+use foldhash::HashSet;
+
+use super::super::compare::compare;
+use super::super::merge::GroupKey;
+use super::super::pair::{AnyClaim, Pair};
+use super::super::select::Question;
+use super::super::timeline::Timeline;
+use super::matrix::MatrixRow;
+use crate::model::{Change, Comparison, Component, Concern, Direction, Level, OldNew, Strategy};
+
+/// The comparisons of one version with the later ones.
+pub struct AuditRow {
+    /// The pairs that the strategy asks for, each with only what its later version changed.
+    pub pairs: Vec<Pair>,
+    /// The results of these pairs, with all their claims.
+    pub comparisons: Vec<Comparison>,
+    /// Who can read whom, if the audit has a matrix.
+    pub matrix_row: Option<MatrixRow>,
+}
+
+impl AuditRow {
+    /// Compares the version with the index `existing` with the later ones, and fills `matrix_row`
+    /// if there is one.
+    pub fn new(timeline: &Timeline<'_>, existing: usize, matrix_row: Option<MatrixRow>) -> Self {
+        let mut row = Self {
+            pairs: Vec::new(),
+            comparisons: Vec::new(),
+            matrix_row,
+        };
+
+        // What the previous version had already changed.
+        let mut known = HashSet::default();
+        for proposed in existing + 1..timeline.schemas.len() {
+            let indices = OldNew {
+                old: existing,
+                new: proposed,
+            };
+            let pairs = selected_pairs(timeline, indices);
+            if let Some(matrix_row) = &mut row.matrix_row {
+                add_to_matrix(matrix_row, timeline, indices, &pairs);
+            }
+
+            // A version that cannot be read has undone nothing, so what is known stays.
+            let made_earlier = if are_read(timeline, indices) {
+                mem::replace(&mut known, signatures(timeline, &pairs))
+            } else {
+                HashSet::default()
+            };
+            for pair in pairs {
+                row.add(timeline, pair, &made_earlier);
+            }
+        }
+        row
+    }
+
+    /// Adds a pair, without the claims about what an earlier version changed.
+    fn add(&mut self, timeline: &Timeline<'_>, mut pair: Pair, made_earlier: &HashSet<Signature>) {
+        self.comparisons.extend(pair.comparisons(timeline));
+
+        let mut claims = mem::take(&mut pair.claims);
+        claims.retain(|claim| !made_earlier.contains(&Signature::new(timeline, &pair, claim)));
+        claims.shrink_to_fit();
+
+        // There may be hundreds of thousands of pairs, and most have nothing new to say.
+        if !claims.is_empty() || pair.gap.is_some() || pair.is_latest() {
+            self.pairs.push(Pair { claims, ..pair });
+        }
+    }
+}
+
+/// What tells whether the claims about two later versions say the same.
+#[derive(PartialEq, Eq, Hash)]
+struct Signature {
+    component: Option<Component>,
+    concern: Concern,
+    element: Option<String>,
+    first_change: Option<Change>,
+    level: Level,
+}
+
+impl Signature {
+    fn new(timeline: &Timeline<'_>, pair: &Pair, claim: &AnyClaim) -> Self {
+        let key = GroupKey::new(pair, claim);
+        Self {
+            component: key.component,
+            concern: key.concern.clone(),
+            element: key.element.map(str::to_owned),
+            first_change: claim.changes.first().cloned(),
+            level: pair.level(timeline, claim),
+        }
+    }
+}
+
+fn signatures(timeline: &Timeline<'_>, pairs: &[Pair]) -> HashSet<Signature> {
+    let mut signatures = HashSet::default();
+    for pair in pairs {
+        for claim in &pair.claims {
+            signatures.insert(Signature::new(timeline, pair, claim));
+        }
+    }
+    signatures
+}
+
+/// Adds who can read whom of two versions. `selected` is what the strategy asks about them.
+fn add_to_matrix(
+    row: &mut MatrixRow,
+    timeline: &Timeline<'_>,
+    indices: OldNew<usize>,
+    selected: &[Pair],
+) {
+    if !are_read(timeline, indices) {
+        row.add_unread();
+        return;
+    }
+    if is_selected(timeline, indices) && timeline.strategy.directions() == Direction::BOTH {
+        row.add(timeline, indices, selected);
+        return;
+    }
+
+    let question = Question {
+        strategy: Strategy::Full,
+        is_about_edits: false,
+        ..Question::between(timeline, indices.old, indices.new)
+    };
+    row.add(timeline, indices, &answer(timeline, &question));
+}
+
+/// Compares two versions as the strategy does, which may be not at all.
+fn selected_pairs(timeline: &Timeline<'_>, indices: OldNew<usize>) -> Vec<Pair> {
+    if !is_selected(timeline, indices) {
+        return Vec::new();
+    }
+    answer(
+        timeline,
+        &Question::between(timeline, indices.old, indices.new),
+    )
+}
+
+fn answer(timeline: &Timeline<'_>, question: &Question) -> Vec<Pair> {
+    compare(timeline, question, question.select(timeline).steps)
+}
+
+/// Whether the strategy compares two versions.
+fn is_selected(timeline: &Timeline<'_>, indices: OldNew<usize>) -> bool {
+    indices.old + 1 == indices.new || timeline.strategy.is_transitive()
+}
+
+/// Whether both versions could be read.
+fn are_read(timeline: &Timeline<'_>, indices: OldNew<usize>) -> bool {
+    timeline.schemas[indices.old].is_ok() && timeline.schemas[indices.new].is_ok()
+}

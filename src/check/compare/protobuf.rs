@@ -1,0 +1,146 @@
+//! Asks the engine for Protobuf about two sets of files, or two root messages.
+
+use super::super::pair::{AnySite, Gap, Pair};
+use super::super::timeline::Timeline;
+use super::job::ComparisonJob;
+use crate::model::{Calls, Checker, Level, OldNew, Profile, Rule};
+use crate::protobuf::rules::added;
+use crate::protobuf::{self, Compared, Earlier, FileSet};
+
+/// Compares two versions.
+pub fn compare(job: &ComparisonJob<'_>) -> Pair {
+    let Some(compared) = run_engine(job) else {
+        return Pair {
+            is_identical: true,
+            gap: find_gap(job, &Compared::default()),
+            ..job.empty_pair()
+        };
+    };
+
+    let gap = find_gap(job, &compared);
+    let unlisted = if counts_additions(job.timeline) && job.is_latest() {
+        compared.additions.len()
+    } else {
+        0
+    };
+    let (claims, opposite) = compared
+        .differences
+        .into_iter()
+        .map(|claim| claim.map_site(AnySite::Protobuf))
+        .partition(|claim| claim.counts_for_any(job.directions()));
+
+    Pair {
+        gap,
+        work: compared.work,
+        claims,
+        opposite,
+        unlisted,
+        may_hide_changes: job.skips_rules(),
+        ..job.empty_pair()
+    }
+}
+
+/// Returns what the services of the proposed version mean for the order of upgrades.
+pub fn calls(timeline: &Timeline<'_>, pairs: &[Pair]) -> Calls {
+    let Some(proposed) = timeline.files(timeline.last()) else {
+        return Calls::None;
+    };
+    let services = &proposed.pool().services;
+    if !services.iter().any(|service| proposed.is_own(service.file)) {
+        return Calls::None;
+    }
+
+    let adds_methods = pairs
+        .iter()
+        .filter_map(|pair| files(timeline, pair.indices()?))
+        .any(protobuf::adds_methods);
+    if adds_methods {
+        Calls::New
+    } else {
+        Calls::Known
+    }
+}
+
+/// Returns what the engine finds, or `None` if there is nothing for it to compare.
+fn run_engine(job: &ComparisonJob<'_>) -> Option<Compared> {
+    let timeline = job.timeline;
+    let counts_additions = counts_additions(timeline);
+    let is_wanted = |rule: &Rule| {
+        let is_only_counted = counts_additions && *rule == added::RULE.rule;
+        !is_only_counted && job.is_wanted(rule)
+    };
+    let options = protobuf::Options {
+        directions: job.directions(),
+        as_broker: timeline.profile == Profile::Pulsar
+            && job.question.broker.checker == Checker::Advanced,
+        is_wanted: &is_wanted,
+        earlier: &|| earlier_versions(job),
+    };
+
+    if let Some(files) = files(timeline, job.indices) {
+        if files.old.pool() == files.new.pool() {
+            return None;
+        }
+        return Some(protobuf::compare_files(files, &timeline.packages, options));
+    }
+
+    let roots = job.indices.map(|index| {
+        let stored = timeline.stored(index, job.component)?;
+        stored.protobuf(timeline.profile).ok()
+    });
+    Some(protobuf::compare_roots(roots.both()?.as_ref(), options))
+}
+
+/// Returns two versions, if whole files are compared.
+fn files<'a>(timeline: &Timeline<'a>, indices: OldNew<usize>) -> Option<OldNew<&'a FileSet>> {
+    indices.map(|index| timeline.files(index)).both()
+}
+
+/// Whether additions are only counted, and do not become claims.
+fn counts_additions(timeline: &Timeline<'_>) -> bool {
+    timeline.subject.is_brief && timeline.highest_level(&added::RULE.rule) == Level::Info
+}
+
+/// Returns the versions before the existing one, newest first. They show which numbers and names
+/// were used once.
+fn earlier_versions(job: &ComparisonJob<'_>) -> Vec<Earlier> {
+    let timeline = job.timeline;
+    let mut earlier = Vec::new();
+
+    // What git remembers is the past of the latest version.
+    if job.is_latest() {
+        earlier.extend(timeline.history.memory.iter().flatten().cloned());
+    }
+    for index in (0..job.indices.old).rev() {
+        if let Some(pool) = timeline.pool(index, job.component) {
+            let when = format!("in {}", timeline.version(index).name()).into();
+            earlier.push(Earlier { pool, when });
+        }
+    }
+    earlier
+}
+
+/// Returns why a comparison says less than it should, if it does.
+fn find_gap(job: &ComparisonJob<'_>, compared: &Compared) -> Option<Gap> {
+    if compared.is_incomplete {
+        return Some(Gap::TooManyNames);
+    }
+    if files(job.timeline, job.indices).is_some_and(has_changed_broken_file) {
+        return Some(Gap::BrokenFile);
+    }
+
+    // In git, both sides have the same path, so the user cannot have named the wrong file.
+    let is_in_git = job.timeline.version(job.indices.old).origin.is_in_git();
+    if compared.has_nothing_in_common && !is_in_git {
+        return Some(Gap::NothingInCommon);
+    }
+    None
+}
+
+/// Whether a file has changed that has errors in either version.
+fn has_changed_broken_file(OldNew { old, new }: OldNew<&FileSet>) -> bool {
+    old.broken()
+        .iter()
+        .chain(new.broken())
+        .any(|file| old.text(&file.name) != new.text(&file.name))
+}

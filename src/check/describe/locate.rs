@@ -1,0 +1,70 @@
+//! Finds the lines of a claim in both versions.
+//!
+//! Claims only know declarations. Their positions are looked up when a finding needs them, because
+//! that may mean parsing a file again.
+
+use super::super::merge::{ClaimGroup, JudgedClaim};
+use super::super::pair::AnySite;
+use super::super::timeline::Timeline;
+use super::protobuf;
+use crate::model::Location;
+use crate::parallel;
+
+/// From how many messages on it pays to look into both versions at the same time.
+const MANY_MESSAGES: usize = 1_000;
+
+/// Looks a claim up in both versions, only to fill their caches. The first position in a file takes
+/// the longest to find, and here both can be found in parallel.
+pub fn warm_up(timeline: &Timeline<'_>, judged: JudgedClaim<'_>) {
+    let Some(files) = timeline.files(judged.pair.proposed) else {
+        return;
+    };
+    if files.pool().messages.len() > MANY_MESSAGES {
+        parallel::join(
+            || in_existing(timeline, judged),
+            || in_proposed(timeline, judged),
+        );
+    }
+}
+
+/// Returns the position of the main claim in the proposed version, or else that of another one.
+pub fn group_in_proposed(timeline: &Timeline<'_>, group: &ClaimGroup<'_>) -> Option<Location> {
+    if let Some(location) = in_proposed(timeline, group.main()) {
+        return Some(location);
+    }
+    group
+        .shown_claims()
+        .find_map(|judged| in_proposed(timeline, judged))
+}
+
+/// Returns the position of a claim in the existing version.
+pub fn in_existing(timeline: &Timeline<'_>, judged: JudgedClaim<'_>) -> Option<Location> {
+    let index = judged.pair.existing?;
+    let component = judged.pair.component;
+    match &judged.claim.site {
+        AnySite::Protobuf(site) => protobuf::locate(
+            timeline,
+            index,
+            component,
+            protobuf::declarations(site).old?,
+        ),
+        AnySite::Avro(site) => timeline.avro(index, component)?.locate(site.offsets.old?),
+        AnySite::Stated(_) => None,
+    }
+}
+
+/// Returns the position of a claim in the proposed version.
+fn in_proposed(timeline: &Timeline<'_>, judged: JudgedClaim<'_>) -> Option<Location> {
+    let index = judged.pair.proposed;
+    let component = judged.pair.component;
+    match &judged.claim.site {
+        AnySite::Protobuf(site) => protobuf::locate(
+            timeline,
+            index,
+            component,
+            protobuf::declarations(site).new?,
+        ),
+        AnySite::Avro(site) => timeline.avro(index, component)?.locate(site.offsets.new?),
+        AnySite::Stated(site) => site.location.clone(),
+    }
+}

@@ -1,0 +1,238 @@
+//! Turns groups of claims into findings: finds their lines, puts them into words, and decides
+//! whether they are accepted.
+//!
+//! This is the slow part of a finding, so it is only done for those that are reported.
+
+mod protobuf;
+mod locate;
+mod acceptance;
+
+use std::cell::LazyCell;
+use std::cmp::Reverse;
+use std::sync::Arc;
+
+use acceptance::Acceptance;
+use protobuf::{ProtobufDescriber, UsageFinder};
+
+use super::advice::Advice;
+use super::merge::{ClaimGroup, JudgedClaim, ShownClaim};
+use super::pair::{AnySite, Pair};
+use super::timeline::{Mode, Timeline};
+use crate::model::{Description, Finding, Fix, Level, Occurrence, Status, UsedBy};
+use crate::protobuf::{FixEffect, Usage};
+
+/// Makes the findings of a timeline.
+pub struct Describer<'a> {
+    timeline: &'a Timeline<'a>,
+    protobuf: ProtobufDescriber<'a>,
+}
+
+/// Whether the occurrences of a finding come with example values.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Examples {
+    Shown,
+    Withheld,
+}
+
+impl<'a> Describer<'a> {
+    /// Makes a describer. Use one for the whole timeline, so that it suggests no number twice.
+    pub fn new(timeline: &'a Timeline<'a>) -> Self {
+        Self {
+            timeline,
+            protobuf: ProtobufDescriber::new(timeline),
+        }
+    }
+
+    /// Returns a finding for each group of claims about the version with the index `proposed`.
+    ///
+    /// If whole files are compared, the findings of each level are sorted by position. Otherwise
+    /// they keep the broker's order.
+    pub fn findings(
+        &mut self,
+        proposed: usize,
+        pairs: &[Pair],
+        groups: &[ClaimGroup<'_>],
+    ) -> Vec<Finding> {
+        let timeline = self.timeline;
+        if let Some(first) = groups.first() {
+            locate::warm_up(timeline, first.main());
+        }
+
+        let mut usages = UsageFinder::new(timeline, proposed);
+        let advice = LazyCell::new(|| Advice::new(timeline, pairs));
+        let mut findings = Vec::with_capacity(groups.len());
+        for group in groups {
+            let usage = usages.find(group.main());
+            let alternative = match group.level() {
+                Level::Error => advice.for_error(group, usage.as_ref()),
+                _ => None,
+            };
+            findings.push(self.finding(group, usage.as_ref(), alternative));
+        }
+
+        if timeline.files(proposed).is_some() {
+            findings.sort_by(|left, right| position(left).cmp(&position(right)));
+        }
+        findings
+    }
+
+    /// Makes one finding. `alternative` is another way out than the one that the rule suggests.
+    fn finding(
+        &mut self,
+        group: &ClaimGroup<'_>,
+        usage: Option<&Usage>,
+        alternative: Option<String>,
+    ) -> Finding {
+        let timeline = self.timeline;
+        let main = group.main();
+        let acceptance = Acceptance::new(timeline.subject, group);
+
+        // If an entry accepts only a part of the finding, the user needs to see the rest.
+        let unaccepted = acceptance.unaccepted_claim();
+        let words = self.put_into_words(unaccepted.unwrap_or(main));
+        let examples = if unaccepted.is_none() && words.consequence.is_none() {
+            Examples::Shown
+        } else {
+            Examples::Withheld
+        };
+        let help = self.help(group, &words.help);
+        let help = match alternative {
+            Some(alternative) => format!("{help}; or {alternative}"),
+            None => help,
+        };
+
+        let occurrences: Vec<Occurrence> = group
+            .shown
+            .iter()
+            .map(|shown| self.occurrence(*shown, examples))
+            .collect();
+        let details = acceptance.details();
+        let status = acceptance.status(&occurrences, &details, usage);
+        let fix = self.fix(group, &status);
+
+        Finding {
+            rule: main.claim.rule,
+            level: main.level,
+            status,
+            element: main.claim.element.clone(),
+            component: main.pair.component,
+            description: Description { help, ..words },
+            changes: group.changes(),
+            details,
+            fix: fix.map(Box::new),
+            location: locate::group_in_proposed(timeline, group),
+            used_by: usage.map(|usage| usage.used_by.clone()),
+            methods: usage.map(|usage| affected_methods(group, usage).clone()),
+            occurrences,
+        }
+    }
+
+    fn put_into_words(&mut self, judged: JudgedClaim<'_>) -> Description {
+        match &judged.claim.site {
+            AnySite::Protobuf(site) => self.protobuf.describe(judged.pair, site),
+            AnySite::Avro(site) => site.describe(),
+            AnySite::Stated(site) => site.description.clone(),
+        }
+    }
+
+    /// Says what to do. A rule says how to correct the proposed version, which does not help if the
+    /// fault is in the past.
+    fn help(&self, group: &ClaimGroup<'_>, help_of_rule: &str) -> String {
+        let blames_existing = group
+            .shown_claims()
+            .all(|judged| judged.claim.blames_existing);
+        let affects_latest = group
+            .shown_claims()
+            .any(|judged| judged.pair.existing.is_none() || judged.pair.is_latest());
+
+        if blames_existing {
+            let help = if affects_latest {
+                "an existing version cannot be corrected: accept this, or use a new topic"
+            } else {
+                "only older versions are affected: use a strategy without `_TRANSITIVE`"
+            };
+            return help.to_owned();
+        }
+
+        // What is stated beside the comparisons comes with help for its own version.
+        let main = group.main();
+        let is_stated = matches!(main.claim.site, AnySite::Stated(_));
+        if affects_latest || is_stated {
+            return help_of_rule.to_owned();
+        }
+
+        let latest = self.timeline.version(main.pair.proposed - 1).name();
+        format!(
+            "{help_of_rule}; but if {latest} already has this change, accept it instead of \
+             undoing it"
+        )
+    }
+
+    fn occurrence(&self, shown: ShownClaim<'_>, examples: Examples) -> Occurrence {
+        let timeline = self.timeline;
+        let JudgedClaim { pair, claim, .. } = shown.judged;
+        let evidence = match &shown.worst.site {
+            AnySite::Protobuf(site) if examples == Examples::Shown => protobuf::evidence(site),
+            _ => None,
+        };
+
+        Occurrence {
+            existing: pair
+                .existing
+                .map(|index| Arc::clone(timeline.version(index))),
+            age: pair.existing.map_or(0, |index| pair.proposed - index - 1),
+            proposed: timeline.later_version(pair.proposed),
+            direction: claim.direction,
+            location: locate::in_existing(timeline, shown.judged),
+            changes: claim.changes.clone(),
+            impact: shown.worst.impact,
+            evidence,
+            fingerprint: pair.fingerprint(timeline),
+            facts: claim.rejection.as_deref().cloned().unwrap_or_default(),
+            broker_line: pair.broker_line(timeline, claim),
+        }
+    }
+
+    /// Returns the fix of the first claim that has one, even if that claim is hidden: a removed
+    /// field should be reserved, whichever rule reports it.
+    fn fix(&mut self, group: &ClaimGroup<'_>, status: &Status) -> Option<Fix> {
+        // The versions in an audit are not meant to be edited.
+        if self.timeline.mode == Mode::Audit {
+            return None;
+        }
+
+        let fixable = group
+            .claims()
+            .find(|judged| protobuf::has_fix(judged.claim))?;
+        let effect = if fixable.claim.rule == group.main().claim.rule {
+            FixEffect::RemovesFinding
+        } else {
+            FixEffect::LeavesFinding
+        };
+        let fix = self.protobuf.fix(fixable, effect)?;
+
+        // What is accepted as it is needs no correction.
+        if fix.is_complete && *status != Status::Open {
+            return None;
+        }
+        Some(fix)
+    }
+}
+
+/// Returns the methods that a finding affects. Responses always are, but requests only in the
+/// directions of the strategy.
+fn affected_methods<'u>(group: &ClaimGroup<'_>, usage: &'u Usage) -> &'u UsedBy {
+    let affects_requests = group
+        .shown_claims()
+        .any(|judged| judged.claim.is_asked_directly(judged.pair.directions()));
+    if affects_requests {
+        &usage.methods
+    } else {
+        &usage.responses
+    }
+}
+
+/// Returns a key that sorts findings by their level, and then as they are in the files.
+fn position(finding: &Finding) -> impl Ord {
+    (Reverse(finding.level), &finding.location, &finding.element)
+}

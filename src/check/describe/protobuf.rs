@@ -1,0 +1,141 @@
+//! Asks the engine for Protobuf what a finding needs: its words, its position, an example, a fix,
+//! and who uses the edited declaration.
+
+use std::sync::Arc;
+
+use super::super::merge::JudgedClaim;
+use super::super::pair::{AnyClaim, AnySite, Pair};
+use super::super::timeline::Timeline;
+use crate::model::{Component, Description, Evidence, Fix, Levels, Location, Occurrence, OldNew};
+use crate::protobuf::schema::{ElementId, Pool};
+use crate::protobuf::{self, Cause, FixEffect, Fixer, FreeNumbers, Usage, Users};
+use crate::source::{History, Input};
+
+/// Describes and fixes the claims about Protobuf in one timeline.
+pub struct ProtobufDescriber<'a> {
+    timeline: &'a Timeline<'a>,
+    /// The numbers that the help can suggest for new fields.
+    numbers: FreeNumbers<'a>,
+    fixer: Fixer,
+}
+
+impl<'a> ProtobufDescriber<'a> {
+    /// Makes a describer that has not suggested any number yet.
+    pub fn new(timeline: &'a Timeline<'a>) -> Self {
+        Self {
+            timeline,
+            numbers: FreeNumbers::new(|| known_pools(timeline.history)),
+            fixer: Fixer::default(),
+        }
+    }
+
+    /// Lets the rule put a claim of this pair into words.
+    pub fn describe(&mut self, pair: &Pair, site: &Cause) -> Description {
+        let timeline = self.timeline;
+        let Some(pools) = pools(timeline, pair) else {
+            return Description::default();
+        };
+
+        let existing = pair.existing.map(|index| timeline.version(index).as_ref());
+        let proposed = timeline.later_version(pair.proposed);
+        let mut context = protobuf::Context {
+            places: Occurrence::places_of(existing, proposed.as_deref()),
+            numbers: &mut self.numbers,
+        };
+        let change = protobuf::Change {
+            pools: pools.as_ref().map(Arc::as_ref),
+            at: declarations(site),
+        };
+        (site.describe)(&change, &mut context)
+    }
+
+    /// Returns the edit that adds the statements of a claim to the proposed file, if that can be
+    /// done.
+    pub fn fix(&mut self, judged: JudgedClaim<'_>, effect: FixEffect) -> Option<Fix> {
+        let AnySite::Protobuf(site) = &judged.claim.site else {
+            return None;
+        };
+        let files = self.timeline.history.versions[judged.pair.proposed].files()?;
+        self.fixer
+            .add(files, declarations(site).new?, &site.fix, effect)
+    }
+}
+
+/// Finds the messages and methods of one proposed version that use an edited declaration.
+pub struct UsageFinder<'a> {
+    timeline: &'a Timeline<'a>,
+    /// The index of the proposed version.
+    proposed: usize,
+    /// The index of all uses. It is built when the first claim needs it.
+    users: Option<Users<'a>>,
+}
+
+impl<'a> UsageFinder<'a> {
+    /// Makes a finder for the version with the index `proposed`.
+    pub fn new(timeline: &'a Timeline<'a>, proposed: usize) -> Self {
+        Self {
+            timeline,
+            proposed,
+            users: None,
+        }
+    }
+
+    /// Returns who uses the declaration of a claim. That is only known if whole files are compared.
+    pub fn find(&mut self, judged: JudgedClaim<'_>) -> Option<Usage> {
+        // Who uses a harmless change does not matter, and those files may not have been read.
+        if judged.claim.levels == Levels::Info {
+            return None;
+        }
+        let AnySite::Protobuf(site) = &judged.claim.site else {
+            return None;
+        };
+
+        let files = self.timeline.files(self.proposed)?;
+        let pools = pools(self.timeline, judged.pair)?;
+        let users = self.users.get_or_insert_with(|| Users::new(files));
+        users.usage(declarations(site), &pools.old)
+    }
+}
+
+/// Returns the declarations that a claim points at in both versions.
+pub fn declarations(site: &Cause) -> OldNew<Option<ElementId>> {
+    site.at
+}
+
+/// Returns the position of a declaration in the version with this index.
+pub fn locate(
+    timeline: &Timeline<'_>,
+    index: usize,
+    component: Option<Component>,
+    declaration: ElementId,
+) -> Option<Location> {
+    match timeline.files(index) {
+        Some(files) => files.locate(declaration),
+        None => timeline.stored(index, component)?.locate(declaration),
+    }
+}
+
+/// Returns what it takes to make an example for a claim, if there can be one.
+pub fn evidence(site: &Cause) -> Option<Box<dyn Evidence>> {
+    Some(Box::new(site.evidence.clone()?))
+}
+
+/// Whether a claim comes with statements that correct it.
+pub fn has_fix(claim: &AnyClaim) -> bool {
+    matches!(&claim.site, AnySite::Protobuf(site) if !site.fix.is_empty())
+}
+
+fn pools(timeline: &Timeline<'_>, pair: &Pair) -> Option<OldNew<Arc<Pool>>> {
+    pair.indices()?
+        .map(|index| timeline.pool(index, pair.component))
+        .both()
+}
+
+/// Returns the declarations of all versions, including those that only git remembers.
+fn known_pools(history: &History) -> Vec<Arc<Pool>> {
+    let mut pools: Vec<_> = history.versions.iter().flat_map(Input::pools).collect();
+    for earlier in history.memory.iter().flatten() {
+        pools.push(Arc::clone(&earlier.pool));
+    }
+    pools
+}
