@@ -12,6 +12,7 @@ pub mod schema;
 pub mod syntax;
 pub mod link;
 mod options;
+mod validation;
 mod http;
 mod source_info;
 mod source_text;

@@ -11,8 +11,6 @@
 
 mod value;
 mod read;
-mod check;
-pub mod validation;
 
 use super::descriptor::options::file_option_tag;
 pub use super::descriptor::options::{Behavior, OptionValue};

@@ -1,12 +1,8 @@
 //! Validation refuses values that it accepted. `VALIDATION_TIGHTENED.md` explains it to users.
 
-use std::cell::LazyCell;
-
-use foldhash::HashSet;
-
 use super::prelude::*;
 use crate::model::to_u32;
-use crate::protobuf::options::validation::{Tighter, Validation};
+use crate::protobuf::validation::{Proof, Strictness, Validator};
 use crate::wording;
 
 /// The rule.
@@ -20,119 +16,44 @@ pub static RULE: DiffRule = DiffRule {
 };
 
 fn find(diff: &Diff<'_>) -> Vec<Hit> {
-    let mut hits: Vec<Hit> = diff
-        .altered_messages()
-        .flat_map(|ids| in_message(diff, ids))
-        .collect();
+    let mut validator = Validator::new(diff.pools);
+    let mut hits = Vec::new();
+    let mut report = |at, strictness| {
+        if let Strictness::Tighter(proof) = strictness {
+            hits.push(hit(diff, at, proof));
+        }
+    };
+    for ids in diff.altered_messages() {
+        let at = ids.map(ElementId::Message);
+        report(at, validator.message(ids));
+        for oneof in 0..to_u32(diff.pools.new[ids.new].oneofs.len()) {
+            let new = ElementId::Oneof(ids.new, oneof);
+            report(OldNew { new, ..at }, validator.oneof(ids, oneof));
+        }
+    }
     for edited in diff.with_substitutes() {
-        let ids = OldNew {
-            old: edited.old.id,
-            new: edited.new.id,
-        };
-        let OldNew {
-            old: ElementId::Message(old),
-            new: ElementId::Message(new),
-        } = ids
-        else {
+        let ElementId::Message(message) = edited.old.id else {
             continue;
         };
-        let messages = LazyCell::new(|| validation(diff, OldNew { old, new }));
-        let changed = edited.changed.iter().map(|it| (Some(it.old), it.new));
-        for (old, new) in changed.chain(edited.added.iter().map(|it| (None, *it))) {
+        for changed in &edited.changed {
             let at = OldNew {
-                old: old.map_or(edited.old.id, |it| it.id),
-                new: new.id,
+                old: changed.old.id,
+                new: changed.new.id,
             };
-            let (old, Some(new)) = (old.and_then(|it| it.field), new.field) else {
-                continue;
+            report(at, validator.field(at));
+        }
+        for added in &edited.added {
+            let at = OldNew {
+                old: edited.old.id,
+                new: added.id,
             };
-            // If the form of the value changed, other rules say so.
-            let form = |it: &Field| (it.is_repeated, it.is_map, it.kind.is_message());
-            if old
-                .iter()
-                .chain([&new])
-                .any(|it| it.options().target().is_some())
-                && old.is_none_or(|it| form(it) == form(new))
-            {
-                hits.extend(
-                    Validation::compare(messages.as_ref(), old, new).map(|it| hit(diff, at, it)),
-                );
-            }
+            report(at, validator.added_field(message, added.id));
         }
     }
     hits
 }
 
-fn validation<'p>(diff: &Diff<'p>, ids: OldNew<MessageId>) -> OldNew<Validation<'p>> {
-    diff.pools
-        .zip(ids)
-        .map(|(pool, id)| Validation::of(pool, &pool[id]))
-}
-
-/// The rules of a message itself, those of its oneofs, and those of fields that it no longer exempts.
-fn in_message(diff: &Diff<'_>, ids: OldNew<MessageId>) -> Vec<Hit> {
-    let OldNew { old, new } = diff.pools.get(ids);
-    if old.options.as_written() == new.options.as_written() && old.oneofs == new.oneofs {
-        return Vec::new();
-    }
-    let (rules, at) = (validation(diff, ids), ids.map(ElementId::Message));
-    // A oneof may be required if it has all fields of one that was.
-    let required: Vec<_> = old
-        .oneofs
-        .iter()
-        .filter(|it| rules.old.requires(it))
-        .collect();
-    let heirs = required.iter().filter_map(|it| {
-        let mut now = old.numbers_in(it).map(|number| new.field(number)?.oneof);
-        now.next()?.filter(|first| now.all(|it| it == Some(*first)))
-    });
-    let heirs: HashSet<u32> = heirs.collect();
-    let oneofs = (0..)
-        .zip(&new.oneofs)
-        .filter(|(at, it)| !heirs.contains(at) && rules.new.requires(it));
-    let oneofs = oneofs.map(|(oneof, it)| {
-        let rules = OldNew {
-            old: [].into(),
-            new: ["required = true".to_owned()].into(),
-        };
-        let example = required
-            .is_empty()
-            .then(|| format!("a message without a field of `{}`", it.name));
-        hit(
-            diff,
-            OldNew {
-                new: ElementId::Oneof(ids.new, oneof),
-                ..at
-            },
-            Tighter { rules, example },
-        )
-    });
-    let choices = (0..)
-        .zip(&old.fields)
-        .filter(|(_, it)| rules.old.is_choice(it));
-    let fields = choices.filter_map(|(was, field)| {
-        let is = new.position(field.number)?;
-        let at = ids
-            .zip([was, to_u32(is)].into())
-            .map(|(id, at)| ElementId::Field(id, at, Aspect::Whole));
-        Some(hit(
-            diff,
-            at,
-            Validation::compare(rules.as_ref(), Some(field), &new.fields[is])?,
-        ))
-    });
-    oneofs
-        .chain(fields)
-        .chain(
-            rules
-                .new
-                .tighter_than(&rules.old)
-                .map(|it| hit(diff, at, it)),
-        )
-        .collect()
-}
-
-fn hit(diff: &Diff<'_>, at: OldNew<ElementId>, tighter: Tighter) -> Hit {
+fn hit(diff: &Diff<'_>, at: OldNew<ElementId>, tighter: Proof) -> Hit {
     let values = tighter
         .rules
         .as_ref()
@@ -143,9 +64,9 @@ fn hit(diff: &Diff<'_>, at: OldNew<ElementId>, tighter: Tighter) -> Hit {
     .values(values)
 }
 
-fn describe(change: &Change<'_>, tighter: &Tighter, context: &mut Context<'_, '_>) -> Description {
+fn describe(change: &Change<'_>, tighter: &Proof, context: &mut Context<'_, '_>) -> Description {
     let OldNew { old, new } = tighter.rules.as_ref().map(wording::list);
-    let (what, help) = match (change.each_field(), tighter.example.is_some()) {
+    let (what, help) = match (change.each_field(), true) {
         (
             OldNew {
                 old: None,
@@ -178,10 +99,8 @@ fn describe(change: &Change<'_>, tighter: &Tighter, context: &mut Context<'_, '_
         new,
     };
     let OldNew { old, new } = &context.places;
-    let consequence = tighter
-        .example
-        .as_ref()
-        .map(|it| format!("{} is valid {old}, but refused {new}", wording::cut(it)));
+    let example = wording::cut(&tighter.example);
+    let consequence = Some(format!("{example} is valid {old}, but refused {new}"));
     let message = format!("the validation of {} {what}", change.subject());
     Description {
         consequence,
