@@ -7,15 +7,16 @@ use std::borrow::Cow;
 
 use strum::VariantArray as _;
 
+use crate::protobuf::descriptor::decode::decode_set;
 use crate::protobuf::descriptor::numbers::{
     enum_options, enum_value, enum_value_options, enumeration, field, field_options, file,
     file_options, message, message_options, method, method_options, oneof, oneof_options, range,
-    service, service_options, set,
+    service, service_options, set, symbol_visibility,
 };
 use crate::protobuf::descriptor::options::{Behavior, Behaviors, WrittenOption, WrittenOptions};
 use crate::protobuf::descriptor::{
     EncodedFeatures, EnumDescriptor, EnumValueDescriptor, FieldDescriptor, FileDescriptor,
-    MessageDescriptor, MethodDescriptor, OneofDescriptor, ServiceDescriptor,
+    MessageDescriptor, MethodDescriptor, OneofDescriptor, ServiceDescriptor, Visibility,
 };
 
 /// Encodes files as a set, in the given order.
@@ -25,6 +26,52 @@ pub(crate) fn encode_set<'f, 'a: 'f>(
     let mut out = Writer::default();
     out.messages(set::FILE, files, encode_file);
     out.encoded
+}
+
+/// Moves all written options out of a file. Their bytes differ between equal descriptors, so tests
+/// compare them apart from the rest, or not at all.
+pub(crate) fn take_options(file: &mut FileDescriptor<'_>) -> Vec<WrittenOptions> {
+    let mut places = vec![&mut file.options];
+    let mut fields: Vec<_> = file.extensions.iter_mut().collect();
+    let mut enums: Vec<_> = file.enums.iter_mut().collect();
+
+    let mut messages: Vec<_> = file.messages.iter_mut().collect();
+    while let Some(message) = messages.pop() {
+        places.push(&mut message.options);
+        places.extend(message.oneofs.iter_mut().map(|oneof| &mut oneof.options));
+        fields.extend(message.fields.iter_mut().chain(&mut message.extensions));
+        enums.extend(&mut message.enums);
+        messages.extend(&mut message.messages);
+    }
+
+    places.extend(fields.into_iter().map(|field| &mut field.options));
+    for enumeration in enums {
+        places.push(&mut enumeration.options);
+        places.extend(
+            enumeration
+                .values
+                .iter_mut()
+                .map(|value| &mut value.options),
+        );
+    }
+    for service in &mut file.services {
+        places.push(&mut service.options);
+        places.extend(service.methods.iter_mut().map(|method| &mut method.options));
+    }
+    places.into_iter().map(std::mem::take).collect()
+}
+
+/// Checks that decoding gives the files that were encoded, apart from their written options.
+pub(crate) fn assert_read_back(mut files: Vec<FileDescriptor<'_>>) {
+    let encoded = encode_set(&files);
+    let mut decoded = decode_set(&encoded).expect("encoded descriptors can be decoded");
+    for file in &mut files {
+        take_options(file);
+    }
+    for file in &mut decoded {
+        take_options(file);
+    }
+    assert_eq!(decoded, files, "encoded descriptors read back");
 }
 
 fn encode_file(file: &FileDescriptor<'_>, out: &mut Writer) {
@@ -38,6 +85,9 @@ fn encode_file(file: &FileDescriptor<'_>, out: &mut Writer) {
     out.messages(file::EXTENSION, &file.extensions, encode_field);
 
     out.options(file::OPTIONS, |out| {
+        if file.is_deprecated {
+            out.set_true(file_options::DEPRECATED);
+        }
         out.optional_int(
             file_options::JAVA_STRING_CHECK_UTF8,
             file.java_string_check_utf8.map(i32::from),
@@ -80,6 +130,7 @@ fn encode_message(message: &MessageDescriptor<'_>, out: &mut Writer) {
     out.messages(message::ONEOF_DECL, &message.oneofs, encode_oneof);
     out.ranges(message::RESERVED_RANGE, &message.reserved_ranges);
     out.texts(message::RESERVED_NAME, &message.reserved_names);
+    out.visibility(message::VISIBILITY, message.visibility);
 }
 
 fn encode_field(field: &FieldDescriptor<'_>, out: &mut Writer) {
@@ -129,11 +180,16 @@ fn encode_enum(enumeration: &EnumDescriptor<'_>, out: &mut Writer) {
         if enumeration.is_deprecated {
             out.set_true(enum_options::DEPRECATED);
         }
-        out.bytes_unless_empty(enum_options::FEATURES, enumeration.features.as_bytes());
+        out.kept_options_and_features(
+            &enumeration.options,
+            enum_options::FEATURES,
+            &enumeration.features,
+        );
     });
 
     out.ranges(enumeration::RESERVED_RANGE, &enumeration.reserved_ranges);
     out.texts(enumeration::RESERVED_NAME, &enumeration.reserved_names);
+    out.visibility(enumeration::VISIBILITY, enumeration.visibility);
 }
 
 fn encode_enum_value(value: &EnumValueDescriptor<'_>, out: &mut Writer) {
@@ -144,7 +200,11 @@ fn encode_enum_value(value: &EnumValueDescriptor<'_>, out: &mut Writer) {
         if value.is_deprecated {
             out.set_true(enum_value_options::DEPRECATED);
         }
-        out.bytes_unless_empty(enum_value_options::FEATURES, value.features.as_bytes());
+        out.kept_options_and_features(
+            &value.options,
+            enum_value_options::FEATURES,
+            &value.features,
+        );
     });
 }
 
@@ -156,6 +216,7 @@ fn encode_service(service: &ServiceDescriptor<'_>, out: &mut Writer) {
         if service.is_deprecated {
             out.set_true(service_options::DEPRECATED);
         }
+        out.kept_options(&service.options);
     });
 }
 
@@ -210,6 +271,14 @@ impl Writer {
             out.int(range::START, start);
             out.int(range::END, end);
         });
+    }
+
+    fn visibility(&mut self, number: u32, keyword: Option<Visibility>) {
+        match keyword {
+            Some(Visibility::Exported) => self.int(number, symbol_visibility::EXPORT),
+            Some(Visibility::Local) => self.int(number, symbol_visibility::LOCAL),
+            None => {}
+        }
     }
 
     /// Writes the options of a declaration as a message, unless `encode` writes none.

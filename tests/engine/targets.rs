@@ -8,7 +8,7 @@ use std::path::Path;
 
 use clap::ValueEnum;
 
-use super::encode::encode_set;
+use super::encode::assert_read_back;
 use super::reference::compare::compare_sets;
 use super::render;
 use crate::cli::edit::apply;
@@ -52,11 +52,7 @@ pub(crate) fn native(bytes: &[u8]) {
 /// An encoded descriptor set.
 pub(crate) fn descriptor_set(bytes: &[u8]) {
     if let Ok(files) = decode_set(bytes) {
-        assert_eq!(
-            decode_set(&encode_set(&files)).as_ref(),
-            Ok(&files),
-            "encoded descriptors read back"
-        );
+        assert_read_back(files);
     }
     history(bytes, Some(InputType::DescriptorSet));
 }

@@ -13,10 +13,11 @@ use strum::{EnumString, FromRepr, IntoStaticStr, VariantArray};
 
 use super::wire::{WireReader, WireRecord, to_int32};
 use crate::model::to_u32;
+use crate::wording;
 
 /// A kind of declaration that has options. `File` stands for `FileOptions` in `descriptor.proto`,
 /// and so on.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, FromRepr, IntoStaticStr, VariantArray)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, FromRepr, IntoStaticStr)]
 #[repr(u8)]
 pub enum OptionTarget {
     File,
@@ -95,7 +96,7 @@ pub fn file_option_tag(name: &str) -> i32 {
         "(pb.file.cpp)" => 990,
         _ if name.split('.').next() == Some("features") => 50,
         _ => {
-            let simple_name = crate::wording::simple_name(name.trim_matches(['(', ')']));
+            let simple_name = wording::simple_name(name.trim_matches(['(', ')']));
             match simple_name.parse() {
                 Ok(number) => number,
                 Err(_) => to_int32(FixedState::default().hash_one(simple_name)),

@@ -193,7 +193,7 @@ impl<'a> WireReader<'a> {
     }
 
     /// Reads a little-endian number of `length` bytes.
-    fn read_fixed(&mut self, length: u64) -> Result<u64, WireError> {
+    pub fn read_fixed(&mut self, length: u64) -> Result<u64, WireError> {
         let bytes = self.read_bytes(length, TRUNCATED_NUMBER)?;
         let mut value = 0;
         for &byte in bytes.iter().rev() {

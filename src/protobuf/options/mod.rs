@@ -1,16 +1,34 @@
-//! What options mean: validation rules.
+//! Reads options, and compares them by value.
 //!
-//! `read` turns the options of a declaration into a [`OptionValue`], which is the same for all spellings and for descriptors. Nothing here
-//! fails: what cannot be read stays as it is, so that it can still be compared with its old version.
-
-#![expect(
-    clippy::disallowed_names,
-    clippy::too_many_lines,
-    reason = "old style, to be replaced"
-)]
+//! Declarations keep their options as they were written. Only where those bytes differ does
+//! [`changes`] read them, into values that are the same for all spellings, and for sources and
+//! descriptors. [`meaning`] says what we know about the effect of an option.
+//!
+//! | file | contents |
+//! |---|---|
+//! | `compare` | the changes between two versions of a declaration; start here |
+//! | `read`, `text`, `encoded` | from bytes to values |
+//! | `definitions` | the names, numbers and types of options |
+//! | `names` | the spellings of the name of a custom option |
+//! | `features` | features, and the values that declarations inherit |
+//! | `formats` | what cannot be compared between a source and a descriptor |
 
 mod value;
+mod definitions;
+mod text;
+mod encoded;
 mod read;
+mod features;
+mod names;
+mod formats;
+mod compare;
+mod meaning;
+#[cfg(test)]
+mod tests;
+
+pub use compare::changes;
+pub use formats::{has_uncompared_options, is_visibility_comparable};
+pub use meaning::{OptionMeaning, meaning};
 
 use super::descriptor::options::file_option_tag;
 pub use super::descriptor::options::{Behavior, OptionValue};

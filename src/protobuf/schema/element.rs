@@ -3,7 +3,7 @@
 use itertools::Itertools;
 
 use super::declarations::{Field, Method, Target};
-use super::pool::{EnumId, FileId, MessageId, Pool, ServiceId};
+use super::pool::{EnumId, FileId, MessageId, Pool, ServiceId, range_of_file};
 use crate::model::to_u32;
 use crate::protobuf::descriptor::options::WrittenOptions;
 use crate::wording::simple_name;
@@ -104,6 +104,32 @@ impl Pool {
             let method_count = to_u32(self[service].methods.len());
             (0..method_count).map(move |index| ElementId::Method(service, index))
         })
+    }
+
+    /// The ids of the messages, enums and services of a file, each followed by its members. The
+    /// members of a message include its extension fields.
+    pub fn declarations_of(&self, file: FileId) -> Vec<ElementId> {
+        let indices = |count: usize| 0..to_u32(count);
+
+        let mut ids = Vec::new();
+        for message in self.messages_of(file) {
+            ids.push(ElementId::Message(message));
+            let id = self.with_extensions(message);
+            let fields = indices(self[id].fields.len());
+            ids.extend(fields.map(|index| ElementId::Field(id, index, Aspect::Whole)));
+            ids.extend(indices(self[id].oneofs.len()).map(|index| ElementId::Oneof(id, index)));
+        }
+        for position in range_of_file(&self.enums, file, |enumeration| enumeration.file) {
+            let id = EnumId(to_u32(position));
+            ids.push(ElementId::Enum(id));
+            ids.extend(indices(self[id].values.len()).map(|index| ElementId::EnumValue(id, index)));
+        }
+        for position in range_of_file(&self.services, file, |service| service.file) {
+            let id = ServiceId(to_u32(position));
+            ids.push(ElementId::Service(id));
+            ids.extend(indices(self[id].methods.len()).map(|index| ElementId::Method(id, index)));
+        }
+        ids
     }
 
     /// The file that declares an element.

@@ -5,14 +5,18 @@
 
 use foldhash::{HashMap, HashSet};
 
-use super::declarations::{Enum, File, Message, Method, Target};
+use super::declarations::{Enum, EnumValue, File, Message, Method, Target};
 use super::pool::{FileId, MessageId, Pool, Schema};
+use super::{Visibility, WrittenOptions};
+use crate::model::OldNew;
+use crate::protobuf::options;
 
 impl Schema {
     /// Whether both schemas have the same root, and their files and imports the same declarations.
     ///
-    /// The names of the files do not matter. The result is `false` if either schema uses a type
-    /// from a missing import.
+    /// The names and the options of the files do not matter, nor does the visibility of types. The
+    /// options of declarations do, as far as they can be compared. The result is `false` if either
+    /// schema uses a type from a missing import.
     pub fn is_same(&self, other: &Self) -> bool {
         let pools = PoolComparison {
             left_pool: self.pool(),
@@ -79,6 +83,20 @@ impl PoolComparison<'_> {
         self.has_same_messages(left_file, right_file)
             && self.has_same_enums(left_file, right_file)
             && self.has_same_services(left_file, right_file)
+            && self.has_same_options(left_file, right_file)
+    }
+
+    /// Whether all options in two files with the same declarations have the same values.
+    fn has_same_options(&self, left_file: FileId, right_file: FileId) -> bool {
+        let pools = OldNew {
+            old: self.left_pool,
+            new: self.right_pool,
+        };
+        let left_declarations = self.left_pool.declarations_of(left_file);
+        let right_declarations = self.right_pool.declarations_of(right_file);
+        is_same_list(&left_declarations, &right_declarations, |&old, &new| {
+            options::changes(pools, OldNew { old, new }).is_empty()
+        })
     }
 
     fn has_same_messages(&self, left_file: FileId, right_file: FileId) -> bool {
@@ -114,7 +132,6 @@ impl PoolComparison<'_> {
                 && left.client_streaming == right.client_streaming
                 && left.server_streaming == right.server_streaming
                 && left.is_deprecated == right.is_deprecated
-                && left.options == right.options
         })
     }
 }
@@ -124,7 +141,7 @@ impl PoolComparison<'_> {
 struct MessageWithoutIds<'p> {
     /// The full name of the message or enum that each field uses.
     target_names: Vec<Option<&'p str>>,
-    /// The message, with all ids in it reset.
+    /// The message, with all ids, its visibility and all options reset.
     message: Message,
 }
 
@@ -133,11 +150,17 @@ impl<'p> MessageWithoutIds<'p> {
         let mut message = pool[pool.with_extensions(id)].clone();
         message.file = FileId::default();
         message.parent = None;
+        message.visibility = Visibility::default();
+        message.options = WrittenOptions::NONE;
+        for oneof in &mut message.oneofs {
+            oneof.options = WrittenOptions::NONE;
+        }
 
         let mut target_names = Vec::with_capacity(message.fields.len());
         for field in &mut message.fields {
             target_names.push(pool.target_name(field.target));
             field.target = Target::Scalar;
+            field.rare.get_or_insert_default().options = WrittenOptions::NONE;
         }
         Self {
             target_names,
@@ -160,9 +183,16 @@ fn has_same_header(left: &File, right: &File) -> bool {
 
 fn is_same_enum(left: &Enum, right: &Enum) -> bool {
     left.name == right.name
-        && left.values == right.values
+        && is_same_list(&left.values, &right.values, is_same_enum_value)
         && left.closed == right.closed
         && left.reserved == right.reserved
+        && left.unsupported_feature == right.unsupported_feature
+        && left.is_deprecated == right.is_deprecated
+}
+
+fn is_same_enum_value(left: &EnumValue, right: &EnumValue) -> bool {
+    left.name == right.name
+        && left.number == right.number
         && left.unsupported_feature == right.unsupported_feature
         && left.is_deprecated == right.is_deprecated
 }

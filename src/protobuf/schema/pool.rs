@@ -197,7 +197,11 @@ impl Pool {
 }
 
 /// Returns the indices of the declarations of one file, in a list that is sorted by file.
-fn range_of_file<T>(declarations: &[T], file: FileId, file_of: fn(&T) -> FileId) -> Range<usize> {
+pub(super) fn range_of_file<T>(
+    declarations: &[T],
+    file: FileId,
+    file_of: fn(&T) -> FileId,
+) -> Range<usize> {
     let start = declarations.partition_point(|declaration| file_of(declaration) < file);
     let end = declarations.partition_point(|declaration| file_of(declaration) <= file);
     start..end

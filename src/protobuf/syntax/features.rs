@@ -8,7 +8,7 @@ use prost_reflect::prost::encoding::{bytes, uint64};
 
 use super::parser::Parser;
 use super::span::Span;
-use super::value::option_value;
+use super::value::{MAX_OPTION_VALUES, OptionAssignment};
 use crate::protobuf::descriptor::EncodedFeatures;
 use crate::protobuf::descriptor::features::{
     EDITION_2023, FEATURES, FeatureDefinition, FeatureFamily, JAVA, JAVA_FEATURES,
@@ -47,12 +47,13 @@ impl Parser<'_> {
             self.report_and_continue(span, "only editions have features", help);
             return;
         }
-        let Some(values) = option_value("features", text) else {
+        let mut values_left = MAX_OPTION_VALUES;
+        let Some(assignment) = OptionAssignment::parse(text, &mut values_left) else {
             self.report_and_continue(span, "cannot read these features", SYNTAX_HELP);
             return;
         };
 
-        for (_, value) in values {
+        for value in assignment.into_values() {
             match encode_features(&value, FeatureFamily::Core) {
                 Ok(encoded) => features.extend(&encoded),
                 Err(error) => self.report_and_continue(span, error.message, &error.help),

@@ -43,7 +43,7 @@ pub use insertion::Insertion;
 pub use outline::Outline;
 use parser::{ParseMode, Parser};
 pub use span::{Diagnostic, Span};
-pub use value::option_value;
+pub use value::{MAX_NAME_LENGTH, MAX_OPTION_DEPTH, MAX_OPTION_VALUES, OptionAssignment};
 
 /// The version of `protoc` whose behavior this module follows.
 pub const PROTOC: &str = "36.2";

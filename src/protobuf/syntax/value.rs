@@ -3,109 +3,162 @@
 //! The parser of files only skips them and keeps their text. They are read here, when they are
 //! needed.
 
+use std::collections::VecDeque;
+
 use super::lexer::{self, TokenKind};
 use super::parser::Parser;
 use crate::protobuf::descriptor::options::OptionValue;
 
-/// How deep values may nest.
-const MAX_DEPTH: u32 = 100;
+/// How deep the value of an option may nest.
+pub const MAX_OPTION_DEPTH: usize = 100;
 
-/// How long a name may be, in bytes. Each item of a list has a copy.
-const MAX_NAME_LENGTH: usize = 200;
+/// How long a name in an option may be, in bytes. Each item of a list has a copy.
+pub const MAX_NAME_LENGTH: usize = 200;
 
 /// How many values an option may contain.
-const MAX_VALUES: usize = 100_000;
+pub const MAX_OPTION_VALUES: usize = 100_000;
 
-/// Parses the `text` that follows the name of an option, such as `.get = "/v1/orders"`.
-///
-/// Returns `name` with the value, or with each item if the value is a list. Returns `None` if the
-/// text is malformed or exceeds a limit.
-pub fn option_value(name: &str, text: &[u8]) -> Option<Vec<(String, OptionValue)>> {
-    let mut parser = OptionValueParser {
-        tokens: Parser::new(text),
-        depth: 0,
-        value_count: 0,
-    };
-    let mut fields = Vec::new();
-    parser.parse_value(name, &mut fields)?;
-    Some(fields)
+/// What follows the name of an option in one statement, such as `.get = "/v1/orders"`.
+pub struct OptionAssignment {
+    /// The fields that lead from the option to the one that is set. Empty if it is set as a whole.
+    pub path: VecDeque<String>,
+    /// The value, or the items of a list.
+    pub values: Vec<OptionValue>,
+}
+
+impl OptionAssignment {
+    /// Makes an assignment that sets an option or field as a whole.
+    pub fn whole(value: OptionValue) -> Self {
+        Self {
+            path: VecDeque::new(),
+            values: vec![value],
+        }
+    }
+
+    /// Parses an assignment, and takes the number of its values from `values_left`. Returns `None`
+    /// if the text is malformed or exceeds a limit.
+    ///
+    /// ```text
+    /// assignment = { "." field_name } "=" value
+    /// ```
+    pub fn parse(text: &[u8], values_left: &mut usize) -> Option<Self> {
+        let mut parser = OptionValueParser {
+            tokens: Parser::new(text),
+            depth: 0,
+            values_left,
+        };
+
+        let mut path = VecDeque::new();
+        while parser.tokens.eat(b'.') {
+            parser.enter_value()?;
+            path.push_back(parser.parse_field_name()?);
+        }
+        parser.tokens.expect(b'=', "`=`")?;
+
+        let mut values = Vec::new();
+        parser.parse_value(&mut values)?;
+        Some(Self { path, values })
+    }
+
+    /// Returns what is assigned to the option as a whole: `.get = "/"` is short for `= {get: "/"}`.
+    pub fn into_values(self) -> Vec<OptionValue> {
+        let mut values = self.values;
+        for name in self.path.into_iter().rev() {
+            let fields = values.into_iter().map(|value| (name.clone(), value));
+            values = vec![OptionValue::Message(fields.collect())];
+        }
+        values
+    }
 }
 
 /// Reads the value of one option.
 struct OptionValueParser<'a> {
     /// Reads names, strings and symbols. Its error messages are never shown.
     tokens: Parser<'a>,
-    /// How many calls of [`Self::parse_value`] are in progress.
-    depth: u32,
-    /// How many calls of [`Self::parse_value`] there were.
-    value_count: usize,
+    /// How many values are around the current token.
+    depth: usize,
+    /// How many more values there may be.
+    values_left: &'a mut usize,
 }
 
 impl OptionValueParser<'_> {
-    /// Parses what follows a name, and adds it to `fields` under that name. A list adds one field
-    /// for each item.
+    /// Counts a value that starts here. Returns `None` if it exceeds a limit.
+    fn enter_value(&mut self) -> Option<()> {
+        *self.values_left = self.values_left.checked_sub(1)?;
+        self.depth += 1;
+        (self.depth <= MAX_OPTION_DEPTH).then_some(())
+    }
+
+    /// Parses a value, and adds it to `values`. A list adds each of its items.
     ///
     /// ```text
-    /// value = "." field
-    ///       | ( "=" | ":" ) value
-    ///       | "[" { value [ "," ] } "]"
+    /// value = "[" { value [ "," ] } "]"
     ///       | ( "{" | "<" ) { field [ "," | ";" ] } ( "}" | ">" )
     ///       | scalar
     /// ```
-    fn parse_value(&mut self, name: &str, fields: &mut Vec<(String, OptionValue)>) -> Option<()> {
-        self.depth += 1;
-        self.value_count += 1;
-        if self.depth > MAX_DEPTH || self.value_count > MAX_VALUES || name.len() > MAX_NAME_LENGTH {
-            return None;
-        }
+    fn parse_value(&mut self, values: &mut Vec<OptionValue>) -> Option<()> {
+        self.enter_value()?;
 
-        if self.tokens.eat(b'.') {
-            // `http.get = "/"` is short for `http = { get: "/" }`.
-            let mut inner_fields = Vec::new();
-            self.parse_field(&mut inner_fields)?;
-            fields.push((name.to_owned(), OptionValue::Message(inner_fields)));
-        } else if self.eat_either(b'=', b':') {
-            self.parse_value(name, fields)?;
-        } else if self.tokens.eat(b'[') {
+        if self.tokens.eat(b'[') {
             while !self.tokens.eat(b']') {
-                self.parse_value(name, fields)?;
+                self.parse_value(values)?;
                 self.tokens.eat(b',');
             }
         } else if self.eat_either(b'{', b'<') {
-            let mut inner_fields = Vec::new();
+            let mut fields = Vec::new();
             while !self.eat_either(b'}', b'>') {
-                self.parse_field(&mut inner_fields)?;
+                self.parse_field(&mut fields)?;
                 self.eat_either(b',', b';');
             }
-            fields.push((name.to_owned(), OptionValue::Message(inner_fields)));
+            values.push(OptionValue::Message(fields));
         } else {
-            fields.push((name.to_owned(), self.parse_scalar()?));
+            values.push(self.parse_scalar()?);
         }
 
         self.depth -= 1;
         Some(())
     }
 
-    /// Parses a name and its value, and adds them to `fields`.
+    /// Parses a name and its value, and adds them to `fields`. A list adds a field for each item.
     ///
     /// ```text
-    /// field = ( name | "(" full_name ")" | "[" full_name "]" ) value
+    /// field = field_name [ ":" | "=" ] value
     /// ```
     fn parse_field(&mut self, fields: &mut Vec<(String, OptionValue)>) -> Option<()> {
+        let name = self.parse_field_name()?;
+        self.eat_either(b':', b'=');
+
+        let mut values = Vec::new();
+        self.parse_value(&mut values)?;
+        fields.extend(values.into_iter().map(|value| (name.clone(), value)));
+        Some(())
+    }
+
+    /// Parses the name of a field or an extension. Returns `None` if it is too long.
+    ///
+    /// ```text
+    /// field_name = name | "(" full_name ")" | "[" full_name { "/" full_name } "]"
+    /// ```
+    fn parse_field_name(&mut self) -> Option<String> {
         let name = if self.tokens.eat(b'(') {
-            self.parse_extension_name(b')')?.into()
+            self.parse_extension_name(b')')?
         } else if self.tokens.eat(b'[') {
-            self.parse_extension_name(b']')?.into()
+            self.parse_extension_name(b']')?
         } else {
-            self.tokens.parse_name("a name")?
+            self.tokens.parse_name("a name")?.into_owned()
         };
-        self.parse_value(&name, fields)
+        (name.len() <= MAX_NAME_LENGTH).then_some(name)
     }
 
     /// Parses the rest of `(.pb.java)` or `[pb.java]`, after the opening bracket. Both become
     /// `(pb.java)`.
     fn parse_extension_name(&mut self, closing_bracket: u8) -> Option<String> {
-        let name = self.tokens.parse_full_name("a name")?;
+        let mut name = self.tokens.parse_full_name("a name")?.into_owned();
+        // The content of a `google.protobuf.Any` is named by a URL.
+        while self.tokens.eat(b'/') {
+            name.push('/');
+            name.push_str(&self.tokens.parse_full_name("a name")?);
+        }
         self.tokens.expect(closing_bracket, "the end of the name")?;
         Some(format!("({})", name.trim_start_matches('.')))
     }
@@ -116,6 +169,7 @@ impl OptionValueParser<'_> {
 
         let token = self.tokens.token_bytes();
         let word = match self.tokens.token.kind {
+            TokenKind::String if !sign.is_empty() => return None,
             TokenKind::String => {
                 let bytes = self.tokens.parse_bytes("a string")?;
                 return Some(OptionValue::Text(bytes.into_owned()));

@@ -1,16 +1,20 @@
 //! `protoc` 36.2 and our parser accept the same sources and read the same facts from them.
 
+use std::collections::BTreeMap;
 use std::path::Path;
 use std::process::Command;
 
+use crate::protobuf::descriptor::FileFormat;
 use crate::protobuf::descriptor::decode::decode_set;
-use crate::protobuf::descriptor::options::WrittenOptions;
+use crate::protobuf::descriptor::numbers::feature_set;
 use crate::protobuf::descriptor::{
     EncodedFeatures, FieldDescriptor, FileDescriptor, MessageDescriptor,
 };
+use crate::protobuf::schema::{Pool, Visibility};
 use crate::protobuf::syntax::{ParsedProto, bundled};
 
 use super::{Sources, generate, micro_folder};
+use crate::engine::encode::take_options;
 use crate::engine::schemas::link_root;
 
 /// The descriptor set that `protoc` creates from a file and its imports, or its error messages.
@@ -52,13 +56,15 @@ fn difference(ours: &[ParsedProto<'_>], theirs: &[u8], root: &str) -> Option<Str
     let mut theirs = decode_set(theirs).expect("a descriptor set");
     let mut files: Vec<FileDescriptor<'_>> =
         ours.iter().map(|parsed| parsed.file.clone()).collect();
-    // Our copies of these files lack the options for generated code.
-    for file in theirs
-        .iter_mut()
-        .chain(&mut files)
-        .filter(|file| bundled(&file.name).is_some())
-    {
-        file.options = WrittenOptions::default();
+    let mut our_options = known_options(&mut files);
+    for (name, wanted) in known_options(&mut theirs) {
+        let options = our_options.remove(&name).unwrap_or_default();
+        // Our copies of these files lack most options.
+        if options != wanted && bundled(&name).is_none() {
+            return Some(format!(
+                "{name}: our options {options:?}, theirs {wanted:?}"
+            ));
+        }
     }
     for wanted in &theirs {
         let Some(file) = files.iter_mut().find(|file| file.name == wanted.name) else {
@@ -75,12 +81,47 @@ fn difference(ours: &[ParsedProto<'_>], theirs: &[u8], root: &str) -> Option<Str
     }
     // Linking resolves names.
     match (link_root(&files, root), link_root(&theirs, root)) {
-        (Some(ours), Some(theirs)) => (ours != theirs).then(|| "linked differently".into()),
+        (Some(ours), Some(theirs)) => (without_visibility(ours) != without_visibility(theirs))
+            .then(|| "linked differently".into()),
         (ours, theirs) => {
             let is_linked = [ours.is_some(), theirs.is_some()];
             (is_linked != [false; 2]).then(|| format!("linked: ours and theirs {is_linked:?}"))
         }
     }
+}
+
+/// Removes the options and the format from all files. Returns the values of the options that we
+/// know and that `protoc` keeps, for each declaration of each file.
+fn known_options(files: &mut [FileDescriptor<'_>]) -> BTreeMap<String, Vec<Vec<String>>> {
+    let mut by_file = BTreeMap::new();
+    for file in files {
+        file.format = FileFormat::Descriptor;
+
+        let mut declarations = Vec::new();
+        for options in take_options(file) {
+            let options = options.read();
+            let kept = options.fields().filter(|(name, _)| {
+                !name.starts_with("features.") || name.starts_with("features.(pb.")
+            });
+            declarations.push(
+                kept.map(|(name, value)| format!("{name}: {value}"))
+                    .collect(),
+            );
+        }
+        by_file.insert(file.name.to_string(), declarations);
+    }
+    by_file
+}
+
+/// Resets the visibility of all types, because `protoc` leaves its default out of descriptors.
+fn without_visibility(mut pool: Pool) -> Pool {
+    for message in &mut pool.messages {
+        message.visibility = Visibility::Exported;
+    }
+    for enumeration in &mut pool.enums {
+        enumeration.visibility = Visibility::Exported;
+    }
+    pool
 }
 
 /// Describes the first line in which two texts differ, up to the end of the shorter one.
@@ -185,6 +226,7 @@ fn sort_message(message: &mut MessageDescriptor<'_>) {
 /// Keeps only features that affect how data is read: those of `FeatureSet`, two of Java, and whether other languages have any.
 fn merge(features: &mut EncodedFeatures) {
     let mut fields = records(features.as_bytes());
+    fields.retain(|field| field.number != u64::from(feature_set::DEFAULT_SYMBOL_VISIBILITY));
     fields.sort_by_key(|field| field.number);
     let mut merged: Vec<Record> = Vec::new();
     for field in fields {

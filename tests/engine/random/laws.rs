@@ -3,12 +3,11 @@
 use std::collections::BTreeSet;
 
 use crate::protobuf::compare::{Scan, can_read};
-use crate::protobuf::descriptor::decode::decode_set;
 use crate::protobuf::descriptor::{FieldDescriptor, FileDescriptor, Label, MessageDescriptor};
 use crate::protobuf::schema::Kind;
 use crate::{Finding, Level, Profile, Strategy, Subject, check};
 
-use crate::engine::encode::encode_set;
+use crate::engine::encode::{assert_read_back, encode_set};
 use crate::engine::random::edits::versions;
 use crate::engine::random::file::{random_file, schema_of};
 use crate::engine::random::repeat;
@@ -123,8 +122,7 @@ fn files_have_the_findings_of_all_topics() {
 #[test]
 fn encoded_descriptors_read_back() {
     repeat(CASES, |random| {
-        let file = random_file(random);
-        assert_eq!(decode_set(&encode_set([&file])), Ok(vec![file]));
+        assert_read_back(vec![random_file(random)]);
     });
 }
 

@@ -1,0 +1,265 @@
+//! Lists the options whose values differ between two versions of a declaration.
+
+use std::cell::LazyCell;
+use std::collections::{BTreeMap, BTreeSet};
+
+use itertools::Itertools;
+use sha2::{Digest as _, Sha256};
+
+use super::OptionValue;
+use super::definitions::{OptionDefinitions, without_parentheses};
+use super::features::{self, InheritedFeatures, ONLY_FOR_COMPILERS, RESOLVED_BY_LINKER};
+use super::formats::is_portable;
+use super::names::{CustomOptionNames, OptionPlace};
+use super::read::{name_of, read_option};
+use crate::model::{Change, OldNew, Property};
+use crate::protobuf::descriptor::options::{OptionTarget, WrittenOption};
+use crate::protobuf::schema::{ElementId, FileFormat, Pool};
+
+/// How many characters of a value are shown.
+const MAX_SHOWN_CHARS: usize = 1_000;
+
+/// How many bytes of its hash stand for the rest of a longer value.
+const HASH_BYTES: usize = 8;
+
+/// The options that differ, by name, each with its values as they are shown.
+type ChangedOptions = BTreeMap<String, OldNew<Option<String>>>;
+
+/// The statements or records that set options, in both versions.
+type OptionParts<'p> = OldNew<Vec<WrittenOption<'p>>>;
+
+/// Returns a change for each option that has another value in the new version of a declaration,
+/// sorted by name. Options that declarations have as attributes, such as `deprecated`, are not
+/// among them.
+///
+/// Each feature is an option: `features.(pb.go).api_level`. The options of extension ranges belong
+/// to their message: `extensions.declaration`.
+pub fn changes(pools: OldNew<&Pool>, declarations: OldNew<ElementId>) -> Vec<Change> {
+    let options = pools.zip(declarations).map(|(pool, id)| pool.options(id));
+    if options.old == options.new {
+        return Vec::new();
+    }
+    let Some(target) = options.new.target().or(options.old.target()) else {
+        return Vec::new();
+    };
+
+    let comparison = OptionComparison::new(pools, declarations, target);
+    let parts: OptionParts<'_> = options.map(|options| options.list().iter().collect());
+    let mut changed = comparison.compare(&parts);
+    // Compilers leave the options of extension ranges out of descriptors.
+    if !comparison.has_two_formats() {
+        changed.extend(compare_extension_ranges(pools, declarations, &parts));
+    }
+
+    let mut changes = Vec::with_capacity(changed.len());
+    for (name, values) in changed {
+        let values = values.map(|value| value.map(shorten));
+        changes.push(Change::optional(Property::option(&name), values));
+    }
+    changes
+}
+
+/// Two versions of a declaration, or of an extension range in it, whose options are compared.
+struct OptionComparison<'p> {
+    places: OldNew<OptionPlace<'p>>,
+    formats: OldNew<FileFormat>,
+    definitions: OptionDefinitions<'p>,
+}
+
+impl<'p> OptionComparison<'p> {
+    fn new(pools: OldNew<&'p Pool>, declarations: OldNew<ElementId>, target: OptionTarget) -> Self {
+        let versions = pools.zip(declarations);
+        let formats = versions.map(|(pool, id)| pool[pool.file(id)].format);
+
+        // Both descriptors are read with the same definitions, so that an option does not change
+        // because its extension was renamed, or because only one of the sets has it.
+        let mut definitions = OptionDefinitions::known(target);
+        if formats.old == FileFormat::Descriptor && formats.new == FileFormat::Descriptor {
+            definitions.add_declared(pools.new, target);
+            definitions.add_declared(pools.old, target);
+        }
+
+        Self {
+            places: versions.map(|(pool, declaration)| OptionPlace {
+                pool,
+                declaration,
+                target,
+            }),
+            formats,
+            definitions,
+        }
+    }
+
+    fn has_two_formats(&self) -> bool {
+        self.formats.old != self.formats.new
+    }
+
+    /// Compares all options, except those of extension ranges.
+    fn compare(&self, parts: &OptionParts<'p>) -> ChangedOptions {
+        let mut changed = ChangedOptions::new();
+        for (name, parts) in self.group_by_name(parts) {
+            if parts.old == parts.new {
+                continue;
+            }
+            if self.has_two_formats() && !is_portable(&name, &self.definitions) {
+                continue;
+            }
+
+            let values = parts.map(|parts| read_option(&name, &parts, &self.definitions));
+            if name == features::OPTION {
+                changed.extend(self.compare_features(values));
+            } else if values.old != values.new {
+                let shown = values.map(|values| show(&name, &values));
+                changed.insert(name, shown);
+            }
+        }
+        changed
+    }
+
+    /// Sorts statements or records by the option that they set.
+    fn group_by_name(&self, parts: &OptionParts<'p>) -> BTreeMap<String, OptionParts<'p>> {
+        let mut custom_names = CustomOptionNames::default();
+        let mut name_in = |place, option| match option {
+            WrittenOption::Text { name, .. } => Some(custom_names.unify(name, place)),
+            _ => name_of(option, &self.definitions),
+        };
+
+        // The new version comes first, so that its spellings become the names.
+        let mut by_name: BTreeMap<String, OptionParts<'p>> = BTreeMap::new();
+        for &option in &parts.new {
+            if let Some(name) = name_in(self.places.new, option) {
+                by_name.entry(name).or_default().new.push(option);
+            }
+        }
+        for &option in &parts.old {
+            if let Some(name) = name_in(self.places.old, option) {
+                by_name.entry(name).or_default().old.push(option);
+            }
+        }
+        by_name
+    }
+
+    /// Compares the features that at least one version sets, by the values that they have in effect.
+    fn compare_features(&self, feature_sets: OldNew<Vec<OptionValue>>) -> ChangedOptions {
+        let written = feature_sets.map(features::split);
+        let names: BTreeSet<&String> = written.old.keys().chain(written.new.keys()).collect();
+        let inherited = self.places.map(|place| {
+            LazyCell::new(move || InheritedFeatures::of(place.pool, place.declaration))
+        });
+
+        let mut changed = ChangedOptions::new();
+        for name in names {
+            let values = written.as_ref().map(|features| features.get(name));
+            if !self.is_compared_feature(name, values) {
+                continue;
+            }
+
+            let effective = values.zip(inherited.as_ref()).map(|version| match version {
+                (Some(values), _) => values.clone(),
+                (None, inherited) => Vec::from_iter(inherited.get(name)),
+            });
+            if effective.old != effective.new {
+                changed.insert(name.clone(), effective.map(|values| show(name, &values)));
+            }
+        }
+        changed
+    }
+
+    /// Whether a feature is compared here. `written` has its values in the versions that set it.
+    fn is_compared_feature(&self, name: &str, written: OldNew<Option<&Vec<OptionValue>>>) -> bool {
+        let target = self.places.new.target;
+        let has_attributes = matches!(target, OptionTarget::Field | OptionTarget::Enum);
+        if has_attributes && RESOLVED_BY_LINKER.contains(&name) {
+            return false;
+        }
+        if !self.has_two_formats() {
+            return true;
+        }
+
+        let in_descriptor = match self.formats.old {
+            FileFormat::Descriptor => written.old,
+            FileFormat::Source => written.new,
+        };
+        let may_be_left_out = in_descriptor.is_none() && ONLY_FOR_COMPILERS.contains(&name);
+        features::is_known(name) && !may_be_left_out
+    }
+}
+
+/// Compares the options of the extension ranges of a message. A range is known by its start, which
+/// is shown with each value: `from 100: UNVERIFIED`.
+fn compare_extension_ranges<'p>(
+    pools: OldNew<&'p Pool>,
+    messages: OldNew<ElementId>,
+    parts: &OptionParts<'p>,
+) -> ChangedOptions {
+    let mut by_range = parts.as_ref().map(|parts| options_by_range(parts));
+    let ranges = by_range.old.keys().chain(by_range.new.keys());
+    let ranges: BTreeSet<&str> = ranges.copied().collect();
+    if ranges.is_empty() {
+        return ChangedOptions::new();
+    }
+
+    let comparison = OptionComparison::new(pools, messages, OptionTarget::ExtensionRange);
+    let mut changed: BTreeMap<String, OldNew<Vec<String>>> = BTreeMap::new();
+    for range in ranges {
+        let parts = OldNew {
+            old: by_range.old.remove(range).unwrap_or_default(),
+            new: by_range.new.remove(range).unwrap_or_default(),
+        };
+        let starts = shorten(range.to_owned());
+        for (name, values) in comparison.compare(&parts) {
+            let values = values.map(|value| Some(format!("from {starts}: {}", value?)));
+            let in_all_ranges = changed.entry(format!("extensions.{name}")).or_default();
+            in_all_ranges.old.extend(values.old);
+            in_all_ranges.new.extend(values.new);
+        }
+    }
+
+    let join = |values: Vec<String>| (!values.is_empty()).then(|| values.join("; "));
+    changed
+        .into_iter()
+        .map(|(name, values)| (name, values.map(join)))
+        .collect()
+}
+
+/// Picks the options of extension ranges from those of a message, by the starts of the ranges.
+fn options_by_range<'p>(parts: &[WrittenOption<'p>]) -> BTreeMap<&'p str, Vec<WrittenOption<'p>>> {
+    let mut by_range: BTreeMap<&str, Vec<_>> = BTreeMap::new();
+    for &part in parts {
+        if let WrittenOption::InRange { starts, options } = part {
+            by_range.entry(starts).or_default().extend(options.iter());
+        }
+    }
+    by_range
+}
+
+/// Writes the values of an option in text format, on one line. `None` if there are none.
+fn show(option: &str, values: &[OptionValue]) -> Option<String> {
+    let is_built_in = without_parentheses(option).is_none();
+    match values {
+        [] => None,
+        [value] => match value.text() {
+            Some(text) if is_built_in && is_legible(text) => Some(text.to_owned()),
+            _ => Some(value.to_string()),
+        },
+        _ => Some(format!("[{}]", values.iter().format(", "))),
+    }
+}
+
+/// Whether a string can be shown without quotes.
+fn is_legible(text: &str) -> bool {
+    !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_graphic())
+}
+
+/// Cuts a long value, and appends a hash of all of it, so that different values stay different.
+fn shorten(value: String) -> String {
+    let Some((end, _)) = value.char_indices().nth(MAX_SHOWN_CHARS) else {
+        return value;
+    };
+    let digest = Sha256::digest(&value);
+    let hash = digest[..HASH_BYTES]
+        .iter()
+        .map(|byte| format!("{byte:02x}"))
+        .join("");
+    format!("{}… (sha256 {hash})", &value[..end])
+}
