@@ -6,7 +6,7 @@
 use std::collections::{HashMap, HashSet};
 
 use super::json::{JsonMember, JsonNode, JsonValue};
-use super::schema::{AvroKind, AvroSchema, Primitive, TypeId};
+use super::schema::{AvroField, AvroKind, AvroSchema, Primitive, TypeId};
 
 /// The limit for nested values and types, including the default values of fields that the JSON
 /// text leaves out.
@@ -66,6 +66,14 @@ impl<'a> DefaultChecker<'a> {
             work: 0,
             unfinished_records: HashSet::new(),
             found_unfinished_record: false,
+        }
+    }
+
+    /// Returns whether a field has a default, and that is not valid.
+    pub(super) fn has_invalid_default(&mut self, field: &AvroField) -> bool {
+        match &field.default {
+            Some(default) => !self.is_valid(default, field.type_id),
+            None => false,
         }
     }
 

@@ -4,6 +4,9 @@
 //! for JSONC accept more than Avro does, such as line breaks in strings, and do not limit the
 //! number of values.
 
+use std::fmt;
+
+use itertools::Itertools;
 use serde::Deserialize as _;
 use serde_json::value::RawValue;
 
@@ -62,6 +65,17 @@ impl JsonValue {
         }
     }
 
+    /// Returns whether two values are the same number in different forms, as 1 and 1.0 are.
+    pub(super) fn is_same_number(&self, other: &Self) -> bool {
+        match (self, other) {
+            (Self::Integer(digits), float @ Self::Float(_))
+            | (float @ Self::Float(_), Self::Integer(digits)) => digits
+                .parse()
+                .is_ok_and(|number| Self::float(number) == *float),
+            _ => false,
+        }
+    }
+
     /// Returns the member with this key, or `None` if it is missing or this is not an object.
     pub(super) fn get(&self, key: &str) -> Option<&JsonNode> {
         let Self::Object(members) = self else {
@@ -72,11 +86,37 @@ impl JsonValue {
     }
 }
 
+/// Writes a value as JSON on one line. Equal values have the same text.
+impl fmt::Display for JsonValue {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Null => formatter.write_str("null"),
+            Self::Bool(value) => write!(formatter, "{value}"),
+            Self::Integer(digits) => formatter.write_str(digits),
+            // Unlike `Display`, this keeps the fraction of 1.0.
+            Self::Float(bits) => write!(formatter, "{:?}", f64::from_bits(*bits)),
+            Self::String(text) => write!(formatter, "{}", serde_json::Value::from(&**text)),
+            Self::Array(items) => {
+                let values = items.iter().map(|item| &item.value);
+                write!(formatter, "[{}]", values.format(", "))
+            }
+            Self::Object(members) => write!(formatter, "{{{}}}", members.iter().format(", ")),
+        }
+    }
+}
+
 /// A key of a JSON object, and its value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct JsonMember {
     pub(super) key: Box<str>,
     pub(super) node: JsonNode,
+}
+
+impl fmt::Display for JsonMember {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let key = serde_json::Value::from(&*self.key);
+        write!(formatter, "{key}: {}", self.node.value)
+    }
 }
 
 /// Finds a key among members that are sorted by key.

@@ -1,8 +1,12 @@
-//! Decides whether values that were written with one Avro schema can be read with another, in the
-//! same way as Pulsar's registry.
+//! Compares two versions of an Avro schema: what differs, and whether values that were written with
+//! one can be read with the other.
 //!
-//! [`AvroSchema::parse_all`] parses a schema, [`compare`] lists the problems between two schemas,
-//! and [`rules`] puts those into words.
+//! [`AvroSchema::parse_all`] parses a schema. [`compare()`] then takes these steps:
+//!
+//! 1. `matching` decides which types and fields are versions of each other.
+//! 2. `diff` lists all that differs between them.
+//! 3. `resolve` finds out, for each direction, what a reader does not get as it was written.
+//! 4. [`rules`] claims those problems together with the changes that cause them, and then the rest.
 //!
 //! The behavior was measured on Avro for Java, which Pulsar uses. In this module, "the contract"
 //! means its description in `docs/contributing/avro-contract.md`, not the contract for Protobuf.
@@ -14,11 +18,17 @@ mod equality;
 mod defaults;
 mod parse;
 mod document;
+mod budget;
+mod matching;
+mod diff;
 mod resolve;
 pub mod rules;
+mod compare;
 
+pub use compare::{AvroRequest, compare};
 pub use document::{AvroDocument, AvroFile};
 pub use error::ParseError;
 pub use parse::AvroNames;
-pub use resolve::{AvroEncoding, Problem, compare};
+pub use resolve::AvroEncoding;
+pub use rules::AvroSite;
 pub use schema::AvroSchema;

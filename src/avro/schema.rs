@@ -6,10 +6,11 @@
 use std::sync::Arc;
 
 use itertools::Itertools;
-use strum::{EnumString, IntoStaticStr, VariantArray};
+use strum::{Display, EnumString, IntoStaticStr, VariantArray};
 
 use super::error::ParseError;
 use super::json::{JsonMember, JsonNode};
+use crate::model::OldNew;
 use crate::wording::simple_name;
 
 /// A parsed schema. It remembers the position of each declaration in its text.
@@ -66,6 +67,47 @@ impl AvroSchema {
             _ => avro_type.label().to_owned(),
         }
     }
+
+    /// Returns the named types that a type is or contains, without looking into records.
+    pub(super) fn named_types_in(&self, id: TypeId) -> Vec<TypeId> {
+        let mut named = Vec::new();
+        let mut pending = vec![id];
+        while let Some(id) = pending.pop() {
+            match self.types[id].name {
+                Some(_) => named.push(id),
+                None => pending.extend(self.types[id].kind.parts()),
+            }
+        }
+        named
+    }
+}
+
+impl<'a> OldNew<&'a AvroSchema> {
+    /// Looks up a type in each of the versions.
+    pub(super) fn types(self, ids: OldNew<TypeId>) -> OldNew<&'a AvroType> {
+        self.zip(ids).map(|(schema, id)| &schema.types[id])
+    }
+
+    /// Returns the name under which a change of the type at the top level is reported.
+    pub(super) fn top_level_name(self) -> String {
+        if self.old.is_union() || self.new.is_union() {
+            return "top-level union".to_owned();
+        }
+        self.new.describe(self.new.root)
+    }
+}
+
+/// Something in one version of a schema that can be edited.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(super) enum AvroDeclaration {
+    /// The schema as a whole. It has a type, as a field does.
+    Schema,
+    /// A record, an enum or a fixed type.
+    Type(TypeId),
+    /// The field of a record with this index.
+    Field { record: TypeId, index: usize },
+    /// One of the symbols of an enum.
+    Symbol,
 }
 
 /// One of the types in a schema.
@@ -75,6 +117,11 @@ pub(super) struct AvroType {
     pub(super) offset: usize,
     /// The keys that mean nothing to the parser, including those of logical types.
     pub(super) properties: Box<[JsonMember]>,
+    /// The keys that Avro reserves, but does not compare: `doc`, and those that this kind of type
+    /// has no use for. Two types are equal whatever they have here.
+    pub(super) remarks: Box<[JsonMember]>,
+    /// Whether it is a record that is written as `error`. Equal types can differ in that, too.
+    pub(super) is_error: bool,
     /// Only records, enums and fixed types have a name.
     pub(super) name: Option<DeclaredName>,
     pub(super) kind: AvroKind,
@@ -102,6 +149,16 @@ impl AvroType {
     /// Returns what tells the members of a union apart: the full name, or else the kind's keyword.
     pub(super) fn label(&self) -> &str {
         self.full_name().unwrap_or(self.kind.keyword())
+    }
+
+    /// Returns whether the two are different primitives, and a reader converts this one to its own.
+    pub(super) fn promotes_to(&self, reader: &Self) -> bool {
+        match (&self.kind, &reader.kind) {
+            (AvroKind::Primitive(writer), AvroKind::Primitive(reader)) => {
+                writer.promotes_to(*reader)
+            }
+            _ => false,
+        }
     }
 
     /// Returns the value of a key such as `logicalType`.
@@ -160,6 +217,12 @@ impl AvroKind {
         matches!(self, Self::Union(_))
     }
 
+    /// Returns the names of the fields of a record, or the symbols of an enum.
+    pub(super) fn member_names(&self) -> impl Iterator<Item = &str> {
+        let fields = self.fields().iter().map(|field| &*field.name);
+        fields.chain(self.symbols().iter().map(|symbol| &**symbol))
+    }
+
     /// Returns the fields of a record. Other kinds have none.
     pub(super) fn fields(&self) -> &[AvroField] {
         match self {
@@ -198,6 +261,11 @@ impl AvroKind {
             Self::Fixed(size) => Some(*size),
             _ => None,
         }
+    }
+
+    /// Describes a fixed type by its size, as in `fixed(16)`.
+    pub(super) fn describe_size(&self) -> String {
+        format!("fixed({})", self.fixed_size().unwrap_or_default())
     }
 
     /// Returns the types that this one directly contains, in text order: the contents of an array
@@ -257,11 +325,13 @@ pub(super) struct AvroField {
     pub(super) order: FieldOrder,
     /// The keys that mean nothing to the parser.
     pub(super) properties: Box<[JsonMember]>,
+    /// Its `doc`, if it has one. Two fields are equal whatever they have here.
+    pub(super) remarks: Box<[JsonMember]>,
 }
 
 /// How a field affects the sort order of records.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, EnumString)]
-#[strum(ascii_case_insensitive)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, EnumString, Display)]
+#[strum(ascii_case_insensitive, serialize_all = "lowercase")]
 pub(super) enum FieldOrder {
     Ascending,
     Descending,

@@ -22,7 +22,7 @@ pub enum AnySite {
     /// Two Protobuf declarations.
     Protobuf(protobuf::Cause),
     /// Two Avro declarations.
-    Avro(avro::Problem),
+    Avro(avro::AvroSite),
     /// A whole schema, a file, or something else around the declarations.
     Stated(Box<StatedSite>),
 }

@@ -2,12 +2,12 @@
 //!
 //! It only asks Avro's own compatibility check, which misses some of what `avro` finds.
 
-use crate::model::{BrokerFacts, Claim, Levels, LineForm, WriterReader};
+use crate::avro::AvroSite;
+use crate::model::{BrokerFacts, Claim, LineForm, WriterReader};
 
 /// Returns what the broker logs for a claim about Avro schemas, or `None` if it accepts the change.
-pub fn avro_rejection<S>(claim: &Claim<S>) -> Option<Box<BrokerFacts>> {
-    // The rules with these levels are exactly those of Avro's own check.
-    if claim.levels != Levels::Break {
+pub fn avro_rejection(claim: &Claim<AvroSite>) -> Option<Box<BrokerFacts>> {
+    if !claim.site.is_rejected_by_avro() {
         return None;
     }
     let direction = claim.direction?;

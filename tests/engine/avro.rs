@@ -8,33 +8,39 @@ use std::path::Path;
 use serde_json::Value;
 
 use super::conformance::vectors;
-use crate::avro::{self, AvroEncoding, AvroSchema, ParseError, Problem};
-use crate::model::{Direction, OldNew};
+use crate::avro::{self, AvroEncoding, AvroRequest, AvroSchema, AvroSite, ParseError};
+use crate::model::{Claim, Direction, OldNew};
 
 fn try_parse(text: &str) -> Result<AvroSchema, ParseError> {
     AvroSchema::parse_all(&[text.as_bytes()])
 }
 
-/// All problems. `None` if the comparison is too complex.
-fn compare(writer: &AvroSchema, reader: &AvroSchema) -> Option<Vec<Problem>> {
-    let compared = avro::compare(
-        OldNew {
-            old: writer,
-            new: reader,
-        },
-        Direction::Backward,
-        AvroEncoding::Binary,
-    );
-    (!compared.is_too_complex).then_some(compared.problems)
+/// All claims. `None` if the comparison is too complex.
+fn compare(writer: &AvroSchema, reader: &AvroSchema) -> Option<Vec<Claim<AvroSite>>> {
+    let schemas = OldNew {
+        old: writer,
+        new: reader,
+    };
+    let request = AvroRequest {
+        directions: &[Direction::Backward],
+        encoding: AvroEncoding::Binary,
+    };
+
+    let mut claims = avro::compare(schemas, &request);
+    claims.retain(|claim| claim.counts_for(Direction::Backward));
+    if claims.iter().any(|claim| claim.is_undecided) {
+        return None;
+    }
+    Some(claims)
 }
 
 /// The problems that Avro's own check finds, in a comparison that ends.
 #[track_caller]
-fn can_read(writer: &AvroSchema, reader: &AvroSchema) -> Vec<Problem> {
+fn can_read(writer: &AvroSchema, reader: &AvroSchema) -> Vec<Claim<AvroSite>> {
     compare(writer, reader)
         .expect("a comparison that ends")
         .into_iter()
-        .filter(|problem| problem.kind.is_rejected())
+        .filter(|claim| claim.site.is_rejected_by_avro())
         .collect()
 }
 
@@ -148,11 +154,12 @@ fn schemas_can_read_themselves() {
         let Ok(schema) = try_parse(vector["proposed"].as_str().expect("text")) else {
             continue;
         };
-        let mut problems = compare(&schema, &schema).expect("a comparison that ends");
-        problems.retain(|problem| {
-            !format!("{:?}", problem.kind).contains("a record always contains itself")
+        let mut claims = compare(&schema, &schema).expect("a comparison that ends");
+        claims.retain(|claim| {
+            let message = claim.site.describe(claim).message;
+            !message.contains("a record always contains itself")
         });
-        assert_eq!(problems, [], "{}", vector["id"]);
+        assert!(claims.is_empty(), "{}: {claims:?}", vector["id"]);
     }
 }
 
@@ -169,7 +176,7 @@ fn order(fields: &str) -> AvroSchema {
 
 /// All problems, one per line.
 fn problems(writer: &str, reader: &str) -> String {
-    let line = |it: Problem| format!("{:?} {}\n", it.kind, it.element);
+    let line = |claim: Claim<AvroSite>| format!("{}\n", claim.site.describe(&claim).message);
     can_read(&order(writer), &order(reader))
         .into_iter()
         .map(line)
@@ -215,7 +222,9 @@ fn cycles_of_different_lengths() {
     };
     assert_eq!(can_read(&cycle(30), &cycle(31)).len(), 1);
     let compared = compare(&cycle(2_000), &cycle(2_001));
-    assert!(compared.is_none_or(|problems| problems.iter().any(|it| it.kind.is_rejected())));
+    assert!(
+        compared.is_none_or(|problems| problems.iter().any(|it| it.site.is_rejected_by_avro()))
+    );
 }
 
 #[test]
@@ -253,7 +262,7 @@ fn large_unions_of_renamed_records() {
             records.replace("\"R", &format!("\"{namespace}R"))
         ))
     };
-    assert_eq!(can_read(&union(300, "a."), &union(301, "b.")), []);
+    assert!(can_read(&union(300, "a."), &union(301, "b.")).is_empty());
     assert!(compare(&union(3_000, "a."), &union(3_001, "b.")).is_none());
 }
 
@@ -276,7 +285,7 @@ fn default_values_that_grow_or_never_end() {
     };
     assert_eq!(problems("", &tree("")), "");
     let endless = tree(r#"{"name": "a", "type": ["R0", "null"], "default": null}"#);
-    assert!(problems("", &endless).starts_with("InvalidDefault shop.Order.tree"));
+    assert!(problems("", &endless).starts_with("the default of the new field `shop.Order.tree`"));
     for text in [tree(""), endless] {
         let schema = format!(r#"{{"type": "record", "name": "R", "fields": [{text}]}}"#);
         assert!(AvroSchema::parse_all_strictly(&[schema.as_bytes()]).is_ok());
@@ -294,4 +303,36 @@ fn long_inherited_names_are_an_error() {
         try_parse(&text).expect_err("too long").message,
         "the names are too long"
     );
+}
+
+/// Readers of JSON ignore aliases, so only they have to try each member of the union on each other.
+#[test]
+fn limit_that_only_readers_of_json_reach() {
+    let members = records(0..1_000, |_| r#"{"name": "a", "type": "int"}"#.to_owned());
+    let old = parse(&format!("[{members}]"));
+    let renamed = (0..1_000).map(|number| {
+        format!(
+            r#"{{"type": "record", "name": "S{number}", "aliases": ["R{number}"],
+                "fields": [{{"name": "a", "type": "int"}}]}}"#
+        )
+    });
+    let new = parse(&format!("[{}]", renamed.collect::<Vec<_>>().join(",")));
+
+    let reaches_limit = |encoding| {
+        let schemas = OldNew {
+            old: &old,
+            new: &new,
+        };
+        let directions = &[Direction::Backward];
+        let claims = avro::compare(
+            schemas,
+            &AvroRequest {
+                directions,
+                encoding,
+            },
+        );
+        claims.iter().any(|claim| claim.is_undecided)
+    };
+    assert!(!reaches_limit(AvroEncoding::Binary));
+    assert!(reaches_limit(AvroEncoding::Json));
 }

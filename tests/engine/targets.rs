@@ -106,10 +106,12 @@ pub(crate) fn avro_schemas(bytes: &[u8]) {
         assert!(schema.equals(schema), "{bytes:?}");
     }
     if let [Ok(old), Ok(new)] = &schemas {
-        for direction in [Direction::Backward, Direction::Forward] {
-            for encoding in [avro::AvroEncoding::Binary, avro::AvroEncoding::Json] {
-                avro::compare(OldNew { old, new }, direction, encoding);
-            }
+        for encoding in [avro::AvroEncoding::Binary, avro::AvroEncoding::Json] {
+            let request = avro::AvroRequest {
+                directions: &Direction::BOTH,
+                encoding,
+            };
+            avro::compare(OldNew { old, new }, &request);
         }
     }
     history(bytes, Some(InputType::Avro));

@@ -77,10 +77,20 @@ impl SchemaObject {
         Ok(aliases)
     }
 
-    /// Returns the members that have not been taken, except those with one of the `reserved` keys.
-    pub(super) fn into_properties(mut self, reserved: &[&str]) -> Box<[JsonMember]> {
-        self.members
-            .retain(|member| !reserved.contains(&&*member.key));
+    /// Takes all members that have one of these keys.
+    pub(super) fn take_all(&mut self, keys: &[&str]) -> Box<[JsonMember]> {
+        let has_key = |member: &mut JsonMember| keys.contains(&&*member.key);
+        let mut taken = Vec::new();
+        for member in self.members.extract_if(.., has_key) {
+            // Nearly always, there is only `doc`. Room for more would have to be given back.
+            taken.reserve_exact(1);
+            taken.push(member);
+        }
+        taken.into()
+    }
+
+    /// Returns the members that have not been taken.
+    pub(super) fn into_properties(self) -> Box<[JsonMember]> {
         self.members.into()
     }
 }

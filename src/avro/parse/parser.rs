@@ -31,9 +31,6 @@ const TYPE_KEYS: [&str; 10] = [
     "values",
 ];
 
-/// The keys of a field that are not properties.
-const FIELD_KEYS: [&str; 6] = ["aliases", "default", "doc", "name", "order", "type"];
-
 /// The namespace outside of all records.
 const NO_NAMESPACE: &str = "";
 
@@ -193,7 +190,9 @@ impl AvroParser {
 
         Ok(self.add_type(AvroType {
             offset: object.offset,
-            properties: object.into_properties(&TYPE_KEYS),
+            remarks: object.take_all(&TYPE_KEYS),
+            properties: object.into_properties(),
+            is_error: false,
             name: None,
             kind,
         }))
@@ -218,7 +217,9 @@ impl AvroParser {
 
         let id = self.add_type(AvroType {
             offset: written_name.offset,
-            properties: object.into_properties(&TYPE_KEYS),
+            remarks: object.take_all(&TYPE_KEYS),
+            properties: object.into_properties(),
+            is_error: keyword == "error",
             name: Some(name),
             kind,
         });
@@ -348,7 +349,8 @@ impl AvroParser {
             type_id,
             default,
             order,
-            properties: object.into_properties(&FIELD_KEYS),
+            remarks: object.take_all(&["doc"]),
+            properties: object.into_properties(),
         })
     }
 
@@ -398,7 +400,9 @@ impl AvroParser {
     fn add_plain_type(&mut self, offset: usize, kind: AvroKind) -> TypeId {
         self.add_type(AvroType {
             offset,
+            remarks: Box::default(),
             properties: Box::default(),
+            is_error: false,
             name: None,
             kind,
         })

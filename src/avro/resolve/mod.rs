@@ -1,7 +1,7 @@
 //! Resolves a writer's schema against a reader's, and lists what the reader does not get as it was
 //! written.
 //!
-//! [`compare()`] takes these steps:
+//! [`AvroReading::new`] takes these steps:
 //!
 //! 1. `aliases` renames the writer's types and fields, as the reader's aliases say.
 //! 2. `read` walks through both schemas like Avro's own check. The result is a `resolution`: which
@@ -16,7 +16,8 @@ mod read;
 mod aliases;
 mod rejected;
 mod silent;
-mod compare;
+mod reading;
 
-pub use compare::{AvroEncoding, compare};
-pub use problem::{AvroMember, Problem, ProblemKind};
+pub(super) use problem::{ChangeKey, Problem, ProblemKind};
+pub use reading::AvroEncoding;
+pub(super) use reading::AvroReading;

@@ -1,49 +1,72 @@
-//! The results of a comparison, as data. The words for them are in [`crate::avro::rules`].
+//! Where a reader does not get what was written. [`crate::avro::rules`] makes a claim of each such
+//! place, and has the words for it.
 
-use crate::model::{Direction, OldNew, WriterReader};
-
-/// How many problems of one kind are reported. This limits the memory for a large enum that many
-/// small ones replace.
-pub(super) const MAX_PROBLEMS: usize = 10_000;
+use crate::avro::schema::{AvroDeclaration, TypeId};
+use crate::model::{Change, Direction, OldNew, Property, WriterReader};
 
 /// A declaration that a reader cannot read as it was written.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Problem {
+#[derive(Clone, Debug)]
+pub(in crate::avro) struct Problem {
     /// What is wrong.
     pub kind: ProblemKind,
     /// The full name of the declaration, such as `shop.Order.amount`. If the proposed schema has
     /// the declaration, this is its name there.
     pub element: String,
-    /// What each version has, such as `int`, `null | string`, a name, or `absent`.
-    pub values: OldNew<String>,
+    /// What each version has, such as `int`, `null | string` or a name.
+    pub change: Change,
     /// The byte offset of the declaration in the text of each version.
     pub offsets: OldNew<Option<usize>>,
     /// Which version reads.
     pub direction: Direction,
+    /// The changes that the problem accounts for, as far as the diff has them.
+    pub causes: Vec<ChangeKey>,
 }
 
 impl Problem {
-    /// Creates a problem from what the writer and the reader have, and where they have it.
+    /// Creates a problem without causes, at a place that both the writer and the reader have.
     pub(super) fn new(
         kind: ProblemKind,
         element: String,
-        values: WriterReader<&str>,
+        change: Change,
         offsets: WriterReader<usize>,
         direction: Direction,
     ) -> Self {
         Self {
             kind,
             element,
-            values: values.map(str::to_owned).versions(direction),
+            change,
             offsets: offsets.map(Some).versions(direction),
             direction,
+            causes: Vec::new(),
         }
+    }
+}
+
+/// Finds a change in the diff: a declaration of the new version, and one of its properties.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(in crate::avro) struct ChangeKey {
+    declaration: AvroDeclaration,
+    property: Property,
+}
+
+impl ChangeKey {
+    pub(in crate::avro) fn new(declaration: AvroDeclaration, property: Property) -> Self {
+        Self {
+            declaration,
+            property,
+        }
+    }
+
+    /// Returns the keys for the name and the namespace of a type.
+    pub(super) fn names_of(id: TypeId) -> [Self; 2] {
+        [Property::Name, Property::Package]
+            .map(|property| Self::new(AvroDeclaration::Type(id), property))
     }
 }
 
 /// The kinds of [`Problem`]. Avro's own check, which registries use, finds only the first six.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum ProblemKind {
+pub(in crate::avro) enum ProblemKind {
     /// The reader cannot read the type of a field.
     Type,
     /// The reader cannot read the type of the whole schema.
@@ -66,14 +89,8 @@ pub enum ProblemKind {
     RenamedRecord,
     /// The writer lacks the field, and common libraries cannot use the reader's default.
     UnusableDefault,
-    /// The new version has a default that common libraries cannot use. A reader may need it later.
-    UnneededDefault,
     /// A type has another namespace.
     RenamedNamespace,
-    /// A field or symbol is new.
-    Added(AvroMember),
-    /// A field or symbol is gone.
-    Removed(AvroMember),
     /// The reader sees the default of an enum instead of a symbol.
     ReplacedSymbol,
     /// A field has the place of another one and a similar type, but no alias for it.
@@ -83,23 +100,8 @@ pub enum ProblemKind {
 }
 
 impl ProblemKind {
-    /// Returns whether the problem only says what was edited, such as that a field was added. Such
-    /// a problem is the same whichever version reads.
-    pub fn is_edit(self) -> bool {
-        matches!(
-            self,
-            Self::UnneededDefault | Self::Added(_) | Self::Removed(_)
-        )
-    }
-
-    /// Returns whether the problem is a guess at what people did. A field may only seem to replace
-    /// another: in a version between the two that are compared, both may have existed side by side.
-    pub fn is_guess(self) -> bool {
-        self == Self::RenamedField
-    }
-
     /// Returns whether Avro's own check finds the problem.
-    pub fn is_rejected(self) -> bool {
+    pub(in crate::avro) fn is_rejected(self) -> bool {
         matches!(
             self,
             Self::Type
@@ -110,14 +112,4 @@ impl ProblemKind {
                 | Self::InvalidDefault
         )
     }
-}
-
-/// What records and enums consist of.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, strum::IntoStaticStr)]
-#[strum(serialize_all = "lowercase")]
-pub enum AvroMember {
-    /// A field of a record.
-    Field,
-    /// A symbol of an enum.
-    Symbol,
 }

@@ -13,7 +13,7 @@ use super::resolution::{
 };
 use crate::avro::defaults::{DefaultChecker, DefaultCriterion};
 use crate::avro::equality::TypeRelation;
-use crate::avro::schema::{AvroField, AvroKind, AvroSchema, AvroType, TypeId};
+use crate::avro::schema::{AvroField, AvroKind, AvroSchema, TypeId};
 use crate::model::WriterReader;
 
 /// The limit for nested types, including those that are used by name. Avro itself overflows its
@@ -190,7 +190,7 @@ impl AvroResolver<'_> {
 
         fitting_record.or_else(|| {
             let mut members = members.iter().copied();
-            members.find(|&reader| is_promotion(writer_type, &reader_types[reader]))
+            members.find(|&reader| writer_type.promotes_to(&reader_types[reader]))
         })
     }
 
@@ -237,7 +237,7 @@ impl AvroResolver<'_> {
     /// Resolves two primitives, which fit if they are the same or the writer's can be promoted.
     fn visit_primitives(&mut self, ids: WriterReader<TypeId>, site: UseSite) -> bool {
         let WriterReader { writer, reader } = self.schemas.types(ids);
-        let is_promoted = is_promotion(writer, reader);
+        let is_promoted = writer.promotes_to(reader);
         if !is_promoted && writer.kind.keyword() != reader.kind.keyword() {
             self.add_fault(Fault::mismatch(site));
             return false;
@@ -300,7 +300,14 @@ impl AvroResolver<'_> {
                 if !self.visit(ids, site) {
                     self.resolution.pairs[pair].fits_at_a_glance = false;
                 }
-            } else if self.is_endless.writer[writer_field.type_id] {
+                continue;
+            }
+
+            self.resolution.pairs[pair]
+                .unmatched
+                .writer
+                .push(writer_index);
+            if self.is_endless.writer[writer_field.type_id] {
                 // The reader skips a field that it lacks, but cannot skip one that never ends.
                 self.add_fault(Fault::new(site, ENDLESS));
             }
@@ -308,6 +315,10 @@ impl AvroResolver<'_> {
 
         for (reader_index, reader_field) in fields.reader.iter().enumerate() {
             if unmatched.contains_key(&*reader_field.name) {
+                self.resolution.pairs[pair]
+                    .unmatched
+                    .reader
+                    .push(reader_index);
                 self.visit_reader_only_field(pair, reader_index, reader_field);
             }
         }
@@ -355,14 +366,6 @@ impl AvroResolver<'_> {
 
     fn add_fault(&mut self, fault: Fault) {
         self.resolution.faults.push(fault);
-    }
-}
-
-/// Returns whether the types are two different primitives, and the reader converts the writer's.
-fn is_promotion(writer: &AvroType, reader: &AvroType) -> bool {
-    match (&writer.kind, &reader.kind) {
-        (AvroKind::Primitive(writer), AvroKind::Primitive(reader)) => writer.promotes_to(*reader),
-        _ => false,
     }
 }
 

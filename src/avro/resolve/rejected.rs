@@ -6,10 +6,10 @@
 use itertools::Itertools;
 
 use super::aliases::RefusedDeclaration;
-use super::problem::{Problem, ProblemKind};
+use super::problem::{ChangeKey, Problem, ProblemKind};
 use super::resolution::{Fault, Resolution};
-use crate::avro::schema::{AvroField, AvroSchema, AvroType, TypeId};
-use crate::model::{Direction, OldNew, WriterReader};
+use crate::avro::schema::{AvroDeclaration, AvroField, AvroSchema, TypeId};
+use crate::model::{Change, Direction, OldNew, Property, WriterReader};
 use crate::wording::shorten;
 
 /// Returns a problem for each declaration at which Avro's own check fails, in the order of the new
@@ -67,9 +67,10 @@ pub(super) fn alias_problem(
     Problem {
         kind: ProblemKind::Unresolvable(refused.reason),
         element,
-        values,
+        change: Change::new(Property::Type, values),
         offsets: offsets.versions(direction),
         direction,
+        causes: Vec::new(),
     }
 }
 
@@ -98,7 +99,7 @@ impl<'a> FaultDescriber<'a> {
 
         // At the top level, a declaration is named after the new root type, unless either root is a
         // union. A changed union is reported like a field that is called `top-level union`.
-        let is_named_after_type = declaration.name == values.new;
+        let is_named_after_type = values.new.as_ref() == Some(&declaration.name);
         let is_root_type =
             fault.site.is_top_level() && fault.resized.is_none() && is_named_after_type;
         let kind = match fault.kind {
@@ -106,23 +107,55 @@ impl<'a> FaultDescriber<'a> {
             kind => kind,
         };
 
+        let property = match fault.resized {
+            Some(_) => Property::option("size"),
+            None => Property::Type,
+        };
+
         Problem {
             kind,
             element: shorten(declaration.name),
-            values: values.map(shorten),
+            change: Change::optional(property, values.map(|value| value.map(shorten))),
             offsets: declaration.offsets.versions(self.direction),
             direction: self.direction,
+            causes: self.causes(fault),
         }
+    }
+
+    /// Returns the changes that can lead to a fault: the size of a fixed type, or else the type of
+    /// the field or the schema, and the names in that type.
+    fn causes(&self, fault: &Fault) -> Vec<ChangeKey> {
+        if let Some(fixed_types) = fault.resized {
+            let fixed_type = AvroDeclaration::Type(fixed_types.in_new_version(self.direction));
+            return vec![ChangeKey::new(fixed_type, Property::option("size"))];
+        }
+        if !matches!(fault.kind, ProblemKind::Type | ProblemKind::UnionMember) {
+            return Vec::new();
+        }
+        let Some(declaration) = self.resolution.new_declaration(fault.site, self.direction) else {
+            return Vec::new();
+        };
+
+        let schema = self.schemas.in_new_version(self.direction);
+        let field = self.fields(fault).in_new_version(self.direction);
+        let type_id = field.map_or(schema.root, |field| field.type_id);
+
+        let mut causes = vec![ChangeKey::new(declaration, Property::Type)];
+        for id in schema.named_types_in(type_id) {
+            causes.extend(ChangeKey::names_of(id));
+        }
+        causes
     }
 
     /// Returns the declaration that people have to edit to correct a fault: a fixed type whose size
     /// changed, the root type, or else a field.
     fn declaration(&self, fault: &Fault) -> FaultyDeclaration {
         if let Some(fixed_types) = fault.resized {
-            return self.type_declaration(fixed_types);
+            return self.type_declaration(self.describe_new_type(fixed_types), fixed_types);
         }
         if fault.site.is_top_level() {
-            return self.type_declaration(self.owner_ids(fault));
+            let name = self.schemas.versions(self.direction).top_level_name();
+            return self.type_declaration(name, self.owner_ids(fault));
         }
 
         let record_name = self.describe_new_type(self.owner_ids(fault));
@@ -142,26 +175,25 @@ impl<'a> FaultDescriber<'a> {
     }
 
     /// Returns the declaration of two fixed types, or of the two root types.
-    fn type_declaration(&self, ids: WriterReader<TypeId>) -> FaultyDeclaration {
+    fn type_declaration(&self, name: String, ids: WriterReader<TypeId>) -> FaultyDeclaration {
         let types = self.schemas.types(ids);
-        let name = if types.writer.kind.is_union() || types.reader.kind.is_union() {
-            "top-level union".to_owned()
-        } else {
-            self.describe_new_type(ids)
-        };
         FaultyDeclaration {
             name,
             offsets: types.map(|avro_type| Some(avro_type.offset)),
         }
     }
 
-    /// Describes what each schema has at a fault, such as `fixed(16)`, `null | int` or `absent`.
-    fn values(&self, fault: &Fault) -> WriterReader<String> {
+    /// Describes what each schema has at a fault, such as `fixed(16)` or `null | int`. A side is
+    /// `None` if it lacks the field.
+    fn values(&self, fault: &Fault) -> WriterReader<Option<String>> {
         if let Some(fixed_types) = fault.resized {
-            return self.schemas.types(fixed_types).map(describe_size);
+            let types = self.schemas.types(fixed_types);
+            return types.map(|fixed_type| Some(fixed_type.kind.describe_size()));
         }
         if fault.site.is_top_level() {
-            return self.schemas.map(|schema| schema.describe(schema.root));
+            return self
+                .schemas
+                .map(|schema| Some(schema.describe(schema.root)));
         }
 
         let fields = self.fields(fault);
@@ -189,16 +221,7 @@ impl<'a> FaultDescriber<'a> {
     }
 }
 
-/// Describes a fixed type by its size, as in `fixed(16)`.
-fn describe_size(fixed_type: &AvroType) -> String {
-    let size = fixed_type.kind.fixed_size().unwrap_or_default();
-    format!("fixed({size})")
-}
-
-/// Describes the type of a field, or says that the schema lacks the field.
-fn describe_field_type(schema: &AvroSchema, field: Option<&AvroField>) -> String {
-    match field {
-        Some(field) => schema.describe(field.type_id),
-        None => "absent".to_owned(),
-    }
+/// Describes the type of a field, if the schema has the field.
+fn describe_field_type(schema: &AvroSchema, field: Option<&AvroField>) -> Option<String> {
+    Some(schema.describe(field?.type_id))
 }

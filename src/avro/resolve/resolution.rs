@@ -4,8 +4,8 @@
 
 use super::endless;
 use super::problem::ProblemKind;
-use crate::avro::schema::{AvroField, AvroSchema, AvroType, TypeId};
-use crate::model::WriterReader;
+use crate::avro::schema::{AvroDeclaration, AvroField, AvroSchema, AvroType, TypeId};
+use crate::model::{Direction, WriterReader};
 
 /// An index into [`Resolution::pairs`].
 pub(super) type RecordPairId = usize;
@@ -55,6 +55,22 @@ impl<'a> Resolution<'a> {
     /// Returns the two records of a pair.
     pub(super) fn records(&self, pair: RecordPairId) -> WriterReader<&'a AvroType> {
         self.schemas.types(self.pairs[pair].ids)
+    }
+
+    /// Returns the field of the new version at a site, or the schema at the top level. Returns
+    /// `None` if only the old version has the field.
+    pub(super) fn new_declaration(
+        &self,
+        site: UseSite,
+        direction: Direction,
+    ) -> Option<AvroDeclaration> {
+        if site.is_top_level() {
+            return Some(AvroDeclaration::Schema);
+        }
+        Some(AvroDeclaration::Field {
+            record: self.pairs[site.owner].ids.in_new_version(direction),
+            index: site.field_indices.in_new_version(direction)?,
+        })
     }
 
     /// Takes the last steps, which are only possible once all pairs of records have been compared.
@@ -129,6 +145,8 @@ pub(super) struct RecordPair {
     pub(super) fits_at_a_glance: bool,
     /// Whether the reader has a field without a default that the writer lacks.
     pub(super) lacks_default: bool,
+    /// The indices of the fields that the other record lacks.
+    pub(super) unmatched: WriterReader<Vec<usize>>,
 }
 
 impl RecordPair {
@@ -138,6 +156,7 @@ impl RecordPair {
             ids,
             fits_at_a_glance: true,
             lacks_default: false,
+            unmatched: WriterReader::default(),
         }
     }
 }

@@ -15,7 +15,7 @@ pub static RULE: Rule = rule!(
 /// Describes a type that Avro cannot resolve at all, or the changed type of the schema or a field.
 pub(super) fn describe(problem: &Problem) -> Description {
     let element = &problem.element;
-    let OldNew { old, new } = &problem.values;
+    let OldNew { old, new } = problem.change.texts();
     match problem.kind {
         ProblemKind::Unresolvable(reason) => Description::new(
             format!("`{element}` cannot be read ({reason})"),
@@ -25,11 +25,11 @@ pub(super) fn describe(problem: &Problem) -> Description {
             format!("the schema changed from {old} to {new}"),
             "keep the type, or use a new topic",
         )
-        .label_values(problem.values.as_ref()),
+        .label_values(problem.change.texts()),
         _ => Description::new(
             format!("`{element}` changed from {old} to {new}"),
             format!("keep the type, and add a new field of type {new}, with a default"),
         )
-        .label_values(problem.values.as_ref()),
+        .label_values(problem.change.texts()),
     }
 }

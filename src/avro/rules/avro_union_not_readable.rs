@@ -15,12 +15,12 @@ pub static RULE: Rule = rule!(
 /// Describes a union of the writer with a member that the reader cannot read.
 pub(super) fn describe(problem: &Problem) -> Description {
     let element = &problem.element;
-    let OldNew { old, new } = &problem.values;
+    let OldNew { old, new } = problem.change.texts();
 
     let message = format!("`{element}` changed from {old} to {new}");
     let help = match problem.direction {
         Direction::Backward => "keep all members of the union; a renamed type needs `aliases`",
         Direction::Forward => "keep the type, and add a new field with a default",
     };
-    Description::new(message, help).label_values(problem.values.as_ref())
+    Description::new(message, help).label_values(problem.change.texts())
 }

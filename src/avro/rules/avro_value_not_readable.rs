@@ -18,7 +18,7 @@ pub static RULE: Rule = rule!(
 /// What the reader lacks was removed if the new version reads, and added if the old one does.
 pub(super) fn describe(problem: &Problem) -> Description {
     let element = &problem.element;
-    let OldNew { old, new } = &problem.values;
+    let OldNew { old, new } = problem.change.texts();
     match (problem.kind, problem.direction) {
         (ProblemKind::UnknownSymbol, Direction::Backward) => Description::new(
             format!("symbol `{element}` was removed, so new readers fail on old data"),

@@ -12,10 +12,10 @@ pub static RULE: Rule = rule!(
     "readers accept a change to an Avro schema, but get other values"
 );
 
-/// Describes a change after which readers get a default or a rounded value, or may fail later.
+/// Describes a change after which readers get a default or a rounded value.
 pub(super) fn describe(problem: &Problem) -> Description {
     let element = &problem.element;
-    let OldNew { old, new } = &problem.values;
+    let OldNew { old, new } = problem.change.texts();
     match problem.kind {
         ProblemKind::ReplacedSymbol => Description::new(
             format!("symbol `{element}` was removed, so it is read as `{new}`"),
@@ -26,12 +26,6 @@ pub(super) fn describe(problem: &Problem) -> Description {
             "if it was renamed, keep the old name; \
              only new readers of binary data follow `aliases`",
         ),
-        ProblemKind::UnneededDefault => Description::new(
-            format!(
-                "the default of `{element}` does not fit its type, or the first member of its union"
-            ),
-            "correct it before a reader needs it: a registry may also refuse the schema",
-        ),
         // What remains is a promotion that is not exact.
         _ => Description::new(
             format!(
@@ -41,4 +35,14 @@ pub(super) fn describe(problem: &Problem) -> Description {
             "keep the type unless you know that all values fit",
         ),
     }
+}
+
+/// Describes a default that common libraries cannot use, and that a reader may need later.
+pub(super) fn describe_unneeded_default(element: &str) -> Description {
+    Description::new(
+        format!(
+            "the default of `{element}` does not fit its type, or the first member of its union"
+        ),
+        "correct it before a reader needs it: a registry may also refuse the schema",
+    )
 }

@@ -1,17 +1,27 @@
 //! The rules for Avro, with one file and one page each.
 //!
-//! Every kind of problem belongs to one of them, or to a rule about edits that Protobuf has, too.
-//! This file says which, and turns a problem into the difference that the rest of a check uses.
+//! Every kind of problem with reading belongs to one of them, and this file says which. `claimer`
+//! gives each such claim the changes that cause it, and `leftovers` has the rules for all others.
 
 pub mod avro_default_missing;
 pub mod avro_type_not_readable;
 pub mod avro_union_not_readable;
 pub mod avro_value_not_readable;
 pub mod avro_values_affected;
+mod site;
+mod unneeded_defaults;
+mod leftovers;
+mod claimer;
 
-use super::resolve::{AvroMember, Problem, ProblemKind};
-use crate::model::{Change, Claim, Concern, Description, Impact, Property, Rule};
-use crate::protobuf::rules::{added, enum_value_removed, field_removed, package_renamed};
+pub(super) use claimer::AvroClaimer;
+use site::AvroCause;
+pub use site::AvroSite;
+
+use super::resolve::{Problem, ProblemKind};
+use super::schema::AvroSchema;
+use crate::model::{Claim, Concern, Description, Direction, Impact, OldNew, Property, Rule};
+use crate::protobuf::rules::package_renamed;
+use crate::wording::shorten;
 
 /// All rules for Avro.
 pub static RULES: &[&Rule] = &[
@@ -29,27 +39,31 @@ struct ProblemRule {
 }
 
 impl Problem {
-    /// Returns the problem as a claim, which is what profiles and strategies judge.
-    pub fn into_claim(self) -> Claim<Self> {
-        let rule = rule_for(self.kind).rule;
-        let mut claim = Claim::new(rule, self.element.clone(), Vec::new(), self);
-        let problem = &claim.site;
-        claim.concern = concern_for(problem.kind, rule);
+    /// Returns the claim of the rule for this kind of problem.
+    fn into_claim(self) -> Claim<AvroSite> {
+        let Self {
+            kind,
+            direction,
+            offsets,
+            ..
+        } = self;
+        let element = self.element.clone();
+        let changes = vec![self.change.clone()];
 
-        // An edit such as an added field is the same whichever version reads.
-        if !problem.kind.is_edit() {
-            claim.direction = Some(problem.direction);
-            claim.impact = impact_for(problem.kind);
-            claim.changes = vec![Change::new(Property::Type, problem.values.as_ref())];
-        }
+        let mut claim = AvroCause::Reading(Box::new(self)).claim(element, changes, offsets);
+        claim.concern = concern_for(kind, claim.rule);
+        claim.direction = Some(direction);
+        claim.impact = impact_for(kind);
         claim
     }
+}
 
-    /// Puts the problem into the words of its rule.
-    pub fn describe(&self) -> Description {
-        let describe = rule_for(self.kind).describe;
-        describe(self)
-    }
+/// Returns the claim that a schema was not compared completely, in one direction or at all.
+pub(super) fn limit_exceeded(schema: &AvroSchema, direction: Option<Direction>) -> Claim<AvroSite> {
+    let element = shorten(schema.describe(schema.root));
+    let mut claim = AvroCause::LimitExceeded.claim(element, Vec::new(), OldNew::default());
+    claim.direction = direction;
+    claim
 }
 
 /// Returns the rule that reports a kind of problem.
@@ -75,34 +89,21 @@ fn rule_for(kind: ProblemKind) -> ProblemRule {
             rule: &avro_value_not_readable::RULE,
             describe: avro_value_not_readable::describe,
         },
-        ProblemKind::ReplacedSymbol
-        | ProblemKind::RenamedField
-        | ProblemKind::Inexact
-        | ProblemKind::UnneededDefault => ProblemRule {
-            rule: &avro_values_affected::RULE,
-            describe: avro_values_affected::describe,
-        },
+        ProblemKind::ReplacedSymbol | ProblemKind::RenamedField | ProblemKind::Inexact => {
+            ProblemRule {
+                rule: &avro_values_affected::RULE,
+                describe: avro_values_affected::describe,
+            }
+        }
         ProblemKind::RenamedNamespace => ProblemRule {
             rule: &package_renamed::RULE.rule,
             describe: describe_renamed_namespace,
         },
-        ProblemKind::Added(_) => ProblemRule {
-            rule: &added::RULE.rule,
-            describe: describe_added,
-        },
-        ProblemKind::Removed(AvroMember::Field) => ProblemRule {
-            rule: &field_removed::RULE.rule,
-            describe: describe_removed,
-        },
-        ProblemKind::Removed(AvroMember::Symbol) => ProblemRule {
-            rule: &enum_value_removed::RULE.rule,
-            describe: describe_removed,
-        },
     }
 }
 
-/// Returns what was done to the element. A check later merges the differences with the same element
-/// and the same edit into one finding.
+/// Returns what was done to the element. A check later merges the claims with the same element and
+/// the same concern into one finding.
 fn concern_for(kind: ProblemKind, rule: &Rule) -> Concern {
     match kind {
         ProblemKind::Type
@@ -129,22 +130,6 @@ fn impact_for(kind: ProblemKind) -> Option<Impact> {
 }
 
 fn describe_renamed_namespace(problem: &Problem) -> Description {
-    let namespaces = problem.values.as_ref().map(String::as_str);
+    let namespaces = problem.change.texts();
     package_renamed::describe_names("types", "namespace", namespaces)
-}
-
-fn describe_added(problem: &Problem) -> Description {
-    added::describe(noun_for(problem.kind), &problem.element)
-}
-
-fn describe_removed(problem: &Problem) -> Description {
-    field_removed::describe(noun_for(problem.kind), &problem.element)
-}
-
-/// Returns the word for what was added or removed: `field` or `symbol`.
-fn noun_for(kind: ProblemKind) -> &'static str {
-    match kind {
-        ProblemKind::Added(member) | ProblemKind::Removed(member) => member.into(),
-        _ => "type",
-    }
 }

@@ -7,106 +7,90 @@
 mod unions;
 mod symbols;
 mod values;
-mod renames;
-mod edits;
+mod names;
+mod defaults;
 
 use itertools::Itertools;
 
-use super::problem::{MAX_PROBLEMS, Problem};
-use super::resolution::{Resolution, TOP_LEVEL};
-use crate::avro::schema::{AvroSchema, AvroType};
+use super::problem::Problem;
+use super::resolution::{LeafUse, Resolution, TOP_LEVEL};
+use crate::avro::schema::AvroType;
 use crate::model::{Direction, WriterReader};
 
-/// Returns the problems that Avro's own check overlooks, in the order of the new version's text.
-pub(super) fn problems(resolution: &Resolution<'_>, direction: Direction) -> Vec<Problem> {
-    let schemas = resolution.schemas;
-    let record_pairs = reached_records(resolution);
+/// How many problems of one sort are listed. This limits the memory for a large enum that many
+/// small ones replace.
+const MAX_PROBLEMS: usize = 10_000;
 
-    // A leaf is a pair of enums, fixed types or primitives. It can be used in many fields, but is
-    // reported once.
-    let leaves = resolution
-        .leaves
+/// The value of a symbol or a field in the version that has it.
+const PRESENT: &str = "present";
+
+/// The problems that Avro's own check overlooks.
+#[derive(Default)]
+pub(super) struct SilentProblems {
+    pub(super) problems: Vec<Problem>,
+    /// Whether there are more than [`MAX_PROBLEMS`] of some sort.
+    pub(super) is_incomplete: bool,
+}
+
+impl SilentProblems {
+    /// Adds problems of one sort, up to the limit.
+    fn add(&mut self, mut problems: impl Iterator<Item = Problem>) {
+        self.problems.extend(problems.by_ref().take(MAX_PROBLEMS));
+        self.is_incomplete |= problems.next().is_some();
+    }
+}
+
+/// Returns the problems that Avro's own check overlooks.
+pub(super) fn problems(resolution: &Resolution<'_>, direction: Direction) -> SilentProblems {
+    let leaves = distinct_leaves(resolution);
+    let leaf_types = leaves.iter().map(|leaf| resolution.schemas.types(leaf.ids));
+
+    // The entry for the top level stands for the schemas as a whole, not for two records.
+    let confused = unions::confused_pairs(resolution);
+    let records = resolution
+        .reached
         .iter()
-        .unique_by(|leaf| leaf.ids)
-        .collect_vec();
-    let leaf_types = leaves.iter().map(|leaf| schemas.types(leaf.ids));
+        .copied()
+        .filter(|&pair| pair != TOP_LEVEL);
+    let unconfused = records.clone().filter(|pair| !confused.contains(pair));
 
-    let mut problems = symbols::unknown_symbols(leaf_types.clone(), direction);
-    for leaf in &leaves {
-        problems.extend(values::changed_value(leaf, resolution, direction));
-    }
-    for &pair in &record_pairs.confused {
-        problems.push(unions::confused_member(pair, direction));
-    }
+    let mut found = SilentProblems::default();
+    found.add(symbols::unknown_symbols(leaf_types.clone(), direction));
+    found.add(
+        leaves
+            .iter()
+            .filter_map(|leaf| values::changed_value(leaf, resolution, direction)),
+    );
 
     // An old reader that replaces a new symbol by its enum's default works as intended. That is
     // only a problem if a new reader does it to a symbol that was removed.
     if direction == Direction::Backward {
-        problems.extend(symbols::replaced_symbols(leaf_types.clone(), direction));
+        found.add(symbols::replaced_symbols(leaf_types, direction));
     }
 
-    let mut matched_types = record_pairs.matched;
-    matched_types.extend(leaf_types);
-    problems.extend(edit_problems(schemas, &matched_types, direction));
-
-    problems.sort_by_key(|problem| problem.offsets.new);
-    problems
+    found.add(names::other_records(
+        records, &confused, resolution, direction,
+    ));
+    found.add(
+        leaves
+            .iter()
+            .filter_map(|leaf| names::renamed_type(leaf.ids, resolution, direction)),
+    );
+    found.add(defaults::unusable_defaults(
+        unconfused, resolution, direction,
+    ));
+    found
 }
 
-/// Returns what was renamed, added and removed in pairs that are two versions of the same type,
-/// and the defaults that common libraries cannot use.
-fn edit_problems(
-    schemas: WriterReader<&AvroSchema>,
-    pairs: &[WriterReader<&AvroType>],
-    direction: Direction,
-) -> Vec<Problem> {
-    let mut problems = Vec::new();
-    if !schemas.reader.is_json {
-        for &pair in pairs {
-            problems.extend(renames::renamed_type(pair, direction));
-        }
-    }
-
-    let renamed_fields = pairs
-        .iter()
-        .filter(|pair| pair.writer.kind.is_record())
-        .flat_map(|&records| renames::renamed_fields(schemas, records, direction));
-    problems.extend(renamed_fields.take(MAX_PROBLEMS));
-
-    // This needs the renames from above, so that it does not report a renamed field as one that
-    // was removed and one that was added.
-    problems.extend(edits::problems(schemas, pairs, &problems, direction));
-    problems
-}
-
-/// The pairs of a writer's record and the reader's record that Avro reads it as.
-#[derive(Default)]
-struct ReachedRecords<'a> {
-    /// The pairs that are two versions of one record.
-    matched: Vec<WriterReader<&'a AvroType>>,
-    /// The pairs in which the reader takes a member of a union for a different record.
-    confused: Vec<WriterReader<&'a AvroType>>,
-}
-
-/// Returns the pairs of records that are used when data is read, split by whether the two records
-/// are versions of the same one.
-fn reached_records<'a>(resolution: &Resolution<'a>) -> ReachedRecords<'a> {
-    let confused_pairs = unions::confused_pairs(resolution);
-
-    let mut reached = ReachedRecords::default();
-    for &pair in &resolution.reached {
-        // This entry stands for the schemas as a whole, not for two records.
-        if pair == TOP_LEVEL {
-            continue;
-        }
-        let records = resolution.records(pair);
-        if confused_pairs.contains(&pair) {
-            reached.confused.push(records);
-        } else {
-            reached.matched.push(records);
-        }
-    }
-    reached
+/// Returns the pairs of enums, fixed types and primitives that have to be looked at.
+///
+/// A named type can be used in many fields, but is reported once. A primitive belongs to its field.
+fn distinct_leaves<'a>(resolution: &'a Resolution<'_>) -> Vec<&'a LeafUse> {
+    let identity = |leaf: &&LeafUse| match resolution.schemas.types(leaf.ids).reader.name {
+        Some(_) => (leaf.ids, None),
+        None => (leaf.ids, Some((leaf.site.owner, leaf.site.field_indices))),
+    };
+    resolution.leaves.iter().unique_by(identity).collect()
 }
 
 /// Returns the full name of a type, which is empty if it has none.

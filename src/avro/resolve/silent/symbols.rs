@@ -5,21 +5,19 @@
 
 use std::collections::HashSet;
 
-use super::{name_or_empty, type_offsets};
-use crate::avro::resolve::problem::{MAX_PROBLEMS, Problem, ProblemKind};
+use super::{PRESENT, name_or_empty, type_offsets};
+use crate::avro::resolve::problem::{Problem, ProblemKind};
 use crate::avro::schema::AvroType;
-use crate::model::{Direction, WriterReader};
+use crate::model::{Change, Direction, Property, WriterReader};
 
 /// Returns the symbols that the reader fails on. Pairs of other types than enums are ignored.
 pub(super) fn unknown_symbols<'a>(
     pairs: impl Iterator<Item = WriterReader<&'a AvroType>>,
     direction: Direction,
-) -> Vec<Problem> {
+) -> impl Iterator<Item = Problem> {
     pairs
         .filter(|enums| enums.reader.kind.default_symbol().is_none())
-        .flat_map(|enums| missing_symbols(enums, ProblemKind::UnknownSymbol, direction))
-        .take(MAX_PROBLEMS)
-        .collect()
+        .flat_map(move |enums| missing_symbols(enums, ProblemKind::UnknownSymbol, direction))
 }
 
 /// Returns the symbols that the reader replaces by a default. Pairs of other types than enums are
@@ -27,12 +25,10 @@ pub(super) fn unknown_symbols<'a>(
 pub(super) fn replaced_symbols<'a>(
     pairs: impl Iterator<Item = WriterReader<&'a AvroType>>,
     direction: Direction,
-) -> Vec<Problem> {
+) -> impl Iterator<Item = Problem> {
     pairs
         .filter(|enums| enums.reader.kind.default_symbol().is_some())
-        .flat_map(|enums| missing_symbols(enums, ProblemKind::ReplacedSymbol, direction))
-        .take(MAX_PROBLEMS)
-        .collect()
+        .flat_map(move |enums| missing_symbols(enums, ProblemKind::ReplacedSymbol, direction))
 }
 
 /// Returns a problem of the given kind for each symbol of the writer's enum that the reader lacks.
@@ -40,21 +36,21 @@ fn missing_symbols(
     enums: WriterReader<&AvroType>,
     kind: ProblemKind,
     direction: Direction,
-) -> Vec<Problem> {
+) -> impl Iterator<Item = Problem> {
     let enum_name = name_or_empty(enums.in_new_version(direction));
     let offsets = type_offsets(enums);
     let values = WriterReader {
-        writer: "present",
-        reader: enums.reader.kind.default_symbol().unwrap_or("absent"),
+        writer: Some(PRESENT),
+        reader: enums.reader.kind.default_symbol(),
     };
+    let change = Change::optional(Property::Name, values.versions(direction));
 
     let known: HashSet<_> = enums.reader.kind.symbols().iter().collect();
-    let mut problems = Vec::new();
-    for symbol in enums.writer.kind.symbols() {
-        if !known.contains(symbol) {
+    let symbols = enums.writer.kind.symbols().iter();
+    symbols
+        .filter(move |symbol| !known.contains(symbol))
+        .map(move |symbol| {
             let element = format!("{enum_name}.{symbol}");
-            problems.push(Problem::new(kind, element, values, offsets, direction));
-        }
-    }
-    problems
+            Problem::new(kind, element, change.clone(), offsets, direction)
+        })
 }

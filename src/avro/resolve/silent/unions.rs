@@ -9,7 +9,7 @@ use super::{name_or_empty, type_offsets};
 use crate::avro::resolve::problem::{Problem, ProblemKind};
 use crate::avro::resolve::resolution::{RecordPairId, RecordUse, Resolution};
 use crate::avro::schema::{AvroSchema, AvroType, TypeId};
-use crate::model::{Direction, WriterReader};
+use crate::model::{Change, Direction, Property, WriterReader};
 
 /// Returns the pairs in which a member of the writer's union is read as a different record.
 ///
@@ -51,7 +51,7 @@ pub(super) fn confused_member(records: WriterReader<&AvroType>, direction: Direc
     Problem::new(
         ProblemKind::ConfusedMember,
         names.writer.to_owned(),
-        names,
+        Change::new(Property::Name, names.versions(direction)),
         type_offsets(records),
         direction,
     )

@@ -3,12 +3,11 @@
 //! Avro's own check ignores logical types, so 12.34 can become 0.1234 and milliseconds can become
 //! microseconds. It also allows promotions that round, such as from `long` to `float`.
 
-use super::type_offsets;
 use crate::avro::json::JsonValue;
-use crate::avro::resolve::problem::{Problem, ProblemKind};
+use crate::avro::resolve::problem::{ChangeKey, Problem, ProblemKind};
 use crate::avro::resolve::resolution::{LeafUse, Resolution};
-use crate::avro::schema::{AvroKind, AvroSchema, AvroType, Primitive};
-use crate::model::{Direction, WriterReader};
+use crate::avro::schema::{AvroDeclaration, AvroField, AvroKind, AvroSchema, AvroType, Primitive};
+use crate::model::{Change, Direction, Property, WriterReader};
 
 /// Returns the problem with a pair of types whose scale or unit differs, or whose promotion is not
 /// exact. Returns `None` if the reader gets all values as they were written.
@@ -20,7 +19,7 @@ pub(super) fn changed_value(
     let types = resolution.schemas.types(leaf.ids);
     let meanings = types.map(value_meaning);
 
-    let (kind, values) = if let Some(writer) = &meanings.writer
+    let (kind, change) = if let Some(writer) = &meanings.writer
         && let Some(reader) = &meanings.reader
         && writer.unit != reader.unit
     {
@@ -28,17 +27,55 @@ pub(super) fn changed_value(
             writer: writer.description.as_str(),
             reader: reader.description.as_str(),
         };
-        (ProblemKind::Scale, descriptions)
+        let property = Property::option("logicalType");
+        (
+            ProblemKind::Scale,
+            Change::new(property, descriptions.versions(direction)),
+        )
     } else if is_inexact_promotion(types, resolution.schemas.reader) {
         let keywords = types.map(|avro_type| avro_type.kind.keyword());
-        (ProblemKind::Inexact, keywords)
+        (
+            ProblemKind::Inexact,
+            Change::new(Property::Type, keywords.versions(direction)),
+        )
     } else {
         return None;
     };
 
     let element = element_name(leaf, resolution, direction);
-    let offsets = type_offsets(types);
-    Some(Problem::new(kind, element, values, offsets, direction))
+    let offsets = offsets(leaf, resolution);
+    let mut problem = Problem::new(kind, element, change, offsets, direction);
+
+    let declaration = match types.in_new_version(direction).name {
+        Some(_) => AvroDeclaration::Type(leaf.ids.in_new_version(direction)),
+        None => resolution.new_declaration(leaf.site, direction)?,
+    };
+    problem
+        .causes
+        .push(ChangeKey::new(declaration, Property::Type));
+    if kind == ProblemKind::Scale {
+        for key in ["logicalType", "precision", "scale"] {
+            problem
+                .causes
+                .push(ChangeKey::new(declaration, Property::option(key)));
+        }
+    }
+    Some(problem)
+}
+
+/// Returns the byte offsets of a pair of types. A primitive that is only written as a word has no
+/// offset of its own, so it gets that of its field.
+fn offsets(leaf: &LeafUse, resolution: &Resolution<'_>) -> WriterReader<usize> {
+    let types = resolution.schemas.types(leaf.ids);
+    let fields = leaf.site.fields_in(resolution.records(leaf.site.owner));
+    let offset = |avro_type: &AvroType, field: Option<&AvroField>| match field {
+        Some(field) if avro_type.offset == 0 => field.offset,
+        _ => avro_type.offset,
+    };
+    WriterReader {
+        writer: offset(types.writer, fields.writer),
+        reader: offset(types.reader, fields.reader),
+    }
 }
 
 /// Returns the name under which a problem with a pair of types is reported.

@@ -1,0 +1,82 @@
+//! Compares two versions of a schema, by taking the steps of the other modules in order.
+
+use std::thread;
+
+use super::budget::AvroBudget;
+use super::diff::AvroDiff;
+use super::matching::AvroMatching;
+use super::resolve::{AvroEncoding, AvroReading};
+use super::rules::{self, AvroClaimer, AvroSite};
+use super::schema::AvroSchema;
+use crate::model::{Claim, Direction, OldNew};
+
+/// The size of the stack for a comparison, which is enough for the deepest resolution. Only the
+/// part that is used takes up memory.
+const STACK_BYTES: usize = 64 * 1024 * 1024;
+
+/// What a comparison is asked.
+#[derive(Clone, Copy, Debug)]
+pub struct AvroRequest<'a> {
+    /// Who must be able to read whom.
+    pub directions: &'a [Direction],
+    /// How the values are encoded.
+    pub encoding: AvroEncoding,
+}
+
+/// Returns claims for all that differs between two versions, in this order:
+///
+/// 1. Those about reading in the directions of the request, starting with the last. In each
+///    direction, what Avro's own check rejects comes first.
+/// 2. If there are any such claims, those about reading in the other direction.
+/// 3. Those that are the same whichever version reads.
+/// 4. `COMPARISON_LIMIT_EXCEEDED`, for each step that reached a limit.
+pub fn compare(schemas: OldNew<&AvroSchema>, request: &AvroRequest<'_>) -> Vec<Claim<AvroSite>> {
+    // Types can refer to each other in long chains, which the usual stack is too small for.
+    let claims = thread::scope(|scope| {
+        let worker = thread::Builder::new()
+            .stack_size(STACK_BYTES)
+            .spawn_scoped(scope, || find_claims(schemas, request))
+            .ok()?;
+        worker.join().ok()
+    });
+
+    // There is no result if the thread could not be started, or panicked.
+    claims.unwrap_or_else(|| vec![rules::limit_exceeded(schemas.new, None)])
+}
+
+/// Does the work of [`compare`] on the current thread.
+fn find_claims(schemas: OldNew<&AvroSchema>, request: &AvroRequest<'_>) -> Vec<Claim<AvroSite>> {
+    let mut budget = AvroBudget::default();
+    let diff = AvroDiff::new(&AvroMatching::new(schemas, &mut budget), &mut budget);
+
+    let mut claimer = AvroClaimer::new(schemas, &diff);
+    let mut claims = Vec::new();
+    let mut limits = Vec::new();
+    for &direction in request.directions.iter().rev() {
+        let reading = AvroReading::new(schemas, direction, request.encoding);
+        if reading.is_incomplete {
+            limits.push(rules::limit_exceeded(schemas.new, Some(direction)));
+        }
+        claims.extend(claimer.claim_reading(reading, direction));
+    }
+
+    // The advice for a break depends on whether the other direction works. What is claimed there
+    // does not count, so a claimer of its own leaves those changes to be reported below.
+    let is_affected = !claims.is_empty() || !limits.is_empty();
+    for direction in Direction::BOTH {
+        if is_affected && !request.directions.contains(&direction) {
+            let reading = AvroReading::new(schemas, direction, request.encoding);
+            if reading.is_incomplete {
+                limits.push(rules::limit_exceeded(schemas.new, Some(direction)));
+            }
+            claims.extend(AvroClaimer::new(schemas, &diff).claim_reading(reading, direction));
+        }
+    }
+
+    claims.extend(claimer.claim_rest());
+    claims.extend(limits);
+    if budget.is_exhausted() {
+        claims.push(rules::limit_exceeded(schemas.new, None));
+    }
+    claims
+}

@@ -1,0 +1,352 @@
+//! Lists everything that differs between two versions of a schema, whether a rule understands it
+//! or not.
+//!
+//! The declarations are the named types, their fields and symbols, and the schema itself. Unnamed
+//! types belong to the field that has them. These are no changes: the layout, the order of keys and
+//! of fields, how a name or a primitive is spelled, and where a named type is defined.
+//!
+//! This file goes through the declarations. `changes` compares two versions of one, `attributes`
+//! the keys that Avro leaves to others, and `renames` guesses which field replaces which.
+
+mod attributes;
+mod changes;
+mod renames;
+
+use foldhash::HashSet;
+
+use super::budget::AvroBudget;
+use super::matching::{AvroMatching, AvroTypePair};
+use super::schema::{AvroDeclaration, AvroField, AvroType, TypeId};
+use crate::model::{Change, OldNew, Property};
+use crate::wording::shorten;
+
+/// Roughly the memory for a change and its claim, without their texts.
+const BYTES_PER_CHANGE: usize = 500;
+
+/// All that differs between two versions of a schema.
+#[derive(Default)]
+pub(super) struct AvroDiff {
+    pub(super) edits: Vec<AvroEdit>,
+    /// The fields that have, or seem to have, a new name.
+    pub(super) renamed_fields: Vec<AvroFieldRename>,
+}
+
+/// One declaration in two versions.
+pub(super) struct AvroEdit {
+    /// The declaration in each version that has it.
+    pub(super) declarations: OldNew<Option<AvroDeclaration>>,
+    /// Its full name, as in the new version if it is still there.
+    pub(super) element: String,
+    /// Its byte offsets. Where a field or a symbol is missing, this is the offset of its type.
+    pub(super) offsets: OldNew<Option<usize>>,
+    /// What differs, which is never empty. An added or removed declaration only has its `name`.
+    pub(super) changes: Vec<Change>,
+}
+
+/// A field under two names.
+pub(super) struct AvroFieldRename {
+    /// The indices of the edits. If an alias connects the two names, they are the same. Otherwise,
+    /// this is a guess: one edit removes a field, and the other adds one.
+    pub(super) edits: OldNew<usize>,
+    pub(super) fields: OldNew<AvroDeclaration>,
+    pub(super) names: OldNew<String>,
+}
+
+impl AvroDiff {
+    /// Lists the edits, as far as the budget allows.
+    pub(super) fn new(matching: &AvroMatching<'_>, budget: &mut AvroBudget) -> Self {
+        let mut differ = AvroDiffer {
+            matching,
+            successors: renames::AvroSuccessors::new(matching),
+            budget,
+            diff: Self::default(),
+        };
+        differ.compare_schemas();
+        for pair in &matching.types {
+            if differ.budget.is_exhausted() {
+                break;
+            }
+            differ.compare_types(pair);
+        }
+        differ.list_unpaired_types();
+        differ.diff
+    }
+}
+
+/// Goes through a matching, and collects the edits.
+struct AvroDiffer<'a> {
+    matching: &'a AvroMatching<'a>,
+    successors: renames::AvroSuccessors<'a>,
+    budget: &'a mut AvroBudget,
+    diff: AvroDiff,
+}
+
+impl AvroDiffer<'_> {
+    /// Compares what is outside of all named types.
+    fn compare_schemas(&mut self) {
+        let changes = changes::of_schema(self.matching);
+        if changes.is_empty() {
+            return;
+        }
+        let schemas = self.matching.schemas;
+        self.add(AvroEdit {
+            declarations: schemas.map(|_| Some(AvroDeclaration::Schema)),
+            element: shorten(schemas.top_level_name()),
+            offsets: schemas.map(|schema| Some(schema.types[schema.root].offset)),
+            changes,
+        });
+    }
+
+    /// Compares two versions of a named type, and their members.
+    fn compare_types(&mut self, pair: &AvroTypePair) {
+        let types = self.matching.schemas.types(pair.ids);
+
+        let changes = changes::of_type(self.matching, pair.ids);
+        if !changes.is_empty() {
+            self.add(AvroEdit {
+                declarations: pair.ids.map(|id| Some(AvroDeclaration::Type(id))),
+                element: types.new.label().to_owned(),
+                offsets: types.map(|avro_type| Some(avro_type.offset)),
+                changes,
+            });
+        }
+
+        self.compare_fields(pair);
+        self.list_unpaired_fields(pair);
+        self.list_unpaired_symbols(types);
+    }
+
+    /// Compares the fields that both versions of a record have.
+    fn compare_fields(&mut self, pair: &AvroTypePair) {
+        let records = self.matching.schemas.types(pair.ids);
+        for field_pair in &pair.fields {
+            let fields = fields_at(records, field_pair.indices);
+            let changes = changes::of_field(self.matching, fields, &field_pair.parts);
+            if changes.is_empty() {
+                continue;
+            }
+
+            let declarations = field_declarations(pair.ids, field_pair.indices);
+            let edit = self.add(AvroEdit {
+                declarations: declarations.map(Some),
+                element: format!("{}.{}", records.new.label(), fields.new.name),
+                offsets: fields.map(|field| Some(field.offset)),
+                changes,
+            });
+            if fields.old.name != fields.new.name {
+                self.add_rename(
+                    pair.ids,
+                    field_pair.indices,
+                    OldNew {
+                        old: edit,
+                        new: edit,
+                    },
+                );
+            }
+        }
+    }
+
+    /// Lists the fields that only one version of a record has.
+    fn list_unpaired_fields(&mut self, pair: &AvroTypePair) {
+        let records = self.matching.schemas.types(pair.ids);
+        let fields = records.map(|record| record.kind.fields());
+        if fields.old.len() == pair.fields.len() && fields.new.len() == pair.fields.len() {
+            return;
+        }
+        let unpaired = renames::unpaired_fields(pair, fields.map(<[AvroField]>::len));
+
+        let first_removal = self.diff.edits.len();
+        for unpaired in &unpaired.old {
+            // These edits repeat the new name of the record, which the parser has not counted.
+            if self.budget.is_exhausted() {
+                return;
+            }
+            let (record, index) = (pair.ids.old, unpaired.index);
+            let field = &fields.old[index];
+            let declaration = AvroDeclaration::Field { record, index };
+            self.add(AvroEdit::removed_member(
+                records,
+                declaration,
+                &field.name,
+                field.offset,
+            ));
+        }
+
+        let first_addition = self.diff.edits.len();
+        for unpaired in &unpaired.new {
+            let (record, index) = (pair.ids.new, unpaired.index);
+            let field = &fields.new[index];
+            let declaration = AvroDeclaration::Field { record, index };
+            self.add(AvroEdit::added_member(
+                records,
+                declaration,
+                &field.name,
+                field.offset,
+            ));
+        }
+
+        for positions in renames::guess(&self.successors, fields, &unpaired, self.budget) {
+            let indices = unpaired.as_ref().zip(positions);
+            let indices = indices.map(|(unpaired, position)| unpaired[position].index);
+            let edits = OldNew {
+                old: first_removal + positions.old,
+                new: first_addition + positions.new,
+            };
+            self.add_rename(pair.ids, indices, edits);
+        }
+    }
+
+    /// Lists the symbols that only one version of an enum has.
+    fn list_unpaired_symbols(&mut self, enums: OldNew<&AvroType>) {
+        let symbols = enums.map(|avro_type| avro_type.kind.symbols());
+        self.budget
+            .spend_steps(symbols.old.len() + symbols.new.len());
+        if symbols.old == symbols.new {
+            return;
+        }
+
+        // Each edit repeats the name of the enum, so even one enum can exceed the budget.
+        let known = symbols.map(|symbols| symbols.iter().collect::<HashSet<_>>());
+        let declaration = AvroDeclaration::Symbol;
+        for symbol in symbols.old {
+            if !known.new.contains(symbol) && !self.budget.is_exhausted() {
+                self.add(AvroEdit::removed_member(
+                    enums,
+                    declaration,
+                    symbol,
+                    enums.old.offset,
+                ));
+            }
+        }
+        for symbol in symbols.new {
+            if !known.old.contains(symbol) && !self.budget.is_exhausted() {
+                self.add(AvroEdit::added_member(
+                    enums,
+                    declaration,
+                    symbol,
+                    enums.new.offset,
+                ));
+            }
+        }
+    }
+
+    /// Lists the named types that only one version has. Their members get no edits of their own.
+    fn list_unpaired_types(&mut self) {
+        let matching = self.matching;
+        let mut kept = matching
+            .schemas
+            .map(|schema| vec![false; schema.types.len()]);
+        for pair in &matching.types {
+            let names = matching.schemas.types(pair.ids).map(AvroType::label);
+            if names.old == names.new || matching.is_rename(pair.ids) {
+                kept.old[pair.ids.old] = true;
+                kept.new[pair.ids.new] = true;
+            }
+        }
+
+        for &id in matching.used.old.ids.iter().filter(|&&id| !kept.old[id]) {
+            self.add(self.lone_type(OldNew {
+                old: Some(id),
+                new: None,
+            }));
+        }
+        for &id in matching.used.new.ids.iter().filter(|&&id| !kept.new[id]) {
+            self.add(self.lone_type(OldNew {
+                old: None,
+                new: Some(id),
+            }));
+        }
+    }
+
+    /// Returns the edit of a named type that only one version has.
+    fn lone_type(&self, ids: OldNew<Option<TypeId>>) -> AvroEdit {
+        let types = self
+            .matching
+            .schemas
+            .zip(ids)
+            .map(|(schema, id)| Some(&schema.types[id?]));
+        let names = types.map(|avro_type| avro_type?.full_name());
+        AvroEdit {
+            declarations: ids.map(|id| id.map(AvroDeclaration::Type)),
+            element: names.new.or(names.old).unwrap_or_default().to_owned(),
+            offsets: types.map(|avro_type| Some(avro_type?.offset)),
+            changes: vec![Change::optional(Property::Name, names)],
+        }
+    }
+
+    /// Adds an edit, and returns its index.
+    fn add(&mut self, edit: AvroEdit) -> usize {
+        for change in &edit.changes {
+            let texts = change.texts();
+            let text_bytes = edit.element.len() + texts.old.len() + texts.new.len();
+            self.budget.spend_bytes(BYTES_PER_CHANGE + text_bytes);
+        }
+        self.diff.edits.push(edit);
+        self.diff.edits.len() - 1
+    }
+
+    fn add_rename(&mut self, ids: OldNew<TypeId>, indices: OldNew<usize>, edits: OldNew<usize>) {
+        let fields = fields_at(self.matching.schemas.types(ids), indices);
+        self.diff.renamed_fields.push(AvroFieldRename {
+            edits,
+            fields: field_declarations(ids, indices),
+            names: fields.map(|field| field.name.to_string()),
+        });
+    }
+}
+
+impl AvroEdit {
+    /// Returns the edit for a field or symbol that only the new one of the `owners` has.
+    fn added_member(
+        owners: OldNew<&AvroType>,
+        declaration: AvroDeclaration,
+        name: &str,
+        offset: usize,
+    ) -> Self {
+        Self {
+            declarations: OldNew {
+                old: None,
+                new: Some(declaration),
+            },
+            element: format!("{}.{name}", owners.new.label()),
+            offsets: OldNew {
+                old: Some(owners.old.offset),
+                new: Some(offset),
+            },
+            changes: vec![Change::added(Property::Name, name)],
+        }
+    }
+
+    /// Returns the edit for a field or symbol that only the old one of the `owners` has.
+    fn removed_member(
+        owners: OldNew<&AvroType>,
+        declaration: AvroDeclaration,
+        name: &str,
+        offset: usize,
+    ) -> Self {
+        Self {
+            declarations: OldNew {
+                old: Some(declaration),
+                new: None,
+            },
+            element: format!("{}.{name}", owners.new.label()),
+            offsets: OldNew {
+                old: Some(offset),
+                new: Some(owners.new.offset),
+            },
+            changes: vec![Change::removed(Property::Name, name)],
+        }
+    }
+}
+
+fn fields_at(records: OldNew<&AvroType>, indices: OldNew<usize>) -> OldNew<&AvroField> {
+    records
+        .zip(indices)
+        .map(|(record, index)| &record.kind.fields()[index])
+}
+
+fn field_declarations(records: OldNew<TypeId>, indices: OldNew<usize>) -> OldNew<AvroDeclaration> {
+    records
+        .zip(indices)
+        .map(|(record, index)| AvroDeclaration::Field { record, index })
+}

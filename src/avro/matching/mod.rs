@@ -1,0 +1,191 @@
+//! Decides which types and fields of two schemas are versions of each other.
+//!
+//! Two named types of the same kind are versions of each other if
+//!
+//! - they have the same full name;
+//! - one has an alias for the other, whose name its own schema does not use;
+//! - they are the types of the two schemas; or
+//! - one has the other's place in a field, and they are related (see `places`).
+//!
+//! So a type can have several counterparts. Unlike a resolution, a matching is the same whichever
+//! version reads, and includes the types that no reader gets to.
+
+mod fields;
+mod places;
+
+use foldhash::{HashMap, HashSet};
+
+use super::budget::AvroBudget;
+use super::schema::{AvroSchema, TypeId};
+use crate::model::OldNew;
+
+/// The pairs of types and fields that are versions of each other.
+pub(super) struct AvroMatching<'a> {
+    pub(super) schemas: OldNew<&'a AvroSchema>,
+    /// The named types that each schema uses. Other files may define more.
+    pub(super) used: OldNew<UsedTypes<'a>>,
+    /// The pairs of named types.
+    pub(super) types: Vec<AvroTypePair>,
+    /// The pairs of unnamed types with attributes that are outside of all records.
+    pub(super) top_level_parts: Vec<OldNew<TypeId>>,
+    /// The ids of all `types`.
+    known: HashSet<OldNew<TypeId>>,
+}
+
+/// Two versions of a record, an enum or a fixed type.
+pub(super) struct AvroTypePair {
+    pub(super) ids: OldNew<TypeId>,
+    /// The fields that both versions of a record have, in the old order.
+    pub(super) fields: Vec<AvroFieldPair>,
+}
+
+/// Two versions of a field.
+pub(super) struct AvroFieldPair {
+    /// Their indices in their records.
+    pub(super) indices: OldNew<usize>,
+    /// The unnamed types in their types that correspond to each other, if either has attributes.
+    pub(super) parts: Vec<OldNew<TypeId>>,
+}
+
+impl<'a> AvroMatching<'a> {
+    /// Matches two schemas, as far as the budget allows.
+    pub(super) fn new(schemas: OldNew<&'a AvroSchema>, budget: &mut AvroBudget) -> Self {
+        let mut matching = Self {
+            schemas,
+            used: schemas.map(UsedTypes::new),
+            types: Vec::new(),
+            top_level_parts: Vec::new(),
+            known: HashSet::default(),
+        };
+        matching.pair_by_name();
+        matching.pair_by_alias();
+
+        let roots = schemas.map(|schema| schema.root);
+        matching.pair(roots);
+        matching.top_level_parts = matching.pair_by_place(roots, budget);
+
+        // The fields of a pair can add more pairs to the end of the list.
+        let mut next = 0;
+        while next < matching.types.len() && !budget.is_exhausted() {
+            matching.types[next].fields = matching.pair_fields(matching.types[next].ids, budget);
+            next += 1;
+        }
+        matching
+    }
+
+    /// Returns whether two types are one type that has a new full name: they are versions of each
+    /// other, and neither schema uses the name that the type has in the other.
+    pub(super) fn is_rename(&self, ids: OldNew<TypeId>) -> bool {
+        let names = self.schemas.types(ids).map(|avro_type| avro_type.label());
+        names.old != names.new
+            && self.known.contains(&ids)
+            && self.used.new.find(names.old).is_none()
+            && self.used.old.find(names.new).is_none()
+    }
+
+    fn pair_by_name(&mut self) {
+        for new in self.used.new.ids.clone() {
+            if let Some(old) = self.used.old.find(self.schemas.new.types[new].label()) {
+                self.pair(OldNew { old, new });
+            }
+        }
+    }
+
+    /// Pairs types by the aliases of both versions. Only those of a reader have an effect, but the
+    /// others show just as well what was meant.
+    fn pair_by_alias(&mut self) {
+        for (new, old) in self.used.new.aliased_types(&self.used.old) {
+            self.pair(OldNew { old, new });
+        }
+        for (old, new) in self.used.old.aliased_types(&self.used.new) {
+            self.pair(OldNew { old, new });
+        }
+    }
+
+    /// Makes two types versions of each other, provided that they are named and of the same kind.
+    fn pair(&mut self, ids: OldNew<TypeId>) {
+        let OldNew { old, new } = self.schemas.types(ids);
+        let is_possible = old.name.is_some() && old.kind.keyword() == new.kind.keyword();
+        if is_possible && self.known.insert(ids) {
+            self.types.push(AvroTypePair {
+                ids,
+                fields: Vec::new(),
+            });
+        }
+    }
+
+    /// Pairs the fields of two records, and the types in those fields.
+    fn pair_fields(&mut self, ids: OldNew<TypeId>, budget: &mut AvroBudget) -> Vec<AvroFieldPair> {
+        let fields = self.schemas.types(ids).map(|record| record.kind.fields());
+
+        let mut pairs = Vec::new();
+        for indices in fields::pair(fields, budget) {
+            let type_ids = fields
+                .zip(indices)
+                .map(|(fields, index)| fields[index].type_id);
+            let parts = self.pair_by_place(type_ids, budget);
+            pairs.push(AvroFieldPair { indices, parts });
+        }
+        pairs
+    }
+}
+
+/// The named types that the top level of a schema leads to.
+pub(super) struct UsedTypes<'a> {
+    schema: &'a AvroSchema,
+    /// Their ids. If a name is defined twice, only its first definition is here.
+    pub(super) ids: Vec<TypeId>,
+    by_name: HashMap<&'a str, TypeId>,
+}
+
+impl<'a> UsedTypes<'a> {
+    fn new(schema: &'a AvroSchema) -> Self {
+        let mut is_used = vec![false; schema.types.len()];
+        let mut pending = vec![schema.root];
+        while let Some(id) = pending.pop() {
+            if !is_used[id] {
+                is_used[id] = true;
+                pending.extend(schema.types[id].kind.parts());
+            }
+        }
+
+        let mut used = Self {
+            schema,
+            ids: Vec::new(),
+            by_name: HashMap::default(),
+        };
+        for (id, avro_type) in schema.types.iter().enumerate() {
+            if is_used[id]
+                && let Some(name) = avro_type.full_name()
+                && *used.by_name.entry(name).or_insert(id) == id
+            {
+                used.ids.push(id);
+            }
+        }
+        used
+    }
+
+    /// Returns the type with this full name.
+    pub(super) fn find(&self, name: &str) -> Option<TypeId> {
+        self.by_name.get(name).copied()
+    }
+
+    /// Returns each of these types together with the types of the other schema that it has an alias
+    /// for. An alias does not count if this schema has a type of that name, too.
+    fn aliased_types(&self, other: &Self) -> Vec<(TypeId, TypeId)> {
+        let mut found = Vec::new();
+        for &id in &self.ids {
+            let Some(name) = &self.schema.types[id].name else {
+                continue;
+            };
+            for alias in &name.aliases {
+                if self.find(alias).is_none()
+                    && let Some(aliased) = other.find(alias)
+                {
+                    found.push((id, aliased));
+                }
+            }
+        }
+        found
+    }
+}

@@ -1,0 +1,55 @@
+//! Finds the defaults that a reader needs, and that Avro for Java can use but common libraries
+//! cannot. A reader needs the default of a field exactly if the writer lacks that field.
+
+use super::{PRESENT, name_or_empty};
+use crate::avro::defaults::{DefaultChecker, DefaultCriterion};
+use crate::avro::resolve::problem::{Problem, ProblemKind};
+use crate::avro::resolve::resolution::{RecordPairId, Resolution};
+use crate::avro::schema::{AvroField, AvroType};
+use crate::model::{Change, Direction, Property, WriterReader};
+
+/// Returns a problem for each field that only the reader's record has in one of the `pairs`, and
+/// whose default does not fit its type, or the first member of its union.
+pub(super) fn unusable_defaults(
+    pairs: impl Iterator<Item = RecordPairId>,
+    resolution: &Resolution<'_>,
+    direction: Direction,
+) -> impl Iterator<Item = Problem> {
+    let mut checker = DefaultChecker::new(resolution.schemas.reader, DefaultCriterion::Portable);
+
+    pairs.flat_map(move |pair| {
+        let records = resolution.records(pair);
+        let mut problems = Vec::new();
+        for &index in &resolution.pairs[pair].unmatched.reader {
+            let field = &records.reader.kind.fields()[index];
+            if checker.has_invalid_default(field) {
+                problems.push(unusable_default(records, field, direction));
+            }
+        }
+        problems
+    })
+}
+
+/// Returns the problem with the default of a field of the reader's record.
+fn unusable_default(
+    records: WriterReader<&AvroType>,
+    field: &AvroField,
+    direction: Direction,
+) -> Problem {
+    let record_name = name_or_empty(records.in_new_version(direction));
+    let values = WriterReader {
+        writer: None,
+        reader: Some(PRESENT),
+    };
+    let offsets = WriterReader {
+        writer: records.writer.offset,
+        reader: field.offset,
+    };
+    Problem::new(
+        ProblemKind::UnusableDefault,
+        format!("{record_name}.{}", field.name),
+        Change::optional(Property::Name, values.versions(direction)),
+        offsets,
+        direction,
+    )
+}

@@ -1,0 +1,157 @@
+//! Hands the changes of a diff to the rules, so that each is claimed and none is dropped.
+
+use foldhash::{HashMap, HashSet};
+
+use super::leftovers::AvroLeftovers;
+use super::site::AvroSite;
+use super::unneeded_defaults;
+use crate::avro::diff::{AvroDiff, AvroFieldRename};
+use crate::avro::resolve::{AvroReading, ChangeKey, Problem, ProblemKind};
+use crate::avro::schema::AvroSchema;
+use crate::model::{Change, Claim, Direction, InnerProperty, OldNew, Property, WriterReader};
+
+/// Makes claims, and remembers which changes they cover.
+pub(in crate::avro) struct AvroClaimer<'a> {
+    schemas: OldNew<&'a AvroSchema>,
+    diff: &'a AvroDiff,
+    /// The changes of declarations that both versions have, until their key is claimed. A key has
+    /// several changes if a type took the place of several others.
+    by_key: HashMap<ChangeKey, Vec<AvroChangeId>>,
+    claimed: HashSet<AvroChangeId>,
+}
+
+/// The index of an edit in the diff, and that of one of its changes.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+struct AvroChangeId {
+    edit: usize,
+    change: usize,
+}
+
+impl<'a> AvroClaimer<'a> {
+    pub(in crate::avro) fn new(schemas: OldNew<&'a AvroSchema>, diff: &'a AvroDiff) -> Self {
+        let mut by_key: HashMap<ChangeKey, Vec<AvroChangeId>> = HashMap::default();
+        for (edit_index, edit) in diff.edits.iter().enumerate() {
+            let Some(declarations) = edit.declarations.both() else {
+                continue;
+            };
+            for (change_index, change) in edit.changes.iter().enumerate() {
+                let key = ChangeKey::new(declarations.new, change.property.clone());
+                by_key.entry(key).or_default().push(AvroChangeId {
+                    edit: edit_index,
+                    change: change_index,
+                });
+            }
+        }
+
+        Self {
+            schemas,
+            diff,
+            by_key,
+            claimed: HashSet::default(),
+        }
+    }
+
+    /// Returns the claims about one direction: what Avro's own check rejects and then the rest,
+    /// each in the order of the new version's text.
+    pub(in crate::avro) fn claim_reading(
+        &mut self,
+        reading: AvroReading,
+        direction: Direction,
+    ) -> Vec<Claim<AvroSite>> {
+        let mut problems = reading.problems;
+        for rename in &self.diff.renamed_fields {
+            // If an alias takes effect, the reader matches the two fields.
+            let fields = WriterReader::from_versions(rename.fields, direction);
+            let unmatched = &reading.unmatched_fields;
+            if unmatched.writer.contains(&fields.writer)
+                && unmatched.reader.contains(&fields.reader)
+            {
+                problems.push(self.claim_rename(rename, direction));
+            }
+        }
+        problems.sort_by_key(|problem| (!problem.kind.is_rejected(), problem.offsets.new));
+
+        let mut claims = Vec::with_capacity(problems.len());
+        for mut problem in problems {
+            let causes = std::mem::take(&mut problem.causes);
+            let mut claim = problem.into_claim();
+            for key in &causes {
+                self.cover(key, &mut claim);
+            }
+            claims.push(claim);
+        }
+        claims
+    }
+
+    /// Returns the claims that are not about reading, in the order of the new version's text. They
+    /// cover all changes that are left.
+    pub(in crate::avro) fn claim_rest(mut self) -> Vec<Claim<AvroSite>> {
+        let mut claims = Vec::new();
+        for (key, mut claim) in unneeded_defaults::find(self.schemas) {
+            self.cover(&key, &mut claim);
+            claims.push(claim);
+        }
+
+        let mut leftovers = AvroLeftovers::new(self.schemas);
+        for (edit_index, edit) in self.diff.edits.iter().enumerate() {
+            for (change_index, change) in edit.changes.iter().enumerate() {
+                let id = AvroChangeId {
+                    edit: edit_index,
+                    change: change_index,
+                };
+                if !self.claimed.contains(&id) {
+                    let cause = leftovers.cause(edit, change);
+                    let changes = vec![change.clone()];
+                    claims.push(cause.claim(edit.element.clone(), changes, edit.offsets));
+                }
+            }
+        }
+
+        claims.sort_by_key(|claim| claim.site.offsets.new);
+        claims
+    }
+
+    /// Claims the names of a renamed field, and returns the problem that its values are lost.
+    fn claim_rename(&mut self, rename: &AvroFieldRename, direction: Direction) -> Problem {
+        // If the name of a field changes, comes or goes, that is the first change of its edit.
+        let OldNew { old, new } = rename.edits.map(|edit| AvroChangeId { edit, change: 0 });
+        self.claimed.extend([old, new]);
+
+        let edits = rename.edits.map(|index| &self.diff.edits[index]);
+        Problem {
+            kind: ProblemKind::RenamedField,
+            element: edits.new.element.clone(),
+            change: Change::new(Property::Name, rename.names.as_ref()),
+            offsets: OldNew {
+                old: edits.old.offsets.old,
+                new: edits.new.offsets.new,
+            },
+            direction,
+            causes: Vec::new(),
+        }
+    }
+
+    /// Gives the changes with this key to a claim, unless an earlier claim has them.
+    fn cover(&mut self, key: &ChangeKey, claim: &mut Claim<AvroSite>) {
+        for id in self.by_key.remove(key).unwrap_or_default() {
+            self.claimed.insert(id);
+
+            let edit = &self.diff.edits[id.edit];
+            let mut change = edit.changes[id.change].clone();
+            if claim
+                .changes
+                .first()
+                .is_some_and(|first| first.values == change.values)
+            {
+                continue;
+            }
+            if edit.element != claim.element {
+                change.property = Property::Inside(Box::new(InnerProperty {
+                    element: edit.element.clone(),
+                    property: change.property,
+                }));
+            }
+            claim.changes.push(change);
+        }
+    }
+}
