@@ -413,7 +413,7 @@ fn rules_without_examples_match_their_snapshot() {
         "order.proto --against history",
         "history/v1.json --against order.proto",
         "wider.proto --against wide.proto --root load.Wide",
-        "order.avsc --against order.proto",
+        "order.avsc --against order.proto --profile pulsar",
     ] {
         writeln!(out, "$ protoward check {args}\n{}", folder.transcript(args)).expect("memory");
     }
