@@ -1,7 +1,7 @@
 //! One concern, one finding.
 //!
 //! A single edit is seen in several versions, in two directions, through many fields, and by more
-//! than one rule. Users want to hear about it once, at the highest level that any of these gives it.
+//! than one rule. Users want to hear about it once, at the highest level of all these.
 
 use std::cmp::Reverse;
 use std::collections::hash_map::Entry;

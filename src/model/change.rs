@@ -70,7 +70,7 @@ impl fmt::Display for Change {
     }
 }
 
-/// Something that a declaration has. It is shown with the name that users know, such as `json_name`.
+/// Something that a declaration has. It is shown with the name that users know: `json_name`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, strum::IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]
 pub enum Property {

@@ -3,6 +3,7 @@
 use std::cmp::Ordering;
 use std::sync::Arc;
 
+use foldhash::HashMap;
 use itertools::Itertools;
 
 use super::super::pair::Pair;
@@ -46,7 +47,7 @@ pub struct MatrixRow {
     /// The cells for each later version, in their order.
     cells: Vec<BothWays>,
     /// The reasons for the verdicts, by the indices of the writer and the reader.
-    obstacles: Vec<(WriterReader<usize>, Vec<Obstacle>)>,
+    obstacles: HashMap<WriterReader<usize>, Vec<Obstacle>>,
 }
 
 /// Whether two versions can read each other.
@@ -72,7 +73,7 @@ impl MatrixRow {
         for direction in Direction::BOTH {
             let versions = WriterReader::from_versions(indices, direction);
             self.obstacles
-                .push((versions, obstacles(timeline, pairs, direction)));
+                .insert(versions, obstacles(timeline, pairs, direction));
         }
     }
 
