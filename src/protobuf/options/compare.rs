@@ -45,14 +45,14 @@ pub fn changes(pools: OldNew<&Pool>, declarations: OldNew<ElementId>) -> Vec<Cha
 
     let comparison = OptionComparison::new(pools, declarations, target);
     let parts: OptionParts<'_> = options.map(|options| options.list().iter().collect());
-    let mut changed = comparison.compare(&parts);
+    let mut differing = comparison.compare(&parts);
     // Compilers leave the options of extension ranges out of descriptors.
     if !comparison.has_two_formats() {
-        changed.extend(compare_extension_ranges(pools, declarations, &parts));
+        differing.extend(compare_extension_ranges(pools, declarations, &parts));
     }
 
-    let mut changes = Vec::with_capacity(changed.len());
-    for (name, values) in changed {
+    let mut changes = Vec::with_capacity(differing.len());
+    for (name, values) in differing {
         let values = values.map(|value| value.map(shorten));
         changes.push(Change::optional(Property::option(&name), values));
     }
@@ -139,7 +139,7 @@ impl<'p> OptionComparison<'p> {
         by_name
     }
 
-    /// Compares the features that at least one version sets, by the values that they have in effect.
+    /// Compares the features that at least one version sets, by their effective values.
     fn compare_features(&self, feature_sets: OldNew<Vec<OptionValue>>) -> ChangedOptions {
         let written = feature_sets.map(features::split);
         let names: BTreeSet<&String> = written.old.keys().chain(written.new.keys()).collect();
@@ -167,9 +167,9 @@ impl<'p> OptionComparison<'p> {
 
     /// Whether a feature is compared here. `written` has its values in the versions that set it.
     fn is_compared_feature(&self, name: &str, written: OldNew<Option<&Vec<OptionValue>>>) -> bool {
-        let target = self.places.new.target;
-        let has_attributes = matches!(target, OptionTarget::Field | OptionTarget::Enum);
-        if has_attributes && RESOLVED_BY_LINKER.contains(&name) {
+        let are_resolved =
+            has_resolved_features(self.places.old) && has_resolved_features(self.places.new);
+        if are_resolved && RESOLVED_BY_LINKER.contains(&name) {
             return false;
         }
         if !self.has_two_formats() {
@@ -183,6 +183,18 @@ impl<'p> OptionComparison<'p> {
         let may_be_left_out = in_descriptor.is_none() && ONLY_FOR_COMPILERS.contains(&name);
         features::is_known(name) && !may_be_left_out
     }
+}
+
+/// Whether the linker has turned the features of a declaration into attributes. For a field, that
+/// needs its type, which may be from a missing import.
+fn has_resolved_features(place: OptionPlace<'_>) -> bool {
+    let Some(field) = place.pool.field(place.declaration) else {
+        return place.target == OptionTarget::Enum;
+    };
+    field
+        .target
+        .message()
+        .is_none_or(|id| !place.pool.is_unknown(id))
 }
 
 /// Compares the options of the extension ranges of a message. A range is known by its start, which

@@ -29,6 +29,9 @@ const HEADER: &str = r#"
 /// Two texts, and the changes between them as they are printed.
 type OptionCase<'a> = (&'a str, &'a str, &'a [&'a str]);
 
+/// Reads a text as a source, or compiles it first.
+type ReadPool = fn(&str) -> Pool;
+
 fn source(text: &str) -> Pool {
     let parsed = syntax::parse(FILE, text.as_bytes());
     assert_eq!(parsed.errors, [], "{text}");
@@ -78,7 +81,7 @@ fn all_changes(old: &Pool, new: &Pool) -> Vec<String> {
 }
 
 /// Checks cases whose texts replace the `$` in `template`.
-fn check(template: &str, read: OldNew<fn(&str) -> Pool>, cases: &[OptionCase<'_>]) {
+fn check(template: &str, read: OldNew<ReadPool>, cases: &[OptionCase<'_>]) {
     for &(old, new, expected) in cases {
         let old_pool = (read.old)(&template.replace('$', old));
         let new_pool = (read.new)(&template.replace('$', new));
@@ -90,15 +93,15 @@ fn check(template: &str, read: OldNew<fn(&str) -> Pool>, cases: &[OptionCase<'_>
     }
 }
 
-const SOURCES: OldNew<fn(&str) -> Pool> = OldNew {
+const SOURCES: OldNew<ReadPool> = OldNew {
     old: source,
     new: source,
 };
-const DESCRIPTORS: OldNew<fn(&str) -> Pool> = OldNew {
+const DESCRIPTORS: OldNew<ReadPool> = OldNew {
     old: descriptor,
     new: descriptor,
 };
-const MIXED: OldNew<fn(&str) -> Pool> = OldNew {
+const MIXED: OldNew<ReadPool> = OldNew {
     old: descriptor,
     new: source,
 };
