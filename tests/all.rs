@@ -14,6 +14,7 @@ mod fixes;
 mod git;
 mod histories;
 mod hostile;
+mod laws;
 mod limits;
 mod man;
 mod modules;

@@ -15,8 +15,8 @@ use crate::wording;
 /// The routes of a method that no longer work as they did.
 #[derive(Clone, Debug)]
 pub struct BrokenRoutes {
-    /// The lost routes, and those that are new instead: `POST /v1/orders/{id}, body: order`. A route
-    /// is on both sides if it only names a field that is gone.
+    /// The lost routes, and those that are new instead: `POST /v1/orders/{id}, body: order`. A
+    /// route is on both sides if it only names a field that is gone.
     pub routes: OldNew<Vec<String>>,
     /// Whether one of them cannot be read.
     pub is_malformed: bool,

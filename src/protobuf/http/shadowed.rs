@@ -46,8 +46,8 @@ pub struct Shadowing {
 }
 
 /// Finds each new or wider route that matches all requests of an existing route of another method
-/// in the same package, and did not before. A route exists if the old version has it, and its method
-/// still accepts its requests.
+/// in the same package, and did not before. A route exists if the old version has it, and its
+/// method still accepts its requests.
 ///
 /// `methods` are those of the new version that are new or have other options. `existing` returns
 /// the old version of any method of the new version.
@@ -202,7 +202,8 @@ impl<'p> ShadowSearch<'p> {
 }
 
 /// Whether a route is only new to its method, and not to the package: the file was copied, the
-/// method was renamed, or another one gave the route up. `covered` are the old routes that it covers.
+/// method was renamed, or another one gave the route up. `covered` are the old routes that it
+/// covers.
 fn is_inherited(
     pools: OldNew<&Pool>,
     method: ElementId,

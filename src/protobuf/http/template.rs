@@ -164,7 +164,8 @@ impl PathTemplate {
             return vec![self.example()];
         }
         // Once `**` is longer than the other template, more segments change nothing. It takes two
-        // such lengths to tell a place that counts from the start from one that counts from the end.
+        // such lengths to tell a place that counts from the start from one that counts from the
+        // end.
         let lengths = [1, 2, 0].into_iter().chain(3..=other_length + 2);
         lengths.map(|length| self.sample(length)).collect()
     }
