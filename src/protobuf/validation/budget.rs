@@ -35,6 +35,11 @@ impl Budget {
         self.steps_left = self.steps_left.saturating_add(STEPS_PER_FIELD);
     }
 
+    /// How many steps can still be taken.
+    pub fn steps_left(&self) -> usize {
+        self.steps_left
+    }
+
     /// Takes some steps. If there are not enough, it takes the rest, and fails.
     pub fn spend(&mut self, steps: usize) -> Result<(), Undecidable> {
         let Some(rest) = self.steps_left.checked_sub(steps) else {

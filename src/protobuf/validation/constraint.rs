@@ -110,6 +110,16 @@ pub enum Sample {
     Message,
 }
 
+impl Sample {
+    /// The position of the number, if it is an ordinary one.
+    pub fn position(&self) -> Option<i128> {
+        match self {
+            Self::Number(Number::At(position)) => Some(*position),
+            _ => None,
+        }
+    }
+}
+
 impl Constraint {
     /// Makes a rule that no option of the field states.
     pub fn implicit(check: Check, exemption: Exemption) -> Self {

@@ -20,6 +20,11 @@ pub enum Domain {
 }
 
 impl Domain {
+    /// Whether its rules are about strings or bytes.
+    pub fn is_text(self) -> bool {
+        matches!(self, Self::String | Self::Bytes | Self::Any)
+    }
+
     /// Whether the rules for another domain can be asked about the values of this one.
     pub fn is_judged_by(self, other: Self) -> bool {
         match (self, other) {

@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use itertools::Itertools;
 
 use super::answer::{Answer, Inclusion};
-use super::budget::Budget;
+use super::budget::{Budget, Undecidable};
 use super::constraint::{Check, Constraint, Sample};
 use super::domain::Domain;
 use super::number::Number;
@@ -88,13 +88,7 @@ impl<'a> OldValues<'a> {
 
     /// Whether the field can certainly have a value other than zero.
     pub fn can_be_populated(&mut self) -> bool {
-        let whole = &self.rules.whole;
-        match whole.value_type.domain {
-            domain @ (Domain::String | Domain::Bytes | Domain::Any) => {
-                text::has_values(domain, &whole.constraints, 1, self.budget)
-            }
-            _ => self.allows_any_sample(whole) == Answer::Yes,
-        }
+        self.allows_not_zero(&self.rules.whole) == Answer::Yes
     }
 
     fn compare_whole(
@@ -136,7 +130,7 @@ impl<'a> OldValues<'a> {
         }
 
         // An item is only an example if there is a valid list or map to put it in.
-        match (self.allows_any_sample(&self.rules.whole), inclusion) {
+        match (self.allows_not_zero(&self.rules.whole), inclusion) {
             (Answer::No, _) => Inclusion::Holds,
             (Answer::Yes, Inclusion::Fails(value)) => {
                 Inclusion::Fails(naming.with(value, new.part))
@@ -163,38 +157,47 @@ impl<'a> OldValues<'a> {
             return Inclusion::Holds;
         }
 
+        if !domains.old.is_text() {
+            let compared = self.try_samples(old, domains.new, rule);
+            return compared.unwrap_or(Inclusion::Unknown);
+        }
+        match text::compare(domains.old, &old.constraints, &rule.check, self.budget) {
+            Inclusion::Fails(url) if domains.old == Domain::Any => {
+                Inclusion::Fails(format!("the type {url}"))
+            }
+            inclusion => inclusion,
+        }
+    }
+
+    /// Compares a new rule with the old ones for all samples that they tell apart.
+    fn try_samples(
+        &mut self,
+        old: &'a ValueRules,
+        new_domain: Domain,
+        rule: &Constraint,
+    ) -> Result<Inclusion, Undecidable> {
         let checks: Vec<&Check> = checks_of(old).chain([&rule.check]).collect();
-        let samples = match (domains.old, domains.new) {
-            (Domain::String | Domain::Bytes, _) => {
-                return text::compare(domains.old, &old.constraints, &rule.check, self.budget);
-            }
-            (Domain::Any, _) => {
-                return match text::compare(domains.old, &old.constraints, &rule.check, self.budget)
-                {
-                    Inclusion::Fails(url) => Inclusion::Fails(format!("the type {url}")),
-                    other => other,
-                };
-            }
-            (Domain::Number(old), Domain::Number(new)) => {
-                // A number that the new type cannot hold is a matter for the rules about types.
-                let (held, kept) = (old.positions(), new.positions());
-                let shared = *held.start().max(kept.start())..=*held.end().min(kept.end());
-                samples::numbers(old, &shared, &checks)
-            }
-            (domain, _) => samples::for_checks(domain, &checks),
-        };
+        let mut samples = samples::for_checks(old.value_type.domain, &checks, self.budget)?;
+        if let Domain::Number(scale) = new_domain
+            && new_domain != old.value_type.domain
+        {
+            // A number that the new type cannot hold is a matter for the rules about types.
+            let kept = scale.positions();
+            samples.retain(|sample| {
+                sample
+                    .position()
+                    .is_some_and(|number| kept.contains(&number))
+            });
+        }
 
         let mut inclusion = Inclusion::Holds;
         for sample in &samples {
-            if self.budget.spend(checks.len()).is_err() {
-                return Inclusion::Unknown;
-            }
             inclusion = inclusion.and(self.try_sample(old, rule, sample));
             if let Inclusion::Fails(_) = inclusion {
                 break;
             }
         }
-        inclusion
+        Ok(inclusion)
     }
 
     /// Compares a new rule with the old ones for one value.
@@ -250,15 +253,23 @@ impl<'a> OldValues<'a> {
         answer
     }
 
-    /// Whether any value but zero passes all rules. This is not for strings.
-    fn allows_any_sample(&mut self, rules: &'a ValueRules) -> Answer {
-        let checks: Vec<&Check> = checks_of(rules).collect();
-        let mut best = Answer::No;
-        for sample in samples::for_checks(rules.value_type.domain, &checks) {
-            if self.budget.spend(checks.len()).is_err() {
-                return Answer::Unknown;
+    /// Whether any value but zero passes all rules.
+    fn allows_not_zero(&mut self, rules: &'a ValueRules) -> Answer {
+        let domain = rules.value_type.domain;
+        if domain.is_text() {
+            if text::has_values(domain, &rules.constraints, 1, self.budget) {
+                return Answer::Yes;
             }
-            best = best.max(self.allows(rules, &sample));
+            return Answer::Unknown;
+        }
+
+        let checks: Vec<&Check> = checks_of(rules).collect();
+        let Ok(samples) = samples::for_checks(domain, &checks, self.budget) else {
+            return Answer::Unknown;
+        };
+        let mut best = Answer::No;
+        for sample in &samples {
+            best = best.max(self.allows(rules, sample));
             if best == Answer::Yes {
                 break;
             }
@@ -269,31 +280,23 @@ impl<'a> OldValues<'a> {
     /// Whether the rules for a part certainly accept `count` different values.
     fn has_values(&mut self, part: &'a ValueRules, count: u64) -> bool {
         let is_zero_valid = self.allows(part, &Sample::Zero) == Answer::Yes;
-        let count = count - u64::from(is_zero_valid);
-        if count == 0 {
-            return true;
-        }
-
-        match part.value_type.domain {
-            domain @ (Domain::String | Domain::Bytes | Domain::Any) => {
-                text::has_values(domain, &part.constraints, count, self.budget)
+        let others = count - u64::from(is_zero_valid);
+        let domain = part.value_type.domain;
+        match others {
+            0 => true,
+            1 => self.allows_not_zero(part) == Answer::Yes,
+            _ if domain.is_text() => {
+                text::has_values(domain, &part.constraints, others, self.budget)
             }
-            Domain::Number(_) if count > 1 => self.count_numbers(part) >= i128::from(count),
-            _ => self.allows_any_sample(part) == Answer::Yes,
+            _ => self.count_numbers(part) >= i128::from(others),
         }
     }
 
     /// Counts the numbers other than zero that certainly pass all rules.
     fn count_numbers(&mut self, part: &'a ValueRules) -> i128 {
         let checks: Vec<&Check> = checks_of(part).collect();
-        let samples = samples::for_checks(part.value_type.domain, &checks);
-        if self.budget.spend(samples.len() * checks.len()).is_err() {
-            return 0;
-        }
-        let positions = samples.iter().filter_map(|sample| match sample {
-            Sample::Number(Number::At(position)) => Some(*position),
-            _ => None,
-        });
+        let samples = samples::for_checks(part.value_type.domain, &checks, self.budget);
+        let positions = samples.iter().flatten().filter_map(Sample::position);
 
         // Each sample stands for the numbers up to the next one, but not for zero.
         let mut count = 0;

@@ -130,7 +130,9 @@ impl Scale {
     /// Returns a number between two others. For integers, a neighbor makes the better example.
     fn middle(self, low: i128, high: i128) -> i128 {
         if self.is_floating() {
-            self.float_position(self.float_at(low).midpoint(self.float_at(high)))
+            // Two digits read better, and it does no harm if they miss a narrow gap.
+            let exact = self.float_at(low).midpoint(self.float_at(high));
+            self.float_position(format!("{exact:.1e}").parse().unwrap_or(exact))
         } else if self.is_integer() || high - low > SECOND {
             low
         } else {

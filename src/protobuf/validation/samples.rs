@@ -7,30 +7,42 @@ use std::collections::BTreeSet;
 
 use itertools::Itertools;
 
+use super::budget::{Budget, Undecidable};
 use super::constraint::{Check, Sample, SizeLimit};
 use super::domain::{Domain, ValidatedType};
 use super::mask;
-use super::number::{Number, NumberCheck, Positions, Scale};
+use super::number::{Number, NumberCheck, Scale};
 use crate::protobuf::schema::{Pool, Target};
 
 /// The size of the largest message. No list has more items.
 const MAX_ITEMS: u64 = 1 << 31;
 
+/// The work of making a sample.
+const STEPS_PER_SAMPLE: usize = 8;
+
 /// Returns samples for all values of a domain that some checks tell apart, simple ones first.
 ///
-/// Zero is left out. There are no samples for strings.
-pub fn for_checks(domain: Domain, checks: &[&Check]) -> Vec<Sample> {
-    match domain {
-        Domain::Number(scale) => numbers(scale, &scale.positions(), checks),
+/// Zero is left out. The budget also pays for trying each sample with each check.
+pub fn for_checks(
+    domain: Domain,
+    checks: &[&Check],
+    budget: &mut Budget,
+) -> Result<Vec<Sample>, Undecidable> {
+    // The work is only known afterwards, so at least do not start it with an empty budget.
+    budget.spend(1)?;
+    let samples = match domain {
+        Domain::Number(scale) => numbers(scale, checks),
         Domain::FieldMask => masks(checks),
         Domain::List | Domain::Map => collections(domain, checks),
         Domain::Message => vec![Sample::Message],
-        Domain::String | Domain::Bytes | Domain::Any => Vec::new(),
-    }
+        Domain::String | Domain::Bytes | Domain::Any => return Err(Undecidable),
+    };
+    budget.spend(samples.len() * (STEPS_PER_SAMPLE + checks.len()))?;
+    Ok(samples)
 }
 
-/// Returns the samples for the numbers in a range.
-pub fn numbers(scale: Scale, range: &Positions, checks: &[&Check]) -> Vec<Sample> {
+fn numbers(scale: Scale, checks: &[&Check]) -> Vec<Sample> {
+    let range = scale.positions();
     let mut limits = BTreeSet::from([0, *range.start(), *range.end()]);
     let mut offsets = BTreeSet::new();
     for check in checks {

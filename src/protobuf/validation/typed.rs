@@ -10,6 +10,9 @@ use super::text::{TextCheck, TextFormat};
 use crate::protobuf::options::OptionValue;
 use crate::protobuf::schema::{Pool, Target};
 
+/// The length of the longest path in a field mask that is compared.
+const MAX_PATH_LENGTH: usize = 1_000;
+
 /// Returns what the rule `name` among the rules for a type demands. `None` if it is not understood.
 pub fn typed_checks(
     pool: &Pool,
@@ -176,7 +179,10 @@ fn header_check(typed: &OptionValue) -> Option<TextCheck> {
 }
 
 fn mask_check(typed: &OptionValue, name: &str) -> Option<MaskCheck> {
-    let path = |value: &OptionValue| value.text().map(str::to_owned);
+    let path = |value: &OptionValue| {
+        let text = value.text()?;
+        (text.len() <= MAX_PATH_LENGTH).then(|| text.to_owned())
+    };
     let listed = || typed.all(name).map(path).collect::<Option<_>>();
     match name {
         "in" => listed().map(MaskCheck::In),

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 use strum::VariantArray;
 
@@ -250,17 +250,36 @@ impl<'p> Validator<'p> {
             }
         }
 
-        self.budget.spend(1)?;
-        let reachable = pool.reachable_types([inner]);
-        let messages: Vec<MessageId> = reachable.into_iter().filter_map(Target::message).collect();
-        let field_count = messages.iter().map(|id| 1 + pool[*id].fields.len()).sum();
-        self.budget.spend(field_count)?;
-        let may_refuse = |id: &MessageId| pool.is_incomplete(*id) || has_any_rules(&pool[*id]);
-        if messages.iter().any(may_refuse) {
+        if may_reach_rules(pool, inner, &mut self.budget)? {
             return Ok(Inclusion::Unknown);
         }
         Ok(Inclusion::Holds)
     }
+}
+
+/// Whether a message may have rules, or contain a message that does.
+fn may_reach_rules(
+    pool: &Pool,
+    start: MessageId,
+    budget: &mut Budget,
+) -> Result<bool, Undecidable> {
+    let mut seen = HashSet::from_iter([start]);
+    let mut pending = vec![start];
+    while let Some(id) = pending.pop() {
+        let message = &pool[id];
+        budget.spend(1 + message.fields.len())?;
+        if pool.is_incomplete(id) || has_any_rules(message) {
+            return Ok(true);
+        }
+        for field in &message.fields {
+            if let Target::Message(used) = pool.used_type(field)
+                && seen.insert(used)
+            {
+                pending.push(used);
+            }
+        }
+    }
+    Ok(false)
 }
 
 /// Whether a message, or any of its fields or oneofs, has an option about validation.

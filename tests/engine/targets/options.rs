@@ -85,15 +85,21 @@ pub(crate) fn validation(bytes: &[u8]) -> bool {
 
     let report = check_texts(&before, &after);
     render(Format::Text, &report);
-    let has_example =
-        |finding: &Finding| finding.element == "M.f" && finding.description.consequence.is_some();
+    // An example inside `f` shows that the old options skipped its message, and refused less.
+    let is_about_value = |finding: &Finding| {
+        let consequence = finding.description.consequence.as_ref();
+        finding.element == "M.f" && consequence.is_some_and(|text| !text.contains("`f."))
+    };
     if report
         .findings()
-        .any(|finding| is_tighter(finding) && has_example(finding))
+        .any(|finding| is_tighter(finding) && is_about_value(finding))
     {
-        let from_nothing = check_texts(source("json_name = 'f'", &new_rest), &after);
+        let from_nothing = check_texts(source("json_name = 'f'", &old_rest), &after);
+        let is_undecided = |finding: &Finding| finding.rule.id == "OPTION_CHANGED";
         assert!(
-            from_nothing.findings().any(is_tighter),
+            from_nothing
+                .findings()
+                .any(|finding| is_tighter(finding) || is_undecided(finding)),
             "the new rules refuse nothing: {report:#?}"
         );
     }

@@ -35,15 +35,16 @@ pub struct Automaton {
 impl Automaton {
     /// Compiles a pattern.
     pub fn new(pattern: &Hir, budget: &mut Budget) -> Result<Self, Undecidable> {
+        let max_size = MAX_BYTES.min(budget.steps_left().saturating_mul(BYTES_PER_STEP));
         let config = thompson::Config::new()
             .which_captures(WhichCaptures::None)
-            .nfa_size_limit(Some(MAX_BYTES));
+            .nfa_size_limit(Some(max_size));
         let compiled = thompson::Compiler::new()
             .configure(config)
             .build_from_hir(pattern);
         let size = compiled
             .as_ref()
-            .map_or(MAX_BYTES, thompson::NFA::memory_usage);
+            .map_or(max_size, thompson::NFA::memory_usage);
         budget.spend(size / BYTES_PER_STEP)?;
 
         // A full cache must be an error. Clearing it would give the ids of states new meanings.

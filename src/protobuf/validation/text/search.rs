@@ -71,8 +71,9 @@ impl TextQuery {
             return Ok(None);
         };
 
-        let preferences: [fn(char) -> bool; 2] = [|c| matches!(c, ' '..='~'), |c| !c.is_control()];
-        for is_readable in preferences {
+        let is_plain: fn(char) -> bool = |c| matches!(c, ' '..='~');
+        let is_visible: fn(char) -> bool = |c| !c.is_control();
+        for is_readable in [is_plain, is_visible] {
             if shortest.characters().all(is_readable) {
                 break;
             }
