@@ -104,7 +104,8 @@ def quoted(text):
 def pattern():
     repetitions = ["", "", "*", "+", "?", "{2}", "{1,3}"]
     parts = [random.choice(ATOMS) + random.choice(repetitions) for _ in range(random.randint(1, 3))]
-    return random.choice(["^", "^", "^", "", r"\b"]) + "".join(parts) + random.choice(["$", "$", ""])
+    start, end = random.choice(["^", "^", "^", "", r"\b"]), random.choice(["$", "$", ""])
+    return start + "".join(parts) + end
 
 
 def text_rules(kind):

@@ -97,7 +97,7 @@ impl TextFormat {
         self == other || wider.iter().any(|format| format.implies(other))
     }
 
-    /// Returns a pattern in the syntax of RE2 for the values that are certainly, or possibly, valid.
+    /// Returns a pattern of RE2 for the values that are certainly, or possibly, valid.
     pub fn pattern(self, certainty: Certainty) -> String {
         format!("(?s)^({})$", self.body(certainty))
     }

@@ -1,9 +1,9 @@
 //! Compares the rules for strings and bytes.
 //!
-//! Each rule becomes a pattern or a limit for the size. Then `search` looks for a string that passes
-//! all old rules and fails a new one. It does so twice, because some rules are only partly known:
-//! if no string *possibly* does, the new rule is no tighter, and one that *certainly* does proves
-//! that it is.
+//! Each rule becomes a pattern or a limit for the size. Then `search` looks for a string that
+//! passes all old rules and fails a new one. It does so twice, because some rules are only partly
+//! known: if no string *possibly* does, the new rule is no tighter, and one that *certainly* does
+//! proves that it is.
 //!
 //! The empty string is a case of its own, since rules can exempt it. Searches leave it out.
 

@@ -1,8 +1,8 @@
 //! Reads patterns in the syntax of RE2, which both libraries use.
 //!
-//! `regex-syntax` has nearly the same syntax, but some of it means something else: its `\d` and `\b`
-//! know Unicode, `\<` is an assertion, and classes can be nested and intersected. So a pattern is
-//! first rewritten. What RE2 refuses, or what is not known to mean the same, is not compared.
+//! `regex-syntax` has nearly the same syntax, but some of it means something else: its `\d` and
+//! `\b` know Unicode, `\<` is an assertion, and classes can be nested and intersected. So a pattern
+//! is first rewritten. What RE2 refuses, or what is not known to mean the same, is not compared.
 
 use regex_syntax::hir::Hir;
 

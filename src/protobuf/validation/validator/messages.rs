@@ -1,0 +1,238 @@
+//! Compares the rules of messages and oneofs, which are about several fields at once.
+
+use foldhash::HashMap;
+use itertools::Itertools;
+use strum::VariantArray;
+
+use super::Validator;
+use crate::model::{OldNew, to_u32};
+use crate::protobuf::schema::{Field, Message, MessageId, Oneof};
+use crate::protobuf::validation::answer::{Answer, Inclusion};
+use crate::protobuf::validation::budget::Undecidable;
+use crate::protobuf::validation::family::{Family, MESSAGE_RULES};
+use crate::protobuf::validation::field::Naming;
+use crate::protobuf::validation::message::FieldGroup;
+use crate::protobuf::validation::{Proof, Strictness};
+
+impl<'p> Validator<'p> {
+    /// Compares the options of a message itself, including what they mean for its fields.
+    pub fn message(&mut self, messages: OldNew<MessageId>) -> Strictness {
+        let old = self.versions.old.message(messages.old);
+        let new = self.versions.new.message(messages.new);
+
+        let mut strictness = Strictness::NotTighter;
+        if !new.expressions.is_subset(&old.expressions) || new.malformed != old.malformed {
+            strictness.add(Strictness::Undecided);
+        }
+        for choice in new.choices() {
+            strictness.add(self.compare_choice(messages, choice));
+        }
+
+        let mut families = Family::VARIANTS.iter();
+        let enabled =
+            families.find(|family| old.is_disabled(**family) && !new.is_disabled(**family));
+        match enabled.and_then(|family| old.disabled_by(*family)) {
+            Some(option) => strictness.add(self.compare_enabled(messages, option)),
+            None => strictness.add(self.compare_former_choices(messages)),
+        }
+        strictness
+    }
+
+    /// Whether a oneof of the new message is required, although old messages may have none of its
+    /// fields. The oneof itself may be new.
+    pub fn oneof(&mut self, messages: OldNew<MessageId>, new_oneof: u32) -> Strictness {
+        let new = self.versions.new.message(messages.new);
+        let Some(oneof) = new.declaration.oneofs.get(new_oneof as usize) else {
+            return Strictness::NotTighter;
+        };
+        let group = &new.groups()[new_oneof as usize];
+
+        if group.is_malformed {
+            if has_same_oneof(&self.versions.old.pool[messages.old], oneof, group) {
+                return Strictness::NotTighter;
+            }
+            return Strictness::Undecided;
+        }
+
+        let Some(option) = group.required_by else {
+            return Strictness::NotTighter;
+        };
+        let example = format!("a message without a field of `{}`", oneof.name);
+        let inclusion = self.compare_required(messages, group, example);
+        Strictness::of(
+            inclusion.unwrap_or(Inclusion::Unknown),
+            option,
+            "required = true",
+        )
+    }
+
+    /// Compares all members of a message whose `option` no longer turns validation off.
+    fn compare_enabled(&mut self, messages: OldNew<MessageId>, option: &'static str) -> Strictness {
+        let new = &self.versions.new.pool[messages.new];
+        let mut strictness = Strictness::NotTighter;
+        for field in &new.fields {
+            strictness.add(self.compare_member(messages, field));
+        }
+        for index in 0..to_u32(new.oneofs.len()) {
+            strictness.add(self.oneof(messages, index));
+        }
+
+        match strictness {
+            Strictness::Tighter(proof) => {
+                let rule = "disabled = false".to_owned();
+                Strictness::Tighter(Proof::new(option, rule, proof.example))
+            }
+            other => other,
+        }
+    }
+
+    /// Compares the fields that have left their choice, and are now validated even if not set.
+    fn compare_former_choices(&mut self, messages: OldNew<MessageId>) -> Strictness {
+        let old = self.versions.old.message(messages.old);
+        let new = self.versions.new.message(messages.new);
+
+        let mut strictness = Strictness::NotTighter;
+        for field in &new.declaration.fields {
+            if !field.has_presence && old.is_in_choice(field) && !new.is_in_choice(field) {
+                strictness.add(self.compare_member(messages, field));
+            }
+        }
+        if let Strictness::Tighter(proof) = &mut strictness {
+            proof.option = MESSAGE_RULES;
+        }
+        strictness
+    }
+
+    /// Compares a field of the new message with the old field of the same number, if there is one.
+    fn compare_member(&mut self, messages: OldNew<MessageId>, field: &'p Field) -> Strictness {
+        let new = self.versions.new.member(messages.new, field);
+        let Some(former) = self.versions.old.pool[messages.old].field(field.number) else {
+            return self.without_field(&new);
+        };
+        let old = self.versions.old.member(messages.old, former);
+
+        self.budget.add_field();
+        let fields = OldNew { old, new };
+        let compared = self.compare_fields(fields.as_ref(), Naming::Member(&field.name));
+        compared.unwrap_or(Strictness::Undecided)
+    }
+
+    /// Compares a `oneof` rule of the new message with all that the old message demands.
+    fn compare_choice(&mut self, messages: OldNew<MessageId>, choice: &FieldGroup) -> Strictness {
+        let names = self.versions.new.message(messages.new).names(choice);
+        let rule = format!("oneof = [{names}]");
+
+        self.budget.add_field();
+        let inclusion = self.compare_exclusive(messages.old, choice);
+        let inclusion = inclusion.unwrap_or(Inclusion::Unknown);
+        let mut strictness = Strictness::of(inclusion, MESSAGE_RULES, &rule);
+
+        if choice.required_by.is_some() {
+            let example = format!("a message without any of `{names}`");
+            let inclusion = self.compare_required(messages, choice, example);
+            let inclusion = inclusion.unwrap_or(Inclusion::Unknown);
+            let rule = format!("{rule}, required");
+            strictness.add(Strictness::of(inclusion, MESSAGE_RULES, &rule));
+        }
+        strictness
+    }
+
+    /// Whether old messages have at most one of the fields of a new group.
+    fn compare_exclusive(
+        &mut self,
+        old_message: MessageId,
+        group: &FieldGroup,
+    ) -> Result<Inclusion, Undecidable> {
+        let old = self.versions.old.message(old_message);
+        let numbers = group.numbers.iter();
+        let fields: Vec<&Field> = numbers
+            .filter_map(|number| old.declaration.field(*number))
+            .collect();
+
+        let mut inclusion = Inclusion::Holds;
+        for [one, other] in fields.iter().array_combinations() {
+            let groups = old.groups_of(one.number);
+            self.budget.spend(1 + groups.len())?;
+            let has_other = |index: &usize| old.groups()[*index].numbers.contains(&other.number);
+            if groups.iter().any(has_other) {
+                continue;
+            }
+
+            if self.can_be_populated(old_message, one)?
+                && self.can_be_populated(old_message, other)?
+            {
+                let example = format!("a message with both `{}` and `{}`", one.name, other.name);
+                return Ok(Inclusion::Fails(example));
+            }
+            inclusion = Inclusion::Unknown;
+        }
+        Ok(inclusion)
+    }
+
+    fn can_be_populated(
+        &mut self,
+        old_message: MessageId,
+        field: &'p Field,
+    ) -> Result<bool, Undecidable> {
+        let member = self.versions.old.member(old_message, field);
+        let rules = member.all_limits(&mut self.budget)?;
+        Ok(self.old_values(&rules).can_be_populated())
+    }
+
+    /// Whether old messages have at least one of the fields of a new group. If not, `example` says
+    /// so in words.
+    fn compare_required(
+        &mut self,
+        messages: OldNew<MessageId>,
+        group: &FieldGroup,
+        example: String,
+    ) -> Result<Inclusion, Undecidable> {
+        self.budget.add_field();
+        let old = self.versions.old.message(messages.old);
+        let new = &self.versions.new.pool[messages.new];
+
+        let mut may_all_be_unset = Answer::Yes;
+        let mut loses_presence = false;
+        let mut former_groups: HashMap<usize, usize> = HashMap::default();
+        for &number in &group.numbers {
+            let Some(field) = old.declaration.field(number) else {
+                continue;
+            };
+            let member = self.versions.old.member(messages.old, field);
+            let rules = member.all_limits(&mut self.budget)?;
+            may_all_be_unset = may_all_be_unset.and(self.old_values(&rules).may_be_unset());
+            loses_presence |=
+                field.has_presence && new.field(number).is_some_and(|field| !field.has_presence);
+            for &index in old.groups_of(number) {
+                *former_groups.entry(index).or_default() += 1;
+            }
+        }
+
+        // An old group only helps if the new one has all of its fields.
+        for (index, shared_count) in former_groups {
+            let former = &old.groups()[index];
+            if shared_count == former.numbers.len() && former.required_by.is_some() {
+                may_all_be_unset = Answer::No;
+            } else if former.is_malformed {
+                may_all_be_unset = may_all_be_unset.and(Answer::Unknown);
+            }
+        }
+
+        Ok(match may_all_be_unset {
+            Answer::Yes => Inclusion::Fails(example),
+            // A field that was set to zero no longer counts as set if it has lost its presence.
+            Answer::No if !loses_presence => Inclusion::Holds,
+            _ => Inclusion::Unknown,
+        })
+    }
+}
+
+/// Whether the old message has a oneof with the same options as a new one, and no further fields.
+fn has_same_oneof(old: &Message, oneof: &Oneof, group: &FieldGroup) -> bool {
+    let mut members = group.numbers.iter().filter_map(|number| old.field(*number));
+    let Some(former) = members.find_map(|field| old.oneofs.get(field.oneof? as usize)) else {
+        return false;
+    };
+    let mut numbers = old.numbers_in(former);
+    former.options == oneof.options && numbers.all(|number| group.numbers.contains(&number))
+}
