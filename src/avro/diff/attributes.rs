@@ -36,6 +36,11 @@ pub(super) struct AttributeChanges<'a> {
 }
 
 impl<'a> AttributeChanges<'a> {
+    /// Compares the attributes of a named type or a field itself.
+    pub(super) fn compare_declared(&mut self, old: &'a [JsonMember], new: &'a [JsonMember]) {
+        self.compare(AttributePlace::Declaration, OldNew { old, new });
+    }
+
     /// Compares the attributes in one place. They are sorted by key.
     pub(super) fn compare(&mut self, place: AttributePlace, members: OldNew<&'a [JsonMember]>) {
         let by_key = |old: &&JsonMember, new: &&JsonMember| old.key.cmp(&new.key);

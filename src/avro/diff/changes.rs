@@ -64,21 +64,8 @@ pub(super) fn of_type(matching: &AvroMatching<'_>, ids: OldNew<TypeId>) -> Vec<C
     }));
 
     let mut attributes = AttributeChanges::default();
-    let place = AttributePlace::Declaration;
-    attributes.compare(
-        place,
-        OldNew {
-            old: properties,
-            new: &new.properties,
-        },
-    );
-    attributes.compare(
-        place,
-        OldNew {
-            old: remarks,
-            new: &new.remarks,
-        },
-    );
+    attributes.compare_declared(properties, &new.properties);
+    attributes.compare_declared(remarks, &new.remarks);
     changes.extend(attributes.into_changes());
     changes
 }
@@ -134,21 +121,8 @@ pub(super) fn of_field(
     }));
 
     let mut attributes = AttributeChanges::default();
-    let place = AttributePlace::Declaration;
-    attributes.compare(
-        place,
-        OldNew {
-            old: properties,
-            new: &new.properties,
-        },
-    );
-    attributes.compare(
-        place,
-        OldNew {
-            old: remarks,
-            new: &new.remarks,
-        },
-    );
+    attributes.compare_declared(properties, &new.properties);
+    attributes.compare_declared(remarks, &new.remarks);
     compare_parts(matching, parts, &mut attributes);
     changes.extend(attributes.into_changes());
     changes

@@ -16,7 +16,7 @@ mod places;
 use foldhash::{HashMap, HashSet};
 
 use super::budget::AvroBudget;
-use super::schema::{AvroSchema, TypeId};
+use super::schema::{AvroSchema, AvroType, TypeId};
 use crate::model::OldNew;
 
 /// The pairs of types and fields that are versions of each other.
@@ -76,7 +76,7 @@ impl<'a> AvroMatching<'a> {
     /// Returns whether two types are one type that has a new full name: they are versions of each
     /// other, and neither schema uses the name that the type has in the other.
     pub(super) fn is_rename(&self, ids: OldNew<TypeId>) -> bool {
-        let names = self.schemas.types(ids).map(|avro_type| avro_type.label());
+        let names = self.schemas.types(ids).map(AvroType::label);
         names.old != names.new
             && self.known.contains(&ids)
             && self.used.new.find(names.old).is_none()

@@ -104,7 +104,7 @@ fn corresponding_members(
         unpaired: members.map(|members| members.iter().copied().collect()),
         pairs: Vec::new(),
     };
-    pairing.pair_by_key(|avro_type| avro_type.label());
+    pairing.pair_by_key(AvroType::label);
     pairing.pair_by_key(|avro_type| avro_type.short_name().unwrap_or(avro_type.label()));
     pairing.pair_first(has_alias_for_other, budget);
     pairing.pair_first(is_similar, budget);
