@@ -29,7 +29,7 @@ pub(super) fn problems(
     resolution
         .faults
         .iter()
-        .unique_by(|fault| describer.declaration(fault).name)
+        .unique_by(|fault| describer.place(fault))
         .map(|fault| describer.problem(fault))
         .sorted_by_key(|problem| problem.offsets.new)
         .collect()
@@ -82,6 +82,14 @@ struct FaultyDeclaration {
     offsets: WriterReader<Option<usize>>,
 }
 
+/// Tells the declarations with faults apart. It is small, however long their names are.
+#[derive(PartialEq, Eq, Hash)]
+struct FaultPlace<'a> {
+    /// The type in the new version.
+    type_id: TypeId,
+    field_name: Option<&'a str>,
+}
+
 /// Describes the faults of a resolution in terms of the schemas as people wrote them.
 struct FaultDescriber<'a> {
     /// The schemas before aliases were applied. Renaming keeps the ids of types, so the ids in the
@@ -92,6 +100,20 @@ struct FaultDescriber<'a> {
 }
 
 impl<'a> FaultDescriber<'a> {
+    /// Returns what all faults of one declaration have in common.
+    fn place(&self, fault: &Fault) -> FaultPlace<'a> {
+        match fault.resized {
+            Some(fixed_types) => FaultPlace {
+                type_id: fixed_types.in_new_version(self.direction),
+                field_name: None,
+            },
+            None => FaultPlace {
+                type_id: self.owner_ids(fault).in_new_version(self.direction),
+                field_name: self.field_name(fault),
+            },
+        }
+    }
+
     /// Creates the problem for a fault.
     fn problem(&self, fault: &Fault) -> Problem {
         let declaration = self.declaration(fault);
@@ -160,10 +182,7 @@ impl<'a> FaultDescriber<'a> {
 
         let record_name = self.describe_new_type(self.owner_ids(fault));
         let fields = self.fields(fault);
-
-        // A removed field only has a name in the old version.
-        let OldNew { old, new } = fields.versions(self.direction);
-        let field_name = new.or(old).map_or("", |field| &field.name);
+        let field_name = self.field_name(fault).unwrap_or_default();
 
         FaultyDeclaration {
             name: format!("{record_name}.{field_name}"),
@@ -212,6 +231,12 @@ impl<'a> FaultDescriber<'a> {
     fn fields(&self, fault: &Fault) -> WriterReader<Option<&'a AvroField>> {
         let records = self.schemas.types(self.owner_ids(fault));
         fault.site.fields_in(records)
+    }
+
+    /// Returns the name of the field that a fault is in, as in the new version if that has it.
+    fn field_name(&self, fault: &Fault) -> Option<&'a str> {
+        let OldNew { old, new } = self.fields(fault).versions(self.direction);
+        Some(&new.or(old)?.name)
     }
 
     /// Describes the one of two types that belongs to the new version.
