@@ -4,16 +4,13 @@
 //! `source`. This is the first module that may use all four.
 
 use crate::model::Rule;
-use crate::protobuf::rules::{DIFF_RULES, READ_RULES};
-use crate::{avro, pulsar, source, wording};
+use crate::{avro, protobuf, pulsar, source, wording};
 
 /// Returns all rules, starting with those for Protobuf.
 pub fn all() -> impl Iterator<Item = &'static Rule> {
-    let read_rules = READ_RULES.iter().map(|read_rule| &read_rule.rule);
-    let diff_rules = DIFF_RULES.iter().map(|diff_rule| &diff_rule.rule);
-
-    read_rules
-        .chain(diff_rules)
+    protobuf::rules::RULES
+        .iter()
+        .copied()
         .chain(avro::rules::RULES.iter().copied())
         .chain(pulsar::rules::RULES.iter().copied())
         .chain(source::rules::RULES.iter().copied())

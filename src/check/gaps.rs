@@ -15,6 +15,10 @@ use crate::pulsar::notices;
 use crate::source::Input;
 use crate::source::rules::file_skipped;
 
+const SKIPPED_OPTIONS: &str = "between a source and a descriptor, only the options that protoward \
+                               knows are compared, and there are others: \
+                               to compare all, use two of the same kind";
+
 /// Collects the errors and notices of a timeline.
 pub struct Gaps<'a> {
     /// The versions.
@@ -103,6 +107,9 @@ impl Gaps<'_> {
         for pair in pairs {
             if let (Some(gap), Some(existing)) = (pair.gap, pair.existing) {
                 self.add_gap(gap, timeline.version(existing));
+            }
+            if pair.skips_options {
+                self.notices.push(SKIPPED_OPTIONS.to_owned());
             }
         }
         stated

@@ -20,7 +20,7 @@ pub type AnyClaim = Claim<AnySite>;
 /// Where a claim is, in the terms of whoever made it.
 pub enum AnySite {
     /// Two Protobuf declarations.
-    Protobuf(protobuf::Cause),
+    Protobuf(protobuf::ProtobufSite),
     /// Two Avro declarations.
     Avro(avro::AvroSite),
     /// A whole schema, a file, or something else around the declarations.
@@ -57,6 +57,10 @@ pub struct Pair {
     pub opposite: Vec<AnyClaim>,
     /// How many additions were only counted.
     pub unlisted: usize,
+    /// Whether the proposed version has methods that the existing one lacks.
+    pub adds_methods: bool,
+    /// Whether some options were not compared, because one version is a descriptor set.
+    pub skips_options: bool,
     /// Whether the versions may differ in ways that nobody asked about, and so have no claim.
     pub may_hide_changes: bool,
 }
@@ -108,6 +112,7 @@ impl Pair {
             && self.opposite.is_empty()
             && self.unlisted == 0
             && self.gap.is_none()
+            && !self.skips_options
             && !self.may_hide_changes
     }
 

@@ -38,20 +38,21 @@ impl Change {
 
     /// Makes a change for a value that only the new version has.
     pub(crate) fn added(property: Property, value: impl fmt::Display) -> Self {
-        let values = OldNew {
-            old: None,
-            new: Some(value),
-        };
-        Self::optional(property, values)
+        Self::optional(property, OldNew::only_new(value))
     }
 
     /// Makes a change for a value that only the old version has.
     pub(crate) fn removed(property: Property, value: impl fmt::Display) -> Self {
-        let values = OldNew {
-            old: Some(value),
-            new: None,
-        };
-        Self::optional(property, values)
+        Self::optional(property, OldNew::only_old(value))
+    }
+
+    /// Returns this change of an `element` as one of the field or method that uses its type.
+    pub(crate) fn inside(&self, element: String) -> Self {
+        let property = self.property.clone();
+        Self {
+            property: Property::Inside(Box::new(InnerProperty { element, property })),
+            values: self.values.clone(),
+        }
     }
 
     /// Returns both values, with the word `absent` for one that is not there.
@@ -80,6 +81,8 @@ pub enum Property {
     Number,
     /// The name of a field in JSON.
     JsonName,
+    /// How a value is written in JSON, such as `a number`.
+    JsonForm,
     /// The file that declares something.
     File,
     /// The message around the declaration of a type.
@@ -92,10 +95,8 @@ pub enum Property {
     Label,
     /// What readers see if a field is missing. For an enum of Protobuf, that is its first value.
     Default,
-    /// The oneof that a field is in.
+    /// The fields that are in a oneof.
     Oneof,
-    /// The fields that a oneof has.
-    Fields,
     /// Whether readers can tell a missing field from one that is zero.
     Presence,
     /// Whether a list of numbers is written as one block.

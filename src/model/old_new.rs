@@ -39,6 +39,22 @@ impl<T> OldNew<T> {
 }
 
 impl<T> OldNew<Option<T>> {
+    /// Makes a pair for something that only the old version has.
+    pub fn only_old(old: T) -> Self {
+        Self {
+            old: Some(old),
+            new: None,
+        }
+    }
+
+    /// Makes a pair for something that only the new version has.
+    pub fn only_new(new: T) -> Self {
+        Self {
+            old: None,
+            new: Some(new),
+        }
+    }
+
     /// Returns both values, or `None` if one of them is missing.
     pub fn both(self) -> Option<OldNew<T>> {
         Some(OldNew {

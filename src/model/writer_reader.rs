@@ -3,6 +3,7 @@
 //! A comparison only cares about who writes and who reads, whereas people think of an old and a new
 //! version. The direction of a comparison translates between the two.
 
+use super::broker::Side;
 use super::old_new::OldNew;
 use super::strategy::Direction;
 
@@ -49,6 +50,22 @@ impl<T> WriterReader<T> {
         self.versions(direction).new
     }
 
+    /// Returns the one of a side.
+    pub fn of(self, side: Side) -> T {
+        match side {
+            Side::Writer => self.writer,
+            Side::Reader => self.reader,
+        }
+    }
+
+    /// Pairs the two values of the writer, and the two of the reader.
+    pub fn zip<U>(self, other: WriterReader<U>) -> WriterReader<(T, U)> {
+        WriterReader {
+            writer: (self.writer, other.writer),
+            reader: (self.reader, other.reader),
+        }
+    }
+
     /// Converts both, the writer's first.
     pub fn map<U>(self, mut convert: impl FnMut(T) -> U) -> WriterReader<U> {
         WriterReader {
@@ -58,16 +75,12 @@ impl<T> WriterReader<T> {
     }
 }
 
-// The comparison of Protobuf schemas indexes its pairs by side, so it needs them as arrays.
-impl Direction {
-    /// Orders an old and a new value as `[writer, reader]`.
-    pub fn writer_reader<T>(self, versions: OldNew<T>) -> [T; 2] {
-        let WriterReader { writer, reader } = WriterReader::from_versions(versions, self);
-        [writer, reader]
-    }
-
-    /// Tells which of a writer and a reader is the old one. This undoes [`Self::writer_reader`].
-    pub fn old_new<T>(self, [writer, reader]: [T; 2]) -> OldNew<T> {
-        WriterReader { writer, reader }.versions(self)
+impl<T> WriterReader<Option<T>> {
+    /// Returns both values, or `None` if one of them is missing.
+    pub fn both(self) -> Option<WriterReader<T>> {
+        Some(WriterReader {
+            writer: self.writer?,
+            reader: self.reader?,
+        })
     }
 }

@@ -1,110 +1,148 @@
-//! Decides whether changed files only add things, so that files which import them need not be read.
+//! Decides whether changed files only add things, so that the files that import them need not be
+//! read.
 
-#![expect(clippy::disallowed_names, reason = "old style, to be replaced")]
+use std::borrow::Cow;
 
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
-use super::FileSet;
-use super::comparison::{Options, compare_files};
+use super::claim::ComparisonRequest;
+use super::comparison::Compared;
+use super::descriptor::features::EDITION_2024;
+use super::descriptor::options::Behavior;
 use super::diff::Earlier;
-use super::packages::PackageHistory;
-use super::rules::field_behavior_changed::is_required;
-use super::schema::{Enum, FileId, ImportKind, Pool};
-use crate::model::{Direction, Levels, OldNew};
+use super::matching::Matching;
+use super::rules::{added, deprecated};
+use super::schema::{ElementId, Enum, EnumValue, FileId, Import, ImportKind, Pool};
+use super::{FileSet, PackageHistory, ProtobufClaim, http};
+use crate::model::{Direction, OldNew};
 
-/// Whether no rule finds more than additions and deprecations, in any profile but `pulsar`. Nobody needs to know who uses those.
+/// Whether no rule finds more than additions and deprecations, in any profile but `pulsar`. Nobody
+/// needs to know who uses those.
 pub fn only_adds(files: OldNew<&FileSet>, earlier: &[Earlier]) -> bool {
-    let earlier = &|| earlier.to_vec();
-    let options = Options {
-        directions: &Direction::BOTH,
-        as_broker: false,
-        is_wanted: &|_| true,
-        earlier,
-    };
-    let compared = compare_files(files, &PackageHistory::default(), options);
+    if !files.old.broken().is_empty() || !files.new.broken().is_empty() {
+        return false;
+    }
     // An extension may have the number of one in any other file.
-    let extensions = files.map(|files| {
-        let extending = files
-            .own_files()
-            .iter()
-            .map(|id| &files.pool()[*id])
-            .filter(|file| file.has_extensions);
-        extending
-            .map(|file| (&file.name, files.text(&file.name)))
-            .collect::<HashMap<_, _>>()
-    });
-    files.old.broken().is_empty()
-        && files.new.broken().is_empty()
-        && extensions.old == extensions.new
-        && !compared.is_incomplete
-        && compared.differences.iter().all(
-            |difference @ super::difference::Found { site: cause, .. }| {
-                // A request in any other file may use a new field.
-                let field = cause.at.new.and_then(|it| files.new.pool().field(it));
-                difference.levels == Levels::Info && !field.is_some_and(is_required)
-            },
-        )
+    if extending_texts(files.old) != extending_texts(files.new) {
+        return false;
+    }
+
+    let request = ComparisonRequest {
+        directions: &Direction::BOTH,
+        is_wanted: &|_| true,
+        earlier: &|| earlier.to_vec(),
+    };
+    let matching = Matching::of_files(files, &PackageHistory::default());
+    let compared = Compared::new(&matching, request);
+
+    let is_local = |claim| concerns_no_other_file(files.new.pool(), claim);
+    !compared.is_incomplete && compared.claims.iter().all(is_local)
 }
 
-/// The names of the own files that may mean something else to those that import them: a new type can hide one with the same name in
-/// another package, and a new value of a closed enum is a break if a field uses it.
+/// Returns the texts of the own files that declare extensions, by their names.
+fn extending_texts(files: &FileSet) -> HashMap<&str, Option<Cow<'_, [u8]>>> {
+    let own_files = files.own_files().iter().map(|id| &files.pool()[*id]);
+    own_files
+        .filter(|file| file.has_extensions)
+        .map(|file| (&*file.name, files.text(&file.name)))
+        .collect()
+}
+
+fn concerns_no_other_file(pool: &Pool, claim: &ProtobufClaim) -> bool {
+    if *claim.rule == deprecated::RULE {
+        return true;
+    }
+    let Some(declaration) = claim.site.location.declarations.new else {
+        return false;
+    };
+
+    let matters_elsewhere = match declaration {
+        // A request in any other file may use the message.
+        ElementId::Field(..) => pool
+            .field(declaration)
+            .is_some_and(|field| field.behaviors.has(Behavior::Required)),
+        // A route may shadow one in another file of the package.
+        ElementId::Method(..) => pool.method(declaration).is_some_and(http::has_route),
+        ElementId::Service(id) => pool[id].methods.iter().any(http::has_route),
+        _ => false,
+    };
+    *claim.rule == added::RULE && !matters_elsewhere
+}
+
+/// Returns the names of the own files that may mean something else to those that import them: a new
+/// type can hide one with the same name in another package, and a new value of a closed enum is a
+/// break if a field uses it.
 pub fn changed_for_importers(files: OldNew<&FileSet>) -> HashSet<&str> {
     let pools = files.map(|files| &**files.pool());
-    let old_ids: HashMap<&str, FileId> = files
-        .old
-        .own_files()
-        .iter()
-        .map(|id| (&*pools.old[*id].name, *id))
-        .collect();
-    let mut changed: HashSet<&str> = old_ids
-        .keys()
-        .filter(|name| !files.new.texts.contains_key(**name))
-        .copied()
-        .collect();
-    // Imports come before their files.
-    for (id, file) in pools
-        .new
-        .file_ids()
-        .zip(&pools.new.files)
-        .filter(|(id, _)| files.new.is_own(*id))
-    {
-        // The pool has neither the extension ranges, nor which types are `local`.
-        let may_refuse = &*file.dialect >= "edition 2024" && file.dialect.starts_with("edition")
-            || pools.new.messages_of(id).any(|it| pools.new[it].extensible);
-        let is_same = old_ids.get(&*file.name).is_some_and(|old| {
-            surface(pools.old, *old) == surface(pools.new, id)
-                && (!may_refuse || files.old.text(&file.name) == files.new.text(&file.name))
-        });
-        let passes_on = file
-            .imports
-            .iter()
-            .any(|it| it.kind == ImportKind::Public && changed.contains(&*it.path));
-        changed.extend((!is_same || passes_on).then_some(&*file.name));
+    let old_files = files.old.own_files().iter();
+    let old_ids: HashMap<&str, FileId> = old_files.map(|id| (&*pools.old[*id].name, *id)).collect();
+
+    let mut changed: HashSet<&str> = old_ids.keys().copied().collect();
+    changed.retain(|name| !files.new.texts.contains_key(*name));
+
+    // Imports come before their files, so it is known by then whether they changed.
+    for new in pools.new.file_ids().filter(|id| files.new.is_own(*id)) {
+        let file = &pools.new[new];
+        let is_same = old_ids
+            .get(&*file.name)
+            .is_some_and(|&old| FileSurface::of(pools.old, old) == FileSurface::of(pools.new, new));
+
+        let may_refuse_uses = file.edition >= EDITION_2024
+            || pools
+                .new
+                .messages_of(new)
+                .any(|id| pools.new[id].extensible);
+        let is_risky = may_refuse_uses && files.old.text(&file.name) != files.new.text(&file.name);
+
+        let mut imports = file.imports.iter();
+        let forwards_change = imports
+            .any(|import| import.kind == ImportKind::Public && changed.contains(&*import.path));
+
+        if !is_same || is_risky || forwards_change {
+            changed.insert(&file.name);
+        }
     }
     changed
 }
 
 /// What other files depend on.
-fn surface(pool: &Pool, id: FileId) -> impl PartialEq {
-    let messages = pool
-        .messages_of(id)
-        .map(|it| &pool[it])
-        .filter(|it| it.parent.is_none() || it.extensible);
-    let messages = messages.map(|it| (&it.name, it.extensible)).collect_vec();
-    let is_exact =
-        |it: &Enum| it.closed || !it.values.iter().map(|value| value.number).all_unique();
-    let enums = pool
-        .enums_of(id)
-        .iter()
-        .map(|it| (&it.name, is_exact(it).then_some(&it.values)))
-        .collect_vec();
-    let services: Vec<_> = pool.services_of(id).iter().map(|it| &it.name).collect();
-    (
-        &pool[id].package,
-        &pool[id].imports,
-        messages,
-        enums,
-        services,
-    )
+#[derive(PartialEq)]
+struct FileSurface<'p> {
+    package: &'p str,
+    imports: &'p [Import],
+    /// The messages that can hide others or be extended, and whether they can be extended.
+    messages: Vec<(&'p str, bool)>,
+    /// The enums, each with its values if a new one can matter.
+    enums: Vec<(&'p str, Option<&'p [EnumValue]>)>,
+    services: Vec<&'p str>,
+}
+
+impl<'p> FileSurface<'p> {
+    fn of(pool: &'p Pool, id: FileId) -> Self {
+        let messages = pool
+            .messages_of(id)
+            .map(|id| &pool[id])
+            .filter(|message| message.parent.is_none() || message.extensible)
+            .map(|message| (&*message.name, message.extensible));
+        let enums = pool.enums_of(id).iter();
+        let services = pool.services_of(id).iter();
+
+        Self {
+            package: &pool[id].package,
+            imports: &pool[id].imports,
+            messages: messages.collect(),
+            enums: enums
+                .map(|enumeration| (&*enumeration.name, exact_values(enumeration)))
+                .collect(),
+            services: services.map(|service| &*service.name).collect(),
+        }
+    }
+}
+
+/// Returns the values of an enum that is closed or has aliases.
+fn exact_values(enumeration: &Enum) -> Option<&[EnumValue]> {
+    let mut numbers = enumeration.values.iter().map(|value| value.number);
+    let is_exact = enumeration.closed || !numbers.all_unique();
+    is_exact.then_some(&enumeration.values)
 }

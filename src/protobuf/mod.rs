@@ -1,11 +1,15 @@
 //! Everything that knows Protobuf: how schemas are parsed and linked, and how two versions differ.
 //!
 //! `syntax` parses a source into a `descriptor`, `link` joins descriptors to a `schema`, and a
-//! [`FileSet`] is the result. `matching` pairs the types of two versions. `options` reads routes
-//! and validation rules.
+//! [`FileSet`] is the result. `options` compares options by value; `validation` and `http` know
+//! what some of them mean.
 //!
-//! `compare` walks over the pairs as a reader would, `diff` lists the edits, and the `rules` say
-//! what is wrong with either.
+//! A comparison has three steps, which `comparison` takes:
+//!
+//! 1. `matching` decides which declarations are versions of each other.
+//! 2. `diff` lists everything that differs between them.
+//! 3. The `rules` claim the changes that they understand, and report the rest. For those about who
+//!    can read whom, `read` chooses the declarations, and `impact` says what happens to values.
 
 pub mod descriptor;
 pub mod schema;
@@ -20,33 +24,33 @@ mod file_set;
 pub mod descriptor_set;
 mod paths;
 mod packages;
-mod former_root;
 mod matching;
-mod impact;
-mod change;
 mod diff;
-pub mod rules;
-pub mod compare;
+mod impact;
 mod example;
-mod users;
-mod routes;
-mod difference;
+mod claim;
+pub mod rules;
+pub mod read;
 mod comparison;
+mod users;
 mod additions;
 mod fix;
 
 pub use additions::{changed_for_importers, only_adds};
-pub use change::{Change, Context, FreeNumbers};
-pub use comparison::{Compared, Options, adds_methods, compare_files, compare_roots};
-pub use diff::{Earlier, files_with_new_members};
-pub use difference::Cause;
+pub use claim::{
+    Claims, ComparisonRequest, FieldPair, FreeNumbers, MessagePair, ProtobufClaim, ProtobufSite,
+    Reading,
+};
+pub use comparison::Compared;
+pub use diff::{Diff, Earlier, Edit, Site};
+#[cfg(test)]
+pub use example::{MatchBy, PooledMessage, ProtobufEvidence};
 pub use file_set::{BrokenFile, FileSet, MAX_ERRORS};
 pub use fix::{FixEffect, Fixer, objection};
-pub use former_root::former_root;
+pub use impact::{ImpactDepth, UnreadableValue, set_with_another, unreadable_values};
+pub use matching::{Coverage, Matching, former_root};
 pub use packages::PackageHistory;
 pub use paths::{is_test_or_third_party, shared_parts};
 pub use source_info::SourceInfo;
 pub use source_text::SourceText;
 pub use users::{Usage, Users};
-#[cfg(test)]
-pub use {example::MatchBy, example::PooledMessage, example::ProtobufEvidence, matching::Start};

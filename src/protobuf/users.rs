@@ -8,9 +8,8 @@ use std::collections::BTreeSet;
 use foldhash::HashMap;
 
 use super::FileSet;
-use super::change::Site;
 use super::schema::{ElementId, MessageId, Pool, Target};
-use crate::model::UsedBy;
+use crate::model::{OldNew, UsedBy};
 
 /// How many names [`UsedBy`] contains.
 const MAX_NAMED_USERS: usize = 3;
@@ -100,8 +99,8 @@ impl<'p> Users<'p> {
     /// `site` has the ids of the declaration in the old and the new version, and `old_pool` is the
     /// old version. Returns `None` if the new version no longer has the declaration's file, or if
     /// earlier calls have used up [`MAX_STEPS`].
-    pub fn usage(&mut self, site: Site, old_pool: &Pool) -> Option<Usage> {
-        let Site {
+    pub fn usage(&mut self, site: OldNew<Option<ElementId>>, old_pool: &Pool) -> Option<Usage> {
+        let OldNew {
             old: old_declaration,
             new: Some(declaration),
         } = site

@@ -6,7 +6,8 @@
 //!
 //! A [`StoredSchema`] is one version of a topic's schema. A [`SchemaProposal`] offers a new one to
 //! the registry, and its [`RegistryPlan`] lists the comparisons and refusals that follow. The
-//! comparisons themselves are the job of `protobuf` and `avro`.
+//! rules are those of `protobuf` and `avro`. `native_checker` and `avro_checker` know which of their
+//! claims the broker rejects, and in which order.
 
 pub mod base_64;
 pub mod envelope;
@@ -19,6 +20,7 @@ pub mod rules;
 mod refusal;
 pub mod line;
 mod avro_checker;
+pub mod native_checker;
 mod plan;
 mod registry;
 mod client;

@@ -69,9 +69,7 @@ impl Refusal {
         match self {
             Self::AlwaysIncompatible => &always_incompatible::RULE,
             Self::UnknownStrategy => &unknown_strategy::RULE,
-            Self::Invalid(_, unreadable) if unreadable.unsupported => {
-                &unsupported_feature::RULE.rule
-            }
+            Self::Invalid(_, unreadable) if unreadable.unsupported => &unsupported_feature::RULE,
             Self::Invalid(..) | Self::Union => &schema_reconstruction_failed::RULE,
             Self::Other(_) => &registry_rejects::RULE,
         }

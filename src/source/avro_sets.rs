@@ -129,13 +129,13 @@ pub(super) fn split(mut history: History, is_audit: bool) -> Vec<History> {
 
 /// An Avro schema that only the new version of a directory has.
 pub(super) fn new(name: &str, file: &Origin) -> StatedClaim {
-    StatedClaim::stated(&added::RULE.rule, name, added::describe("schema", name)).in_file(file)
+    StatedClaim::stated(&added::RULE, name, added::describe("schema", name)).in_file(file)
 }
 
 /// An Avro schema that only the old version of a directory has.
 pub(super) fn removed(name: &str, file: &Origin) -> StatedClaim {
     let description = message_removed::describe_removed("schema", name);
-    StatedClaim::stated(&message_removed::RULE.rule, name, description).in_file(file)
+    StatedClaim::stated(&message_removed::RULE, name, description).in_file(file)
 }
 
 fn is_same(old: &Input, new: &Input) -> bool {

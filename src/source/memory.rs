@@ -10,7 +10,7 @@ use super::context::LoadContext;
 use super::input::{History, Input};
 use crate::model::{OldNew, Origin, Result};
 use crate::protobuf::link::{Declarations, link};
-use crate::protobuf::{self, Earlier, syntax};
+use crate::protobuf::{Diff, Earlier, Matching, PackageHistory, syntax};
 
 /// The files with new members, as they were before the latest existing version, if that is a commit.
 pub(super) fn recall(
@@ -26,11 +26,8 @@ pub(super) fn recall(
     else {
         return Ok(Vec::new());
     };
-    let files = protobuf::files_with_new_members(OldNew {
-        old: old.pool(),
-        new: new.pool(),
-    })
-    .into_iter();
+    let matching = Matching::of_files(OldNew { old, new }, &PackageHistory::default());
+    let files = Diff::new(&matching).files_with_newcomers().into_iter();
     let in_git = files.filter_map(|id| {
         Some((
             old.origin(id).filter(|it| it.is_in_git())?.path(),

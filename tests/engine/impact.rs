@@ -2,11 +2,10 @@
 
 use std::sync::Arc;
 
-use super::schemas::link_root;
+use super::schemas::{link_root, worst_impact};
 use crate::model::Impact;
-use crate::protobuf::compare::{Scope, can_read_files};
-use crate::protobuf::schema::{MessageId, Pool};
-use crate::protobuf::{MatchBy, PooledMessage, ProtobufEvidence, Start, syntax};
+use crate::protobuf::schema::{MessageId, Pool, Schema};
+use crate::protobuf::{MatchBy, PooledMessage, ProtobufEvidence, syntax};
 
 const TYPES: [&str; 19] = [
     "int32", "int64", "uint32", "uint64", "sint32", "sint64", "bool", "fixed32", "fixed64",
@@ -71,18 +70,9 @@ fn no_message_shows_more_than_the_impact() {
     for (writer, old) in &all {
         for (reader, new) in &all {
             let pair = [MessageId(0); 2];
-            let found = can_read_files(
-                [writer, reader],
-                &[Start {
-                    pair,
-                    replaced: None,
-                }],
-                &[],
-                Scope::Files,
-                None,
-            );
-            let impacts = found.iter().filter_map(|it| it.impact);
-            let impact = impacts.max().unwrap_or(Impact::None);
+            let [written, read] =
+                [writer, reader].map(|pool| Schema::new(Arc::clone(pool), pair[0]));
+            let impact = worst_impact(&written, &read).expect("a known impact");
             let evidence = ProtobufEvidence {
                 writer: PooledMessage {
                     pool: Arc::clone(writer),

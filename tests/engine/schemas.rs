@@ -7,9 +7,12 @@ use base64::engine::general_purpose::STANDARD;
 use clap::ValueEnum;
 
 use super::encode::encode_set;
+use crate::model::{Direction, Impact, OldNew};
 use crate::protobuf::descriptor::FileDescriptor;
 use crate::protobuf::link::{Declarations, link};
 use crate::protobuf::schema::{Pool, Schema};
+use crate::protobuf::{Compared, ComparisonRequest, Matching};
+use crate::pulsar::native_checker::{self, BrokerReading};
 use crate::source::InputType;
 use crate::{Source, Strategy, Subject};
 
@@ -66,4 +69,35 @@ pub(crate) fn subject(
 pub(crate) fn strategy(name: &str) -> Strategy {
     let ignore_case = false;
     ValueEnum::from_str(name, ignore_case).unwrap_or(Strategy::Undefined)
+}
+
+/// What Pulsar's broker says about a reader of a writer's values.
+pub(crate) fn can_read(writer: &Schema, reader: &Schema) -> BrokerReading {
+    let matching = Matching::of_roots(OldNew {
+        old: writer,
+        new: reader,
+    });
+    native_checker::can_read(&matching, Direction::Backward)
+}
+
+/// The worst that the rules say can happen to a value in binary data, by the specification. It is
+/// `None` if they do not know.
+pub(crate) fn worst_impact(writer: &Schema, reader: &Schema) -> Option<Impact> {
+    let matching = Matching::of_roots(OldNew {
+        old: writer,
+        new: reader,
+    });
+    let request = ComparisonRequest {
+        directions: &[Direction::Backward],
+        is_wanted: &|_| false,
+        earlier: &Vec::new,
+    };
+
+    let mut worst = Impact::None;
+    for claim in Compared::new(&matching, request).claims {
+        if claim.counts_for(Direction::Backward) {
+            worst = worst.max(claim.impact?);
+        }
+    }
+    Some(worst)
 }

@@ -11,10 +11,10 @@ use clap::ValueEnum;
 use super::encode::assert_read_back;
 use super::reference::compare::compare_sets;
 use super::render;
+use super::schemas::can_read;
 use crate::cli::edit::apply;
 use crate::model::{Direction, Levels, OldNew};
 use crate::output::{self, Format, Style};
-use crate::protobuf::compare::can_read;
 use crate::protobuf::descriptor::decode::decode_set;
 use crate::protobuf::objection;
 use crate::protobuf::schema::{ElementId, MessageId, Schema};
@@ -280,11 +280,7 @@ fn inspect(input: &Input) {
 
 /// A schema reads itself, if the contract covers it and it is within the work limit.
 fn reads_itself(schema: &Schema) {
-    for violation in can_read(schema, schema).violations {
-        assert_eq!(
-            violation.rule.rule.levels,
-            Levels::Undecided,
-            "{violation:?}"
-        );
+    for claim in can_read(schema, schema).claims {
+        assert_eq!(claim.levels, Levels::Undecided, "{:?}", claim.rejection);
     }
 }

@@ -96,7 +96,7 @@ fn rule_for(kind: ProblemKind) -> ProblemRule {
             }
         }
         ProblemKind::RenamedNamespace => ProblemRule {
-            rule: &package_renamed::RULE.rule,
+            rule: &package_renamed::RULE,
             describe: describe_renamed_namespace,
         },
     }

@@ -101,12 +101,12 @@ impl AvroCause {
         match self {
             Self::Reading(problem) => rule_for(problem.kind).rule,
             Self::UnneededDefault => &avro_values_affected::RULE,
-            Self::Added(_) => &added::RULE.rule,
-            Self::FieldRemoved => &field_removed::RULE.rule,
-            Self::SymbolRemoved => &enum_value_removed::RULE.rule,
+            Self::Added(_) => &added::RULE,
+            Self::FieldRemoved => &field_removed::RULE,
+            Self::SymbolRemoved => &enum_value_removed::RULE,
             Self::TypeUnused(_) | Self::Edited => &edited::RULE,
             Self::OptionChanged => &option_changed::RULE,
-            Self::LimitExceeded => &comparison_limit_exceeded::RULE.rule,
+            Self::LimitExceeded => &comparison_limit_exceeded::RULE,
         }
     }
 }

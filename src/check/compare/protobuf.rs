@@ -5,11 +5,12 @@ use super::super::timeline::Timeline;
 use super::job::ComparisonJob;
 use crate::model::{Calls, Checker, Level, OldNew, Profile, Rule};
 use crate::protobuf::rules::added;
-use crate::protobuf::{self, Compared, Earlier, FileSet};
+use crate::protobuf::{Compared, ComparisonRequest, Earlier, FileSet, Matching};
+use crate::pulsar::native_checker::{self, BrokerComparison};
 
 /// Compares two versions.
 pub fn compare(job: &ComparisonJob<'_>) -> Pair {
-    let Some(compared) = run_engine(job) else {
+    let Some(BrokerComparison { compared, work }) = run_engine(job) else {
         return Pair {
             is_identical: true,
             gap: find_gap(job, &Compared::default()),
@@ -19,19 +20,21 @@ pub fn compare(job: &ComparisonJob<'_>) -> Pair {
 
     let gap = find_gap(job, &compared);
     let unlisted = if counts_additions(job.timeline) && job.is_latest() {
-        compared.additions.len()
+        compared.unlisted_additions
     } else {
         0
     };
     let (claims, opposite) = compared
-        .differences
+        .claims
         .into_iter()
         .map(|claim| claim.map_site(AnySite::Protobuf))
         .partition(|claim| claim.counts_for_any(job.directions()));
 
     Pair {
         gap,
-        work: compared.work,
+        work,
+        adds_methods: compared.adds_methods,
+        skips_options: compared.skips_options,
         claims,
         opposite,
         unlisted,
@@ -50,11 +53,7 @@ pub fn calls(timeline: &Timeline<'_>, pairs: &[Pair]) -> Calls {
         return Calls::None;
     }
 
-    let adds_methods = pairs
-        .iter()
-        .filter_map(|pair| files(timeline, pair.indices()?))
-        .any(protobuf::adds_methods);
-    if adds_methods {
+    if pairs.iter().any(|pair| pair.adds_methods) {
         Calls::New
     } else {
         Calls::Known
@@ -62,33 +61,42 @@ pub fn calls(timeline: &Timeline<'_>, pairs: &[Pair]) -> Calls {
 }
 
 /// Returns what the engine finds, or `None` if there is nothing for it to compare.
-fn run_engine(job: &ComparisonJob<'_>) -> Option<Compared> {
+fn run_engine(job: &ComparisonJob<'_>) -> Option<BrokerComparison> {
     let timeline = job.timeline;
     let counts_additions = counts_additions(timeline);
     let is_wanted = |rule: &Rule| {
-        let is_only_counted = counts_additions && *rule == added::RULE.rule;
+        let is_only_counted = counts_additions && *rule == added::RULE;
         !is_only_counted && job.is_wanted(rule)
     };
-    let options = protobuf::Options {
+    let request = ComparisonRequest {
         directions: job.directions(),
-        as_broker: timeline.profile == Profile::Pulsar
-            && job.question.broker.checker == Checker::Advanced,
         is_wanted: &is_wanted,
         earlier: &|| earlier_versions(job),
     };
+    let asks_broker =
+        timeline.profile == Profile::Pulsar && job.question.broker.checker == Checker::Advanced;
 
     if let Some(files) = files(timeline, job.indices) {
         if files.old.pool() == files.new.pool() {
             return None;
         }
-        return Some(protobuf::compare_files(files, &timeline.packages, options));
+        let matching = Matching::of_files(files, &timeline.packages);
+        if asks_broker {
+            return Some(native_checker::compare_files(&matching, request).into());
+        }
+        return Some(Compared::new(&matching, request).into());
     }
 
     let roots = job.indices.map(|index| {
         let stored = timeline.stored(index, job.component)?;
         stored.protobuf(timeline.profile).ok()
     });
-    Some(protobuf::compare_roots(roots.both()?.as_ref(), options))
+    let roots = roots.both()?;
+    let matching = Matching::of_roots(roots.as_ref());
+    if asks_broker {
+        return Some(native_checker::compare_roots(&matching, request));
+    }
+    Some(Compared::new(&matching, request).into())
 }
 
 /// Returns two versions, if whole files are compared.
@@ -98,7 +106,7 @@ fn files<'a>(timeline: &Timeline<'a>, indices: OldNew<usize>) -> Option<OldNew<&
 
 /// Whether additions are only counted, and do not become claims.
 fn counts_additions(timeline: &Timeline<'_>) -> bool {
-    timeline.subject.is_brief && timeline.highest_level(&added::RULE.rule) == Level::Info
+    timeline.subject.is_brief && timeline.highest_level(&added::RULE) == Level::Info
 }
 
 /// Returns the versions before the existing one, newest first. They show which numbers and names

@@ -129,7 +129,7 @@ impl<'a> Describer<'a> {
 
     fn put_into_words(&mut self, judged: JudgedClaim<'_>) -> Description {
         match &judged.claim.site {
-            AnySite::Protobuf(site) => self.protobuf.describe(judged.pair, site),
+            AnySite::Protobuf(site) => self.protobuf.describe(judged.pair, judged.claim, site),
             AnySite::Avro(site) => site.describe(judged.claim),
             AnySite::Stated(site) => site.description.clone(),
         }

@@ -8,7 +8,7 @@ use super::super::pair::{AnyClaim, AnySite, Pair};
 use super::super::timeline::Timeline;
 use crate::model::{Component, Description, Evidence, Fix, Levels, Location, Occurrence, OldNew};
 use crate::protobuf::schema::{ElementId, Pool};
-use crate::protobuf::{self, Cause, FixEffect, Fixer, FreeNumbers, Usage, Users};
+use crate::protobuf::{FixEffect, Fixer, FreeNumbers, ProtobufSite, Usage, Users};
 use crate::source::{History, Input};
 
 /// Describes and fixes the claims about Protobuf in one timeline.
@@ -30,7 +30,7 @@ impl<'a> ProtobufDescriber<'a> {
     }
 
     /// Lets the rule put a claim of this pair into words.
-    pub fn describe(&mut self, pair: &Pair, site: &Cause) -> Description {
+    pub fn describe(&mut self, pair: &Pair, claim: &AnyClaim, site: &ProtobufSite) -> Description {
         let timeline = self.timeline;
         let Some(pools) = pools(timeline, pair) else {
             return Description::default();
@@ -38,15 +38,9 @@ impl<'a> ProtobufDescriber<'a> {
 
         let existing = pair.existing.map(|index| timeline.version(index).as_ref());
         let proposed = timeline.later_version(pair.proposed);
-        let mut context = protobuf::Context {
-            places: Occurrence::places_of(existing, proposed.as_deref()),
-            numbers: &mut self.numbers,
-        };
-        let change = protobuf::Change {
-            pools: pools.as_ref().map(Arc::as_ref),
-            at: declarations(site),
-        };
-        (site.describe)(&change, &mut context)
+        let places = Occurrence::places_of(existing, proposed.as_deref());
+        let pools = pools.as_ref().map(Arc::as_ref);
+        site.describe(claim, pools, &places, &mut self.numbers)
     }
 
     /// Returns the edit that adds the statements of a claim to the proposed file, if that can be
@@ -98,8 +92,8 @@ impl<'a> UsageFinder<'a> {
 }
 
 /// Returns the declarations that a claim points at in both versions.
-pub fn declarations(site: &Cause) -> OldNew<Option<ElementId>> {
-    site.at
+pub fn declarations(site: &ProtobufSite) -> OldNew<Option<ElementId>> {
+    site.location.positions()
 }
 
 /// Returns the position of a declaration in the version with this index.
@@ -116,8 +110,8 @@ pub fn locate(
 }
 
 /// Returns what it takes to make an example for a claim, if there can be one.
-pub fn evidence(site: &Cause) -> Option<Box<dyn Evidence>> {
-    Some(Box::new(site.evidence.clone()?))
+pub fn evidence(site: &ProtobufSite) -> Option<Box<dyn Evidence>> {
+    Some(site.evidence.clone()?)
 }
 
 /// Whether a claim comes with statements that correct it.

@@ -6,9 +6,8 @@ use itertools::Itertools;
 
 use crate::model::{ErrorKind, Fingerprint, InputError, Location, Origin, Verdict};
 use crate::protobuf::FileSet;
-use crate::protobuf::compare::Scan;
-use crate::protobuf::rules::Facts;
 use crate::protobuf::schema::{ElementId, EnumId, File, FileId, MessageId, Pool, Target};
+use crate::pulsar::native_checker::Scan;
 use crate::pulsar::{SchemaType, StoredSchema, Unreadable};
 use crate::source::Input;
 
@@ -220,19 +219,12 @@ fn incomparable_parts(
     locate: impl Fn(ElementId) -> Option<Location>,
 ) -> Vec<IncomparablePart> {
     let mut parts = Vec::new();
-    for violation in &scan.violations {
-        let Facts::Unsupported { detail, .. } = &violation.facts else {
-            continue;
-        };
-        // A violation has a declaration for the writer and one for the reader. A scan looks at only
-        // one schema, and treats it as the writer's.
-        let [writer_declaration, _] = violation.declarations;
-
+    for unsupported in &scan.unsupported {
         parts.push(IncomparablePart {
-            path: violation.path.clone(),
-            field: violation.field,
-            detail: detail.to_string(),
-            location: writer_declaration.and_then(&locate),
+            path: unsupported.path.clone(),
+            field: unsupported.field,
+            detail: unsupported.construct.to_string(),
+            location: locate(unsupported.declaration),
         });
     }
     parts

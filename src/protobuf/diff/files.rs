@@ -1,59 +1,129 @@
-//! Finds out which files are versions of each other, and which declarations left theirs.
+//! Compares two files, and two services or methods.
 
-use foldhash::HashSet;
+use std::collections::BTreeSet;
 
-use crate::model::OldNew;
-use crate::protobuf::FileSet;
-use crate::protobuf::link::import_root;
-use crate::protobuf::schema::{ElementId, File, FileId};
+use super::changes::ChangeList;
+use super::values;
+use crate::model::{Change, OldNew, Property};
+use crate::protobuf::matching::Matching;
+use crate::protobuf::schema::{ElementId, File, FileId, MessageId, Method, Service, ServiceId};
 
-type ElementPair = OldNew<ElementId>;
+/// Returns what differs between two files, apart from their declarations.
+pub(super) fn file_changes(matching: &Matching<'_>, ids: OldNew<FileId>) -> Vec<Change> {
+    let files = matching.pools.get(ids);
+    let new = files.new;
+    let File {
+        name,
+        package,
+        dialect,
+        imports,
+        is_deprecated,
+        options,
+        is_broken,
+        // These follow from the dialect and the features.
+        edition: _,
+        unsupported_syntax: _,
+        unsupported_feature: _,
+        error: _,
+        // Extension fields are members of the messages that they extend.
+        has_extensions: _,
+        // A source and its descriptor are the same file.
+        format: _,
+    } = files.old;
 
-/// The own files that have a declaration in common, and the top-level declarations that are in another file now.
-pub(super) fn pair(
-    files: OldNew<&FileSet>,
-    kept: &[ElementPair],
-) -> (Vec<OldNew<FileId>>, Vec<ElementPair>) {
-    let (mut same, mut moved, mut seen) = (Vec::new(), Vec::new(), HashSet::default());
-    let pools = files.map(|it| &**it.pool());
-    let is_top_level = |it: &&ElementPair| {
-        pools
-            .old
-            .parent(it.old)
-            .or(pools.new.parent(it.new))
-            .is_none()
-    };
-    for pair in kept.iter().filter(is_top_level) {
-        let ids = pools.zip(*pair).map(|(pool, at)| pool.file(at));
-        if same.last() == Some(&ids) {
-            continue;
-        }
-        let is_own = files.zip(ids).map(|(it, id)| it.is_own(id));
-        let OldNew { old, new } = pools.get(ids);
-        let is_same = if files.old.is_tree && files.new.is_tree {
-            // The names in a descriptor set start at an import directory, which may be anywhere in a tree of sources.
-            let is_end = |one: &File, other: &File| other.name.ends_with(&format!("/{}", one.name));
-            let is_mixed = files.old.has_sources() != files.new.has_sources();
-            old.name == new.name
-                || import_path(old) == import_path(new)
-                || is_mixed && (is_end(old, new) || is_end(new, old))
-        } else {
-            // A single file may have any name.
-            files.old.is_tree || files.new.is_tree || is_own.old == is_own.new
-        };
-        if old.is_broken || new.is_broken || !is_own.old && !is_own.new {
-            continue;
-        }
-        if !is_same {
-            moved.push(*pair);
-        } else if seen.insert(ids) {
-            same.push(ids);
+    // Too little is known about a file with errors. These are reported instead.
+    if *is_broken || new.is_broken {
+        return Vec::new();
+    }
+
+    let mut changes = ChangeList::default();
+    if !matching.is_same_place(ids) {
+        changes.compare(Property::Name, name, &new.name);
+    }
+    changes.compare(Property::Package, package, &new.package);
+    changes.compare(Property::Syntax, dialect, &new.dialect);
+
+    // Other imports only matter through the types that fields get from them.
+    if *imports != new.imports {
+        let public: OldNew<BTreeSet<&str>> = files.map(|file| file.public_imports().collect());
+        if public.old != public.new {
+            let texts = public.map(|paths| values::list(paths.iter()));
+            changes.add(Property::PublicImports, texts);
         }
     }
-    (same, moved)
+
+    changes.compare(Property::Deprecated, is_deprecated, &new.is_deprecated);
+    changes.compare_options(
+        matching.pools,
+        ids.map(ElementId::File),
+        options,
+        &new.options,
+    );
+    changes.0
 }
 
-/// The name of a file without the directories above those of its package.
-fn import_path(file: &File) -> &str {
-    file.name[import_root(&file.name, &file.package).map_or(0, str::len)..].trim_start_matches('/')
+/// Returns what differs between two services, apart from their methods and their files.
+pub(super) fn service_changes(matching: &Matching<'_>, ids: OldNew<ServiceId>) -> Vec<Change> {
+    let OldNew { old, new } = matching.pools.get(ids);
+    let Service {
+        name,
+        is_deprecated,
+        options,
+        // Whether it left its file is asked in the same way for all declarations.
+        file: _,
+        // They have edits of their own.
+        methods: _,
+        // The order of declarations is no change.
+        index: _,
+    } = old;
+
+    let mut changes = ChangeList::default();
+    changes.compare(Property::Name, name, &new.name);
+    changes.compare(Property::Deprecated, is_deprecated, &new.is_deprecated);
+    changes.compare_options(
+        matching.pools,
+        ids.map(ElementId::Service),
+        options,
+        &new.options,
+    );
+    changes.0
+}
+
+/// Returns what differs between two methods.
+pub(super) fn method_changes(matching: &Matching<'_>, ids: OldNew<ElementId>) -> Vec<Change> {
+    let Some(methods) = matching.pools.methods(ids) else {
+        return Vec::new();
+    };
+    let new = methods.new;
+    let Method {
+        name,
+        request,
+        response,
+        client_streaming,
+        server_streaming,
+        is_deprecated,
+        options,
+    } = methods.old;
+
+    let mut changes = ChangeList::default();
+    changes.compare(Property::Name, name, &new.name);
+    for (property, old, new) in [
+        (Property::Request, *request, new.request),
+        (Property::Response, *response, new.response),
+    ] {
+        let ids = OldNew { old, new };
+        if !matching.are_versions(ids.map(MessageId::target)) {
+            let names = matching.pools.get(ids).map(|message| Some(&message.name));
+            changes.add(property, names);
+        }
+    }
+    if *client_streaming != new.client_streaming || *server_streaming != new.server_streaming {
+        changes.add(
+            Property::Streaming,
+            methods.map(values::streaming).map(Some),
+        );
+    }
+    changes.compare(Property::Deprecated, is_deprecated, &new.is_deprecated);
+    changes.compare_options(matching.pools, ids, options, &new.options);
+    changes.0
 }

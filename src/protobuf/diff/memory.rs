@@ -6,9 +6,8 @@ use std::sync::Arc;
 use foldhash::HashMap;
 use itertools::Itertools;
 
-use super::edited::Edited;
-use super::members::{Member, Type};
-use crate::model::OldNew;
+use super::{Diff, TypeDiff};
+use crate::protobuf::matching::{Member, Members};
 use crate::protobuf::schema::{ElementId, FileId, Pool};
 
 /// A version before the old one, or one of its files.
@@ -20,137 +19,128 @@ pub struct Earlier {
     pub when: Arc<str>,
 }
 
-/// A member of an earlier version.
+/// A field or enum value of an earlier version.
 #[derive(Clone, Debug)]
-pub struct Former {
+pub struct FormerMember {
     /// Its number.
     pub number: i32,
     /// Its simple name.
     pub name: String,
-    /// Its type without packages. Empty for an enum value.
+    /// See [`Member::simple_type`].
     pub simple_type: String,
     /// See [`Earlier::when`].
     pub when: Arc<str>,
 }
 
-/// For each new member, the latest ones that had its number and its name.
+/// For each new member, the latest earlier ones that had its number and its name.
 #[derive(Debug, Default)]
 pub struct Memory {
-    numbers: HashMap<ElementId, Former>,
-    names: HashMap<ElementId, Former>,
+    by_number: HashMap<ElementId, FormerMember>,
+    by_name: HashMap<ElementId, FormerMember>,
 }
 
 impl Memory {
-    /// Looks through earlier versions, newest first. `earlier` is only called if there are new members.
-    pub fn new<'e, 'p: 'e>(
-        edited: impl Iterator<Item = &'e Edited<'p>>,
-        earlier: impl FnOnce() -> Vec<Earlier>,
-    ) -> Self {
-        let mut edited = edited
-            .filter(|it| it.newcomers().next().is_some())
-            .peekable();
-        let earlier = edited.peek().map(|_| earlier()).unwrap_or_default();
-        let wanted = edited
-            .take_while(|_| !earlier.is_empty())
-            .into_group_map_by(|it| it.old.name);
+    /// Looks through the versions that `earlier` returns, newest first. It is only called if there
+    /// are new members.
+    pub fn new(diff: &Diff<'_>, earlier: impl FnOnce() -> Vec<Earlier>) -> Self {
         let mut memory = Self::default();
-        for Earlier { pool, when } in earlier {
-            let types = pool.types().filter(|it| {
-                pool.target_name(*it)
-                    .is_some_and(|it| wanted.contains_key(it))
-            });
-            let types: Vec<_> = types
-                .filter_map(|it| Some(Type::new(&pool, it)?.indexed()))
-                .collect();
-            // Other files may have unrelated copies.
-            let by_file: HashMap<_, _> = types
-                .iter()
-                .map(|it| ((it.name, &it.file.name), it))
-                .collect();
-            let by_name: HashMap<_, _> = types.iter().map(|it| (it.name, it)).collect();
-            let former = |it: Member<'_>| Former {
-                number: it.number,
-                name: it.name.to_owned(),
-                simple_type: it.simple_type(&pool),
-                when: Arc::clone(&when),
-            };
-            for (name, any) in by_name {
-                for edited in wanted[name]
-                    .iter()
-                    .filter(|it| it.old.is_enum() == any.is_enum())
-                {
-                    let own = by_file.get(&(name, &edited.old.file.name)).copied();
-                    let Some(found) = own.or((wanted[name].len() == 1).then_some(any)) else {
-                        continue;
-                    };
-                    for new in edited.newcomers() {
-                        // With aliases, one number has several names.
-                        let named = found.named(new.name);
-                        let numbered = named
-                            .filter(|it| it.number == new.number)
-                            .or(found.numbered(new.number));
-                        for (known, old) in
-                            [(&mut memory.numbers, numbered), (&mut memory.names, named)]
-                        {
-                            if let Some(old) = old {
-                                known.entry(new.id).or_insert_with(|| former(old));
-                            }
-                        }
-                    }
-                }
+        let types_by_name = diff
+            .types_with_newcomers()
+            .into_group_map_by(|types| types.members.old.owner_name());
+        if types_by_name.is_empty() {
+            return memory;
+        }
+
+        for version in earlier() {
+            let copies_by_name = version
+                .pool
+                .types()
+                .filter_map(|target| Members::of(&version.pool, target))
+                .filter(|members| types_by_name.contains_key(members.owner_name()))
+                .into_group_map_by(Members::owner_name);
+
+            for (name, copies) in &copies_by_name {
+                memory.recall_copies(diff, &types_by_name[name], copies, &version);
             }
         }
         memory
     }
 
-    /// The latest member that had the number of a new one.
-    pub fn of_number(&self, member: &Member<'_>) -> Option<&Former> {
-        self.numbers.get(&member.id)
+    /// Remembers what the copies of a type in an earlier version say about those that are edited.
+    fn recall_copies<'a>(
+        &mut self,
+        diff: &Diff<'a>,
+        edited: &[&TypeDiff<'a>],
+        copies: &[Members<'_>],
+        version: &Earlier,
+    ) {
+        let by_file: HashMap<&str, &Members<'_>> = copies
+            .iter()
+            .map(|copy| (&*copy.file().name, copy))
+            .collect();
+
+        for types in edited {
+            // Other files may have unrelated copies, so one of those only counts without a choice.
+            let former = match by_file.get(&*types.members.old.file().name) {
+                Some(in_same_file) => Some(*in_same_file),
+                None if edited.len() == 1 => copies.last(),
+                None => None,
+            };
+            if let Some(former) = former
+                && former.is_enum() == types.members.old.is_enum()
+            {
+                for (_, newcomer) in diff.newcomers(types) {
+                    self.recall(newcomer, former, version);
+                }
+            }
+        }
     }
 
-    /// The latest member that had the name of a new one.
-    pub fn of_name(&self, member: &Member<'_>) -> Option<&Former> {
-        self.names.get(&member.id)
+    fn recall(&mut self, newcomer: Member<'_>, former: &Members<'_>, version: &Earlier) {
+        let remember = |member: Member<'_>| FormerMember {
+            number: member.number,
+            name: member.name.to_owned(),
+            simple_type: member.simple_type(&version.pool),
+            when: Arc::clone(&version.when),
+        };
+
+        let named = former.named(newcomer.name);
+        if let Some(member) = named {
+            let entry = self.by_name.entry(newcomer.id);
+            entry.or_insert_with(|| remember(member));
+        }
+
+        // With aliases, one number has several names. The one that is back counts.
+        let same = named.filter(|member| member.number == newcomer.number);
+        if let Some(member) = same.or_else(|| former.numbered(newcomer.number)) {
+            let entry = self.by_number.entry(newcomer.id);
+            entry.or_insert_with(|| remember(member));
+        }
     }
 
-    /// Whether a member of the new version returns with its old number, name and type.
-    pub fn is_restored(&self, member: &Member<'_>, new: &Pool) -> bool {
-        self.of_number(member)
-            .is_some_and(|it| it.name == member.name && it.simple_type == member.simple_type(new))
+    /// Returns the latest member that had the number of a new one.
+    pub fn of_number(&self, member: &Member<'_>) -> Option<&FormerMember> {
+        self.by_number.get(&member.id)
+    }
+
+    /// Returns the latest member that had the name of a new one.
+    pub fn of_name(&self, member: &Member<'_>) -> Option<&FormerMember> {
+        self.by_name.get(&member.id)
     }
 }
 
-/// The old files whose earlier versions matter, because one of their messages or enums has a member with a new number or name.
-pub fn files_with_new_members(pools: OldNew<&Pool>) -> BTreeSet<FileId> {
-    let OldNew { old, new } = pools;
-    let key = |pool, it| {
-        Some((
-            Pool::target_name(pool, it)?,
-            pool.file(ElementId::from_target(it)?),
-        ))
-    };
-    let mut by_name: HashMap<_, _> = HashMap::default();
-    for (target, (name, file)) in old.types().filter_map(|it| Some((it, key(old, it)?))) {
-        by_name.extend([
-            ((name, Some(&old[file].name)), (target, file)),
-            ((name, None), (target, file)),
-        ]);
+impl<'a> Diff<'a> {
+    /// Returns the old files whose earlier versions matter, because one of their types has a member
+    /// with a new number or name.
+    pub fn files_with_newcomers(&self) -> BTreeSet<FileId> {
+        self.types_with_newcomers()
+            .map(|types| self.pools.old.file(types.members.old.owner))
+            .collect()
     }
-    let with_new_members = new.types().filter_map(|target| {
-        let (name, file) = key(new, target)?;
-        let (was, file) = by_name
-            .get(&(name, Some(&new[file].name)))
-            .or_else(|| by_name.get(&(name, None)))?;
-        Edited::new(
-            pools,
-            OldNew {
-                old: *was,
-                new: target,
-            },
-        )?
-        .newcomers()
-        .next()
-        .and(Some(*file))
-    });
-    with_new_members.collect()
+
+    fn types_with_newcomers(&self) -> impl Iterator<Item = &TypeDiff<'a>> {
+        self.types
+            .iter()
+            .filter(|types| self.newcomers(types).next().is_some())
+    }
 }

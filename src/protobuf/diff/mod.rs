@@ -1,24 +1,148 @@
-//! A plain diff of two versions: which declarations belong together, and which were added, edited, replaced or removed.
+//! Lists everything that differs between two versions of a schema.
 //!
-//! It knows no rule and no direction. The walk in `compare` cannot do this job: its order and its work are the broker's contract.
+//! The diff is total: no rule decides what is in it, and it knows no levels and no directions. Each
+//! kind of declaration is taken apart without `..`, so a new attribute does not compile until it is
+//! compared, or until a comment says why it need not be.
+//!
+//! These are no changes: comments, layout, the order of declarations, plain imports, and a value
+//! that only spells out what was implied.
+//!
+//! `fields`, `types` and `files` compare declarations. `build` applies them to a
+//! [`Matching`].
 
-#![expect(
-    clippy::disallowed_names,
-    clippy::excessive_nesting,
-    clippy::type_complexity,
-    reason = "old style, to be replaced"
-)]
-
-mod members;
-mod prefixes;
-mod edited;
-mod memory;
-mod files;
-mod successors;
+mod edit;
+mod changes;
+mod values;
+mod fields;
 mod types;
+mod files;
+mod build;
+mod memory;
 
-pub use edited::Edited;
-pub use members::Member;
-pub use memory::{Earlier, files_with_new_members};
-pub use prefixes::without_name_of;
-pub use types::Diff;
+pub use edit::{Edit, Site};
+pub use fields::field_changes;
+use foldhash::HashMap;
+use itertools::Itertools;
+pub use memory::{Earlier, Memory};
+pub use types::{MESSAGE_SET, oneof_membership};
+pub use values::{default_texts, enum_default_texts, enum_type};
+
+use super::matching::{Matching, Member, Members};
+use super::schema::{ElementId, MessageId, Pool, Target};
+use crate::model::{Change, OldNew, Property};
+
+/// All differences between two versions.
+#[derive(Debug)]
+pub struct Diff<'a> {
+    /// Which declarations belong together.
+    pub matching: &'a Matching<'a>,
+    /// Both schemas.
+    pub pools: OldNew<&'a Pool>,
+    /// The messages and enums that differ.
+    pub types: Vec<TypeDiff<'a>>,
+    /// The edits of files, services and methods, and the types that only one version has.
+    pub other_edits: Vec<Edit>,
+    /// The messages that use an enum that differs, whether they differ themselves or not.
+    pub enum_users: Vec<OldNew<MessageId>>,
+    /// The fields and methods whose type is not a version of their old one.
+    pub replacements: Vec<Replacement>,
+    /// How the messages in [`Self::replacements`] differ from those that they replace.
+    pub substitutes: HashMap<OldNew<Target>, TypeDiff<'a>>,
+}
+
+/// The differences between two messages or enums.
+#[derive(Debug)]
+pub struct TypeDiff<'a> {
+    /// Both types.
+    pub ids: OldNew<Target>,
+    /// Their members.
+    pub members: OldNew<Members<'a>>,
+    /// The edits of the type itself, of its members and of its oneofs. Those in imported files of
+    /// third parties are left out, so there may be none.
+    pub edits: Vec<Edit>,
+}
+
+/// A field or method that uses another message or enum than before.
+#[derive(Debug)]
+pub struct Replacement {
+    /// The field or method.
+    pub site: Site,
+    /// Its change of `type`, `request` or `response`.
+    pub change: Change,
+    /// The old and the new type.
+    pub types: OldNew<Target>,
+}
+
+impl<'a> Diff<'a> {
+    /// Returns all edits.
+    pub fn edits(&self) -> impl Iterator<Item = &Edit> {
+        let in_types = self.types.iter().flat_map(|types| &types.edits);
+        self.other_edits.iter().chain(in_types)
+    }
+
+    /// Returns each change of a property, with its edit.
+    pub fn changes_of(&self, property: Property) -> impl Iterator<Item = (&Edit, &Change)> {
+        self.edits()
+            .filter_map(move |edit| Some((edit, edit.change(&property)?)))
+    }
+
+    /// Returns the differences of all messages and enums that are compared with each other, whether
+    /// one is a version of the other or only replaces it.
+    pub fn types_and_substitutes(&self) -> impl Iterator<Item = &TypeDiff<'a>> {
+        let replaced = self.replacements.iter();
+        let substitutes = replaced.filter_map(|replaced| self.substitutes.get(&replaced.types));
+        self.types
+            .iter()
+            .chain(substitutes.unique_by(|types| types.ids))
+    }
+
+    /// Returns the changes of the fields and methods that no longer use a type, by that type.
+    pub fn former_uses(&self) -> HashMap<ElementId, Vec<(Site, &Change)>> {
+        let mut uses: HashMap<ElementId, Vec<(Site, &Change)>> = HashMap::default();
+        for Replacement {
+            site,
+            change,
+            types,
+        } in &self.replacements
+        {
+            if let Some(old_type) = ElementId::from_target(types.old) {
+                uses.entry(old_type).or_default().push((*site, change));
+            }
+        }
+        uses
+    }
+
+    /// Returns the field or enum value that an edit is about, in each version that has it.
+    pub fn members_of(&self, edit: &Edit) -> OldNew<Option<Member<'a>>> {
+        let sides = self.pools.zip(edit.site.declarations);
+        sides.map(|(pool, declaration)| Member::of(pool, declaration?))
+    }
+
+    /// Returns the members of a type that are new, or have a new name or number, with their edits.
+    pub fn newcomers<'d>(
+        &'d self,
+        types: &'d TypeDiff<'a>,
+    ) -> impl Iterator<Item = (&'d Edit, Member<'a>)> {
+        types.edits.iter().filter_map(|edit| {
+            let is_newcomer = edit.has(&Property::Number) || edit.has(&Property::Name);
+            let member = self.members_of(edit).new?;
+            is_newcomer.then_some((edit, member))
+        })
+    }
+
+    /// Returns the methods that are new, also those of new services.
+    pub fn added_methods(&self) -> Vec<ElementId> {
+        let mut methods = Vec::new();
+        for &added in &self.matching.added {
+            match added {
+                ElementId::Method(..) => methods.push(added),
+                ElementId::Service(id) => {
+                    let indices = (0..).take(self.pools.new[id].methods.len());
+                    methods.extend(indices.map(|index| ElementId::Method(id, index)));
+                }
+                _ => {}
+            }
+        }
+        methods
+    }
+}

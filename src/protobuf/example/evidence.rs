@@ -1,10 +1,10 @@
-//! Chooses the messages, fields and values that an example for a violation is about.
+//! Chooses the messages, fields and values that an example for a claim is about.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use crate::protobuf::compare::Violation;
-use crate::protobuf::schema::{ElementId, Field, Message, MessageId, Pool};
+use crate::model::WriterReader;
+use crate::protobuf::schema::{ElementId, Field, MessageId, Oneof, Pool};
 
 /// What an example needs to know: the declarations that differ, and the messages around them.
 #[derive(Clone, Debug)]
@@ -48,85 +48,70 @@ impl PooledMessage {
 }
 
 impl ProtobufEvidence {
-    /// Returns the evidence for a violation, given the pools of the writer and of the reader.
-    /// Returns `None` if it is not about a field of two messages that are completely known.
-    pub fn new(violation: &Violation, pools: [&Arc<Pool>; 2]) -> Option<Self> {
-        let [writer_pool, reader_pool] = pools;
-        let [writer_id, reader_id] = violation.messages?;
-        let number = violation.field?;
-        if writer_pool.is_incomplete(writer_id) || reader_pool.is_incomplete(reader_id) {
+    /// Returns the evidence for a field of the writer's message that is read as one of the
+    /// reader's. Returns `None` unless both messages are completely known.
+    pub fn of_fields(
+        pools: WriterReader<&Arc<Pool>>,
+        messages: WriterReader<MessageId>,
+        numbers: WriterReader<i32>,
+    ) -> Option<Self> {
+        let match_by = if numbers.writer == numbers.reader {
+            MatchBy::Number
+        } else {
+            MatchBy::Name
+        };
+        Self::new(pools, messages, [numbers.writer, numbers.reader], match_by)
+    }
+
+    /// Returns the evidence that the reader keeps only one field of its `oneof`. It takes two
+    /// fields to show that: the one with this `number`, and another that the writer has.
+    pub fn of_oneof(
+        pools: WriterReader<&Arc<Pool>>,
+        messages: WriterReader<MessageId>,
+        oneof: &Oneof,
+        number: i32,
+    ) -> Option<Self> {
+        let writer = &pools.writer[messages.writer];
+        let other_number = pools.reader[messages.reader]
+            .numbers_in(oneof)
+            .find(|other| *other != number && writer.field(*other).is_some())?;
+        Self::new(pools, messages, [other_number, number], MatchBy::Number)
+    }
+
+    fn new(
+        pools: WriterReader<&Arc<Pool>>,
+        messages: WriterReader<MessageId>,
+        field_numbers: [i32; 2],
+        match_by: MatchBy,
+    ) -> Option<Self> {
+        if pools.map(|pool| &**pool).has_incomplete(messages) {
             return None;
         }
 
         let mut evidence = Self {
-            writer: PooledMessage::new(writer_pool, writer_id),
-            reader: PooledMessage::new(reader_pool, reader_id),
-            field_numbers: [number, number],
+            writer: PooledMessage::new(pools.writer, messages.writer),
+            reader: PooledMessage::new(pools.reader, messages.reader),
+            field_numbers,
             enum_numbers: Vec::new(),
-            match_by: MatchBy::Number,
+            match_by,
         };
-
-        if let Some([writer_field, reader_field]) = violation.replaced
-            && let ElementId::Field(writer_parent, ..) = writer_field
-            && let ElementId::Field(reader_parent, index, _) = reader_field
-        {
-            // A field got another message or enum as its type. The example is about that field,
-            // and not about the declarations that differ inside the two types.
-            evidence.writer.id = writer_parent;
-            evidence.reader.id = reader_parent;
-            let reader_number = field_number(reader_pool, reader_parent, index);
-            evidence.focus_on(writer_field, Some(reader_field), reader_number)?;
-        } else if let [Some(in_writer), in_reader] = violation.declarations {
-            evidence.focus_on(in_writer, in_reader, number)?;
-        }
-
         evidence.move_from_entries_to_map_fields();
         Some(evidence)
     }
 
-    /// Sets the field numbers and enum numbers that show how the declaration `in_writer` differs
-    /// from the declaration `in_reader`. `number` is the field that the violation is about.
-    ///
-    /// Returns `None` if the reader's declaration is a oneof, of which the writer has only one
-    /// field.
-    fn focus_on(
-        &mut self,
-        in_writer: ElementId,
-        in_reader: Option<ElementId>,
-        number: i32,
-    ) -> Option<()> {
-        let writer = &*self.writer.pool;
-        let reader = &*self.reader.pool;
+    /// Makes the example about an enum value that the reader does not know.
+    #[must_use]
+    pub fn with_unknown_value(mut self, number: i32) -> Self {
+        self.enum_numbers = vec![number];
+        self
+    }
 
-        match (in_writer, in_reader) {
-            // The reader keeps only one field of its oneof. It takes two fields to show that.
-            (ElementId::Field(parent, index, _), Some(ElementId::Oneof(reader_parent, oneof))) => {
-                let member = field_number(writer, parent, index);
-                let other_member =
-                    other_member_of_oneof(member, &writer[parent], &reader[reader_parent], oneof)?;
-                self.field_numbers = [other_member, member];
-            }
-            (ElementId::Field(parent, index, _), _) => {
-                let writer_number = field_number(writer, parent, index);
-                self.field_numbers = [writer_number, number];
-                if writer_number != number {
-                    self.match_by = MatchBy::Name;
-                }
-            }
-            (ElementId::EnumValue(writer_enum, index), _) => {
-                let writer_value = &writer[writer_enum].values[index as usize];
-                self.enum_numbers.push(writer_value.number);
-
-                // If both enums have the value, the example shows which name the reader gets.
-                if let Some(ElementId::EnumValue(reader_enum, index)) = in_reader {
-                    let reader_value = &reader[reader_enum].values[index as usize];
-                    self.enum_numbers.push(reader_value.number);
-                    self.match_by = MatchBy::Name;
-                }
-            }
-            _ => {}
-        }
-        Some(())
+    /// Makes the example about an enum value with two numbers. It shows which name the reader gets.
+    #[must_use]
+    pub fn with_renumbered_value(mut self, numbers: WriterReader<i32>) -> Self {
+        self.enum_numbers = vec![numbers.writer, numbers.reader];
+        self.match_by = MatchBy::Name;
+        self
     }
 
     /// If both messages are entries of maps, makes the example about the map fields instead.
@@ -153,20 +138,6 @@ impl ProtobufEvidence {
             .filter_map(|number| message.field(number))
             .collect()
     }
-}
-
-/// Returns the number of a field other than `member` that is in the reader's oneof at
-/// `oneof_index`, and that the writer declares, too.
-fn other_member_of_oneof(
-    member: i32,
-    writer: &Message,
-    reader: &Message,
-    oneof_index: u32,
-) -> Option<i32> {
-    let oneof = &reader.oneofs[oneof_index as usize];
-    reader
-        .numbers_in(oneof)
-        .find(|number| *number != member && writer.field(*number).is_some())
 }
 
 /// Returns the number of the field at `index` in a message.

@@ -16,4 +16,4 @@ mod tests;
 
 pub use broken::{BrokenRoutes, broken_routes, gains_malformed_route};
 pub use route::{OPTION, fields_without_json_name, has_route};
-pub use shadowed::{ShadowedRoutes, Shadowing, shadowed_routes};
+pub use shadowed::{Shadowing, shadowed_routes};

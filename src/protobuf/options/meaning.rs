@@ -7,8 +7,10 @@ use crate::protobuf::descriptor::options::HTTP;
 /// Whom a change of an option can affect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum OptionMeaning {
-    /// Nobody, or only through attributes of declarations, which are compared on their own.
+    /// Nobody.
     Harmless,
+    /// It only matters through the attributes of fields and enums, which are compared on their own.
+    Resolved,
     /// Those who compile something. This says what may break, such as `Go code`.
     GeneratedCode(&'static str),
     /// It says whether a method may be retried, and called with `GET`.
@@ -46,8 +48,11 @@ const DOCUMENTATION_PACKAGES: [&str; 5] = [
 /// Returns what a change of an option means. `option` is the name of its property, such as
 /// `go_package`, `(acme.auth)` or `features.(pb.go).api_level`.
 pub fn meaning(option: &str) -> OptionMeaning {
-    if HARMLESS.contains(&option) || RESOLVED_BY_LINKER.contains(&option) {
+    if HARMLESS.contains(&option) {
         return OptionMeaning::Harmless;
+    }
+    if RESOLVED_BY_LINKER.contains(&option) {
+        return OptionMeaning::Resolved;
     }
     if let Some(code) = affected_code(option) {
         return OptionMeaning::GeneratedCode(code);

@@ -30,8 +30,8 @@ pub use compare::changes;
 pub use formats::{has_uncompared_options, is_visibility_comparable};
 pub use meaning::{OptionMeaning, meaning};
 
+pub use super::descriptor::options::OptionValue;
 use super::descriptor::options::file_option_tag;
-pub use super::descriptor::options::{Behavior, OptionValue};
 use super::schema::{ElementId, FileId};
 
 /// Returns the element that points at the line of an option of a file, which must have the option.

@@ -300,7 +300,7 @@ fn visibility_follows_the_keyword_and_the_default() {
 
 #[test]
 fn meanings() {
-    use OptionMeaning::{GeneratedCode, Harmless, Unknown, Validation};
+    use OptionMeaning::{GeneratedCode, Harmless, Resolved, Unknown, Validation};
 
     for (option, expected) in [
         ("go_package", GeneratedCode("Go code")),
@@ -308,7 +308,7 @@ fn meanings() {
             "features.(pb.cpp).legacy_closed_enum",
             GeneratedCode("C++ code"),
         ),
-        ("features.(pb.java).utf8_validation", Harmless),
+        ("features.(pb.java).utf8_validation", Resolved),
         ("(gnostic.openapi.v3.property)", Harmless),
         ("(buf.validate.field)", Validation),
         ("(go_type)", Unknown),

@@ -1,25 +1,36 @@
-//! A declaration was added. `ADDED.md` explains it to users.
+//! A declaration was added.
+//!
+//! `ADDED.md` explains it to users.
 
 use super::prelude::*;
 
 /// The rule.
-pub static RULE: DiffRule = DiffRule {
-    rule: rule!(ADDED, Info, "a declaration was added"),
-    find,
-};
+pub static RULE: Rule = rule!(ADDED, Info, "a declaration was added");
 
-fn find(diff: &Diff<'_>) -> Vec<Hit> {
-    let hits = diff.additions().map(|id| {
-        let at = OldNew {
-            old: None,
-            new: Some(id),
-        };
-        Hit::new(diff, at, move |change, _| {
-            describe(id.noun(), &change.element())
-        })
-        .edit(Concern::Identity)
-    });
-    hits.collect()
+/// Claims the additions that no other rule reports.
+pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+    if !claims.wants(&RULE) {
+        return;
+    }
+    for edit in diff.edits() {
+        if is_plain_addition(edit, claims) {
+            // The old version has nothing to point at.
+            let site = Site {
+                containers: OldNew::default(),
+                ..edit.site
+            };
+            let changes = edit.changes.clone();
+            claims.add(Claim::about(&RULE, diff.pools, site, changes, |context| {
+                describe(context.site.noun(), context.element)
+            }));
+        }
+    }
+}
+
+/// Whether an edit adds a declaration, and no claim says more about that.
+pub fn is_plain_addition(edit: &Edit, claims: &Claims<'_>) -> bool {
+    let mut changes = edit.changes.iter();
+    edit.is_addition() && !changes.any(|change| claims.reports(edit.site, change))
 }
 
 /// Says that a declaration was added.

@@ -1,26 +1,28 @@
-//! A field became repeated, or stopped being repeated. `CARDINALITY_CHANGED.md` explains it to users.
+//! A field became repeated, or stopped being repeated.
+//!
+//! `CARDINALITY_CHANGED.md` explains it to users.
 
 use super::prelude::*;
 
 /// The rule.
-pub static RULE: ReadRule = ReadRule {
-    rule: rule!(
-        CARDINALITY_CHANGED,
-        Break,
-        "a field became repeated, or stopped being repeated"
-    ),
-    check: Some(check),
-    aspect: Aspect::Label,
-    describe,
-    ..ReadRule::DEFAULT
-};
+pub static RULE: Rule = rule!(
+    CARDINALITY_CHANGED,
+    Break,
+    "a field became repeated, or stopped being repeated"
+);
 
-fn check(writer: &Field, reader: &Field) -> Option<Facts> {
-    (writer.is_repeated != reader.is_repeated)
-        .then(|| Facts::change(cardinality(writer), cardinality(reader)))
+/// Compares two fields with the same number.
+pub fn check(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> Option<ProtobufClaim> {
+    if pair.fields.writer.is_repeated == pair.fields.reader.is_repeated {
+        return None;
+    }
+    // A list has no default, so losing one is part of the change.
+    let properties = [Property::Label, Property::Default];
+    Some(reading.claim_fields(&RULE, pair, &properties, describe))
 }
 
-fn cardinality(field: &Field) -> &'static str {
+/// Returns `repeated` or `singular`.
+pub fn cardinality(field: &Field) -> &'static str {
     if field.is_repeated {
         "repeated"
     } else {
@@ -28,25 +30,13 @@ fn cardinality(field: &Field) -> &'static str {
     }
 }
 
-fn describe(
-    change: &Change<'_>,
-    values: OldNew<&str>,
-    context: &mut Context<'_, '_>,
-) -> Description {
-    let message = format!(
-        "{} changed from {} to {}",
-        change.subject(),
-        values.old,
-        values.new
-    );
-    let suffix = if change
-        .each_field()
-        .new
-        .is_some_and(|field| field.is_repeated)
-    {
-        "_list"
-    } else {
-        "_single"
-    };
-    Description::new(message, change.add_field_instead(suffix, context)).label_values(values)
+fn describe(context: &mut Context<'_, '_>) -> Description {
+    let fields = context.fields();
+    let values = fields.map(|field| field.map(cardinality).unwrap_or_default());
+    let OldNew { old, new } = values;
+    let message = format!("{} changed from {old} to {new}", context.subject());
+
+    let is_list = fields.new.is_some_and(|field| field.is_repeated);
+    let suffix = if is_list { "_list" } else { "_single" };
+    Description::new(message, context.add_field_instead(suffix)).label_values(values)
 }

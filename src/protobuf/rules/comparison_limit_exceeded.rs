@@ -1,23 +1,28 @@
-//! A comparison takes too much work. `COMPARISON_LIMIT_EXCEEDED.md` explains it to users.
+//! A comparison takes too much work.
+//!
+//! `COMPARISON_LIMIT_EXCEEDED.md` explains it to users.
 
 use super::prelude::*;
 
 /// The rule.
-pub static RULE: ReadRule = ReadRule {
-    rule: rule!(
-        COMPARISON_LIMIT_EXCEEDED,
-        Undecided,
-        "a comparison takes too much work"
-    ),
+pub static RULE: Rule = rule!(
+    COMPARISON_LIMIT_EXCEEDED,
+    Undecided,
+    "a comparison takes too much work"
+);
 
-    ..ReadRule::DEFAULT
-};
+/// Claims that the work ran out at an element.
+pub fn claim(reading: &Reading<'_>, element: String) -> ProtobufClaim {
+    let describe = |context: &mut Context<'_, '_>| describe(context.element);
+    reading
+        .claim(&RULE, Site::default(), Vec::new(), None, describe)
+        .named(element)
+}
 
 /// Says where the work ran out.
 pub fn describe(element: &str) -> Description {
-    let help = "use a root that reaches fewer types and fields, or check one directory at a time";
     Description::new(
         format!("the comparison exceeds the work limit at `{element}`"),
-        help,
+        "use a root that reaches fewer types and fields, or check one directory at a time",
     )
 }

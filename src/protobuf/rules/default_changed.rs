@@ -1,153 +1,106 @@
-//! The value of a missing field changed. `DEFAULT_CHANGED.md` explains it to users.
+//! The value of a missing field changed.
+//!
+//! `DEFAULT_CHANGED.md` explains it to users.
 
 use super::prelude::*;
+use crate::protobuf::diff::{default_texts, enum_default_texts};
 use crate::protobuf::schema::DefaultValue;
-use crate::wording::cut_utf16;
+use crate::wording;
 
 /// The rule.
-pub static RULE: ReadRule = ReadRule {
-    rule: rule!(
-        DEFAULT_CHANGED,
-        Break,
-        "the value of a missing field changed"
-    ),
-    check: Some(check),
-    aspect: Aspect::Default,
-    impact,
-    cause,
-    values,
-    describe,
-    ..ReadRule::DEFAULT
-};
+pub static RULE: Rule = rule!(
+    DEFAULT_CHANGED,
+    Break,
+    "the value of a missing field changed"
+);
 
-/// How much of a default the broker prints, in UTF-16 units.
-const MAX_DEFAULT: usize = 64;
-
-/// Both sides have a default, and the defaults differ. Those of different types only count if both are numbers.
-fn check(writer: &Field, reader: &Field) -> Option<Facts> {
-    let (written, read) = (writer.default_value()?, reader.default_value()?);
-    let value = |default: &DefaultValue| cut_utf16(&default.to_string(), MAX_DEFAULT);
-    let number = |kind, it| {
-        value(it)
-            .parse()
-            .ok()
-            .map(f64::to_bits)
-            .filter(|_| kind != Kind::Enum)
-    };
-    let differs = if writer.kind == reader.kind {
-        written != read
-    } else {
-        number(writer.kind, written)? != number(reader.kind, read)?
-    };
-    differs.then(|| Facts::change(value(written), value(read)))
-}
-
-/// A required field is always written, but the reader may not know its enum value.
-fn impact(declarations: [Option<ElementId>; 2], impacts: &mut Impacts<'_>) -> Impact {
-    let may_be_missing = impacts
-        .fields(declarations)
-        .is_some_and(|[writer, _]| !writer.is_required);
-    if may_be_missing {
-        Impact::Misread
-    } else {
-        impacts.of_declarations(declarations)
-    }
-}
-
-/// A new first value is one edit of an enum, and not one of each field that uses it.
-fn cause(change: &Change<'_>) -> Option<OldNew<ElementId>> {
-    let enums = change
-        .pools
-        .zip(change.fields()?)
-        .map(|(pool, field)| enum_with_default(pool, field))
-        .both()?;
-    let names = change
-        .pools
-        .zip(enums)
-        .map(|(pool, id)| pool.simple_name(ElementId::Enum(id)));
-    (names.old == names.new).then(|| enums.map(ElementId::Enum))
-}
-
-/// The enum of a field whose default is the enum's first value.
-fn enum_with_default(pool: &Pool, field: &Field) -> Option<EnumId> {
-    let Target::Enum(id) = field.target else {
+/// Compares two fields with the same number.
+pub fn check(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> Option<ProtobufClaim> {
+    if !has_other_default(pair.fields)? {
         return None;
-    };
-    (field.default_value()? == &DefaultValue::Enum(pool[id].values.first()?.number)).then_some(id)
-}
+    }
 
-/// Enum values by name, and text in quotes.
-fn values(change: &Change<'_>) -> Option<OldNew<String>> {
-    let quoted = change
-        .each_field()
-        .map(|field| match field?.default_value()? {
-            DefaultValue::String(text) => Some(format!("{:?}", cut_utf16(text, MAX_DEFAULT))),
-            DefaultValue::Bytes(it) => Some(format!(
-                "\"{}\"",
-                cut_utf16(&it.escape_ascii().to_string(), MAX_DEFAULT)
-            )),
-            _ => None,
-        });
-    quoted.both().or_else(|| {
-        let values = change
-            .pools
-            .zip(change.at)
-            .map(|(pool, at)| enum_default(pool, at?))
-            .both()?;
-        let has_same_name = values.old.0 == values.new.0;
-        Some(values.map(|(name, it)| {
-            if has_same_name {
-                format!("{name}={it}")
-            } else {
-                name.to_owned()
-            }
-        }))
-    })
-}
-
-/// The name and number of the default of an enum, or of a field that uses one.
-fn enum_default(pool: &Pool, declaration: ElementId) -> Option<(&str, i32)> {
-    let field = pool
-        .field(declaration)
-        .map(|it| (it.target, it.default_value()));
-    let value = match (declaration, field) {
-        (ElementId::Enum(id), _) => pool[id].values.first()?,
-        // In huge enums, only the first values are shown by name.
-        (_, Some((Target::Enum(id), Some(DefaultValue::Enum(number))))) => pool[id]
-            .values
-            .iter()
-            .take(1_000)
-            .find(|value| value.number == *number)?,
-        _ => return None,
-    };
-    Some((&value.name, value.number))
-}
-
-fn describe(
-    change: &Change<'_>,
-    values: OldNew<&str>,
-    context: &mut Context<'_, '_>,
-) -> Description {
-    let (subject, OldNew { old, new }) = (change.subject(), values);
-    let (whose, help, field) = if change.fields().is_some() {
-        let help = "keep the default, and have writers set the new value explicitly";
-        (subject, help.to_owned(), format!("`{}`", change.name()))
+    // A required field is always written, but the reader may not know its enum value.
+    let impact = if pair.fields.writer.is_required {
+        reading.impact_of(pair)
     } else {
-        let help = format!("keep `{old}` first, and have writers set `{new}` explicitly");
-        (
-            format!("enum {subject} (its first value)"),
-            help,
-            "field".to_owned(),
-        )
+        Impact::Misread
     };
-    let places = &context.places;
-    Description::new(
-        format!("the default of {whose} changed from {old} to {new}"),
-        help,
-    )
-    .label_values(values.map(|value| format!("default {value}")))
-    .consequence(format!(
+
+    let pools = reading.matching.pools;
+    let fields = reading.versions(pair.fields);
+    if let Some(ids) = enums_with_new_first_value(reading.matching, fields) {
+        let change = Change::new(Property::Default, enum_default_texts(pools.get(ids))?);
+        let site = Site::of(ids.map(ElementId::Enum));
+        return Some(reading.claim(&RULE, site, vec![change], Some(impact), describe_enum));
+    }
+
+    let change = Change::optional(Property::Default, default_texts(pools, fields));
+    let site = reading.site_of(pair, Aspect::Default);
+    let claim = reading.claim(&RULE, site, vec![change], Some(impact), describe_field);
+    Some(pair.adjust_concern(claim))
+}
+
+/// Whether the defaults of two fields differ. Returns `None` if one has none, or if they have
+/// different types and are not both numbers.
+fn has_other_default(fields: WriterReader<&Field>) -> Option<bool> {
+    let defaults = fields.map(Field::default_value).both()?;
+    if fields.writer.kind == fields.reader.kind {
+        return Some(defaults.writer != defaults.reader);
+    }
+
+    let numbers = fields.zip(defaults).map(|(field, default)| {
+        if field.kind == Kind::Enum {
+            return None;
+        }
+        default.to_string().parse().ok().map(f64::to_bits)
+    });
+    Some(numbers.writer? != numbers.reader?)
+}
+
+/// Returns the enums of two fields if these are versions of each other, and their first values are
+/// the defaults. That is one change of the enum, and not one of each field that uses it.
+fn enums_with_new_first_value(
+    matching: &Matching<'_>,
+    fields: OldNew<&Field>,
+) -> Option<OldNew<EnumId>> {
+    let ids = matching.pools.zip(fields).map(|(pool, field)| {
+        let Target::Enum(id) = field.target else {
+            return None;
+        };
+        let first_value = DefaultValue::Enum(pool[id].values.first()?.number);
+        (field.default_value() == Some(&first_value)).then_some(id)
+    });
+    ids.both()
+        .filter(|ids| matching.are_versions(ids.map(Target::Enum)))
+}
+
+fn describe_field(context: &mut Context<'_, '_>) -> Description {
+    let help = "keep the default, and have writers set the new value explicitly";
+    let field = format!("`{}`", context.name());
+    describe(context, &context.subject(), &field, help.to_owned())
+}
+
+fn describe_enum(context: &mut Context<'_, '_>) -> Description {
+    let OldNew { old, new } = context.values();
+    let help = format!("keep `{old}` first, and have writers set `{new}` explicitly");
+    let owner = format!("enum {} (its first value)", context.subject());
+    describe(context, &owner, "field", help)
+}
+
+/// `owner` has the default, and `field` is what can be missing.
+fn describe(context: &Context<'_, '_>, owner: &str, field: &str, help: String) -> Description {
+    let OldNew { old, new } = context.values();
+    let values: OldNew<String> = wording::cut_alike(old, new).into();
+    let OldNew { old, new } = &values;
+    let places = context.places;
+
+    let message = format!("the default of {owner} changed from {old} to {new}");
+    let consequence = format!(
         "a missing {field} means {old} {} and {new} {}",
         places.old, places.new
-    ))
+    );
+    Description::new(message, help)
+        .label_values(values.map(|value| format!("default {value}")))
+        .consequence(consequence)
 }

@@ -1,29 +1,34 @@
-//! An enum was removed. `ENUM_REMOVED.md` explains it to users.
+//! An enum was removed or renamed.
+//!
+//! `ENUM_REMOVED.md` explains it to users.
 
-use super::field_removed::describe;
+use super::message_removed::IDENTITY;
 use super::prelude::*;
 
 /// The rule.
-pub static RULE: DiffRule = DiffRule {
-    rule: rule!(ENUM_REMOVED, Api, "an enum was removed"),
-    find,
-};
+pub static RULE: Rule = rule!(ENUM_REMOVED, Api, "an enum was removed");
 
-fn find(diff: &Diff<'_>) -> Vec<Hit> {
-    let enums = diff
-        .removed
-        .iter()
-        .filter(|(removed, _)| matches!(removed, ElementId::Enum(_)));
-    let hits = enums.map(|&(removed, file)| {
-        let name = diff.pools.old.full_name(removed);
-        let (at, element) = (
-            OldNew {
-                old: Some(removed),
-                new: file,
-            },
-            name.clone(),
-        );
-        Hit::new(diff, at, move |_, _| describe("enum", &name)).named(element)
-    });
-    hits.collect()
+pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+    let mut former_uses = diff.former_uses();
+    for (edit, _) in diff.changes_of(Property::Name) {
+        if let Some(old @ ElementId::Enum(_)) = edit.site.declarations.old {
+            let changes = edit.changes_among(&IDENTITY);
+            let claim = Claim::about(&RULE, diff.pools, edit.site, changes, describe);
+            let consequences = former_uses.remove(&old).unwrap_or_default();
+            claims.add_covering(claim.named(diff.pools.old.full_name(old)), consequences);
+        }
+    }
+}
+
+fn describe(context: &mut Context<'_, '_>) -> Description {
+    let name = context.element;
+    let Some(successor) = context.site.declarations.new else {
+        return super::field_removed::describe("enum", name);
+    };
+
+    let new_name = context.pools.new.full_name(successor);
+    Description::new(
+        format!("enum `{name}` was removed, or renamed to `{new_name}`"),
+        "keep the name as long as other programs use it",
+    )
 }

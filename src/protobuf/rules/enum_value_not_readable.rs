@@ -1,97 +1,95 @@
-//! A reader does not know an enum value, or reads it as a different one. `ENUM_VALUE_NOT_READABLE.md` explains it to users.
+//! A reader does not know an enum value, or reads it as a different one.
+//!
+//! `ENUM_VALUE_NOT_READABLE.md` explains it to users.
 
 use super::prelude::*;
-use crate::protobuf::impact::unreadable_values;
-use crate::protobuf::schema::EnumValue;
+use crate::protobuf::diff::enum_type;
+use crate::protobuf::example::ProtobufEvidence;
+use crate::protobuf::impact::UnreadableValue;
 
 /// The rule.
-pub static RULE: ReadRule = ReadRule {
-    rule: rule!(
-        ENUM_VALUE_NOT_READABLE,
-        Break,
-        "a reader misses an enum value, or reads another one"
-    ),
-    impact,
-    edit: |_| Some(Concern::Identity),
-    describe,
-    ..ReadRule::DEFAULT
-};
+pub static RULE: Rule = rule!(
+    ENUM_VALUE_NOT_READABLE,
+    Break,
+    "a reader misses an enum value, or reads another one"
+);
 
-/// What readers of an enum do not get, in the broker's order, with the values or enums that differ.
-pub fn check(
-    pools: [&Pool; 2],
-    enums: [EnumId; 2],
-) -> impl Iterator<Item = (Facts, [Option<ElementId>; 2])> {
-    let [writer, reader] = [0, 1].map(|side| &pools[side][enums[side]]);
-    unreadable_values(writer, reader)
-        .into_iter()
-        .map(move |values| {
-            let numbered = |it: &EnumValue| format!("{}={}", it.name, it.number);
-            let written = values[0].map(|at| &writer.values[at as usize]);
-            let facts = match (written, values[1].map(|at| &reader.values[at as usize])) {
-                (Some(was), Some(is)) => Facts::change(numbered(was), numbered(is)),
-                (Some(written), None) => Facts::change(&*written.number.to_string(), "absent"),
-                (None, _) => Facts::change("open", "closed"),
-            };
-            let declaration = |id, value: Option<u32>| {
-                value.map_or(ElementId::Enum(id), |at| ElementId::EnumValue(id, at))
-            };
-            (
-                facts,
-                [0, 1].map(|side| Some(declaration(enums[side], values[side]))),
-            )
-        })
-}
+/// Claims a value that readers of an enum do not get. `user` is a field that has the enum.
+pub fn claim(
+    reading: &mut Reading<'_>,
+    ids: WriterReader<EnumId>,
+    value: UnreadableValue,
+    user: Option<&FieldPair<'_>>,
+) -> ProtobufClaim {
+    let enums = reading.pools.get(ids);
+    let owners = reading.versions(ids.map(ElementId::Enum));
+    let impact = Some(reading.impacts.of_enum_value(ids, value));
+    let evidence = user.and_then(|user| reading.evidence(user));
 
-fn impact(declarations: [Option<ElementId>; 2], impacts: &mut Impacts<'_>) -> Impact {
-    let enums = declarations.map(|declaration| match declaration {
-        Some(ElementId::EnumValue(id, value)) => Some((id, Some(value))),
-        Some(ElementId::Enum(id)) => Some((id, None)),
-        _ => None,
-    });
-    let [Some((writer, written)), Some((reader, read))] = enums else {
-        return Impact::Lost;
+    let indices = match value {
+        UnreadableValue::Renumbered(indices) => indices.map(Some),
+        UnreadableValue::Unknown(index) => WriterReader {
+            writer: Some(index),
+            reader: None,
+        },
+        UnreadableValue::AnyNumber => {
+            let change = Change::new(Property::EnumType, reading.versions(enums).map(enum_type));
+            return reading
+                .claim(&RULE, Site::of(owners), vec![change], impact, describe_enum)
+                .with_evidence(evidence);
+        }
     };
-    // The field is missing for readers that do not know the value.
-    let is_needed =
-        impacts.pools[1][reader].closed && impacts.compared.required_enums.contains(&reader);
-    let impact = impacts.of_enum_value([writer, reader], [written, read]);
-    if impact == Impact::Lost && is_needed {
-        Impact::Refused
-    } else {
-        impact
-    }
+
+    let values = ids.zip(indices);
+    let values = values.map(|(id, index)| Some(ElementId::EnumValue(id, index?)));
+    let numbers = enums.zip(indices);
+    let numbers = numbers.map(|(owner, index)| Some(owner.values[index? as usize].number));
+
+    let site = Site::inside(owners, reading.versions(values));
+    let change = Change::optional(Property::Number, reading.versions(numbers));
+    reading
+        .claim(&RULE, site, vec![change], impact, describe_value)
+        .with_evidence(evidence.and_then(|evidence| about_value(evidence, numbers)))
 }
 
-fn describe(change: &Change<'_>, values: OldNew<&str>, _: &mut Context<'_, '_>) -> Description {
-    let (subject, name) = (change.subject(), change.name());
-    let numbers = change.pools.zip(change.at).map(|(pool, at)| match at? {
-        ElementId::EnumValue(id, at) => Some(pool[id].values[at as usize].number),
-        _ => None,
-    });
-    match (numbers.old, numbers.new) {
-        (Some(old), Some(new)) => Description::new(
-            format!("the number of {subject} changed from {old} to {new}"),
-            format!("change `{name}` back to number {old}, and give new values unused numbers"),
-        )
-        .labels(format!("number {old}"), format!("number {new} now")),
-        (None, Some(_)) => Description::new(
+fn about_value(
+    evidence: ProtobufEvidence,
+    numbers: WriterReader<Option<i32>>,
+) -> Option<ProtobufEvidence> {
+    Some(match numbers.both() {
+        Some(numbers) => evidence.with_renumbered_value(numbers),
+        None => evidence.with_unknown_value(numbers.writer?),
+    })
+}
+
+fn describe_enum(context: &mut Context<'_, '_>) -> Description {
+    let OldNew { old, new } = context.values();
+    let message = format!("enum {} changed from {old} to {new}", context.subject());
+    Description::new(message, format!("keep the enum {old}")).label_values(context.values())
+}
+
+fn describe_value(context: &mut Context<'_, '_>) -> Description {
+    let subject = context.subject();
+    let name = context.name();
+
+    match context.site.declarations {
+        OldNew { old: None, .. } => Description::new(
             format!("{subject} is a new value of a closed enum"),
             format!("upgrade all readers before any writer uses `{name}`"),
         )
-        .labels(format!("without `{name}`"), "new value"),
-        (Some(_), None) => Description::new(
+        .labels(context.without(), "new value"),
+        OldNew { new: None, .. } => Description::new(
             format!("value {subject} of a closed enum was removed"),
             format!("keep `{name}` in the enum, and stop writing it"),
         )
-        .labels("", format!("without `{name}` now")),
-        (None, None) => Description::new(
-            format!(
-                "enum {subject} changed from {} to {}",
-                values.old, values.new
-            ),
-            format!("keep the enum {}", values.old),
-        )
-        .label_values(values),
+        .labels("", context.without() + " now"),
+        _ => {
+            let OldNew { old, new } = context.values();
+            Description::new(
+                format!("the number of {subject} changed from {old} to {new}"),
+                format!("change `{name}` back to number {old}, and give new values unused numbers"),
+            )
+            .labels(format!("number {old}"), format!("number {new} now"))
+        }
     }
 }

@@ -1,10 +1,17 @@
-//! An enum value was removed. `ENUM_VALUE_REMOVED.md` explains it to users.
+//! An enum value was removed.
+//!
+//! `ENUM_VALUE_REMOVED.md` explains it to users.
 
-use super::field_removed::removed_members;
+use super::field_removed::describe_member;
 use super::prelude::*;
 
 /// The rule.
-pub static RULE: DiffRule = DiffRule {
-    rule: rule!(ENUM_VALUE_REMOVED, Api, "an enum value was removed"),
-    find: |diff| removed_members(diff, true),
-};
+pub static RULE: Rule = rule!(ENUM_VALUE_REMOVED, Api, "an enum value was removed");
+
+pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+    for (edit, change) in diff.changes_of(Property::Number) {
+        if let Some(ElementId::EnumValue(..)) = edit.removed() {
+            claims.add(diff.claim(&RULE, edit, change, describe_member));
+        }
+    }
+}

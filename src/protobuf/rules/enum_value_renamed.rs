@@ -1,13 +1,22 @@
-//! An enum value has a new name, and perhaps a new meaning. `ENUM_VALUE_RENAMED.md` explains it to users.
+//! An enum value has a new name, and perhaps a new meaning.
+//!
+//! `ENUM_VALUE_RENAMED.md` explains it to users.
 
+use super::field_renamed::describe;
 use super::prelude::*;
 
 /// The rule.
-pub static RULE: DiffRule = DiffRule {
-    rule: rule!(
-        ENUM_VALUE_RENAMED,
-        Risk,
-        "an enum value has a new name, and perhaps a new meaning"
-    ),
-    find: |diff| super::field_renamed::renamed_members(diff, true),
-};
+pub static RULE: Rule = rule!(
+    ENUM_VALUE_RENAMED,
+    Risk,
+    "an enum value has a new name, and perhaps a new meaning"
+);
+
+pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+    for (edit, change) in diff.changes_of(Property::Name) {
+        let is_value = matches!(edit.site.declarations.old, Some(ElementId::EnumValue(..)));
+        if is_value && !edit.has(&Property::Number) {
+            claims.add(diff.claim(&RULE, edit, change, describe));
+        }
+    }
+}

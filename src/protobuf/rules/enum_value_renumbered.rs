@@ -1,50 +1,62 @@
-//! An enum value has a new number, and a new prefix or case. `ENUM_VALUE_RENUMBERED.md` explains it to users.
+//! An enum value has a new number, and a new prefix or case.
+//!
+//! `ENUM_VALUE_RENUMBERED.md` explains it to users.
 
 use super::prelude::*;
 
 /// The rule.
-pub static RULE: DiffRule = DiffRule {
-    rule: rule!(
-        ENUM_VALUE_RENUMBERED,
-        Loss,
-        "an enum value has a new number, and a new prefix or case"
-    ),
-    find,
-};
+pub static RULE: Rule = rule!(
+    ENUM_VALUE_RENUMBERED,
+    Loss,
+    "an enum value has a new number, and a new prefix or case"
+);
 
-/// Fields are never paired if both their name and their number differ.
-fn find(diff: &Diff<'_>) -> Vec<Hit> {
-    let types = diff.edited.iter().chain(&diff.renamed);
-    let all = types.flat_map(|edited| edited.changed.iter().map(move |values| (edited, *values)));
-    let renumbered =
-        all.filter(|(_, it)| it.old.number != it.new.number && it.old.name != it.new.name);
-    renumbered
-        .map(|(edited, values)| hit(diff, edited, values))
-        .collect()
+pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+    for types in diff
+        .types
+        .iter()
+        .filter(|types| types.members.new.is_enum())
+    {
+        for edit in &types.edits {
+            let Some(OldNew { old, new }) = diff.members_of(edit).both() else {
+                continue;
+            };
+            if old.number == new.number || old.name == new.name {
+                continue;
+            }
+
+            let old_name = old.name.to_owned();
+            let read_as = match types.members.new.numbered(old.number) {
+                Some(value) => format!("`{}`", value.name),
+                None => "an unknown value".to_owned(),
+            };
+            let changes = edit.changes_among(&[Property::Number, Property::Name]);
+            claims.add(Claim::about(
+                &RULE,
+                diff.pools,
+                edit.site,
+                changes,
+                move |context| describe(context, &old_name, &read_as),
+            ));
+        }
+    }
 }
 
-fn hit(diff: &Diff<'_>, edited: &Edited<'_>, values: OldNew<Member<'_>>) -> Hit {
-    let (was, numbers) = (values.old.name.to_owned(), values.map(|it| it.number));
-    let read = edited
-        .new
-        .numbered(numbers.old)
-        .map_or("an unknown value".to_owned(), |it| format!("`{}`", it.name));
-    let hit = Hit::new(diff, values.map(|it| it.id), move |change, context| {
-        let (OldNew { old, new }, places) = (numbers, &context.places);
-        let message = format!(
-            "the number of {} (was `{was}`) changed from {old} to {new}",
-            change.subject()
-        );
-        let help = format!(
-            "change `{}` back to number {old}, and give new values unused numbers",
-            change.name()
-        );
-        Description::new(message, help)
-            .label_values(numbers.map(|number| format!("number {number}")))
-            .consequence(format!(
-                "`{was}` written {} reads as {read} {}",
-                places.old, places.new
-            ))
-    });
-    hit.edit(Concern::Identity).values(numbers)
+/// `read_as` is what the new version makes of the old number.
+fn describe(context: &Context<'_, '_>, old_name: &str, read_as: &str) -> Description {
+    let numbers = context.values();
+    let OldNew { old, new } = numbers;
+    let subject = context.subject();
+    let name = context.name();
+    let places = context.places;
+
+    Description::new(
+        format!("the number of {subject} (was `{old_name}`) changed from {old} to {new}"),
+        format!("change `{name}` back to number {old}, and give new values unused numbers"),
+    )
+    .label_values(numbers.map(|number| format!("number {number}")))
+    .consequence(format!(
+        "`{old_name}` written {} reads as {read_as} {}",
+        places.old, places.new
+    ))
 }

@@ -1,100 +1,131 @@
-//! A field has a behavior that old clients do not expect (AIP-203). `FIELD_BEHAVIOR_CHANGED.md` explains it to users.
+//! A field has a behavior that old clients or servers do not expect (AIP-203).
+//!
+//! `FIELD_BEHAVIOR_CHANGED.md` explains it to users.
 
 use std::cell::LazyCell;
 
-use foldhash::HashSet;
-
+use super::edited;
 use super::prelude::*;
-use crate::protobuf::options::Behavior::{
-    self, Identifier, Immutable, InputOnly, OutputOnly, Required,
-};
+use crate::protobuf::descriptor::options::{Behavior, Behaviors};
 
 /// The rule.
-pub static RULE: DiffRule = DiffRule {
-    rule: rule!(
-        FIELD_BEHAVIOR_CHANGED,
-        Risk,
-        "a field has a behavior that old clients do not expect"
-    ),
-    find,
-};
+pub static RULE: Rule = rule!(
+    FIELD_BEHAVIOR_CHANGED,
+    Risk,
+    "a field has a behavior that old clients do not expect"
+);
 
-/// Each behavior, whether it is adding or removing it that breaks clients, and how.
-const BREAKS: [(Behavior, bool, &str); 6] = [
-    (Required, true, "requests without it are refused"),
-    (OutputOnly, true, "the value that a client sends is ignored"),
-    (InputOnly, true, "responses no longer contain it"),
-    (Immutable, true, "updates can no longer change it"),
+/// The behaviors that break clients if a field gains them, and how.
+const BREAKS_IF_GAINED: [(Behavior, &str); 4] = [
+    (Behavior::Required, "requests without it are refused"),
     (
-        OutputOnly,
-        false,
-        "a value that a client sends, or leaves out, is no longer ignored",
+        Behavior::OutputOnly,
+        "the value that a client sends is ignored",
     ),
-    (
-        Identifier,
-        false,
-        "it is no longer ignored when a resource is created",
-    ),
+    (Behavior::InputOnly, "responses no longer contain it"),
+    (Behavior::Immutable, "updates can no longer change it"),
 ];
 
-/// Whether clients have to set a field.
-pub fn is_required(field: &Field) -> bool {
-    field.behaviors.has(Required)
+/// A behavior that a field gains or loses, and what happens to clients.
+struct BrokenExpectation {
+    behavior: Behavior,
+    /// `now` or `no longer`.
+    when: &'static str,
+    consequence: &'static str,
 }
 
-fn find(diff: &Diff<'_>) -> Vec<Hit> {
-    let old = diff.pools.old;
-    let in_requests = LazyCell::new(|| {
-        HashSet::from_iter(old.reachable_types(old.methods().map(|it| it.request)))
-    });
-    let mut hits = Vec::new();
-    for edited in diff.with_substitutes() {
-        hits.extend(
-            edited
-                .changed
-                .iter()
-                .filter_map(|members| changed(diff, *members)),
-        );
-        let added = edited
-            .added
-            .iter()
-            .filter(|it| it.field.is_some_and(is_required));
-        hits.extend(added.filter(|_| in_requests.contains(&old.owner(edited.old.id))).map(|added| {
-            let at = OldNew { old: edited.old.id, new: added.id };
-            let hit = Hit::new(diff, at, |change, _| {
-                let help = "mark it as OPTIONAL, and choose a default for clients that do not send it";
-                Description::new(format!("the new field {} is REQUIRED", change.subject()), help)
-                    .labels(change.without(), "")
-                    .consequence("old clients do not send it, so their requests are refused")
-            });
-            hit.values(["absent", "REQUIRED"].into())
-        }));
+pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+    let in_requests = LazyCell::new(|| diff.pools.old.types_in_requests());
+
+    for types in diff.types_and_substitutes() {
+        for edit in &types.edits {
+            let behaviors = diff
+                .members_of(edit)
+                .map(|member| Some(member?.field?.behaviors));
+            let change = || Change::optional(Property::option(Behaviors::OPTION_NAME), behaviors);
+            let is_demanded = |behaviors: Behaviors| {
+                behaviors.has(Behavior::Required) && in_requests.contains(&types.ids.old)
+            };
+
+            match (behaviors.old, behaviors.new) {
+                (Some(old), Some(new)) if old != new => {
+                    claims.add(match broken_expectation(old, new) {
+                        Some(broken) => diff.claim(&RULE, edit, &change(), move |context| {
+                            broken.describe(context)
+                        }),
+                        None => edited::claim(diff, edit, &change()),
+                    });
+                }
+                (None, Some(new)) if is_demanded(new) => {
+                    claims.add(diff.claim(&RULE, edit, &change(), describe_added));
+                }
+                (Some(old), None) if is_demanded(old) => {
+                    let claim = diff.claim(&RULE, edit, &change(), describe_removed);
+                    claims.add(claim.refused_by_old_readers());
+                }
+                _ => {}
+            }
+        }
     }
-    hits
 }
 
-fn changed(diff: &Diff<'_>, members: OldNew<Member<'_>>) -> Option<Hit> {
-    let OldNew { old, new } = members.map(|it| Some(it.field?.behaviors)).both()?;
+/// Returns the first difference between two sets of behaviors that breaks clients.
+fn broken_expectation(old: Behaviors, new: Behaviors) -> Option<BrokenExpectation> {
+    for (behavior, consequence) in BREAKS_IF_GAINED {
+        if new.has(behavior) && !old.has(behavior) {
+            return Some(BrokenExpectation {
+                behavior,
+                when: "now",
+                consequence,
+            });
+        }
+    }
+
     // An identifier is ignored like a field that is output only.
-    let breaks = |(it, is_added, _): &&(Behavior, bool, &str)| {
-        let (with, without) = if *is_added { (new, old) } else { (old, new) };
-        with.has(*it)
-            && !without.has(*it)
-            && !(*it == OutputOnly && !is_added && new.has(Identifier))
+    let is_lost = |behavior| old.has(behavior) && !new.has(behavior);
+    let (behavior, consequence) = if is_lost(Behavior::OutputOnly) && !new.has(Behavior::Identifier)
+    {
+        let consequence = "a value that a client sends, or leaves out, is no longer ignored";
+        (Behavior::OutputOnly, consequence)
+    } else if is_lost(Behavior::Identifier) {
+        let consequence = "it is no longer ignored when a resource is created";
+        (Behavior::Identifier, consequence)
+    } else {
+        return None;
     };
-    let (behavior, is_added, consequence) = BREAKS.iter().find(breaks)?;
-    let values = OldNew { old, new }.map(|it| it.to_string());
-    let labels = values.clone();
-    let (when, behavior) = (
-        if *is_added { "now" } else { "no longer" },
-        <&str>::from(behavior),
-    );
-    let hit = Hit::new(diff, members.map(|it| it.id), move |change, _| {
-        let message = format!("{} is {when} {behavior}", change.subject());
-        let help = "keep its behavior, and add a new field; if the server has always behaved like this, accept the change";
+    Some(BrokenExpectation {
+        behavior,
+        when: "no longer",
+        consequence,
+    })
+}
+
+impl BrokenExpectation {
+    fn describe(&self, context: &Context<'_, '_>) -> Description {
+        let behavior: &str = self.behavior.into();
+        let message = format!("{} is {} {behavior}", context.subject(), self.when);
+        let help = "keep its behavior, and add a new field; \
+                    if the server has always behaved like this, accept the change";
         Description::new(message, help)
-            .label_values(labels.clone())
-            .consequence(*consequence)
-    });
-    Some(hit.values(values))
+            .label_values(context.values())
+            .consequence(self.consequence)
+    }
+}
+
+fn describe_added(context: &mut Context<'_, '_>) -> Description {
+    Description::new(
+        format!("the new field {} is REQUIRED", context.subject()),
+        "mark it as OPTIONAL, and choose a default for clients that do not send it",
+    )
+    .labels(context.without(), "")
+    .consequence("old clients do not send it, so their requests are refused")
+}
+
+fn describe_removed(context: &mut Context<'_, '_>) -> Description {
+    Description::new(
+        format!("the removed field {} was REQUIRED", context.subject()),
+        "mark it as OPTIONAL first; or upgrade all servers first, and use `--strategy BACKWARD`",
+    )
+    .labels("", context.without() + " now")
+    .consequence("new clients do not send it, so old servers refuse their requests")
 }

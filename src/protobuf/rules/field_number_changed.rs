@@ -1,49 +1,68 @@
-//! A field's number changed. `FIELD_NUMBER_CHANGED.md` explains it to users.
+//! A field's number changed.
+//!
+//! `FIELD_NUMBER_CHANGED.md` explains it to users.
 
 use super::prelude::*;
 
 /// The rule.
-pub static RULE: ReadRule = ReadRule {
-    rule: rule!(FIELD_NUMBER_CHANGED, Break, "a field's number changed"),
-    aspect: Aspect::Number,
-    impact,
-    edit: |_| Some(Concern::Identity),
-    describe,
-    ..ReadRule::DEFAULT
-};
+pub static RULE: Rule = rule!(FIELD_NUMBER_CHANGED, Break, "a field's number changed");
 
-/// `written` is the number of the writer's field with the same name.
-pub fn check(written: Option<i32>, reader: &Field) -> Option<Facts> {
-    let number = written.filter(|number| *number != reader.number)?;
-    Some(Facts::change(number, reader.number))
-}
+/// What matters to readers about a field. Once it has another number, they never get its value, so
+/// the rest is part of that change.
+const ABOUT_READING: [Property; 5] = [
+    Property::Number,
+    Property::Type,
+    Property::Label,
+    Property::Default,
+    Property::Utf8Validation,
+];
 
-fn impact(declarations: [Option<ElementId>; 2], impacts: &mut Impacts<'_>) -> Impact {
-    match (declarations, impacts.fields(declarations)) {
-        (
-            [
-                Some(ElementId::Field(writer, ..)),
-                Some(ElementId::Field(reader, ..)),
-            ],
-            Some(fields),
-        ) => impacts.of_moved_field(
-            [&impacts.pools[0][writer], &impacts.pools[1][reader]],
-            fields,
-        ),
-        _ => Impact::Lost,
+/// Pairs a field of the reader with the writer's field of the same name, if that has another
+/// number.
+pub fn moved<'a>(messages: &MessagePair<'a>, reader_index: u32) -> Option<FieldPair<'a>> {
+    // Names are unique, so a field that kept its number and name needs no lookup.
+    let read = messages.reader_field(reader_index);
+    let written = messages.messages.writer.field(read.number);
+    if written.is_some_and(|written| written.name == read.name) {
+        return None;
     }
+    let pair = messages.by_name(reader_index)?;
+    (pair.fields.writer.number != read.number).then_some(pair)
 }
 
-fn describe(change: &Change<'_>, values: OldNew<&str>, _: &mut Context<'_, '_>) -> Description {
-    let OldNew { old, new } = values;
+/// Claims a field that has [moved].
+pub fn claim(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> ProtobufClaim {
+    let messages = reading.pools.get(pair.owners);
+    let impact = reading.impacts.of_moved_field(messages, pair.fields);
+    claim_with_impact(reading, pair, impact)
+}
+
+/// Claims a new field that only has the name of an old one, which is still there under a new name.
+/// No value is affected in binary data.
+pub fn claim_namesake(reading: &Reading<'_>, pair: &FieldPair<'_>) -> ProtobufClaim {
+    claim_with_impact(reading, pair, Impact::None)
+}
+
+fn claim_with_impact(reading: &Reading<'_>, pair: &FieldPair<'_>, impact: Impact) -> ProtobufClaim {
+    let site = reading.site_of(pair, Aspect::Number);
+    let changes = reading.changes_of(pair, &ABOUT_READING);
+    reading
+        .claim(&RULE, site, changes, Some(impact), describe)
+        .with_evidence(reading.evidence(pair))
+}
+
+/// Says that the number in the first change is another one now.
+pub fn describe(context: &mut Context<'_, '_>) -> Description {
+    let numbers = context.values();
+    let OldNew { old, new } = numbers;
     let message = format!(
         "the number of {} changed from {old} to {new}",
-        change.subject()
+        context.subject()
     );
-    let otherwise = "if it is a new field, give it a new name and an unused number";
     let help = format!(
-        "change `{}` back to number {old}; {otherwise}",
-        change.name()
+        "change `{}` back to number {old}; \
+         if it is a new field, give it a new name and an unused number",
+        context.name()
     );
-    Description::new(message, help).label_values(values.map(|number| format!("number {number}")))
+    Description::new(message, help).label_values(numbers.map(|number| format!("number {number}")))
 }

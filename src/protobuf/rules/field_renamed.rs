@@ -1,38 +1,30 @@
-//! A field has a new name, and perhaps a new meaning. `FIELD_RENAMED.md` explains it to users.
+//! A field has a new name, and perhaps a new meaning.
+//!
+//! `FIELD_RENAMED.md` explains it to users.
 
 use super::prelude::*;
 
 /// The rule.
-pub static RULE: DiffRule = DiffRule {
-    rule: rule!(
-        FIELD_RENAMED,
-        Risk,
-        "a field has a new name, and perhaps a new meaning"
-    ),
-    find: |diff| renamed_members(diff, false),
-};
+pub static RULE: Rule = rule!(
+    FIELD_RENAMED,
+    Risk,
+    "a field has a new name, and perhaps a new meaning"
+);
 
-/// The renamed values of enums, or else the renamed fields of messages.
-pub(super) fn renamed_members(diff: &Diff<'_>, of_enums: bool) -> Vec<Hit> {
-    let renamed = diff
-        .edited
-        .iter()
-        .filter(|it| it.new.is_enum() == of_enums)
-        .flat_map(Edited::renamed);
-    let hits = renamed
-        .map(|both| Hit::new(diff, both.map(|it| it.id), describe).values(both.map(|it| it.name)));
-    hits.map(|hit| hit.edit(Concern::Identity)).collect()
+pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+    for (edit, change) in diff.changes_of(Property::Name) {
+        if let Some(ElementId::Field(..)) = edit.site.declarations.old {
+            claims.add(diff.claim(&RULE, edit, change, describe));
+        }
+    }
 }
 
-fn describe(change: &Change<'_>, _: &mut Context<'_, '_>) -> Description {
-    let (noun, old) = change
-        .at
-        .old
-        .map(|it| (it.noun(), change.pools.old.simple_name(it)))
-        .unwrap_or_default();
-    let help = "if the meaning changed, too, use a new number: readers cannot tell the two apart";
+/// Says that a field or an enum value was renamed.
+pub(super) fn describe(context: &mut Context<'_, '_>) -> Description {
+    let noun = context.site.noun();
+    let old_name = context.values().old;
     Description::new(
-        format!("{noun} `{old}` was renamed to `{}`", change.element()),
-        help,
+        format!("{noun} `{old_name}` was renamed to `{}`", context.element),
+        "if the meaning changed, too, use a new number: readers cannot tell the two apart",
     )
 }

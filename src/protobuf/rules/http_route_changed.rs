@@ -1,79 +1,115 @@
-//! A request over HTTP no longer reaches its method, or means something else. `HTTP_ROUTE_CHANGED.md` explains it to users.
+//! A request over HTTP no longer reaches its method, or means something else.
+//!
+//! `HTTP_ROUTE_CHANGED.md` explains it to users.
 
 use foldhash::HashSet;
 use itertools::Itertools;
 
 use super::prelude::*;
-use crate::protobuf::http::broken_routes;
+use crate::protobuf::http::{self, BrokenRoutes};
+use crate::protobuf::options::OptionMeaning;
 use crate::wording;
 
 /// The rule.
-pub static RULE: DiffRule = DiffRule {
-    rule: rule!(
-        HTTP_ROUTE_CHANGED,
-        Loss,
-        "an HTTP request no longer works as it did"
-    ),
-    find,
-};
+pub static RULE: Rule = rule!(
+    HTTP_ROUTE_CHANGED,
+    Loss,
+    "an HTTP request no longer works as it did"
+);
 
-/// Looks at the methods with other options, and at those whose routes may name a field that is gone.
-fn find(diff: &Diff<'_>) -> Vec<Hit> {
-    let old = diff.pools.old;
-    let has_lost = |it: &&Edited<'_>| {
-        !it.new.is_enum() && (!it.removed.is_empty() || it.renamed().next().is_some())
-    };
-    let lossy: HashSet<Target> = diff
-        .edited
-        .iter()
-        .filter(has_lost)
-        .map(|it| old.owner(it.old.id))
-        .collect();
-    let is_lossy = |id| {
-        lossy.contains(&Target::Message(id))
-            || old[id].fields.iter().any(|it| lossy.contains(&it.target))
-    };
-    let is_stale = |at: &&OldNew<ElementId>| {
-        old.method(at.old)
-            .is_some_and(|it| is_lossy(it.request) || is_lossy(it.response))
-    };
-    let stale = diff
-        .kept
-        .iter()
-        .take_while(|_| !lossy.is_empty())
-        .filter(is_stale);
-    diff.altered
-        .iter()
-        .chain(stale)
-        .unique()
-        .filter_map(|at| of_method(diff, *at))
-        .collect()
+/// Connect serves `GET` only for methods with this `idempotency_level`.
+const ALLOWS_GET: &str = "NO_SIDE_EFFECTS";
+
+pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+    for methods in suspect_methods(diff) {
+        if let Some(broken) = http::broken_routes(diff.pools, methods) {
+            let routes = broken.routes.as_ref();
+            let routes = routes.map(|routes| (!routes.is_empty()).then(|| routes.join("; ")));
+            let changes = vec![Change::optional(Property::option(http::OPTION), routes)];
+
+            let describe = move |context: &mut Context<'_, '_>| describe_routes(context, &broken);
+            claims.add(Claim::about(
+                &RULE,
+                diff.pools,
+                Site::of(methods),
+                changes,
+                describe,
+            ));
+        }
+    }
+
+    for edit in &diff.other_edits {
+        for (change, meaning) in edit.option_changes() {
+            if meaning == OptionMeaning::Idempotency && change.texts().old == ALLOWS_GET {
+                claims.add(diff.claim(&RULE, edit, change, describe_lost_get));
+            }
+        }
+    }
 }
 
-fn of_method(diff: &Diff<'_>, at: OldNew<ElementId>) -> Option<Hit> {
-    let broken = broken_routes(diff.pools, at)?;
-    let name = diff.pools.old.full_name(at.old);
-    let keep = "keep the old route, as one of `additional_bindings` if you like, and the fields that it names";
-    let (what, help) = if broken.is_malformed {
-        (
-            "changed, but is malformed",
-            "correct the route; if that is what this change does, accept it",
-        )
+/// Returns the methods that were edited, and those whose routes may name a field that is gone.
+fn suspect_methods(diff: &Diff<'_>) -> Vec<OldNew<ElementId>> {
+    let edited = diff.other_edits.iter().filter_map(Edit::kept);
+    let mut methods: Vec<OldNew<ElementId>> = edited.collect();
+
+    let loses_name = |edit: &Edit| edit.removed().is_some() || edit.has(&Property::Name);
+    let with_lost_names: HashSet<Target> = diff
+        .types
+        .iter()
+        .filter(|types| !types.members.old.is_enum() && types.edits.iter().any(loses_name))
+        .map(|types| types.ids.old)
+        .collect();
+
+    let old = diff.pools.old;
+    if !with_lost_names.is_empty() {
+        // A route names a field of its message, or one inside that: `{order.id}`.
+        let is_affected = |id: MessageId| {
+            let mut used = old[id].fields.iter().map(|field| field.target);
+            with_lost_names.contains(&id.target())
+                || used.any(|used| with_lost_names.contains(&used))
+        };
+        for &ids in &diff.matching.methods {
+            if let Some(method) = old.method(ids.old)
+                && (is_affected(method.request) || is_affected(method.response))
+            {
+                methods.push(ids);
+            }
+        }
+    }
+
+    methods.retain(|ids| old.method(ids.old).is_some_and(http::has_route));
+    methods.into_iter().unique().collect()
+}
+
+fn describe_routes(context: &Context<'_, '_>, broken: &BrokenRoutes) -> Description {
+    let keep = "keep the old route, as one of `additional_bindings` if you like, \
+                and the fields that it names";
+    let correct = "correct the route; if that is what this change does, accept it";
+    let subject = format!("an HTTP route of `{}`", context.element);
+
+    let mut description = if broken.is_malformed {
+        Description::new(format!("{subject} changed, but is malformed"), correct)
+    } else if broken.routes.new.is_empty() {
+        Description::new(format!("{subject} was removed"), keep)
     } else {
-        (
-            if broken.routes.new.is_empty() {
-                "was removed"
-            } else {
-                "changed"
-            },
-            keep,
-        )
+        Description::new(format!("{subject} changed"), keep)
     };
-    let values = broken.routes.map(|it| wording::join_or_none(it, "; "));
-    let description = Description::new(format!("an HTTP route of `{name}` {what}"), help);
-    let description = Description {
-        consequence: broken.consequence,
-        ..description.label_values(values.as_ref().map(|it| wording::cut(it)))
-    };
-    Some(Hit::new(diff, at, move |_, _| description.clone()).values(values))
+    description.consequence.clone_from(&broken.consequence);
+
+    let routes = broken.routes.as_ref();
+    description
+        .label_values(routes.map(|routes| wording::cut(&wording::join_or_none(routes, "; "))))
+}
+
+fn describe_lost_get(context: &mut Context<'_, '_>) -> Description {
+    let element = context.element;
+    Description::new(
+        format!("`{element}` no longer has `{ALLOWS_GET}`, so Connect no longer serves GET for it"),
+        format!(
+            "keep `idempotency_level = {ALLOWS_GET}`; \
+             if no client calls it with Connect and GET, accept the change"
+        ),
+    )
+    .labels("GET and POST", "only POST now")
+    .consequence("clients that send GET get the status 405")
 }

@@ -1,63 +1,69 @@
-//! An enum value has a different name in JSON. `JSON_ENUM_VALUE_RENAMED.md` explains it to users.
+//! An enum value has a different name in JSON.
+//!
+//! `JSON_ENUM_VALUE_RENAMED.md` explains it to users.
 
-use std::collections::HashMap;
+use foldhash::HashMap;
 
-use super::json_name_changed::describe_names;
+use super::json_name_changed::with_json_names;
 use super::prelude::*;
-use crate::model::to_u32;
 
 /// The rule.
-pub static RULE: ReadRule = ReadRule {
-    rule: rule!(
-        JSON_ENUM_VALUE_RENAMED,
-        Json,
-        "an enum value has a different name in JSON"
-    ),
-    impact: |_, _| Impact::Refused,
-    edit: |_| Some(Concern::Identity),
-    describe,
-    ..ReadRule::DEFAULT
-};
+pub static RULE: Rule = rule!(
+    JSON_ENUM_VALUE_RENAMED,
+    Json,
+    "an enum value has a different name in JSON"
+);
 
-/// The values whose name the reader does not know, although it has the number. Each comes with the index of the value in the
-/// writer's and in the reader's enum.
-pub fn check(writer: &Enum, reader: &Enum) -> Vec<(Facts, [u32; 2])> {
-    if writer.values == reader.values {
-        return Vec::new();
+/// Claims the values whose name the reader does not know, although it has their number. Writers use
+/// the first name of a number, and readers know all of them.
+pub fn check(reading: &Reading<'_>, ids: WriterReader<EnumId>) -> Vec<ProtobufClaim> {
+    let enums = reading.pools.get(ids);
+    let first_indices = enums.map(first_index_by_number);
+
+    let mut claims = Vec::new();
+    for (written, writer_index) in enums.writer.values.iter().zip(0..) {
+        let is_first = first_indices.writer[&written.number] == writer_index;
+        if !is_first || enums.reader.value_named(&written.name).is_some() {
+            continue;
+        }
+        let Some(&reader_index) = first_indices.reader.get(&written.number) else {
+            continue;
+        };
+
+        let indices = WriterReader {
+            writer: writer_index,
+            reader: reader_index,
+        };
+        let values = ids
+            .zip(indices)
+            .map(|(id, index)| ElementId::EnumValue(id, index));
+        let names = reading
+            .pools
+            .zip(values)
+            .map(|(pool, id)| pool.simple_name(id));
+
+        let site = Site::of(reading.versions(values));
+        let changes = vec![Change::new(Property::Name, reading.versions(names))];
+        claims.push(reading.claim(&RULE, site, changes, Some(Impact::Refused), describe));
     }
-    // Of several values with one number, the first one stays in the table.
-    let first = |it: &Enum| -> HashMap<i32, usize> {
-        it.values
-            .iter()
-            .enumerate()
-            .rev()
-            .map(|(at, it)| (it.number, at))
-            .collect()
-    };
-    let (written, read) = (first(writer), first(reader));
-    let renamed = writer.values.iter().enumerate().filter_map(|(at, value)| {
-        let now = *read
-            .get(&value.number)
-            .filter(|_| written[&value.number] == at)?;
-        // Writers use the first name, and readers know all of them.
-        let facts = || Facts::change(&*value.name, &*reader.values[now].name);
-        reader
-            .value_named(&value.name)
-            .is_none()
-            .then(|| (facts(), [at, now].map(to_u32)))
-    });
-    renamed.collect()
+    claims
 }
 
-fn describe(
-    change: &Change<'_>,
-    values: OldNew<&str>,
-    context: &mut Context<'_, '_>,
-) -> Description {
-    let OldNew { old, new } = values;
-    let help = format!(
-        "keep `{old}`, and add `{new}` after it as an alias (`option allow_alias = true;`)"
+fn first_index_by_number(enumeration: &Enum) -> HashMap<i32, u32> {
+    let mut indices = HashMap::default();
+    for (value, index) in enumeration.values.iter().zip(0..) {
+        indices.entry(value.number).or_insert(index);
+    }
+    indices
+}
+
+fn describe(context: &mut Context<'_, '_>) -> Description {
+    let OldNew { old, new } = context.values();
+    let description = Description::new(
+        format!("value `{old}` was renamed to {}", context.subject()),
+        format!(
+            "keep `{old}`, and add `{new}` after it as an alias (`option allow_alias = true;`)"
+        ),
     );
-    let message = format!("value `{old}` was renamed to {}", change.subject());
-    describe_names(Description::new(message, help), values, &context.places)
+    with_json_names(description, context)
 }

@@ -1,63 +1,116 @@
-//! A new type is written differently in JSON. `JSON_FORM_CHANGED.md` explains it to users.
+//! A new type is written differently in JSON.
+//!
+//! `JSON_FORM_CHANGED.md` explains it to users.
+
+use std::borrow::Cow;
+
+use foldhash::HashMap;
 
 use super::prelude::*;
 
 /// The rule.
-pub static RULE: ReadRule = ReadRule {
-    rule: rule!(
-        JSON_FORM_CHANGED,
-        Json,
-        "a new type is written differently in JSON"
-    ),
-    impact: |_, _| Impact::Refused,
-    describe,
-    ..ReadRule::DEFAULT
-};
+pub static RULE: Rule = rule!(
+    JSON_FORM_CHANGED,
+    Json,
+    "a new type is written differently in JSON"
+);
 
 const OBJECT: &str = "an object with fields";
 const ANY_OBJECT: &str = "a free-form object";
 const ANY_VALUE: &str = "a free-form value";
 
-/// Two messages look different in JSON, even if they have the same fields.
-pub fn check(writer: &Message, reader: &Message) -> Option<Facts> {
-    let [written, read] = [writer, reader].map(form);
-    let is_readable =
-        written == read || read == ANY_VALUE || [written, read] == [OBJECT, ANY_OBJECT];
-    (!is_readable).then(|| Facts::change(written, read))
+/// Claims two messages that look different in JSON, even if they have the same fields.
+pub fn check_messages(reading: &Reading<'_>, pair: &MessagePair<'_>) -> Option<ProtobufClaim> {
+    let forms = message_forms(pair.messages)?;
+    let site = Site::of(reading.versions(pair.ids.map(ElementId::Message)));
+    Some(claim(reading, site, forms))
 }
 
-/// The values of two fields look different in JSON. Readers of an enum also accept numbers.
-pub fn check_fields(writer: &Field, reader: &Field) -> Option<Facts> {
-    let form = |field: &Field, kind: Kind| {
-        let value = match kind {
-            Kind::Message | Kind::Group => "message",
-            Kind::Enum => "name",
-            Kind::String => "string",
-            Kind::Bytes => "base64 string",
-            Kind::Bool => "boolean",
-            _ => "number",
-        };
-        match (field.is_map, field.is_repeated) {
-            (true, _) => "a map".to_owned(),
-            (_, true) => format!("an array of {value}s"),
-            _ => format!("a {value}"),
+/// Claims the fields with different numbers that have the same name in JSON, but different forms.
+pub fn check_reused_names(reading: &Reading<'_>, pair: &MessagePair<'_>) -> Vec<ProtobufClaim> {
+    let WriterReader { writer, reader } = pair.messages;
+    let only_written: HashMap<Cow<'_, str>, u32> = writer
+        .fields
+        .iter()
+        .zip(0..)
+        .filter(|(field, _)| reader.field(field.number).is_none())
+        .map(|(field, index)| (field.json_name(), index))
+        .collect();
+    if only_written.is_empty() {
+        return Vec::new();
+    }
+
+    let mut claims = Vec::new();
+    for (read, reader_index) in reader.fields.iter().zip(0..) {
+        if writer.field(read.number).is_none()
+            && let Some(&writer_index) = only_written.get(&read.json_name())
+        {
+            let fields = pair.pair(writer_index, reader_index);
+            if let Some(forms) = field_forms(fields.fields) {
+                claims.push(claim(
+                    reading,
+                    reading.site_of(&fields, Aspect::Whole),
+                    forms,
+                ));
+            }
         }
-    };
-    let accepted = if (writer.kind, reader.kind) == (Kind::Int32, Kind::Enum) {
-        Kind::Int32
-    } else {
-        reader.kind
-    };
-    let (written, read) = (form(writer, writer.kind), form(reader, accepted));
-    (written != read).then(|| Facts::change(written, read))
+    }
+    claims
 }
 
-fn form(message: &Message) -> &'static str {
-    match message
-        .name
-        .strip_prefix("google.protobuf.")
-        .unwrap_or_default()
-    {
+fn claim(reading: &Reading<'_>, site: Site, forms: WriterReader<impl ToString>) -> ProtobufClaim {
+    let forms = reading.versions(forms).map(|form| form.to_string());
+    let changes = vec![Change::new(Property::JsonForm, forms)];
+    reading.claim(&RULE, site, changes, Some(Impact::Refused), describe)
+}
+
+/// Returns how two messages look in JSON, unless the reader can parse what the writer has.
+pub fn message_forms(messages: WriterReader<&Message>) -> Option<WriterReader<&'static str>> {
+    let forms = messages.map(message_form);
+    let is_readable = forms.writer == forms.reader
+        || forms.reader == ANY_VALUE
+        || (forms.writer == OBJECT && forms.reader == ANY_OBJECT);
+    (!is_readable).then_some(forms)
+}
+
+/// Returns how the values of two fields look in JSON, unless the reader can parse them.
+pub fn field_forms(fields: WriterReader<&Field>) -> Option<WriterReader<String>> {
+    let mut kinds = fields.map(|field| field.kind);
+    // Readers of an enum also accept numbers.
+    if kinds.writer == Kind::Int32 && kinds.reader == Kind::Enum {
+        kinds.reader = Kind::Int32;
+    }
+
+    let forms = fields
+        .zip(kinds)
+        .map(|(field, kind)| field_form(field, kind));
+    (forms.writer != forms.reader).then_some(forms)
+}
+
+fn field_form(field: &Field, kind: Kind) -> String {
+    let value = match kind {
+        Kind::Message | Kind::Group => "message",
+        Kind::Enum => "name",
+        Kind::String => "string",
+        Kind::Bytes => "base64 string",
+        Kind::Bool => "boolean",
+        _ => "number",
+    };
+
+    if field.is_map {
+        "a map".to_owned()
+    } else if field.is_repeated {
+        format!("an array of {value}s")
+    } else {
+        format!("a {value}")
+    }
+}
+
+fn message_form(message: &Message) -> &'static str {
+    let Some(well_known) = message.name.strip_prefix("google.protobuf.") else {
+        return OBJECT;
+    };
+    match well_known {
         "Timestamp" => "a timestamp",
         "Duration" => "a duration",
         "FieldMask" => "a string of paths",
@@ -71,15 +124,10 @@ fn form(message: &Message) -> &'static str {
     }
 }
 
-fn describe(change: &Change<'_>, values: OldNew<&str>, _: &mut Context<'_, '_>) -> Description {
-    let message = format!(
-        "in JSON, {} is {} instead of {}",
-        change.subject(),
-        values.new,
-        values.old
-    );
+fn describe(context: &mut Context<'_, '_>) -> Description {
+    let OldNew { old, new } = context.values();
     Description::new(
-        message,
+        format!("in JSON, {} is {new} instead of {old}", context.subject()),
         "give the new field a JSON name that was never used",
     )
     .consequence("JSON that one version writes cannot be parsed by the other")

@@ -1,53 +1,69 @@
-//! A field has a different name in JSON. `JSON_NAME_CHANGED.md` explains it to users.
+//! A field has a different name in JSON.
+//!
+//! `JSON_NAME_CHANGED.md` explains it to users.
 
 use super::prelude::*;
 
 /// The rule.
-pub static RULE: ReadRule = ReadRule {
-    rule: rule!(
-        JSON_NAME_CHANGED,
-        Json,
-        "a field has a different name in JSON"
-    ),
-    impact: |_, _| Impact::Refused,
-    edit: |_| Some(Concern::Identity),
-    describe,
-    ..ReadRule::DEFAULT
-};
+pub static RULE: Rule = rule!(
+    JSON_NAME_CHANGED,
+    Json,
+    "a field has a different name in JSON"
+);
 
-/// The reader accepts neither the JSON name that the writer uses, nor a field with that name.
-pub fn check(writer: &Field, reader: &Field) -> Option<Facts> {
-    if writer.is_named_like(reader) {
+/// Compares two fields with the same number in a pair of `messages`.
+pub fn check(
+    reading: &Reading<'_>,
+    messages: &MessagePair<'_>,
+    pair: &FieldPair<'_>,
+) -> Option<ProtobufClaim> {
+    let WriterReader { writer, reader } = pair.fields;
+    if accepts_name_of(reader, writer) {
         return None;
     }
-    let (written, read) = (writer.json_name(), reader.json_name());
-    (written != read && *written != *reader.name).then(|| Facts::change(written, read))
+    // If fields swapped their numbers, the names in JSON are still the same.
+    if let Some(namesake) = messages.reader_field_named(&writer.name)
+        && accepts_name_of(namesake, writer)
+    {
+        return None;
+    }
+
+    let names = reading.versions(pair.fields).map(Field::json_name);
+    let changes = vec![Change::new(Property::JsonName, names)];
+    let site = reading.site_of(pair, Aspect::Whole);
+    Some(reading.claim(&RULE, site, changes, Some(Impact::Refused), describe))
 }
 
-fn describe(
-    change: &Change<'_>,
-    values: OldNew<&str>,
-    context: &mut Context<'_, '_>,
-) -> Description {
-    let OldNew { old, new } = values;
-    let message = format!(
-        "the JSON name of `{}` changed from `{old}` to `{new}`",
-        change.element()
+/// Whether a reader's field knows the name that a writer uses. Readers accept the JSON name and the
+/// name of the field.
+fn accepts_name_of(reader: &Field, writer: &Field) -> bool {
+    if writer.is_named_like(reader) {
+        return true;
+    }
+    let written = writer.json_name();
+    written == reader.json_name() || *written == *reader.name
+}
+
+fn describe(context: &mut Context<'_, '_>) -> Description {
+    let OldNew { old, new } = context.values();
+    let element = context.element;
+    let description = Description::new(
+        format!("the JSON name of `{element}` changed from `{old}` to `{new}`"),
+        format!(
+            "restore the old name, or set `[json_name = \"{old}\"]` \
+             if all writers use JSON names, not field names"
+        ),
     );
-    let condition = "if all writers use JSON names, not field names";
-    let help = format!("restore the old name, or set `[json_name = \"{old}\"]` {condition}");
-    describe_names(Description::new(message, help), values, &context.places)
+    with_json_names(description, context)
 }
 
-/// Adds the names that JSON has in both versions.
-pub(super) fn describe_names(
-    text: Description,
-    names: OldNew<&str>,
-    places: &OldNew<String>,
-) -> Description {
-    let OldNew { old, new } = names
-        .zip(places.as_ref())
-        .map(|(name, place)| format!("`{name}` {place}"));
-    text.label_values(names.map(|name| format!("`{name}`")))
-        .consequence(format!("JSON contains {old} and {new}"))
+/// Adds the names that JSON has in both versions, which are the values of the first change.
+pub(super) fn with_json_names(description: Description, context: &Context<'_, '_>) -> Description {
+    let names = context.values().map(|name| format!("`{name}`"));
+    let places = context.places;
+    let consequence = format!(
+        "JSON contains {} {} and {} {}",
+        names.old, places.old, names.new, places.new
+    );
+    description.label_values(names).consequence(consequence)
 }

@@ -1,54 +1,124 @@
-//! A message was removed. `MESSAGE_REMOVED.md` explains it to users.
+//! A message was removed or renamed.
+//!
+//! `MESSAGE_REMOVED.md` explains it to users.
+
+use std::cell::LazyCell;
+
+use foldhash::HashMap;
 
 use super::prelude::*;
+use crate::protobuf::schema::FileId;
 
 /// The rule.
-pub static RULE: DiffRule = DiffRule {
-    rule: rule!(MESSAGE_REMOVED, Risk, "a message was removed"),
-    find,
-};
+pub static RULE: Rule = rule!(MESSAGE_REMOVED, Risk, "a message was removed");
 
-fn find(diff: &Diff<'_>) -> Vec<Hit> {
-    let messages = diff
-        .removed
-        .iter()
-        .filter(|(removed, _)| matches!(removed, ElementId::Message(_)));
-    let hits = messages.map(|&(removed, instead)| {
-        Hit::new(
-            diff,
-            OldNew {
-                old: Some(removed),
-                new: instead,
-            },
-            describe,
-        )
-        .named(diff.pools.old.full_name(removed))
-    });
-    hits.map(|hit| Hit {
-        edit: diff.has_root.then_some(Concern::Root),
-        ..hit
-    })
-    .collect()
+/// What belongs to the claim about a renamed type. Its new place hardly matters then.
+pub(super) const IDENTITY: [Property; 3] = [Property::Name, Property::Parent, Property::File];
+
+pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+    let added_by_shape = LazyCell::new(|| added_by_shape(diff));
+    let mut former_uses = diff.former_uses();
+
+    for (edit, _) in diff.changes_of(Property::Name) {
+        let Some(ElementId::Message(old)) = edit.site.declarations.old else {
+            continue;
+        };
+
+        // No field shows whether an unused message was renamed. But it helps to point at a new one
+        // that looks the same.
+        let lookalike = match (edit.removed(), edit.site.containers.new) {
+            (Some(_), Some(ElementId::File(file))) => {
+                let shape = MessageShape::new(&diff.pools.old[old], file);
+                shape.and_then(|shape| added_by_shape.get(&shape).copied())
+            }
+            _ => None,
+        };
+        let mut site = edit.site;
+        if let Some(addition) = lookalike {
+            site.containers.new = addition.added();
+        }
+
+        let changes = edit.changes_among(&IDENTITY);
+        let mut claim = Claim::about(&RULE, diff.pools, site, changes, describe)
+            .named(diff.pools.old[old].name.to_string());
+        if diff.matching.roots.is_some_and(|roots| roots.old == old) {
+            claim = claim.concerning(Concern::Root);
+        }
+
+        let mut consequences = former_uses
+            .remove(&ElementId::Message(old))
+            .unwrap_or_default();
+        consequences.extend(lookalike.into_iter().flat_map(Edit::sited_changes));
+        claims.add_covering(claim, consequences);
+    }
 }
 
-fn describe(change: &Change<'_>, _: &mut Context<'_, '_>) -> Description {
-    let name = change
-        .at
-        .old
-        .map_or_else(String::new, |message| change.pools.old.full_name(message));
-    let Some(ElementId::Message(successor)) = change.at.new else {
-        return describe_removed("message", &name).labels("", format!("without `{name}` now"));
+/// The fields of a message, and the file of the new version in which it is or would be.
+#[derive(PartialEq, Eq, Hash)]
+struct MessageShape<'p> {
+    file: FileId,
+    fields: Vec<FieldShape<'p>>,
+}
+
+#[derive(PartialEq, Eq, Hash)]
+struct FieldShape<'p> {
+    number: i32,
+    name: &'p str,
+    kind: Kind,
+    is_repeated: bool,
+}
+
+impl<'p> MessageShape<'p> {
+    /// Returns `None` for a message without fields, which looks like too many others.
+    fn new(message: &'p Message, file: FileId) -> Option<Self> {
+        if message.fields.is_empty() {
+            return None;
+        }
+        let fields = message.fields.iter().map(|field| FieldShape {
+            number: field.number,
+            name: &field.name,
+            kind: field.kind,
+            is_repeated: field.is_repeated,
+        });
+        Some(Self {
+            file,
+            fields: fields.collect(),
+        })
+    }
+}
+
+/// Returns the edits that add messages. Of several with the same shape, the first one counts.
+fn added_by_shape<'d>(diff: &'d Diff<'_>) -> HashMap<MessageShape<'d>, &'d Edit> {
+    let mut additions = HashMap::default();
+    for edit in &diff.other_edits {
+        if let Some(ElementId::Message(id)) = edit.added() {
+            let message = &diff.pools.new[id];
+            if let Some(shape) = MessageShape::new(message, message.file) {
+                additions.entry(shape).or_insert(edit);
+            }
+        }
+    }
+    additions
+}
+
+fn describe(context: &mut Context<'_, '_>) -> Description {
+    let name = context.element;
+    let Some(ElementId::Message(successor)) = context.site.positions().new else {
+        return describe_removed("message", name).labels("", format!("without `{name}` now"));
     };
-    let message = format!(
-        "message `{name}` was removed, or renamed to `{}`",
-        change.pools.new[successor].name
-    );
-    let help = "keep the name if the message is the type of a topic, or is sent in a `google.protobuf.Any`";
-    Description::new(message, help)
+
+    let new_name = &context.pools.new[successor].name;
+    Description::new(
+        format!("message `{name}` was removed, or renamed to `{new_name}`"),
+        "keep the name if the message is the type of a topic, \
+         or is sent in a `google.protobuf.Any`",
+    )
 }
 
 /// Says that a message or an Avro schema was removed.
 pub fn describe_removed(noun: &str, name: &str) -> Description {
-    let help = "keep it as long as stored data or other programs use it";
-    Description::new(format!("{noun} `{name}` was removed"), help)
+    Description::new(
+        format!("{noun} `{name}` was removed"),
+        "keep it as long as stored data or other programs use it",
+    )
 }

@@ -1,19 +1,31 @@
-//! A method was removed from a service, or renamed. `METHOD_REMOVED.md` explains it to users.
+//! A method was removed from a service, or renamed.
+//!
+//! `METHOD_REMOVED.md` explains it to users.
 
 use super::prelude::*;
 
 /// The rule.
-pub static RULE: ReadRule = ReadRule {
-    rule: rule!(
-        METHOD_REMOVED,
-        Break,
-        "a method was removed from a service, or renamed"
-    ),
-    describe: |change, _, _| {
-        let help = "keep it, marked as deprecated, until no client calls it any more; a renamed method is a new one";
-        Description::new(format!("method {} was removed", change.subject()), help)
-            .labels("", format!("without `{}` now", change.name()))
-            .consequence("old clients get the error UNIMPLEMENTED")
-    },
-    ..ReadRule::DEFAULT
-};
+pub static RULE: Rule = rule!(
+    METHOD_REMOVED,
+    Break,
+    "a method was removed from a service, or renamed"
+);
+
+/// Looks at any edit. Old clients fail in both directions: they send requests, and read responses.
+pub fn check(reading: &Reading<'_>, edit: &Edit) -> Option<ProtobufClaim> {
+    let ElementId::Method(..) = edit.removed()? else {
+        return None;
+    };
+    let changes = edit.changes.clone();
+    Some(reading.claim(&RULE, edit.site, changes, Some(Impact::Refused), describe))
+}
+
+fn describe(context: &mut Context<'_, '_>) -> Description {
+    Description::new(
+        format!("method {} was removed", context.subject()),
+        "keep it, marked as deprecated, until no client calls it any more; \
+         a renamed method is a new one",
+    )
+    .labels("", context.without() + " now")
+    .consequence("old clients get the error UNIMPLEMENTED")
+}

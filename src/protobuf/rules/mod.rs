@@ -1,18 +1,13 @@
 //! The rules for Protobuf: one file and one page each.
 //!
-//! A rule decides what changed, and says it. `compare` and `diff` decide where to look, and the
-//! profile how much it matters. To add a rule, write its file and its page, declare its module, and
-//! add it to one of the lists below. A [`ReadRule`] without a `check` also needs a call in
-//! `compare`.
-
-#![expect(
-    clippy::disallowed_names,
-    clippy::fn_params_excessive_bools,
-    clippy::type_complexity,
-    reason = "old style, to be replaced"
-)]
-
-mod rule;
+//! The diff says what changed, a rule what that means, and the profile how much it matters. There
+//! are two kinds of rules:
+//!
+//! - A rule about *reading* looks at a declaration of a writer and one of a reader. `read` decides
+//!   where to look, in each direction.
+//! - A rule about *edits* looks through the whole diff. [`claim_edits`] calls them.
+//!
+//! To add a rule, write its file and its page, declare its module, add it to [`RULES`], and call it.
 
 pub mod added;
 pub mod cardinality_changed;
@@ -31,6 +26,7 @@ pub mod field_removed;
 pub mod field_renamed;
 pub mod generated_code_changed;
 pub mod http_route_changed;
+pub mod http_route_shadowed;
 pub mod json_enum_value_renamed;
 pub mod json_form_changed;
 pub mod json_name_changed;
@@ -55,22 +51,28 @@ pub mod unsupported_feature;
 pub mod utf8_validation_added;
 pub mod validation_tightened;
 
-pub use rule::{DiffRule, Facts, Hit, MAX_VALUE, ReadRule};
+use super::claim::Claims;
+use super::diff::{Diff, Memory};
+use crate::model::Rule;
 
 /// What rules are written with.
 mod prelude {
-    pub use super::rule::{DiffRule, Facts, Hit, ReadRule};
-    pub(crate) use crate::model::{Concern, Description, Impact, OldNew, rule};
-    pub use crate::protobuf::change::{Change, Context};
-    pub use crate::protobuf::diff::{Diff, Edited, Member};
-    pub use crate::protobuf::impact::Impacts;
+    pub(crate) use crate::model::{
+        Change, Claim, Concern, Description, Direction, Impact, OldNew, Property, Rule,
+        WriterReader, rule,
+    };
+    pub use crate::protobuf::claim::{
+        Claims, Context, FieldPair, MessagePair, ProtobufClaim, Reading,
+    };
+    pub use crate::protobuf::diff::{Diff, Edit, Site};
+    pub use crate::protobuf::matching::{Matching, Member, Members};
     pub use crate::protobuf::schema::{
         Aspect, ElementId, Enum, EnumId, Field, Kind, Message, MessageId, Pool, Target,
     };
 }
 
-/// In the order in which a comparison applies them (contract, section 2).
-pub static READ_RULES: &[&ReadRule] = &[
+/// All rules. Those about reading come first, in the order of the contract (section 2).
+pub static RULES: &[&Rule] = &[
     &root_message_changed::RULE,
     &field_number_changed::RULE,
     &required_field_not_guaranteed::RULE,
@@ -90,10 +92,6 @@ pub static READ_RULES: &[&ReadRule] = &[
     &not_compared::RULE,
     &unsupported_feature::RULE,
     &comparison_limit_exceeded::RULE,
-];
-
-/// Of several rules with the same level that describe one edit, the first is reported.
-pub static DIFF_RULES: &[&DiffRule] = &[
     &enum_value_renumbered::RULE,
     &http_route_changed::RULE,
     &validation_tightened::RULE,
@@ -107,10 +105,49 @@ pub static DIFF_RULES: &[&DiffRule] = &[
     &not_reserved::RULE,
     &number_reused::RULE,
     &name_reused::RULE,
+    &http_route_shadowed::RULE,
+    &option_changed::RULE,
     &field_removed::RULE,
     &enum_value_removed::RULE,
     &enum_removed::RULE,
     &generated_code_changed::RULE,
     &added::RULE,
     &deprecated::RULE,
+    &edited::RULE,
 ];
+
+/// Applies the rules about edits. `claims` must already have those about reading.
+///
+/// Afterwards, every change of the diff is part of a claim, unless the user does not want it.
+pub fn claim_edits(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+    // If several rules have the same concern at the same level, the first one is reported.
+    not_compared::check_unknown_types(diff, claims);
+    enum_value_renumbered::check(diff, claims);
+    http_route_changed::check(diff, claims);
+    validation_tightened::check(diff, claims);
+    field_behavior_changed::check(diff, claims);
+    presence_changed::check(diff, claims);
+    field_renamed::check(diff, claims);
+    enum_value_renamed::check(diff, claims);
+    package_renamed::check(diff, claims);
+    type_replaced::check(diff, claims);
+    message_removed::check(diff, claims);
+    not_reserved::check(diff, claims);
+    if claims.wants(&number_reused::RULE) || claims.wants(&name_reused::RULE) {
+        let memory = Memory::new(diff, claims.request().earlier);
+        number_reused::check(diff, &memory, claims);
+        name_reused::check(diff, &memory, claims);
+    }
+    http_route_shadowed::check(diff, claims);
+    field_removed::check(diff, claims);
+    enum_value_removed::check(diff, claims);
+    enum_removed::check(diff, claims);
+    generated_code_changed::check(diff, claims);
+    deprecated::check(diff, claims);
+
+    // These take what the others have left.
+    added::check(diff, claims);
+    option_changed::check(diff, claims);
+    edited::check(diff, claims);
+    not_compared::check_rest(diff, claims);
+}

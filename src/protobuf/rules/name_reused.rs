@@ -1,69 +1,51 @@
-//! A field or enum value has the name of a removed one, but a different number. `NAME_REUSED.md` explains it to users.
+//! A field or enum value has the name of a removed one, but a different number.
+//!
+//! `NAME_REUSED.md` explains it to users.
 
 use super::prelude::*;
+use crate::protobuf::diff::Memory;
 
 /// The rule.
-pub static RULE: DiffRule = DiffRule {
-    rule: rule!(
-        NAME_REUSED,
-        Risk,
-        "a removed name is back, with another number"
-    ),
-    find,
-};
+pub static RULE: Rule = rule!(
+    NAME_REUSED,
+    Risk,
+    "a removed name is back, with another number"
+);
 
-fn find(diff: &Diff<'_>) -> Vec<Hit> {
-    let types = diff.edited.iter();
-    types
-        .flat_map(|edited| {
-            edited
-                .newcomers()
-                .filter_map(|member| reuse(diff, edited, member))
-        })
-        .collect()
+pub(super) fn check(diff: &Diff<'_>, memory: &Memory, claims: &mut Claims<'_>) {
+    for types in &diff.types {
+        for (edit, member) in diff.newcomers(types) {
+            let Some(past) = past_of_name(&types.members.old, member, memory) else {
+                continue;
+            };
+
+            let number = member.number;
+            let statement = types.members.new.reserving(&[], &[member.name]).concat();
+            let describe = move |context: &mut Context<'_, '_>| {
+                let subject = context.subject();
+                Description::new(
+                    format!("{subject} has number {number}, but its name {past}"),
+                    format!("use a new name, and add `{statement}`"),
+                )
+            };
+            let changes = edit.changes_among(&[Property::Number, Property::Name]);
+            claims.add(Claim::about(
+                &RULE, diff.pools, edit.site, changes, describe,
+            ));
+        }
+    }
 }
 
-fn reuse(diff: &Diff<'_>, edited: &Edited<'_>, member: Member<'_>) -> Option<Hit> {
-    let (
-        Edited { old, new, .. },
-        Member {
-            id, number, name, ..
-        },
-    ) = (edited, member);
-    let rename = || {
-        format!(
-            "use a new name, and add `{}`",
-            new.reserving(&[], &[name]).concat()
-        )
-    };
-    let (before, help) = match (old.named(name), diff.memory.of_name(&member)) {
-        // That is `FIELD_NUMBER_CHANGED`.
-        (Some(_), _) if !new.is_enum() => return None,
-        // This only shows for enums that no field uses: otherwise, a reader is affected.
-        (Some(Member { number, .. }), _) => (
-            format!("had number {number}"),
-            format!("change `{name}` back to number {number}"),
-        ),
-        (None, Some(former)) if former.number == number => return None,
-        (None, Some(former)) => (
-            format!("had number {} {}", former.number, former.when),
-            rename(),
-        ),
-        (None, None) if old.reserved.has_name(name) => ("was reserved".to_owned(), rename()),
-        (None, None) => return None,
-    };
-    let at = OldNew {
-        old: old.named(name).map_or(old.id, |was| was.id),
-        new: id,
-    };
-    let hit = Hit::new(diff, at, move |change, _| {
-        Description::new(
-            format!(
-                "{} has number {number}, but its name {before}",
-                change.subject()
-            ),
-            &help,
-        )
-    });
-    Some(hit.edit(Concern::Identity))
+/// Says what was the matter with the name of a new member, if anything: `was reserved`.
+fn past_of_name(old: &Members<'_>, member: Member<'_>, memory: &Memory) -> Option<String> {
+    // If the old version still has the name, it has a new number. Readers are affected by that.
+    if old.named(member.name).is_some() {
+        return None;
+    }
+    match memory.of_name(&member) {
+        Some(former) if former.number == member.number => None,
+        Some(former) => Some(format!("had number {} {}", former.number, former.when)),
+        None if old.reserved.has_name(member.name) => Some("was reserved".to_owned()),
+        None => None,
+    }
 }

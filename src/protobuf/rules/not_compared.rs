@@ -1,33 +1,114 @@
-//! Something changed, but cannot be compared. `NOT_COMPARED.md` explains it to users.
+//! Something changed, but cannot be compared.
+//!
+//! `NOT_COMPARED.md` explains it to users.
 
+use super::edited;
 use super::prelude::*;
 use crate::model::StatedClaim;
+use crate::protobuf::descriptor::WireType;
+use crate::protobuf::options::OptionMeaning;
 
 /// The rule.
-pub static RULE: ReadRule = ReadRule {
-    rule: rule!(
-        NOT_COMPARED,
-        Undecided,
-        "something changed, but cannot be compared"
-    ),
-    aspect: Aspect::Type,
-    edit: |_| Some(Concern::Property(crate::model::Property::Type)),
-    values,
-    describe: |change, OldNew { old, new }, _| {
-        let help = "check the names of the types, or add the directory with their files: `-I DIR`";
-        let what = format!("{} changed from `{old}` to `{new}`", change.subject());
-        Description::new(what + ", but a type cannot be found", help)
-    },
-    ..ReadRule::DEFAULT
-};
+pub static RULE: Rule = rule!(
+    NOT_COMPARED,
+    Undecided,
+    "something changed, but cannot be compared"
+);
 
-/// The types of two fields as in a source.
-fn values(change: &Change<'_>) -> Option<OldNew<String>> {
-    let fields = change.pools.zip(change.at.both()?).zip(change.fields()?);
-    Some(fields.map(|((pool, at), field)| pool.type_name(pool.file(at), field)))
+const SUPPLY_THE_TYPE: &str =
+    "check the names of the types, or add the directory with their files: `-I DIR`";
+
+/// Claims the changes of a field whose effect depends on a type from a missing import: its default,
+/// and the features that say how it is encoded.
+pub(super) fn check_unknown_types(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+    for edit in diff.edits() {
+        let Some(fields) = edit.kept().and_then(|ids| diff.pools.fields(ids)) else {
+            continue;
+        };
+        let is_unknown = diff.pools.zip(fields).map(|(pool, field)| {
+            let message = field.target.message();
+            message.is_some_and(|id| pool.is_incomplete(id))
+        });
+        // With another type, that is the change.
+        if !(is_unknown.old || is_unknown.new) || edit.has(&Property::Type) {
+            continue;
+        }
+
+        let features = edit.option_changes();
+        let features = features.filter(|(_, meaning)| *meaning == OptionMeaning::Resolved);
+        let features = features.map(|(change, _)| change);
+        for change in features.chain(edit.change(&Property::Default)) {
+            claims.add(diff.claim(&RULE, edit, change, |context| {
+                describe_change(context, "but its type cannot be found", SUPPLY_THE_TYPE)
+            }));
+        }
+    }
 }
 
-/// Something other than a pair of declarations that cannot be compared.
+/// Claims whatever no rule understands and is not known to be harmless. This comes last, so that no
+/// change is ever dropped.
+pub(super) fn check_rest(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+    for edit in diff.edits().filter(|edit| !edit.is_addition()) {
+        for change in &edit.changes {
+            if !edited::is_harmless(edit, change, claims) {
+                claims.add(diff.claim(&RULE, edit, change, |context| {
+                    let help = "compare the versions yourself, and accept the change";
+                    describe_change(context, "but no rule can judge that", help)
+                }));
+            }
+        }
+    }
+}
+
+/// Claims two fields if one is encoded like an enum, and the type of the other cannot be found: it
+/// may be an enum, too.
+pub fn check_fields(reading: &Reading<'_>, pair: &FieldPair<'_>) -> Option<ProtobufClaim> {
+    let WriterReader { writer, reader } = pair.fields;
+    let sides = reading.pools.zip(pair.fields);
+    let may_be_enum = sides.map(|(pool, field)| match field.target {
+        Target::Message(id) => pool.is_incomplete(id),
+        Target::Enum(_) | Target::Scalar => field.kind.wire_type() == WireType::Varint,
+    });
+    let has_one_message = writer.kind.is_message() != reader.kind.is_message();
+    if !(has_one_message && may_be_enum.writer && may_be_enum.reader) {
+        return None;
+    }
+
+    let site = reading.site_of(pair, Aspect::Type);
+    let changes = reading.changes_of(pair, &[Property::Type, Property::Default]);
+    let claim = reading.claim(&RULE, site, changes, None, describe_types);
+    Some(pair.adjust_concern(claim))
+}
+
+/// Claims two messages that are not versions of each other, if only the name of one is known.
+pub fn claim_messages(reading: &Reading<'_>, ids: WriterReader<MessageId>) -> ProtobufClaim {
+    let ids = reading.versions(ids);
+    let names = reading.matching.pools.get(ids).map(|message| &message.name);
+    let changes = vec![Change::new(Property::Name, names)];
+    reading.claim(
+        &RULE,
+        Site::of(ids.map(ElementId::Message)),
+        changes,
+        None,
+        describe_types,
+    )
+}
+
+/// Says that the type in the first change is another one now, and that one of them is missing.
+pub fn describe_types(context: &mut Context<'_, '_>) -> Description {
+    let OldNew { old, new } = context.values();
+    let subject = context.subject();
+    let message = format!("{subject} changed from `{old}` to `{new}`, but a type cannot be found");
+    Description::new(message, SUPPLY_THE_TYPE)
+}
+
+fn describe_change(context: &Context<'_, '_>, obstacle: &str, help: &str) -> Description {
+    let mut description = context.describe_change(help);
+    description.message = format!("{}, {obstacle}", description.message);
+    description
+}
+
+/// Claims something other than a pair of declarations, such as a submodule.
 pub fn change(element: impl Into<String>, message: String, help: impl Into<String>) -> StatedClaim {
-    StatedClaim::stated(&RULE.rule, element, Description::new(message, help))
+    StatedClaim::stated(&RULE, element, Description::new(message, help))
 }

@@ -1,97 +1,99 @@
-//! A field or enum value was removed, but its number or name is not reserved. `NOT_RESERVED.md` explains it to users.
+//! A field or enum value was removed, but its number or name is not reserved.
+//!
+//! `NOT_RESERVED.md` explains it to users.
 
 use super::prelude::*;
 
 /// The rule.
-pub static RULE: DiffRule = DiffRule {
-    rule: rule!(
-        NOT_RESERVED,
-        Risk,
-        "a removed number or name is not reserved"
-    ),
-    find,
-};
+pub static RULE: Rule = rule!(
+    NOT_RESERVED,
+    Risk,
+    "a removed number or name is not reserved"
+);
 
-fn find(diff: &Diff<'_>) -> Vec<Hit> {
-    let hits = |edited| removed_members(diff, edited).chain(removed_reservations(diff, edited));
-    diff.edited.iter().flat_map(hits).collect()
+pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+    if !claims.wants(&RULE) {
+        return;
+    }
+    for types in &diff.types {
+        for edit in &types.edits {
+            if let OldNew {
+                old: Some(removed),
+                new: None,
+            } = diff.members_of(edit)
+                && let Some(claim) = check_removed(diff, edit, removed, &types.members.new)
+            {
+                claims.add(claim);
+            }
+            if let Some(change) = edit.change(&Property::Reserved)
+                && let Some(claim) = check_reservations(diff, edit, change, &types.members)
+            {
+                claims.add(claim);
+            }
+        }
+    }
 }
 
-fn removed_members<'a>(
-    diff: &'a Diff<'_>,
-    edited: &'a Edited<'_>,
-) -> impl Iterator<Item = Hit> + 'a {
-    let Edited { new, .. } = edited;
+fn check_removed(
+    diff: &Diff<'_>,
+    edit: &Edit,
+    removed: Member<'_>,
+    members: &Members<'_>,
+) -> Option<ProtobufClaim> {
     // A number that is still in use cannot be reserved, and neither can that of an extension.
-    let is_extension = |it: &Member<'_>| {
-        it.is_extension()
-            || new
-                .extension_ranges()
-                .is_some_and(|all| all.has_number(it.number))
+    let Member { number, name, .. } = removed;
+    if members.numbered(number).is_some()
+        || removed.is_extension()
+        || members.is_extension_number(number)
+    {
+        return None;
+    }
+
+    let free_range = members.is_free_number(number).then_some((number, number));
+    let free_name = members.is_free_name(name).then_some(name);
+    let state = match (free_range, free_name) {
+        (None, None) => return None,
+        (None, Some(_)) => "reserved only by number",
+        (Some(_), None) => "reserved only by name",
+        (Some(_), Some(_)) => "not reserved",
     };
-    let removed = edited
-        .removed
-        .iter()
-        .filter(move |it| new.numbered(it.number).is_none() && !is_extension(it));
-    removed.filter_map(move |member| {
-        let number = new
-            .is_free(member.number)
-            .then_some((member.number, member.number));
-        let name = new.is_free_name(member.name).then_some(member.name);
-        let how = match (number, name) {
-            (None, None) => return None,
-            (None, _) => "reserved only by number",
-            (_, None) => "reserved only by name",
-            _ => "not reserved",
-        };
-        let fix = new.reserving(number.as_slice(), name.as_slice());
-        let (what, lines) = (member.id.noun(), fix.join(" "));
-        let hit = Hit::new(
-            diff,
-            OldNew {
-                old: member.id,
-                new: new.id,
-            },
-            move |change, _| {
-                let message = format!("{what} {} was removed but {how}", change.subject());
-                Description::new(message, format!("add `{lines}`"))
-                    .labels("", change.without() + " now")
-            },
-        );
-        Some(Hit { fix, ..hit }.edit(Concern::Identity))
-    })
+
+    let statements = members.reserving(free_range.as_slice(), free_name.as_slice());
+    let help = format!("add `{}`", statements.join(" "));
+    let describe = move |context: &mut Context<'_, '_>| {
+        let noun = context.site.noun();
+        let message = format!("{noun} {} was removed but {state}", context.subject());
+        Description::new(message, &help).labels("", context.without() + " now")
+    };
+    let claim = Claim::about(&RULE, diff.pools, edit.site, edit.changes.clone(), describe);
+    Some(claim.with_fix(statements))
 }
 
-/// What was reserved should stay reserved.
-fn removed_reservations(diff: &Diff<'_>, Edited { old, new, .. }: &Edited<'_>) -> Option<Hit> {
-    let taken = (old.reserved != new.reserved).then(|| new.taken())?;
-    let numbers: Vec<_> = old
-        .reserved
-        .numbers()
-        .iter()
-        .flat_map(|range| taken.gaps(*range))
-        .collect();
-    let names: Vec<_> = old
-        .reserved
-        .names()
-        .iter()
-        .map(|name| &**name)
-        .filter(|name| new.is_free_name(name))
-        .collect();
-    let fix = Some(new.reserving(&numbers, &names)).filter(|fix| !fix.is_empty())?;
-    let (lines, values) = (fix.join(" "), [fix.join(" "), "absent".to_owned()].into());
-    let hit = Hit::new(
-        diff,
-        OldNew {
-            old: old.id,
-            new: new.id,
-        },
-        move |change, _| {
-            Description::new(
-                format!("`{lines}` was removed from {}", change.subject()),
-                format!("add `{lines}`"),
-            )
-        },
-    );
-    Some(Hit { fix, ..hit }.values(values))
+/// What was reserved should stay reserved. If a member has it now, other rules say so.
+fn check_reservations(
+    diff: &Diff<'_>,
+    edit: &Edit,
+    change: &Change,
+    members: &OldNew<Members<'_>>,
+) -> Option<ProtobufClaim> {
+    let OldNew { old, new } = members;
+    let taken = new.taken_numbers();
+    let old_ranges = old.reserved.numbers().iter();
+    let free_ranges: Vec<(i32, i32)> = old_ranges.flat_map(|range| taken.gaps(*range)).collect();
+    let old_names = old.reserved.names().iter().map(|name| &**name);
+    let free_names: Vec<&str> = old_names.filter(|name| new.is_free_name(name)).collect();
+
+    let statements = new.reserving(&free_ranges, &free_names);
+    if statements.is_empty() {
+        return None;
+    }
+    let lines = statements.join(" ");
+    let describe = move |context: &mut Context<'_, '_>| {
+        let message = format!("`{lines}` was removed from {}", context.subject());
+        Description::new(message, format!("add `{lines}`"))
+    };
+    Some(
+        diff.claim(&RULE, edit, change, describe)
+            .with_fix(statements),
+    )
 }

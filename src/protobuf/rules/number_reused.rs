@@ -1,70 +1,73 @@
-//! A new field or enum value has the number of a removed one. `NUMBER_REUSED.md` explains it to users.
+//! A new field or enum value has the number of a removed one.
+//!
+//! `NUMBER_REUSED.md` explains it to users.
 
 use super::prelude::*;
+use crate::protobuf::diff::Memory;
 
 /// The rule.
-pub static RULE: DiffRule = DiffRule {
-    rule: rule!(
-        NUMBER_REUSED,
-        Risk,
-        "a new field or enum value has the number of a removed one"
-    ),
-    find,
-};
+pub static RULE: Rule = rule!(
+    NUMBER_REUSED,
+    Risk,
+    "a new field or enum value has the number of a removed one"
+);
 
-fn find(diff: &Diff<'_>) -> Vec<Hit> {
-    let types = diff.edited.iter().chain(&diff.renamed);
-    types
-        .flat_map(|edited| {
-            edited
-                .newcomers()
-                .filter_map(|member| reuse(diff, edited, member))
-        })
-        .collect()
+pub(super) fn check(diff: &Diff<'_>, memory: &Memory, claims: &mut Claims<'_>) {
+    for types in &diff.types {
+        let OldNew { old, new } = &types.members;
+        for (edit, member) in diff.newcomers(types) {
+            let Some(past) = past_of_number(diff.pools.new, old, member, memory) else {
+                continue;
+            };
+
+            let number = member.number;
+            let former_name = memory.of_number(&member).map(|former| &*former.name);
+            let free_name = former_name.filter(|name| new.is_free_name(name));
+            let lines = new
+                .reserving(&[(number, number)], free_name.as_slice())
+                .join(" ");
+
+            let describe = move |context: &mut Context<'_, '_>| {
+                let example = context.example_number();
+                let subject = context.subject();
+                Description::new(
+                    format!("{subject} uses number {number}, which was {past}"),
+                    format!("use a new number{example}, and add `{lines}`"),
+                )
+            };
+            let changes = edit.changes_among(&[Property::Number]);
+            claims.add(Claim::about(
+                &RULE, diff.pools, edit.site, changes, describe,
+            ));
+        }
+    }
 }
 
-fn reuse(diff: &Diff<'_>, edited: &Edited<'_>, member: Member<'_>) -> Option<Hit> {
-    let (Edited { old, new, .. }, Member { id, number, .. }) = (edited, member);
-    if old.numbered(number).is_some() || diff.memory.is_restored(&member, diff.pools.new) {
+/// Says what the number of a new member was before, if anything: `reserved`, or `` `note` in v1 ``.
+fn past_of_number(
+    new_pool: &Pool,
+    old: &Members<'_>,
+    member: Member<'_>,
+    memory: &Memory,
+) -> Option<String> {
+    // If the old version still has the number, the two members are compared with each other.
+    if old.numbered(member.number).is_some() {
         return None;
     }
-    let former = diff.memory.of_number(&member);
-    let was = match former {
-        Some(it) if it.name == member.name => {
-            format!("`{} {}` {}", it.simple_type, it.name, it.when)
-        }
-        Some(it) => format!("`{}` {}", it.name, it.when),
-        None => old
-            .reserved
-            .has_number(number)
-            .then(|| "reserved".to_owned())?,
+    let Some(former) = memory.of_number(&member) else {
+        let was_reserved = old.reserved.has_number(member.number);
+        return was_reserved.then(|| "reserved".to_owned());
     };
-    let old_name = former
-        .map(|it| &*it.name)
-        .filter(|name| new.is_free_name(name));
-    let lines = new
-        .reserving(&[(number, number)], old_name.as_slice())
-        .join(" ");
-    let hit = Hit::new(
-        diff,
-        OldNew {
-            old: old.id,
-            new: id,
-        },
-        move |change, context| {
-            let example = context
-                .numbers
-                .next(change)
-                .map_or(String::new(), |free| format!(", for example {free}"));
-            let message = format!("{} uses number {number}, which was {was}", change.subject());
-            Description::new(
-                message,
-                format!("use a new number{example}, and add `{lines}`"),
-            )
-        },
-    );
-    Some(
-        hit.edit(Concern::Identity)
-            .values(["absent".to_owned(), number.to_string()].into()),
-    )
+
+    if former.name != member.name {
+        return Some(format!("`{}` {}", former.name, former.when));
+    }
+    // A member may come back as it was.
+    if former.simple_type == member.simple_type(new_pool) {
+        return None;
+    }
+    Some(format!(
+        "`{} {}` {}",
+        former.simple_type, former.name, former.when
+    ))
 }

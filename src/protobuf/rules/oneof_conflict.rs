@@ -1,45 +1,87 @@
-//! Fields that a writer can set together share a oneof in the reader. `ONEOF_CONFLICT.md` explains it to users.
+//! Fields that a writer can set together share a oneof in the reader.
+//!
+//! `ONEOF_CONFLICT.md` explains it to users.
 
 use super::prelude::*;
+use crate::protobuf::diff::oneof_membership;
+use crate::protobuf::example::ProtobufEvidence;
 use crate::protobuf::impact::set_with_another;
 use crate::protobuf::schema::Oneof;
 
 /// The rule.
-pub static RULE: ReadRule = ReadRule {
-    rule: rule!(
-        ONEOF_CONFLICT,
-        Break,
-        "fields that a writer can set together share a oneof in the reader"
-    ),
-    impact: |_, _| Impact::Lost,
-    describe,
-    ..ReadRule::DEFAULT
-};
+pub static RULE: Rule = rule!(
+    ONEOF_CONFLICT,
+    Break,
+    "fields that a writer can set together share a oneof in the reader"
+);
 
-/// Finds the first of the writer's fields that is not in the same oneof as the others, by its index.
-pub fn check(writer: &Message, reader: &Message, oneof: &Oneof) -> Option<(u32, Facts)> {
-    Some((
-        set_with_another(writer, reader, oneof)?,
-        Facts::change("independent groups", "oneof"),
-    ))
+/// Looks at the reader's oneof with this index.
+pub fn check(reading: &Reading<'_>, pair: &MessagePair<'_>, index: u32) -> Option<ProtobufClaim> {
+    let WriterReader { writer, reader } = pair.messages;
+    let oneof = &reader.oneofs[index as usize];
+    if oneof.synthetic {
+        return None;
+    }
+    let offender = set_with_another(pair.messages, oneof)?;
+
+    let indices = WriterReader {
+        writer: written_version(pair.messages, oneof),
+        reader: Some(index),
+    };
+    let declarations = pair.ids.zip(indices);
+    let declarations = declarations.map(|(id, index)| Some(ElementId::Oneof(id, index?)));
+    // Without such a oneof, the field that causes the conflict is the best place to look.
+    let containers = WriterReader {
+        writer: Some(ElementId::Field(pair.ids.writer, offender, Aspect::Whole)),
+        reader: None,
+    };
+    let site = Site {
+        declarations: reading.versions(declarations),
+        containers: reading.versions(containers),
+    };
+
+    let oneofs = pair.messages.zip(indices);
+    let oneofs = oneofs.map(|(message, index)| message.oneofs.get(index? as usize));
+    let change = oneof_membership(reading.versions(pair.messages), reading.versions(oneofs));
+
+    let number = writer.fields[offender as usize].number;
+    let evidence = ProtobufEvidence::of_oneof(reading.shared_pools(), pair.ids, oneof, number);
+    let describe = match reading.direction {
+        Direction::Backward => describe_joined,
+        Direction::Forward => describe_split,
+    };
+    let claim = reading.claim(
+        &RULE,
+        site,
+        Vec::from_iter(change),
+        Some(Impact::Lost),
+        describe,
+    );
+    Some(claim.with_evidence(evidence))
 }
 
-fn describe(change: &Change<'_>, _: OldNew<&str>, _: &mut Context<'_, '_>) -> Description {
-    let subject = change.subject();
-    if matches!(change.at.new, Some(ElementId::Oneof(..))) {
-        let message =
-            format!("oneof {subject} now contains fields that could previously be set together");
-        Description::new(
-            message,
-            "keep existing fields outside the oneof, and add new ones to it",
-        )
-        .labels("independent", "only one field at a time now")
-    } else {
-        let message = format!("fields of oneof {subject} can now be set together");
-        Description::new(
-            message,
-            "keep the fields in the oneof, and add new ones outside",
-        )
-        .labels("only one field at a time", "independent now")
-    }
+/// Returns the index of the writer's oneof that has the name of the reader's, and shares a field.
+fn written_version(messages: WriterReader<&Message>, oneof: &Oneof) -> Option<u32> {
+    let WriterReader { writer, reader } = messages;
+    let numbers = reader.numbers_in(oneof);
+    let mut indices = numbers.filter_map(|number| writer.field(number)?.oneof);
+    indices.find(|index| writer.oneofs[*index as usize].name == oneof.name)
+}
+
+fn describe_joined(context: &mut Context<'_, '_>) -> Description {
+    let subject = context.subject();
+    Description::new(
+        format!("oneof {subject} now contains fields that could previously be set together"),
+        "keep existing fields outside the oneof, and add new ones to it",
+    )
+    .labels("independent", "only one field at a time now")
+}
+
+fn describe_split(context: &mut Context<'_, '_>) -> Description {
+    let subject = context.subject();
+    Description::new(
+        format!("fields of oneof {subject} can now be set together"),
+        "keep the fields in the oneof, and add new ones outside",
+    )
+    .labels("only one field at a time", "independent now")
 }

@@ -1,63 +1,57 @@
-//! Messages are in a package with a different name. `PACKAGE_RENAMED.md` explains it to users.
+//! Messages are in a package with a different name.
+//!
+//! `PACKAGE_RENAMED.md` explains it to users.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
 
 use super::prelude::*;
 
 /// The rule.
-pub static RULE: DiffRule = DiffRule {
-    rule: rule!(
-        PACKAGE_RENAMED,
-        Risk,
-        "messages are in a package with a different name"
-    ),
-    find,
-};
+pub static RULE: Rule = rule!(
+    PACKAGE_RENAMED,
+    Risk,
+    "messages are in a package with a different name"
+);
 
-/// One hit for each pair of packages, at its first message or enum.
-fn find(diff: &Diff<'_>) -> Vec<Hit> {
-    let mut renamed = BTreeMap::new();
-    let enums = diff
-        .altered
-        .iter()
-        .copied()
-        .filter(|it| matches!(it.new, ElementId::Enum(_)));
-    for at in diff
-        .messages
-        .iter()
-        .map(|it| it.map(ElementId::Message))
-        .chain(enums)
-    {
-        let files = diff.pools.files(at);
-        if files.old.package != files.new.package && !files.old.is_broken && !files.new.is_broken {
-            renamed
-                .entry([&files.old.package, &files.new.package])
-                .or_insert(at);
-        }
+/// Makes one claim for each pair of packages, at its first message or enum.
+pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+    let mut edits_by_packages: BTreeMap<[&str; 2], Vec<(&Edit, &Change)>> = BTreeMap::new();
+    for (edit, change) in diff.changes_of(Property::Package) {
+        let OldNew { old, new } = change.texts();
+        let edits = edits_by_packages.entry([old, new]).or_default();
+        edits.push((edit, change));
     }
-    let hit = |([old, new], at): ([&Arc<str>; 2], _)| {
-        Hit::new(diff, at, describe)
-            .named(new.to_string())
-            .values([old, new].into())
-    };
-    renamed.into_iter().map(hit).collect()
+
+    for ([_, new_package], edits) in edits_by_packages {
+        let is_file = |edit: &Edit| matches!(edit.site.declarations.new, Some(ElementId::File(_)));
+        let Some(&(first, change)) = edits.iter().find(|(edit, _)| !is_file(edit)) else {
+            continue;
+        };
+
+        // Files usually move to the directory of their new package.
+        let consequences = edits.iter().flat_map(|(edit, _)| {
+            edit.sited_changes()
+                .filter(|(_, change)| match change.property {
+                    Property::Package | Property::File => true,
+                    Property::Name => is_file(edit),
+                    _ => false,
+                })
+        });
+        let claim = diff.claim(&RULE, first, change, describe);
+        claims.add_covering(claim.named(new_package.to_owned()), consequences);
+    }
 }
 
-fn describe(change: &Change<'_>, _: &mut Context<'_, '_>) -> Description {
-    let packages = change
-        .at
-        .both()
-        .map(|at| change.pools.files(at).map(|it| &*it.package))
-        .unwrap_or_default();
-    let help = "keep the package if these messages are in a schema registry, or are sent in a `google.protobuf.Any`";
+fn describe(context: &mut Context<'_, '_>) -> Description {
+    let help = "keep the package if these messages are in a schema registry, \
+                or are sent in a `google.protobuf.Any`";
     Description {
         help: help.to_owned(),
-        ..describe_names("messages", "package", packages)
+        ..describe_names("messages", "package", context.values())
     }
 }
 
-/// Says that types were moved to another package or namespace.
+/// Says that `types` were moved to another `scope`: a package or a namespace.
 pub fn describe_names(types: &str, scope: &str, names: OldNew<&str>) -> Description {
     let OldNew { old, new } = names.map(|name| {
         if name.is_empty() {
@@ -66,7 +60,8 @@ pub fn describe_names(types: &str, scope: &str, names: OldNew<&str>) -> Descript
             format!("{scope} `{name}`")
         }
     });
-    let help =
-        format!("keep the {scope} if generated classes or the names of subjects depend on it");
-    Description::new(format!("{types} were moved from {old} to {new}"), help)
+    Description::new(
+        format!("{types} were moved from {old} to {new}"),
+        format!("keep the {scope} if generated classes or the names of subjects depend on it"),
+    )
 }

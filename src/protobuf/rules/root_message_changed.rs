@@ -1,41 +1,37 @@
-//! The root message's full name changed. `ROOT_MESSAGE_CHANGED.md` explains it to users.
+//! The root message's full name changed.
+//!
+//! `ROOT_MESSAGE_CHANGED.md` explains it to users.
 
 use super::prelude::*;
-use crate::protobuf::schema::Schema;
 
 /// The rule.
-pub static RULE: ReadRule = ReadRule {
-    rule: rule!(
-        ROOT_MESSAGE_CHANGED,
-        Break,
-        "the root message's full name changed"
-    ),
-    impact,
-    edit: |_| Some(Concern::Root),
-    describe: |_, names, _| {
-        let message = format!(
-            "the root message changed from `{}` to `{}`",
-            names.old, names.new
-        );
-        let help = "keep the full name of the root message, or use a new topic for the new message";
-        Description::new(message, help).labels("root message", "root message now")
-    },
-    ..ReadRule::DEFAULT
-};
+pub static RULE: Rule = rule!(
+    ROOT_MESSAGE_CHANGED,
+    Break,
+    "the root message's full name changed"
+);
 
-/// The full names of the root messages differ.
-pub fn check(writer: &Schema, reader: &Schema) -> Option<Facts> {
-    let names = (writer.root_name(), reader.root_name());
-    (names.0 != names.1).then(|| Facts::change(names.0, names.1))
+/// Compares the names of the root messages, if there are any.
+pub fn check(reading: &mut Reading<'_>) -> Option<ProtobufClaim> {
+    let roots = reading.matching.roots?;
+    let names = reading.matching.pools.get(roots).map(|root| &root.name);
+    if names.old == names.new {
+        return None;
+    }
+
+    // The name is not part of a value, but the fields may differ, too.
+    let impact = reading.impacts.of_message(reading.roles(roots));
+    let site = Site::of(roots.map(ElementId::Message));
+    let changes = vec![Change::new(Property::Name, names)];
+    let claim = reading.claim(&RULE, site, changes, Some(impact), describe);
+    Some(claim.concerning(Concern::Root))
 }
 
-/// The name is not part of a value, but the fields may differ, too.
-fn impact(declarations: [Option<ElementId>; 2], impacts: &mut Impacts<'_>) -> Impact {
-    match declarations {
-        [
-            Some(ElementId::Message(writer)),
-            Some(ElementId::Message(reader)),
-        ] => impacts.of_message([writer, reader]),
-        _ => Impact::None,
-    }
+fn describe(context: &mut Context<'_, '_>) -> Description {
+    let OldNew { old, new } = context.values();
+    Description::new(
+        format!("the root message changed from `{old}` to `{new}`"),
+        "keep the full name of the root message, or use a new topic for the new message",
+    )
+    .labels("root message", "root message now")
 }

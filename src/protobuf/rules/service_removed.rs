@@ -1,34 +1,50 @@
-//! A service was removed, or its full name changed. `SERVICE_REMOVED.md` explains it to users.
+//! A service was removed, or its full name changed.
+//!
+//! `SERVICE_REMOVED.md` explains it to users.
 
 use super::prelude::*;
 
 /// The rule.
-pub static RULE: ReadRule = ReadRule {
-    rule: rule!(
-        SERVICE_REMOVED,
-        Break,
-        "a service was removed, or its full name changed"
-    ),
-    describe,
-    ..ReadRule::DEFAULT
-};
+pub static RULE: Rule = rule!(
+    SERVICE_REMOVED,
+    Break,
+    "a service was removed, or its full name changed"
+);
 
-fn describe(change: &Change<'_>, values: OldNew<&str>, _: &mut Context<'_, '_>) -> Description {
-    let subject = change.subject();
-    let description = if matches!(change.at.new, Some(ElementId::Service(_))) {
-        let help = format!(
-            "keep it alongside `{}` until no client calls it any more",
-            values.new
-        );
+/// Looks at any edit. Old clients fail in both directions: they send requests, and read responses.
+pub fn check(reading: &Reading<'_>, edit: &Edit) -> Option<ProtobufClaim> {
+    let ElementId::Service(id) = edit.site.declarations.old? else {
+        return None;
+    };
+    let old = reading.matching.pools.old;
+    if !edit.has(&Property::Name) || old[id].methods.is_empty() {
+        return None;
+    }
+    // No client depends on a service that is deleted together with its test or third-party file.
+    if edit.site.positions().new.is_none() && old[old[id].file].is_test() {
+        return None;
+    }
+
+    let changes = edit.changes_among(&[Property::Name, Property::File]);
+    Some(reading.claim(&RULE, edit.site, changes, Some(Impact::Refused), describe))
+}
+
+fn describe(context: &mut Context<'_, '_>) -> Description {
+    let subject = context.subject();
+    let description = if context.site.declarations.new.is_some() {
+        let names = context.values();
+        let new_name = names.new;
         Description::new(
-            format!("service {subject} was renamed to `{}`", values.new),
-            help,
+            format!("service {subject} was renamed to `{new_name}`"),
+            format!("keep it alongside `{new_name}` until no client calls it any more"),
         )
-        .label_values(values.map(|name| format!("`{name}`")))
+        .label_values(names.map(|name| format!("`{name}`")))
     } else {
-        let help = "keep it, marked as deprecated, until no client calls it any more";
-        Description::new(format!("service {subject} was removed"), help)
-            .labels("", format!("without `{}` now", change.name()))
+        Description::new(
+            format!("service {subject} was removed"),
+            "keep it, marked as deprecated, until no client calls it any more",
+        )
+        .labels("", context.without() + " now")
     };
     description.consequence("old clients get the error UNIMPLEMENTED")
 }

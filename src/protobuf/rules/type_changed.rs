@@ -1,70 +1,52 @@
-//! A field's type changed. `TYPE_CHANGED.md` explains it to users.
+//! A field's type changed, or the wire format of a message.
+//!
+//! `TYPE_CHANGED.md` explains it to users.
 
 use super::prelude::*;
+use crate::protobuf::diff::MESSAGE_SET;
 
 /// The rule.
-pub static RULE: ReadRule = ReadRule {
-    rule: rule!(TYPE_CHANGED, Break, "a field's type changed"),
-    check: Some(check),
-    aspect: Aspect::Type,
-    cause,
-    values,
-    describe,
-    ..ReadRule::DEFAULT
-};
+pub static RULE: Rule = rule!(TYPE_CHANGED, Break, "a field's type changed");
 
-/// The types differ. A message with the delimited encoding has the type `GROUP`.
-fn check(writer: &Field, reader: &Field) -> Option<Facts> {
-    (writer.kind != reader.kind).then(|| Facts::change(writer.kind.name(), reader.kind.name()))
+/// Compares two fields with the same number. A message with the delimited encoding is a group.
+pub fn check(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> Option<ProtobufClaim> {
+    if pair.fields.writer.kind == pair.fields.reader.kind {
+        return None;
+    }
+    Some(reading.claim_fields(&RULE, pair, &[Property::Type], describe))
 }
 
-/// The whole map, if its keys and its values changed. Otherwise, accepting one change would accept both.
-fn cause(change: &Change<'_>) -> Option<OldNew<ElementId>> {
-    let OldNew { old, new } = change.pools.get(change.field_owners()?);
-    let mut parts = old.fields.iter().zip(&new.fields);
-    change
-        .map()
-        .filter(|_| parts.all(|(was, is)| was.kind != is.kind))
+/// Claims two messages of which only one is a `MessageSet`, which encodes its fields in another way.
+pub fn check_wire_format(reading: &Reading<'_>, pair: &MessagePair<'_>) -> Option<ProtobufClaim> {
+    let WriterReader { writer, reader } = pair.messages;
+    if writer.message_set == reader.message_set || writer.fields.is_empty() {
+        return None;
+    }
+
+    let values = reading
+        .versions(pair.messages)
+        .map(|message| message.message_set);
+    let changes = vec![Change::new(Property::option(MESSAGE_SET), values)];
+    let site = Site::of(reading.versions(pair.ids.map(ElementId::Message)));
+    Some(
+        reading.claim(&RULE, site, changes, Some(Impact::Lost), |context| {
+            context
+                .describe_change("keep the wire format, and add a new message")
+                .consequence("readers take the fields of the other format for unknown ones")
+        }),
+    )
 }
 
-/// The types as in a source. Messages and enums are only named if their kinds do not tell what changed.
-fn values(change: &Change<'_>) -> Option<OldNew<String>> {
-    let (fields, declarations) = (change.fields()?, change.at.both()?);
-    let is_named = fields.old.kind == fields.new.kind;
-    let name = |((pool, at), field): ((&Pool, ElementId), &Field)| {
-        if is_named {
-            pool.type_name(pool.file(at), field)
-        } else {
-            field.kind.name().to_lowercase()
-        }
-    };
-    Some(change.pools.zip(declarations).zip(fields).map(name))
-}
+fn describe(context: &mut Context<'_, '_>) -> Description {
+    let types = context.values();
+    let OldNew { old, new } = types;
+    let message = format!("{} changed from {old} to {new}", context.subject());
 
-fn describe(
-    change: &Change<'_>,
-    values: OldNew<&str>,
-    context: &mut Context<'_, '_>,
-) -> Description {
-    let message = format!(
-        "{} changed from {} to {}",
-        change.subject(),
-        values.old,
-        values.new
-    );
-    let suffix = match change.each_field().new {
-        Some(Field {
-            kind: Kind::String, ..
-        }) => "text",
-        Some(Field {
-            target: Target::Scalar,
-            ..
-        }) => values.new,
+    let suffix = match context.fields().new {
+        Some(field) if field.kind == Kind::String => "text",
+        Some(field) if field.target == Target::Scalar => new,
         _ => "v2",
     };
-    Description::new(
-        message,
-        change.add_field_instead(&format!("_{suffix}"), context),
-    )
-    .label_values(values)
+    let help = context.add_field_instead(&format!("_{suffix}"));
+    Description::new(message, help).label_values(types)
 }

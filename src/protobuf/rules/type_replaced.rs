@@ -1,120 +1,141 @@
-//! A field or method uses a different type, which lacks some fields or values. `TYPE_REPLACED.md` explains it to users.
+//! A field or method uses a different type, which lacks some fields or values.
+//!
+//! `TYPE_REPLACED.md` explains it to users.
 
 use foldhash::{HashMap, HashSet};
 
-use super::json_form_changed;
+use super::json_form_changed::message_forms;
 use super::prelude::*;
-use crate::protobuf::diff::without_name_of;
+use crate::protobuf::matching::without_name_of;
 use crate::wording;
 
 /// The rule.
-pub static RULE: DiffRule = DiffRule {
-    rule: rule!(
-        TYPE_REPLACED,
-        Risk,
-        "a new type lacks members of the old one"
-    ),
-    find,
-};
+pub static RULE: Rule = rule!(
+    TYPE_REPLACED,
+    Risk,
+    "a new type lacks members of the old one"
+);
 
-fn find(diff: &Diff<'_>) -> Vec<Hit> {
-    // Many fields may use the same large types.
-    let mut known = HashMap::default();
-    let hits = diff.replaced.iter().filter_map(|(users, types)| {
-        let lacking = known
-            .entry(*types)
-            .or_insert_with(|| lacking(diff.pools, *types))
-            .clone()?;
-        let (types, sizes) = (*types, diff.pools.zip(*types).map(size));
-        let others =
-            (lacking.len() == MAX_NAMES).then(|| format!("{} members to {}", sizes.old, sizes.new));
-        let details = lacking
-            .iter()
-            .map(|name| format!("without {name}"))
-            .chain(others)
-            .collect();
-        let hit = Hit::new(diff, *users, move |change, _| {
-            describe(change, types, &lacking)
-        });
-        let hit = Hit { details, ..hit }.named(diff.pools.new.full_name(users.new));
-        Some(
-            hit.edit(Concern::Property(crate::model::Property::Type))
-                .values(diff.pools.names(types)),
-        )
-    });
-    hits.collect()
+/// How many of the lacking members are named. A large type may be replaced by many small ones.
+const MAX_NAMES: usize = 5;
+
+/// A field or value of the old type that the new one lacks.
+#[derive(Clone)]
+struct LackingMember {
+    name: String,
+    number: i32,
 }
 
-fn size((pool, it): (&Pool, Target)) -> usize {
-    match it {
-        Target::Message(id) => pool[id].fields.len(),
-        Target::Enum(id) => pool[id].values.len(),
-        Target::Scalar => 0,
+pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+    // Many fields may use the same large types.
+    let mut known = HashMap::default();
+
+    for replacement in &diff.replacements {
+        let types = replacement.types;
+        let lacking = known
+            .entry(types)
+            .or_insert_with(|| lacking_members(diff.pools, types));
+        let (Some(lacking), Some(names)) = (lacking.clone(), diff.pools.type_names(types)) else {
+            continue;
+        };
+
+        let mut changes = vec![replacement.change.clone()];
+        for LackingMember { name, number } in &lacking {
+            let change = Change::removed(Property::Number, number);
+            changes.push(change.inside(format!("{}.{name}", names.old)));
+        }
+        // If there may be more, the sizes show whether the same ones are lacking next time.
+        if lacking.len() == MAX_NAMES
+            && let Some(members) = Members::of_both(diff.pools, types)
+        {
+            let change = Change::new(Property::Content, members.map(|members| members.len()));
+            changes.push(change.inside(names.new.to_owned()));
+        }
+
+        let describe = move |context: &mut Context<'_, '_>| describe(context, types, &lacking);
+        claims.add(Claim::about(
+            &RULE,
+            diff.pools,
+            replacement.site,
+            changes,
+            describe,
+        ));
     }
 }
 
-/// The first members that the new type lacks. `None` if it has everything that the old one had, and looks the same in JSON.
-fn lacking(OldNew { old, new }: OldNew<&Pool>, types: OldNew<Target>) -> Option<Vec<String>> {
-    let (lacking, has_other_form) = match (types.old, types.new) {
-        (was, is) if old.target_name(was) == new.target_name(is) => return None,
-        (Target::Message(was), Target::Message(is)) if !new.is_incomplete(is) => {
-            let has_other_form =
-                !old.is_incomplete(was) && json_form_changed::check(&old[was], &new[is]).is_some();
-            (lacking_fields(&old[was], &new[is]), has_other_form)
+/// Returns the first members that the new type lacks. `None` if it has everything that the old one
+/// had and looks the same in JSON, or if that is not known.
+fn lacking_members(pools: OldNew<&Pool>, types: OldNew<Target>) -> Option<Vec<LackingMember>> {
+    let lacking = match (types.old, types.new) {
+        (Target::Message(old), Target::Message(new)) if !pools.new.is_incomplete(new) => {
+            let messages = pools.get(OldNew { old, new });
+            let lacking = lacking_fields(messages);
+
+            let as_read = WriterReader::from_versions(messages, Direction::Backward);
+            if !pools.old.is_incomplete(old) && message_forms(as_read).is_some() {
+                return Some(lacking);
+            }
+            lacking
         }
-        (Target::Enum(was), Target::Enum(is)) => (lacking_values(&old[was], &new[is]), false),
-        _ => return None,
+        (Target::Enum(old), Target::Enum(new)) => lacking_values(pools.get(OldNew { old, new })),
+        _ => Vec::new(),
     };
-    (has_other_form || !lacking.is_empty()).then_some(lacking)
+    (!lacking.is_empty()).then_some(lacking)
 }
 
-/// Other names are not counted: a large type may be replaced by many small ones.
-const MAX_NAMES: usize = 5;
-
-fn lacking_fields(was: &Message, is: &Message) -> Vec<String> {
+fn lacking_fields(messages: OldNew<&Message>) -> Vec<LackingMember> {
+    let OldNew { old, new } = messages;
     let is_kept = |field: &Field| {
-        is.reserved.has_number(field.number)
-            || is
-                .field(field.number)
-                .is_some_and(|it| it.name == field.name)
+        let counterpart = new.field(field.number);
+        new.reserved.has_number(field.number)
+            || counterpart.is_some_and(|counterpart| counterpart.name == field.name)
     };
-    let lacking = was.fields.iter().filter(|field| !is_kept(field));
-    lacking
-        .take(MAX_NAMES)
-        .map(|field| field.name.to_string())
-        .collect()
+
+    let lacking = old.fields.iter().filter(|field| !is_kept(field));
+    let lacking = lacking.map(|field| LackingMember {
+        name: field.name.to_string(),
+        number: field.number,
+    });
+    lacking.take(MAX_NAMES).collect()
 }
 
-fn lacking_values(was: &Enum, is: &Enum) -> Vec<String> {
-    let values: HashSet<_> = is
+fn lacking_values(enums: OldNew<&Enum>) -> Vec<LackingMember> {
+    let OldNew { old, new } = enums;
+    let new_meanings: HashSet<(i32, &str)> = new
         .values
         .iter()
-        .map(|it| (it.number, without_name_of(&is.name, &it.name)))
+        .map(|value| (value.number, without_name_of(&new.name, &value.name)))
         .collect();
-    let lacking = was.values.iter().filter(|it| {
-        is.value_named(&it.name).is_none()
-            && !is.reserved.has_number(it.number)
-            && !values.contains(&(it.number, without_name_of(&was.name, &it.name)))
+
+    let lacking = old.values.iter().filter(|value| {
+        new.value_named(&value.name).is_none()
+            && !new.reserved.has_number(value.number)
+            && !new_meanings.contains(&(value.number, without_name_of(&old.name, &value.name)))
     });
-    lacking
-        .take(MAX_NAMES)
-        .map(|value| value.name.to_string())
-        .collect()
+    let lacking = lacking.map(|value| LackingMember {
+        name: value.name.to_string(),
+        number: value.number,
+    });
+    lacking.take(MAX_NAMES).collect()
 }
 
-fn describe(change: &Change<'_>, types: OldNew<Target>, lacking: &[String]) -> Description {
-    let (OldNew { old, new }, names) = (change.pools.names(types), wording::list(lacking));
+fn describe(
+    context: &Context<'_, '_>,
+    types: OldNew<Target>,
+    lacking: &[LackingMember],
+) -> Description {
+    let OldNew { old, new } = context.pools.type_names(types).unwrap_or_default();
+    let names = wording::list(lacking.iter().map(|member| &member.name));
     let difference = match lacking.len() {
         0 => "may have a different meaning".to_owned(),
         MAX_NAMES => format!("lacks at least {names}"),
         _ => format!("lacks {names}"),
     };
-    let help = "keep the old type while other programs rely on it; if it was only renamed, binary data is not affected";
+
+    let subject = context.subject();
     Description::new(
-        format!(
-            "{} changed from `{old}` to `{new}`, which {difference}",
-            change.subject()
-        ),
-        help,
+        format!("{subject} changed from `{old}` to `{new}`, which {difference}"),
+        "keep the old type while other programs rely on it; \
+         if it was only renamed, binary data is not affected",
     )
 }

@@ -1,22 +1,32 @@
-//! The broker does not cover something that a schema uses. `UNSUPPORTED_FEATURE.md` explains it to users.
+//! The broker does not cover something that a schema uses.
+//!
+//! `UNSUPPORTED_FEATURE.md` explains it to users.
 
 use super::prelude::*;
 use crate::model::Version;
 use crate::protobuf::schema::Unsupported;
 
 /// The rule.
-pub static RULE: ReadRule = ReadRule {
-    rule: rule!(
-        UNSUPPORTED_FEATURE,
-        Undecided,
-        "the broker does not cover something that a schema uses"
-    ),
+pub static RULE: Rule = rule!(
+    UNSUPPORTED_FEATURE,
+    Undecided,
+    "the broker does not cover something that a schema uses"
+);
 
-    ..ReadRule::DEFAULT
-};
+/// Claims that an element cannot be compared because of a construct at a site.
+pub fn claim(
+    reading: &Reading<'_>,
+    site: Site,
+    element: String,
+    construct: Unsupported,
+) -> ProtobufClaim {
+    let describe = move |context: &mut Context<'_, '_>| describe(context.element, &construct);
+    reading
+        .claim(&RULE, site, Vec::new(), None, describe)
+        .named(element)
+}
 
-/// Says why an element cannot be compared.
-pub fn describe(element: &str, construct: &Unsupported) -> Description {
+fn describe(element: &str, construct: &Unsupported) -> Description {
     let help = match construct {
         Unsupported::Language { .. } => "use proto2, proto3, or Edition 2023 or 2024",
         Unsupported::Extensible => {
@@ -30,10 +40,8 @@ pub fn describe(element: &str, construct: &Unsupported) -> Description {
 
 /// Says why the broker cannot build a whole schema.
 pub fn describe_schema(version: &Version, why: &str) -> Description {
-    let help =
-        "use proto2, proto3, or Edition 2023 or 2024, with the features that the broker knows";
     Description::new(
         format!("`{}` cannot be compared: {why}", version.name()),
-        help,
+        "use proto2, proto3, or Edition 2023 or 2024, with the features that the broker knows",
     )
 }

@@ -1,109 +1,259 @@
-//! Validation refuses values that it accepted. `VALIDATION_TIGHTENED.md` explains it to users.
+//! Validation refuses a value that it accepted. Without such a value, a change is only
+//! `OPTION_CHANGED`.
+//!
+//! `VALIDATION_TIGHTENED.md` explains it to users.
 
+use std::cell::OnceCell;
+
+use foldhash::{HashMap, HashSet};
+
+use super::option_changed;
 use super::prelude::*;
 use crate::model::to_u32;
-use crate::protobuf::validation::{Proof, Strictness, Validator};
+use crate::protobuf::diff::TypeDiff;
+use crate::protobuf::options::OptionMeaning;
+use crate::protobuf::validation::{self, Proof, Strictness, Validator};
 use crate::wording;
 
 /// The rule.
-pub static RULE: DiffRule = DiffRule {
-    rule: rule!(
-        VALIDATION_TIGHTENED,
-        Risk,
-        "validation refuses values that it accepted"
-    ),
-    find,
-};
+pub static RULE: Rule = rule!(
+    VALIDATION_TIGHTENED,
+    Risk,
+    "validation refuses values that it accepted"
+);
 
-fn find(diff: &Diff<'_>) -> Vec<Hit> {
-    let mut validator = Validator::new(diff.pools);
-    let mut hits = Vec::new();
-    let mut report = |at, strictness| {
-        if let Strictness::Tighter(proof) = strictness {
-            hits.push(hit(diff, at, proof));
-        }
+pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
+    if !claims.wants(&RULE) && !claims.wants(&option_changed::RULE) {
+        return;
+    }
+
+    let mut check = ValidationCheck {
+        diff,
+        claims,
+        validator: Validator::new(diff.pools),
+        in_requests: OnceCell::new(),
     };
-    for ids in diff.altered_messages() {
-        let at = ids.map(ElementId::Message);
-        report(at, validator.message(ids));
-        for oneof in 0..to_u32(diff.pools.new[ids.new].oneofs.len()) {
-            let new = ElementId::Oneof(ids.new, oneof);
-            report(OldNew { new, ..at }, validator.oneof(ids, oneof));
+    for types in diff.types_and_substitutes() {
+        if let Some(messages) = types
+            .members
+            .as_ref()
+            .map(|members| members.owner.message())
+            .both()
+        {
+            for edit in &types.edits {
+                check.check_edit(types, messages, edit);
+            }
+            check.check_oneofs(types, messages);
         }
     }
-    for edited in diff.with_substitutes() {
-        let ElementId::Message(message) = edited.old.id else {
-            continue;
+    check.check_enum_fields();
+}
+
+struct ValidationCheck<'c, 'a, 'r> {
+    diff: &'c Diff<'a>,
+    claims: &'c mut Claims<'r>,
+    validator: Validator<'a>,
+    /// The old types that servers get.
+    in_requests: OnceCell<HashSet<Target>>,
+}
+
+impl ValidationCheck<'_, '_, '_> {
+    /// Looks at the edit of a message or of one of its fields.
+    fn check_edit(&mut self, types: &TypeDiff<'_>, messages: OldNew<MessageId>, edit: &Edit) {
+        let pools = self.diff.pools;
+        let has_rules = pools.zip(edit.site.declarations);
+        let has_rules = has_rules
+            .map(|(pool, id)| id.is_some_and(|id| validation::has_rules(pool.options(id))));
+        if !has_rules.old && !has_rules.new {
+            return;
+        }
+
+        let strictness = match (edit.site.declarations.old, edit.site.declarations.new) {
+            (Some(ElementId::Message(_)), _) => self.validator.message(messages),
+            (Some(old @ ElementId::Field(..)), Some(new)) => {
+                self.validator.field(OldNew { old, new })
+            }
+            (None, Some(new @ ElementId::Field(..))) => {
+                self.validator.added_field(messages.old, new)
+            }
+            (Some(old @ ElementId::Field(..)), None) => {
+                return self.check_removed_field(types.ids.old, edit, old);
+            }
+            _ => return,
         };
-        for changed in &edited.changed {
-            let at = OldNew {
-                old: changed.old.id,
-                new: changed.new.id,
-            };
-            report(at, validator.field(at));
+        self.report(edit.site, Some(edit), strictness);
+    }
+
+    /// New clients no longer send a removed field, but old servers may demand it.
+    fn check_removed_field(&mut self, owner: Target, edit: &Edit, field: ElementId) {
+        let old = self.diff.pools.old;
+        let in_requests = self.in_requests.get_or_init(|| old.types_in_requests());
+        if !in_requests.contains(&owner) {
+            return;
         }
-        for added in &edited.added {
-            let at = OldNew {
-                old: edited.old.id,
-                new: added.id,
-            };
-            report(at, validator.added_field(message, added.id));
+        let strictness = self.validator.removed_field(field);
+        for claim in self.claims_for(edit.site, Some(edit), strictness) {
+            self.claims.add(claim.refused_by_old_readers());
         }
     }
-    hits
-}
 
-fn hit(diff: &Diff<'_>, at: OldNew<ElementId>, tighter: Proof) -> Hit {
-    let values = tighter
-        .rules
-        .as_ref()
-        .map(|it| wording::join_or_none(it, ", "));
-    Hit::new(diff, at, move |change, context| {
-        describe(change, &tighter, context)
-    })
-    .values(values)
-}
+    /// A oneof can become harder to satisfy without an edit of its own, if it loses a field.
+    fn check_oneofs(&mut self, types: &TypeDiff<'_>, messages: OldNew<MessageId>) {
+        let oneofs = &self.diff.pools.new[messages.new].oneofs;
+        if oneofs.is_empty() || types.edits.is_empty() {
+            return;
+        }
+        let edits: HashMap<Option<ElementId>, &Edit> = types
+            .edits
+            .iter()
+            .map(|edit| (edit.site.declarations.new, edit))
+            .collect();
 
-fn describe(change: &Change<'_>, tighter: &Proof, context: &mut Context<'_, '_>) -> Description {
-    let OldNew { old, new } = tighter.rules.as_ref().map(wording::list);
-    let (what, help) = match (change.each_field(), true) {
-        (
-            OldNew {
-                old: None,
-                new: Some(_),
-            },
-            is_certain,
-        ) => (
-            if is_certain {
-                "refuses all old messages"
-            } else {
-                "may refuse all old messages"
-            },
-            "make the new field `optional`, and do not require it: otherwise, it is validated even if it is not set",
-        ),
-        (_, is_certain) => (
-            if is_certain {
-                "is tighter"
-            } else {
-                "may be tighter"
-            },
-            "keep the old rules until all clients and stored messages follow the new ones, then accept the change",
-        ),
-    };
-    let labels = OldNew {
-        old: if old.is_empty() {
-            "without it".to_owned()
-        } else {
-            old
-        },
-        new,
-    };
-    let OldNew { old, new } = &context.places;
-    let example = wording::cut(&tighter.example);
-    let consequence = Some(format!("{example} is valid {old}, but refused {new}"));
-    let message = format!("the validation of {} {what}", change.subject());
-    Description {
-        consequence,
-        ..Description::new(message, help).label_values(labels)
+        for (oneof, index) in oneofs.iter().zip(0..) {
+            if !validation::has_rules(&oneof.options) {
+                continue;
+            }
+            let id = ElementId::Oneof(messages.new, index);
+            let edit = edits.get(&Some(id)).copied();
+            let site = match edit {
+                Some(edit) => edit.site,
+                None => Site::inside(messages.map(ElementId::Message), OldNew::only_new(id)),
+            };
+            let strictness = self.validator.oneof(messages, index);
+            self.report(site, edit, strictness);
+        }
     }
+
+    /// Under `defined_only`, a field refuses the values that its enum has lost.
+    fn check_enum_fields(&mut self) {
+        let pools = self.diff.pools;
+        let shrunk: HashSet<Target> = self
+            .diff
+            .types
+            .iter()
+            .filter(|types| types.members.new.is_enum() && types.edits.iter().any(loses_number))
+            .map(|types| types.ids.new)
+            .collect();
+
+        for &messages in &self.diff.enum_users {
+            for (field, new_index) in pools.new[messages.new].fields.iter().zip(0..) {
+                if shrunk.contains(&pools.new.used_type(field))
+                    && validation::has_rules(field.options())
+                    && let Some(old_index) = pools.old[messages.old].position(field.number)
+                {
+                    let ids = OldNew {
+                        old: ElementId::Field(messages.old, to_u32(old_index), Aspect::Whole),
+                        new: ElementId::Field(messages.new, new_index, Aspect::Whole),
+                    };
+                    let strictness = self.validator.field(ids);
+                    self.report(Site::of(ids), None, strictness);
+                }
+            }
+        }
+    }
+
+    fn report(&mut self, site: Site, edit: Option<&Edit>, strictness: Strictness) {
+        for claim in self.claims_for(site, edit, strictness) {
+            self.claims.add(claim);
+        }
+    }
+
+    /// Returns what there is to say about a declaration, which may have an `edit`.
+    fn claims_for(
+        &self,
+        site: Site,
+        edit: Option<&Edit>,
+        strictness: Strictness,
+    ) -> Vec<ProtobufClaim> {
+        let pools = self.diff.pools;
+        match strictness {
+            Strictness::NotTighter => Vec::new(),
+            Strictness::Undecided => {
+                let changes = option_changes(pools, site, edit).into_iter();
+                changes
+                    .map(|change| option_changed::claim(pools, site, change))
+                    .collect()
+            }
+            Strictness::Tighter(proof) => {
+                // If the options are the same, the rules that now refuse something stand for them.
+                let mut changes = option_changes(pools, site, edit);
+                if changes.is_empty() {
+                    let rules = proof.rules.as_ref();
+                    let rules = rules.map(|rules| wording::join_or_none(rules, ", "));
+                    changes.push(Change::new(Property::option(proof.option), rules));
+                }
+                let describe = move |context: &mut Context<'_, '_>| describe(context, &proof);
+                vec![Claim::about(&RULE, pools, site, changes, describe)]
+            }
+        }
+    }
+}
+
+fn loses_number(edit: &Edit) -> bool {
+    edit.has(&Property::Number) && !edit.is_addition()
+}
+
+/// Returns the changes of the options about validation. A declaration that is added or removed
+/// gains or loses all that it has.
+fn option_changes(pools: OldNew<&Pool>, site: Site, edit: Option<&Edit>) -> Vec<Change> {
+    let Some(edit) = edit else {
+        return Vec::new();
+    };
+    if edit.kept().is_some() {
+        let options = edit.option_changes();
+        let validation = options.filter(|(_, meaning)| *meaning == OptionMeaning::Validation);
+        return validation.map(|(change, _)| change.clone()).collect();
+    }
+
+    let options = pools
+        .zip(site.declarations)
+        .map(|(pool, id)| Some(pool.options(id?)));
+    let Some(name) = options
+        .new
+        .or(options.old)
+        .and_then(validation::option_name)
+    else {
+        return Vec::new();
+    };
+    let values =
+        options.map(|options| Some(wording::shorten(options?.read().get(name).to_string())));
+    vec![Change::optional(Property::option(name), values)]
+}
+
+fn describe(context: &Context<'_, '_>, proof: &Proof) -> Description {
+    let subject = context.subject();
+    let example = wording::cut(&proof.example);
+    let OldNew { old, new } = context.places;
+    let fields = context.fields();
+
+    if fields.old.is_some() && fields.new.is_none() {
+        return Description::new(
+            format!("{subject} was removed from a request, but old servers demand it"),
+            "drop its rules first; or upgrade all servers first, and use `--strategy BACKWARD`",
+        )
+        .labels(wording::list(&proof.rules.old), context.without() + " now")
+        .consequence(format!("{example} is valid {new}, but refused {old}"));
+    }
+
+    let description = if fields.old.is_none() && fields.new.is_some() {
+        Description::new(
+            format!("the validation of {subject} refuses all old messages"),
+            "make the new field `optional`, and do not require it: \
+             otherwise, it is validated even if it is not set",
+        )
+    } else {
+        Description::new(
+            format!("the validation of {subject} is tighter"),
+            "keep the old rules until all clients and stored messages follow the new ones, \
+             then accept the change",
+        )
+    };
+
+    let mut labels = proof.rules.as_ref().map(wording::list);
+    if labels.old.is_empty() {
+        "without it".clone_into(&mut labels.old);
+    }
+    description
+        .label_values(labels)
+        .consequence(format!("{example} is valid {old}, but refused {new}"))
 }

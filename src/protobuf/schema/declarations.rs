@@ -62,6 +62,14 @@ impl File {
         is_related_package && self.is_in_protobuf_directory()
     }
 
+    /// Returns the paths in its `import public` statements.
+    pub fn public_imports(&self) -> impl Iterator<Item = &str> {
+        let imports = self.imports.iter();
+        imports
+            .filter(|import| import.kind == ImportKind::Public)
+            .map(|import| &*import.written)
+    }
+
     /// Whether the file is somewhere below a directory `google/protobuf`.
     fn is_in_protobuf_directory(&self) -> bool {
         self.name.starts_with("google/protobuf/") || self.name.contains("/google/protobuf/")
@@ -304,9 +312,9 @@ impl Field {
         }
     }
 
-    /// Whether it has options or behaviors.
-    pub fn has_rules(&self) -> bool {
-        !self.options().is_empty() || self.behaviors != Behaviors::default()
+    /// Whether it is an extension field. Its name is then like `[shop.priority]`.
+    pub fn is_extension(&self) -> bool {
+        self.name.starts_with('[')
     }
 
     /// Whether a message without this field cannot be parsed. Lists may always be empty.
@@ -364,6 +372,14 @@ impl Target {
         match self {
             Self::Message(id) => Some(id),
             Self::Scalar | Self::Enum(_) => None,
+        }
+    }
+
+    /// The enum, if it is one.
+    pub fn enumeration(self) -> Option<EnumId> {
+        match self {
+            Self::Enum(id) => Some(id),
+            Self::Scalar | Self::Message(_) => None,
         }
     }
 }

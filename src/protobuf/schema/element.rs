@@ -2,7 +2,7 @@
 
 use itertools::Itertools;
 
-use super::declarations::{Field, Method, Target};
+use super::declarations::{EnumValue, Field, Method, Target};
 use super::pool::{EnumId, FileId, MessageId, Pool, ServiceId, range_of_file};
 use crate::model::to_u32;
 use crate::protobuf::descriptor::options::WrittenOptions;
@@ -41,10 +41,27 @@ impl ElementId {
         }
     }
 
-    /// The whole field if this is a part of one, and otherwise the element itself.
+    /// The message, if it is one.
+    pub fn message(self) -> Option<MessageId> {
+        match self {
+            Self::Message(id) => Some(id),
+            _ => None,
+        }
+    }
+
+    /// The index of an enum value among those of its enum, if it is one.
+    pub fn value_index(self) -> Option<u32> {
+        match self {
+            Self::EnumValue(_, index) => Some(index),
+            _ => None,
+        }
+    }
+
+    /// The whole field or file if this is a part of one, and otherwise the element itself.
     pub fn whole(self) -> Self {
         match self {
             Self::Field(message, index, _) => Self::Field(message, index, Aspect::Whole),
+            Self::FileOption(file, _) => Self::File(file),
             other => other,
         }
     }
@@ -87,6 +104,14 @@ impl Pool {
             return None;
         };
         self[message].fields.get(index as usize)
+    }
+
+    /// The enum value that an id refers to, or `None` for any other element.
+    pub fn enum_value(&self, element: ElementId) -> Option<&EnumValue> {
+        let ElementId::EnumValue(enumeration, index) = element else {
+            return None;
+        };
+        self[enumeration].values.get(index as usize)
     }
 
     /// The method that an id refers to, or `None` for any other element.

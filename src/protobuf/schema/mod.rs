@@ -16,6 +16,7 @@ pub mod element;
 mod descriptor_path;
 mod equality;
 mod root;
+mod versions;
 
 pub use declarations::*;
 pub use descriptor_path::{DescriptorPath, enum_path, hash_path, message_path};

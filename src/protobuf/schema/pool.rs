@@ -167,6 +167,12 @@ impl Pool {
         }
     }
 
+    /// Returns the requests of all methods, and all types that they reach.
+    pub fn types_in_requests(&self) -> HashSet<Target> {
+        let requests = self.methods().map(|method| method.request);
+        self.reachable_types(requests).into_iter().collect()
+    }
+
     /// Returns the messages in `starts`, and all messages and enums that their fields use, directly
     /// or indirectly. The nearest come first. A map field leads straight to the type of its values.
     pub fn reachable_types(&self, starts: impl IntoIterator<Item = MessageId>) -> Vec<Target> {
@@ -232,6 +238,11 @@ impl Index<FileId> for Pool {
 pub struct MessageId(pub u32);
 
 impl MessageId {
+    /// The message as the type of a field.
+    pub fn target(self) -> Target {
+        Target::Message(self)
+    }
+
     /// The index in any list that has an item for each message.
     pub fn index(self) -> usize {
         self.0 as usize

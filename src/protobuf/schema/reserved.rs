@@ -98,6 +98,15 @@ impl Reserved {
         gaps
     }
 
+    /// Returns a range as it is written in a source: `4`, or `4 to 9`.
+    pub fn range_text((first, last): (i32, i32)) -> String {
+        if first == last {
+            first.to_string()
+        } else {
+            format!("{first} to {last}")
+        }
+    }
+
     /// The reserved ranges that contain `number` or come after it.
     fn ranges_from(&self, number: i32) -> &[(i32, i32)] {
         let ranges = self.numbers();

@@ -2,16 +2,17 @@
 
 use std::collections::BTreeSet;
 
-use crate::protobuf::compare::{Scan, can_read};
 use crate::protobuf::descriptor::{FieldDescriptor, FileDescriptor, Label, MessageDescriptor};
 use crate::protobuf::schema::Kind;
+use crate::pulsar::native_checker::Scan;
 use crate::{Finding, Level, Profile, Strategy, Subject, check};
 
 use crate::engine::encode::{assert_read_back, encode_set};
 use crate::engine::random::edits::versions;
 use crate::engine::random::file::{random_file, schema_of};
 use crate::engine::random::repeat;
-use crate::engine::schemas::subject;
+use crate::engine::reference::compare::finding;
+use crate::engine::schemas::{can_read, subject};
 
 const CASES: u64 = 200;
 
@@ -20,7 +21,7 @@ fn a_schema_reads_itself() {
     repeat(CASES, |random| {
         let schema = schema_of(&random_file(random)).expect("a valid file");
         let reading = can_read(&schema, &schema);
-        assert_eq!(reading.violations, []);
+        assert!(reading.claims.is_empty());
         let work = reading.work.expect("a comparison that ends");
         assert!(work.total > work.graph && work.total <= work.limit);
         let scan = Scan::of(schema.pool(), &[schema.root()]);
@@ -37,9 +38,9 @@ fn declaration_order_does_not_matter() {
             let [old, new] = files.each_ref().map(schema_of);
             let reading = can_read(&old?, &new?);
             let found = reading
-                .violations
+                .claims
                 .iter()
-                .map(|it| format!("{} {:?} {}", it.rule.rule.id, it.facts, it.path));
+                .map(|claim| format!("{:?}", finding(claim)));
             Some((found.collect::<BTreeSet<_>>(), reading.work))
         };
         assert_eq!(
@@ -56,7 +57,7 @@ fn names_of_fields_and_types_do_not_matter() {
         let old = schema_of(&file).expect("a valid file");
         let new = schema_of(&renamed(file)).expect("a valid file");
         for reading in [can_read(&old, &new), can_read(&new, &old)] {
-            assert_eq!(reading.violations, []);
+            assert!(reading.claims.is_empty());
             assert_eq!(reading.work, can_read(&old, &old).work);
         }
     });
@@ -77,8 +78,8 @@ fn an_added_field_breaks_nothing() {
             });
         }
         let [old, new] = [old, new].map(|file| schema_of(&file).expect("a valid file"));
-        assert_eq!(can_read(&old, &new).violations, []);
-        assert_eq!(can_read(&new, &old).violations, []);
+        assert!(can_read(&old, &new).claims.is_empty());
+        assert!(can_read(&new, &old).claims.is_empty());
     });
 }
 

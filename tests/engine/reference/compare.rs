@@ -1,14 +1,13 @@
-//! Compares schemas with `compare::can_read` and with the reference.
+//! Compares schemas with our version of the broker's checker and with the reference.
 
-use crate::model::Side as Party;
-use crate::protobuf::compare::{Violation, can_read};
+use crate::model::BrokerFacts;
+use crate::protobuf::ProtobufClaim;
 use crate::protobuf::descriptor::FileDescriptor;
 use crate::protobuf::descriptor::decode::decode_set;
-use crate::protobuf::rules::Facts;
 use crate::protobuf::schema::Schema;
 
-use super::{Finding, Reading, Side, cut, side};
-use crate::engine::schemas::{link_root, schema};
+use super::{Finding, Reading, Side, side};
+use crate::engine::schemas::{can_read, link_root, schema};
 
 /// A schema for both implementations. `None` if one of them cannot build it.
 pub(crate) fn both(
@@ -27,9 +26,13 @@ pub(crate) fn both(
 ///
 /// If their results differ.
 pub(crate) fn compare(writer: &(Schema, Side), reader: &(Schema, Side)) -> Reading {
-    let wanted = super::can_read(&writer.1, &reader.1);
+    let mut wanted = super::can_read(&writer.1, &reader.1);
+    for finding in &mut wanted.findings {
+        // Our facts are already as short as in the broker's line.
+        finding.path = super::cut(&finding.path, 768);
+    }
     let reading = can_read(&writer.0, &reader.0);
-    let findings = reading.violations.iter().map(finding).collect();
+    let findings = reading.claims.iter().map(finding).collect();
     let work = reading
         .work
         .map(|work| [work.graph, work.total, work.limit]);
@@ -41,24 +44,31 @@ pub(crate) fn compare(writer: &(Schema, Side), reader: &(Schema, Side)) -> Readi
     wanted
 }
 
-/// A violation in the format of the reference.
-pub(crate) fn finding(violation: &Violation) -> Finding {
-    let rest = match &violation.facts {
-        Facts::Change { writer, reader } => format!("writer={writer}, reader={reader}"),
-        Facts::Unsupported { side, detail } => {
-            let side = if *side == Party::Writer {
-                "writer"
-            } else {
-                "reader"
-            };
-            format!("side={side}, detail={}", cut(&detail.to_string(), 256))
-        }
-        Facts::Limit { work, limit } => format!("work={work}, limit={limit}"),
+/// A claim that the broker rejects, in the format of the reference.
+pub(crate) fn finding(claim: &ProtobufClaim) -> Finding {
+    let facts = claim.rejection.as_deref().expect("a rejection");
+    let rest = match facts {
+        BrokerFacts {
+            writer: Some(writer),
+            reader: Some(reader),
+            ..
+        } => format!("writer={writer}, reader={reader}"),
+        BrokerFacts {
+            side: Some(side),
+            detail: Some(detail),
+            ..
+        } => format!("side={side}, detail={detail}"),
+        BrokerFacts {
+            work: Some(work),
+            limit: Some(limit),
+            ..
+        } => format!("work={work}, limit={limit}"),
+        _ => panic!("the broker has no such line: {facts:?}"),
     };
     Finding {
-        rule: violation.rule.rule.id,
-        path: violation.path.clone(),
-        field: violation.field,
+        rule: claim.rule.id,
+        path: facts.path.clone().unwrap_or_default(),
+        field: facts.field,
         rest,
     }
 }

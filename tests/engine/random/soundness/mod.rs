@@ -10,8 +10,7 @@ mod writer;
 
 use std::collections::BTreeMap;
 
-use crate::protobuf::Start;
-use crate::protobuf::compare::{Scope, can_read, can_read_files};
+use crate::engine::schemas::{can_read, worst_impact};
 use crate::protobuf::descriptor::FileDescriptor;
 
 use crate::engine::random::edits::versions;
@@ -103,25 +102,14 @@ fn pairs(files: &[FileDescriptor<'static>; 2], mut check: impl FnMut(&Pair<'_>, 
     };
     for (writer, reader, file) in [(&old, &new, &files[1]), (&new, &old, &files[0])] {
         let reading = can_read(&writer.0, &reader.0);
-        let start = Start {
-            pair: [writer.0.root(), reader.0.root()],
-            replaced: None,
-        };
-        let on_wire = can_read_files(
-            [writer.0.pool(), reader.0.pool()],
-            &[start],
-            &[],
-            Scope::Specification,
-            None,
-        );
-        let is_safe = on_wire.iter().all(|it| it.impact == Some(Impact::None));
+        let is_safe = worst_impact(&writer.0, &reader.0) == Some(Impact::None);
         let pair = Pair {
             writer: &writer.1,
             reader: &reader.1,
             file,
             is_safe,
         };
-        check(&pair, reading.violations.iter().map(finding).collect());
+        check(&pair, reading.claims.iter().map(finding).collect());
     }
 }
 

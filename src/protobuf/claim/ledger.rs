@@ -1,0 +1,138 @@
+//! Collects claims, and keeps track of the changes that none of them is about.
+
+use foldhash::HashMap;
+use itertools::Itertools;
+
+use super::site::ProtobufClaim;
+use crate::model::{Change, Direction, Levels, OldNew, Property, Rule};
+use crate::protobuf::diff::{Earlier, Site};
+use crate::protobuf::schema::ElementId;
+
+/// What a comparison is asked.
+#[derive(Clone, Copy)]
+pub struct ComparisonRequest<'r> {
+    /// Who must be able to read. Claims about the other direction are made, too: they show whether
+    /// an order of upgrades helps.
+    pub directions: &'r [Direction],
+    /// Whether a rule about JSON or about an edit is reported. Breaks in binary data always are.
+    pub is_wanted: &'r dyn Fn(&Rule) -> bool,
+    /// Returns the versions before the old one, newest first. It is only called if there are new
+    /// members.
+    pub earlier: &'r dyn Fn() -> Vec<Earlier>,
+}
+
+impl ComparisonRequest<'_> {
+    /// Returns both directions, starting with those that are asked about.
+    pub fn asked_directions_first(&self) -> impl Iterator<Item = Direction> {
+        let all = self.directions.iter().chain(&Direction::BOTH);
+        all.copied().unique()
+    }
+}
+
+/// How far rules have dealt with a change.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Treatment {
+    /// A rule knows what it means, but that does not matter for this request: the rule is off, or
+    /// only readers in the other direction are affected.
+    Understood,
+    /// A claim about it counts.
+    Reported,
+}
+
+/// The claims of a comparison.
+pub struct Claims<'r> {
+    request: ComparisonRequest<'r>,
+    claims: Vec<ProtobufClaim>,
+    /// The treatment of the properties of the declarations of each version.
+    treatments: OldNew<HashMap<(ElementId, Property), Treatment>>,
+}
+
+impl<'r> Claims<'r> {
+    /// Starts without claims.
+    pub fn new(request: ComparisonRequest<'r>) -> Self {
+        Self {
+            request,
+            claims: Vec::new(),
+            treatments: OldNew::default(),
+        }
+    }
+
+    /// Returns what the comparison is asked.
+    pub fn request(&self) -> ComparisonRequest<'r> {
+        self.request
+    }
+
+    /// Whether the claims of a rule are reported. A rule need only ask if it has much to do.
+    pub fn wants(&self, rule: &Rule) -> bool {
+        matches!(rule.levels, Levels::Break | Levels::Undecided) || (self.request.is_wanted)(rule)
+    }
+
+    /// Adds a claim, which deals with its changes.
+    pub fn add(&mut self, claim: ProtobufClaim) {
+        self.add_covering(claim, []);
+    }
+
+    /// Adds a claim that also deals with changes of other declarations, because they are the same
+    /// thing to a user.
+    pub fn add_covering<'c>(
+        &mut self,
+        claim: ProtobufClaim,
+        others: impl IntoIterator<Item = (Site, &'c Change)>,
+    ) {
+        let is_wanted = claim.levels == Levels::Route || self.wants(claim.rule);
+        let mut directions = self.request.directions.iter();
+        let counts = claim.direction.is_none() || directions.any(|asked| claim.counts_for(*asked));
+        let treatment = if is_wanted && counts {
+            Treatment::Reported
+        } else {
+            Treatment::Understood
+        };
+
+        for change in &claim.changes {
+            self.note(claim.site.location, change, treatment);
+        }
+        for (site, change) in others {
+            self.note(site, change, treatment);
+        }
+        if is_wanted {
+            self.claims.push(claim);
+        }
+    }
+
+    fn note(&mut self, site: Site, change: &Change, treatment: Treatment) {
+        let OldNew { old, new } = &mut self.treatments;
+        for (treatments, declaration) in
+            [(old, site.declarations.old), (new, site.declarations.new)]
+        {
+            if let Some(declaration) = declaration {
+                let key = (declaration.whole(), change.property.clone());
+                let known = treatments.entry(key).or_insert(treatment);
+                *known = treatment.max(*known);
+            }
+        }
+    }
+
+    /// Whether a claim that counts is about this change of a declaration.
+    pub fn reports(&self, site: Site, change: &Change) -> bool {
+        self.treatment(site, change) == Some(Treatment::Reported)
+    }
+
+    /// Whether any rule has said something about this change of a declaration.
+    pub fn understands(&self, site: Site, change: &Change) -> bool {
+        self.treatment(site, change).is_some()
+    }
+
+    fn treatment(&self, site: Site, change: &Change) -> Option<Treatment> {
+        let sides = self.treatments.as_ref().zip(site.declarations);
+        let OldNew { old, new } = sides.map(|(treatments, declaration)| {
+            let key = (declaration?.whole(), change.property.clone());
+            treatments.get(&key).copied()
+        });
+        old.max(new)
+    }
+
+    /// Returns the claims that are wanted, in the order in which they were added.
+    pub fn into_vec(self) -> Vec<ProtobufClaim> {
+        self.claims
+    }
+}

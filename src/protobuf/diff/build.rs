@@ -1,0 +1,228 @@
+//! Compares everything that a matching has paired, and lists what it has not.
+
+use foldhash::{HashMap, HashSet};
+
+use super::edit::{Edit, Site};
+use super::files::{file_changes, method_changes, service_changes};
+use super::types::TypeComparer;
+use super::{Diff, Replacement, TypeDiff};
+use crate::model::{Change, OldNew, Property};
+use crate::parallel;
+use crate::protobuf::matching::{Coverage, Matching, Member, Members};
+use crate::protobuf::schema::{Aspect, ElementId, MessageId, Pool, Target};
+
+/// How many types one thread compares at a time.
+const TYPES_PER_TASK: usize = 1_000;
+
+/// How many fields of replaced messages are compared for their options. Each message can be in many
+/// pairs. Beyond that, the replacement is still reported, with what readers get.
+const MAX_SUBSTITUTED_FIELDS: usize = 100_000;
+
+impl<'a> Diff<'a> {
+    /// Compares all declarations of a matching.
+    pub fn new(matching: &'a Matching<'a>) -> Self {
+        let comparer = TypeComparer::new(matching);
+        let types = type_diffs(matching, &comparer);
+
+        let mut other_edits = kept_edits(matching, &comparer);
+        other_edits.extend(one_sided_edits(matching));
+        other_edits.retain(|edit| is_reported(matching, edit));
+
+        let in_types = types.iter().flat_map(|types| &types.edits);
+        let replacements = replacements(matching, other_edits.iter().chain(in_types));
+        Self {
+            matching,
+            pools: matching.pools,
+            enum_users: enum_users(matching, &types),
+            substitutes: substitutes(matching, &comparer, &replacements),
+            types,
+            other_edits,
+            replacements,
+        }
+    }
+}
+
+/// Returns the differences of all types that have some.
+fn type_diffs<'a>(matching: &'a Matching<'a>, comparer: &TypeComparer<'a>) -> Vec<TypeDiff<'a>> {
+    let tasks = matching.declared_types().chunks(TYPES_PER_TASK).collect();
+    let results = parallel::map(tasks, 2, |pairs: &[OldNew<Target>]| {
+        let mut diffs = Vec::new();
+        for &ids in pairs {
+            let declarations = ids.map(ElementId::from_target).both();
+            let identity = declarations.map(|pair| comparer.identity_changes(pair));
+            diffs.extend(type_diff(
+                matching,
+                comparer,
+                ids,
+                identity.unwrap_or_default(),
+            ));
+        }
+        diffs
+    });
+
+    let mut diffs: Vec<TypeDiff<'a>> = results.into_iter().flatten().collect();
+    for &ids in matching.used_types() {
+        diffs.extend(type_diff(matching, comparer, ids, Vec::new()));
+    }
+    diffs
+}
+
+/// Compares two types. Returns `None` if nothing differs that can matter.
+fn type_diff<'a>(
+    matching: &'a Matching<'a>,
+    comparer: &TypeComparer<'a>,
+    ids: OldNew<Target>,
+    identity: Vec<Change>,
+) -> Option<TypeDiff<'a>> {
+    let members = Members::of_both(matching.pools, ids)?;
+    let mut edits = comparer.edits(&members, identity);
+
+    edits.retain(|edit| matching.coverage(edit.site.declarations) > Coverage::Nothing);
+    if edits.is_empty() {
+        return None;
+    }
+    edits.retain(|edit| is_reported(matching, edit));
+    Some(TypeDiff {
+        ids,
+        members,
+        edits,
+    })
+}
+
+fn is_reported(matching: &Matching<'_>, edit: &Edit) -> bool {
+    matching.coverage(edit.site.declarations) == Coverage::Everything
+}
+
+/// Returns the edits of the files, services and methods that both versions have.
+fn kept_edits(matching: &Matching<'_>, comparer: &TypeComparer<'_>) -> Vec<Edit> {
+    let mut edits = Vec::new();
+    for &ids in &matching.files {
+        let site = Site::of(ids.map(ElementId::File));
+        edits.extend(Edit::new(site, file_changes(matching, ids)));
+    }
+    for &ids in &matching.services {
+        let declarations = ids.map(ElementId::Service);
+        let mut changes = service_changes(matching, ids);
+        changes.extend(comparer.file_change(declarations));
+        edits.extend(Edit::new(Site::of(declarations), changes));
+    }
+    for &ids in &matching.methods {
+        edits.extend(Edit::new(Site::of(ids), method_changes(matching, ids)));
+    }
+    edits
+}
+
+/// Returns the edits of the declarations that only one version has, except the members of types.
+fn one_sided_edits(matching: &Matching<'_>) -> Vec<Edit> {
+    let removed = matching.removed.iter().map(|removal| Site {
+        declarations: OldNew::only_old(removal.declaration),
+        containers: OldNew {
+            old: None,
+            new: removal.container,
+        },
+    });
+    let added = matching.added.iter().map(|&declaration| Site {
+        declarations: OldNew::only_new(declaration),
+        containers: OldNew::default(),
+    });
+
+    let edit = |site: Site| Edit {
+        site,
+        changes: vec![existence_change(matching.pools, site.declarations)],
+    };
+    removed.chain(added).map(edit).collect()
+}
+
+/// Returns the one change of a declaration that is added or removed.
+fn existence_change(pools: OldNew<&Pool>, declarations: OldNew<Option<ElementId>>) -> Change {
+    let sides = pools.zip(declarations);
+    let numbers = sides.map(|(pool, id)| Some(Member::of(pool, id?)?.number));
+    if numbers.old.is_some() || numbers.new.is_some() {
+        return Change::optional(Property::Number, numbers);
+    }
+    let names = sides.map(|(pool, id)| Some(pool.full_name(id?)));
+    Change::optional(Property::Name, names)
+}
+
+/// Finds the edits after which a message is used instead of another message, or an enum instead of
+/// another enum.
+fn replacements<'e>(
+    matching: &Matching<'_>,
+    edits: impl Iterator<Item = &'e Edit>,
+) -> Vec<Replacement> {
+    let mut replacements = Vec::new();
+    for edit in edits {
+        for change in &edit.changes {
+            let Some(types) = changed_types(matching.pools, edit, change) else {
+                continue;
+            };
+            if types.are_same_kind() && !matching.are_versions(types) {
+                replacements.push(Replacement {
+                    site: edit.site.with_aspect(Aspect::Type),
+                    change: change.clone(),
+                    types,
+                });
+            }
+        }
+    }
+    replacements
+}
+
+/// Returns the old and the new type, if a change is that of the type of a field or method.
+fn changed_types(pools: OldNew<&Pool>, edit: &Edit, change: &Change) -> Option<OldNew<Target>> {
+    let ids = edit.kept()?;
+    match change.property {
+        Property::Type => Some(pools.used_types(pools.fields(ids)?)),
+        Property::Request => Some(pools.methods(ids)?.map(|method| method.request.target())),
+        Property::Response => Some(pools.methods(ids)?.map(|method| method.response.target())),
+        _ => None,
+    }
+}
+
+/// Compares the messages that replace others with these, up to [`MAX_SUBSTITUTED_FIELDS`].
+fn substitutes<'a>(
+    matching: &'a Matching<'a>,
+    comparer: &TypeComparer<'a>,
+    replacements: &[Replacement],
+) -> HashMap<OldNew<Target>, TypeDiff<'a>> {
+    let mut substitutes = HashMap::default();
+    let mut compared = HashSet::default();
+    let mut field_count = 0;
+
+    for &Replacement { types, .. } in replacements {
+        let Some(ids) = types.map(Target::message).both() else {
+            continue;
+        };
+        if !compared.insert(types) {
+            continue;
+        }
+        let OldNew { old, new } = matching.pools.get(ids);
+        field_count += old.fields.len() + new.fields.len();
+        if field_count > MAX_SUBSTITUTED_FIELDS {
+            break;
+        }
+        if let Some(diff) = type_diff(matching, comparer, types, Vec::new()) {
+            substitutes.insert(types, diff);
+        }
+    }
+    substitutes
+}
+
+/// Returns the messages with a field whose enum differs.
+fn enum_users(matching: &Matching<'_>, types: &[TypeDiff<'_>]) -> Vec<OldNew<MessageId>> {
+    let enums = types.iter().filter(|types| types.members.new.is_enum());
+    let edited_enums: HashSet<Target> = enums.map(|types| types.ids.new).collect();
+    if edited_enums.is_empty() {
+        return Vec::new();
+    }
+
+    let pool = matching.pools.new;
+    let uses_edited_enum = |ids: &OldNew<MessageId>| {
+        let fields = pool[pool.with_extensions(ids.new)].fields.iter();
+        let mut used = fields.map(|field| pool.used_type(field));
+        used.any(|used| matches!(used, Target::Enum(_)) && edited_enums.contains(&used))
+    };
+    let pairs = matching.compared_types();
+    let messages = pairs.filter_map(|ids| ids.map(Target::message).both());
+    messages.filter(uses_edited_enum).collect()
+}

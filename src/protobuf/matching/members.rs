@@ -1,0 +1,430 @@
+//! The fields of messages and the values of enums, which are added, removed and renamed alike.
+//!
+//! The members of two versions of a type are paired by name, then by what the name means, and then
+//! by number.
+
+use std::cell::OnceCell;
+use std::hash::Hash;
+
+use foldhash::{HashMap, HashSet};
+use itertools::Itertools;
+
+use super::places::Places;
+use super::prefixes::Prefixes;
+use crate::model::{OldNew, to_u32};
+use crate::protobuf::schema::{
+    Aspect, ElementId, EnumValue, Field, File, Kind, Pool, Reserved, Target, is_name,
+};
+use crate::wording::simple_name;
+
+/// The lowest number that is too large for a field.
+const FIELD_NUMBER_END: i32 = 1 << 29;
+
+/// A field or an enum value.
+#[derive(Clone, Copy, Debug)]
+pub struct Member<'p> {
+    /// Its declaration.
+    pub id: ElementId,
+    /// Its number.
+    pub number: i32,
+    /// Its simple name. That of an extension field is like `[shop.priority]`.
+    pub name: &'p str,
+    /// The rest of it, if it is a field.
+    pub field: Option<&'p Field>,
+}
+
+impl<'p> Member<'p> {
+    /// Returns the field or enum value with this id, or `None` for any other element.
+    pub fn of(pool: &'p Pool, id: ElementId) -> Option<Self> {
+        if let ElementId::EnumValue(enumeration, index) = id {
+            return Some(Self::of_value(
+                id,
+                &pool[enumeration].values[index as usize],
+            ));
+        }
+        Some(Self::of_field(id, pool.field(id)?))
+    }
+
+    fn of_field(id: ElementId, field: &'p Field) -> Self {
+        Self {
+            id,
+            number: field.number,
+            name: &field.name,
+            field: Some(field),
+        }
+    }
+
+    fn of_value(id: ElementId, value: &'p EnumValue) -> Self {
+        Self {
+            id,
+            number: value.number,
+            name: &value.name,
+            field: None,
+        }
+    }
+
+    /// Whether it is an extension field.
+    pub fn is_extension(&self) -> bool {
+        self.field.is_some_and(Field::is_extension)
+    }
+
+    /// Returns the label and the type of a field without packages, which are not known if a file is
+    /// read alone. It is empty for an enum value.
+    pub fn simple_type(&self, pool: &Pool) -> String {
+        let Some(field) = self.field else {
+            return String::new();
+        };
+
+        let mut words = Vec::new();
+        if field.is_repeated && !field.is_map {
+            words.push("repeated");
+        }
+        if field.kind == Kind::Group {
+            words.push("group");
+        }
+        // The type of a map has two parts.
+        let type_name = pool.type_name(pool.file(self.id), field);
+        for part in type_name.split_inclusive(',') {
+            words.push(simple_name(part.trim()));
+        }
+        words.join(" ")
+    }
+}
+
+/// The members of one version of an enum, or of a message with its extension fields.
+#[derive(Debug)]
+pub struct Members<'p> {
+    /// The message or enum.
+    pub owner: ElementId,
+    /// The numbers and names that members must not use.
+    pub reserved: &'p Reserved,
+    pool: &'p Pool,
+    fields: &'p [Field],
+    values: &'p [EnumValue],
+    by_number: OnceCell<HashMap<i32, Member<'p>>>,
+    by_name: OnceCell<HashMap<&'p str, Member<'p>>>,
+}
+
+impl<'p> Members<'p> {
+    /// Returns the members of a message or enum, or `None` for a scalar type.
+    pub fn of(pool: &'p Pool, target: Target) -> Option<Self> {
+        let empty = |owner, reserved| Self {
+            owner,
+            reserved,
+            pool,
+            fields: &[],
+            values: &[],
+            by_number: OnceCell::new(),
+            by_name: OnceCell::new(),
+        };
+
+        match target {
+            Target::Scalar => None,
+            Target::Message(id) => {
+                let id = pool.with_extensions(id);
+                Some(Self {
+                    fields: &pool[id].fields,
+                    ..empty(ElementId::Message(id), &pool[id].reserved)
+                })
+            }
+            Target::Enum(id) => Some(Self {
+                values: &pool[id].values,
+                ..empty(ElementId::Enum(id), &pool[id].reserved)
+            }),
+        }
+    }
+
+    /// Returns the members of two types, or `None` if one is a scalar type.
+    pub fn of_both(pools: OldNew<&'p Pool>, types: OldNew<Target>) -> Option<OldNew<Self>> {
+        let members = pools.zip(types).map(|(pool, id)| Self::of(pool, id));
+        members.both()
+    }
+
+    /// Returns all members: fields by number, and values in the order of their declarations.
+    pub fn iter(&self) -> impl Iterator<Item = Member<'p>> {
+        (0..self.len()).map(|index| self.get(index))
+    }
+
+    pub fn len(&self) -> usize {
+        self.fields.len() + self.values.len()
+    }
+
+    fn get(&self, index: usize) -> Member<'p> {
+        if let ElementId::Enum(id) = self.owner {
+            let value = ElementId::EnumValue(id, to_u32(index));
+            return Member::of_value(value, &self.values[index]);
+        }
+        let message = self.owner.message().unwrap_or_default();
+        let field = ElementId::Field(message, to_u32(index), Aspect::Whole);
+        Member::of_field(field, &self.fields[index])
+    }
+
+    /// Whether these are the values of an enum.
+    pub fn is_enum(&self) -> bool {
+        matches!(self.owner, ElementId::Enum(_))
+    }
+
+    /// Returns the full name of the message or enum.
+    pub fn owner_name(&self) -> &'p str {
+        let owner = self.pool.owner(self.owner);
+        self.pool.target_name(owner).unwrap_or_default()
+    }
+
+    /// Returns the file that declares the message or enum.
+    pub fn file(&self) -> &'p File {
+        &self.pool[self.pool.file(self.owner)]
+    }
+
+    /// Returns the first member with this number.
+    pub fn numbered(&self, number: i32) -> Option<Member<'p>> {
+        let by_number = self.by_number.get_or_init(|| {
+            let mut by_number = HashMap::default();
+            for member in self.iter() {
+                by_number.entry(member.number).or_insert(member);
+            }
+            by_number
+        });
+        by_number.get(&number).copied()
+    }
+
+    /// Returns the member with this name.
+    pub fn named(&self, name: &str) -> Option<Member<'p>> {
+        let by_name = self
+            .by_name
+            .get_or_init(|| self.iter().map(|member| (member.name, member)).collect());
+        by_name.get(name).copied()
+    }
+}
+
+/// What is free, and how to reserve it.
+impl Members<'_> {
+    /// Whether a new member could have a number.
+    pub fn is_free_number(&self, number: i32) -> bool {
+        self.numbered(number).is_none() && !self.reserved.has_number(number)
+    }
+
+    /// Whether a new member could have a name. Old files can reserve any text.
+    pub fn is_free_name(&self, name: &str) -> bool {
+        is_name(name) && self.named(name).is_none() && !self.reserved.has_name(name)
+    }
+
+    /// Whether a message leaves this number to extensions.
+    pub fn is_extension_number(&self, number: i32) -> bool {
+        let message = self.owner.message().map(|id| &self.pool[id]);
+        message.is_some_and(|message| message.extension_ranges.has_number(number))
+    }
+
+    /// Returns all numbers that cannot be reserved: those of members and extensions, those that
+    /// already are, and those that are too large.
+    pub fn taken_numbers(&self) -> Reserved {
+        let mut ranges = self.reserved.numbers().to_vec();
+        ranges.extend(self.iter().map(|member| (member.number, member.number)));
+
+        if let Some(id) = self.owner.message() {
+            let message = &self.pool[id];
+            ranges.extend(message.extension_ranges.numbers());
+            if !message.message_set {
+                ranges.push((FIELD_NUMBER_END, i32::MAX));
+            }
+        }
+        Reserved::from_ranges(ranges.into_iter())
+    }
+
+    /// Returns a `reserved` statement for each inclusive range and each name, in the syntax of the
+    /// file.
+    pub fn reserving(&self, ranges: &[(i32, i32)], names: &[&str]) -> Vec<String> {
+        // Editions reserve identifiers instead of strings.
+        let has_quotes = matches!(&*self.file().dialect, "proto2" | "proto3");
+        let quote = if has_quotes { "\"" } else { "" };
+
+        let mut statements = Vec::new();
+        for &range in ranges {
+            statements.push(format!("reserved {};", Reserved::range_text(range)));
+        }
+        for name in names {
+            statements.push(format!("reserved {quote}{name}{quote};"));
+        }
+        statements
+    }
+}
+
+impl<'p> OldNew<Members<'p>> {
+    /// Whether more than half of the old members still have their names, or names that mean the
+    /// same. A type without members loses none.
+    pub(super) fn keeps_most(&self) -> bool {
+        let names = self.as_ref().map(|members| names_of(members.iter()));
+        let kept_count = if self.old.is_enum() {
+            let prefixes = self.as_ref().zip(names.as_ref());
+            let prefixes =
+                prefixes.map(|(owner, names)| Prefixes::new(owner.owner_name(), &[names]));
+            let new_meanings: HashSet<String> = names
+                .new
+                .iter()
+                .flat_map(|name| prefixes.new.meanings(name))
+                .collect();
+
+            let is_kept = |name: &&&str| {
+                let meanings = prefixes.old.meanings(name);
+                meanings
+                    .iter()
+                    .any(|meaning| new_meanings.contains(meaning))
+            };
+            names.old.iter().filter(is_kept).count()
+        } else {
+            let is_kept = |name: &&&str| self.new.named(name).is_some();
+            names.old.iter().filter(is_kept).count()
+        };
+        names.old.is_empty() || 2 * kept_count > names.old.len()
+    }
+
+    /// Whether two fields only share their name: the old one keeps its number and type under a new
+    /// name, while a field with a new number takes its old name.
+    ///
+    /// ```proto
+    /// int32 id = 1;    // becomes:  int32 legacy_id = 1;  string id = 2;
+    /// ```
+    pub fn passes_name_on(&self, namesakes: OldNew<Member<'_>>) -> bool {
+        if namesakes.old.field.is_none() || self.old.numbered(namesakes.new.number).is_some() {
+            return false;
+        }
+        let Some(renamed) = self.new.numbered(namesakes.old.number) else {
+            return false;
+        };
+
+        let has_new_name = self.old.named(renamed.name).is_none();
+        has_new_name
+            && renamed.simple_type(self.new.pool) == namesakes.old.simple_type(self.old.pool)
+    }
+
+    /// Returns each member with its other version, if it has one.
+    pub(super) fn pairs(
+        &self,
+        places: &Places<'_>,
+    ) -> impl Iterator<Item = OldNew<Option<Member<'p>>>> + use<'_, 'p> {
+        // Most edits only append members, so nothing has to be looked up.
+        let in_place = self.old.iter().zip(self.new.iter());
+        let in_place_count = in_place
+            .take_while(|(old, new)| old.number == new.number && old.name == new.name)
+            .count();
+
+        let mut pairing = MemberPairing {
+            versions: self,
+            unpaired: self
+                .as_ref()
+                .map(|members| members.iter().skip(in_place_count).collect()),
+            pairs: Vec::new(),
+        };
+        if !pairing.unpaired.old.is_empty() && !pairing.unpaired.new.is_empty() {
+            pairing.pair_by_name();
+            pairing.pair_by_meaning();
+            pairing.pair_by_number(places);
+        }
+
+        let in_place = (0..in_place_count).map(|index| {
+            let versions = self.as_ref();
+            versions.map(|members| Some(members.get(index)))
+        });
+        in_place.chain(pairing.finish())
+    }
+}
+
+/// Pairs the members that did not keep their place.
+struct MemberPairing<'m, 'p> {
+    versions: &'m OldNew<Members<'p>>,
+    unpaired: OldNew<Vec<Member<'p>>>,
+    pairs: Vec<OldNew<Member<'p>>>,
+}
+
+impl<'p> MemberPairing<'_, 'p> {
+    fn pair_by_name(&mut self) {
+        let versions = self.versions;
+        self.pair(
+            |old| vec![old.name],
+            |new| vec![new.name],
+            |pair| !versions.passes_name_on(pair),
+        );
+    }
+
+    /// Pairs enum values whose names differ in a prefix or in case. Those that also kept their
+    /// number come first.
+    fn pair_by_meaning(&mut self) {
+        if !self.versions.new.is_enum() {
+            return;
+        }
+        let sides = self.versions.as_ref().zip(self.unpaired.as_ref());
+        let OldNew { old, new } = sides.map(|(members, unpaired)| {
+            let all_names = names_of(members.iter());
+            let unpaired_names = names_of(unpaired.iter().copied());
+            Prefixes::new(members.owner_name(), &[&all_names, &unpaired_names])
+        });
+
+        let with_number = |prefixes: &Prefixes<'_>, value: Member<'_>| {
+            let meanings = prefixes.meanings(value.name).into_iter();
+            meanings.map(|meaning| (meaning, value.number)).collect()
+        };
+        self.pair(
+            |value| with_number(&old, value),
+            |value| with_number(&new, value),
+            |_| true,
+        );
+        self.pair(
+            |value| old.meanings(value.name),
+            |value| new.meanings(value.name),
+            |_| true,
+        );
+    }
+
+    fn pair_by_number(&mut self, places: &Places<'_>) {
+        self.pair(
+            |old| vec![old.number],
+            |new| vec![new.number],
+            |pair| !places.are_unrelated_extensions(pair.map(|member| member.id)),
+        );
+    }
+
+    /// Pairs each old member with the first new one that has one of its keys, if `is_plausible`
+    /// agrees.
+    fn pair<K: Eq + Hash>(
+        &mut self,
+        old_keys: impl Fn(Member<'p>) -> Vec<K>,
+        new_keys: impl Fn(Member<'p>) -> Vec<K>,
+        is_plausible: impl Fn(OldNew<Member<'p>>) -> bool,
+    ) {
+        let OldNew {
+            old: old_members,
+            new: new_members,
+        } = std::mem::take(&mut self.unpaired);
+
+        let mut index_by_key = HashMap::default();
+        for (index, new) in new_members.iter().enumerate() {
+            for key in new_keys(*new) {
+                index_by_key.entry(key).or_insert(index);
+            }
+        }
+
+        let mut available: Vec<Option<Member<'p>>> = new_members.into_iter().map(Some).collect();
+        for old in old_members {
+            let counterpart = old_keys(old).iter().find_map(|key| {
+                let index = *index_by_key.get(key)?;
+                available[index].take_if(|new| is_plausible(OldNew { old, new: *new }))
+            });
+            match counterpart {
+                Some(new) => self.pairs.push(OldNew { old, new }),
+                None => self.unpaired.old.push(old),
+            }
+        }
+        self.unpaired.new = available.into_iter().flatten().collect();
+    }
+
+    /// Returns the pairs, then the removed members, and then the added ones.
+    fn finish(self) -> impl Iterator<Item = OldNew<Option<Member<'p>>>> + use<'p> {
+        let paired = self.pairs.into_iter().map(|pair| pair.map(Some));
+        let removed = self.unpaired.old.into_iter().map(OldNew::only_old);
+        let added = self.unpaired.new.into_iter().map(OldNew::only_new);
+        paired.chain(removed).chain(added)
+    }
+}
+
+fn names_of<'p>(members: impl Iterator<Item = Member<'p>>) -> Vec<&'p str> {
+    members.map(|member| member.name).collect_vec()
+}

@@ -1,0 +1,47 @@
+//! Matches the oneofs of two versions of a message: by name, and then by their fields.
+
+use foldhash::HashMap;
+
+use crate::model::OldNew;
+use crate::protobuf::schema::Message;
+
+/// Returns the index of each oneof with that of its other version, if it has one. The synthetic
+/// oneofs of proto3 `optional` fields are left out.
+pub fn oneof_pairs(messages: OldNew<&Message>) -> Vec<OldNew<Option<u32>>> {
+    let OldNew { old, new } = messages;
+    let mut unpaired_old: HashMap<&str, u32> = declared_oneofs(old).collect();
+
+    let mut pairs: Vec<OldNew<Option<u32>>> = Vec::new();
+    for (name, index) in declared_oneofs(new) {
+        pairs.push(OldNew {
+            old: unpaired_old.remove(name),
+            new: Some(index),
+        });
+    }
+
+    // A oneof with a new name is the old one that had one of its fields.
+    for pair in &mut pairs {
+        if let (None, Some(index)) = (pair.old, pair.new) {
+            let mut numbers = new.numbers_in(&new.oneofs[index as usize]);
+            pair.old = numbers.find_map(|number| {
+                let former = &old.oneofs[old.field(number)?.oneof? as usize];
+                unpaired_old.remove(&*former.name)
+            });
+        }
+    }
+
+    for (name, index) in declared_oneofs(old) {
+        if unpaired_old.contains_key(name) {
+            pairs.push(OldNew::only_old(index));
+        }
+    }
+    pairs
+}
+
+/// Returns the names and indices of the oneofs that are written in the source.
+fn declared_oneofs(message: &Message) -> impl Iterator<Item = (&str, u32)> {
+    let oneofs = message.oneofs.iter().zip(0..);
+    oneofs
+        .filter(|(oneof, _)| !oneof.synthetic)
+        .map(|(oneof, index)| (&*oneof.name, index))
+}

@@ -1,0 +1,85 @@
+//! Recognizes an enum value behind another prefix or case: `Sent`, `SENT` and `STATUS_SENT` mean
+//! the same.
+
+use std::collections::BTreeSet;
+
+use foldhash::HashMap;
+
+use crate::wording::simple_name;
+
+/// How many words a prefix can have.
+const MAX_WORDS: usize = 8;
+
+/// The prefixes that the values of an enum have in common.
+pub(super) struct Prefixes<'p> {
+    enum_name: &'p str,
+    common: BTreeSet<&'p str>,
+}
+
+impl<'p> Prefixes<'p> {
+    /// Finds the prefixes that most of the values have in any of the `groups` of names.
+    pub(super) fn new(enum_name: &'p str, groups: &[&[&'p str]]) -> Self {
+        let common = groups.iter().flat_map(|names| common_prefixes(names));
+        Self {
+            enum_name,
+            common: common.collect(),
+        }
+    }
+
+    /// Returns what the name of a value says with and without each prefix, in lowercase and without
+    /// underscores.
+    pub(super) fn meanings(&self, value: &str) -> Vec<String> {
+        let mut names = vec![value, without_name_of(self.enum_name, value)];
+        for prefix in &self.common {
+            names.extend(value.strip_prefix(prefix));
+        }
+
+        let normalize = |name: &str| name.replace('_', "").to_ascii_lowercase();
+        names.into_iter().map(normalize).collect()
+    }
+}
+
+/// Returns the prefixes of more than half of the names, and of at least two.
+fn common_prefixes<'p>(names: &[&'p str]) -> Vec<&'p str> {
+    let mut counts: HashMap<&str, usize> = HashMap::default();
+    for name in names {
+        for start in word_starts(name).take(MAX_WORDS) {
+            *counts.entry(&name[..start]).or_default() += 1;
+        }
+    }
+
+    let half = (names.len() / 2).max(1);
+    counts.retain(|_, count| *count > half);
+    counts.into_keys().collect()
+}
+
+/// Returns where the words after the first one start: after `STATUS_`, or after the `k` of `kSent`.
+fn word_starts(name: &str) -> impl Iterator<Item = usize> {
+    let bytes = name.as_bytes();
+    (1..bytes.len()).filter(|&index| {
+        let previous = bytes[index - 1];
+        previous == b'_' || (previous.is_ascii_lowercase() && bytes[index].is_ascii_uppercase())
+    })
+}
+
+/// Returns the name of a value without that of its enum: `PAID` for `ORDER_STATUS_PAID` in
+/// `OrderStatus`. A name that does not start like that is returned as it is.
+pub fn without_name_of<'v>(enumeration: &str, value: &'v str) -> &'v str {
+    let mut rest = value;
+    for letter in simple_name(enumeration).chars().filter(|c| *c != '_') {
+        let is_letter = |c: char| c.eq_ignore_ascii_case(&letter);
+        match rest.trim_start_matches('_').strip_prefix(is_letter) {
+            Some(after_letter) => rest = after_letter,
+            None => return value,
+        }
+    }
+
+    if let Some(last_words) = rest.strip_prefix('_') {
+        return last_words;
+    }
+    // In `OrderStatusPaid`, only the case shows where the next word starts.
+    if rest.starts_with(char::is_uppercase) && value.contains(char::is_lowercase) {
+        return rest;
+    }
+    value
+}

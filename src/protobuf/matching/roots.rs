@@ -1,0 +1,142 @@
+//! Matches two root messages, and the types that they reach.
+
+use foldhash::{HashMap, HashSet};
+use itertools::Itertools;
+
+use super::Matching;
+use super::places::Places;
+use super::uses::UseSearch;
+use crate::model::OldNew;
+use crate::protobuf::schema::{ElementId, MessageId, Pool, Schema, Target};
+use crate::protobuf::{FileSet, PackageHistory};
+use crate::wording::simple_name;
+
+impl<'p> Matching<'p> {
+    /// Matches two root messages, whatever their names are, and the types that they reach.
+    pub fn of_roots(schemas: OldNew<&'p Schema>) -> Self {
+        let pools = schemas.map(|schema| &**schema.pool());
+        let roots = schemas.map(Schema::root);
+        let places = Places::of_roots(pools, &pools.new[pools.new[roots.new].file]);
+        let reached = pools
+            .zip(roots)
+            .map(|(pool, id)| pool.reachable_types([id]));
+
+        let mut search = UseSearch::new(pools, &places);
+        search.unmatched = OldNew {
+            old: missing_from(pools.new, pools.old, &reached.old),
+            new: missing_from(pools.old, pools.new, &reached.new),
+        };
+        search.add(roots.map(Target::Message));
+
+        // A type is compared even if other fields lead to it now.
+        let old_by_name: HashMap<Option<&str>, Target> = reached
+            .old
+            .iter()
+            .map(|&old| (pools.old.target_name(old), old))
+            .collect();
+        for &new in &reached.new {
+            if let Some(&old) = old_by_name.get(&pools.new.target_name(new)) {
+                search.follow_names(OldNew { old, new });
+            }
+        }
+        search.follow_fields();
+
+        let types = search.pairs;
+        Self {
+            pools,
+            roots: Some(roots),
+            files: Vec::new(),
+            services: Vec::new(),
+            methods: Vec::new(),
+            removed: Vec::new(),
+            added: Vec::new(),
+            is_incomplete: false,
+            shared_pools: schemas.map(Schema::pool),
+            places,
+            types,
+        }
+    }
+}
+
+/// Returns those of some `types` of a `pool` whose names the `other` pool lacks. Only they can have
+/// been moved or renamed.
+fn missing_from(other: &Pool, pool: &Pool, types: &[Target]) -> HashSet<Target> {
+    let other_names: HashSet<&str> = other.type_names().collect();
+
+    let mut missing = HashSet::default();
+    for &target in types {
+        let (Some(declaration), Some(name)) =
+            (ElementId::from_target(target), pool.target_name(target))
+        else {
+            continue;
+        };
+        let file = &pool[pool.file(declaration)];
+        if !other_names.contains(name) && !file.is_broken && !file.is_well_known() {
+            missing.insert(target);
+        }
+    }
+    missing
+}
+
+/// Returns the full name that the root message of the new files had in the old ones, which have no
+/// message called `root`.
+///
+/// Users say that both versions have this root, so less evidence is needed than for other messages.
+/// If the matching finds no counterpart, it is the only message that is left as a possibility.
+pub fn former_root(files: OldNew<&FileSet>, root: &str) -> Option<String> {
+    let matching = Matching::of_files(files, &PackageHistory::default());
+    let pools = matching.pools;
+
+    for &types in matching.declared_types() {
+        if let Some(names) = pools.type_names(types)
+            && names.new == root
+        {
+            return Some(names.old.to_owned());
+        }
+    }
+
+    let removals = matching.removed.iter();
+    let removed: Vec<MessageId> = removals
+        .filter_map(|removal| removal.declaration.message())
+        .filter(|&id| pools.old[id].parent.is_none())
+        .collect();
+    let former = only_possible_root(pools, &removed, root)?;
+    Some(pools.old[former].name.to_string())
+}
+
+/// Chooses among the removed messages: the only one with the simple name of the root, or else the
+/// only one at all, or else the only one that looks like the root.
+fn only_possible_root(
+    pools: OldNew<&Pool>,
+    removed: &[MessageId],
+    root: &str,
+) -> Option<MessageId> {
+    let has_same_name = |id: &MessageId| simple_name(&pools.old[*id].name) == simple_name(root);
+    let namesakes = removed.iter().copied().filter(has_same_name).collect_vec();
+    match (&namesakes[..], removed) {
+        ([only], _) | ([], [only]) => return Some(*only),
+        ([], _) => {}
+        _ => return None,
+    }
+
+    // No other message uses a root, and it keeps its field numbers.
+    let used = pools.map(used_messages);
+    let mut new_ids = pools.new.message_ids();
+    let new_root = new_ids.find(|id| *pools.new[*id].name == *root && !used.new.contains(id))?;
+    let looks_like_root = |id: &MessageId| {
+        let mut numbers = pools.old[*id].fields.iter().map(|field| field.number);
+        !used.old.contains(id) && numbers.all(|number| pools.new[new_root].field(number).is_some())
+    };
+    let possible = removed.iter().copied().filter(looks_like_root);
+    possible.exactly_one().ok()
+}
+
+/// Returns the messages that another message uses.
+fn used_messages(pool: &Pool) -> HashSet<MessageId> {
+    let mut used = HashSet::default();
+    for user in pool.message_ids() {
+        let targets = pool[user].fields.iter().map(|field| field.target);
+        used.extend(targets.filter_map(Target::message).filter(|id| *id != user));
+    }
+    used
+}

@@ -1,0 +1,167 @@
+//! Applies the rules about reading to two messages or two enums, in binary and in JSON.
+
+use super::fields::compare_fields;
+use crate::model::{Impact, WriterReader};
+use crate::protobuf::claim::{FieldPair, MessagePair, ProtobufClaim, Reading};
+use crate::protobuf::impact::{UnreadableValue, unreadable_values};
+use crate::protobuf::rules::{
+    enum_value_not_readable, field_number_changed, json_enum_value_renamed, json_form_changed,
+    json_name_changed, oneof_conflict, required_field_not_guaranteed, type_changed,
+};
+use crate::protobuf::schema::{EnumId, MessageId, Target};
+
+/// What the rules say about two messages.
+#[derive(Default)]
+pub(super) struct MessageClaims<'a> {
+    pub(super) claims: Vec<ProtobufClaim>,
+    /// The fields whose messages or enums have to be compared next.
+    pub(super) uses: Vec<TypeUse<'a>>,
+}
+
+/// Two fields with the same number, and their messages or enums.
+pub(super) struct TypeUse<'a> {
+    pub(super) fields: FieldPair<'a>,
+    pub(super) types: WriterReader<Target>,
+}
+
+/// Compares two messages with their extension fields and their maps, but not the types they use.
+pub(super) fn compare_messages<'a>(
+    reading: &mut Reading<'a>,
+    ids: WriterReader<MessageId>,
+) -> MessageClaims<'a> {
+    let extended = reading
+        .pools
+        .zip(ids)
+        .map(|(pool, id)| pool.with_extensions(id));
+    let pair = reading.messages(extended);
+
+    let mut found = MessageClaims::default();
+    compare_members(reading, &pair, &mut found);
+    found
+        .claims
+        .extend(type_changed::check_wire_format(reading, &pair));
+    found.claims.extend(compare_in_json(reading, &pair));
+
+    // The key and the value of a map belong to its field.
+    for type_use in std::mem::take(&mut found.uses) {
+        match type_use.fields.fields.map(|field| field.map_entry()).both() {
+            Some(entries) => compare_members(reading, &reading.messages(entries), &mut found),
+            None => found.uses.push(type_use),
+        }
+    }
+    found
+}
+
+fn compare_members<'a>(
+    reading: &mut Reading<'a>,
+    pair: &MessagePair<'a>,
+    found: &mut MessageClaims<'a>,
+) {
+    // Of a message from a missing import, only the extension fields are known.
+    let is_incomplete = reading.pools.has_incomplete(pair.ids);
+    let indices = pair
+        .reader_indices()
+        .filter(|index| !is_incomplete || pair.reader_field(*index).is_extension());
+
+    for index in indices.clone() {
+        if let Some(moved) = field_number_changed::moved(pair, index) {
+            found.claims.push(claim_moved_field(reading, pair, &moved));
+        }
+    }
+    for index in indices.clone() {
+        let claim = required_field_not_guaranteed::check(reading, pair, index);
+        found.claims.extend(claim);
+    }
+    for index in pair.messages.reader.oneofs_by_member() {
+        found
+            .claims
+            .extend(oneof_conflict::check(reading, pair, index));
+    }
+    for fields in indices.filter_map(|index| pair.by_number(index)) {
+        let compared = compare_fields(reading, &fields);
+        found.claims.extend(compared.claims);
+        found
+            .uses
+            .extend(compared.types.map(|types| TypeUse { fields, types }));
+    }
+}
+
+fn claim_moved_field(
+    reading: &mut Reading<'_>,
+    pair: &MessagePair<'_>,
+    moved: &FieldPair<'_>,
+) -> ProtobufClaim {
+    if pair.only_share_name(moved) {
+        field_number_changed::claim_namesake(reading, moved)
+    } else {
+        field_number_changed::claim(reading, moved)
+    }
+}
+
+fn compare_in_json(reading: &Reading<'_>, pair: &MessagePair<'_>) -> Vec<ProtobufClaim> {
+    if let Some(claim) = json_form_changed::check_messages(reading, pair) {
+        return vec![claim];
+    }
+
+    let mut claims = json_form_changed::check_reused_names(reading, pair);
+    for fields in pair
+        .reader_indices()
+        .filter_map(|index| pair.by_number(index))
+    {
+        claims.extend(json_name_changed::check(reading, pair, &fields));
+    }
+    claims
+}
+
+/// How the values of an enum get to its readers.
+#[derive(Clone, Copy)]
+pub(super) enum EnumUse<'u> {
+    /// In these fields.
+    Field(&'u FieldPair<'u>),
+    /// Somewhere in a type that replaces another one.
+    Inner,
+    /// In no field, so perhaps as an integer. Nothing drops an unknown one then, so the enum counts
+    /// as open.
+    None,
+}
+
+/// Compares two enums.
+pub(super) fn compare_enums(
+    reading: &mut Reading<'_>,
+    ids: WriterReader<EnumId>,
+    enum_use: EnumUse<'_>,
+) -> Vec<ProtobufClaim> {
+    let mut claims = Vec::new();
+    for value in unreadable_values(reading.pools.get(ids)) {
+        let user = match (enum_use, value) {
+            (EnumUse::Field(fields), _) => Some(fields),
+            (EnumUse::Inner, _) | (EnumUse::None, UnreadableValue::Renumbered(_)) => None,
+            (EnumUse::None, _) => continue,
+        };
+        claims.push(enum_value_not_readable::claim(reading, ids, value, user));
+    }
+    claims.extend(json_enum_value_renamed::check(reading, ids));
+    claims
+}
+
+/// Returns the impact of a claim in JSON, if it affects no value in binary but their form there:
+/// `"PAID"` is no number, and a list needs brackets.
+pub(super) fn impact_in_json(reading: &Reading<'_>, claim: &ProtobufClaim) -> Option<Impact> {
+    if claim.impact != Some(Impact::None) {
+        return None;
+    }
+    let ids = claim.site.location.declarations.both()?;
+    let pools = reading.matching.pools;
+    let mut fields = reading.roles(pools.fields(ids)?);
+
+    // Two maps have the form of their values. Their keys are always strings.
+    if let Some(entries) = fields.map(|field| field.map_entry()).both() {
+        fields = reading
+            .pools
+            .get(entries)
+            .map(|entry| entry.fields.last())
+            .both()?;
+    }
+    json_form_changed::field_forms(fields)?;
+    Some(Impact::Refused)
+}

@@ -1,0 +1,266 @@
+//! Applies the rules about reading to everything that a diff lists.
+
+use std::cmp::Reverse;
+use std::collections::VecDeque;
+use std::rc::Rc;
+
+use foldhash::{HashMap, HashSet};
+use itertools::Itertools;
+
+use super::audience::Audience;
+use super::messages::{
+    EnumUse, MessageClaims, TypeUse, compare_enums, compare_messages, impact_in_json,
+};
+use super::replaced::{InnerClaims, TypeUser};
+use crate::model::{Direction, Levels, OldNew, WriterReader};
+use crate::protobuf::claim::{ComparisonRequest, FieldPair, ProtobufClaim, Reading};
+use crate::protobuf::diff::Diff;
+use crate::protobuf::impact::ImpactDepth;
+use crate::protobuf::matching::{Coverage, Members};
+use crate::protobuf::rules::{
+    comparison_limit_exceeded, json_enum_value_renamed, json_form_changed, json_name_changed,
+    method_removed, method_streaming_changed, not_compared, root_message_changed, service_removed,
+};
+use crate::protobuf::schema::{EnumId, MessageId, Target};
+
+/// How much work the types that replace others may cause. Cycles of messages can lead to very many
+/// pairs. A field or value counts 1.
+const MAX_WORK: usize = 20_000_000;
+
+/// The work of a pair of such types, and of each claim about them.
+const WORK_PER_STEP: usize = 100;
+
+/// Returns the claims about reading: those for the directions that are asked about, and then those
+/// for the other one.
+pub fn claims<'a>(diff: &Diff<'a>, request: &ComparisonRequest<'_>) -> Vec<ProtobufClaim> {
+    let json_rules = [
+        &json_name_changed::RULE,
+        &json_enum_value_renamed::RULE,
+        &json_form_changed::RULE,
+    ];
+    let protects_json = json_rules.into_iter().any(request.is_wanted);
+    let audience = Audience::new(diff.matching);
+
+    let mut claims = Vec::new();
+    for direction in request.asked_directions_first() {
+        let mut reader = DiffReader::new(diff, direction);
+        reader.read(diff);
+
+        for mut claim in reader.claims {
+            if diff.matching.coverage(claim.site.location.positions()) == Coverage::Nothing
+                && !claim.is_undecided
+            {
+                continue;
+            }
+            claim.is_in_response = audience.is_in_response(&claim);
+            if claim.levels == Levels::Json && audience.is_in_route(&claim) {
+                claim.levels = Levels::Route;
+            }
+            if let Some(impact) = impact_in_json(&reader.reading, &claim)
+                && (protects_json || audience.is_in_route(&claim))
+            {
+                claim.impact = Some(impact);
+            }
+            claims.push(claim);
+        }
+    }
+    claims
+}
+
+/// Reads in one direction.
+struct DiffReader<'a> {
+    reading: Reading<'a>,
+    claims: Vec<ProtobufClaim>,
+    /// The enums that differ, and that no field has led to yet.
+    unvisited_enums: HashSet<WriterReader<EnumId>>,
+    /// What the rules say about the types that replace others. Many fields may have the same ones.
+    replaced: HashMap<WriterReader<Target>, Rc<[InnerClaims]>>,
+    /// What is left of [`MAX_WORK`].
+    work_left: usize,
+}
+
+impl<'a> DiffReader<'a> {
+    fn new(diff: &Diff<'a>, direction: Direction) -> Self {
+        let reading = Reading::new(diff.matching, direction, ImpactDepth::OwnChanges);
+        Self {
+            unvisited_enums: edited_enums(diff).map(|ids| reading.roles(ids)).collect(),
+            reading,
+            claims: Vec::new(),
+            replaced: HashMap::default(),
+            work_left: MAX_WORK,
+        }
+    }
+
+    fn read(&mut self, diff: &Diff<'a>) {
+        self.claims
+            .extend(root_message_changed::check(&mut self.reading));
+
+        let edited = diff.types.iter().map(|types| types.ids);
+        let edited = edited.filter_map(|ids| ids.map(Target::message).both());
+        for ids in edited.chain(diff.enum_users.iter().copied()).unique() {
+            self.read_versions(self.reading.roles(ids));
+        }
+
+        for replacement in &diff.replacements {
+            if let Some(user) = TypeUser::of_method(&mut self.reading, replacement) {
+                for inner in self
+                    .inner_claims(self.reading.roles(replacement.types))
+                    .iter()
+                {
+                    self.claims.push(user.claim(&self.reading, inner));
+                }
+            }
+        }
+
+        for ids in edited_enums(diff) {
+            self.read_enums_once(self.reading.roles(ids), EnumUse::None);
+        }
+
+        for edit in &diff.other_edits {
+            let reading = &self.reading;
+            self.claims.extend(service_removed::check(reading, edit));
+            self.claims.extend(method_removed::check(reading, edit));
+            self.claims
+                .extend(method_streaming_changed::check(reading, edit));
+        }
+    }
+
+    /// Reads one version of a message as the other.
+    fn read_versions(&mut self, ids: WriterReader<MessageId>) {
+        let found = compare_messages(&mut self.reading, ids);
+        self.claims.extend(found.claims);
+
+        for TypeUse { fields, types } in found.uses {
+            if self
+                .reading
+                .matching
+                .are_versions(self.reading.versions(types))
+            {
+                self.note_use(&fields, types);
+                continue;
+            }
+
+            let inner = self.inner_claims(types);
+            if !inner.is_empty() {
+                let user = TypeUser::of_fields(&mut self.reading, &fields);
+                for inner in inner.iter() {
+                    let claim = user.claim(&self.reading, inner);
+                    self.claims.push(fields.adjust_concern(claim));
+                }
+            }
+        }
+    }
+
+    /// Notes that a field uses two versions of a type. Messages are read on their own, but an enum
+    /// needs a field that shows what happens to its values.
+    fn note_use(&mut self, fields: &FieldPair<'_>, types: WriterReader<Target>) {
+        if let (Target::Enum(writer), Target::Enum(reader)) = (types.writer, types.reader) {
+            self.read_enums_once(WriterReader { writer, reader }, EnumUse::Field(fields));
+        }
+    }
+
+    fn read_enums_once(&mut self, ids: WriterReader<EnumId>, enum_use: EnumUse<'_>) {
+        if self.unvisited_enums.remove(&ids) {
+            self.claims
+                .extend(compare_enums(&mut self.reading, ids, enum_use));
+        }
+    }
+
+    /// Returns what each rule says about two types that are not versions of each other, with the
+    /// worst first.
+    fn inner_claims(&mut self, types: WriterReader<Target>) -> Rc<[InnerClaims]> {
+        if let Some(known) = self.replaced.get(&types) {
+            return Rc::clone(known);
+        }
+
+        let mut by_rule: Vec<Vec<ProtobufClaim>> = Vec::new();
+        for claim in self.compare_structure(types) {
+            match by_rule.iter_mut().find(|group| group[0].rule == claim.rule) {
+                Some(group) => group.push(claim),
+                None => by_rule.push(vec![claim]),
+            }
+        }
+        let mut inner = by_rule
+            .into_iter()
+            .filter_map(InnerClaims::of_all)
+            .collect_vec();
+        inner.sort_by_key(|inner| Reverse(inner.impact()));
+
+        let inner: Rc<[InnerClaims]> = inner.into();
+        self.replaced.insert(types, Rc::clone(&inner));
+        inner
+    }
+
+    /// Compares two types and all that they reach, nearest first, up to the types that are compared
+    /// anyway.
+    fn compare_structure(&mut self, start: WriterReader<Target>) -> Vec<ProtobufClaim> {
+        let mut claims = Vec::new();
+        let mut seen = HashSet::from_iter([start]);
+        let mut pending = VecDeque::from([start]);
+
+        while let Some(types) = pending.pop_front() {
+            if !self.spend(WORK_PER_STEP + self.member_count(types)) {
+                claims.push(self.limit_claim(types));
+                break;
+            }
+
+            let found = self.compare_types(types);
+            self.spend(found.claims.len() * WORK_PER_STEP);
+            claims.extend(found.claims);
+
+            for TypeUse { fields, types } in found.uses {
+                if self
+                    .reading
+                    .matching
+                    .accounts_for(self.reading.versions(types))
+                {
+                    self.note_use(&fields, types);
+                } else if seen.insert(types) {
+                    pending.push_back(types);
+                }
+            }
+        }
+        claims
+    }
+
+    /// Compares two messages or enums of which one takes the place of the other in some field.
+    fn compare_types(&mut self, types: WriterReader<Target>) -> MessageClaims<'a> {
+        let reading = &mut self.reading;
+        let mut found = MessageClaims::default();
+
+        if let Some(ids) = types.map(Target::enumeration).both() {
+            found.claims = compare_enums(reading, ids, EnumUse::Inner);
+        } else if let Some(ids) = types.map(Target::message).both() {
+            if !reading.pools.has_incomplete(ids) {
+                return compare_messages(reading, ids);
+            }
+            if !reading.matching.are_versions(reading.versions(types)) {
+                found
+                    .claims
+                    .push(not_compared::claim_messages(reading, ids));
+            }
+        }
+        found
+    }
+
+    fn member_count(&self, types: WriterReader<Target>) -> usize {
+        let members = Members::of_both(self.reading.matching.pools, self.reading.versions(types));
+        members.map_or(0, |members| members.old.len() + members.new.len())
+    }
+
+    /// Takes work from what is left. Returns `false` if that is used up.
+    fn spend(&mut self, work: usize) -> bool {
+        self.work_left = self.work_left.saturating_sub(work);
+        self.work_left > 0
+    }
+
+    fn limit_claim(&self, types: WriterReader<Target>) -> ProtobufClaim {
+        let name = self.reading.pools.reader.target_name(types.reader);
+        comparison_limit_exceeded::claim(&self.reading, name.unwrap_or_default().to_owned())
+    }
+}
+
+fn edited_enums(diff: &Diff<'_>) -> impl Iterator<Item = OldNew<EnumId>> {
+    let types = diff.types.iter();
+    types.filter_map(|types| types.ids.map(Target::enumeration).both())
+}

@@ -1,0 +1,136 @@
+//! The broker's view of whole files: what it would say if any message were the root of a topic.
+
+use foldhash::HashSet;
+use itertools::Itertools;
+
+use super::budget::{HOSTILE_LIMIT, WorkBudget};
+use super::facts;
+use super::scan::{Objection, Scanner};
+use crate::model::{Levels, OldNew, Property, Side};
+use crate::protobuf::rules::enum_value_not_readable;
+use crate::protobuf::schema::{ElementId, FileId, MessageId, Pool, Target};
+use crate::protobuf::{
+    self, Claims, Compared, ComparisonRequest, Coverage, Diff, Edit, ImpactDepth, Matching,
+    ProtobufClaim, Reading,
+};
+
+/// Compares all declarations of a matching, and marks the claims that the broker would reject.
+/// Unsupported constructs are only reported in messages that changed.
+pub fn compare_files(matching: &Matching<'_>, request: ComparisonRequest<'_>) -> Compared {
+    let diff = Diff::new(matching);
+    let mut claims = Claims::new(request);
+
+    for claim in protobuf::read::claims(&diff, &request) {
+        if is_rejected(diff.pools, &claim) {
+            let facts = facts::at(&claim.element, None);
+            claims.add(claim.rejected(facts));
+        } else {
+            claims.add(claim);
+        }
+    }
+
+    let changed = changed_messages(&diff);
+    for &direction in request.directions {
+        let reading = Reading::new(matching, direction, ImpactDepth::OwnChanges);
+        for claim in unsupported_in(&reading, &changed) {
+            claims.add(claim);
+        }
+    }
+    Compared::with_reading_claims(&diff, claims)
+}
+
+/// Whether the broker has the rule of a claim, and would get to its declaration.
+fn is_rejected(pools: OldNew<&Pool>, claim: &ProtobufClaim) -> bool {
+    if claim.levels != Levels::Break {
+        return false;
+    }
+
+    // Only a field can lead it to an enum, and a claim has evidence if there is such a field.
+    let location = claim.site.location;
+    let is_about_method = matches!(location.declarations.new, Some(ElementId::Method(..)));
+    if *claim.rule == enum_value_not_readable::RULE && !is_about_method {
+        return claim.site.evidence.is_some();
+    }
+
+    // It refuses a message with extensions as a whole.
+    !is_extension(pools, location.declarations)
+}
+
+fn is_extension(pools: OldNew<&Pool>, declarations: OldNew<Option<ElementId>>) -> bool {
+    let fields = pools.zip(declarations).map(|(pool, id)| pool.field(id?));
+    fields
+        .new
+        .or(fields.old)
+        .is_some_and(|field| field.is_extension())
+}
+
+/// Returns the messages that differ themselves, in an enum that they use, or in their syntax.
+fn changed_messages(diff: &Diff<'_>) -> Vec<OldNew<MessageId>> {
+    // An extension that comes or goes leaves the descriptor of its message as it is.
+    let changes_message =
+        |edit: &Edit| edit.kept().is_some() || !is_extension(diff.pools, edit.site.declarations);
+    let edited = diff.types.iter();
+    let edited =
+        edited.filter(|types| types.edits.is_empty() || types.edits.iter().any(changes_message));
+    let edited: HashSet<OldNew<Target>> = edited.map(|types| types.ids).collect();
+    let enum_users: HashSet<&OldNew<MessageId>> = diff.enum_users.iter().collect();
+
+    let files_with_other_syntax: HashSet<FileId> = diff
+        .changes_of(Property::Syntax)
+        .filter_map(|(edit, _)| Some(diff.pools.new.file(edit.kept()?.new)))
+        .collect();
+
+    let is_changed = |ids: &OldNew<MessageId>| {
+        edited.contains(&ids.map(MessageId::target))
+            || enum_users.contains(ids)
+            || files_with_other_syntax.contains(&diff.pools.new[ids.new].file)
+    };
+    let is_covered = |ids: &OldNew<MessageId>| {
+        let declarations = ids.map(|id| Some(ElementId::Message(id)));
+        diff.matching.coverage(declarations) > Coverage::Nothing
+    };
+    let pairs = diff.matching.compared_types();
+    let messages = pairs.filter_map(|ids| ids.map(Target::message).both());
+    messages.filter(is_changed).filter(is_covered).collect_vec()
+}
+
+/// Returns the claims about unsupported constructs in both versions of some messages.
+fn unsupported_in(reading: &Reading<'_>, messages: &[OldNew<MessageId>]) -> Vec<ProtobufClaim> {
+    let mut budget = WorkBudget::with_limit(HOSTILE_LIMIT);
+    let mut claims = Vec::new();
+
+    for &versions in messages {
+        let ids = reading.roles(versions);
+        let new_name = &reading.matching.pools.new[versions.new].name;
+        for side in [Side::Writer, Side::Reader] {
+            if budget.is_stopped() {
+                return claims;
+            }
+            let pool = reading.pools.of(side);
+            let mut scanner = Scanner::new(pool, &mut budget);
+            scanner.scan_message(ids.of(side));
+
+            for mut objection in scanner.objections {
+                // Both versions of a moved message are one finding, under the new name.
+                if let Objection::Unsupported(unsupported) = &mut objection {
+                    unsupported.path =
+                        renamed(&unsupported.path, &pool[ids.of(side)].name, new_name);
+                }
+                let mut claim = objection.into_claim(reading, side);
+                claim.site.location.containers = versions.map(|id| Some(ElementId::Message(id)));
+                claims.push(claim);
+            }
+        }
+    }
+    claims
+}
+
+/// Replaces the name of a message at the start of a path.
+fn renamed(path: &str, name: &str, new_name: &str) -> String {
+    match path.strip_prefix(name) {
+        Some(member) if member.is_empty() || member.starts_with('.') => {
+            format!("{new_name}{member}")
+        }
+        _ => path.to_owned(),
+    }
+}

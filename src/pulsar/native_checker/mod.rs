@@ -1,0 +1,81 @@
+//! The broker's checker for native Protobuf schemas (PIP-246; contract, sections 2 to 5).
+//!
+//! It applies the same rules as `protobuf::read`, but in its own way. It walks from the root
+//! message in a fixed order, reports the first problem, refuses constructs that it does not cover,
+//! and gives up after some work. All of that decides its verdict and its log, so it is reproduced
+//! here, and the conformance vectors pin it. Unlike the broker, our walk goes on after a problem,
+//! so that accepting one change hides no other.
+//!
+//! `scan` looks for unsupported constructs, `walk` compares, `budget` counts the work, and `facts`
+//! has the values for the broker's line. `files` applies its view to whole files.
+
+mod budget;
+mod facts;
+mod scan;
+mod walk;
+mod files;
+
+pub use files::compare_files;
+pub use scan::Scan;
+#[cfg(any(test, fuzzing))]
+pub use walk::BrokerReading;
+pub use walk::can_read;
+
+use crate::model::{Direction, Work};
+use crate::protobuf::{self, Claims, Compared, ComparisonRequest, Diff, Matching, ProtobufClaim};
+
+/// What the broker and our own rules say about two versions.
+pub struct BrokerComparison {
+    /// The claims. Those that the broker rejects come first, in its order.
+    pub compared: Compared,
+    /// The broker's work in each direction in which it finishes.
+    pub work: Vec<(Direction, Work)>,
+}
+
+/// A comparison in which the broker does not count its work.
+impl From<Compared> for BrokerComparison {
+    fn from(compared: Compared) -> Self {
+        Self {
+            compared,
+            work: Vec::new(),
+        }
+    }
+}
+
+/// Compares the root messages of a matching as the broker does, and adds what it does not look for.
+pub fn compare_roots(matching: &Matching<'_>, request: ComparisonRequest<'_>) -> BrokerComparison {
+    let mut claims = Claims::new(request);
+    let mut work = Vec::new();
+
+    let mut is_rejected = false;
+    for direction in request.asked_directions_first() {
+        // The other direction only shows whether an order of upgrades helps with a rejection.
+        if !is_rejected && !request.directions.contains(&direction) {
+            continue;
+        }
+        let result = can_read(matching, direction);
+        is_rejected |= !result.claims.is_empty();
+        work.extend(result.work.map(|work| (direction, work)));
+        for claim in result.claims {
+            claims.add(claim);
+        }
+    }
+
+    // The broker knows nothing about JSON, and only sees the types that kept their fields.
+    let diff = Diff::new(matching);
+    let is_news = |claim: &ProtobufClaim| {
+        let first_change = claim.changes.first();
+        first_change.is_some_and(|change| !claims.understands(claim.site.location, change))
+            || claim.is_about_json()
+    };
+    let mut others = protobuf::read::claims(&diff, &request);
+    others.retain(is_news);
+    for claim in others {
+        claims.add(claim);
+    }
+
+    BrokerComparison {
+        compared: Compared::with_reading_claims(&diff, claims),
+        work,
+    }
+}
