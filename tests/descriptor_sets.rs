@@ -218,7 +218,7 @@ enum E {
     };
     assert_eq!(
         positions("new.proto"),
-        [[3, 12], [4, 27], [5, 3], [6, 15], [9, 33], [15, 3]]
+        [[3, 12], [4, 27], [5, 3], [6, 3], [9, 33], [15, 3]]
     );
     // For maps, protoc has only the position of the whole type.
     assert_eq!(

@@ -96,6 +96,7 @@ fn differences(expect: &Value, subject: &Value) -> Vec<String> {
     // The broker does not look for these.
     for (key, rule) in [
         ("renumbered", "ENUM_VALUE_RENUMBERED"),
+        ("without_field", "ENUM_VALUE_NOT_READABLE"),
         ("in_routes", "JSON_FORM_CHANGED"),
     ] {
         for name in texts(&expect[key])

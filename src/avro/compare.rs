@@ -3,10 +3,10 @@
 use std::thread;
 
 use super::budget::AvroBudget;
+use super::claim::{self, AvroClaimer, AvroSite};
 use super::diff::AvroDiff;
 use super::matching::AvroMatching;
 use super::resolve::{AvroEncoding, AvroReading};
-use super::rules::{self, AvroClaimer, AvroSite};
 use super::schema::AvroSchema;
 use crate::model::{Claim, Direction, OldNew};
 
@@ -41,7 +41,7 @@ pub fn compare(schemas: OldNew<&AvroSchema>, request: &AvroRequest<'_>) -> Vec<C
     });
 
     // There is no result if the thread could not be started, or panicked.
-    claims.unwrap_or_else(|| vec![rules::limit_exceeded(schemas.new, None)])
+    claims.unwrap_or_else(|| vec![claim::limit_exceeded(schemas.new, None)])
 }
 
 /// Does the work of [`compare`] on the current thread.
@@ -55,7 +55,7 @@ fn find_claims(schemas: OldNew<&AvroSchema>, request: &AvroRequest<'_>) -> Vec<C
     for &direction in request.directions.iter().rev() {
         let reading = AvroReading::new(schemas, direction, request.encoding);
         if reading.is_incomplete {
-            limits.push(rules::limit_exceeded(schemas.new, Some(direction)));
+            limits.push(claim::limit_exceeded(schemas.new, Some(direction)));
         }
         claims.extend(claimer.claim_reading(reading, direction));
     }
@@ -67,7 +67,7 @@ fn find_claims(schemas: OldNew<&AvroSchema>, request: &AvroRequest<'_>) -> Vec<C
         if is_affected && !request.directions.contains(&direction) {
             let reading = AvroReading::new(schemas, direction, request.encoding);
             if reading.is_incomplete {
-                limits.push(rules::limit_exceeded(schemas.new, Some(direction)));
+                limits.push(claim::limit_exceeded(schemas.new, Some(direction)));
             }
             claims.extend(AvroClaimer::new(schemas, &diff).claim_reading(reading, direction));
         }
@@ -76,7 +76,7 @@ fn find_claims(schemas: OldNew<&AvroSchema>, request: &AvroRequest<'_>) -> Vec<C
     claims.extend(claimer.claim_rest());
     claims.extend(limits);
     if budget.is_exhausted() {
-        claims.push(rules::limit_exceeded(schemas.new, None));
+        claims.push(claim::limit_exceeded(schemas.new, None));
     }
     claims
 }

@@ -6,7 +6,8 @@
 //! 1. `matching` decides which types and fields are versions of each other.
 //! 2. `diff` lists all that differs between them.
 //! 3. `resolve` finds out, for each direction, what a reader does not get as it was written.
-//! 4. [`rules`] claims those problems together with the changes that cause them, and then the rest.
+//! 4. `claim` gives those problems to their [`rules`], with the changes that cause them, and then
+//!    reports the other changes.
 //!
 //! The behavior was measured on Avro for Java, which Pulsar uses. In this module, "the contract"
 //! means its description in `docs/contributing/avro-contract.md`, not the contract for Protobuf.
@@ -23,12 +24,13 @@ mod matching;
 mod diff;
 mod resolve;
 pub mod rules;
+mod claim;
 mod compare;
 
+pub use claim::AvroSite;
 pub use compare::{AvroRequest, compare};
 pub use document::{AvroDocument, AvroFile};
 pub use error::ParseError;
 pub use parse::AvroNames;
 pub use resolve::AvroEncoding;
-pub use rules::AvroSite;
 pub use schema::AvroSchema;

@@ -1,6 +1,6 @@
 //! Compares two versions of a schema: matches them, lists what differs, and lets rules claim it.
 
-use super::claim::{Claims, ComparisonRequest, ProtobufClaim};
+use super::claim::{Claims, ComparisonRequest, ProtobufClaim, Renames};
 use super::diff::Diff;
 use super::matching::Matching;
 use super::options::has_uncompared_options;
@@ -31,7 +31,7 @@ impl Compared {
     pub fn new(matching: &Matching<'_>, request: ComparisonRequest<'_>) -> Self {
         let diff = Diff::new(matching);
         let mut claims = Claims::new(request);
-        for claim in read::claims(&diff, &request) {
+        for claim in read::claims(&diff, &request, Renames::Recognized) {
             claims.add(claim);
         }
         Self::with_reading_claims(&diff, claims)

@@ -15,7 +15,7 @@ pub mod descriptor;
 pub mod schema;
 pub mod syntax;
 pub mod link;
-mod options;
+pub mod options;
 mod validation;
 mod http;
 mod source_info;
@@ -39,7 +39,7 @@ mod fix;
 pub use additions::{changed_for_importers, only_adds};
 pub use claim::{
     Claims, ComparisonRequest, FieldPair, FreeNumbers, MessagePair, ProtobufClaim, ProtobufSite,
-    Reading,
+    Reading, Renames,
 };
 pub use comparison::Compared;
 pub use diff::{Diff, Earlier, Edit, Site};

@@ -37,6 +37,8 @@ struct StoredSchemaInner {
     avro: OnceLock<Result<Arc<AvroSchema>, Unreadable>>,
     /// The positions of the declarations in native data.
     source_info: OnceLock<SourceInfo>,
+    /// Each finding shows it, and the data may be large.
+    fingerprint: OnceLock<Fingerprint>,
 }
 
 /// The form in which a schema was given to us.
@@ -121,6 +123,7 @@ impl StoredSchema {
             protobuf: OnceLock::new(),
             avro: OnceLock::new(),
             source_info: OnceLock::new(),
+            fingerprint: OnceLock::new(),
         });
         Self { version, inner }
     }
@@ -154,7 +157,8 @@ impl StoredSchema {
     /// Returns the SHA-256 of the stored bytes, if there are any.
     pub fn fingerprint(&self) -> Option<Fingerprint> {
         let data = self.data()?;
-        Some(Fingerprint(Sha256::digest(data).into()))
+        let digest = || Fingerprint(Sha256::digest(data).into());
+        Some(*self.inner.fingerprint.get_or_init(digest))
     }
 
     /// Returns the key and the value of a `KEY_VALUE` schema, which have the same version as it.

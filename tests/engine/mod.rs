@@ -27,6 +27,8 @@ mod impact;
 #[cfg(test)]
 mod languages;
 #[cfg(test)]
+mod options;
+#[cfg(test)]
 mod proto;
 #[cfg(test)]
 mod random;

@@ -13,7 +13,7 @@ use super::reference::compare::compare_sets;
 use super::render;
 use super::schemas::can_read;
 use crate::cli::edit::apply;
-use crate::model::{Direction, Levels, OldNew};
+use crate::model::{Direction, Levels, OldNew, Property};
 use crate::output::{self, Format, Style};
 use crate::protobuf::descriptor::decode::decode_set;
 use crate::protobuf::objection;
@@ -21,7 +21,8 @@ use crate::protobuf::schema::{ElementId, MessageId, Schema};
 use crate::protobuf::syntax::{self, Span};
 use crate::source::{self, Input, InputType};
 use crate::{
-    Profile, Report, Source, Status, Strategy, Subject, Verdict, audit, avro, check, settings,
+    Finding, Profile, Report, Source, Status, Strategy, Subject, Verdict, audit, avro, check,
+    settings,
 };
 
 /// A target and its name.
@@ -188,7 +189,7 @@ pub(crate) fn fix(bytes: &[u8]) -> bool {
     assert!(
         edits
             .findings()
-            .all(|finding| finding.status == Status::Undecided),
+            .all(|finding| finding.status == Status::Undecided || only_reserves(finding)),
         "a fix only reserves:\n{text}\n{edits:#?}"
     );
     let again = check_texts(old, &fixed);
@@ -283,4 +284,9 @@ fn reads_itself(schema: &Schema) {
     for claim in can_read(schema, schema).claims {
         assert_eq!(claim.levels, Levels::Undecided, "{:?}", claim.rejection);
     }
+}
+
+fn only_reserves(finding: &Finding) -> bool {
+    let mut changes = finding.changes.iter();
+    finding.rule.id == "EDITED" && changes.all(|change| change.property == Property::Reserved)
 }

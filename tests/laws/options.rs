@@ -195,7 +195,8 @@ pub(super) fn for_field(schema: &Schema, field: &Field) -> Vec<OptionChoice> {
     let mut choices = Choices::custom("field");
     choices.add("deprecated", TRUE);
     choices.add("debug_redact", TRUE);
-    let behaviors = &["OPTIONAL", "REQUIRED", "UNORDERED_LIST"];
+    // `OPTIONAL` is left out, because it only spells out what is implied.
+    let behaviors = &["IMMUTABLE", "REQUIRED", "UNORDERED_LIST"];
     choices.add("(google.api.field_behavior)", ListOfWords(behaviors));
     // Two fields with a JSON name would often have the same one.
     let mut siblings = schema

@@ -99,7 +99,7 @@ fn corresponding_members(
     members: OldNew<&[TypeId]>,
     budget: &mut AvroBudget,
 ) -> Vec<OldNew<TypeId>> {
-    let mut pairing = MemberPairing {
+    let mut pairing = AvroMemberPairing {
         schemas,
         unpaired: members.map(|members| members.iter().copied().collect()),
         pairs: Vec::new(),
@@ -125,14 +125,14 @@ fn corresponding_members(
 }
 
 /// The members of two unions while they are being paired.
-struct MemberPairing<'a> {
+struct AvroMemberPairing<'a> {
     schemas: OldNew<&'a AvroSchema>,
     /// The members that have no counterpart yet.
     unpaired: OldNew<VecDeque<TypeId>>,
     pairs: Vec<OldNew<TypeId>>,
 }
 
-impl MemberPairing<'_> {
+impl AvroMemberPairing<'_> {
     /// Pairs the members that have the same key.
     fn pair_by_key(&mut self, key: fn(&AvroType) -> &str) {
         let mut candidates = HashMap::default();

@@ -15,7 +15,7 @@ pub static RULE: Rule = rule!(
 /// Describes a field that only the reader has, and for which it has no valid default.
 ///
 /// If the new version reads, the field was added. If the old one reads, it was removed.
-pub(super) fn describe(problem: &Problem) -> Description {
+pub(in crate::avro) fn describe(problem: &Problem) -> Description {
     let element = &problem.element;
     match (problem.direction, problem.kind) {
         (Direction::Backward, ProblemKind::InvalidDefault) => Description::new(

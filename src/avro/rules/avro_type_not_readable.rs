@@ -13,7 +13,7 @@ pub static RULE: Rule = rule!(
 );
 
 /// Describes a type that Avro cannot resolve at all, or the changed type of the schema or a field.
-pub(super) fn describe(problem: &Problem) -> Description {
+pub(in crate::avro) fn describe(problem: &Problem) -> Description {
     let element = &problem.element;
     let OldNew { old, new } = problem.change.texts();
     match problem.kind {

@@ -13,7 +13,7 @@ pub static RULE: Rule = rule!(
 );
 
 /// Describes a union of the writer with a member that the reader cannot read.
-pub(super) fn describe(problem: &Problem) -> Description {
+pub(in crate::avro) fn describe(problem: &Problem) -> Description {
     let element = &problem.element;
     let OldNew { old, new } = problem.change.texts();
 

@@ -16,7 +16,7 @@ pub static RULE: Rule = rule!(
 /// them.
 ///
 /// What the reader lacks was removed if the new version reads, and added if the old one does.
-pub(super) fn describe(problem: &Problem) -> Description {
+pub(in crate::avro) fn describe(problem: &Problem) -> Description {
     let element = &problem.element;
     let OldNew { old, new } = problem.change.texts();
     match (problem.kind, problem.direction) {

@@ -13,7 +13,7 @@ pub static RULE: Rule = rule!(
 );
 
 /// Describes a change after which readers get a default or a rounded value.
-pub(super) fn describe(problem: &Problem) -> Description {
+pub(in crate::avro) fn describe(problem: &Problem) -> Description {
     let element = &problem.element;
     let OldNew { old, new } = problem.change.texts();
     match problem.kind {
@@ -38,7 +38,7 @@ pub(super) fn describe(problem: &Problem) -> Description {
 }
 
 /// Describes a default that common libraries cannot use, and that a reader may need later.
-pub(super) fn describe_unneeded_default(element: &str) -> Description {
+pub(in crate::avro) fn describe_unneeded_default(element: &str) -> Description {
     Description::new(
         format!(
             "the default of `{element}` does not fit its type, or the first member of its union"

@@ -7,7 +7,7 @@ use foldhash::HashSet;
 use super::super::accept::{self, AcceptedBreak};
 use super::super::merge::{ClaimGroup, JudgedClaim};
 use super::super::subject::Subject;
-use crate::model::{Change, Level, Occurrence, Status};
+use crate::model::{Change, Level, Occurrence, Property, Status};
 use crate::protobuf::Usage;
 
 /// Why changes in some directories do not count.
@@ -17,7 +17,7 @@ const ONLY_FOR_TESTS: &str = "only files in test or third-party directories use 
 pub struct Acceptance<'a> {
     group: &'a ClaimGroup<'a>,
     entries: Vec<&'a AcceptedBreak>,
-    /// The changes that `from` and `to` refer to. All others are details.
+    /// The changes that the rule, `from` and `to` describe. All others are details.
     leading_changes: HashSet<&'a Change>,
 }
 
@@ -33,6 +33,7 @@ impl<'a> Acceptance<'a> {
         let leading_changes = group
             .shown_claims()
             .filter_map(|judged| judged.claim.changes.first())
+            .filter(|change| is_implied_by_rule(&change.property))
             .collect();
         Self {
             group,
@@ -96,4 +97,13 @@ impl<'a> Acceptance<'a> {
             .map(Change::to_string)
             .collect()
     }
+}
+
+/// Whether a rule with two values can only mean this property. The same values may be those of
+/// another option, or of the response instead of the request.
+fn is_implied_by_rule(property: &Property) -> bool {
+    !matches!(
+        property,
+        Property::Option(_) | Property::Request | Property::Response
+    )
 }

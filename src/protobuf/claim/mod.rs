@@ -15,5 +15,5 @@ mod ledger;
 pub use context::Context;
 pub use ledger::{Claims, ComparisonRequest};
 pub use numbers::FreeNumbers;
-pub use reading::{FieldPair, MessagePair, Reading};
+pub use reading::{FieldPair, MessagePair, Reading, Renames};
 pub use site::{ProtobufClaim, ProtobufSite};

@@ -17,6 +17,16 @@ use crate::protobuf::impact::{ImpactDepth, Impacts};
 use crate::protobuf::matching::{Matching, Member, Members};
 use crate::protobuf::schema::{Aspect, ElementId, Field, Message, MessageId, Pool};
 
+/// Whether a comparison knows that a field can be renamed, and another one can take its name or its
+/// number.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Renames {
+    /// The matching says which fields are versions of each other.
+    Recognized,
+    /// Any two fields with the same name or number are taken for the same field.
+    Ignored,
+}
+
 /// One version of a schema reads what the other one wrote.
 pub struct Reading<'a> {
     /// Which declarations belong together.
@@ -25,17 +35,25 @@ pub struct Reading<'a> {
     pub direction: Direction,
     /// Both schemas.
     pub pools: WriterReader<&'a Pool>,
+    /// What is made of renamed fields.
+    pub renames: Renames,
     /// Finds out what happens to values.
     pub impacts: Impacts<'a>,
 }
 
 impl<'a> Reading<'a> {
     /// Gives the versions of a matching their roles.
-    pub fn new(matching: &'a Matching<'a>, direction: Direction, depth: ImpactDepth) -> Self {
+    pub fn new(
+        matching: &'a Matching<'a>,
+        direction: Direction,
+        renames: Renames,
+        depth: ImpactDepth,
+    ) -> Self {
         Self {
             matching,
             direction,
             pools: WriterReader::from_versions(matching.pools, direction),
+            renames,
             impacts: Impacts::new(matching, direction, depth),
         }
     }

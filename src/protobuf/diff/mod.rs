@@ -24,7 +24,7 @@ pub use fields::field_changes;
 use foldhash::HashMap;
 use itertools::Itertools;
 pub use memory::{Earlier, Memory};
-pub use types::{MESSAGE_SET, oneof_membership};
+pub use types::oneof_membership;
 pub use values::{default_texts, enum_default_texts, enum_type};
 
 use super::matching::{Matching, Member, Members};

@@ -15,7 +15,7 @@ use crate::protobuf::schema::{
 use crate::wording::simple_name;
 
 /// The option that gives a message another wire format.
-pub const MESSAGE_SET: &str = "message_set_wire_format";
+const MESSAGE_SET: &str = "message_set_wire_format";
 
 /// Compares types.
 pub(super) struct TypeComparer<'a> {

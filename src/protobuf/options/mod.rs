@@ -23,8 +23,6 @@ mod names;
 mod formats;
 mod compare;
 mod meaning;
-#[cfg(test)]
-mod tests;
 
 pub use compare::changes;
 pub use formats::{has_uncompared_options, is_visibility_comparable};

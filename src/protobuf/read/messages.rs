@@ -6,7 +6,7 @@ use crate::protobuf::claim::{FieldPair, MessagePair, ProtobufClaim, Reading};
 use crate::protobuf::impact::{UnreadableValue, unreadable_values};
 use crate::protobuf::rules::{
     enum_value_not_readable, field_number_changed, json_enum_value_renamed, json_form_changed,
-    json_name_changed, oneof_conflict, required_field_not_guaranteed, type_changed,
+    json_name_changed, oneof_conflict, required_field_not_guaranteed,
 };
 use crate::protobuf::schema::{EnumId, MessageId, Target};
 
@@ -37,9 +37,6 @@ pub(super) fn compare_messages<'a>(
 
     let mut found = MessageClaims::default();
     compare_members(reading, &pair, &mut found);
-    found
-        .claims
-        .extend(type_changed::check_wire_format(reading, &pair));
     found.claims.extend(compare_in_json(reading, &pair));
 
     // The key and the value of a map belong to its field.
@@ -65,7 +62,9 @@ fn compare_members<'a>(
 
     for index in indices.clone() {
         if let Some(moved) = field_number_changed::moved(pair, index) {
-            found.claims.push(claim_moved_field(reading, pair, &moved));
+            found
+                .claims
+                .push(field_number_changed::claim(reading, pair, &moved));
         }
     }
     for index in indices.clone() {
@@ -83,18 +82,6 @@ fn compare_members<'a>(
         found
             .uses
             .extend(compared.types.map(|types| TypeUse { fields, types }));
-    }
-}
-
-fn claim_moved_field(
-    reading: &mut Reading<'_>,
-    pair: &MessagePair<'_>,
-    moved: &FieldPair<'_>,
-) -> ProtobufClaim {
-    if pair.only_share_name(moved) {
-        field_number_changed::claim_namesake(reading, moved)
-    } else {
-        field_number_changed::claim(reading, moved)
     }
 }
 
@@ -118,8 +105,8 @@ fn compare_in_json(reading: &Reading<'_>, pair: &MessagePair<'_>) -> Vec<Protobu
 pub(super) enum EnumUse<'u> {
     /// In these fields.
     Field(&'u FieldPair<'u>),
-    /// Somewhere in a type that replaces another one.
-    Inner,
+    /// In some field that cannot serve as an example, such as one inside a replaced type.
+    Elsewhere,
     /// In no field, so perhaps as an integer. Nothing drops an unknown one then, so the enum counts
     /// as open.
     None,
@@ -135,7 +122,7 @@ pub(super) fn compare_enums(
     for value in unreadable_values(reading.pools.get(ids)) {
         let user = match (enum_use, value) {
             (EnumUse::Field(fields), _) => Some(fields),
-            (EnumUse::Inner, _) | (EnumUse::None, UnreadableValue::Renumbered(_)) => None,
+            (EnumUse::Elsewhere, _) | (EnumUse::None, UnreadableValue::Renumbered(_)) => None,
             (EnumUse::None, _) => continue,
         };
         claims.push(enum_value_not_readable::claim(reading, ids, value, user));

@@ -13,7 +13,7 @@ use super::messages::{
 };
 use super::replaced::{InnerClaims, TypeUser};
 use crate::model::{Direction, Levels, OldNew, WriterReader};
-use crate::protobuf::claim::{ComparisonRequest, FieldPair, ProtobufClaim, Reading};
+use crate::protobuf::claim::{ComparisonRequest, FieldPair, ProtobufClaim, Reading, Renames};
 use crate::protobuf::diff::Diff;
 use crate::protobuf::impact::ImpactDepth;
 use crate::protobuf::matching::{Coverage, Members};
@@ -21,7 +21,7 @@ use crate::protobuf::rules::{
     comparison_limit_exceeded, json_enum_value_renamed, json_form_changed, json_name_changed,
     method_removed, method_streaming_changed, not_compared, root_message_changed, service_removed,
 };
-use crate::protobuf::schema::{EnumId, MessageId, Target};
+use crate::protobuf::schema::{EnumId, MessageId, Pool, Target};
 
 /// How much work the types that replace others may cause. Cycles of messages can lead to very many
 /// pairs. A field or value counts 1.
@@ -32,7 +32,11 @@ const WORK_PER_STEP: usize = 100;
 
 /// Returns the claims about reading: those for the directions that are asked about, and then those
 /// for the other one.
-pub fn claims<'a>(diff: &Diff<'a>, request: &ComparisonRequest<'_>) -> Vec<ProtobufClaim> {
+pub fn claims<'a>(
+    diff: &Diff<'a>,
+    request: &ComparisonRequest<'_>,
+    renames: Renames,
+) -> Vec<ProtobufClaim> {
     let json_rules = [
         &json_name_changed::RULE,
         &json_enum_value_renamed::RULE,
@@ -43,7 +47,7 @@ pub fn claims<'a>(diff: &Diff<'a>, request: &ComparisonRequest<'_>) -> Vec<Proto
 
     let mut claims = Vec::new();
     for direction in request.asked_directions_first() {
-        let mut reader = DiffReader::new(diff, direction);
+        let mut reader = DiffReader::new(diff, direction, renames);
         reader.read(diff);
 
         for mut claim in reader.claims {
@@ -80,8 +84,8 @@ struct DiffReader<'a> {
 }
 
 impl<'a> DiffReader<'a> {
-    fn new(diff: &Diff<'a>, direction: Direction) -> Self {
-        let reading = Reading::new(diff.matching, direction, ImpactDepth::OwnChanges);
+    fn new(diff: &Diff<'a>, direction: Direction, renames: Renames) -> Self {
+        let reading = Reading::new(diff.matching, direction, renames, ImpactDepth::OwnChanges);
         Self {
             unvisited_enums: edited_enums(diff).map(|ids| reading.roles(ids)).collect(),
             reading,
@@ -112,9 +116,7 @@ impl<'a> DiffReader<'a> {
             }
         }
 
-        for ids in edited_enums(diff) {
-            self.read_enums_once(self.reading.roles(ids), EnumUse::None);
-        }
+        self.read_remaining_enums(diff);
 
         for edit in &diff.other_edits {
             let reading = &self.reading;
@@ -122,6 +124,22 @@ impl<'a> DiffReader<'a> {
             self.claims.extend(method_removed::check(reading, edit));
             self.claims
                 .extend(method_streaming_changed::check(reading, edit));
+        }
+    }
+
+    /// Reads the enums that differ, but that no pair of fields has led to.
+    fn read_remaining_enums(&mut self, diff: &Diff<'a>) {
+        if self.unvisited_enums.is_empty() {
+            return;
+        }
+        let used = diff.pools.map(Pool::enums_of_fields);
+        for ids in edited_enums(diff) {
+            let enum_use = if used.old.contains(&ids.old) && used.new.contains(&ids.new) {
+                EnumUse::Elsewhere
+            } else {
+                EnumUse::None
+            };
+            self.read_enums_once(self.reading.roles(ids), enum_use);
         }
     }
 
@@ -145,7 +163,10 @@ impl<'a> DiffReader<'a> {
                 let user = TypeUser::of_fields(&mut self.reading, &fields);
                 for inner in inner.iter() {
                     let claim = user.claim(&self.reading, inner);
-                    self.claims.push(fields.adjust_concern(claim));
+                    self.claims.push(match self.reading.renames {
+                        Renames::Recognized => fields.adjust_concern(claim),
+                        Renames::Ignored => claim,
+                    });
                 }
             }
         }
@@ -229,7 +250,7 @@ impl<'a> DiffReader<'a> {
         let mut found = MessageClaims::default();
 
         if let Some(ids) = types.map(Target::enumeration).both() {
-            found.claims = compare_enums(reading, ids, EnumUse::Inner);
+            found.claims = compare_enums(reading, ids, EnumUse::Elsewhere);
         } else if let Some(ids) = types.map(Target::message).both() {
             if !reading.pools.has_incomplete(ids) {
                 return compare_messages(reading, ids);

@@ -3,6 +3,7 @@
 //! `FIELD_NUMBER_CHANGED.md` explains it to users.
 
 use super::prelude::*;
+use crate::protobuf::claim::Renames;
 
 /// The rule.
 pub static RULE: Rule = rule!(FIELD_NUMBER_CHANGED, Break, "a field's number changed");
@@ -30,20 +31,21 @@ pub fn moved<'a>(messages: &MessagePair<'a>, reader_index: u32) -> Option<FieldP
     (pair.fields.writer.number != read.number).then_some(pair)
 }
 
-/// Claims a field that has [moved].
-pub fn claim(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> ProtobufClaim {
-    let messages = reading.pools.get(pair.owners);
-    let impact = reading.impacts.of_moved_field(messages, pair.fields);
-    claim_with_impact(reading, pair, impact)
-}
+/// Claims a field that has [moved] between two `messages`.
+pub fn claim(
+    reading: &mut Reading<'_>,
+    messages: &MessagePair<'_>,
+    pair: &FieldPair<'_>,
+) -> ProtobufClaim {
+    // If the old field is still there under a new name, no value is affected in binary data.
+    let impact = if reading.renames == Renames::Recognized && messages.only_share_name(pair) {
+        Impact::None
+    } else {
+        reading
+            .impacts
+            .of_moved_field(messages.messages, pair.fields)
+    };
 
-/// Claims a new field that only has the name of an old one, which is still there under a new name.
-/// No value is affected in binary data.
-pub fn claim_namesake(reading: &Reading<'_>, pair: &FieldPair<'_>) -> ProtobufClaim {
-    claim_with_impact(reading, pair, Impact::None)
-}
-
-fn claim_with_impact(reading: &Reading<'_>, pair: &FieldPair<'_>, impact: Impact) -> ProtobufClaim {
     let site = reading.site_of(pair, Aspect::Number);
     let changes = reading.changes_of(pair, &ABOUT_READING);
     reading

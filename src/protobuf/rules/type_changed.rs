@@ -1,9 +1,8 @@
-//! A field's type changed, or the wire format of a message.
+//! A field's type changed.
 //!
 //! `TYPE_CHANGED.md` explains it to users.
 
 use super::prelude::*;
-use crate::protobuf::diff::MESSAGE_SET;
 
 /// The rule.
 pub static RULE: Rule = rule!(TYPE_CHANGED, Break, "a field's type changed");
@@ -14,27 +13,6 @@ pub fn check(reading: &mut Reading<'_>, pair: &FieldPair<'_>) -> Option<Protobuf
         return None;
     }
     Some(reading.claim_fields(&RULE, pair, &[Property::Type], describe))
-}
-
-/// Claims two messages of which only one is a `MessageSet`, which encodes its fields in another way.
-pub fn check_wire_format(reading: &Reading<'_>, pair: &MessagePair<'_>) -> Option<ProtobufClaim> {
-    let WriterReader { writer, reader } = pair.messages;
-    if writer.message_set == reader.message_set || writer.fields.is_empty() {
-        return None;
-    }
-
-    let values = reading
-        .versions(pair.messages)
-        .map(|message| message.message_set);
-    let changes = vec![Change::new(Property::option(MESSAGE_SET), values)];
-    let site = Site::of(reading.versions(pair.ids.map(ElementId::Message)));
-    Some(
-        reading.claim(&RULE, site, changes, Some(Impact::Lost), |context| {
-            context
-                .describe_change("keep the wire format, and add a new message")
-                .consequence("readers take the fields of the other format for unknown ones")
-        }),
-    )
 }
 
 fn describe(context: &mut Context<'_, '_>) -> Description {

@@ -167,6 +167,15 @@ impl Pool {
         }
     }
 
+    /// Returns the enums that any field has as its type.
+    pub fn enums_of_fields(&self) -> HashSet<EnumId> {
+        let messages = self.message_ids().map(|id| &self[self.with_extensions(id)]);
+        let fields = messages.flat_map(|message| &message.fields);
+        fields
+            .filter_map(|field| field.target.enumeration())
+            .collect()
+    }
+
     /// Returns the requests of all methods, and all types that they reach.
     pub fn types_in_requests(&self) -> HashSet<Target> {
         let requests = self.methods().map(|method| method.request);

@@ -1,17 +1,16 @@
 //! The broker's view of whole files: what it would say if any message were the root of a topic.
 
 use foldhash::HashSet;
-use itertools::Itertools;
 
 use super::budget::{HOSTILE_LIMIT, WorkBudget};
 use super::facts;
 use super::scan::{Objection, Scanner};
-use crate::model::{Levels, OldNew, Property, Side};
+use crate::model::{Levels, OldNew, Side};
 use crate::protobuf::rules::enum_value_not_readable;
-use crate::protobuf::schema::{ElementId, FileId, MessageId, Pool, Target};
+use crate::protobuf::schema::{ElementId, MessageId, Pool, Target};
 use crate::protobuf::{
     self, Claims, Compared, ComparisonRequest, Coverage, Diff, Edit, ImpactDepth, Matching,
-    ProtobufClaim, Reading,
+    ProtobufClaim, Reading, Renames,
 };
 
 /// Compares all declarations of a matching, and marks the claims that the broker would reject.
@@ -20,7 +19,7 @@ pub fn compare_files(matching: &Matching<'_>, request: ComparisonRequest<'_>) ->
     let diff = Diff::new(matching);
     let mut claims = Claims::new(request);
 
-    for claim in protobuf::read::claims(&diff, &request) {
+    for claim in protobuf::read::claims(&diff, &request, Renames::Ignored) {
         if is_rejected(diff.pools, &claim) {
             let facts = facts::at(&claim.element, None);
             claims.add(claim.rejected(facts));
@@ -31,7 +30,12 @@ pub fn compare_files(matching: &Matching<'_>, request: ComparisonRequest<'_>) ->
 
     let changed = changed_messages(&diff);
     for &direction in request.directions {
-        let reading = Reading::new(matching, direction, ImpactDepth::OwnChanges);
+        let reading = Reading::new(
+            matching,
+            direction,
+            Renames::Ignored,
+            ImpactDepth::OwnChanges,
+        );
         for claim in unsupported_in(&reading, &changed) {
             claims.add(claim);
         }
@@ -64,7 +68,8 @@ fn is_extension(pools: OldNew<&Pool>, declarations: OldNew<Option<ElementId>>) -
         .is_some_and(|field| field.is_extension())
 }
 
-/// Returns the messages that differ themselves, in an enum that they use, or in their syntax.
+/// Returns the messages that differ themselves, in an enum that they use, or in what their file
+/// has that the broker does not cover.
 fn changed_messages(diff: &Diff<'_>) -> Vec<OldNew<MessageId>> {
     // An extension that comes or goes leaves the descriptor of its message as it is.
     let changes_message =
@@ -75,15 +80,15 @@ fn changed_messages(diff: &Diff<'_>) -> Vec<OldNew<MessageId>> {
     let edited: HashSet<OldNew<Target>> = edited.map(|types| types.ids).collect();
     let enum_users: HashSet<&OldNew<MessageId>> = diff.enum_users.iter().collect();
 
-    let files_with_other_syntax: HashSet<FileId> = diff
-        .changes_of(Property::Syntax)
-        .filter_map(|(edit, _)| Some(diff.pools.new.file(edit.kept()?.new)))
-        .collect();
-
+    let has_other_support = |ids: &OldNew<MessageId>| {
+        let OldNew { old, new } = diff.pools.files(ids.map(ElementId::Message));
+        old.unsupported_syntax != new.unsupported_syntax
+            || old.unsupported_feature != new.unsupported_feature
+    };
     let is_changed = |ids: &OldNew<MessageId>| {
         edited.contains(&ids.map(MessageId::target))
             || enum_users.contains(ids)
-            || files_with_other_syntax.contains(&diff.pools.new[ids.new].file)
+            || has_other_support(ids)
     };
     let is_covered = |ids: &OldNew<MessageId>| {
         let declarations = ids.map(|id| Some(ElementId::Message(id)));
@@ -91,7 +96,7 @@ fn changed_messages(diff: &Diff<'_>) -> Vec<OldNew<MessageId>> {
     };
     let pairs = diff.matching.compared_types();
     let messages = pairs.filter_map(|ids| ids.map(Target::message).both());
-    messages.filter(is_changed).filter(is_covered).collect_vec()
+    messages.filter(is_changed).filter(is_covered).collect()
 }
 
 /// Returns the claims about unsupported constructs in both versions of some messages.

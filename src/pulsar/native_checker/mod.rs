@@ -22,7 +22,9 @@ pub use walk::BrokerReading;
 pub use walk::can_read;
 
 use crate::model::{Direction, Work};
-use crate::protobuf::{self, Claims, Compared, ComparisonRequest, Diff, Matching, ProtobufClaim};
+use crate::protobuf::{
+    self, Claims, Compared, ComparisonRequest, Diff, Matching, ProtobufClaim, Renames,
+};
 
 /// What the broker and our own rules say about two versions.
 pub struct BrokerComparison {
@@ -68,7 +70,7 @@ pub fn compare_roots(matching: &Matching<'_>, request: ComparisonRequest<'_>) ->
         first_change.is_some_and(|change| !claims.understands(claim.site.location, change))
             || claim.is_about_json()
     };
-    let mut others = protobuf::read::claims(&diff, &request);
+    let mut others = protobuf::read::claims(&diff, &request, Renames::Ignored);
     others.retain(is_news);
     for claim in others {
         claims.add(claim);

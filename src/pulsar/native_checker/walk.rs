@@ -16,8 +16,8 @@ use crate::protobuf::rules::{
 };
 use crate::protobuf::schema::{Aspect, ElementId, EnumId, MessageId, Target};
 use crate::protobuf::{
-    FieldPair, ImpactDepth, Matching, MessagePair, ProtobufClaim, Reading, set_with_another,
-    unreadable_values,
+    FieldPair, ImpactDepth, Matching, MessagePair, ProtobufClaim, Reading, Renames,
+    set_with_another, unreadable_values,
 };
 
 /// Paths are cut after 768 characters, so deeper steps cannot change them.
@@ -42,7 +42,12 @@ pub fn can_read(matching: &Matching<'_>, direction: Direction) -> BrokerReading 
         return BrokerReading::default();
     };
     // The broker reports only the first problem, so its impact includes everything inside.
-    let reading = Reading::new(matching, direction, ImpactDepth::Everything);
+    let reading = Reading::new(
+        matching,
+        direction,
+        Renames::Ignored,
+        ImpactDepth::Everything,
+    );
     let roots = reading.roles(roots);
 
     let mut walk = Walk {
@@ -171,7 +176,7 @@ impl<'a> Walk<'a> {
     fn compare_number(&mut self, step: usize, pair: &MessagePair<'a>, index: u32) {
         let position = self.field_position(step, pair, index);
         if let Some(moved) = field_number_changed::moved(pair, index) {
-            let claim = field_number_changed::claim(&mut self.reading, &moved);
+            let claim = field_number_changed::claim(&mut self.reading, pair, &moved);
             self.reject(claim, position, moved.fields.map(|field| field.number));
             return;
         }

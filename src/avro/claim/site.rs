@@ -1,7 +1,8 @@
 //! What a claim about Avro keeps, to be found in the text and put into words later.
 
-use super::{avro_values_affected, rule_for};
+use super::rule_for;
 use crate::avro::resolve::{Problem, ProblemKind};
+use crate::avro::rules::avro_values_affected;
 use crate::model::{Change, Claim, Description, OldNew, Rule};
 use crate::protobuf::rules::{
     added, comparison_limit_exceeded, edited, enum_value_removed, field_removed, option_changed,

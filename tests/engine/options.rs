@@ -2,11 +2,13 @@
 
 use std::process::Command;
 
-use super::{OptionMeaning, changes, has_uncompared_options, is_visibility_comparable, meaning};
 use crate::model::OldNew;
 use crate::protobuf::descriptor::decode::decode_set;
 use crate::protobuf::descriptor::options::{OptionTarget, WrittenOption};
 use crate::protobuf::link::{Declarations, link};
+use crate::protobuf::options::{
+    OptionMeaning, changes, has_uncompared_options, is_visibility_comparable, meaning,
+};
 use crate::protobuf::schema::{ElementId, Pool, Schema, Visibility};
 use crate::protobuf::syntax;
 
