@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use super::missing_types;
-use super::pair::{Gap, Pair};
+use super::pair::{Gap, Omission, Pair};
 use super::select::Question;
 use super::timeline::{Mode, Timeline, TimelineSchema};
 use crate::model::{ErrorKind, InputError, OldNew, StatedClaim, Version};
@@ -108,7 +108,7 @@ impl Gaps<'_> {
             if let (Some(gap), Some(existing)) = (pair.gap, pair.existing) {
                 self.add_gap(gap, timeline.version(existing));
             }
-            if pair.skips_options {
+            if pair.omission == Some(Omission::Options) {
                 self.notices.push(SKIPPED_OPTIONS.to_owned());
             }
         }

@@ -59,10 +59,17 @@ pub struct Pair {
     pub unlisted: usize,
     /// Whether the proposed version has methods that the existing one lacks.
     pub adds_methods: bool,
-    /// Whether some options were not compared, because one version is a descriptor set.
-    pub skips_options: bool,
-    /// Whether the versions may differ in ways that nobody asked about, and so have no claim.
-    pub may_hide_changes: bool,
+    /// What was left out, so that the versions may differ in ways that have no claim.
+    pub omission: Option<Omission>,
+}
+
+/// What a comparison leaves out, without becoming undecided.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Omission {
+    /// Some rules, which nobody asked about.
+    Rules,
+    /// Some options, because only one version is a descriptor set.
+    Options,
 }
 
 /// Why two sets of files were not compared completely.
@@ -112,8 +119,7 @@ impl Pair {
             && self.opposite.is_empty()
             && self.unlisted == 0
             && self.gap.is_none()
-            && !self.skips_options
-            && !self.may_hide_changes
+            && self.omission.is_none()
     }
 
     /// Returns the level of one of the claims that count.

@@ -11,7 +11,7 @@ use super::comparison::Compared;
 use super::descriptor::features::EDITION_2024;
 use super::descriptor::options::Behavior;
 use super::diff::Earlier;
-use super::matching::Matching;
+use super::matching::{Matching, MatchingGap};
 use super::rules::{added, deprecated};
 use super::schema::{ElementId, Enum, EnumValue, FileId, Import, ImportKind, Pool};
 use super::{FileSet, PackageHistory, ProtobufClaim, http};
@@ -37,15 +37,15 @@ pub fn only_adds(files: OldNew<&FileSet>, earlier: &[Earlier]) -> bool {
     let compared = Compared::new(&matching, request);
 
     let is_local = |claim| concerns_no_other_file(files.new.pool(), claim);
-    !compared.is_incomplete && compared.claims.iter().all(is_local)
+    compared.gap != Some(MatchingGap::TooManyNames) && compared.claims.iter().all(is_local)
 }
 
 /// Returns the texts of the own files that declare extensions, by their names.
-fn extending_texts(files: &FileSet) -> HashMap<&str, Option<Cow<'_, [u8]>>> {
+fn extending_texts(files: &FileSet) -> HashMap<&str, Cow<'_, [u8]>> {
     let own_files = files.own_files().iter().map(|id| &files.pool()[*id]);
     own_files
         .filter(|file| file.has_extensions)
-        .map(|file| (&*file.name, files.text(&file.name)))
+        .map(|file| (&*file.name, files.text(&file.name).unwrap_or_default()))
         .collect()
 }
 
@@ -114,7 +114,7 @@ struct FileSurface<'p> {
     /// The messages that can hide others or be extended, and whether they can be extended.
     messages: Vec<(&'p str, bool)>,
     /// The enums, each with its values if a new one can matter.
-    enums: Vec<(&'p str, Option<&'p [EnumValue]>)>,
+    enums: Vec<(&'p str, &'p [EnumValue])>,
     services: Vec<&'p str>,
 }
 
@@ -140,9 +140,9 @@ impl<'p> FileSurface<'p> {
     }
 }
 
-/// Returns the values of an enum that is closed or has aliases.
-fn exact_values(enumeration: &Enum) -> Option<&[EnumValue]> {
+/// Returns the values of an enum that is closed or has aliases, and otherwise none.
+fn exact_values(enumeration: &Enum) -> &[EnumValue] {
     let mut numbers = enumeration.values.iter().map(|value| value.number);
     let is_exact = enumeration.closed || !numbers.all_unique();
-    is_exact.then_some(&enumeration.values)
+    if is_exact { &enumeration.values } else { &[] }
 }

@@ -2,7 +2,7 @@
 
 use super::claim::{Claims, ComparisonRequest, ProtobufClaim, Renames};
 use super::diff::Diff;
-use super::matching::Matching;
+use super::matching::{Matching, MatchingGap};
 use super::options::has_uncompared_options;
 use super::read;
 use super::rules::{self, added};
@@ -17,13 +17,11 @@ pub struct Compared {
     pub unlisted_additions: usize,
     /// Whether there are methods that the old version lacks.
     pub adds_methods: bool,
-    /// Whether the old files have messages or services, but nothing has a counterpart.
-    pub has_nothing_in_common: bool,
     /// Whether some options were not compared, because a source and a descriptor name them in
     /// different ways.
     pub skips_options: bool,
-    /// Whether some declarations were not compared, because too many have the same name.
-    pub is_incomplete: bool,
+    /// Why not all declarations could be matched, if that is so.
+    pub gap: Option<MatchingGap>,
 }
 
 impl Compared {
@@ -49,9 +47,8 @@ impl Compared {
         Self {
             unlisted_additions: additions.count(),
             adds_methods: matching.added.iter().any(is_call),
-            has_nothing_in_common: matching.has_nothing_in_common(),
             skips_options: has_uncompared_options(matching.pools),
-            is_incomplete: matching.is_incomplete,
+            gap: matching.gap(),
             claims: claims.into_vec(),
         }
     }

@@ -48,7 +48,7 @@ pub use example::{MatchBy, PooledMessage, ProtobufEvidence};
 pub use file_set::{BrokenFile, FileSet, MAX_ERRORS};
 pub use fix::{FixEffect, Fixer, objection};
 pub use impact::{ImpactDepth, UnreadableValue, set_with_another, unreadable_values};
-pub use matching::{Coverage, Matching, former_root};
+pub use matching::{Coverage, Matching, MatchingGap, former_root};
 pub use packages::PackageHistory;
 pub use paths::{is_test_or_third_party, shared_parts};
 pub use source_info::SourceInfo;

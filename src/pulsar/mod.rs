@@ -6,8 +6,8 @@
 //!
 //! A [`StoredSchema`] is one version of a topic's schema. A [`SchemaProposal`] offers a new one to
 //! the registry, and its [`RegistryPlan`] lists the comparisons and refusals that follow. The
-//! rules are those of `protobuf` and `avro`. `native_checker` and `avro_checker` know which of their
-//! claims the broker rejects, and in which order.
+//! rules are those of `protobuf` and `avro`. `native_checker` and `avro_checker` know which of
+//! their claims the broker rejects, and in which order.
 
 pub mod base_64;
 pub mod envelope;

@@ -1,7 +1,7 @@
 //! Turns the problems of readers and the changes of a diff into claims.
 //!
-//! Every kind of problem with reading belongs to one rule, and this file says which. `claimer` gives
-//! each such claim the changes that cause it, and `leftovers` has the rules for all others.
+//! Every kind of problem with reading belongs to one rule, and this file says which. `claimer`
+//! gives each such claim the changes that cause it, and `leftovers` has the rules for all others.
 
 mod site;
 mod unneeded_defaults;

@@ -1,6 +1,6 @@
 //! Asks the engine for Avro about two schemas.
 
-use super::super::pair::{AnySite, Pair};
+use super::super::pair::{AnySite, Omission, Pair};
 use super::super::timeline::AvroVersion;
 use super::job::ComparisonJob;
 use crate::avro::{self, AvroRequest, AvroSite};
@@ -21,7 +21,11 @@ pub fn compare(job: &ComparisonJob<'_>, versions: OldNew<&AvroVersion<'_>>) -> P
     let asks_broker = job.timeline.profile == Profile::Pulsar && !is_legacy;
 
     let mut pair = Pair {
-        may_hide_changes: job.skips_rules() || is_legacy,
+        omission: if is_legacy {
+            Some(Omission::Rules)
+        } else {
+            job.omission()
+        },
         ..job.empty_pair()
     };
     for mut claim in avro::compare(schemas, &request) {

@@ -1,6 +1,6 @@
 //! What an engine is asked: which two versions to compare, and which rules are worth looking for.
 
-use super::super::pair::Pair;
+use super::super::pair::{Omission, Pair};
 use super::super::select::Question;
 use super::super::timeline::Timeline;
 use crate::model::{Component, Direction, Level, Levels, OldNew, Rule, Strategy};
@@ -48,11 +48,11 @@ impl ComparisonJob<'_> {
         }
     }
 
-    /// Whether a change since the latest version may go without a claim, because its rule is not
-    /// wanted.
-    pub fn skips_rules(&self) -> bool {
+    /// Returns an omission if a change since the latest version may go without a claim, because its
+    /// rule is not wanted.
+    pub fn omission(&self) -> Option<Omission> {
         let is_selective = !self.question.is_about_edits || self.timeline.subject.turns_rules_off();
-        self.is_latest() && is_selective
+        (self.is_latest() && is_selective).then_some(Omission::Rules)
     }
 
     /// Returns the result of a comparison that finds nothing.

@@ -1,11 +1,11 @@
 //! Asks the engine for Protobuf about two sets of files, or two root messages.
 
-use super::super::pair::{AnySite, Gap, Pair};
+use super::super::pair::{AnySite, Gap, Omission, Pair};
 use super::super::timeline::Timeline;
 use super::job::ComparisonJob;
 use crate::model::{Calls, Checker, Level, OldNew, Profile, Rule};
 use crate::protobuf::rules::added;
-use crate::protobuf::{Compared, ComparisonRequest, Earlier, FileSet, Matching};
+use crate::protobuf::{Compared, ComparisonRequest, Earlier, FileSet, Matching, MatchingGap};
 use crate::pulsar::native_checker::{self, BrokerComparison};
 
 /// Compares two versions.
@@ -24,6 +24,11 @@ pub fn compare(job: &ComparisonJob<'_>) -> Pair {
     } else {
         0
     };
+    let omission = if compared.skips_options {
+        Some(Omission::Options)
+    } else {
+        job.omission()
+    };
     let (claims, opposite) = compared
         .claims
         .into_iter()
@@ -34,11 +39,10 @@ pub fn compare(job: &ComparisonJob<'_>) -> Pair {
         gap,
         work,
         adds_methods: compared.adds_methods,
-        skips_options: compared.skips_options,
         claims,
         opposite,
         unlisted,
-        may_hide_changes: job.skips_rules(),
+        omission,
         ..job.empty_pair()
     }
 }
@@ -130,7 +134,7 @@ fn earlier_versions(job: &ComparisonJob<'_>) -> Vec<Earlier> {
 
 /// Returns why a comparison says less than it should, if it does.
 fn find_gap(job: &ComparisonJob<'_>, compared: &Compared) -> Option<Gap> {
-    if compared.is_incomplete {
+    if compared.gap == Some(MatchingGap::TooManyNames) {
         return Some(Gap::TooManyNames);
     }
     if files(job.timeline, job.indices).is_some_and(has_changed_broken_file) {
@@ -139,7 +143,7 @@ fn find_gap(job: &ComparisonJob<'_>, compared: &Compared) -> Option<Gap> {
 
     // In git, both sides have the same path, so the user cannot have named the wrong file.
     let is_in_git = job.timeline.version(job.indices.old).origin.is_in_git();
-    if compared.has_nothing_in_common && !is_in_git {
+    if compared.gap == Some(MatchingGap::NothingInCommon) && !is_in_git {
         return Some(Gap::NothingInCommon);
     }
     None

@@ -5,7 +5,7 @@ use itertools::Itertools;
 
 use super::site::ProtobufClaim;
 use crate::model::{Change, Direction, Levels, OldNew, Property, Rule};
-use crate::protobuf::diff::{Earlier, Site};
+use crate::protobuf::diff::{Earlier, Site, SitedChange};
 use crate::protobuf::schema::ElementId;
 
 /// What a comparison is asked.
@@ -32,19 +32,23 @@ impl ComparisonRequest<'_> {
 /// How far rules have dealt with a change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Treatment {
-    /// A rule knows what it means, but that does not matter for this request: the rule is off, or
-    /// only readers in the other direction are affected.
+    /// A rule knows whom it affects, but the user does not ask about them: they read in the other
+    /// direction, or read JSON.
     Understood,
+    /// A rule objects to it, but the user does not want to hear that.
+    Silenced,
     /// A claim about it counts.
     Reported,
 }
 
+/// The treatment of the properties of the declarations of one version.
+type Treatments = HashMap<(ElementId, Property), Treatment>;
+
 /// The claims of a comparison.
 pub struct Claims<'r> {
     request: ComparisonRequest<'r>,
-    claims: Vec<ProtobufClaim>,
-    /// The treatment of the properties of the declarations of each version.
-    treatments: OldNew<HashMap<(ElementId, Property), Treatment>>,
+    wanted: Vec<ProtobufClaim>,
+    treatments: OldNew<Treatments>,
 }
 
 impl<'r> Claims<'r> {
@@ -52,7 +56,7 @@ impl<'r> Claims<'r> {
     pub fn new(request: ComparisonRequest<'r>) -> Self {
         Self {
             request,
-            claims: Vec::new(),
+            wanted: Vec::new(),
             treatments: OldNew::default(),
         }
     }
@@ -77,13 +81,15 @@ impl<'r> Claims<'r> {
     pub fn add_covering<'c>(
         &mut self,
         claim: ProtobufClaim,
-        others: impl IntoIterator<Item = (Site, &'c Change)>,
+        others: impl IntoIterator<Item = SitedChange<'c>>,
     ) {
         let is_wanted = claim.levels == Levels::Route || self.wants(claim.rule);
         let mut directions = self.request.directions.iter();
         let counts = claim.direction.is_none() || directions.any(|asked| claim.counts_for(*asked));
         let treatment = if is_wanted && counts {
             Treatment::Reported
+        } else if counts && !claim.is_about_json() {
+            Treatment::Silenced
         } else {
             Treatment::Understood
         };
@@ -95,7 +101,7 @@ impl<'r> Claims<'r> {
             self.note(site, change, treatment);
         }
         if is_wanted {
-            self.claims.push(claim);
+            self.wanted.push(claim);
         }
     }
 
@@ -117,6 +123,11 @@ impl<'r> Claims<'r> {
         self.treatment(site, change) == Some(Treatment::Reported)
     }
 
+    /// Whether a rule objects to this change of a declaration, even one that is turned off.
+    pub fn objects_to(&self, site: Site, change: &Change) -> bool {
+        self.treatment(site, change) >= Some(Treatment::Silenced)
+    }
+
     /// Whether any rule has said something about this change of a declaration.
     pub fn understands(&self, site: Site, change: &Change) -> bool {
         self.treatment(site, change).is_some()
@@ -133,6 +144,6 @@ impl<'r> Claims<'r> {
 
     /// Returns the claims that are wanted, in the order in which they were added.
     pub fn into_vec(self) -> Vec<ProtobufClaim> {
-        self.claims
+        self.wanted
     }
 }

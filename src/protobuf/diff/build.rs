@@ -186,14 +186,14 @@ fn substitutes<'a>(
     replacements: &[Replacement],
 ) -> HashMap<OldNew<Target>, TypeDiff<'a>> {
     let mut substitutes = HashMap::default();
-    let mut compared = HashSet::default();
+    let mut seen = HashSet::default();
     let mut field_count = 0;
 
     for &Replacement { types, .. } in replacements {
         let Some(ids) = types.map(Target::message).both() else {
             continue;
         };
-        if !compared.insert(types) {
+        if !seen.insert(types) {
             continue;
         }
         let OldNew { old, new } = matching.pools.get(ids);

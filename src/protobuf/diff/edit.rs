@@ -41,7 +41,7 @@ impl Edit {
     }
 
     /// Returns all changes, each with the site of the edit.
-    pub fn sited_changes(&self) -> impl Iterator<Item = (Site, &Change)> {
+    pub fn sited_changes(&self) -> impl Iterator<Item = SitedChange<'_>> {
         self.changes.iter().map(|change| (self.site, change))
     }
 
@@ -97,6 +97,9 @@ impl Edit {
         }
     }
 }
+
+/// A change, and the declaration that has it.
+pub type SitedChange<'e> = (Site, &'e Change);
 
 /// Where a declaration is in both versions.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

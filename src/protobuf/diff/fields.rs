@@ -59,11 +59,9 @@ impl FieldComparison<'_> {
         let changes = &mut self.changes;
         changes.compare(Property::Name, name, &new.name);
         changes.compare(Property::Number, number, &new.number);
-        changes.compare(
-            Property::Label,
-            values::label(*is_repeated, *is_required),
-            values::label(new.is_repeated, new.is_required),
-        );
+        if *is_repeated != new.is_repeated || *is_required != new.is_required {
+            changes.add(Property::Label, self.fields.map(values::label).map(Some));
+        }
 
         let is_same_scalar = *target == Target::Scalar && *kind == new.kind;
         if !is_same_scalar || *is_map != new.is_map {
@@ -145,9 +143,12 @@ impl FieldComparison<'_> {
         let has_choice =
             |field: &Field| !field.is_repeated && !field.is_required && !field.kind.is_message();
         if has_choice(self.fields.old) && has_choice(self.fields.new) {
-            let presence = |field: &Field| match field.has_presence {
-                true => Some("explicit"),
-                false => Some("implicit"),
+            let presence = |field: &Field| {
+                Some(if field.has_presence {
+                    "explicit"
+                } else {
+                    "implicit"
+                })
             };
             self.changes
                 .add(Property::Presence, self.fields.map(presence));

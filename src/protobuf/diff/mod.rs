@@ -19,7 +19,7 @@ mod files;
 mod build;
 mod memory;
 
-pub use edit::{Edit, Site};
+pub use edit::{Edit, Site, SitedChange};
 pub use fields::field_changes;
 use foldhash::HashMap;
 use itertools::Itertools;
@@ -73,6 +73,15 @@ pub struct Replacement {
     pub types: OldNew<Target>,
 }
 
+impl TypeDiff<'_> {
+    /// Returns the change of what the type reserves, with the site of the type.
+    pub fn reserved_change(&self) -> Option<SitedChange<'_>> {
+        // If the type has an edit of its own, that is the first one.
+        let edit = self.edits.first()?;
+        Some((edit.site, edit.change(&Property::Reserved)?))
+    }
+}
+
 impl<'a> Diff<'a> {
     /// Returns all edits.
     pub fn edits(&self) -> impl Iterator<Item = &Edit> {
@@ -97,8 +106,8 @@ impl<'a> Diff<'a> {
     }
 
     /// Returns the changes of the fields and methods that no longer use a type, by that type.
-    pub fn former_uses(&self) -> HashMap<ElementId, Vec<(Site, &Change)>> {
-        let mut uses: HashMap<ElementId, Vec<(Site, &Change)>> = HashMap::default();
+    pub fn former_uses(&self) -> HashMap<ElementId, Vec<SitedChange<'_>>> {
+        let mut uses: HashMap<ElementId, Vec<SitedChange<'_>>> = HashMap::default();
         for Replacement {
             site,
             change,

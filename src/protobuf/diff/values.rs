@@ -29,8 +29,8 @@ pub(super) fn type_texts(
     })
 }
 
-pub(super) fn label(is_repeated: bool, is_required: bool) -> &'static str {
-    match (is_repeated, is_required) {
+pub(super) fn label(field: &Field) -> &'static str {
+    match (field.is_repeated, field.is_required) {
         (false, false) => "optional",
         (false, true) => "required",
         (true, false) => "repeated",

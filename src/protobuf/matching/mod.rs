@@ -5,8 +5,9 @@
 //! - they have the same full name (`names`);
 //! - they have the same simple name, and also the same file, or a package most of which was renamed
 //!   (`moves`);
-//! - they have the same simple name, and a field or method uses first one and then the other; or one
-//!   took the place of the other in a field, and kept most of its members (`uses`).
+//! - they have the same simple name, and a field or method uses first one and then the other
+//!   (`uses`);
+//! - one took the place of the other in a field, and kept most of its members (`uses`).
 //!
 //! Their members are then compared as if nothing had moved. Anything else is removed and added. If
 //! a field uses such a type instead of another, the two are compared by their structure.
@@ -61,10 +62,20 @@ pub struct Matching<'p> {
     /// The same for the new version.
     pub added: Vec<ElementId>,
     /// Whether some declarations were not matched, because too many have the same name.
-    pub is_incomplete: bool,
+    is_incomplete: bool,
     shared_pools: OldNew<&'p Arc<Pool>>,
     places: Places<'p>,
     types: TypePairs,
+}
+
+/// Why a matching says less than it should.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum MatchingGap {
+    /// Some declarations were not matched, because too many have the same name.
+    TooManyNames,
+    /// The old version has messages or services, but nothing has a counterpart. So the two are
+    /// probably different schemas.
+    NothingInCommon,
 }
 
 /// A declaration that is gone.
@@ -152,9 +163,12 @@ impl<'p> Matching<'p> {
         self.places.coverage(files)
     }
 
-    /// Whether the old version has messages or services, but nothing has a counterpart. Then the
-    /// two are probably different schemas.
-    pub fn has_nothing_in_common(&self) -> bool {
+    /// Returns why the matching says less than it should, if it does.
+    pub fn gap(&self) -> Option<MatchingGap> {
+        if self.is_incomplete {
+            return Some(MatchingGap::TooManyNames);
+        }
+
         let has_pairs = self.compared_types().next().is_some() || !self.services.is_empty();
         let is_substantial = |removal: &Removal| {
             matches!(
@@ -162,7 +176,10 @@ impl<'p> Matching<'p> {
                 ElementId::Message(_) | ElementId::Service(_)
             )
         };
-        !has_pairs && self.removed.iter().any(is_substantial)
+        if !has_pairs && self.removed.iter().any(is_substantial) {
+            return Some(MatchingGap::NothingInCommon);
+        }
+        None
     }
 
     fn is_same_ignored_type(&self, types: OldNew<Target>) -> bool {

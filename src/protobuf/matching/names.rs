@@ -47,7 +47,7 @@ impl<'p> NameMatches<'p> {
 
         for copies in by_name.into_values() {
             let moved = matches.pair_in_same_file(copies);
-            matches.pair_by_path(moved, budget);
+            matches.pair_by_path(&moved, budget);
         }
         matches.unmatched.old.sort_by_key(|candidate| candidate.id);
         matches.unmatched.new.sort_by_key(|candidate| candidate.id);
@@ -107,8 +107,8 @@ impl<'p> NameMatches<'p> {
     }
 
     /// Pairs the copies of one declaration whose files have the most similar paths.
-    fn pair_by_path(&mut self, copies: OldNew<Vec<Candidate<'p>>>, budget: &mut SearchBudget) {
-        let best_first = rank_by_path(&copies, budget);
+    fn pair_by_path(&mut self, copies: &OldNew<Vec<Candidate<'p>>>, budget: &mut SearchBudget) {
+        let best_first = rank_by_path(copies, budget);
         let mut paired: OldNew<HashSet<ElementId>> = OldNew::default();
 
         for OldNew { old, new } in &best_first {
@@ -128,8 +128,8 @@ impl<'p> NameMatches<'p> {
 
         // If several copies became one, the others were not removed.
         if paired.new.is_empty() {
-            let own = copies.old.iter().filter(|old| old.is_own);
-            self.unmatched.old.extend(own);
+            let removed = copies.old.iter().filter(|old| old.is_own);
+            self.unmatched.old.extend(removed);
         }
         let is_added = |new: &&Candidate<'p>| new.is_own && !paired.new.contains(&new.id);
         let added = copies.new.iter().filter(is_added);

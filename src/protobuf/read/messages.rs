@@ -8,7 +8,7 @@ use crate::protobuf::rules::{
     enum_value_not_readable, field_number_changed, json_enum_value_renamed, json_form_changed,
     json_name_changed, oneof_conflict, required_field_not_guaranteed,
 };
-use crate::protobuf::schema::{EnumId, MessageId, Target};
+use crate::protobuf::schema::{EnumId, Field, MessageId, Target};
 
 /// What the rules say about two messages.
 #[derive(Default)]
@@ -41,7 +41,7 @@ pub(super) fn compare_messages<'a>(
 
     // The key and the value of a map belong to its field.
     for type_use in std::mem::take(&mut found.uses) {
-        match type_use.fields.fields.map(|field| field.map_entry()).both() {
+        match type_use.fields.fields.map(Field::map_entry).both() {
             Some(entries) => compare_members(reading, &reading.messages(entries), &mut found),
             None => found.uses.push(type_use),
         }
@@ -142,7 +142,7 @@ pub(super) fn impact_in_json(reading: &Reading<'_>, claim: &ProtobufClaim) -> Op
     let mut fields = reading.roles(pools.fields(ids)?);
 
     // Two maps have the form of their values. Their keys are always strings.
-    if let Some(entries) = fields.map(|field| field.map_entry()).both() {
+    if let Some(entries) = fields.map(Field::map_entry).both() {
         fields = reading
             .pools
             .get(entries)

@@ -32,8 +32,8 @@ const WORK_PER_STEP: usize = 100;
 
 /// Returns the claims about reading: those for the directions that are asked about, and then those
 /// for the other one.
-pub fn claims<'a>(
-    diff: &Diff<'a>,
+pub fn claims(
+    diff: &Diff<'_>,
     request: &ComparisonRequest<'_>,
     renames: Renames,
 ) -> Vec<ProtobufClaim> {

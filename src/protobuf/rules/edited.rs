@@ -8,15 +8,15 @@ use crate::protobuf::options::{self, OptionMeaning};
 /// The rule.
 pub static RULE: Rule = rule!(EDITED, Info, "something changed that hurts nobody");
 
-/// Claims the changes that no other rule reports, if they are known to be harmless. So this has to
-/// come after all rules that look for harm.
+/// Claims the changes that no other rule objects to, if they are known to be harmless. So this has
+/// to come after all rules that look for harm.
 pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
     if !claims.wants(&RULE) {
         return;
     }
     for edit in diff.edits().filter(|edit| !edit.is_addition()) {
         for change in &edit.changes {
-            if !claims.reports(edit.site, change) && is_harmless(edit, change, claims) {
+            if !claims.objects_to(edit.site, change) && is_harmless(edit, change, claims) {
                 claims.add(claim(diff, edit, change));
             }
         }
@@ -43,6 +43,7 @@ pub(super) fn is_harmless(edit: &Edit, change: &Change, claims: &Claims<'_>) -> 
         | Property::Response
         | Property::Streaming
         | Property::Presence
+        | Property::EnumType
         | Property::Utf8Validation
         | Property::JsonForm
         | Property::Content
@@ -60,7 +61,6 @@ pub(super) fn is_harmless(edit: &Edit, change: &Change, claims: &Claims<'_>) -> 
         | Property::Default
         | Property::Oneof
         | Property::Packed
-        | Property::EnumType
         | Property::Reserved
         | Property::Extensions
         | Property::Visibility

@@ -27,6 +27,10 @@ pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
             if change.property.is_identity() && claims.reports(edit.site, change) {
                 continue;
             }
+            // For an enum that a field uses, it is the data that is affected.
+            if change.property == Property::EnumType && claims.understands(edit.site, change) {
+                continue;
+            }
             if let Some(affected) = affected_code(diff.pools, edit, change) {
                 let describe = move |context: &mut Context<'_, '_>| describe(context, &affected);
                 claims.add(diff.claim(&RULE, edit, change, describe));
@@ -57,7 +61,7 @@ fn affected_code(pools: OldNew<&Pool>, edit: &Edit, change: &Change) -> Option<S
         Property::Option(name) => return code_that_uses_option(name),
         Property::Name => code_that_uses_name(pools.old, edit.site.declarations.old?)?,
         Property::File | Property::Parent => IMPORTERS,
-        Property::Syntax | Property::Oneof => USERS,
+        Property::Syntax | Property::Oneof | Property::EnumType => USERS,
         Property::Extensions if loses_extension_numbers(pools, edit.kept()?) => {
             "a schema that extends it"
         }

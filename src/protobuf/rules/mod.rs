@@ -7,7 +7,8 @@
 //!   where to look, in each direction.
 //! - A rule about *edits* looks through the whole diff. [`claim_edits`] calls them.
 //!
-//! To add a rule, write its file and its page, declare its module, add it to [`RULES`], and call it.
+//! To add a rule, write its file and its page, declare its module, add it to [`RULES`], and call
+//! it.
 
 pub mod added;
 pub mod cardinality_changed;

@@ -29,9 +29,9 @@ pub(super) fn check(diff: &Diff<'_>, memory: &Memory, claims: &mut Claims<'_>) {
                 )
             };
             let changes = edit.changes_among(&[Property::Number, Property::Name]);
-            claims.add(Claim::about(
-                &RULE, diff.pools, edit.site, changes, describe,
-            ));
+            let claim = Claim::about(&RULE, diff.pools, edit.site, changes, describe);
+            // If it was reserved, dropping the reservation is part of this.
+            claims.add_covering(claim, types.reserved_change());
         }
     }
 }

@@ -15,21 +15,21 @@ pub static RULE: Rule = rule!(
 
 /// Makes one claim for each pair of packages, at its first message or enum.
 pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
-    let mut edits_by_packages: BTreeMap<[&str; 2], Vec<(&Edit, &Change)>> = BTreeMap::new();
+    let mut edits_by_packages: BTreeMap<[&str; 2], Vec<&Edit>> = BTreeMap::new();
     for (edit, change) in diff.changes_of(Property::Package) {
         let OldNew { old, new } = change.texts();
         let edits = edits_by_packages.entry([old, new]).or_default();
-        edits.push((edit, change));
+        edits.push(edit);
     }
 
     for ([_, new_package], edits) in edits_by_packages {
         let is_file = |edit: &Edit| matches!(edit.site.declarations.new, Some(ElementId::File(_)));
-        let Some(&(first, change)) = edits.iter().find(|(edit, _)| !is_file(edit)) else {
+        let Some(first) = edits.iter().find(|edit| !is_file(edit)) else {
             continue;
         };
 
         // Files usually move to the directory of their new package.
-        let consequences = edits.iter().flat_map(|(edit, _)| {
+        let consequences = edits.iter().flat_map(|edit| {
             edit.sited_changes()
                 .filter(|(_, change)| match change.property {
                     Property::Package | Property::File => true,
@@ -37,7 +37,8 @@ pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
                     _ => false,
                 })
         });
-        let claim = diff.claim(&RULE, first, change, describe);
+        let changes = first.changes_among(&[Property::Package]);
+        let claim = Claim::about(&RULE, diff.pools, first.site, changes, describe);
         claims.add_covering(claim.named(new_package.to_owned()), consequences);
     }
 }

@@ -7,7 +7,7 @@ use super::facts;
 use super::scan::{Objection, Scanner};
 use crate::model::{Levels, OldNew, Side};
 use crate::protobuf::rules::enum_value_not_readable;
-use crate::protobuf::schema::{ElementId, MessageId, Pool, Target};
+use crate::protobuf::schema::{ElementId, Field, MessageId, Pool, Target};
 use crate::protobuf::{
     self, Claims, Compared, ComparisonRequest, Coverage, Diff, Edit, ImpactDepth, Matching,
     ProtobufClaim, Reading, Renames,
@@ -62,10 +62,7 @@ fn is_rejected(pools: OldNew<&Pool>, claim: &ProtobufClaim) -> bool {
 
 fn is_extension(pools: OldNew<&Pool>, declarations: OldNew<Option<ElementId>>) -> bool {
     let fields = pools.zip(declarations).map(|(pool, id)| pool.field(id?));
-    fields
-        .new
-        .or(fields.old)
-        .is_some_and(|field| field.is_extension())
+    fields.new.or(fields.old).is_some_and(Field::is_extension)
 }
 
 /// Returns the messages that differ themselves, in an enum that they use, or in what their file

@@ -5,7 +5,7 @@ use foldhash::HashSet;
 
 use super::budget::{Excess, HOSTILE_LIMIT, WorkBudget, limit_for};
 use super::facts;
-use crate::model::{BrokerFacts, Direction, Role, Side, WriterReader};
+use crate::model::{BrokerFacts, Direction, OldNew, Role, Side};
 use crate::protobuf::rules::{comparison_limit_exceeded, unsupported_feature};
 use crate::protobuf::schema::{
     Aspect, ElementId, EnumId, Field, FileId, MessageId, Pool, Target, Unsupported,
@@ -103,17 +103,17 @@ impl UnsupportedUse {
             ..facts::at(&self.path, self.field)
         };
 
-        let sides = WriterReader {
-            writer: Side::Writer,
-            reader: Side::Reader,
+        let declarations = if is_in_existing {
+            OldNew::only_old(self.declaration)
+        } else {
+            OldNew::only_new(self.declaration)
         };
-        let declarations = sides.map(|own| (own == side).then_some(self.declaration));
-        let site = Site {
-            declarations: reading.versions(declarations),
+        let location = Site {
+            declarations,
             ..Site::default()
         };
 
-        let mut claim = unsupported_feature::claim(reading, site, self.path, self.construct);
+        let mut claim = unsupported_feature::claim(reading, location, self.path, self.construct);
         claim.blames_existing = is_in_existing;
         claim.rejected(facts)
     }
