@@ -24,24 +24,17 @@ pub fn check(reading: &Reading<'_>, pair: &MessagePair<'_>, index: u32) -> Optio
     }
     let offender = set_with_another(pair.messages, oneof)?;
 
-    let indices = WriterReader {
-        writer: written_version(pair.messages, oneof),
-        reader: Some(index),
-    };
-    let declarations = pair.ids.zip(indices);
-    let declarations = declarations.map(|(id, index)| Some(ElementId::Oneof(id, index?)));
-    // Without such a oneof, the field that causes the conflict is the best place to look.
-    let containers = WriterReader {
+    // In the writer, the field that causes the conflict is the best place to look.
+    let mut site = pair.site_in_reader(ElementId::Oneof(pair.ids.reader, index));
+    site.containers = reading.versions(WriterReader {
         writer: Some(ElementId::Field(pair.ids.writer, offender, Aspect::Whole)),
         reader: None,
-    };
-    let site = Site {
-        declarations: reading.versions(declarations),
-        containers: reading.versions(containers),
-    };
+    });
 
-    let oneofs = pair.messages.zip(indices);
-    let oneofs = oneofs.map(|(message, index)| message.oneofs.get(index? as usize));
+    let oneofs = WriterReader {
+        writer: written_version(pair.messages, oneof),
+        reader: Some(oneof),
+    };
     let change = oneof_membership(reading.versions(pair.messages), reading.versions(oneofs));
 
     let number = writer.fields[offender as usize].number;
@@ -60,12 +53,14 @@ pub fn check(reading: &Reading<'_>, pair: &MessagePair<'_>, index: u32) -> Optio
     Some(claim.with_evidence(evidence))
 }
 
-/// Returns the index of the writer's oneof that has the name of the reader's, and shares a field.
-fn written_version(messages: WriterReader<&Message>, oneof: &Oneof) -> Option<u32> {
+/// Returns the writer's oneof that has the name of the reader's, and shares a field with it.
+fn written_version<'m>(messages: WriterReader<&'m Message>, oneof: &Oneof) -> Option<&'m Oneof> {
     let WriterReader { writer, reader } = messages;
-    let numbers = reader.numbers_in(oneof);
-    let mut indices = numbers.filter_map(|number| writer.field(number)?.oneof);
-    indices.find(|index| writer.oneofs[*index as usize].name == oneof.name)
+    reader
+        .numbers_in(oneof)
+        .filter_map(|number| writer.field(number)?.oneof)
+        .map(|index| &writer.oneofs[index as usize])
+        .find(|written| written.name == oneof.name)
 }
 
 fn describe_joined(context: &mut Context<'_, '_>) -> Description {
