@@ -2,7 +2,7 @@
 //!
 //! Declarations keep their options as they were written. Only where those bytes differ does
 //! [`changes`] read them, into values that are the same for all spellings, and for sources and
-//! descriptors. [`meaning`] says what we know about the effect of an option.
+//! descriptors. [`meaning()`] says what we know about the effect of an option.
 //!
 //! | file | contents |
 //! |---|---|
