@@ -20,7 +20,7 @@ help: make sure that all stored text is valid UTF-8, or turn validation off (pos
     </testcase>
     <testcase name="ONEOF_CONFLICT: shop.Order.payment" classname="files" file="order, next.proto">
       <failure type="ONEOF_CONFLICT" message="oneof `shop.Order.payment` now contains fields that could previously be set together">oneof `shop.Order.payment` now contains fields that could previously be set together
-existing: history/v2.proto:8:9
+existing: history/v2.proto:11:3
 lost: {&quot;card&quot;: &quot;abc&quot;, &quot;invoice&quot;: &quot;xyz&quot;} written in v2.proto reads as {&quot;invoice&quot;: &quot;xyz&quot;} here
 help: keep existing fields outside the oneof, and add new ones to it; or upgrade all writers first, if no old data is stored, and use `--strategy FORWARD_TRANSITIVE`</failure>
     </testcase>
@@ -68,7 +68,7 @@ help: keep `note`, and add a new field, for example `string note_text = 8;`</fai
     </testcase>
     <testcase name="ONEOF_CONFLICT: shop.Order.payment" classname="topic: shop.Order" file="order, next.proto">
       <failure type="ONEOF_CONFLICT" message="oneof `shop.Order.payment` now contains fields that could previously be set together">oneof `shop.Order.payment` now contains fields that could previously be set together
-existing: history/v2.proto:8:9
+existing: history/v2.proto:11:3
 lost: {&quot;card&quot;: &quot;abc&quot;, &quot;invoice&quot;: &quot;xyz&quot;} written in v2.proto reads as {&quot;invoice&quot;: &quot;xyz&quot;} here
 path: shop.Order.payment, field 5
 help: keep existing fields outside the oneof, and add new ones to it; or upgrade all writers first, if no old data is stored, and use `--strategy FORWARD_TRANSITIVE`</failure>
