@@ -169,8 +169,12 @@ impl ValidationCheck<'_, '_, '_> {
         match strictness {
             Strictness::NotTighter => Vec::new(),
             Strictness::Undecided => {
-                let changes = option_changes(pools, site, edit).into_iter();
+                let changes = option_changes(pools, site, edit);
+                if changes.is_empty() {
+                    return Vec::from_iter(edit.and_then(|edit| claim_lost_presence(pools, edit)));
+                }
                 changes
+                    .into_iter()
                     .map(|change| option_changed::claim(pools, site, change))
                     .collect()
             }
@@ -187,6 +191,21 @@ impl ValidationCheck<'_, '_, '_> {
             }
         }
     }
+}
+
+/// Without presence, the same rules also apply to a field that is not set. Returns the claim for
+/// rules that may refuse that, or `None` if the presence is the same.
+fn claim_lost_presence(pools: OldNew<&Pool>, edit: &Edit) -> Option<ProtobufClaim> {
+    let changes = vec![edit.change(&Property::Presence)?.clone()];
+    let describe = |context: &mut Context<'_, '_>| {
+        let subject = context.subject();
+        Description::new(
+            format!("{subject} has the same validation, but other presence, so it may be tighter"),
+            "make sure that its rules accept a zero or empty value, and accept the change",
+        )
+    };
+    let claim = Claim::about(&option_changed::RULE, pools, edit.site, changes, describe);
+    Some(claim.concerning(Concern::Rule(RULE.id)))
 }
 
 fn loses_number(edit: &Edit) -> bool {
