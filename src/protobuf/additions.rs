@@ -88,12 +88,8 @@ pub fn changed_for_importers(files: OldNew<&FileSet>) -> HashSet<&str> {
             .get(&*file.name)
             .is_some_and(|&old| FileSurface::of(pools.old, old) == FileSurface::of(pools.new, new));
 
-        let may_refuse_uses = file.edition >= EDITION_2024
-            || pools
-                .new
-                .messages_of(new)
-                .any(|id| pools.new[id].extensible);
-        let is_risky = may_refuse_uses && files.old.text(&file.name) != files.new.text(&file.name);
+        let is_risky = may_refuse_uses(pools.new, new)
+            && files.old.text(&file.name) != files.new.text(&file.name);
 
         let mut imports = file.imports.iter();
         let forwards_change = imports
@@ -104,6 +100,12 @@ pub fn changed_for_importers(files: OldNew<&FileSet>) -> HashSet<&str> {
         }
     }
     changed
+}
+
+/// Whether a file can forbid what its importers do: by the visibility of its types, or by the
+/// ranges that it keeps for extensions.
+fn may_refuse_uses(pool: &Pool, file: FileId) -> bool {
+    pool[file].edition >= EDITION_2024 || pool.messages_of(file).any(|id| pool[id].extensible)
 }
 
 /// What other files depend on.

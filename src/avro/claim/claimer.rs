@@ -8,7 +8,7 @@ use super::unneeded_defaults;
 use crate::avro::diff::{AvroDiff, AvroFieldRename};
 use crate::avro::resolve::{AvroReading, ChangeKey, Problem, ProblemKind};
 use crate::avro::schema::AvroSchema;
-use crate::model::{Change, Claim, Direction, InnerProperty, OldNew, Property, WriterReader};
+use crate::model::{Change, Claim, Direction, OldNew, Property, WriterReader};
 
 /// Makes claims, and remembers which changes they cover.
 pub(in crate::avro) struct AvroClaimer<'a> {
@@ -137,7 +137,7 @@ impl<'a> AvroClaimer<'a> {
             self.claimed.insert(id);
 
             let edit = &self.diff.edits[id.edit];
-            let mut change = edit.changes[id.change].clone();
+            let change = &edit.changes[id.change];
             if claim
                 .changes
                 .first()
@@ -145,13 +145,11 @@ impl<'a> AvroClaimer<'a> {
             {
                 continue;
             }
-            if edit.element != claim.element {
-                change.property = Property::Inside(Box::new(InnerProperty {
-                    element: edit.element.clone(),
-                    property: change.property,
-                }));
-            }
-            claim.changes.push(change);
+            claim.changes.push(if edit.element == claim.element {
+                change.clone()
+            } else {
+                change.inside(edit.element.clone())
+            });
         }
     }
 }

@@ -1,20 +1,15 @@
 //! Suggests numbers for new fields and enum values.
 
 use std::cell::LazyCell;
-use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use foldhash::HashMap;
 
 use crate::model::OldNew;
 use crate::protobuf::diff::Site;
-use crate::protobuf::schema::{ElementId, Pool, Reserved};
-
-/// The numbers that `protoc` keeps for itself.
-const IMPLEMENTATION_NUMBERS: RangeInclusive<i32> = 19_000..=19_999;
-
-/// The highest number of a field.
-const MAX_NUMBER: i32 = (1 << 29) - 1;
+use crate::protobuf::schema::{
+    ElementId, IMPLEMENTATION_NUMBERS, MAX_FIELD_NUMBER, Pool, Reserved,
+};
 
 /// The highest number of each message and enum, by its full name.
 type HighestNumbers = HashMap<Arc<str>, i32>;
@@ -52,11 +47,11 @@ impl<'h> FreeNumbers<'h> {
         ];
         let mut number = highest.into_iter().flatten().max()?.checked_add(1)?;
         if IMPLEMENTATION_NUMBERS.contains(&number) {
-            number = IMPLEMENTATION_NUMBERS.end() + 1;
+            number = IMPLEMENTATION_NUMBERS.end;
         }
 
         self.suggested.insert(Arc::clone(new_owner), number);
-        (number <= MAX_NUMBER).then_some(number)
+        (number <= MAX_FIELD_NUMBER).then_some(number)
     }
 }
 

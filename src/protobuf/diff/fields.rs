@@ -119,9 +119,9 @@ impl FieldComparison<'_> {
                 .compare(Property::JsonName, names.old, names.new);
         }
 
-        if unresolved_default.is_some() || new.unresolved_default.is_some() {
-            self.compare_unresolved_defaults();
-        } else if *default != new.default {
+        // If an enum is in a missing import, only the names of its values can be compared.
+        let is_unresolved = unresolved_default.is_some() || new.unresolved_default.is_some();
+        if is_unresolved || (*default != new.default && self.chooses_default()) {
             self.compare_defaults();
         }
 
@@ -188,25 +188,15 @@ impl FieldComparison<'_> {
         }
     }
 
-    fn compare_defaults(&mut self) {
-        // If neither field chooses a default, it follows from their types or their labels. A new
-        // first value is a change of the enum.
+    /// Whether either field chooses its default. If not, it follows from their types or their
+    /// labels, and a new first value is a change of the enum.
+    fn chooses_default(&self) -> bool {
         let pools = self.matching.pools;
-        let is_implied = pools
-            .zip(self.fields)
-            .map(|(pool, field)| has_implied_default(pool, field));
-        if is_implied.old && is_implied.new {
-            return;
-        }
-
-        let texts = values::default_texts(pools, self.fields);
-        if texts.old != texts.new {
-            self.changes.add(Property::Default, texts);
-        }
+        !has_implied_default(pools.old, self.fields.old)
+            || !has_implied_default(pools.new, self.fields.new)
     }
 
-    /// If an enum is in a missing import, only the names of its values can be compared.
-    fn compare_unresolved_defaults(&mut self) {
+    fn compare_defaults(&mut self) {
         let texts = values::default_texts(self.matching.pools, self.fields);
         if texts.old != texts.new {
             self.changes.add(Property::Default, texts);

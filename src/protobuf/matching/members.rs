@@ -13,12 +13,10 @@ use super::places::Places;
 use super::prefixes::Prefixes;
 use crate::model::{OldNew, to_u32};
 use crate::protobuf::schema::{
-    Aspect, ElementId, EnumValue, Field, File, Kind, Pool, Reserved, Target, is_name,
+    Aspect, ElementId, EnumValue, Field, File, Kind, MAX_FIELD_NUMBER, Pool, Reserved, Target,
+    is_name,
 };
 use crate::wording::simple_name;
-
-/// The lowest number that is too large for a field.
-const FIELD_NUMBER_END: i32 = 1 << 29;
 
 /// A field or an enum value.
 #[derive(Clone, Copy, Debug)]
@@ -224,7 +222,7 @@ impl Members<'_> {
             let message = &self.pool[id];
             ranges.extend(message.extension_ranges.numbers());
             if !message.message_set {
-                ranges.push((FIELD_NUMBER_END, i32::MAX));
+                ranges.push((MAX_FIELD_NUMBER + 1, i32::MAX));
             }
         }
         Reserved::from_ranges(ranges.into_iter())

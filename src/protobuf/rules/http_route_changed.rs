@@ -50,35 +50,46 @@ pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
 /// Returns the methods that were edited, and those whose routes may name a field that is gone.
 fn suspect_methods(diff: &Diff<'_>) -> Vec<OldNew<ElementId>> {
     let edited = diff.other_edits.iter().filter_map(Edit::kept);
-    let mut methods: Vec<OldNew<ElementId>> = edited.collect();
+    edited
+        .chain(methods_that_lose_fields(diff))
+        .filter(|ids| diff.pools.old.method(ids.old).is_some_and(http::has_route))
+        .unique()
+        .collect()
+}
 
+/// Returns the methods whose request or response loses the name of a field.
+fn methods_that_lose_fields(diff: &Diff<'_>) -> Vec<OldNew<ElementId>> {
+    let losers = messages_that_lose_names(diff);
+    if losers.is_empty() {
+        return Vec::new();
+    }
+
+    // A route names a field of its message, or one inside that: `{order.id}`.
+    let old = diff.pools.old;
+    let is_affected = |id: MessageId| {
+        let mut fields = old[id].fields.iter();
+        losers.contains(&id.target()) || fields.any(|field| losers.contains(&field.target))
+    };
+
+    let mut methods = Vec::new();
+    for &ids in &diff.matching.methods {
+        if let Some(method) = old.method(ids.old)
+            && (is_affected(method.request) || is_affected(method.response))
+        {
+            methods.push(ids);
+        }
+    }
+    methods
+}
+
+/// Returns the old messages in which a field is removed or renamed.
+fn messages_that_lose_names(diff: &Diff<'_>) -> HashSet<Target> {
     let loses_name = |edit: &Edit| edit.removed().is_some() || edit.has(&Property::Name);
-    let with_lost_names: HashSet<Target> = diff
-        .types
+    diff.types
         .iter()
         .filter(|types| !types.members.old.is_enum() && types.edits.iter().any(loses_name))
         .map(|types| types.ids.old)
-        .collect();
-
-    let old = diff.pools.old;
-    if !with_lost_names.is_empty() {
-        // A route names a field of its message, or one inside that: `{order.id}`.
-        let is_affected = |id: MessageId| {
-            let mut used = old[id].fields.iter().map(|field| field.target);
-            with_lost_names.contains(&id.target())
-                || used.any(|used| with_lost_names.contains(&used))
-        };
-        for &ids in &diff.matching.methods {
-            if let Some(method) = old.method(ids.old)
-                && (is_affected(method.request) || is_affected(method.response))
-            {
-                methods.push(ids);
-            }
-        }
-    }
-
-    methods.retain(|ids| old.method(ids.old).is_some_and(http::has_route));
-    methods.into_iter().unique().collect()
+        .collect()
 }
 
 fn describe_routes(context: &Context<'_, '_>, broken: &BrokenRoutes) -> Description {

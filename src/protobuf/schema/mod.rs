@@ -8,6 +8,7 @@
 
 mod names;
 mod error;
+mod field_numbers;
 mod reserved;
 mod declarations;
 mod pool;
@@ -23,6 +24,7 @@ pub use descriptor_path::{DescriptorPath, enum_path, hash_path, message_path};
 pub use element::{Aspect, ElementId};
 pub use error::LinkError;
 pub use extended::{ExtendedMessage, ExtensionField, ExtensionLocation};
+pub use field_numbers::{IMPLEMENTATION_NUMBERS, MAX_FIELD_NUMBER, MIN_FIELD_NUMBER};
 pub use names::{is_name, is_short_for, is_word};
 pub use pool::*;
 pub use reserved::Reserved;

@@ -11,7 +11,6 @@ use std::hash::BuildHasher as _;
 use foldhash::fast::FixedState;
 use itertools::Itertools;
 
-use super::field::MAX_FIELD_NUMBER;
 use super::lexer::MAX_ERRORS;
 use super::parser::{Parser, descriptor_index};
 use super::span::{Diagnostic, Span, Spans};
@@ -20,6 +19,7 @@ use crate::protobuf::descriptor::features::Features;
 use crate::protobuf::descriptor::{
     EnumDescriptor, FieldDescriptor, FileDescriptor, MessageDescriptor,
 };
+use crate::protobuf::schema::MAX_FIELD_NUMBER;
 
 /// The walk through a file, and the checks of names.
 impl Parser<'_> {

@@ -4,7 +4,6 @@
 //! the descriptor.
 
 use std::borrow::Cow;
-use std::ops::Range;
 
 use super::lexer::{self, TokenKind};
 use super::options::ElementOptions;
@@ -16,16 +15,9 @@ use crate::protobuf::descriptor::options::OptionTarget;
 use crate::protobuf::descriptor::{
     EncodedFeatures, FieldDescriptor, Kind, Label, MessageDescriptor, default_json_name,
 };
-use crate::protobuf::schema::DefaultValue;
-
-/// The smallest field number.
-pub(super) const MIN_FIELD_NUMBER: i32 = 1;
-
-/// The largest field number.
-pub(super) const MAX_FIELD_NUMBER: i32 = 536_870_911;
-
-/// The field numbers that Protobuf keeps for its own implementation.
-const IMPLEMENTATION_NUMBERS: Range<i32> = 19_000..20_000;
+use crate::protobuf::schema::{
+    DefaultValue, IMPLEMENTATION_NUMBERS, MAX_FIELD_NUMBER, MIN_FIELD_NUMBER,
+};
 
 /// What a field is declared in.
 #[derive(Clone, Copy, PartialEq, Eq)]

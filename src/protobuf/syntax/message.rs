@@ -3,13 +3,14 @@
 use std::borrow::Cow;
 use std::collections::HashSet;
 
-use super::field::{FieldParent, MAX_FIELD_NUMBER};
+use super::field::FieldParent;
 use super::options::ElementOptions;
 use super::parser::{DescriptorList, ParseMode, Parser, descriptor_index};
 use super::reserved::RANGE_TO_MAX;
 use super::tag;
 use crate::protobuf::descriptor::options::OptionTarget;
 use crate::protobuf::descriptor::{FieldDescriptor, MessageDescriptor, OneofDescriptor};
+use crate::protobuf::schema::MAX_FIELD_NUMBER;
 
 /// How deep messages may nest in `protoc`.
 const MAX_DEPTH: u32 = 31;

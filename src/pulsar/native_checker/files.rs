@@ -7,7 +7,7 @@ use super::facts;
 use super::scan::{Objection, Scanner};
 use crate::model::{Levels, OldNew, Side};
 use crate::protobuf::rules::enum_value_not_readable;
-use crate::protobuf::schema::{ElementId, Field, MessageId, Pool, Target};
+use crate::protobuf::schema::{ElementId, Field, File, MessageId, Pool, Target};
 use crate::protobuf::{
     self, Claims, Compared, ComparisonRequest, Coverage, Diff, Edit, ImpactDepth, Matching,
     ProtobufClaim, Reading, Renames,
@@ -68,32 +68,43 @@ fn is_extension(pools: OldNew<&Pool>, declarations: OldNew<Option<ElementId>>) -
 /// Returns the messages that differ themselves, in an enum that they use, or in what their file
 /// has that the broker does not cover.
 fn changed_messages(diff: &Diff<'_>) -> Vec<OldNew<MessageId>> {
-    // An extension that comes or goes leaves the descriptor of its message as it is.
-    let changes_message =
-        |edit: &Edit| edit.kept().is_some() || !is_extension(diff.pools, edit.site.declarations);
-    let edited = diff.types.iter();
-    let edited =
-        edited.filter(|types| types.edits.is_empty() || types.edits.iter().any(changes_message));
-    let edited: HashSet<OldNew<Target>> = edited.map(|types| types.ids).collect();
+    let edited = types_with_other_descriptors(diff);
     let enum_users: HashSet<&OldNew<MessageId>> = diff.enum_users.iter().collect();
 
-    let has_other_support = |ids: &OldNew<MessageId>| {
-        let OldNew { old, new } = diff.pools.files(ids.map(ElementId::Message));
-        old.unsupported_syntax != new.unsupported_syntax
-            || old.unsupported_feature != new.unsupported_feature
-    };
-    let is_changed = |ids: &OldNew<MessageId>| {
-        edited.contains(&ids.map(MessageId::target))
-            || enum_users.contains(ids)
-            || has_other_support(ids)
-    };
-    let is_covered = |ids: &OldNew<MessageId>| {
-        let declarations = ids.map(|id| Some(ElementId::Message(id)));
-        diff.matching.coverage(declarations) > Coverage::Nothing
-    };
-    let pairs = diff.matching.compared_types();
-    let messages = pairs.filter_map(|ids| ids.map(Target::message).both());
-    messages.filter(is_changed).filter(is_covered).collect()
+    let mut changed = Vec::new();
+    for types in diff.matching.compared_types() {
+        let Some(ids) = types.map(Target::message).both() else {
+            continue;
+        };
+        let messages = ids.map(ElementId::Message);
+        let is_changed = edited.contains(&types)
+            || enum_users.contains(&ids)
+            || support_differs(diff.pools.files(messages));
+        if is_changed && diff.matching.coverage(messages.map(Some)) > Coverage::Nothing {
+            changed.push(ids);
+        }
+    }
+    changed
+}
+
+/// Returns the types that differ in more than an extension that comes or goes, which leaves the
+/// descriptor of its message as it is.
+fn types_with_other_descriptors(diff: &Diff<'_>) -> HashSet<OldNew<Target>> {
+    let changes_descriptor =
+        |edit: &Edit| edit.kept().is_some() || !is_extension(diff.pools, edit.site.declarations);
+
+    diff.types
+        .iter()
+        .filter(|types| types.edits.is_empty() || types.edits.iter().any(changes_descriptor))
+        .map(|types| types.ids)
+        .collect()
+}
+
+/// Whether two files differ in what they have that the broker does not cover.
+fn support_differs(files: OldNew<&File>) -> bool {
+    let OldNew { old, new } = files;
+    old.unsupported_syntax != new.unsupported_syntax
+        || old.unsupported_feature != new.unsupported_feature
 }
 
 /// Returns the claims about unsupported constructs in both versions of some messages.
