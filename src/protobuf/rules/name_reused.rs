@@ -38,14 +38,16 @@ pub(super) fn check(diff: &Diff<'_>, memory: &Memory, claims: &mut Claims<'_>) {
 
 /// Says what was the matter with the name of a new member, if anything: `was reserved`.
 fn past_of_name(old: &Members<'_>, member: Member<'_>, memory: &Memory) -> Option<String> {
+    let past = match memory.of_name(&member) {
+        Some(former) if former.number == member.number => return None,
+        Some(former) => format!("had number {} {}", former.number, former.when),
+        None if old.reserved.has_name(member.name) => "was reserved".to_owned(),
+        None => return None,
+    };
+
     // If the old version still has the name, it has a new number. Readers are affected by that.
     if old.named(member.name).is_some() {
         return None;
     }
-    match memory.of_name(&member) {
-        Some(former) if former.number == member.number => None,
-        Some(former) => Some(format!("had number {} {}", former.number, former.when)),
-        None if old.reserved.has_name(member.name) => Some("was reserved".to_owned()),
-        None => None,
-    }
+    Some(past)
 }

@@ -50,15 +50,18 @@ fn past_of_number(
     member: Member<'_>,
     memory: &Memory,
 ) -> Option<String> {
+    let former = memory.of_number(&member);
+    if former.is_none() && !old.reserved.has_number(member.number) {
+        return None;
+    }
     // If the old version still has the number, the two members are compared with each other.
     if old.numbered(member.number).is_some() {
         return None;
     }
-    let Some(former) = memory.of_number(&member) else {
-        let was_reserved = old.reserved.has_number(member.number);
-        return was_reserved.then(|| "reserved".to_owned());
-    };
 
+    let Some(former) = former else {
+        return Some("reserved".to_owned());
+    };
     if former.name != member.name {
         return Some(format!("`{}` {}", former.name, former.when));
     }

@@ -3,6 +3,7 @@
 //! `OPTION_CHANGED.md` explains it to users.
 
 use super::prelude::*;
+use crate::protobuf::diff::TypeDiff;
 use crate::protobuf::http;
 use crate::protobuf::options::OptionMeaning;
 
@@ -33,15 +34,27 @@ pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
         let Some(substitute) = diff.substitutes.get(&replacement.types) else {
             continue;
         };
-        let unknown = substitute.edits.iter().flat_map(|edit| {
-            let options = edit.option_changes();
-            let unknown = options.filter(|(_, meaning)| *meaning == OptionMeaning::Unknown);
-            unknown.map(|(change, _)| change.inside(edit.site.element(diff.pools)))
-        });
-        for change in unknown.take(MAX_INNER_CHANGES) {
+        for change in unknown_inside(diff, substitute, claims) {
             claims.add(claim(diff.pools, replacement.site, change));
         }
     }
+}
+
+/// Returns the first changes of unknown options between a type and the one that replaces it.
+fn unknown_inside(diff: &Diff<'_>, substitute: &TypeDiff<'_>, claims: &Claims<'_>) -> Vec<Change> {
+    let mut changes = Vec::new();
+    for edit in &substitute.edits {
+        for (change, meaning) in edit.option_changes() {
+            if meaning != OptionMeaning::Unknown || claims.understands(edit.site, change) {
+                continue;
+            }
+            changes.push(change.inside(edit.site.element(diff.pools)));
+            if changes.len() == MAX_INNER_CHANGES {
+                return changes;
+            }
+        }
+    }
+    changes
 }
 
 fn is_unknown(diff: &Diff<'_>, edit: &Edit, meaning: OptionMeaning) -> bool {
