@@ -7,6 +7,7 @@
 use std::sync::LazyLock;
 
 use regex_lite::Regex;
+use sha2::{Digest as _, Sha256};
 
 /// The pattern for `--exclude` that matches the packages of alpha, beta and test versions.
 pub const UNSTABLE: &str = "@unstable";
@@ -236,6 +237,25 @@ pub fn shorten(text: String) -> String {
         }
         _ => text,
     }
+}
+
+/// Cuts a long value of a property, and appends a hash of all of it. So different values stay
+/// different, and accepting one does not accept another.
+pub fn shorten_value(value: String) -> String {
+    const SHOWN_CHARS: usize = 1_000;
+
+    match value.char_indices().nth(SHOWN_CHARS) {
+        Some((end, _)) => format!("{}… (sha256 {})", &value[..end], short_hash(&value)),
+        None => value,
+    }
+}
+
+/// Returns the first 16 hex digits of the SHA-256 of a text.
+pub fn short_hash(text: &str) -> String {
+    let digest = Sha256::digest(text);
+    let mut start = [0; 8];
+    start.copy_from_slice(&digest[..8]);
+    format!("{:016x}", u64::from_be_bytes(start))
 }
 
 #[cfg(test)]

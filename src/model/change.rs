@@ -5,7 +5,10 @@
 
 use std::fmt;
 
+use itertools::Itertools;
+
 use super::old_new::OldNew;
+use crate::wording;
 
 /// How a value that one version lacks is written in settings and tables.
 const ABSENT: &str = "absent";
@@ -53,6 +56,20 @@ impl Change {
             property: Property::Inside(Box::new(InnerProperty { element, property })),
             values: self.values.clone(),
         }
+    }
+
+    /// Returns the first changes of a long list, and one more that stands for the others. That one
+    /// differs if any of them does.
+    pub(crate) fn abridge(mut changes: Vec<Self>) -> Vec<Self> {
+        const LISTED: usize = 10;
+
+        if changes.len() > LISTED {
+            let others = changes.split_off(LISTED);
+            let hash = wording::short_hash(&others.iter().join("\n"));
+            let summary = format!("{} more changes ({hash})", others.len());
+            changes.push(Self::added(Property::Content, summary));
+        }
+        changes
     }
 
     /// Returns both values, with the word `absent` for one that is not there.

@@ -4,7 +4,7 @@ use foldhash::{HashMap, HashSet};
 
 use super::leftovers::AvroLeftovers;
 use super::site::AvroSite;
-use super::unneeded_defaults;
+use super::{displaced_fields, unneeded_defaults};
 use crate::avro::diff::{AvroDiff, AvroFieldRename};
 use crate::avro::resolve::{AvroReading, ChangeKey, Problem, ProblemKind};
 use crate::avro::schema::AvroSchema;
@@ -86,7 +86,7 @@ impl<'a> AvroClaimer<'a> {
     /// Returns the claims that are not about reading, in the order of the new version's text. They
     /// cover all changes that are left.
     pub(in crate::avro) fn claim_rest(mut self) -> Vec<Claim<AvroSite>> {
-        let mut claims = Vec::new();
+        let mut claims = displaced_fields::find(self.schemas);
         for (key, mut claim) in unneeded_defaults::find(self.schemas) {
             self.cover(&key, &mut claim);
             claims.push(claim);

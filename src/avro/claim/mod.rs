@@ -5,6 +5,7 @@
 
 mod site;
 mod unneeded_defaults;
+mod displaced_fields;
 mod leftovers;
 mod claimer;
 

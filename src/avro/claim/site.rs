@@ -30,6 +30,9 @@ impl AvroSite {
         match &self.cause {
             AvroCause::Reading(problem) => (rule_for(problem.kind).describe)(problem),
             AvroCause::UnneededDefault => avro_values_affected::describe_unneeded_default(element),
+            AvroCause::Displaced { taker } => {
+                avro_values_affected::describe_displaced(element, taker)
+            }
             AvroCause::Added(noun) => added::describe(noun, element),
             AvroCause::FieldRemoved => field_removed::describe("field", element),
             AvroCause::SymbolRemoved => field_removed::describe("symbol", element),
@@ -68,6 +71,10 @@ pub(super) enum AvroCause {
     Reading(Box<Problem>),
     /// The new version has a default that common libraries cannot use. A reader may need it later.
     UnneededDefault,
+    /// The field with this name has an alias for another field, and gets its values.
+    Displaced {
+        taker: String,
+    },
     /// There is a new declaration, for which this is the word.
     Added(&'static str),
     FieldRemoved,
@@ -101,7 +108,7 @@ impl AvroCause {
     fn rule(&self) -> &'static Rule {
         match self {
             Self::Reading(problem) => rule_for(problem.kind).rule,
-            Self::UnneededDefault => &avro_values_affected::RULE,
+            Self::UnneededDefault | Self::Displaced { .. } => &avro_values_affected::RULE,
             Self::Added(_) => &added::RULE,
             Self::FieldRemoved => &field_removed::RULE,
             Self::SymbolRemoved => &enum_value_removed::RULE,

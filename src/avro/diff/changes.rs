@@ -10,7 +10,7 @@ use super::attributes::{AttributeChanges, AttributePlace, value_text};
 use crate::avro::matching::AvroMatching;
 use crate::avro::schema::{AvroField, AvroKind, AvroType, DeclaredName, TypeId, namespace_of};
 use crate::model::{Change, OldNew, Property};
-use crate::wording::{shorten, simple_name};
+use crate::wording::{shorten_value, simple_name};
 
 /// Returns the changes of the type at the top level, apart from those inside named types.
 pub(super) fn of_schema(matching: &AvroMatching<'_>) -> Vec<Change> {
@@ -181,7 +181,7 @@ fn type_change(matching: &AvroMatching<'_>, ids: OldNew<TypeId>) -> Option<Chang
     let texts = matching
         .schemas
         .zip(ids)
-        .map(|(schema, id)| shorten(schema.describe(id)));
+        .map(|(schema, id)| shorten_value(schema.describe(id)));
     Some(Change::new(Property::Type, texts))
 }
 

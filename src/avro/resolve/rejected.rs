@@ -10,7 +10,7 @@ use super::problem::{ChangeKey, Problem, ProblemKind};
 use super::resolution::{Fault, Resolution};
 use crate::avro::schema::{AvroDeclaration, AvroField, AvroSchema, TypeId};
 use crate::model::{Change, Direction, OldNew, Property, WriterReader};
-use crate::wording::shorten;
+use crate::wording::{shorten, shorten_value};
 
 /// Returns a problem for each declaration at which Avro's own check fails, in the order of the new
 /// version's text.
@@ -137,7 +137,7 @@ impl<'a> FaultDescriber<'a> {
         Problem {
             kind,
             element: shorten(declaration.name),
-            change: Change::optional(property, values.map(|value| value.map(shorten))),
+            change: Change::optional(property, values.map(|value| value.map(shorten_value))),
             offsets: declaration.offsets.versions(self.direction),
             direction: self.direction,
             causes: self.causes(fault),

@@ -46,3 +46,11 @@ pub(in crate::avro) fn describe_unneeded_default(element: &str) -> Description {
         "correct it before a reader needs it: a registry may also refuse the schema",
     )
 }
+
+/// Describes a field whose values go to the field `taker`, which has an alias for it.
+pub(in crate::avro) fn describe_displaced(element: &str, taker: &str) -> Description {
+    Description::new(
+        format!("`{element}` no longer gets old values, because `{taker}` has an alias for it"),
+        "remove the alias while the record has both fields",
+    )
+}

@@ -59,9 +59,9 @@ pub(super) fn schemas(
 struct RootSearch<'a> {
     /// Its name. Without one, each version must have only one message that can be the root.
     name: Option<String>,
-    /// The version from which it is followed back through renames. `None` if no version has the
+    /// The version from which it is followed through renames. `None` if no version has the
     /// message that the user named: then the name is misspelled, and nothing may stand in for it.
-    proposed: Option<&'a Input>,
+    start: Option<&'a Input>,
 }
 
 impl<'a> RootSearch<'a> {
@@ -69,16 +69,16 @@ impl<'a> RootSearch<'a> {
         let Some(name) = named_root else {
             return Self {
                 name: implied_root(inputs),
-                proposed: inputs.last(),
+                start: inputs.last(),
             };
         };
 
-        let is_declared = inputs
+        let latest_with_name = inputs
             .iter()
-            .any(|input| input.files().is_some() && input.topic(Some(name)).is_ok());
+            .rfind(|input| input.files().is_some() && input.topic(Some(name)).is_ok());
         Self {
             name: Some(name.to_owned()),
-            proposed: if is_declared { inputs.last() } else { None },
+            start: latest_with_name,
         }
     }
 
@@ -101,10 +101,10 @@ impl<'a> RootSearch<'a> {
     /// Looks for the root in a version that has no message of its name.
     fn find_under_former_name(&self, input: &Input) -> Option<StoredSchema> {
         let name = self.name.as_deref()?;
-        let proposed = self.proposed?.declarations().unwrap_or_default();
+        let start = self.start?.declarations().unwrap_or_default();
         let files = OldNew {
             old: &**input.files()?,
-            new: &*proposed,
+            new: &*start,
         };
 
         // Without a former name, the root is the version's only message, if it has only one.

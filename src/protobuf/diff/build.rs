@@ -1,11 +1,14 @@
 //! Compares everything that a matching has paired, and lists what it has not.
 
-use foldhash::{HashMap, HashSet};
+use std::collections::VecDeque;
+
+use foldhash::HashSet;
+use itertools::Itertools;
 
 use super::edit::{Edit, Site};
 use super::files::{file_changes, method_changes, service_changes};
 use super::types::TypeComparer;
-use super::{Diff, Replacement, TypeDiff};
+use super::{Diff, Replacement, Substitute, TypeDiff};
 use crate::model::{Change, OldNew, Property};
 use crate::parallel;
 use crate::protobuf::matching::{Coverage, Matching, Member, Members};
@@ -14,9 +17,9 @@ use crate::protobuf::schema::{Aspect, ElementId, MessageId, Pool, Target};
 /// How many types one thread compares at a time.
 const TYPES_PER_TASK: usize = 1_000;
 
-/// How many fields of replaced messages are compared for their options. Each message can be in many
-/// pairs. Beyond that, the replacement is still reported, with what readers get.
-const MAX_SUBSTITUTED_FIELDS: usize = 100_000;
+/// How many members of replaced types are compared. Each type can be in many pairs. Beyond that, the
+/// replacement is still reported, with what readers get.
+const MAX_SUBSTITUTED_MEMBERS: usize = 100_000;
 
 impl<'a> Diff<'a> {
     /// Compares all declarations of a matching.
@@ -29,12 +32,14 @@ impl<'a> Diff<'a> {
         other_edits.retain(|edit| is_reported(matching, edit));
 
         let in_types = types.iter().flat_map(|types| &types.edits);
-        let replacements = replacements(matching, other_edits.iter().chain(in_types));
+        let all_edits = other_edits.iter().chain(in_types);
+        let replacements = replacements(matching, all_edits.clone());
         Self {
             matching,
             pools: matching.pools,
             enum_users: enum_users(matching, &types),
             substitutes: substitutes(matching, &comparer, &replacements),
+            file_substitutes: file_substitutes(matching, all_edits),
             types,
             other_edits,
             replacements,
@@ -179,31 +184,56 @@ fn changed_types(pools: OldNew<&Pool>, edit: &Edit, change: &Change) -> Option<O
     }
 }
 
-/// Compares the messages that replace others with these, up to [`MAX_SUBSTITUTED_FIELDS`].
+/// Compares the types that replace others with these, and so on with the types that replace others
+/// inside them. Each pair is compared once, up to [`MAX_SUBSTITUTED_MEMBERS`].
 fn substitutes<'a>(
     matching: &'a Matching<'a>,
     comparer: &TypeComparer<'a>,
-    replacements: &[Replacement],
-) -> HashMap<OldNew<Target>, TypeDiff<'a>> {
-    let mut substitutes = HashMap::default();
+    outermost: &[Replacement],
+) -> Vec<Substitute<'a>> {
     let mut seen = HashSet::default();
-    let mut field_count = 0;
-
-    for &Replacement { types, .. } in replacements {
-        let Some(ids) = types.map(Target::message).both() else {
-            continue;
-        };
-        if !seen.insert(types) {
-            continue;
+    let mut pending = VecDeque::new();
+    for &Replacement { types, .. } in outermost {
+        if seen.insert(types) {
+            pending.push_back((types, types));
         }
-        let OldNew { old, new } = matching.pools.get(ids);
-        field_count += old.fields.len() + new.fields.len();
-        if field_count > MAX_SUBSTITUTED_FIELDS {
+    }
+
+    let mut substitutes = Vec::new();
+    let mut member_count = 0;
+    while let Some((outermost, types)) = pending.pop_front() {
+        if let Some(OldNew { old, new }) = Members::of_both(matching.pools, types) {
+            member_count += old.len() + new.len();
+        }
+        if member_count > MAX_SUBSTITUTED_MEMBERS {
             break;
         }
-        if let Some(diff) = type_diff(matching, comparer, types, Vec::new()) {
-            substitutes.insert(types, diff);
+        let Some(diff) = type_diff(matching, comparer, types, Vec::new()) else {
+            continue;
+        };
+
+        for inner in replacements(matching, diff.edits.iter()) {
+            if seen.insert(inner.types) {
+                pending.push_back((outermost, inner.types));
+            }
         }
+        substitutes.push(Substitute { outermost, diff });
+    }
+    substitutes
+}
+
+/// Compares each file that declarations have left with the one that they are in now.
+fn file_substitutes<'e>(
+    matching: &Matching<'_>,
+    edits: impl Iterator<Item = &'e Edit>,
+) -> Vec<Edit> {
+    let moved = edits.filter(|edit| edit.has(&Property::File));
+    let moves = moved.filter_map(|edit| Some(matching.pools.file_ids(edit.kept()?)));
+
+    let mut substitutes = Vec::new();
+    for ids in moves.unique() {
+        let site = Site::of(ids.map(ElementId::File));
+        substitutes.extend(Edit::new(site, file_changes(matching, ids)));
     }
     substitutes
 }

@@ -21,8 +21,6 @@ mod memory;
 
 pub use edit::{Edit, Site, SitedChange};
 pub use fields::field_changes;
-use foldhash::HashMap;
-use itertools::Itertools;
 pub use memory::{Earlier, Memory};
 pub use types::oneof_membership;
 pub use values::{default_texts, enum_default_texts, enum_type};
@@ -46,8 +44,20 @@ pub struct Diff<'a> {
     pub enum_users: Vec<OldNew<MessageId>>,
     /// The fields and methods whose type is not a version of their old one.
     pub replacements: Vec<Replacement>,
-    /// How the messages in [`Self::replacements`] differ from those that they replace.
-    pub substitutes: HashMap<OldNew<Target>, TypeDiff<'a>>,
+    /// How the types in [`Self::replacements`] differ from those that they replace.
+    pub substitutes: Vec<Substitute<'a>>,
+    /// How the files that declarations moved to differ from those that they left. The options of a
+    /// file often apply to all that it declares.
+    pub file_substitutes: Vec<Edit>,
+}
+
+/// A type that takes the place of another one, without being a version of it.
+#[derive(Debug)]
+pub struct Substitute<'a> {
+    /// The types of the first [`Replacement`] that leads to these two, directly or through fields.
+    pub outermost: OldNew<Target>,
+    /// How the two differ.
+    pub diff: TypeDiff<'a>,
 }
 
 /// The differences between two messages or enums.
@@ -98,27 +108,8 @@ impl<'a> Diff<'a> {
     /// Returns the differences of all messages and enums that are compared with each other, whether
     /// one is a version of the other or only replaces it.
     pub fn types_and_substitutes(&self) -> impl Iterator<Item = &TypeDiff<'a>> {
-        let replaced = self.replacements.iter();
-        let substitutes = replaced.filter_map(|replaced| self.substitutes.get(&replaced.types));
-        self.types
-            .iter()
-            .chain(substitutes.unique_by(|types| types.ids))
-    }
-
-    /// Returns the changes of the fields and methods that no longer use a type, by that type.
-    pub fn former_uses(&self) -> HashMap<ElementId, Vec<SitedChange<'_>>> {
-        let mut uses: HashMap<ElementId, Vec<SitedChange<'_>>> = HashMap::default();
-        for Replacement {
-            site,
-            change,
-            types,
-        } in &self.replacements
-        {
-            if let Some(old_type) = ElementId::from_target(types.old) {
-                uses.entry(old_type).or_default().push((*site, change));
-            }
-        }
-        uses
+        let substitutes = self.substitutes.iter().map(|substitute| &substitute.diff);
+        self.types.iter().chain(substitutes)
     }
 
     /// Returns the field or enum value that an edit is about, in each version that has it.

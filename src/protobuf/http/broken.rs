@@ -18,10 +18,10 @@ pub struct BrokenRoutes {
     /// The lost routes, and those that are new instead: `POST /v1/orders/{id}, body: order`. A
     /// route is on both sides if it only names a field that is gone.
     pub routes: OldNew<Vec<String>>,
-    /// Whether one of them cannot be read.
+    /// Whether one of the new ones cannot be read.
     pub is_malformed: bool,
-    /// What happens to one request. `None` if only malformed routes are lost.
-    pub consequence: Option<String>,
+    /// What happens to one request.
+    pub consequence: String,
 }
 
 /// Compares the routes of two versions of a method. Returns `None` if every request that worked
@@ -34,34 +34,26 @@ pub fn broken_routes(pools: OldNew<&Pool>, methods: OldNew<ElementId>) -> Option
         return None;
     }
     let bindings = declarations.map(bindings);
-    let new_texts: HashSet<String> = bindings.new.iter().map(Binding::to_string).collect();
     let new_routes = resolve_all(pools.new, declarations.new, &bindings.new);
 
     let mut lost = Vec::new();
     let mut kept_texts = HashSet::default();
     let mut consequence = None;
     for binding in &bindings.old {
-        let is_kept = match binding {
-            Binding::Malformed(text) => new_texts.contains(text),
-            Binding::Valid(route) => {
-                let route = ResolvedRoute::new(pools.old, declarations.old, route);
-                let broken = first_broken_request(&route, &new_routes);
-                if let Some(broken) = &broken {
-                    consequence
-                        .get_or_insert_with(|| broken.describe(&pools.old.full_name(methods.old)));
-                }
-                broken.is_none()
-            }
-        };
-        if is_kept {
+        // Nobody knows which requests a malformed route got, so none can be shown to break.
+        let Binding::Valid(route) = binding else {
             kept_texts.insert(binding.to_string());
-        } else {
-            lost.push(binding);
-        }
+            continue;
+        };
+        let route = ResolvedRoute::new(pools.old, declarations.old, route);
+        let Some(broken) = first_broken_request(&route, &new_routes) else {
+            kept_texts.insert(binding.to_string());
+            continue;
+        };
+        consequence.get_or_insert_with(|| broken.describe(&pools.old.full_name(methods.old)));
+        lost.push(binding);
     }
-    if lost.is_empty() {
-        return None;
-    }
+    let consequence = consequence?;
 
     let instead: Vec<&Binding> = bindings
         .new
@@ -69,10 +61,7 @@ pub fn broken_routes(pools: OldNew<&Pool>, methods: OldNew<ElementId>) -> Option
         .filter(|binding| !kept_texts.contains(&binding.to_string()))
         .collect();
     Some(BrokenRoutes {
-        is_malformed: lost
-            .iter()
-            .chain(&instead)
-            .any(|binding| binding.is_malformed()),
+        is_malformed: instead.iter().any(|binding| binding.is_malformed()),
         routes: OldNew {
             old: lost.iter().map(ToString::to_string).collect(),
             new: instead.iter().map(ToString::to_string).collect(),
@@ -81,14 +70,14 @@ pub fn broken_routes(pools: OldNew<&Pool>, methods: OldNew<ElementId>) -> Option
     })
 }
 
-/// Whether the new version of a method has a binding that cannot be read, and that the old version
-/// did not have. Nobody knows whether that is a harmless new route.
-pub fn gains_malformed_route(pools: OldNew<&Pool>, methods: OldNew<ElementId>) -> bool {
+/// Whether only one version of a method has some binding that cannot be read. Nobody knows whom
+/// that affects.
+pub fn changes_malformed_route(pools: OldNew<&Pool>, methods: OldNew<ElementId>) -> bool {
     let Some(declarations) = declarations(pools, methods) else {
         return false;
     };
     let malformed = declarations.map(malformed_texts);
-    !malformed.new.is_subset(&malformed.old)
+    malformed.old != malformed.new
 }
 
 fn malformed_texts(method: &Method) -> HashSet<String> {

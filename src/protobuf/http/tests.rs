@@ -3,7 +3,7 @@
 use itertools::Itertools;
 
 use super::template::PathTemplate;
-use super::{broken_routes, fields_without_json_name, gains_malformed_route, shadowed_routes};
+use super::{broken_routes, changes_malformed_route, fields_without_json_name, shadowed_routes};
 use crate::model::OldNew;
 use crate::protobuf::link::{Declarations, link};
 use crate::protobuf::schema::{ElementId, Pool, ServiceId};
@@ -145,13 +145,13 @@ fn a_broken_route_is_shown_with_a_request() {
     for (old, new, expected) in cases {
         let pools = OldNew { old, new }.map(one_method);
         let broken = broken_routes(pools.as_ref(), [FIRST_METHOD; 2].into());
-        let consequence = broken.map(|broken| broken.consequence.unwrap_or_default());
+        let consequence = broken.map(|broken| broken.consequence);
         assert_eq!(consequence.as_deref(), expected, "{old} to {new}");
     }
 }
 
 #[test]
-fn only_a_new_malformed_binding_is_gained() {
+fn malformed_bindings_only_count_if_they_change() {
     let too_many = format!(
         "get: '/a' {}",
         "additional_bindings { get: '/b' } ".repeat(100)
@@ -170,12 +170,12 @@ fn only_a_new_malformed_binding_is_gained() {
         ("get: '/a'", "get: '/a' put: '/a'", true),
         ("get: '/a'", &too_many, true),
         ("get: 'a'", "get: 'a'", false),
-        ("get: 'a'", "get: '/a'", false),
+        ("get: 'a'", "get: '/a'", true),
     ];
     for (old, new, expected) in cases {
         let pools = OldNew { old, new }.map(one_method);
-        let gains = gains_malformed_route(pools.as_ref(), [FIRST_METHOD; 2].into());
-        assert_eq!(gains, expected, "{old} to {new}");
+        let changes = changes_malformed_route(pools.as_ref(), [FIRST_METHOD; 2].into());
+        assert_eq!(changes, expected, "{old} to {new}");
     }
 }
 

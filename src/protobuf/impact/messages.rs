@@ -7,7 +7,7 @@ use foldhash::{HashMap, HashSet};
 use super::Impacts;
 use super::fields::in_map_entry;
 use crate::model::{Impact, WriterReader, to_u32};
-use crate::protobuf::schema::{Field, Message, MessageId, Oneof, Target, is_short_for};
+use crate::protobuf::schema::{Field, Message, MessageId, Oneof, Target};
 
 impl Impacts<'_> {
     /// Returns the worst outcome for any value of the writer's field that is read as the reader's
@@ -104,8 +104,8 @@ impl Impacts<'_> {
             return None;
         }
 
-        let WriterReader { writer, reader } = self.pools.get(ids).map(|message| &*message.name);
-        if is_short_for(writer, reader) || is_short_for(reader, writer) {
+        let versions = ids.map(Target::Message).versions(self.direction);
+        if self.matching.are_versions(versions) {
             Some(Impact::None)
         } else {
             Some(Impact::Lost)

@@ -28,8 +28,11 @@ mod files;
 mod leftovers;
 mod trees;
 mod roots;
+mod scopes;
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
+
+use foldhash::HashSet;
 
 pub use members::{Member, Members};
 pub use oneofs::oneof_pairs;
@@ -38,6 +41,7 @@ pub use places::Coverage;
 use places::Places;
 pub use prefixes::without_name_of;
 pub use roots::former_root;
+use scopes::omissible_scopes;
 
 use super::schema::{ElementId, FileId, MessageId, Pool, ServiceId, Target, is_short_for};
 use crate::model::OldNew;
@@ -66,6 +70,8 @@ pub struct Matching<'p> {
     shared_pools: OldNew<&'p Arc<Pool>>,
     places: Places<'p>,
     types: TypePairs,
+    /// The result of [`omissible_scopes`], once it was needed.
+    omissible_scopes: OnceLock<HashSet<String>>,
 }
 
 /// Why a matching says less than it should.
@@ -133,7 +139,9 @@ impl<'p> Matching<'p> {
             message.is_some_and(|id| pool.is_incomplete(id))
         });
         if is_unknown.old || is_unknown.new {
-            return is_short_for(names.old, names.new) || is_short_for(names.new, names.old);
+            return names.old == names.new
+                || (is_unknown.old && self.may_abbreviate(names.old, names.new))
+                || (is_unknown.new && self.may_abbreviate(names.new, names.old));
         }
         names.old == names.new && types.are_same_kind()
     }
@@ -180,6 +188,18 @@ impl<'p> Matching<'p> {
             return Some(MatchingGap::NothingInCommon);
         }
         None
+    }
+
+    /// Whether a name that cannot be resolved may mean the same as a longer one. A file can only
+    /// leave out parts of its own package: `Status` is not `google.rpc.Status` in `shop`.
+    fn may_abbreviate(&self, short: &str, long: &str) -> bool {
+        if !is_short_for(short, long) {
+            return false;
+        }
+        let omitted = &long[..long.len() - short.len()];
+        self.omissible_scopes
+            .get_or_init(|| omissible_scopes(self.pools))
+            .contains(omitted)
     }
 
     fn is_same_ignored_type(&self, types: OldNew<Target>) -> bool {

@@ -1,5 +1,7 @@
 //! Matches two root messages, and the types that they reach.
 
+use std::sync::OnceLock;
+
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
@@ -54,6 +56,7 @@ impl<'p> Matching<'p> {
             shared_pools: schemas.map(Schema::pool),
             places,
             types,
+            omissible_scopes: OnceLock::new(),
         }
     }
 }

@@ -1,6 +1,7 @@
 //! Matches everything that two sets of files declare, from the strongest evidence to the weakest.
 
 use std::collections::BTreeMap;
+use std::sync::OnceLock;
 
 use foldhash::HashSet;
 use itertools::Itertools;
@@ -81,6 +82,7 @@ impl<'p> Matching<'p> {
             shared_pools: files.map(FileSet::pool),
             places,
             types,
+            omissible_scopes: OnceLock::new(),
         }
     }
 }

@@ -76,12 +76,17 @@ impl<'s, 'p> UseSearch<'s, 'p> {
             .zip(ids)
             .map(|(pool, id)| &pool[pool.with_extensions(id)]);
 
-        for new in &messages.new.fields {
-            if new.target == Target::Scalar {
-                continue;
-            }
-            if let Some(old) = messages.old.field(new.number) {
-                self.follow_field(pools.used_types(OldNew { old, new }));
+        let mut new_fields = messages.new.fields.iter();
+        if new_fields.all(|field| field.target == Target::Scalar) {
+            return;
+        }
+        let Some(members) = Members::of_both(pools, ids.map(Target::Message)) else {
+            return;
+        };
+
+        for pair in members.pairs(self.places) {
+            if let Some(fields) = pair.map(|member| member?.field).both() {
+                self.follow_field(pools.used_types(fields));
             }
         }
     }

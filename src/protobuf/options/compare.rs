@@ -4,23 +4,18 @@ use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use itertools::Itertools;
-use sha2::{Digest as _, Sha256};
 
 use super::OptionValue;
 use super::definitions::{OptionDefinitions, without_parentheses};
 use super::features::{self, InheritedFeatures, ONLY_FOR_COMPILERS, RESOLVED_BY_LINKER};
 use super::formats::is_portable;
+use super::implied::implied_value;
 use super::names::{CustomOptionNames, OptionPlace};
 use super::read::{name_of, read_option};
 use crate::model::{Change, OldNew, Property};
 use crate::protobuf::descriptor::options::{OptionTarget, WrittenOption};
 use crate::protobuf::schema::{ElementId, FileFormat, Pool};
-
-/// How many characters of a value are shown.
-const MAX_SHOWN_CHARS: usize = 1_000;
-
-/// How many bytes of its hash stand for the rest of a longer value.
-const HASH_BYTES: usize = 8;
+use crate::wording::shorten_value;
 
 /// The options that differ, by name, each with its values as they are shown.
 type ChangedOptions = BTreeMap<String, OldNew<Option<String>>>;
@@ -53,7 +48,7 @@ pub fn changes(pools: OldNew<&Pool>, declarations: OldNew<ElementId>) -> Vec<Cha
 
     let mut changes = Vec::with_capacity(differing.len());
     for (name, values) in differing {
-        let values = values.map(|value| value.map(shorten));
+        let values = values.map(|value| value.map(shorten_value));
         changes.push(Change::optional(Property::option(&name), values));
     }
     changes
@@ -110,10 +105,23 @@ impl<'p> OptionComparison<'p> {
                 changed.extend(self.compare_features(values));
             } else if values.old != values.new {
                 let shown = values.map(|values| show(&name, &values));
-                changed.insert(name, shown);
+                if !self.only_spells_out(&name, &shown) {
+                    changed.insert(name, shown);
+                }
             }
         }
         changed
+    }
+
+    /// Whether only one version sets an option of a file, to the value that the other one implies.
+    fn only_spells_out(&self, name: &str, shown: &OldNew<Option<String>>) -> bool {
+        let (value, place) = match (&shown.old, &shown.new) {
+            (Some(value), None) => (value, self.places.new),
+            (None, Some(value)) => (value, self.places.old),
+            _ => return false,
+        };
+        let file = &place.pool[place.pool.file(place.declaration)];
+        implied_value(name, file).as_ref() == Some(value)
     }
 
     /// Sorts statements or records by the option that they set.
@@ -218,7 +226,7 @@ fn compare_extension_ranges<'p>(
             old: by_range.old.remove(range).unwrap_or_default(),
             new: by_range.new.remove(range).unwrap_or_default(),
         };
-        let starts = shorten(range.to_owned());
+        let starts = shorten_value(range.to_owned());
         for (name, values) in comparison.compare(&parts) {
             let values = values.map(|value| Some(format!("from {starts}: {}", value?)));
             let in_all_ranges = changed.entry(format!("extensions.{name}")).or_default();
@@ -261,17 +269,4 @@ fn show(option: &str, values: &[OptionValue]) -> Option<String> {
 /// Whether a string can be shown without quotes.
 fn is_legible(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_graphic())
-}
-
-/// Cuts a long value, and appends a hash of all of it, so that different values stay different.
-fn shorten(value: String) -> String {
-    let Some((end, _)) = value.char_indices().nth(MAX_SHOWN_CHARS) else {
-        return value;
-    };
-    let digest = Sha256::digest(&value);
-    let hash = digest[..HASH_BYTES]
-        .iter()
-        .map(|byte| format!("{byte:02x}"))
-        .join("");
-    format!("{}… (sha256 {hash})", &value[..end])
 }

@@ -65,6 +65,8 @@ pub fn meaning(option: &str) -> OptionMeaning {
         | "(validate.required)"
         | "(validate.disabled)"
         | "(validate.ignored)" => OptionMeaning::Validation,
+        // It defines a rule, so it affects the fields that use the rule, and not its own.
+        "(buf.validate.predefined)" => OptionMeaning::Unknown,
         _ if option.starts_with("(buf.validate.") => OptionMeaning::Validation,
         _ if is_documentation(option) => OptionMeaning::Harmless,
         _ => OptionMeaning::Unknown,

@@ -11,6 +11,7 @@
 //! | `definitions` | the names, numbers and types of options |
 //! | `names` | the spellings of the name of a custom option |
 //! | `features` | features, and the values that declarations inherit |
+//! | `implied` | the values that follow from the package of a file |
 //! | `formats` | what cannot be compared between a source and a descriptor |
 
 mod value;
@@ -19,6 +20,7 @@ mod text;
 mod encoded;
 mod read;
 mod features;
+mod implied;
 mod names;
 mod formats;
 mod compare;

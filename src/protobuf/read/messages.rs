@@ -36,49 +36,28 @@ pub(super) fn compare_messages<'a>(
     let pair = reading.messages(extended);
 
     let mut found = MessageClaims::default();
-    let indices = notable_fields(&pair);
-    compare_members(reading, &pair, &indices, &mut found);
-    found
-        .claims
-        .extend(compare_in_json(reading, &pair, &indices));
+    compare_members(reading, &pair, &mut found);
+    found.claims.extend(compare_in_json(reading, &pair));
 
     // The key and the value of a map belong to its field.
     for type_use in std::mem::take(&mut found.uses) {
-        let Some(entries) = type_use.fields.fields.map(Field::map_entry).both() else {
-            found.uses.push(type_use);
-            continue;
-        };
-        let entries = reading.messages(entries);
-        compare_members(reading, &entries, &notable_fields(&entries), &mut found);
-    }
-    found
-}
-
-/// Returns the indices of the reader's fields that a rule may have something to say about. Most
-/// fields have a scalar type and are the same in the writer.
-fn notable_fields(pair: &MessagePair<'_>) -> Vec<u32> {
-    let mut indices = Vec::new();
-    for index in pair.reader_indices() {
-        let read = pair.reader_field(index);
-        let written = pair.messages.writer.field(read.number);
-        if read.target != Target::Scalar || written != Some(read) {
-            indices.push(index);
+        match type_use.fields.fields.map(Field::map_entry).both() {
+            Some(entries) => compare_members(reading, &reading.messages(entries), &mut found),
+            None => found.uses.push(type_use),
         }
     }
-    indices
+    found
 }
 
 fn compare_members<'a>(
     reading: &mut Reading<'a>,
     pair: &MessagePair<'a>,
-    indices: &[u32],
     found: &mut MessageClaims<'a>,
 ) {
     // Of a message from a missing import, only the extension fields are known.
     let is_incomplete = reading.pools.has_incomplete(pair.ids);
-    let indices = indices
-        .iter()
-        .copied()
+    let indices = pair
+        .reader_indices()
         .filter(|index| !is_incomplete || pair.reader_field(*index).is_extension());
 
     for index in indices.clone() {
@@ -106,17 +85,16 @@ fn compare_members<'a>(
     }
 }
 
-fn compare_in_json(
-    reading: &Reading<'_>,
-    pair: &MessagePair<'_>,
-    indices: &[u32],
-) -> Vec<ProtobufClaim> {
+fn compare_in_json(reading: &Reading<'_>, pair: &MessagePair<'_>) -> Vec<ProtobufClaim> {
     if let Some(claim) = json_form_changed::check_messages(reading, pair) {
         return vec![claim];
     }
 
     let mut claims = json_form_changed::check_reused_names(reading, pair);
-    for fields in indices.iter().filter_map(|index| pair.by_number(*index)) {
+    for fields in pair
+        .reader_indices()
+        .filter_map(|index| pair.by_number(index))
+    {
         claims.extend(json_name_changed::check(reading, pair, &fields));
     }
     claims

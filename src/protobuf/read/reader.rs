@@ -14,7 +14,7 @@ use super::messages::{
 use super::replaced::{InnerClaims, TypeUser};
 use crate::model::{Direction, Levels, OldNew, WriterReader};
 use crate::protobuf::claim::{ComparisonRequest, FieldPair, ProtobufClaim, Reading, Renames};
-use crate::protobuf::diff::Diff;
+use crate::protobuf::diff::{Diff, Edit, TypeDiff};
 use crate::protobuf::impact::ImpactDepth;
 use crate::protobuf::matching::{Coverage, Members};
 use crate::protobuf::rules::{
@@ -99,8 +99,9 @@ impl<'a> DiffReader<'a> {
         self.claims
             .extend(root_message_changed::check(&mut self.reading));
 
-        let edited = diff.types.iter().map(|types| types.ids);
-        let edited = edited.filter_map(|ids| ids.map(Target::message).both());
+        let edited = diff.types.iter();
+        let edited = edited.filter(|types| !only_gains_optional_fields(diff, types));
+        let edited = edited.filter_map(|types| types.ids.map(Target::message).both());
         for ids in edited.chain(diff.enum_users.iter().copied()).unique() {
             self.read_versions(self.reading.roles(ids));
         }
@@ -284,4 +285,22 @@ impl<'a> DiffReader<'a> {
 fn edited_enums(diff: &Diff<'_>) -> impl Iterator<Item = OldNew<EnumId>> {
     let types = diff.types.iter();
     types.filter_map(|types| types.ids.map(Target::enumeration).both())
+}
+
+/// Whether a message only has new fields that writers may leave out. That is the most common edit,
+/// and no reader minds it.
+fn only_gains_optional_fields(diff: &Diff<'_>, types: &TypeDiff<'_>) -> bool {
+    let Some(message) = types.ids.new.message() else {
+        return false;
+    };
+    // The edits of what third parties declare are not listed: their messages and their extensions.
+    if types.edits.is_empty() || diff.pools.new[message].extensible {
+        return false;
+    }
+
+    let adds_optional_field = |edit: &Edit| {
+        let field = edit.added().and_then(|id| diff.pools.new.field(id));
+        field.is_some_and(|field| !field.is_required)
+    };
+    types.edits.iter().all(adds_optional_field)
 }

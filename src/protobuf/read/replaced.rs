@@ -4,8 +4,6 @@
 use std::cmp::Reverse;
 use std::sync::Arc;
 
-use sha2::{Digest as _, Sha256};
-
 use crate::model::{Change, Description, Impact, Levels, OldNew, Property, Rule};
 use crate::protobuf::claim::{Context, FieldPair, ProtobufClaim, Reading};
 use crate::protobuf::diff::{Replacement, Site};
@@ -13,9 +11,6 @@ use crate::protobuf::example::ProtobufEvidence;
 use crate::protobuf::rules::not_compared;
 use crate::protobuf::schema::{Aspect, ElementId, Target};
 use crate::wording::simple_name;
-
-/// How many changes inside a type are listed. A hash stands for the others.
-const MAX_LISTED_CHANGES: usize = 10;
 
 /// The field or method whose type was replaced.
 #[derive(Clone)]
@@ -103,12 +98,7 @@ impl InnerClaims {
 
     /// Sums up claims of one rule. Returns `None` if there are none.
     pub(super) fn of_all(claims: Vec<ProtobufClaim>) -> Option<Self> {
-        let mut changes: Vec<Change> = claims.iter().flat_map(changes_inside).collect();
-        if changes.len() > MAX_LISTED_CHANGES {
-            let others = changes.split_off(MAX_LISTED_CHANGES);
-            changes.push(hash_of(&others));
-        }
-
+        let changes = Change::abridge(claims.iter().flat_map(changes_inside).collect());
         let worst = claims
             .into_iter()
             .min_by_key(|claim| Reverse(claim.impact))?;
@@ -131,20 +121,6 @@ impl InnerClaims {
 fn changes_inside(claim: &ProtobufClaim) -> impl Iterator<Item = Change> {
     let changes = claim.changes.iter();
     changes.map(|change| change.inside(claim.element.clone()))
-}
-
-/// Returns a change that stands for many others, and differs if one of them does.
-fn hash_of(changes: &[Change]) -> Change {
-    let mut hasher = Sha256::new();
-    for change in changes {
-        hasher.update(format!("{change}\n"));
-    }
-    let hash = hasher.finalize();
-    let start = u32::from_be_bytes([hash[0], hash[1], hash[2], hash[3]]);
-    Change::added(
-        Property::Content,
-        format!("{} more ({start:08x})", changes.len()),
-    )
 }
 
 fn describe(

@@ -9,13 +9,11 @@ use super::prelude::*;
 pub static RULE: Rule = rule!(ENUM_REMOVED, Api, "an enum was removed");
 
 pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
-    let mut former_uses = diff.former_uses();
     for (edit, _) in diff.changes_of(Property::Name) {
         if let Some(old @ ElementId::Enum(_)) = edit.site.declarations.old {
             let changes = edit.changes_among(&IDENTITY);
             let claim = Claim::about(&RULE, diff.pools, edit.site, changes, describe);
-            let consequences = former_uses.remove(&old).unwrap_or_default();
-            claims.add_covering(claim.named(diff.pools.old.full_name(old)), consequences);
+            claims.add(claim.named(diff.pools.old.full_name(old)));
         }
     }
 }

@@ -13,8 +13,7 @@ pub static RULE: Rule = rule!(
 
 pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
     for types in diff
-        .types
-        .iter()
+        .types_and_substitutes()
         .filter(|types| types.members.new.is_enum())
     {
         for edit in &types.edits {

@@ -95,7 +95,7 @@ fn messages_that_lose_names(diff: &Diff<'_>) -> HashSet<Target> {
 fn describe_routes(context: &Context<'_, '_>, broken: &BrokenRoutes) -> Description {
     let keep = "keep the old route, as one of `additional_bindings` if you like, \
                 and the fields that it names";
-    let correct = "correct the route; if that is what this change does, accept it";
+    let correct = "correct the new route";
     let subject = format!("an HTTP route of `{}`", context.element);
 
     let mut description = if broken.is_malformed {
@@ -105,7 +105,7 @@ fn describe_routes(context: &Context<'_, '_>, broken: &BrokenRoutes) -> Descript
     } else {
         Description::new(format!("{subject} changed"), keep)
     };
-    description.consequence.clone_from(&broken.consequence);
+    description.consequence = Some(broken.consequence.clone());
 
     let routes = broken.routes.as_ref();
     description

@@ -5,6 +5,7 @@
 use std::cell::LazyCell;
 
 use foldhash::HashMap;
+use itertools::Itertools;
 
 use super::prelude::*;
 use crate::protobuf::schema::FileId;
@@ -17,7 +18,8 @@ pub(super) const IDENTITY: [Property; 3] = [Property::Name, Property::Parent, Pr
 
 pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
     let added_by_shape = LazyCell::new(|| added_by_shape(diff));
-    let mut former_uses = diff.former_uses();
+    let replacements = diff.replacements.iter();
+    let by_types = replacements.into_group_map_by(|replacement| replacement.types);
 
     for (edit, _) in diff.changes_of(Property::Name) {
         let Some(ElementId::Message(old)) = edit.site.declarations.old else {
@@ -45,10 +47,16 @@ pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
             claim = claim.concerning(Concern::Root);
         }
 
-        let mut consequences = former_uses
-            .remove(&ElementId::Message(old))
-            .unwrap_or_default();
-        consequences.extend(lookalike.into_iter().flat_map(Edit::sited_changes));
+        // If it was renamed, that explains the new message, and why others use that instead.
+        let mut consequences = Vec::new();
+        if let Some(addition) = lookalike
+            && let Some(new) = addition.added().and_then(ElementId::message)
+        {
+            consequences.extend(addition.sited_changes());
+            let uses = by_types.get(&OldNew { old, new }.map(Target::Message));
+            let uses = uses.into_iter().flatten();
+            consequences.extend(uses.map(|replacement| (replacement.site, &replacement.change)));
+        }
         claims.add_covering(claim, consequences);
     }
 }

@@ -2,8 +2,10 @@
 //!
 //! `OPTION_CHANGED.md` explains it to users.
 
+use foldhash::HashMap;
+
 use super::prelude::*;
-use crate::protobuf::diff::TypeDiff;
+use crate::protobuf::descriptor::options::Behaviors;
 use crate::protobuf::http;
 use crate::protobuf::options::OptionMeaning;
 
@@ -17,9 +19,6 @@ pub static RULE: Rule = rule!(
 const HELP: &str = "find out what it means for the programs that use the schema; \
                     if it hurts none of them, accept the change";
 
-/// How many options inside the type that replaces another one are reported.
-const MAX_INNER_CHANGES: usize = 10;
-
 /// Claims the changes of options that no other rule understands.
 pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
     for edit in diff.edits() {
@@ -30,31 +29,45 @@ pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
         }
     }
 
+    for edit in &diff.file_substitutes {
+        for change in unknown_options(edit) {
+            claims.add(diff.claim(&RULE, edit, change, describe_move));
+        }
+    }
+
+    let inner_changes = changes_inside_substitutes(diff);
     for replacement in &diff.replacements {
-        let Some(substitute) = diff.substitutes.get(&replacement.types) else {
-            continue;
-        };
-        for change in unknown_inside(diff, substitute, claims) {
-            claims.add(claim(diff.pools, replacement.site, change));
+        for change in inner_changes.get(&replacement.types).into_iter().flatten() {
+            claims.add(claim(diff.pools, replacement.site, change.clone()));
         }
     }
 }
 
-/// Returns the first changes of unknown options between a type and the one that replaces it.
-fn unknown_inside(diff: &Diff<'_>, substitute: &TypeDiff<'_>, claims: &Claims<'_>) -> Vec<Change> {
-    let mut changes = Vec::new();
-    for edit in &substitute.edits {
-        for (change, meaning) in edit.option_changes() {
-            if meaning != OptionMeaning::Unknown || claims.understands(edit.site, change) {
-                continue;
-            }
-            changes.push(change.inside(edit.site.element(diff.pools)));
-            if changes.len() == MAX_INNER_CHANGES {
-                return changes;
+/// Returns the changes of unknown options inside the types that replace others, by the types of the
+/// replacement.
+fn changes_inside_substitutes(diff: &Diff<'_>) -> HashMap<OldNew<Target>, Vec<Change>> {
+    let mut by_types: HashMap<OldNew<Target>, Vec<Change>> = HashMap::default();
+    for substitute in &diff.substitutes {
+        let changes = by_types.entry(substitute.outermost).or_default();
+        for edit in &substitute.diff.edits {
+            for change in unknown_options(edit) {
+                changes.push(change.inside(edit.site.element(diff.pools)));
             }
         }
     }
-    changes
+    by_types
+        .into_iter()
+        .map(|(types, changes)| (types, Change::abridge(changes)))
+        .collect()
+}
+
+/// Returns the changes of the options that no rule looks at.
+fn unknown_options(edit: &Edit) -> impl Iterator<Item = &Change> {
+    let behaviors = Property::option(Behaviors::OPTION_NAME);
+    edit.option_changes()
+        .filter(|(_, meaning)| *meaning == OptionMeaning::Unknown)
+        .map(|(change, _)| change)
+        .filter(move |change| change.property != behaviors)
 }
 
 fn is_unknown(diff: &Diff<'_>, edit: &Edit, meaning: OptionMeaning) -> bool {
@@ -62,7 +75,7 @@ fn is_unknown(diff: &Diff<'_>, edit: &Edit, meaning: OptionMeaning) -> bool {
         OptionMeaning::Unknown => true,
         OptionMeaning::Route => edit
             .kept()
-            .is_some_and(|methods| http::gains_malformed_route(diff.pools, methods)),
+            .is_some_and(|methods| http::changes_malformed_route(diff.pools, methods)),
         _ => false,
     }
 }
@@ -72,6 +85,15 @@ pub(super) fn claim(pools: OldNew<&Pool>, site: Site, change: Change) -> Protobu
     Claim::about(&RULE, pools, site, vec![change], |context| {
         context.describe_change(HELP)
     })
+}
+
+fn describe_move(context: &mut Context<'_, '_>) -> Description {
+    let mut description = context.describe_change(HELP);
+    if let Some(former) = context.site.declarations.old {
+        let former = &context.pools.old[context.pools.old.file(former)].name;
+        description.message += &format!(", for the declarations that came from `{former}`");
+    }
+    description
 }
 
 /// Shows both values of an attribute of Avro.

@@ -8,8 +8,10 @@ use super::prelude::*;
 pub static RULE: Rule = rule!(PRESENCE_CHANGED, Risk, "a field gained or lost presence");
 
 pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
-    for (edit, change) in diff.changes_of(Property::Presence) {
-        claims.add(diff.claim(&RULE, edit, change, describe));
+    for edit in diff.types_and_substitutes().flat_map(|types| &types.edits) {
+        if let Some(change) = edit.change(&Property::Presence) {
+            claims.add(diff.claim(&RULE, edit, change, describe));
+        }
     }
 }
 

@@ -234,8 +234,11 @@ fn option_changes(pools: OldNew<&Pool>, site: Site, edit: Option<&Edit>) -> Vec<
     else {
         return Vec::new();
     };
-    let values =
-        options.map(|options| Some(wording::shorten(options?.read().get(name).to_string())));
+    let values = options.map(|options| {
+        Some(wording::shorten_value(
+            options?.read().get(name).to_string(),
+        ))
+    });
     vec![Change::optional(Property::option(name), values)]
 }
 
