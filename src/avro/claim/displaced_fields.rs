@@ -11,7 +11,12 @@ use crate::model::{Change, Claim, Concern, Impact, OldNew, Property};
 
 /// Returns a claim for each field that both versions have, and that is displaced in the new one.
 pub(super) fn find(schemas: OldNew<&AvroSchema>) -> Vec<Claim<AvroSite>> {
-    let mut records = schemas.new.types.iter().filter(has_aliases).peekable();
+    let mut records = schemas
+        .new
+        .types
+        .iter()
+        .filter(|new| has_aliases(new))
+        .peekable();
     if records.peek().is_none() {
         return Vec::new();
     }
@@ -29,7 +34,7 @@ pub(super) fn find(schemas: OldNew<&AvroSchema>) -> Vec<Claim<AvroSite>> {
     claims
 }
 
-fn has_aliases(record: &&AvroType) -> bool {
+fn has_aliases(record: &AvroType) -> bool {
     let mut fields = record.kind.fields().iter();
     fields.any(|field| !field.aliases.is_empty())
 }

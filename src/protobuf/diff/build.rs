@@ -227,8 +227,8 @@ fn file_substitutes<'e>(
     matching: &Matching<'_>,
     edits: impl Iterator<Item = &'e Edit>,
 ) -> Vec<Edit> {
-    let moved = edits.filter(|edit| edit.has(&Property::File));
-    let moves = moved.filter_map(|edit| Some(matching.pools.file_ids(edit.kept()?)));
+    let relocated = edits.filter(|edit| edit.has(&Property::File));
+    let moves = relocated.filter_map(|edit| Some(matching.pools.file_ids(edit.kept()?)));
 
     let mut substitutes = Vec::new();
     for ids in moves.unique() {

@@ -91,7 +91,8 @@ fn describe_move(context: &mut Context<'_, '_>) -> Description {
     let mut description = context.describe_change(HELP);
     if let Some(former) = context.site.declarations.old {
         let former = &context.pools.old[context.pools.old.file(former)].name;
-        description.message += &format!(", for the declarations that came from `{former}`");
+        let change = &description.message;
+        description.message = format!("{change}, for the declarations that came from `{former}`");
     }
     description
 }
