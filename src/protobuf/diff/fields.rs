@@ -61,6 +61,8 @@ impl FieldComparison<'_> {
         changes.compare(Property::Number, number, &new.number);
         if *is_repeated != new.is_repeated || *is_required != new.is_required {
             changes.add(Property::Label, self.fields.map(values::label).map(Some));
+        } else if *is_map {
+            self.compare_labels_in_map();
         }
 
         let is_same_scalar = *target == Target::Scalar && *kind == new.kind;
@@ -128,6 +130,21 @@ impl FieldComparison<'_> {
         let pools = self.matching.pools;
         self.changes
             .compare_options(pools, self.ids, options, &new.options);
+    }
+
+    /// In a descriptor, the key and the value of a map can inherit that they are required.
+    fn compare_labels_in_map(&mut self) {
+        let Some(entries) = self.fields.map(Field::map_entry).both() else {
+            return;
+        };
+        let OldNew { old, new } = self.matching.pools.get(entries);
+        for (old, new) in old.fields.iter().zip(&new.fields) {
+            if old.is_required != new.is_required {
+                let labels = OldNew { old, new }.map(values::label);
+                self.changes.add(Property::Label, labels.map(Some));
+                return;
+            }
+        }
     }
 
     fn compare_types(&mut self) {

@@ -86,7 +86,8 @@ fn an_added_field_breaks_nothing() {
 #[test]
 fn files_have_the_findings_of_all_topics() {
     let mut count = 0;
-    repeat(CASES, |random| {
+    // Rare cases, such as maps whose keys become required, need more than the usual number.
+    repeat(CASES.max(500), |random| {
         let files = versions(1 + random.below(7), random);
         if files.iter().any(|file| schema_of(file).is_none()) {
             return;
