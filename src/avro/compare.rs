@@ -47,7 +47,8 @@ pub fn compare(schemas: OldNew<&AvroSchema>, request: &AvroRequest<'_>) -> Vec<C
 /// Does the work of [`compare`] on the current thread.
 fn find_claims(schemas: OldNew<&AvroSchema>, request: &AvroRequest<'_>) -> Vec<Claim<AvroSite>> {
     let mut budget = AvroBudget::default();
-    let diff = AvroDiff::new(&AvroMatching::new(schemas, &mut budget), &mut budget);
+    let matching = AvroMatching::new(schemas, &mut budget);
+    let diff = AvroDiff::new(&matching, &mut budget);
 
     let mut claimer = AvroClaimer::new(schemas, &diff);
     let mut claims = Vec::new();
@@ -73,7 +74,7 @@ fn find_claims(schemas: OldNew<&AvroSchema>, request: &AvroRequest<'_>) -> Vec<C
         }
     }
 
-    claims.extend(claimer.claim_rest());
+    claims.extend(claimer.claim_rest(&matching));
     claims.extend(limits);
     if budget.is_exhausted() {
         claims.push(claim::limit_exceeded(schemas.new, None));

@@ -6,6 +6,7 @@ use super::leftovers::AvroLeftovers;
 use super::site::AvroSite;
 use super::{displaced_fields, unneeded_defaults};
 use crate::avro::diff::{AvroDiff, AvroFieldRename};
+use crate::avro::matching::AvroMatching;
 use crate::avro::resolve::{AvroReading, ChangeKey, Problem, ProblemKind};
 use crate::avro::schema::AvroSchema;
 use crate::model::{Change, Claim, Direction, OldNew, Property, WriterReader};
@@ -85,8 +86,11 @@ impl<'a> AvroClaimer<'a> {
 
     /// Returns the claims that are not about reading, in the order of the new version's text. They
     /// cover all changes that are left.
-    pub(in crate::avro) fn claim_rest(mut self) -> Vec<Claim<AvroSite>> {
-        let mut claims = displaced_fields::find(self.schemas);
+    pub(in crate::avro) fn claim_rest(
+        mut self,
+        matching: &AvroMatching<'_>,
+    ) -> Vec<Claim<AvroSite>> {
+        let mut claims = displaced_fields::find(matching);
         for (key, mut claim) in unneeded_defaults::find(self.schemas) {
             self.cover(&key, &mut claim);
             claims.push(claim);

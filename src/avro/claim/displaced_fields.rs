@@ -3,76 +3,66 @@
 //! Avro applies aliases before it looks at names. So a field that a record keeps gets nothing from
 //! old data, as soon as another field has its name as an alias.
 
-use foldhash::{HashMap, HashSet};
+use foldhash::HashMap;
 
 use super::site::{AvroCause, AvroSite};
+use crate::avro::matching::AvroMatching;
 use crate::avro::schema::{AvroField, AvroSchema, AvroType};
 use crate::model::{Change, Claim, Concern, Impact, OldNew, Property};
 
+/// The fields of a record, by their aliases.
+type FieldsByAlias<'a> = HashMap<&'a str, &'a AvroField>;
+
 /// Returns a claim for each field that both versions have, and that is displaced in the new one.
-pub(super) fn find(schemas: OldNew<&AvroSchema>) -> Vec<Claim<AvroSite>> {
-    let mut records = schemas
-        .new
-        .types
-        .iter()
-        .filter(|new| has_aliases(new))
-        .peekable();
-    if records.peek().is_none() {
-        return Vec::new();
-    }
-    let old_types = schemas.old.types.iter();
-    let old_by_name: HashMap<&str, &AvroType> = old_types
-        .filter_map(|old| Some((old.full_name()?, old)))
-        .collect();
+pub(super) fn find(matching: &AvroMatching<'_>) -> Vec<Claim<AvroSite>> {
+    // A record can be in many pairs, so its aliases are only collected once.
+    let aliases = matching.schemas.map(aliases_of_each_type);
 
     let mut claims = Vec::new();
-    for new in records {
-        if let Some(&old) = old_by_name.get(new.label()) {
-            claims.extend(find_in_record(OldNew { old, new }));
+    for pair in &matching.types {
+        let records = matching.schemas.types(pair.ids);
+        for fields in &pair.fields {
+            let old = &records.old.kind.fields()[fields.indices.old];
+            let new = &records.new.kind.fields()[fields.indices.new];
+
+            let was_displaced = aliases.old[pair.ids.old].contains_key(&*old.name);
+            if let Some(taker) = aliases.new[pair.ids.new].get(&*old.name)
+                && taker.name != new.name
+                && !was_displaced
+            {
+                claims.push(claim(records.new, OldNew { old, new }, taker));
+            }
         }
     }
     claims
 }
 
-fn has_aliases(record: &AvroType) -> bool {
-    let mut fields = record.kind.fields().iter();
-    fields.any(|field| !field.aliases.is_empty())
+/// Claims that `taker` gets the old values of another field of a `record`.
+fn claim(record: &AvroType, field: OldNew<&AvroField>, taker: &AvroField) -> Claim<AvroSite> {
+    let full_name = |field: &AvroField| format!("{}.{}", record.label(), field.name);
+    let alias = Change::added(Property::option("aliases"), &field.old.name);
+    let changes = vec![alias.inside(full_name(taker))];
+    let cause = AvroCause::Displaced {
+        taker: taker.name.to_string(),
+    };
+
+    let mut claim = cause.claim(
+        full_name(field.new),
+        changes,
+        OldNew::only_new(taker.offset),
+    );
+    // If the field has no default either, that is the same finding.
+    claim.concern = Concern::Identity;
+    claim.impact = Some(Impact::Lost);
+    claim
 }
 
-fn find_in_record(records: OldNew<&AvroType>) -> Vec<Claim<AvroSite>> {
-    let takers = records.map(fields_by_alias);
-    let old_fields = records.old.kind.fields().iter();
-    let old_names: HashSet<&str> = old_fields.map(|field| &*field.name).collect();
-
-    let mut claims = Vec::new();
-    for field in records.new.kind.fields() {
-        let name = &*field.name;
-        let Some(taker) = takers.new.get(name) else {
-            continue;
-        };
-        if taker.name == field.name || !old_names.contains(name) || takers.old.contains_key(name) {
-            continue;
-        }
-
-        let record = records.new.label();
-        let alias = Change::added(Property::option("aliases"), name);
-        let changes = vec![alias.inside(format!("{record}.{}", taker.name))];
-        let cause = AvroCause::Displaced {
-            taker: taker.name.to_string(),
-        };
-        let offsets = OldNew::only_new(taker.offset);
-
-        let mut claim = cause.claim(format!("{record}.{name}"), changes, offsets);
-        // If the field has no default either, that is the same finding.
-        claim.concern = Concern::Identity;
-        claim.impact = Some(Impact::Lost);
-        claims.push(claim);
-    }
-    claims
+fn aliases_of_each_type(schema: &AvroSchema) -> Vec<FieldsByAlias<'_>> {
+    schema.types.iter().map(fields_by_alias).collect()
 }
 
 /// If several fields have the same alias, Avro takes the last.
-fn fields_by_alias(record: &AvroType) -> HashMap<&str, &AvroField> {
+fn fields_by_alias(record: &AvroType) -> FieldsByAlias<'_> {
     let mut by_alias = HashMap::default();
     for field in record.kind.fields() {
         for alias in &field.aliases {

@@ -92,14 +92,14 @@ impl<'a> RootSearch<'a> {
         let only_lacks_root = errors
             .iter()
             .all(|error| error.kind == ErrorKind::UnknownRoot);
-        if only_lacks_root && let Some(schema) = self.find_under_former_name(input) {
+        if only_lacks_root && let Some(schema) = self.find_under_other_name(input) {
             return Ok(schema);
         }
         Err(errors)
     }
 
     /// Looks for the root in a version that has no message of its name.
-    fn find_under_former_name(&self, input: &Input) -> Option<StoredSchema> {
+    fn find_under_other_name(&self, input: &Input) -> Option<StoredSchema> {
         let name = self.name.as_deref()?;
         let start = self.start?.declarations().unwrap_or_default();
         let files = OldNew {
@@ -107,9 +107,9 @@ impl<'a> RootSearch<'a> {
             new: &*start,
         };
 
-        // Without a former name, the root is the version's only message, if it has only one.
-        let former_name = protobuf::former_root(files, name);
-        input.topic(former_name.as_deref()).ok()
+        // Without another name, the root is the version's only message, if it has only one.
+        let other_name = protobuf::former_root(files, name);
+        input.topic(other_name.as_deref()).ok()
     }
 }
 

@@ -184,24 +184,33 @@ fn changed_types(pools: OldNew<&Pool>, edit: &Edit, change: &Change) -> Option<O
     }
 }
 
-/// Compares the types that replace others with these, and so on with the types that replace others
-/// inside them. Each pair is compared once, up to [`MAX_SUBSTITUTED_MEMBERS`].
+/// Two types that are yet to become a [`Substitute`].
+struct PendingSubstitute {
+    types: OldNew<Target>,
+    outermost: OldNew<Target>,
+}
+
+/// Compares the old and the new type of each replacement, and then those of the replacements inside
+/// them. Each pair is compared once, up to [`MAX_SUBSTITUTED_MEMBERS`].
 fn substitutes<'a>(
     matching: &'a Matching<'a>,
     comparer: &TypeComparer<'a>,
-    outermost: &[Replacement],
+    outer_replacements: &[Replacement],
 ) -> Vec<Substitute<'a>> {
     let mut seen = HashSet::default();
     let mut pending = VecDeque::new();
-    for &Replacement { types, .. } in outermost {
+    for &Replacement { types, .. } in outer_replacements {
         if seen.insert(types) {
-            pending.push_back((types, types));
+            pending.push_back(PendingSubstitute {
+                types,
+                outermost: types,
+            });
         }
     }
 
     let mut substitutes = Vec::new();
     let mut member_count = 0;
-    while let Some((outermost, types)) = pending.pop_front() {
+    while let Some(PendingSubstitute { types, outermost }) = pending.pop_front() {
         if let Some(OldNew { old, new }) = Members::of_both(matching.pools, types) {
             member_count += old.len() + new.len();
         }
@@ -214,7 +223,10 @@ fn substitutes<'a>(
 
         for inner in replacements(matching, diff.edits.iter()) {
             if seen.insert(inner.types) {
-                pending.push_back((outermost, inner.types));
+                pending.push_back(PendingSubstitute {
+                    types: inner.types,
+                    outermost,
+                });
             }
         }
         substitutes.push(Substitute { outermost, diff });

@@ -38,22 +38,28 @@ pub fn broken_routes(pools: OldNew<&Pool>, methods: OldNew<ElementId>) -> Option
 
     let mut lost = Vec::new();
     let mut kept_texts = HashSet::default();
-    let mut consequence = None;
+    let mut broken_requests = Vec::new();
     for binding in &bindings.old {
-        // Nobody knows which requests a malformed route got, so none can be shown to break.
-        let Binding::Valid(route) = binding else {
-            kept_texts.insert(binding.to_string());
-            continue;
+        let broken_request = match binding {
+            // Nobody knows which requests a malformed route got, so none can be shown to break.
+            Binding::Malformed(_) => None,
+            Binding::Valid(route) => {
+                let route = ResolvedRoute::new(pools.old, declarations.old, route);
+                let broken = first_broken_request(&route, &new_routes);
+                broken.map(|broken| broken.describe(&pools.old.full_name(methods.old)))
+            }
         };
-        let route = ResolvedRoute::new(pools.old, declarations.old, route);
-        let Some(broken) = first_broken_request(&route, &new_routes) else {
+
+        if let Some(request) = broken_request {
+            lost.push(binding);
+            broken_requests.push(request);
+        } else {
             kept_texts.insert(binding.to_string());
-            continue;
-        };
-        consequence.get_or_insert_with(|| broken.describe(&pools.old.full_name(methods.old)));
-        lost.push(binding);
+        }
     }
-    let consequence = consequence?;
+    if lost.is_empty() {
+        return None;
+    }
 
     let instead: Vec<&Binding> = bindings
         .new
@@ -66,7 +72,7 @@ pub fn broken_routes(pools: OldNew<&Pool>, methods: OldNew<ElementId>) -> Option
             old: lost.iter().map(ToString::to_string).collect(),
             new: instead.iter().map(ToString::to_string).collect(),
         },
-        consequence,
+        consequence: broken_requests.remove(0),
     })
 }
 

@@ -72,12 +72,13 @@ impl<'s, 'p> UseSearch<'s, 'p> {
 
     fn follow_fields_of(&mut self, ids: OldNew<MessageId>) {
         let pools = self.pools;
-        let messages = pools
-            .zip(ids)
-            .map(|(pool, id)| &pool[pool.with_extensions(id)]);
 
-        let mut new_fields = messages.new.fields.iter();
-        if new_fields.all(|field| field.target == Target::Scalar) {
+        // Many messages use no other type, and pairing their members would lead nowhere.
+        let new_fields = &pools.new[pools.new.with_extensions(ids.new)].fields;
+        if new_fields
+            .iter()
+            .all(|field| field.target == Target::Scalar)
+        {
             return;
         }
         let Some(members) = Members::of_both(pools, ids.map(Target::Message)) else {

@@ -103,25 +103,23 @@ impl<'p> OptionComparison<'p> {
             let values = parts.map(|parts| read_option(&name, &parts, &self.definitions));
             if name == features::OPTION {
                 changed.extend(self.compare_features(values));
-            } else if values.old != values.new {
+            } else if values.old != values.new && !self.only_spells_out(&name, &values) {
                 let shown = values.map(|values| show(&name, &values));
-                if !self.only_spells_out(&name, &shown) {
-                    changed.insert(name, shown);
-                }
+                changed.insert(name, shown);
             }
         }
         changed
     }
 
     /// Whether only one version sets an option of a file, to the value that the other one implies.
-    fn only_spells_out(&self, name: &str, shown: &OldNew<Option<String>>) -> bool {
-        let (value, place) = match (&shown.old, &shown.new) {
-            (Some(value), None) => (value, self.places.new),
-            (None, Some(value)) => (value, self.places.old),
+    fn only_spells_out(&self, name: &str, values: &OldNew<Vec<OptionValue>>) -> bool {
+        let (written, without) = match (&values.old[..], &values.new[..]) {
+            ([value], []) => (value, self.places.new),
+            ([], [value]) => (value, self.places.old),
             _ => return false,
         };
-        let file = &place.pool[place.pool.file(place.declaration)];
-        implied_value(name, file).as_ref() == Some(value)
+        let file = &without.pool[without.pool.file(without.declaration)];
+        implied_value(name, file).is_some_and(|implied| written.text() == Some(&implied))
     }
 
     /// Sorts statements or records by the option that they set.

@@ -2,7 +2,7 @@
 
 use super::definitions::without_parentheses;
 use super::features::{DEFAULT_VISIBILITY, RESOLVED_BY_LINKER};
-use crate::protobuf::descriptor::options::HTTP;
+use crate::protobuf::descriptor::options::{Behaviors, HTTP};
 
 /// Whom a change of an option can affect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -17,6 +17,8 @@ pub enum OptionMeaning {
     Idempotency,
     /// It maps HTTP requests to a method.
     Route,
+    /// It says how clients and servers treat a field (AIP-203).
+    Behavior,
     /// It says which values are valid.
     Validation,
     /// We cannot know.
@@ -61,6 +63,7 @@ pub fn meaning(option: &str) -> OptionMeaning {
     match option {
         "idempotency_level" => OptionMeaning::Idempotency,
         HTTP => OptionMeaning::Route,
+        Behaviors::OPTION_NAME => OptionMeaning::Behavior,
         "(validate.rules)"
         | "(validate.required)"
         | "(validate.disabled)"

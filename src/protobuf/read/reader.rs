@@ -99,10 +99,7 @@ impl<'a> DiffReader<'a> {
         self.claims
             .extend(root_message_changed::check(&mut self.reading));
 
-        let edited = diff.types.iter();
-        let edited = edited.filter(|types| !only_gains_optional_fields(diff, types));
-        let edited = edited.filter_map(|types| types.ids.map(Target::message).both());
-        for ids in edited.chain(diff.enum_users.iter().copied()).unique() {
+        for ids in messages_to_read(diff) {
             self.read_versions(self.reading.roles(ids));
         }
 
@@ -285,6 +282,16 @@ impl<'a> DiffReader<'a> {
 fn edited_enums(diff: &Diff<'_>) -> impl Iterator<Item = OldNew<EnumId>> {
     let types = diff.types.iter();
     types.filter_map(|types| types.ids.map(Target::enumeration).both())
+}
+
+/// Returns each message once that readers may mind, because it differs or uses an enum that does.
+fn messages_to_read(diff: &Diff<'_>) -> impl Iterator<Item = OldNew<MessageId>> {
+    let edited = diff
+        .types
+        .iter()
+        .filter(|types| !only_gains_optional_fields(diff, types))
+        .filter_map(|types| types.ids.map(Target::message).both());
+    edited.chain(diff.enum_users.iter().copied()).unique()
 }
 
 /// Whether a message only has new fields that writers may leave out. That is the most common edit,

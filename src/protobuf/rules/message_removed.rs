@@ -5,9 +5,9 @@
 use std::cell::LazyCell;
 
 use foldhash::HashMap;
-use itertools::Itertools;
 
 use super::prelude::*;
+use crate::protobuf::diff::SitedChange;
 use crate::protobuf::schema::FileId;
 
 /// The rule.
@@ -18,8 +18,7 @@ pub(super) const IDENTITY: [Property; 3] = [Property::Name, Property::Parent, Pr
 
 pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
     let added_by_shape = LazyCell::new(|| added_by_shape(diff));
-    let replacements = diff.replacements.iter();
-    let by_types = replacements.into_group_map_by(|replacement| replacement.types);
+    let replacements = replacements_by_types(diff);
 
     for (edit, _) in diff.changes_of(Property::Name) {
         let Some(ElementId::Message(old)) = edit.site.declarations.old else {
@@ -48,17 +47,39 @@ pub(super) fn check(diff: &Diff<'_>, claims: &mut Claims<'_>) {
         }
 
         // If it was renamed, that explains the new message, and why others use that instead.
-        let mut consequences = Vec::new();
-        if let Some(addition) = lookalike
-            && let Some(new) = addition.added().and_then(ElementId::message)
-        {
-            consequences.extend(addition.sited_changes());
-            let uses = by_types.get(&OldNew { old, new }.map(Target::Message));
-            let uses = uses.into_iter().flatten();
-            consequences.extend(uses.map(|replacement| (replacement.site, &replacement.change)));
-        }
+        let consequences = match lookalike {
+            Some(addition) => changes_of_rename(old, addition, &replacements),
+            None => Vec::new(),
+        };
         claims.add_covering(claim, consequences);
     }
+}
+
+/// The changes of the fields and methods that use another type now, by the old and the new type.
+type ReplacementsByTypes<'d> = HashMap<OldNew<Target>, Vec<SitedChange<'d>>>;
+
+fn replacements_by_types<'d>(diff: &'d Diff<'_>) -> ReplacementsByTypes<'d> {
+    let mut by_types = ReplacementsByTypes::default();
+    for replacement in &diff.replacements {
+        let changes = by_types.entry(replacement.types).or_default();
+        changes.push((replacement.site, &replacement.change));
+    }
+    by_types
+}
+
+/// Returns the changes that follow if the message `old` was renamed to the one that an edit adds.
+fn changes_of_rename<'d>(
+    old: MessageId,
+    addition: &'d Edit,
+    replacements: &ReplacementsByTypes<'d>,
+) -> Vec<SitedChange<'d>> {
+    let mut changes: Vec<SitedChange<'d>> = addition.sited_changes().collect();
+    if let Some(ElementId::Message(new)) = addition.added()
+        && let Some(uses) = replacements.get(&OldNew { old, new }.map(Target::Message))
+    {
+        changes.extend(uses);
+    }
+    changes
 }
 
 /// The fields of a message, and the file of the new version in which it is or would be.

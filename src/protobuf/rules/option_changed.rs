@@ -5,7 +5,6 @@
 use foldhash::HashMap;
 
 use super::prelude::*;
-use crate::protobuf::descriptor::options::Behaviors;
 use crate::protobuf::http;
 use crate::protobuf::options::OptionMeaning;
 
@@ -63,16 +62,15 @@ fn changes_inside_substitutes(diff: &Diff<'_>) -> HashMap<OldNew<Target>, Vec<Ch
 
 /// Returns the changes of the options that no rule looks at.
 fn unknown_options(edit: &Edit) -> impl Iterator<Item = &Change> {
-    let behaviors = Property::option(Behaviors::OPTION_NAME);
     edit.option_changes()
         .filter(|(_, meaning)| *meaning == OptionMeaning::Unknown)
         .map(|(change, _)| change)
-        .filter(move |change| change.property != behaviors)
 }
 
 fn is_unknown(diff: &Diff<'_>, edit: &Edit, meaning: OptionMeaning) -> bool {
     match meaning {
-        OptionMeaning::Unknown => true,
+        // The behaviors that we know are claimed by now.
+        OptionMeaning::Unknown | OptionMeaning::Behavior => true,
         OptionMeaning::Route => edit
             .kept()
             .is_some_and(|methods| http::changes_malformed_route(diff.pools, methods)),
@@ -88,13 +86,14 @@ pub(super) fn claim(pools: OldNew<&Pool>, site: Site, change: Change) -> Protobu
 }
 
 fn describe_move(context: &mut Context<'_, '_>) -> Description {
-    let mut description = context.describe_change(HELP);
-    if let Some(former) = context.site.declarations.old {
-        let former = &context.pools.old[context.pools.old.file(former)].name;
-        let change = &description.message;
-        description.message = format!("{change}, for the declarations that came from `{former}`");
-    }
-    description
+    let change = context.describe_change(HELP).message;
+    let Some(files) = context.site.declarations.both() else {
+        return Description::new(change, HELP);
+    };
+
+    let former = &context.pools.files(files).old.name;
+    let message = format!("{change}, for the declarations that came from `{former}`");
+    Description::new(message, HELP)
 }
 
 /// Shows both values of an attribute of Avro.

@@ -235,9 +235,8 @@ fn option_changes(pools: OldNew<&Pool>, site: Site, edit: Option<&Edit>) -> Vec<
         return Vec::new();
     };
     let values = options.map(|options| {
-        Some(wording::shorten_value(
-            options?.read().get(name).to_string(),
-        ))
+        let text = options?.read().get(name).to_string();
+        Some(wording::shorten_value(text))
     });
     vec![Change::optional(Property::option(name), values)]
 }
