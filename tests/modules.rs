@@ -115,14 +115,14 @@ fn check_order_in(parent: &str) {
             .trim_end_matches(".rs");
         let position = place(module).expect("a module");
         let is_inner = path.contains('/') && !path.ends_with("/mod.rs");
-        for used in used_modules(
-            &text,
-            if is_inner {
-                "super::super::"
-            } else {
-                "super::"
-            },
-        ) {
+        let relative = if is_inner {
+            "super::super::"
+        } else {
+            "super::"
+        };
+        let mut uses = used_modules(&text, relative);
+        uses.extend(used_modules(&text, &format!("crate::{parent}::")));
+        for used in uses {
             if let Some(other) = place(&used) {
                 assert!(
                     other <= position,
@@ -171,7 +171,7 @@ fn one_file_parses_the_syntax_of_sources() {
         .filter(|(_, text)| parses(text))
         .map(|(file, _)| file)
         .collect();
-    assert_eq!(files, ["source/argument.rs"]);
+    assert_eq!(files, ["source/request/argument.rs"]);
 }
 
 #[test]

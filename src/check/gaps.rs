@@ -9,11 +9,14 @@ use super::missing_types;
 use super::pair::{Gap, Omission, Pair};
 use super::select::Question;
 use super::timeline::{Mode, Timeline, TimelineSchema};
-use crate::model::{ErrorKind, InputError, OldNew, StatedClaim, Version};
+use crate::model::{
+    ErrorKind, InputError, Level, OldNew, Rule, StatedClaim, Unseen, UnseenPart, Version,
+};
+use crate::protobuf::rules::{name_reused, number_reused};
 use crate::protobuf::{BrokenFile, FileSet};
 use crate::pulsar::notices;
 use crate::source::Input;
-use crate::source::rules::file_skipped;
+use crate::source::rules::{file_skipped, settings_changed};
 
 const SKIPPED_OPTIONS: &str = "between a source and a descriptor, only the options that protoward \
                                knows are compared, and there are others: \
@@ -40,6 +43,9 @@ impl<'a> Gaps<'a> {
             notices: timeline.history.notices.clone(),
         };
         gaps.notices.extend(registry_notices(timeline));
+        for unseen in &timeline.history.unseen {
+            gaps.add_unseen(unseen);
+        }
 
         if timeline.root.is_some() && timeline.history.versions.iter().all(Input::names_root) {
             gaps.fail(
@@ -56,6 +62,19 @@ impl<'a> Gaps<'a> {
             );
         }
         gaps
+    }
+
+    /// Says that something was not seen. That is an error if the user relies on a rule that needs it.
+    fn add_unseen(&mut self, unseen: &Unseen) {
+        let subject = self.timeline.subject;
+        let mut needing = rules_that_need(&unseen.what).into_iter();
+        let Some(denied) = needing.find(|rule| subject.level_of(rule) == Some(Level::Error)) else {
+            self.notices.push(unseen.to_string());
+            return;
+        };
+
+        let message = format!("{} is denied, but {}", denied.id, unseen.message());
+        self.fail(ErrorKind::NoRevision, &message, &unseen.help());
     }
 
     /// Adds why a check has fewer versions to compare than the user expects.
@@ -177,6 +196,16 @@ impl Gaps<'_> {
             // The file itself is reported.
             Gap::BrokenFile => {}
         }
+    }
+}
+
+/// Returns the rules that can find nothing without some part of a repository.
+fn rules_that_need(part: &UnseenPart) -> Vec<&'static Rule> {
+    match part {
+        UnseenPart::EarlierVersions => vec![&number_reused::RULE, &name_reused::RULE],
+        UnseenPart::Settings => vec![&settings_changed::RULE, &file_skipped::RULE],
+        // All rules still look at the rest.
+        UnseenPart::Commits(_) | UnseenPart::Tags | UnseenPart::Files(_) => Vec::new(),
     }
 }
 

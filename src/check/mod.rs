@@ -31,5 +31,6 @@ mod remark;
 mod pipeline;
 
 pub use accept::AcceptedBreak;
+pub(crate) use pipeline::check_on_branch;
 pub use pipeline::{audit, check};
 pub use subject::Subject;

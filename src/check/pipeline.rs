@@ -24,7 +24,7 @@ use crate::model::{
 };
 use crate::parallel;
 use crate::protobuf::FileSet;
-use crate::source::{self, Extent, Loaded};
+use crate::source::{self, BranchChanges, Extent, Loaded};
 
 /// How many findings one version can have. More would not be useful, and hostile input could fill
 /// the memory.
@@ -35,7 +35,12 @@ const MAX_FINDINGS: usize = 20_000;
 /// This does not fail: an input that cannot be read is an error in the report, and part of its
 /// [verdict](Report::verdict).
 pub fn check(subject: &Subject) -> Report {
-    let loaded = source::load(&subject.inputs, extent(subject), subject.strategy);
+    check_on_branch(subject, &BranchChanges::default())
+}
+
+/// Does the same as [`check`], and also reports what the branch has changed outside of all subjects.
+pub(crate) fn check_on_branch(subject: &Subject, branch: &BranchChanges) -> Report {
+    let loaded = source::load(&subject.inputs, extent(subject), subject.strategy, branch);
     report(subject, loaded, Mode::Check)
 }
 
@@ -248,6 +253,7 @@ fn outcome(
         unlisted: 0,
         errors: gaps.errors.into_iter().unique().collect(),
         notices: gaps.notices.into_iter().unique().collect(),
+        unseen: history.unseen.clone(),
         broker_line: None,
         reused_version: None,
         remark: None,

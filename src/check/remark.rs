@@ -41,6 +41,10 @@ pub fn for_check(timeline: &Timeline<'_>, pairs: &[Pair], findings: &[Finding]) 
         return None;
     }
 
+    if !timeline.history.unseen.is_empty() {
+        return None;
+    }
+
     let only_direction = match directions {
         [only] => Some(*only),
         _ => None,

@@ -9,7 +9,7 @@ use anyhow::{Context, bail};
 use tempfile::NamedTempFile;
 
 use super::terminal::print;
-use crate::source::is_schema;
+use crate::source::{is_schema, refuse_escaping_links};
 
 /// Fails if two outputs are the same file, or if one of them is an input.
 pub fn refuse_overwrite(outputs: &[&Path], inputs: &[PathBuf]) -> anyhow::Result<()> {
@@ -73,6 +73,7 @@ pub fn write(path: Option<&Path>, text: &str) -> anyhow::Result<()> {
 
 /// Writes a file that does not exist yet, and fails if it does.
 pub fn create(path: &Path, text: &str) -> anyhow::Result<()> {
+    ensure_confined(path)?;
     try_to_create(path, text.as_bytes()).with_context(|| format!("cannot write {}", path.display()))
 }
 
@@ -93,7 +94,22 @@ pub fn update(path: &Path, old_text: &[u8], new_text: &[u8]) -> anyhow::Result<(
 }
 
 fn replace(path: &Path, text: &[u8]) -> anyhow::Result<()> {
+    ensure_confined(path)?;
     try_to_replace(path, text).with_context(|| format!("cannot write to {}", path.display()))
+}
+
+/// Fails if a pull request could have chosen the file that is written, by committing a link.
+fn ensure_confined(path: &Path) -> anyhow::Result<()> {
+    let Err(error) = refuse_escaping_links(path) else {
+        return Ok(());
+    };
+    let help = error.help.map(|help| format!(": {help}"));
+    bail!(
+        "cannot write to {}: {}{}",
+        path.display(),
+        error.message,
+        help.unwrap_or_default()
+    )
 }
 
 /// Creates or replaces a file in one step, by renaming a temporary file over it. A device or a pipe

@@ -12,7 +12,7 @@ use crate::model::{Broker, InputError, Report, StatedClaim};
 use crate::output::{self, AuditFormat, Format, Verbosity};
 use crate::parallel;
 use crate::settings::{self, FILE_NAME, Selection, Settings, UnusedEntry};
-use crate::source::{self, Branch, Inputs, Locator, SettingsFile, Source};
+use crate::source::{self, Branch, BranchChanges, Inputs, Locator, SettingsFile, Source};
 
 /// Fewer subjects than this are checked without starting threads.
 const MIN_PARALLEL_SUBJECTS: usize = 2;
@@ -102,7 +102,7 @@ fn check_selection(
     selection: &Selection,
     settings_file: Option<&SettingsFile>,
 ) -> anyhow::Result<Run> {
-    let mut subjects = selection.to_check().map_err(Error::msg)?;
+    let subjects = selection.to_check().map_err(Error::msg)?;
 
     // After an edit, all inputs are read and checked again.
     if purpose == Purpose::Edit {
@@ -116,17 +116,23 @@ fn check_selection(
 
     // The branch may also have changed the settings, or schemas outside of all subjects. Such
     // changes have no subject of their own, so they are reported with the first one.
-    let mut branch_error = None;
-    match changes_of_branch(&args.comparison, selection, settings_file, &subjects) {
-        Ok(changes) => {
-            if let Some(first) = subjects.first_mut() {
-                first.inputs.changes = changes;
-            }
-        }
-        Err(error) => branch_error = Some(error),
-    }
+    let (branch, branch_error) =
+        match changes_of_branch(&args.comparison, selection, settings_file, &subjects) {
+            Ok(claims) => (
+                BranchChanges {
+                    claims,
+                    unseen: Vec::new(),
+                },
+                None,
+            ),
+            Err(error) => (BranchChanges::default(), Some(error)),
+        };
+    let check_subject = |index, subject: &Subject| match index {
+        0 => check::check_on_branch(subject, &branch),
+        _ => check::check(subject),
+    };
 
-    let mut report = run_all(&subjects, check::check, args.output.verbosity());
+    let mut report = run_all(&subjects, check_subject, args.output.verbosity());
     report.errors.extend(branch_error);
 
     Ok(Run {
@@ -283,7 +289,7 @@ fn audit_each(
         subjects.push(selection.to_audit(&[history]).map_err(Error::msg)?);
     }
 
-    let mut report = run_all(&subjects, check::audit, verbosity);
+    let mut report = run_all(&subjects, |_, subject| check::audit(subject), verbosity);
     report.is_overview = true;
     report.errors.extend(errors);
     Ok(Run::from(report))
@@ -376,15 +382,19 @@ fn named_files(command_line: &Settings) -> Vec<PathBuf> {
 }
 
 /// Checks or audits subjects in parallel, and joins their reports. A terminal shows the progress if
-/// there are several.
-fn run_all(subjects: &[Subject], run: fn(&Subject) -> Report, verbosity: Verbosity) -> Report {
+/// there are several. `run` also gets the index of the subject.
+fn run_all(
+    subjects: &[Subject],
+    run: impl Fn(usize, &Subject) -> Report + Sync,
+    verbosity: Verbosity,
+) -> Report {
     let progress = if subjects.len() > 1 && verbosity != Verbosity::Quiet {
         ProgressBar::new(subjects.len() as u64)
     } else {
         ProgressBar::hidden()
     };
-    let run_and_count = |subject| {
-        let report = run(subject);
+    let run_and_count = |(index, subject)| {
+        let report = run(index, subject);
         progress.inc(1);
         report
     };
@@ -393,7 +403,7 @@ fn run_all(subjects: &[Subject], run: fn(&Subject) -> Report, verbosity: Verbosi
     let asks_registry = subjects
         .iter()
         .any(|subject| subject.inputs.live().is_some());
-    let subjects = subjects.iter().collect();
+    let subjects = subjects.iter().enumerate().collect();
     let reports = if asks_registry {
         parallel::map_requests(subjects, run_and_count)
     } else {

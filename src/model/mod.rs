@@ -19,6 +19,7 @@ mod fix;
 mod finding;
 mod stated;
 mod verdict;
+mod unseen;
 mod matrix;
 mod admission;
 mod report;
@@ -44,6 +45,7 @@ pub(crate) use rule::rule;
 pub use rule::{Levels, Rule};
 pub use stated::{StatedClaim, StatedSite};
 pub use strategy::{Direction, Strategy};
+pub use unseen::{Unseen, UnseenCause, UnseenPart};
 pub use verdict::Verdict;
 pub use writer_reader::WriterReader;
 

@@ -13,6 +13,7 @@ use super::matrix::Matrix;
 use super::origin::Version;
 use super::profile::{Level, Profile};
 use super::strategy::{Direction, Strategy};
+use super::unseen::Unseen;
 use super::verdict::Verdict;
 
 /// The result of a run.
@@ -47,12 +48,15 @@ impl Report {
         self.outcomes.iter().flat_map(|outcome| &outcome.findings)
     }
 
-    /// Whether there is an error or a warning anywhere, accepted or not.
+    /// Whether there is an error or a warning anywhere, accepted or not, or something was not seen.
     ///
     /// A program may use several of the schemas. So if one of them needs attention, a compatible
     /// one cannot promise that programs can be upgraded in some order.
     pub fn needs_attention(&self) -> bool {
-        if self.verdict() != Verdict::Compatible {
+        let mut outcomes = self.outcomes.iter();
+        if self.verdict() != Verdict::Compatible
+            || outcomes.any(|outcome| !outcome.unseen.is_empty())
+        {
             return true;
         }
         self.findings()
@@ -119,6 +123,8 @@ pub struct Outcome {
     /// Remarks about the check, usually that less was compared than one may expect. Each is a
     /// sentence without a period.
     pub notices: Vec<String>,
+    /// What could not be looked at. The notices say it, too.
+    pub unseen: Vec<Unseen>,
     /// The line that Pulsar's broker would log, if it rejects the schema. Levels and accepted
     /// breaks do not change it.
     pub broker_line: Option<String>,

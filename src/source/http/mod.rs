@@ -19,8 +19,7 @@ use address::{Address, CONFLUENT, PULSAR, RegistryApi};
 pub(super) use failure::{OptionalAnswer, RequestFailure};
 pub(super) use server::{Server, encode};
 
-use super::environment::Environment;
-use super::locator::Locator;
+use crate::source::system::Environment;
 
 /// How long one request may take, unless the user says otherwise.
 const DEFAULT_TIMEOUT: Duration = Duration::from_secs(30);
@@ -47,19 +46,17 @@ pub(crate) struct OpenServers {
 }
 
 impl Registries {
-    /// Returns the server that has a topic or subject. Fails if its address or the client
-    /// certificate cannot be used.
-    pub(super) fn server(
-        &self,
-        locator: &Locator,
-        environment: &Environment,
-    ) -> Result<&Server, RequestFailure> {
-        let (slot, api) = match locator {
-            Locator::Topic(_) => (&self.servers.pulsar, &PULSAR),
-            Locator::Subject(_) => (&self.servers.confluent, &CONFLUENT),
-        };
+    /// Returns the broker. Fails if its address or the client certificate cannot be used.
+    pub(super) fn pulsar(&self, environment: &Environment) -> Result<&Server, RequestFailure> {
+        let slot = &self.servers.pulsar;
+        let server = slot.get_or_init(|| self.set_up_server(&PULSAR, environment));
+        server.as_ref().map_err(RequestFailure::clone)
+    }
 
-        let server = slot.get_or_init(|| self.set_up_server(api, environment));
+    /// Does the same for the registry with Confluent's interface.
+    pub(super) fn confluent(&self, environment: &Environment) -> Result<&Server, RequestFailure> {
+        let slot = &self.servers.confluent;
+        let server = slot.get_or_init(|| self.set_up_server(&CONFLUENT, environment));
         server.as_ref().map_err(RequestFailure::clone)
     }
 

@@ -9,11 +9,11 @@ use std::rc::Rc;
 
 use foldhash::HashSet;
 
+use super::avro_index::AvroIndex;
+use super::context::LoadContext;
 use crate::avro::{AvroFile, AvroNames};
 use crate::model::Result;
-use crate::source::avro_index::AvroIndex;
-use crate::source::context::LoadContext;
-use crate::source::file_tree::FileTree;
+use crate::source::tree::FileTree;
 
 /// Reads the `.avsc` files that define the types which a schema uses without defining them. These
 /// files may need further files, which are read too. `path` and `text` belong to the schema.

@@ -16,6 +16,7 @@ use crate::protobuf::link::{Declarations, import_root, link};
 use crate::protobuf::syntax::{self, Diagnostic, Span};
 use crate::protobuf::{BrokenFile, FileSet, MAX_ERRORS, SourceText};
 use crate::pulsar::base_64;
+use crate::source::tree::conceal;
 use crate::{parallel, wording};
 
 /// The maximum number of files in one input, including imports.
@@ -208,17 +209,34 @@ impl ImportLoader<'_, '_> {
         self.loaded.add_to_totals(&parsed);
         self.check_limits()?;
 
+        let errors = self.errors_to_show(&file, std::mem::take(&mut parsed.syntax_errors))?;
         if let Some(text) = file.text {
             self.loaded.texts.insert(Arc::clone(&file.name), text);
         }
-        if !parsed.syntax_errors.is_empty() {
-            self.loaded.add_broken_file(file.name, parsed.syntax_errors);
+        if !errors.is_empty() {
+            self.loaded.add_broken_file(file.name, errors);
             return Ok(());
         }
 
         self.resolve_imports(&mut parsed, &file.name, file.place.as_ref(), new_imports)?;
         self.loaded.declarations.push(parsed.declarations);
         Ok(())
+    }
+
+    /// Returns the syntax errors of a file, unless they would quote a secret. Anything can be
+    /// imported, such as `.env`.
+    fn errors_to_show(
+        &self,
+        file: &QueuedFile,
+        errors: Vec<InputError>,
+    ) -> Result<Vec<InputError>> {
+        if !errors.is_empty()
+            && let (Some(place), Some(text)) = (&file.place, &file.text)
+            && self.resolver.is_confidential(place)?
+        {
+            return Ok(vec![conceal(&text.origin)]);
+        }
+        Ok(errors)
     }
 
     /// Tells each import of a parsed file which file it means. `file_name` and `place` are those of

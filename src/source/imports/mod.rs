@@ -4,11 +4,15 @@
 //! files of an input. Avro has no import statements, so `avro` looks for the files that define the
 //! names which a schema uses.
 
+mod avro_index;
+mod context;
 mod tree;
 mod resolver;
 mod loader;
 mod avro;
 
 pub(super) use avro::avro_files;
+pub(super) use avro_index::AvroIndex;
+pub(super) use context::LoadContext;
 pub(super) use loader::{InputSources, load};
 pub(super) use resolver::{ImportResolver, MANY_FILES, NamedFile, is_import_path};

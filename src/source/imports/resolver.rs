@@ -15,17 +15,15 @@ use std::rc::Rc;
 
 use foldhash::HashSet;
 
+use super::context::LoadContext;
 use super::tree::{INPUT_TREE, ImportTree, TreePlace};
 use crate::model::{ErrorKind, InputError, Result};
 use crate::protobuf::{SourceText, syntax};
-use crate::source::cache::{Cache, cached};
-use crate::source::context::LoadContext;
-use crate::source::disk;
-use crate::source::file_index::{FileIndex, directories};
-use crate::source::file_tree::FileTree;
-use crate::source::git::Snapshot;
-use crate::source::inputs::Inputs;
-use crate::source::paths::{absolute_path, is_in_git_directory, path_below, repository_top};
+use crate::source::request::Inputs;
+use crate::source::system::{
+    Cache, absolute_path, cached, disk, is_in_git_directory, path_below, repository_top,
+};
+use crate::source::tree::{FileIndex, FileTree, Snapshot, directories, refuse_escaping_links};
 
 /// From this number of files on, it pays to ask git which ones have changed. For fewer files, that
 /// takes longer than reading them all from git.
@@ -151,6 +149,12 @@ impl<'a> ImportResolver<'a> {
         }
     }
 
+    /// Whether errors must not show the text of a file.
+    pub fn is_confidential(&self, file: &TreePlace) -> Result<bool> {
+        let tree = &self.trees[file.tree];
+        tree.files.is_confidential(&tree.path_to_read(&file.path))
+    }
+
     /// Returns the place of a file or directory of the input. Fails if its path is not UTF-8.
     pub fn place_of(&self, path: &Path) -> Result<TreePlace> {
         let tree = self.input_tree();
@@ -223,6 +227,7 @@ impl<'a> ImportResolver<'a> {
     /// Adds an `-I` directory. If the input's tree lacks it, for example because it is not
     /// committed, the directory on disk becomes a tree of its own.
     fn add_import_directory(&mut self, path: &Path) -> Result<()> {
+        refuse_escaping_links(path)?;
         if let Some(directory) = self.directory_in_input_tree(path)? {
             self.import_directories.push(directory);
             return Ok(());

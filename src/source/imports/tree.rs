@@ -7,8 +7,8 @@ use std::env;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use crate::source::file_tree::FileTree;
-use crate::source::paths::{path_below, relative_to};
+use crate::source::system::{path_below, relative_to};
+use crate::source::tree::FileTree;
 
 /// The index of the tree that contains the input. All other trees are `-I` directories outside it.
 pub(super) const INPUT_TREE: usize = 0;

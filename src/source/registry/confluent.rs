@@ -13,18 +13,18 @@ use serde::Deserialize;
 use serde_json::json;
 use serde_json::value::RawValue;
 
-use super::history::{self, BuiltInFile};
+use super::history;
+use super::history::BuiltInFile;
 use super::response::{Reference, Response, parse_confluent_text};
 use crate::avro::AvroNames;
 use crate::model::{ErrorKind, InputError, Origin, Result, StatedClaim, Strategy, Version};
 use crate::protobuf::rules::not_compared;
 use crate::pulsar::rules::registry_rejects;
-use crate::source::context::LoadContext;
-use crate::source::file_tree::FileTree;
+use crate::source::history::{Content, History, Input};
 use crate::source::http::{OptionalAnswer, RequestFailure, Server, encode};
-use crate::source::imports::ImportResolver;
-use crate::source::input::{Content, History, Input};
-use crate::source::locator::is_name;
+use crate::source::imports::{ImportResolver, LoadContext};
+use crate::source::request::is_name;
+use crate::source::tree::FileTree;
 use crate::{parallel, wording};
 
 /// How many versions and references one subject can have.

@@ -17,8 +17,9 @@ use crate::protobuf::descriptor::decode::{MAX_DECLARED, TOO_MANY};
 use crate::protobuf::rules::not_compared;
 use crate::protobuf::{SourceText, syntax};
 use crate::pulsar::envelope;
-use crate::source::imports::{self, ImportResolver, InputSources, is_import_path};
-use crate::source::input::{Content, History, Input};
+use crate::source::history::{Content, History, Input};
+use crate::source::imports;
+use crate::source::imports::{ImportResolver, InputSources, is_import_path};
 use crate::wording;
 
 /// A copy of a file that a registry has built in, and so does not list as a reference.

@@ -10,14 +10,13 @@ mod pulsar;
 mod confluent;
 
 pub(super) use history::read;
+pub(super) use response::ALL_VERSIONS;
 
-use super::argument::Source;
-use super::context::LoadContext;
-use super::http::{RequestFailure, Server};
-use super::input::{History, Input};
-use super::inputs::Inputs;
-use super::locator::Locator;
 use crate::model::{ErrorKind, InputError, Origin, Result, Strategy};
+use crate::source::history::{History, Input};
+use crate::source::http::{RequestFailure, Server};
+use crate::source::imports::LoadContext;
+use crate::source::request::{Inputs, Locator, Source};
 use confluent::ConfluentSubject;
 
 /// Asks a live registry for the versions of a topic or subject.
@@ -92,8 +91,9 @@ fn list_matches(server: &Server, pattern: &Locator) -> Result<Vec<Locator>, Requ
 /// Returns the server that has a topic or subject. Fails if its address or the certificates for it
 /// are missing or invalid.
 fn server_for<'a>(locator: &Locator, inputs: &'a Inputs, origin: &Origin) -> Result<&'a Server> {
-    inputs
-        .registries
-        .server(locator, &inputs.environment)
-        .map_err(|failure| failure.into_input_error(origin))
+    let server = match locator {
+        Locator::Topic(_) => inputs.registries.pulsar(&inputs.environment),
+        Locator::Subject(_) => inputs.registries.confluent(&inputs.environment),
+    };
+    server.map_err(|failure| failure.into_input_error(origin))
 }

@@ -12,9 +12,9 @@ use serde_json::value::RawValue;
 
 use super::history;
 use crate::model::{Origin, Strategy, Version};
+use crate::source::history::{History, Input};
 use crate::source::http::{OptionalAnswer, RequestFailure, Server, encode};
-use crate::source::input::{History, Input};
-use crate::source::locator::{Topic, is_name};
+use crate::source::request::{Topic, is_name};
 use crate::{parallel, wording};
 
 /// The policies of a namespace that can name its strategy, in their order of precedence.

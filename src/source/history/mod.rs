@@ -1,0 +1,7 @@
+//! What reading yields: a [`History`] of versions, each of which is an [`Input`].
+
+mod input;
+mod versions;
+
+pub use input::{Content, Input};
+pub use versions::{BranchChanges, History};

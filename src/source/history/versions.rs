@@ -1,0 +1,109 @@
+//! The versions of one schema, and what was noticed while they were read.
+
+use std::path::PathBuf;
+
+use super::input::Input;
+use crate::model::{ErrorKind, InputError, Origin, StatedClaim, Strategy, Unseen};
+use crate::protobuf::Earlier;
+
+/// What a branch has changed outside of all subjects, such as the settings.
+#[derive(Clone, Debug, Default)]
+pub struct BranchChanges {
+    /// The changes that were found.
+    pub claims: Vec<StatedClaim>,
+    /// What could not be looked at.
+    pub unseen: Vec<Unseen>,
+}
+
+/// The versions of one schema, and what was noticed while they were read.
+#[derive(Clone, Debug, Default)]
+pub struct History {
+    /// Oldest first. In a check, the last one is the proposed one.
+    pub versions: Vec<Input>,
+    /// Errors that belong to no version.
+    pub errors: Vec<InputError>,
+    /// Sentences about these versions.
+    pub notices: Vec<String>,
+    /// What could not be looked at.
+    pub unseen: Vec<Unseen>,
+    /// The existing commit and why it was chosen, unless the user named it: `71aa48a, where this branch left main`.
+    pub compared_with: Option<String>,
+    /// Whether it is expected that there is no existing version, as for a new file or the first commit.
+    pub may_be_first: bool,
+    /// What changed besides the declarations of these versions.
+    pub changes: Vec<StatedClaim>,
+    /// The strategy of a live registry, if it was asked for one.
+    pub strategy: Option<Strategy>,
+    /// A live registry's refusal of the proposed schema.
+    pub refusal: Option<StatedClaim>,
+    /// What git remembers from before the latest existing version, once it was asked.
+    pub memory: Option<Vec<Earlier>>,
+    /// How many files were left out on both sides, because no change can affect them.
+    pub unread: usize,
+    /// The repository of the latest version from git.
+    pub repository: Option<PathBuf>,
+    /// What was read and skipped, for `--verbose`.
+    pub log: Vec<String>,
+    /// Whether a registry deleted all versions before these.
+    pub restarts: bool,
+}
+
+impl History {
+    /// Whether its only version stands for a place without schemas, such as a new topic.
+    pub fn has_no_schema(&self) -> bool {
+        let [only] = &self.versions[..] else {
+            return false;
+        };
+        only.files()
+            .is_some_and(|files| files.pool().files.is_empty())
+    }
+
+    /// Records in the log why something is not a version.
+    pub fn skip(&mut self, what: impl std::fmt::Display, why: &str) {
+        self.log.push(format!("skipped: {what}: {why}"));
+    }
+
+    /// Adds newer versions.
+    pub fn append(&mut self, newer: Self) {
+        if newer.restarts {
+            for input in std::mem::take(&mut self.versions) {
+                self.skip(input.version.name(), "before the last deleted version");
+            }
+        }
+        self.versions.extend(newer.versions);
+        self.errors.extend(newer.errors);
+        self.notices.extend(newer.notices);
+        self.unseen.extend(newer.unseen);
+        self.log.extend(newer.log);
+        self.restarts |= newer.restarts;
+        self.changes.extend(newer.changes);
+        self.repository = newer.repository.or(self.repository.take());
+        self.strategy = newer.strategy.or(self.strategy);
+        self.refusal = newer.refusal.or(self.refusal.take());
+        self.may_be_first |= newer.may_be_first;
+    }
+
+    /// The only version. A registry response can contain several, or none.
+    pub fn into_only(self, origin: &Origin) -> Input {
+        let count = self.versions.len();
+        if let Ok([only]) = <[Input; 1]>::try_from(self.versions) {
+            return only;
+        }
+        let kind = if count == 0 {
+            ErrorKind::NoSchema
+        } else {
+            ErrorKind::Usage
+        };
+        let message = format!("expected one schema, found a registry response with {count}");
+        Input::unreadable(origin.clone(), InputError::new(kind, origin, message))
+    }
+}
+
+impl From<Input> for History {
+    fn from(only: Input) -> Self {
+        Self {
+            versions: vec![only],
+            ..Self::default()
+        }
+    }
+}

@@ -1,0 +1,219 @@
+//! The version in the name of a file or directory.
+//!
+//! It is at the start of a name, or after a `v`, or a date, or at the end: `1.proto`, `0003-add-note.binpb`, `order-v10.json`,
+//! `v1.4/`, `order-2024-03-01.proto`, `order-7.avsc`.
+
+#![expect(clippy::disallowed_names, reason = "old style, to be replaced")]
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use crate::wording::simple_name;
+
+/// The numbers of the version in a name without its extension, the most significant one first.
+pub fn of(stem: &str) -> Option<Vec<u64>> {
+    let starts = || {
+        stem.match_indices(is_digit)
+            .map(|(at, _)| at)
+            .filter(|at| !stem[..*at].ends_with(is_digit))
+    };
+    let is_marked = |at: &usize| match run(&stem[*at..])[..] {
+        [year, _, ..] if is_year(year) => true,
+        [first, ..] => *at == 0 || follows_v(&stem[..*at]) || is_compact_date(first),
+        [] => false,
+    };
+    let is_trailing = |at: &usize| {
+        stem[*at..]
+            .chars()
+            .all(|c| is_digit(c) || SEPARATORS.contains(&c))
+    };
+    let numbers = run(&stem[starts()
+        .find(is_marked)
+        .or_else(|| starts().find(is_trailing))?..]);
+    let parts = numbers.into_iter().flat_map(|it| {
+        if is_compact_date(it) {
+            vec![&it[..4], &it[4..6], &it[6..8], &it[8..]]
+        } else {
+            vec![it]
+        }
+    });
+    parts
+        .filter(|digits| !digits.is_empty())
+        .map(|digits| digits.parse().ok())
+        .collect()
+}
+
+/// The start of a name whose only digits end a word. They are a version in `order2` next to `order1`, but not in `oauth2` alone.
+pub fn numbered_word(stem: &str) -> Option<&str> {
+    let word = stem.trim_end_matches(is_digit);
+    (word.ends_with(char::is_alphabetic) && !word.contains(is_digit) && !follows_v(word))
+        .then_some(word)
+}
+
+/// Whether all names look like dates, but not all start with the year and the number of the month: `11-02-12`, `01-03-2024`,
+/// `2024-jan-05`, `01032024`.
+pub fn are_unclear_dates<'s>(stems: impl Iterator<Item = &'s str>) -> bool {
+    let is_clear = |stem: &str| {
+        let numbers: Vec<&str> = stem
+            .split(|c| !is_digit(c))
+            .filter(|it| !it.is_empty())
+            .collect();
+        let has_v = stem
+            .match_indices(is_digit)
+            .any(|(at, _)| follows_v(&stem[..at]));
+        let is_short = |digits: &str| digits.len() == 2 || digits.len() == 1 && !stem.contains('.');
+        match numbers[..] {
+            [only] if only.len() == 8 && is_year(&only[4..]) => Some(is_compact_date(only)),
+            [.., day, month, year] if is_short(day) && is_short(month) && is_year(year) => {
+                Some(false)
+            }
+            [month, year] if is_short(month) && is_year(year) && !has_v => Some(false),
+            _ if numbers.iter().any(|it| is_year(it) || is_compact_date(it)) => {
+                Some(numbers.len() == 1 || of(stem).is_some_and(|it| it.len() > 1))
+            }
+            [.., one, two, three] if [one, two, three].into_iter().all(is_short) && !has_v => {
+                Some(false)
+            }
+            _ => None,
+        }
+    };
+    stems
+        .map(is_clear)
+        .collect::<Option<Vec<_>>>()
+        .is_some_and(|all| all.len() > 1 && all.contains(&false))
+}
+
+/// The folders around a file without those that are only a version, such as `v7` or `7/1`, and the numbers of these.
+fn of_folders(file: &Path) -> (Vec<&str>, Vec<u64>) {
+    let (mut layout, mut version) = (Vec::new(), Vec::new());
+    for name in file
+        .parent()
+        .into_iter()
+        .flatten()
+        .filter_map(|name| name.to_str())
+    {
+        let parts = name
+            .strip_prefix(['v', 'V'])
+            .unwrap_or(name)
+            .split(SEPARATORS);
+        match parts.map(str::parse::<u64>).collect::<Result<Vec<_>, _>>() {
+            Ok(numbers) => version.extend(numbers),
+            Err(_) => layout.push(name),
+        }
+    }
+    (layout, version)
+}
+
+/// The path of an Avro schema, and its full name.
+type NamedAvroPath<'f> = (&'f Path, Option<&'f str>);
+
+/// The same Avro schema in lower version folders, oldest first: `v7/order.avsc` for `v8/order.avsc`, or `7/0/…` for `7/1/…`.
+/// Folders often have their version in the namespace, too, so in the same place, the simple name
+/// or the name of the file is enough.
+pub fn lower_versions<'f, T>(
+    (path, name): NamedAvroPath<'_>,
+    files: impl Iterator<Item = (NamedAvroPath<'f>, T)>,
+) -> Vec<T> {
+    let ((layout, own), mut best) = (of_folders(path), BTreeMap::new());
+    for ((file, other), found) in files.take_while(|_| !own.is_empty()) {
+        let ((other_layout, version), names) = (of_folders(file), name.zip(other));
+        let is_beside = other_layout == layout;
+        let likeness = [
+            names.is_some_and(|(one, other)| one == other && (is_beside || !version.is_empty())),
+            is_beside && names.is_some_and(|(one, other)| simple_name(one) == simple_name(other)),
+            is_beside && file.file_name() == path.file_name(),
+        ];
+        if version < own && likeness > best.get(&version).map_or([false; 3], |(known, _)| *known) {
+            best.insert(version, (likeness, found));
+        }
+    }
+    best.into_values().map(|(_, found)| found).collect()
+}
+
+/// What is between the numbers of a version, or between a date and its time.
+const SEPARATORS: [char; 4] = ['-', '_', '.', 'T'];
+
+/// The numbers at the start of a text. Only the first one may be followed by letters.
+fn run(text: &str) -> Vec<&str> {
+    let (first, rest) = text.split_at(text.find(|c| !is_digit(c)).unwrap_or(text.len()));
+    let more = rest
+        .strip_prefix(SEPARATORS)
+        .into_iter()
+        .flat_map(|rest| rest.split(SEPARATORS));
+    let parts = std::iter::once(first).chain(more);
+    parts
+        .take_while(|part| !part.is_empty() && part.chars().all(is_digit))
+        .collect()
+}
+
+/// The `v` in `rev2` is inside a word, so it does not mark a version number.
+fn follows_v(before: &str) -> bool {
+    before
+        .strip_suffix(['v', 'V'])
+        .is_some_and(|rest| !rest.ends_with(char::is_alphanumeric))
+}
+
+fn is_digit(c: char) -> bool {
+    c.is_ascii_digit()
+}
+
+fn is_year(digits: &str) -> bool {
+    digits.len() == 4 && ("1990".."2100").contains(&digits)
+}
+
+fn is_compact_date(digits: &str) -> bool {
+    digits.len() >= 8 && is_year(&digits[..4]) && ("01"..="12").contains(&&digits[4..6])
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn versions_in_names() {
+        for (stem, expected) in [
+            ("0003-add-note", &[3][..]),
+            ("V2", &[2]),
+            ("order-v10", &[10]),
+            ("order_v2_final3", &[2]),
+            ("v1.10", &[1, 10]),
+            ("order-2024-03-01", &[2024, 3, 1]),
+            ("order-20240301-final", &[2024, 3, 1]),
+            ("order-2024-11-01-v2", &[2024, 11, 1]),
+            ("rev2", &[2]),
+            ("é9", &[9]),
+            ("rev2-x", &[]),
+            ("vv3x", &[]),
+            ("v", &[]),
+            ("", &[]),
+        ] {
+            assert_eq!(of(stem).unwrap_or_default(), expected, "{stem}");
+        }
+    }
+
+    #[test]
+    fn dates_start_with_the_year() {
+        let is_unclear = |stem| are_unclear_dates([stem, "2024-03-01"].into_iter());
+        for stem in [
+            "11-02-12",
+            "1-11-24",
+            "v1-01-03-2024",
+            "05-jan-2024",
+            "2024-jan-05",
+            "01032024",
+        ] {
+            assert!(is_unclear(stem), "{stem}");
+        }
+        for stem in [
+            "2024-03-02",
+            "20240302",
+            "2024",
+            "v10.11.12",
+            "1.2.3",
+            "order-7",
+            "order",
+        ] {
+            assert!(!is_unclear(stem), "{stem}");
+        }
+    }
+}

@@ -1,0 +1,400 @@
+//! Sources as users write them: `-`, `PATH`, `tree:DIR`, `git:REF`, `git:REF:PATH`, `pulsar:TOPIC` and
+//! `confluent:SUBJECT`. No other code knows this syntax.
+
+use std::fmt;
+use std::path::{Component, Path, PathBuf};
+use std::str::FromStr;
+use std::sync::Arc;
+
+use itertools::Itertools;
+
+use super::locator::Locator;
+use crate::model::Origin;
+
+/// Where to read a schema, or several versions of one.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Source {
+    /// Standard input, which can be read once: `-`.
+    Stdin,
+    /// A file in memory.
+    Text {
+        /// What messages call it. Its extension helps to detect the type.
+        name: String,
+        /// Its content.
+        bytes: Arc<[u8]>,
+    },
+    /// A file or directory. A directory is one schema if it is proposed. Otherwise, it contains numbered versions.
+    Path(PathBuf),
+    /// A directory that is always one schema: `tree:DIR`.
+    Tree(PathBuf),
+    /// A file or directory in git: `git:REF` or `git:REF:PATH`.
+    Git {
+        /// The commits to read.
+        revision: Revision,
+        /// Without a path, this is the path of the proposed schema, or else the whole repository.
+        path: Option<GitPath>,
+        /// Whether a directory is always one schema: `tree:git:REF:PATH`.
+        is_tree: bool,
+    },
+    /// The versions in a live registry: `pulsar:TOPIC` or `confluent:SUBJECT`.
+    Registry(Locator),
+}
+
+/// One or several commits. As in git, an empty name before or after the dots means `HEAD`.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Revision {
+    /// The staged files: `git:`.
+    Index,
+    /// A branch, a tag or any other name of a commit: `git:main`.
+    Commit(String),
+    /// The commit where two branches separated: `git:main...`.
+    MergeBase(String, String),
+    /// The commit where a range starts, and those in it that changed the schema: `git:v1..main`.
+    Range(String, String),
+    /// The releases whose tags match a pattern for `git tag --list`, perhaps from a first one on: `git:v*`, `git:v1.4..v*`.
+    Tags {
+        first: Option<String>,
+        pattern: String,
+    },
+}
+
+/// The path in `git:REF:PATH`.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum GitPath {
+    /// From the top of the repository around the working directory, as for `git show`.
+    FromTop(PathBuf),
+    /// A path on disk, which also selects the repository. Users start it with `./`, `../` or `/`.
+    OnDisk(PathBuf),
+}
+
+impl Source {
+    /// A file in memory.
+    pub fn text(name: impl Into<String>, bytes: impl Into<Vec<u8>>) -> Self {
+        Self::Text {
+            name: name.into(),
+            bytes: bytes.into().into(),
+        }
+    }
+
+    /// The file or directory, if it is read from disk.
+    pub fn path(&self) -> Option<&Path> {
+        if let Self::Path(path) | Self::Tree(path) = self {
+            Some(path)
+        } else {
+            None
+        }
+    }
+
+    /// The revision of `git:REF` without a path.
+    pub fn bare_revision(&self) -> Option<&Revision> {
+        if let Self::Git {
+            revision,
+            path: None,
+            ..
+        } = self
+        {
+            Some(revision)
+        } else {
+            None
+        }
+    }
+
+    /// The name of the branch, tag or commit, if it is read from one.
+    pub fn commit(&self) -> Option<&str> {
+        if let Self::Git {
+            revision: Revision::Commit(name),
+            ..
+        } = self
+        {
+            Some(name)
+        } else {
+            None
+        }
+    }
+
+    /// The topic or subject, if it is read from a live registry.
+    pub fn locator(&self) -> Option<&Locator> {
+        if let Self::Registry(locator) = self {
+            Some(locator)
+        } else {
+            None
+        }
+    }
+
+    /// Whether it is a topic on a running broker.
+    pub fn is_topic(&self) -> bool {
+        matches!(self, Self::Registry(Locator::Topic(_)))
+    }
+
+    /// The same file or directory at a revision. Sources that are not on disk stay the same.
+    #[must_use]
+    pub fn at_revision(&self, revision: &Revision) -> Self {
+        let Some(path) = self.path() else {
+            return self.clone();
+        };
+        let path = Some(GitPath::OnDisk(path.to_owned()));
+        Self::Git {
+            revision: revision.clone(),
+            path,
+            is_tree: matches!(self, Self::Tree(_)),
+        }
+    }
+
+    /// Turns a path that is relative to `base` into one that is relative to the working directory.
+    #[must_use]
+    pub fn under(&self, base: &Path) -> Self {
+        let mut source = self.clone();
+        if let Self::Path(path)
+        | Self::Tree(path)
+        | Self::Git {
+            path: Some(GitPath::OnDisk(path)),
+            ..
+        } = &mut source
+            && base.components().any(|part| part != Component::CurDir)
+        {
+            *path = base
+                .join(&path)
+                .components()
+                .filter(|part| *part != Component::CurDir)
+                .collect();
+        }
+        source
+    }
+
+    /// What errors call it before its repository and commits are known.
+    pub(crate) fn origin(&self) -> Origin {
+        match self {
+            Self::Stdin => Origin::Stdin,
+            Self::Text { name, .. } => Origin::Path(name.clone()),
+            Self::Path(path) | Self::Tree(path) => Origin::from(&**path),
+            Self::Git { revision, path, .. } => revision.origin(path.iter().join("")),
+            Self::Registry(locator) => locator.origin(),
+        }
+    }
+}
+
+impl Locator {
+    pub(crate) fn origin(&self) -> Origin {
+        let registry = if matches!(self, Self::Topic(_)) {
+            "pulsar"
+        } else {
+            "confluent"
+        };
+        Origin::Registry(format!("{registry}:{}", self.name()))
+    }
+}
+
+impl Revision {
+    /// Whether it can name more than one commit.
+    pub fn is_list(&self) -> bool {
+        matches!(self, Self::Range(..) | Self::Tags { .. })
+    }
+
+    pub(crate) fn origin(&self, path: String) -> Origin {
+        let revision = self.to_string();
+        if *self == Self::Index {
+            Origin::Staged(path)
+        } else {
+            Origin::Commit { revision, path }
+        }
+    }
+
+    fn parse(text: &str) -> Self {
+        let split = |dots| {
+            text.split_once(dots)
+                .map(|(from, to)| (from.to_owned(), to.to_owned()))
+        };
+        if text.is_empty() {
+            Self::Index
+        } else if text.contains(['*', '?', '[']) {
+            let (first, pattern) = split("..").unwrap_or_else(|| (String::new(), text.to_owned()));
+            Self::Tags {
+                first: (!first.is_empty()).then_some(first),
+                pattern,
+            }
+        } else if let Some((one, other)) = split("...") {
+            Self::MergeBase(one, other)
+        } else if let Some((from, to)) = split("..") {
+            Self::Range(from, to)
+        } else {
+            Self::Commit(text.to_owned())
+        }
+    }
+}
+
+impl GitPath {
+    fn parse(text: &str) -> Self {
+        let path = Path::new(text);
+        if is_anchored(path) {
+            Self::OnDisk(path.into())
+        } else {
+            Self::FromTop(path.components().collect())
+        }
+    }
+}
+
+/// Whether a path starts with `.`, `..` or the root.
+fn is_anchored(path: &Path) -> bool {
+    !matches!(path.components().next(), None | Some(Component::Normal(_)))
+}
+
+impl FromStr for Source {
+    type Err = String;
+
+    fn from_str(argument: &str) -> Result<Self, String> {
+        match argument.split_once(':') {
+            Some(("pulsar", topic)) => {
+                return topic.parse().map(Locator::Topic).map(Self::Registry);
+            }
+            Some(("confluent", subject)) => return Locator::subject(subject).map(Self::Registry),
+            _ => {}
+        }
+        let (is_tree, rest) = argument
+            .strip_prefix("tree:")
+            .map_or((false, argument), |rest| (true, rest));
+        Ok(match rest.strip_prefix("git:") {
+            Some(rest) => {
+                let (revision, path) = rest.split_once(':').unzip();
+                let revision = Revision::parse(revision.unwrap_or(rest));
+                Self::Git {
+                    revision,
+                    path: path.map(GitPath::parse),
+                    is_tree,
+                }
+            }
+            None if is_tree => Self::Tree(rest.into()),
+            None if rest == "-" => Self::Stdin,
+            None => Self::Path(rest.into()),
+        })
+    }
+}
+
+impl fmt::Display for Source {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if matches!(self, Self::Tree(_) | Self::Git { is_tree: true, .. }) {
+            f.write_str("tree:")?;
+        }
+        match self {
+            Self::Git {
+                revision,
+                path: None,
+                ..
+            } => write!(f, "git:{revision}"),
+            _ => f.write_str(&self.origin().argument()),
+        }
+    }
+}
+
+impl fmt::Display for Revision {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Index => Ok(()),
+            Self::Commit(name)
+            | Self::Tags {
+                first: None,
+                pattern: name,
+            } => f.write_str(name),
+            Self::MergeBase(one, other) => write!(f, "{one}...{other}"),
+            Self::Range(from, to)
+            | Self::Tags {
+                first: Some(from),
+                pattern: to,
+            } => {
+                write!(f, "{from}..{to}")
+            }
+        }
+    }
+}
+
+impl fmt::Display for GitPath {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::OnDisk(path) if !is_anchored(path) => write!(f, "./{}", path.display()),
+            Self::OnDisk(path) | Self::FromTop(path) => path.display().fmt(f),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn parse(argument: &str) -> Source {
+        argument.parse().expect("a source")
+    }
+
+    #[test]
+    fn revisions() {
+        let tags = |first: Option<&str>| Revision::Tags {
+            first: first.map(Into::into),
+            pattern: "v*".into(),
+        };
+        for (argument, expected) in [
+            ("git:", Some(Revision::Index)),
+            ("git:main", Some(Revision::Commit("main".into()))),
+            (
+                "git:main...",
+                Some(Revision::MergeBase("main".into(), String::new())),
+            ),
+            (
+                "tree:git:v1..v2",
+                Some(Revision::Range("v1".into(), "v2".into())),
+            ),
+            ("git:v*", Some(tags(None))),
+            ("git:v1.4..v*", Some(tags(Some("v1.4")))),
+            ("git:main:", None),
+            ("git::a b/c:d.proto", None),
+            ("./git:main", None),
+            ("tree:-", None),
+            ("-", None),
+            ("pulsar:shop/prod/orders", None),
+            ("confluent::.eu:shop/money.proto", None),
+        ] {
+            assert_eq!(
+                parse(argument).bare_revision(),
+                expected.as_ref(),
+                "{argument}"
+            );
+            assert_eq!(parse(argument).to_string(), argument);
+        }
+    }
+
+    #[test]
+    fn at_a_revision() {
+        for (argument, expected) in [
+            ("a.proto", "git::./a.proto"),
+            ("../a.proto", "git::../a.proto"),
+            ("/a.proto", "git::/a.proto"),
+            ("tree:proto", "tree:git::./proto"),
+            ("git:main:a.proto", "git:main:a.proto"),
+            ("-", "-"),
+        ] {
+            assert_eq!(
+                parse(argument).at_revision(&Revision::Index).to_string(),
+                expected
+            );
+        }
+    }
+
+    #[test]
+    fn under_a_directory() {
+        for (base, argument, expected) in [
+            ("", "proto/a.proto", "proto/a.proto"),
+            (".", ".", "."),
+            ("..", "tree:proto", "tree:../proto"),
+            ("..", "git:main", "git:main"),
+            ("..", "git:main:proto/a.proto", "git:main:proto/a.proto"),
+            ("..", "git:main:./a.proto", "git:main:../a.proto"),
+            ("sub", "git::../a.proto", "git::./sub/../a.proto"),
+            ("..", "./a.proto", "../a.proto"),
+            ("/x", "a.proto", "/x/a.proto"),
+            ("..", "/abs/a.proto", "/abs/a.proto"),
+        ] {
+            assert_eq!(
+                parse(argument).under(Path::new(base)).to_string(),
+                expected,
+                "{base} {argument}"
+            );
+        }
+    }
+}

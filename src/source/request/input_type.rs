@@ -1,0 +1,31 @@
+//! The formats in which a schema can be given.
+
+use std::path::Path;
+
+/// What an input is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+pub enum InputType {
+    /// A `.proto` source.
+    Proto,
+    /// An encoded `FileDescriptorSet`.
+    DescriptorSet,
+    /// Native schema data, a JSON object that contains a descriptor set.
+    Native,
+    /// A registry response with one version or several.
+    Registry,
+    /// An Avro schema, a JSON text.
+    Avro,
+}
+
+impl InputType {
+    /// The type for a file name.
+    pub(crate) fn of_name(path: &Path) -> Option<Self> {
+        match path.extension()?.to_str()?.to_ascii_lowercase().as_str() {
+            "proto" => Some(Self::Proto),
+            "json" => Some(Self::Native),
+            "avsc" => Some(Self::Avro),
+            "binpb" | "pb" | "desc" | "protoset" | "bin" => Some(Self::DescriptorSet),
+            _ => None,
+        }
+    }
+}

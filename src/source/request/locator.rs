@@ -1,0 +1,139 @@
+//! The names of what registries store: Pulsar's topics, and the subjects of registries with Confluent's interface.
+
+use std::fmt;
+use std::str::FromStr;
+
+use itertools::Itertools;
+
+/// A history in a live registry. With a `*`, it is a pattern for several.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+pub enum Locator {
+    /// `pulsar:TOPIC`.
+    Topic(Topic),
+    /// `confluent:SUBJECT`. A subject in a context is written `:.context:name`.
+    Subject(String),
+}
+
+/// A topic in Pulsar. It is parsed from `orders`, `shop/prod/orders` or `persistent://shop/prod/orders`, and a partition stands for
+/// its topic.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+pub struct Topic {
+    pub(crate) tenant: String,
+    pub(crate) namespace: String,
+    pub(crate) name: String,
+    pub(crate) is_persistent: bool,
+}
+
+impl Locator {
+    /// Whether it stands for all names that match.
+    pub fn is_pattern(&self) -> bool {
+        self.name().contains('*')
+    }
+
+    /// The name without the registry: `shop/prod/orders`.
+    pub fn name(&self) -> String {
+        match self {
+            Self::Topic(topic) => topic.to_string(),
+            Self::Subject(name) => name.clone(),
+        }
+    }
+
+    pub(crate) fn subject(name: &str) -> Result<Self, String> {
+        let error = || "expected the name of a subject".to_owned();
+        is_name(name)
+            .then(|| Self::Subject(name.to_owned()))
+            .ok_or_else(error)
+    }
+}
+
+/// Whether a text can be one part of a URL's path. Servers resolve dots even if they are encoded.
+pub fn is_name(text: &str) -> bool {
+    !matches!(text, "" | "." | "..")
+}
+
+const EXPECTED: &str =
+    "expected a topic: `orders`, `shop/prod/orders` or `persistent://shop/prod/orders`";
+
+impl FromStr for Topic {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        let (domain, path) = text.split_once("://").unwrap_or(("persistent", text));
+        let is_short = !text.contains('/');
+        let parts = path
+            .split('/')
+            .collect_array()
+            .or(is_short.then_some(["public", "default", text]));
+        let [tenant, namespace, name] = parts.unwrap_or_default();
+        let partitioned = name
+            .rsplit_once("-partition-")
+            .filter(|(_, index)| index.parse::<u32>().is_ok());
+        let parts = [
+            tenant,
+            namespace,
+            partitioned.map_or(name, |(topic, _)| topic),
+        ];
+        if !parts.into_iter().all(is_name) || !["persistent", "non-persistent"].contains(&domain) {
+            return Err(EXPECTED.into());
+        }
+        let [tenant, namespace, name] = parts.map(str::to_owned);
+        Ok(Self {
+            tenant,
+            namespace,
+            name,
+            is_persistent: domain == "persistent",
+        })
+    }
+}
+
+impl fmt::Display for Topic {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let domain = if self.is_persistent {
+            ""
+        } else {
+            "non-persistent://"
+        };
+        write!(
+            f,
+            "{domain}{}/{}/{}",
+            self.tenant, self.namespace, self.name
+        )
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn spellings_of_topics() {
+        for (text, expected) in [
+            ("orders", Some("public/default/orders")),
+            (
+                "persistent://shop/prod/orders-partition-12",
+                Some("shop/prod/orders"),
+            ),
+            (
+                "non-persistent://shop/prod/a-partition-b",
+                Some("non-persistent://shop/prod/a-partition-b"),
+            ),
+            ("shop/*/order*", Some("shop/*/order*")),
+            ("", None),
+            ("shop/orders", None),
+            ("shop/../orders", None),
+            ("shop/prod/..-partition-0", None),
+            ("persistent://orders", None),
+            ("//localhost:6650", None),
+            ("https://shop/prod/orders", None),
+        ] {
+            assert_eq!(
+                text.parse::<Topic>()
+                    .ok()
+                    .map(|it| it.to_string())
+                    .as_deref(),
+                expected,
+                "{text}"
+            );
+        }
+    }
+}

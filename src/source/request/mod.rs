@@ -1,0 +1,11 @@
+//! What to read, as the user wrote it. Start at [`Inputs`], whose schemas are [`Source`]s.
+
+mod locator;
+mod argument;
+mod input_type;
+mod inputs;
+
+pub use argument::{GitPath, Revision, Source};
+pub use input_type::InputType;
+pub use inputs::Inputs;
+pub use locator::{Locator, Topic, is_name};

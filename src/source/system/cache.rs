@@ -1,0 +1,27 @@
+//! Remembers results that many schemas or imports need.
+
+use std::cell::RefCell;
+use std::hash::Hash;
+
+use foldhash::HashMap;
+
+use crate::model::Result;
+
+pub type Cache<K, V> = RefCell<HashMap<K, V>>;
+
+/// The value for a key. `make` runs if there is none yet, and may use the cache itself. Errors are not remembered.
+pub fn cached<K, V: Clone>(
+    cache: &Cache<K::Owned, V>,
+    key: &K,
+    make: impl FnOnce() -> Result<V>,
+) -> Result<V>
+where
+    K: ?Sized + Eq + Hash + ToOwned<Owned: Eq + Hash>,
+{
+    if let Some(known) = cache.borrow().get(key) {
+        return Ok(known.clone());
+    }
+    let value = make()?;
+    cache.borrow_mut().insert(key.to_owned(), value.clone());
+    Ok(value)
+}

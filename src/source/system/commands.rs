@@ -1,0 +1,124 @@
+//! Runs each git command once, however many schemas and threads need its answer.
+
+#![expect(clippy::type_complexity, reason = "old style, to be replaced")]
+
+use std::ffi::OsString;
+use std::io::{self, Read};
+use std::process::{Command, ExitStatus, Stdio};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use std::thread;
+
+use foldhash::HashMap;
+
+use crate::model::{ErrorKind, InputError, Origin, Result};
+
+/// A few trees that contain each other many times can list billions of files.
+const MAX_OUTPUT: u64 = 256 << 20;
+
+/// How a command ended, and what it printed.
+#[derive(Debug)]
+pub struct Reply {
+    pub status: ExitStatus,
+    pub stdout: Arc<str>,
+    pub stderr: String,
+}
+
+/// Empty while the command runs.
+type Slot = Arc<OnceLock<Result<Arc<Reply>>>>;
+
+/// The commands that were started, by their arguments and directory.
+#[derive(Debug, Default)]
+pub struct Commands(Mutex<HashMap<Vec<OsString>, Slot>>);
+
+impl Commands {
+    /// Runs a command, or waits for the thread that already does.
+    pub fn run(&self, command: Command) -> Result<Arc<Reply>> {
+        self.slot(&command).get_or_init(|| run(command)).clone()
+    }
+
+    /// Runs a command in the background, because its answer will be needed later.
+    pub fn start(&self, command: Command) {
+        let slot = self.slot(&command);
+        if slot.get().is_none() {
+            // Without a thread, the command runs when it is needed.
+            let _ = thread::Builder::new().spawn(move || _ = slot.get_or_init(|| run(command)));
+        }
+    }
+
+    fn slot(&self, command: &Command) -> Slot {
+        let key = command
+            .get_args()
+            .map(Into::into)
+            .chain(command.get_current_dir().map(Into::into))
+            .collect();
+        Arc::clone(
+            self.0
+                .lock()
+                .unwrap_or_else(PoisonError::into_inner)
+                .entry(key)
+                .or_default(),
+        )
+    }
+}
+
+/// No command outlives the check: this waits for those that run in the background, and keeps the others from starting.
+impl Drop for Commands {
+    fn drop(&mut self) {
+        for slot in self
+            .0
+            .get_mut()
+            .unwrap_or_else(PoisonError::into_inner)
+            .values()
+        {
+            slot.get_or_init(|| Err(error(ErrorKind::Git, "no longer needed")));
+        }
+    }
+}
+
+fn error(kind: ErrorKind, message: impl Into<String>) -> InputError {
+    InputError::new(kind, &Origin::Path(".".to_owned()), message)
+}
+
+fn run(mut command: Command) -> Result<Arc<Reply>> {
+    let (status, [stdout, stderr]) = capture(&mut command).map_err(|why| match why.kind() {
+        io::ErrorKind::NotFound => error(ErrorKind::NoRepository, "git is not installed"),
+        _ => error(ErrorKind::Git, format!("cannot run `git`: {why}")),
+    })?;
+    if stdout.len() as u64 == MAX_OUTPUT {
+        let message = format!("git lists more than {} MiB of names", MAX_OUTPUT >> 20);
+        return Err(error(ErrorKind::TooLarge, message));
+    }
+    let [stdout, stderr] = [&stdout, &stderr].map(|bytes| String::from_utf8_lossy(bytes));
+    Ok(Arc::new(Reply {
+        status,
+        stdout: stdout.into(),
+        stderr: stderr.into(),
+    }))
+}
+
+/// Like [`Command::output`], but stops at [`MAX_OUTPUT`]. Closing the pipe ends the command.
+fn capture(command: &mut Command) -> io::Result<(ExitStatus, [Vec<u8>; 2])> {
+    fn read(pipe: Option<impl Read>) -> io::Result<Vec<u8>> {
+        let mut bytes = Vec::new();
+        pipe.ok_or(io::ErrorKind::BrokenPipe)?
+            .take(MAX_OUTPUT)
+            .read_to_end(&mut bytes)?;
+        Ok(bytes)
+    }
+    let mut child = command
+        .stdin(Stdio::null())
+        .stdout(Stdio::piped())
+        .stderr(Stdio::piped())
+        .spawn()?;
+    // Git would block if nobody read its warnings in the meantime.
+    let stderr = child.stderr.take();
+    let stderr = thread::Builder::new()
+        .stack_size(128 << 10)
+        .spawn(|| read(stderr));
+    let stdout = read(child.stdout.take());
+    let status = child.wait()?;
+    Ok((
+        status,
+        [stdout?, stderr?.join().map_err(|_| io::ErrorKind::Other)??],
+    ))
+}

@@ -1,0 +1,135 @@
+//! The size limit of inputs, which keeps a hostile or mistaken input from using up all memory.
+
+use std::fmt;
+use std::str::FromStr;
+
+use crate::model::{ErrorKind, InputError, Origin};
+
+/// How many bytes an input may have, together with everything that it imports. The default is 256 MiB, far more than real
+/// schemas have.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct MaxSize(u64);
+
+/// Suffixes of sizes, the largest first.
+const UNITS: [(char, u64); 3] = [('G', 1 << 30), ('M', 1 << 20), ('K', 1 << 10)];
+
+impl MaxSize {
+    /// The largest limit: positions in a text are 32-bit numbers.
+    const LARGEST: Self = Self(2 << 30);
+
+    /// The number of bytes.
+    pub fn bytes(self) -> u64 {
+        self.0
+    }
+
+    /// Fails if an input is larger.
+    pub(crate) fn check(self, size: u64, input: &Origin) -> Result<(), InputError> {
+        if size > self.0 {
+            Err(self.exceeded(input))
+        } else {
+            Ok(())
+        }
+    }
+
+    /// The error for an input that is larger, alone or with its imports.
+    pub(crate) fn exceeded(self, input: &Origin) -> InputError {
+        let message = format!("is larger than the limit of {self}, which includes imports");
+        InputError::new(ErrorKind::TooLarge, input, message).help(format!(
+            "raise the limit with `--max-input-size SIZE`, up to {}",
+            Self::LARGEST
+        ))
+    }
+}
+
+impl Default for MaxSize {
+    fn default() -> Self {
+        Self(256 << 20)
+    }
+}
+
+impl fmt::Display for MaxSize {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match UNITS
+            .iter()
+            .find(|(_, unit)| self.0 >= *unit && self.0.is_multiple_of(*unit))
+        {
+            Some((suffix, unit)) => write!(f, "{}{suffix}", self.0 / unit),
+            None => self.0.fmt(f),
+        }
+    }
+}
+
+impl FromStr for MaxSize {
+    type Err = String;
+
+    /// Reads a number of bytes, which may have the suffix `K`, `M` or `G` in either case.
+    fn from_str(text: &str) -> Result<Self, String> {
+        let suffix = text.chars().last().map(|last| last.to_ascii_uppercase());
+        let unit = UNITS.iter().find(|(known, _)| suffix == Some(*known));
+        let (digits, unit) = unit.map_or((text, 1), |(_, unit)| (&text[..text.len() - 1], *unit));
+        let number = digits
+            .parse::<u64>()
+            .ok()
+            .filter(|_| digits.bytes().all(|byte| byte.is_ascii_digit()));
+        let size = number.map(|number| Self(number.saturating_mul(unit)));
+        let size = size.filter(|size| size.0 > 0 && *size <= Self::LARGEST);
+        size.ok_or(format!(
+            "expected a number of bytes from 1 to {}, such as 65536 or 64K",
+            Self::LARGEST
+        ))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn valid_sizes() {
+        for (text, bytes, shown) in [
+            ("1", 1, "1"),
+            ("1023", 1023, "1023"),
+            ("1024", 1024, "1K"),
+            ("64k", 65_536, "64K"),
+            ("256M", 256 << 20, "256M"),
+            ("1024M", 1 << 30, "1G"),
+            ("2G", 2 << 30, "2G"),
+        ] {
+            let size: MaxSize = text.parse().expect(text);
+            assert_eq!((size.bytes(), size.to_string().as_str()), (bytes, shown));
+        }
+        assert_eq!(MaxSize::default().to_string(), "256M");
+    }
+
+    #[test]
+    fn invalid_sizes() {
+        for text in [
+            "",
+            "K",
+            "-1",
+            "+1",
+            "1.5M",
+            "1MB",
+            "M1",
+            "1 M",
+            "x",
+            "é",
+            "99999999999999999999",
+        ] {
+            assert!(
+                text.parse::<MaxSize>()
+                    .expect_err(text)
+                    .contains("a number of bytes"),
+                "{text}"
+            );
+        }
+        for text in ["0", "0G", "3G", "2147483649", "9999999999999999999G"] {
+            assert!(
+                text.parse::<MaxSize>()
+                    .expect_err(text)
+                    .contains("from 1 to 2G"),
+                "{text}"
+            );
+        }
+    }
+}

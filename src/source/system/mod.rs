@@ -1,0 +1,19 @@
+//! What the operating system provides: files, processes and environment variables.
+//!
+//! Nothing here knows about git's data or about schemas, apart from the endings of their names.
+
+mod max_size;
+mod cache;
+mod commands;
+mod environment;
+mod paths;
+pub mod disk;
+
+pub use cache::{Cache, cached};
+pub use commands::{Commands, Reply};
+pub use environment::Environment;
+pub use max_size::MaxSize;
+pub use paths::{
+    RepoPaths, absolute_path, is_avro, is_in_git_directory, is_proto, is_schema, path_below,
+    relative_to, relative_to_here, repository_top, with_slashes,
+};

@@ -1,0 +1,210 @@
+//! Converts paths between the working directory and the repository around it.
+
+#![expect(clippy::disallowed_names, reason = "old style, to be replaced")]
+
+use std::env;
+use std::path::{Component, Path, PathBuf};
+
+use super::environment::Environment;
+use crate::model::Origin;
+
+/// The top of the repository or submodule that contains a directory on disk.
+pub fn repository_top(directory: &Path) -> Option<PathBuf> {
+    let directory = absolute_path(directory)?;
+    directory
+        .ancestors()
+        .find(|above| above.join(".git").exists())
+        .map(Path::to_owned)
+}
+
+/// Turns paths relative to the working directory into paths relative to the top of its repository.
+#[derive(Clone, Debug, Default)]
+pub struct RepoPaths {
+    /// `None` outside of a repository.
+    pub top: Option<PathBuf>,
+    /// In CI, the address under which the code host shows the files of the commit. It ends with `/`.
+    pub address: Option<String>,
+}
+
+impl RepoPaths {
+    /// Finds the repository around the working directory. Does not run git, which refuses repositories of other users.
+    pub fn here(environment: &Environment) -> Self {
+        let get = |name| environment.get(name);
+        let github = || {
+            Some([
+                get("GITHUB_SERVER_URL")?,
+                get("GITHUB_REPOSITORY")?,
+                "blob",
+                get("GITHUB_SHA")?,
+            ])
+        };
+        let gitlab = || Some([get("CI_PROJECT_URL")?, "-", "blob", get("CI_COMMIT_SHA")?]);
+        let address = github().or_else(gitlab).map(|parts| parts.join("/") + "/");
+        Self {
+            top: repository_top(Path::new("")),
+            address,
+        }
+    }
+
+    /// The path from the top of the repository, with `/` as the separator. A path outside of the repository stays the same.
+    /// `None` for standard input.
+    pub fn path(&self, origin: &Origin) -> Option<String> {
+        let Origin::Path(path) = origin else {
+            return origin.is_in_git().then(|| origin.path().into());
+        };
+        let absolute = absolute_path(Path::new(path));
+        let inside = absolute
+            .as_ref()
+            .zip(self.top.as_ref())
+            .and_then(|(it, top)| it.strip_prefix(top).ok());
+        Some(
+            with_slashes(inside.unwrap_or(Path::new(path)))
+                .trim_start_matches("./")
+                .to_owned(),
+        )
+    }
+}
+
+/// A path as git and code hosts write it.
+pub fn with_slashes(path: &Path) -> String {
+    path.to_string_lossy()
+        .replace(std::path::MAIN_SEPARATOR, "/")
+}
+
+pub fn is_proto(path: impl AsRef<Path>) -> bool {
+    ends_with(path.as_ref(), b".proto")
+}
+
+pub fn is_avro(path: impl AsRef<Path>) -> bool {
+    ends_with(path.as_ref(), b".avsc")
+}
+
+/// This is asked about every file of a repository, and is much faster than [`Path::extension`].
+fn ends_with<const N: usize>(path: &Path, ending: &[u8; N]) -> bool {
+    path.as_os_str()
+        .as_encoded_bytes()
+        .last_chunk::<N>()
+        .is_some_and(|it| it.eq_ignore_ascii_case(ending))
+}
+
+/// Whether a file is a Protobuf or Avro source, by its name.
+pub fn is_schema(path: impl AsRef<Path>) -> bool {
+    is_proto(&path) || is_avro(&path)
+}
+
+/// Whether a path is in the directory of a git repository, whose settings may contain passwords.
+pub fn is_in_git_directory(path: &Path) -> bool {
+    // Some file systems ignore case.
+    path.iter().any(|part| part.eq_ignore_ascii_case(".git"))
+}
+
+/// An absolute path without `.` and `..`. Symbolic links are not resolved.
+pub fn absolute_path(path: &Path) -> Option<PathBuf> {
+    let mut out = PathBuf::new();
+    for part in std::path::absolute(Path::new(".").join(path))
+        .ok()?
+        .components()
+    {
+        match part {
+            Component::ParentDir => drop(out.pop()),
+            Component::CurDir => {}
+            part => out.push(part),
+        }
+    }
+    Some(out)
+}
+
+/// An absolute path relative to the working directory.
+pub fn relative_to_here(path: &Path) -> PathBuf {
+    let Ok(working) = env::current_dir() else {
+        return path.to_owned();
+    };
+    absolute_path(path).map_or_else(|| path.to_owned(), |path| relative_to(&working, &path))
+}
+
+/// A path relative to the working directory. Both are absolute.
+pub fn relative_to(working: &Path, path: &Path) -> PathBuf {
+    let shared = working
+        .components()
+        .zip(path.components())
+        .take_while(|(one, other)| one == other)
+        .count();
+    // If only the root is shared, the absolute path is shorter.
+    if shared <= 1 {
+        return path.to_owned();
+    }
+    let up = working
+        .components()
+        .skip(shared)
+        .map(|_| Component::ParentDir);
+    let relative: PathBuf = up.chain(path.components().skip(shared)).collect();
+    if relative.as_os_str().is_empty() {
+        PathBuf::from(".")
+    } else {
+        relative
+    }
+}
+
+/// The path of a file or directory relative to one above it. Symbolic links may lead there.
+pub fn path_below(top: &Path, path: &Path) -> Option<PathBuf> {
+    let path = absolute_path(path)?;
+    if let Ok(inside) = path.strip_prefix(top) {
+        return Some(inside.to_owned());
+    }
+    // Only the existing part of the path can be resolved.
+    let (existing, real) = path
+        .ancestors()
+        .find_map(|part| Some((part, part.canonicalize().ok()?)))?;
+    let real = real.join(path.strip_prefix(existing).ok()?);
+    real.strip_prefix(top.canonicalize().ok()?)
+        .map(Path::to_owned)
+        .ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn paths_from_the_working_directory() {
+        for (path, expected) in [
+            ("/w/repo/sub/a.proto", "a.proto"),
+            ("/w/repo/sub", "."),
+            ("/w/repo/proto/a.proto", "../proto/a.proto"),
+            ("/w/repo", ".."),
+            ("/srv/a.proto", "/srv/a.proto"),
+        ] {
+            assert_eq!(
+                relative_to(Path::new("/w/repo/sub"), Path::new(path)),
+                Path::new(expected),
+                "{path}"
+            );
+        }
+    }
+
+    #[test]
+    fn paths_from_the_top() {
+        let here = env::current_dir().expect("a working directory");
+        let name = here.file_name().expect("a name").display();
+        let paths = RepoPaths {
+            top: here.parent().map(Path::to_owned),
+            address: None,
+        };
+        let from_top = |paths: &RepoPaths, path: &str| paths.path(&Origin::Path(path.to_owned()));
+        for (path, expected) in [
+            ("a.proto", &*format!("{name}/a.proto")),
+            ("./x/../a.proto", &format!("{name}/a.proto")),
+            (
+                &here.join("a.proto").to_string_lossy(),
+                &format!("{name}/a.proto"),
+            ),
+            ("../a.proto", "a.proto"),
+        ] {
+            assert_eq!(from_top(&paths, path).as_deref(), Some(expected), "{path}");
+        }
+        assert_eq!(
+            from_top(&RepoPaths::default(), "./x/a.proto").as_deref(),
+            Some("x/a.proto")
+        );
+    }
+}

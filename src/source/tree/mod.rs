@@ -1,0 +1,17 @@
+//! The files on disk, in a commit or in the git index. [`FileTree`] gives them one interface.
+//!
+//! `git` has all that runs git, and `confinement` keeps a pull request from reaching the files
+//! around its repository.
+
+mod file_index;
+mod git;
+mod confinement;
+mod file_tree;
+
+pub use confinement::{conceal, refuse_escaping_links};
+pub use file_index::{FileIndex, directories};
+pub use file_tree::{Child, FileTree};
+pub use git::{
+    ChangedPath, CheckedRevision, ComparisonBase, LocatedPath, Repositories, Repository, Snapshot,
+    TrackedPath,
+};
