@@ -93,7 +93,7 @@ pub fn read(
             break;
         };
         history.repository = Some(new.repository.directory().to_owned());
-        let memory = memory::recall(context, &history, &proposed)?;
+        let memory = memory::recall(context, &history, &proposed)?.earlier;
         if !protobuf::only_adds(files, &memory) {
             break;
         }

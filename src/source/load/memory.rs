@@ -6,25 +6,30 @@ use std::sync::Arc;
 
 use foldhash::HashMap;
 
-use crate::model::{OldNew, Origin, Result};
+use crate::model::{OldNew, Origin, Result, Unseen};
 use crate::protobuf::link::{Declarations, link};
 use crate::protobuf::{Diff, Earlier, Matching, PackageHistory, syntax};
 use crate::source::history::{History, Input};
 use crate::source::imports::LoadContext;
 
+/// What git knows about the types that have new members.
+#[derive(Default)]
+pub struct Recalled {
+    /// Their other versions.
+    pub earlier: Vec<Earlier>,
+    /// Why there may be more, if the clone lacks something.
+    pub unseen: Option<Unseen>,
+}
+
 /// The files with new members, as they were before the latest existing version, if that is a commit.
-pub fn recall(
-    context: &LoadContext<'_>,
-    existing: &History,
-    proposed: &Input,
-) -> Result<Vec<Earlier>> {
+pub fn recall(context: &LoadContext<'_>, existing: &History, proposed: &Input) -> Result<Recalled> {
     let (Some(directory), Some(latest)) = (&existing.repository, existing.versions.last()) else {
-        return Ok(Vec::new());
+        return Ok(Recalled::default());
     };
     let (Origin::Commit { revision, .. }, Some(old), Some(new)) =
         (&latest.version.origin, latest.files(), proposed.files())
     else {
-        return Ok(Vec::new());
+        return Ok(Recalled::default());
     };
     let matching = Matching::of_files(OldNew { old, new }, &PackageHistory::default());
     let files = Diff::new(&matching).files_with_newcomers().into_iter();
@@ -59,5 +64,8 @@ pub fn recall(
             when: format!("until commit {commit}").into(),
         })
     });
-    Ok(earlier.into_iter().flatten().collect())
+    Ok(Recalled {
+        earlier: earlier.into_iter().flatten().collect(),
+        unseen: None,
+    })
 }

@@ -347,7 +347,9 @@ fn history(
         .or_else(|| merge_base(&plan.against, &history.versions));
     history.may_be_first |= plan.against.is_empty();
     if history.memory.is_none() {
-        history.memory = Some(memory::recall(context, existing, &input)?);
+        let recalled = memory::recall(context, existing, &input)?;
+        history.memory = Some(recalled.earlier);
+        history.unseen.extend(recalled.unseen);
     }
     history.versions.push(input);
     Ok(history)
