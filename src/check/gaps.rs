@@ -13,7 +13,8 @@ use crate::model::{
     ErrorKind, InputError, Level, OldNew, Rule, StatedClaim, Unseen, UnseenPart, Version,
 };
 use crate::protobuf::rules::{name_reused, number_reused};
-use crate::protobuf::{BrokenFile, FileSet};
+use crate::protobuf::syntax::FileHeader;
+use crate::protobuf::{BrokenFile, FileSet, is_test_or_third_party};
 use crate::pulsar::notices;
 use crate::source::Input;
 use crate::source::rules::{file_skipped, settings_changed};
@@ -120,7 +121,7 @@ impl Gaps<'_> {
         // With a root message, errors in sources were found when the version was read.
         if let Some(new) = timeline.files(question.proposed) {
             stated.extend(self.add_broken_existing_files(question, new));
-            self.add_broken_proposed_files(question, new);
+            stated.extend(self.add_broken_proposed_files(question, new));
         }
 
         for pair in pairs {
@@ -162,17 +163,29 @@ impl Gaps<'_> {
 
     /// Adds the errors of the proposed files. A source that is equally broken in an existing
     /// version has not changed, so it is left out.
-    fn add_broken_proposed_files(&mut self, question: &Question, new: &FileSet) {
+    ///
+    /// Tests often need invalid files, and those of third parties cannot be corrected. For each of
+    /// these, a pair is returned instead.
+    fn add_broken_proposed_files(&mut self, question: &Question, new: &FileSet) -> Vec<Pair> {
         let timeline = self.timeline;
+        let mut skipped = Vec::new();
         for file in new.broken() {
             let was_equally_broken = question
                 .compared()
                 .filter_map(|index| timeline.files(index))
                 .any(|old| old.is_broken(&file.name) && has_same_text(file, OldNew { old, new }));
-            if !(new.has_sources() && was_equally_broken) {
+            if new.has_sources() && was_equally_broken {
+                continue;
+            }
+
+            if is_test_source(file, new) {
+                let claim = file_skipped::has_errors(&file.name, &file.errors[0]);
+                skipped.push(Pair::stated(None, question.proposed, claim));
+            } else {
                 self.errors.extend_from_slice(&file.errors);
             }
         }
+        skipped
     }
 
     /// Adds the error for a comparison with an `existing` version that says less than it should.
@@ -248,13 +261,21 @@ fn registry_notices(timeline: &Timeline<'_>) -> Vec<String> {
 /// Whether there are files, but the user's exclusions leave none of them in any version.
 fn excludes_everything(timeline: &Timeline<'_>) -> bool {
     let has_only_files = timeline.all_files().count() == timeline.schemas.len();
-    if !has_only_files || timeline.history.unread > 0 {
+    if !has_only_files || timeline.all_files().any(|files| files.unread_count() > 0) {
         return false;
     }
     timeline
         .all_files()
         .all(|files| files.own_files().is_empty())
         && timeline.all_files().any(|files| files.excluded_count() > 0)
+}
+
+/// Whether a file is a source in a directory for tests or third-party code.
+fn is_test_source(file: &BrokenFile, files: &FileSet) -> bool {
+    let Some(text) = files.text(&file.name) else {
+        return false;
+    };
+    is_test_or_third_party(&file.name, &FileHeader::scan(&text).package)
 }
 
 fn has_same_text(file: &BrokenFile, files: OldNew<&FileSet>) -> bool {

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
 use crate::model::{Concern, OldNew, Property, StatedClaim, Version};
@@ -42,14 +42,23 @@ pub fn find(existing: &Version, files: OldNew<&FileSet>) -> Vec<StatedClaim> {
     }
 
     let old_files = declaring_files(files);
+    let old_uses = files_with_used_files(files.old.pool());
     let mut claims = Vec::new();
-    for (UnknownUse { type_name, .. }, user) in users {
+    for (UnknownUse { type_name, file }, user) in users {
         let mut meanings = possible_full_names(type_name, scope_of(pool, user));
         let Some(old_file) = meanings.find_map(|name| old_files.get(&*name)) else {
             continue;
         };
         // If that file has errors now, they are the reason, and are reported.
         if files.new.is_broken(old_file) {
+            continue;
+        }
+        // A file that is still the same is not always read. It only counts if this one used it.
+        let is_same = files
+            .old
+            .text(old_file)
+            .is_some_and(|text| Some(text) == files.new.text(old_file));
+        if is_same && !old_uses.contains(&(file, *old_file)) {
             continue;
         }
 
@@ -103,6 +112,28 @@ fn first_users(pool: &Pool) -> BTreeMap<UnknownUse<'_>, ElementId> {
         }
     }
     users
+}
+
+/// Returns the name of each file, together with that of each file whose types it uses.
+fn files_with_used_files(pool: &Pool) -> HashSet<(&str, &str)> {
+    let file_name = |element| &*pool[pool.file(element)].name;
+
+    let mut uses = HashSet::default();
+    for message in pool.message_ids() {
+        for field in &pool[message].fields {
+            if let Some(used) = ElementId::from_target(field.target) {
+                uses.insert((file_name(ElementId::Message(message)), file_name(used)));
+            }
+        }
+    }
+    for id in pool.method_ids() {
+        let used = pool
+            .method(id)
+            .into_iter()
+            .flat_map(|method| [method.request, method.response]);
+        uses.extend(used.map(|used| (file_name(id), file_name(ElementId::Message(used)))));
+    }
+    uses
 }
 
 /// Returns the full name of the message around a field, or of the service around a method.

@@ -19,9 +19,7 @@ use super::remark;
 use super::select::Question;
 use super::subject::Subject;
 use super::timeline::{Mode, Timeline};
-use crate::model::{
-    Comparison, ErrorKind, Finding, Level, Outcome, Profile, Report, SchemaSize, Verdict,
-};
+use crate::model::{Comparison, ErrorKind, Finding, Level, Outcome, Report, SchemaSize, Verdict};
 use crate::parallel;
 use crate::protobuf::FileSet;
 use crate::source::{self, BranchChanges, Extent, Loaded};
@@ -58,11 +56,7 @@ fn extent(subject: &Subject) -> Extent {
     if subject.has_root() {
         return Extent::Roots;
     }
-    // The broker's rules also object to messages that only use a changed enum.
-    if subject.profile == Some(Profile::Pulsar) {
-        return Extent::Files;
-    }
-    Extent::Changes
+    Extent::Files
 }
 
 /// Makes a report with an outcome for each history and root message.
@@ -247,7 +241,7 @@ fn outcome(
         profile: timeline.profile,
         broker: subject.broker,
         compared_with: history.compared_with.clone(),
-        size: proposed_files.map(|files| size(files, history.unread)),
+        size: proposed_files.map(size),
         comparisons,
         findings,
         unlisted: 0,
@@ -262,8 +256,8 @@ fn outcome(
     }
 }
 
-/// Counts what some files declare. `unread` is the number of further files that were not read.
-fn size(files: &FileSet, unread: usize) -> SchemaSize {
+/// Counts what some files declare.
+fn size(files: &FileSet) -> SchemaSize {
     let pool = files.pool();
     let is_counted = |file| files.is_own(file) && !pool[file].is_broken;
 
@@ -277,7 +271,9 @@ fn size(files: &FileSet, unread: usize) -> SchemaSize {
         .iter()
         .filter(|service| is_counted(service.file));
 
+    let unread = files.unread_count();
     SchemaSize {
+        changed: files.selection.map(|selection| selection.changed),
         files: read_files.count() + unread,
         messages: messages.count(),
         services: services.count(),

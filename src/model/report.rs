@@ -180,6 +180,8 @@ impl Outcome {
 pub struct SchemaSize {
     /// The number of files.
     pub files: usize,
+    /// How many files were edited, added or deleted. `None` unless two directories were compared.
+    pub changed: Option<usize>,
     /// The number of messages.
     pub messages: usize,
     /// The number of services.

@@ -62,6 +62,7 @@ fn subject(outcome: &Outcome) -> impl Serialize {
         compared_with: &outcome.compared_with,
 
         files: size.files,
+        changed: size.changed,
         excluded: size.excluded,
         unread: size.unread,
         messages: size.messages,

@@ -273,16 +273,18 @@ fn count_fixable(outcome: &Outcome) -> usize {
         .count()
 }
 
-/// Says how large a schema is: `2 files, 5 messages`. Returns `None` if there is nothing to count.
+/// Says how much of a schema has changed, or else how large it is: `2 files, 5 messages`. Returns
+/// `None` if there is nothing to count.
 fn describe_size(size: SchemaSize) -> Option<String> {
-    let mut numbers = vec![(size.files, "file")];
-    // Files that no change can affect are not read. If there are such files, the numbers of
-    // messages and services would be too low.
-    if size.unread == 0 {
-        numbers.push((size.messages, "message"));
-        numbers.push((size.services, "service"));
+    match size.changed {
+        Some(0) => Some("no changed files".to_owned()),
+        Some(changed) => Some(words::count(changed, "changed file")),
+        None => words::list_counts(&[
+            (size.files, "file"),
+            (size.messages, "message"),
+            (size.services, "service"),
+        ]),
     }
-    words::list_counts(&numbers)
 }
 
 /// Says what was compared, and how: `proto compared with main, FULL, standard profile`.

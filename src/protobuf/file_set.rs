@@ -14,7 +14,8 @@ use std::sync::Arc;
 use foldhash::{HashMap, HashSet};
 use itertools::Itertools;
 
-use super::schema::{DescriptorPath, ElementId, File, FileId, LinkError, MessageId, Pool};
+use super::exclusions::Exclusions;
+use super::schema::{DescriptorPath, ElementId, FileId, LinkError, MessageId, Pool};
 use super::source_info::SourceInfo;
 use super::source_text::SourceText;
 use crate::model::{ErrorKind, InputError, Location, Origin, Result};
@@ -47,6 +48,19 @@ pub struct FileSet {
     /// What turns the name of an own file into its path in the repository: `proto/` if the file
     /// `proto/shop/order.proto` is named `shop/order.proto`.
     pub prefix: String,
+    /// How the own files were chosen, if only those that a change can affect were read.
+    pub selection: Option<FileSelection>,
+}
+
+/// What is known about the files of a directory before any of them is parsed.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct FileSelection {
+    /// How many were edited, added or deleted, without the excluded ones.
+    pub changed: usize,
+    /// How many are not read, because no change can affect them, without the excluded ones.
+    pub unread: usize,
+    /// How many are not read, and are excluded anyway.
+    pub unread_excluded: usize,
 }
 
 /// A file that cannot be compared.
@@ -99,6 +113,17 @@ impl FileSet {
         &self.own_files
     }
 
+    /// Whether the input has more files than were read. The other version has the same ones.
+    pub fn is_partial(&self) -> bool {
+        let selection = self.selection.unwrap_or_default();
+        selection.unread + selection.unread_excluded > 0
+    }
+
+    /// Returns how many files of the input were not read, without the excluded ones.
+    pub fn unread_count(&self) -> usize {
+        self.selection.unwrap_or_default().unread
+    }
+
     /// Returns the own files that no other own file imports. Root messages are usually in them.
     pub fn top_files(&self) -> Vec<FileId> {
         let imported: HashSet<&str> = self
@@ -127,57 +152,33 @@ impl FileSet {
 
 /// Excluded files.
 impl FileSet {
-    /// Treats the files that match one of the patterns as if they were only imported.
-    ///
-    /// A pattern with a `/` is a path. Any other is a package, and includes its subpackages. In
-    /// both, `*` matches any text.
-    pub fn exclude(&mut self, patterns: &[String]) {
-        for pattern in patterns {
-            if pattern.contains('/') {
-                self.exclude_paths(pattern);
-            } else {
-                self.exclude_packages(pattern);
-            }
-        }
-    }
+    /// Treats the excluded files as if they were only imported. Those that are excluded by their
+    /// name or their path in the repository also lose their errors.
+    #[must_use]
+    pub fn excluding(mut self, exclusions: Exclusions<'_>) -> Self {
+        let prefix = &self.prefix;
+        let has_excluded_path = |name: &str| {
+            exclusions.has_path(name) || exclusions.has_path(&format!("{prefix}{name}"))
+        };
+        self.broken.retain(|file| !has_excluded_path(&file.name));
 
-    /// Excludes the files whose name or path in the repository matches, and forgets their errors.
-    fn exclude_paths(&mut self, pattern: &str) {
-        let matches = wording::exclusion_matcher(pattern);
-        let prefix = self.prefix.clone();
-        let matches_name_or_path =
-            |name: &str| matches(name) || matches(&format!("{prefix}{name}"));
-
-        self.broken.retain(|file| !matches_name_or_path(&file.name));
-        self.exclude_where(|file| matches_name_or_path(&file.name));
-    }
-
-    /// Excludes the files whose package matches.
-    fn exclude_packages(&mut self, pattern: &str) {
-        let matches = wording::exclusion_matcher(pattern);
-        self.exclude_where(|file| matches(&file.package));
-    }
-
-    /// Marks the files that `should_exclude` selects as excluded. They are no longer own files.
-    fn exclude_where(&mut self, should_exclude: impl Fn(&File) -> bool) {
         for id in self.pool.file_ids() {
-            if !should_exclude(&self.pool[id]) {
+            let file = &self.pool[id];
+            if !has_excluded_path(&file.name) && !exclusions.has_package(&file.package) {
                 continue;
             }
             self.excluded.insert(id);
-
-            let is_own = &mut self.is_own[id.0 as usize];
-            if *is_own {
-                *is_own = false;
+            if std::mem::take(&mut self.is_own[id.index()]) {
                 self.excluded_own_count += 1;
             }
         }
-        self.own_files.retain(|id| self.is_own[id.0 as usize]);
+        self.own_files.retain(|id| self.is_own[id.index()]);
+        self
     }
 
-    /// Returns how many own files were excluded.
+    /// Returns how many files of the input were excluded, whether they were read or not.
     pub fn excluded_count(&self) -> usize {
-        self.excluded_own_count
+        self.excluded_own_count + self.selection.unwrap_or_default().unread_excluded
     }
 
     /// Whether an own or imported file was excluded.

@@ -20,6 +20,7 @@ mod validation;
 mod http;
 mod source_info;
 mod source_text;
+mod exclusions;
 mod file_set;
 pub mod descriptor_set;
 mod paths;
@@ -33,10 +34,8 @@ pub mod rules;
 pub mod read;
 mod comparison;
 mod users;
-mod additions;
 mod fix;
 
-pub use additions::{changed_for_importers, only_adds};
 pub use claim::{
     Claims, ComparisonRequest, FieldPair, FreeNumbers, MessagePair, ProtobufClaim, ProtobufSite,
     Reading, Renames,
@@ -45,7 +44,8 @@ pub use comparison::Compared;
 pub use diff::{Diff, Earlier, Edit, Site};
 #[cfg(test)]
 pub use example::{MatchBy, PooledMessage, ProtobufEvidence};
-pub use file_set::{BrokenFile, FileSet, MAX_ERRORS};
+pub use exclusions::Exclusions;
+pub use file_set::{BrokenFile, FileSelection, FileSet, MAX_ERRORS};
 pub use fix::{FixEffect, Fixer, objection};
 pub use impact::{ImpactDepth, UnreadableValue, set_with_another, unreadable_values};
 pub use matching::{Coverage, Matching, MatchingGap, former_root};

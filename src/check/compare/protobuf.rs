@@ -143,7 +143,9 @@ fn find_gap(job: &ComparisonJob<'_>, compared: &Compared) -> Option<Gap> {
 
     // In git, both sides have the same path, so the user cannot have named the wrong file.
     let is_in_git = job.timeline.version(job.indices.old).origin.is_in_git();
-    if compared.gap == Some(MatchingGap::NothingInCommon) && !is_in_git {
+    let files = files(job.timeline, job.indices);
+    let shares_files = files.is_some_and(|files| files.new.unread_count() > 0);
+    if compared.gap == Some(MatchingGap::NothingInCommon) && !is_in_git && !shares_files {
         return Some(Gap::NothingInCommon);
     }
     None

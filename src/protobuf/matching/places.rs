@@ -33,6 +33,7 @@ impl<'p> Places<'p> {
         // Someone who checks nothing but the well-known files does want to hear about them.
         let own_files = sets.new.own_files();
         let is_about_well_known = !own_files.is_empty()
+            && sets.new.unread_count() == 0
             && own_files
                 .iter()
                 .all(|id| sets.new.pool()[*id].is_well_known());

@@ -260,7 +260,7 @@ fn imported_messages<'p>(
 /// Returns the top-level message of an input that is one file with one message.
 fn only_message(files: &FileSet) -> Option<MessageId> {
     let pool = files.pool();
-    let [file] = files.own_files() else {
+    let ([file], 0) = (files.own_files(), files.unread_count()) else {
         return None;
     };
     let message = pool.top_level_messages(*file).exactly_one().ok()?;

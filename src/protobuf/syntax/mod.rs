@@ -13,6 +13,7 @@
 //! | `value`, `features` | the values of options |
 //! | `checks` | duplicate and reserved names and numbers, enums without a zero value |
 //! | `span`, `tag`, `outline`, `insertion` | positions |
+//! | `header` | the package and the imports of a file, without parsing it |
 //! | `bundled` | `google/protobuf/*.proto` |
 
 mod bundled;
@@ -21,6 +22,7 @@ mod enumeration;
 mod features;
 mod field;
 mod file;
+mod header;
 mod insertion;
 mod lexer;
 mod message;
@@ -39,6 +41,7 @@ pub use bundled::{bundled, bundled_path_of_type};
 pub use file::ParsedProto;
 #[cfg(any(test, fuzzing))]
 pub use file::spans;
+pub use header::{Extends, FileHeader};
 pub use insertion::Insertion;
 pub use outline::Outline;
 use parser::{ParseMode, Parser};

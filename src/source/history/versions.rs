@@ -38,8 +38,6 @@ pub struct History {
     pub refusal: Option<StatedClaim>,
     /// What git remembers from before the latest existing version, once it was asked.
     pub memory: Option<Vec<Earlier>>,
-    /// How many files were left out on both sides, because no change can affect them.
-    pub unread: usize,
     /// The repository of the latest version from git.
     pub repository: Option<PathBuf>,
     /// What was read and skipped, for `--verbose`.

@@ -14,7 +14,7 @@ use crate::model::{ErrorKind, InputError, Lines, Origin, Result};
 use crate::protobuf::descriptor::decode::{MAX_DECLARED, TOO_MANY, decode_file};
 use crate::protobuf::link::{Declarations, import_root, link};
 use crate::protobuf::syntax::{self, Diagnostic, Span};
-use crate::protobuf::{BrokenFile, FileSet, MAX_ERRORS, SourceText};
+use crate::protobuf::{BrokenFile, Exclusions, FileSelection, FileSet, MAX_ERRORS, SourceText};
 use crate::pulsar::base_64;
 use crate::source::tree::conceal;
 use crate::{parallel, wording};
@@ -32,7 +32,11 @@ const MIN_PARALLEL_FILES: usize = 8;
 /// Each has the name that it gets in the [`Pool`](crate::protobuf::schema::Pool).
 pub enum InputSources {
     /// Files in a repository or on disk.
-    Files(Vec<NamedFile>),
+    Files {
+        files: Vec<NamedFile>,
+        /// How they were chosen, unless they are all files of their directory.
+        selection: Option<FileSelection>,
+    },
     /// One text that was already read.
     Text {
         name: String,
@@ -53,7 +57,10 @@ pub fn load(
     resolver: &ImportResolver<'_>,
     input: &Origin,
 ) -> Result<Arc<FileSet>, Vec<InputError>> {
-    let is_tree = matches!(sources, InputSources::Files(_));
+    let (is_tree, selection) = match sources {
+        InputSources::Files { selection, .. } => (true, selection),
+        InputSources::Text { .. } => (false, None),
+    };
     let mut loader = ImportLoader {
         input,
         resolver,
@@ -67,13 +74,12 @@ pub fn load(
 
     let mut files = loader.loaded.link(&own_names, input);
     files.is_tree = is_tree;
+    files.selection = selection;
 
-    let can_be_compared = files
-        .own_files()
-        .iter()
-        .any(|id| !files.pool()[*id].is_broken);
-    if can_be_compared {
-        return Ok(Arc::new(files));
+    let mut own_files = files.own_files().iter();
+    if files.is_partial() || own_files.any(|id| !files.pool()[*id].is_broken) {
+        let exclusions = Exclusions(&resolver.context.inputs.exclude);
+        return Ok(Arc::new(files.excluding(exclusions)));
     }
     if files.broken().is_empty() {
         let error = InputError::new(ErrorKind::NoSchema, input, "contains no `.proto` files");
@@ -133,7 +139,7 @@ impl ImportLoader<'_, '_> {
     /// Names the input's own files, and returns them as the first files to read.
     fn queue_sources(&mut self, sources: InputSources) -> Result<Vec<QueuedFile>> {
         match sources {
-            InputSources::Files(files) => {
+            InputSources::Files { files, .. } => {
                 // Large inputs need less memory if their tables do not grow step by step.
                 self.loaded.declarations.reserve(files.len());
                 self.loaded.texts.reserve(files.len());

@@ -16,3 +16,4 @@ pub(super) use avro_index::AvroIndex;
 pub(super) use context::LoadContext;
 pub(super) use loader::{InputSources, load};
 pub(super) use resolver::{ImportResolver, MANY_FILES, NamedFile, is_import_path};
+pub(super) use tree::TreePlace;

@@ -149,6 +149,16 @@ impl<'a> ImportResolver<'a> {
         }
     }
 
+    /// Returns a place if a file is there, and not behind a link. The place may be from the resolver
+    /// of another version.
+    pub fn existing_file(&self, place: &TreePlace) -> Result<Option<TreePlace>> {
+        if place.tree >= self.trees.len() {
+            return Ok(None);
+        }
+        let file = cached(&self.lookups, place, || self.file_at(place))?;
+        Ok(file.filter(|file| file == place))
+    }
+
     /// Whether errors must not show the text of a file.
     pub fn is_confidential(&self, file: &TreePlace) -> Result<bool> {
         let tree = &self.trees[file.tree];

@@ -55,7 +55,7 @@ impl TreePlace {
     }
 
     /// Whether it is in the same tree as the input, and not in an `-I` directory elsewhere.
-    pub(super) fn is_in_input_tree(&self) -> bool {
+    pub fn is_in_input_tree(&self) -> bool {
         self.tree == INPUT_TREE
     }
 

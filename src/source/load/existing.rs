@@ -17,7 +17,7 @@ use crate::model::{ErrorKind, InputError, Result};
 use crate::source::history::{History, Input};
 use crate::source::imports::LoadContext;
 use crate::source::plan::{avro_changes, avro_sets};
-use crate::source::read::{Reader, directory, proposed, version_name};
+use crate::source::read::{ChosenFiles, Reader, directory, proposed, version_name};
 use crate::source::registry;
 use crate::source::request::InputType;
 use crate::source::request::{GitPath, Revision, Source};
@@ -32,6 +32,8 @@ pub struct Proposed<'a> {
     pub source: Option<&'a Source>,
     /// The schema itself, if a registry is asked about it.
     pub input: Option<&'a Input>,
+    /// The sources that have to be read of the only existing version, unless all are.
+    pub chosen: Option<&'a ChosenFiles>,
 }
 
 /// Reads the versions of all sources, oldest first.
@@ -59,7 +61,7 @@ fn read_source(
     source: &Source,
     proposed: Proposed<'_>,
 ) -> Result<History> {
-    let on_disk = Reader::new(context, None);
+    let on_disk = Reader::new(context, None).only(proposed.chosen);
     match source {
         Source::Path(it) if disk::is_dir(it)? => {
             on_disk.history(it, &names_in(context, proposed.source))
@@ -108,6 +110,7 @@ fn read_source(
                 new: &new,
                 is_tree: *is_tree,
                 follows,
+                chosen: proposed.chosen,
                 out,
             };
             if follows {
@@ -145,6 +148,7 @@ struct Commits<'a> {
     is_tree: bool,
     /// Whether the path is that of the proposed schema, and not one that the user named.
     follows: bool,
+    chosen: Option<&'a ChosenFiles>,
     out: History,
 }
 
@@ -157,6 +161,7 @@ impl Commits<'_> {
             && only.is_dir(path)?
         {
             return Reader::new(self.context, Some(only))
+                .only(self.chosen)
                 .history(path, &names_in(self.context, proposed));
         }
         self.read_each(snapshots, &vec![path.clone(); snapshots.len()])
@@ -244,7 +249,7 @@ impl Commits<'_> {
                         )
                     };
                     self.out.notices.extend((*path != new.path).then(moved));
-                    let reader = Reader::new(self.context, Some(snapshot));
+                    let reader = Reader::new(self.context, Some(snapshot)).only(self.chosen);
 
                     if let Some(before) = at.checked_sub(1) {
                         self.add_submodules([&snapshots[before], snapshot], path)?;

@@ -4,7 +4,6 @@
 
 mod existing;
 mod memory;
-mod additions;
 mod steps;
 
 pub use steps::{Extent, Loaded, load, load_all, load_history};

@@ -3,18 +3,16 @@
 
 #![expect(clippy::disallowed_names, reason = "old style, to be replaced")]
 
-use std::fs::Metadata;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 
 use super::existing::Proposed;
-use super::{additions, existing, memory};
-use crate::model::{ErrorKind, InputError, Origin, Result, StatedClaim, Strategy};
+use super::{existing, memory};
+use crate::model::{ErrorKind, InputError, OldNew, Origin, Result, StatedClaim, Strategy};
 use crate::parallel;
-use crate::source::history::{BranchChanges, Content, History, Input};
-use crate::source::imports::LoadContext;
-use crate::source::plan::{Plan, avro_sets, in_git};
-use crate::source::read::proposed;
+use crate::source::history::{BranchChanges, History, Input};
+use crate::source::imports::{LoadContext, MANY_FILES};
+use crate::source::plan::{Plan, affected, avro_sets, in_git};
+use crate::source::read::{ChosenFiles, proposed};
 use crate::source::request::{Inputs, Revision, Source};
 use crate::source::tree::TrackedPath;
 
@@ -23,10 +21,8 @@ use crate::source::tree::TrackedPath;
 pub enum Extent {
     /// Only root messages, with everything that they reach.
     Roots,
-    /// All declarations. A deleted schema counts as one without files.
+    /// All declarations that a change can affect. A deleted schema counts as one without files.
     Files,
-    /// The same, but if the changes only add things, both versions may lack the other files.
-    Changes,
 }
 
 /// Everything that was read for one subject.
@@ -166,15 +162,10 @@ impl Loaded {
         Ok(())
     }
 
-    /// Applies exclusions, and adds the files that were read. The versions must not have been cloned yet.
+    /// Leaves out the excluded Avro schemas, and adds the files that were read.
     fn record(&mut self, inputs: &Inputs, mut versions: Vec<&mut Input>) {
         for input in &mut versions {
             input.avro.retain(|(path, _)| !inputs.excludes_path(path));
-            if let Ok(Content::Files(files)) = &mut input.content
-                && let Some(files) = Arc::get_mut(files)
-            {
-                files.exclude(&inputs.exclude);
-            }
         }
         let all = versions.iter().flat_map(|input| {
             input
@@ -212,48 +203,64 @@ fn read_both(
     source: &Source,
     extent: Extent,
 ) -> (History, Input) {
-    let read_existing = |context: &LoadContext<'_>, input| {
-        existing::read(
-            context,
-            &plan.against,
-            Proposed {
-                source: Some(source),
-                input,
-            },
-        )
+    let affected = match extent {
+        Extent::Files if !shares_history(plan) => affected::choose(context, source, &plan.against),
+        _ => None,
     };
-    let (read, found) = (
-        || proposed::read_one(context, source),
-        source.path().and_then(|it| it.metadata().ok()),
-    );
-    // If git fails, its answer stays the same, and is reported where it is needed.
-    if extent == Extent::Changes
-        && plan.follows
-        && !found.as_ref().is_some_and(Metadata::is_file)
-        && let Ok(Some(both)) = additions::read(context, source, &plan.against)
-    {
-        return both;
-    }
+    let chosen = affected.as_ref().map(|affected| &affected.chosen);
+
+    let read_proposed = || {
+        let chosen = chosen.map(|chosen| &chosen.new);
+        proposed::read_chosen(context, source, chosen).into_only(&source.origin())
+    };
+    let read_existing = |context: &LoadContext<'_>, input| {
+        let proposed = Proposed {
+            source: Some(source),
+            input,
+            chosen: chosen.map(|chosen| &chosen.old),
+        };
+        let mut history = existing::read(context, &plan.against, proposed);
+        history.unseen.extend(
+            affected
+                .as_ref()
+                .and_then(|affected| affected.unseen.clone()),
+        );
+        history
+    };
+
     // Another thread needs a context of its own, which several proposed schemas could not share.
-    let is_large =
-        plan.proposed.len() == 1 && found.is_some_and(|it| it.is_dir() || it.len() > 100_000);
-    if is_large && context.inputs.live().is_none() {
+    if plan.proposed.len() == 1 && is_large(source, chosen) && context.inputs.live().is_none() {
         let LoadContext {
             inputs, reads_avro, ..
         } = *context;
         let in_thread = || {
-            read_existing(
-                &LoadContext {
-                    reads_avro,
-                    ..LoadContext::new(inputs)
-                },
-                None,
-            )
+            let context = LoadContext {
+                reads_avro,
+                ..LoadContext::new(inputs)
+            };
+            read_existing(&context, None)
         };
-        return parallel::join(in_thread, read);
+        return parallel::join(in_thread, read_proposed);
     }
-    let input = read();
+    let input = read_proposed();
     (read_existing(context, Some(&input)), input)
+}
+
+/// Whether several proposed schemas are compared with the same existing versions.
+fn shares_history(plan: &Plan) -> bool {
+    let mut against = plan.against.iter();
+    plan.proposed.len() > 1 && against.all(|source| source.bare_revision().is_none())
+}
+
+/// Whether it pays to read a proposed schema and its existing versions at the same time.
+fn is_large(source: &Source, chosen: Option<&OldNew<ChosenFiles>>) -> bool {
+    const LARGE_FILE_BYTES: u64 = 100_000;
+
+    if let Some(chosen) = chosen {
+        return chosen.new.names.len() >= MANY_FILES;
+    }
+    let metadata = source.path().and_then(|path| path.metadata().ok());
+    metadata.is_some_and(|metadata| metadata.is_dir() || metadata.len() > LARGE_FILE_BYTES)
 }
 
 /// The Avro schemas that were deleted, and the submodules and links that changed since the latest commit.

@@ -3,5 +3,6 @@
 pub mod avro_sets;
 pub mod avro_changes;
 mod sources;
+pub mod affected;
 
 pub use sources::{Plan, in_git};

@@ -1,21 +1,17 @@
-//! Directories: either a history, with one version per file or subdirectory, or one schema, with all files in it.
+//! Reads a directory, which is either one schema or a history with one version per entry.
 //!
-//! In a history, entries without a version in their name are skipped, but such a schema file is an error.
-
-#![expect(
-    clippy::disallowed_names,
-    clippy::too_many_lines,
-    reason = "old style, to be replaced"
-)]
+//! In a history, entries without a version in their name are skipped, but such a schema file is an
+//! error.
 
 use std::collections::BTreeMap;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use itertools::Itertools;
 
 use super::version_name;
 use crate::model::{ErrorKind, InputError, Origin, Result};
 use crate::source::history::{History, Input};
+use crate::source::imports::{ImportResolver, NamedFile};
 use crate::source::request::InputType;
 use crate::source::system::disk;
 use crate::source::tree::{Child, FileTree};
@@ -27,142 +23,211 @@ const MAX_DEPTH: usize = 64;
 /// How many files and directories are looked at to find the files of one schema.
 const MAX_NAMES: usize = 1_000_000;
 
-/// Reads a file or a directory that is one version, with the number in its name.
+/// Reads a file or a directory that is one version. It gets the number in its name, its path, and
+/// whether it must be a directory.
 type ReadVersion<'r> = &'r dyn Fn(Option<u64>, &Path, bool) -> History;
 
-/// Reads the versions in a directory in the order of their names, or the directory itself if it is not a list of versions.
-/// `proposed` are the names in the proposed directory. If both have some in common, an entry such as `v1` is only a version if it
-/// declares the same as another one, and the proposed directory lacks it.
+/// Reads the versions in a directory in the order of their names, or the directory itself if it is
+/// no list of versions. `proposed` are the names in the proposed directory.
 pub fn versions(
     tree: &FileTree,
     directory: &Path,
     proposed: &[String],
     read: ReadVersion<'_>,
 ) -> Result<History> {
-    let (origin, children, mut out) = (
-        tree.origin(directory),
-        tree.list(directory)?,
-        History::default(),
-    );
-    let mut numbered: BTreeMap<Vec<u64>, Vec<&Child>> = BTreeMap::new();
-    let words = children
-        .iter()
-        .filter_map(|child| version_name::numbered_word(stem(child)))
-        .counts();
-    let mut unnumbered = Vec::new();
-    for child in &children {
-        let is_word = version_name::numbered_word(stem(child)).is_some_and(|word| words[word] < 2);
-        let version = version_name::of(stem(child)).filter(|_| !is_word);
-        let is_schema = if child.is_dir {
-            version.is_some()
-        } else {
-            InputType::of_name(&child.path).is_some()
-        };
-        if !is_schema && child.is_dir && !child.name.starts_with('.') {
-            out.notices.push(format!(
-                "`{}` has no version number, and is left out",
-                tree.origin(&child.path)
-            ));
-        } else if !is_schema || child.name.starts_with('.') {
-            out.skip(
-                tree.origin(&child.path),
-                "hidden, or neither a schema file nor a numbered directory",
-            );
-        } else if let Some(version) = version {
-            numbered.entry(version).or_default().push(child);
-        } else {
-            unnumbered.push(child);
-        }
+    let children = tree.list(directory)?;
+    let read_whole = || read(None, directory, true);
+    if mirrors(&children, proposed) {
+        return Ok(read_whole());
     }
-    let all: Vec<&Child> = numbered.values().flatten().copied().collect();
-    let is_shared =
-        |child: &Child| !is_hidden_or_document(&child.name) && proposed.contains(&child.name);
-    if children
-        .iter()
-        .all(|child| is_hidden_or_document(&child.name))
-        && all.is_empty()
-    {
-        out.notices
-            .push(format!("`{origin}` contains no version yet"));
-    } else if all.is_empty() || children.iter().any(is_shared) {
-        let whole = read(None, directory, true);
-        let is_alike = children.iter().any(is_shared) && all.iter().all(|it| is_shared(it));
-        if is_alike || !whole.versions.iter().any(has_copies) {
+
+    let origin = tree.origin(directory);
+    let entries = DirectoryEntries::new(&children);
+    let mut history = entries.empty_history(tree);
+    if entries.numbered.is_empty() && children.iter().all(is_hidden_or_document) {
+        let notice = format!("`{origin}` contains no version yet");
+        history.notices.push(notice);
+        return Ok(history);
+    }
+
+    // Unlike the parts of a schema, its versions declare the same names.
+    if entries.numbered.is_empty() || has_shared_name(&children, proposed) {
+        let whole = read_whole();
+        if !whole.versions.iter().any(has_copies) {
             return Ok(whole);
-        } else if all.is_empty() {
-            return Err(no_history(
-                &origin,
-                "has copies of a schema, but no version numbers",
-            ));
+        }
+        if entries.numbered.is_empty() {
+            let message = "has copies of a schema, but no version numbers";
+            return Err(no_history(&origin, message));
         }
     }
-    if !unnumbered.is_empty() {
-        let message = format!("no version number in the name of {}", names(&unnumbered));
-        out.errors.push(no_history(&origin, message));
-    } else if version_name::are_unclear_dates(all.iter().map(|it| stem(it))) {
-        return Err(no_history(
-            &origin,
-            format!("the order of {} is not clear", names(&all)),
-        ));
+
+    if entries.unnumbered.is_empty() {
+        entries.ensure_clear_order(&origin)?;
+    } else {
+        let names = names(&entries.unnumbered);
+        let message = format!("no version number in the name of {names}");
+        history.errors.push(no_history(&origin, message));
     }
-    let invalid = |message| InputError::new(ErrorKind::InvalidInput, &origin, message);
-    for (version, found) in numbered {
-        let [only] = found[..] else {
-            let error = invalid(format!(
-                "several files for the same version: {}",
-                names(&found)
-            ));
-            out.append(Input::unreadable(origin.clone(), error).into());
-            continue;
-        };
-        let minor = minor_versions(tree, only)?;
-        if minor.is_empty() {
-            out.append(read(
-                version.into_iter().exactly_one().ok(),
-                &only.path,
-                only.is_dir,
-            ));
-        }
-        for (_, child) in minor {
-            out.append(read(None, &child.path, true));
-        }
+    for (version, children) in &entries.numbered {
+        history.append(read_version(tree, &origin, version, children, read)?);
     }
-    if out.versions.len() > 1 && out.versions.iter().all(is_package) {
-        return Ok(read(None, directory, true));
+
+    if history.versions.len() > 1 && history.versions.iter().all(is_package) {
+        return Ok(read_whole());
     }
     // Registry responses contain version numbers, which can contradict the names of their files.
-    out.errors.extend(out_of_order(&out.versions).map(invalid));
-    Ok(out)
+    if let Some(message) = out_of_order(&history.versions) {
+        let error = InputError::new(ErrorKind::InvalidInput, &origin, message);
+        history.errors.push(error);
+    }
+    Ok(history)
 }
 
-fn stem(child: &Child) -> &str {
-    if child.is_dir {
-        &child.name
-    } else {
-        child
-            .name
-            .rsplit_once('.')
-            .map_or(&child.name, |(stem, _)| stem)
+/// Whether a directory is an earlier state of the proposed one, judging by the names in both: they
+/// have some in common, including all that look like versions.
+pub fn mirrors(children: &[Child], proposed: &[String]) -> bool {
+    let entries = DirectoryEntries::new(children);
+    let mut numbered = entries.numbered.values().flatten();
+    has_shared_name(children, proposed) && numbered.all(|child| is_shared(child, proposed))
+}
+
+fn has_shared_name(children: &[Child], proposed: &[String]) -> bool {
+    children.iter().any(|child| is_shared(child, proposed))
+}
+
+fn is_shared(child: &Child, proposed: &[String]) -> bool {
+    !is_hidden_or_document(child) && proposed.contains(&child.name)
+}
+
+/// The entries of a directory, as they would count in a history.
+#[derive(Default)]
+struct DirectoryEntries<'c> {
+    /// The schema files and directories with a version in their name, by that version.
+    numbered: BTreeMap<Vec<u64>, Vec<&'c Child>>,
+    /// The schema files without one.
+    unnumbered: Vec<&'c Child>,
+    /// The directories without one.
+    unnumbered_directories: Vec<&'c Child>,
+    /// What is hidden, or no schema.
+    others: Vec<&'c Child>,
+}
+
+impl<'c> DirectoryEntries<'c> {
+    fn new(children: &'c [Child]) -> Self {
+        let words = children.iter().map(stem);
+        let word_counts = words.filter_map(version_name::numbered_word).counts();
+
+        let mut entries = Self::default();
+        for child in children {
+            let version = match version_name::numbered_word(stem(child)) {
+                Some(word) if word_counts[word] < 2 => None,
+                _ => version_name::of(stem(child)),
+            };
+            let may_be_schema = child.is_dir || InputType::of_name(&child.path).is_some();
+
+            let list = match version {
+                _ if child.name.starts_with('.') || !may_be_schema => &mut entries.others,
+                Some(version) => entries.numbered.entry(version).or_default(),
+                None if child.is_dir => &mut entries.unnumbered_directories,
+                None => &mut entries.unnumbered,
+            };
+            list.push(child);
+        }
+        entries
+    }
+
+    /// Returns a history without versions, which says what is left out of it.
+    fn empty_history(&self, tree: &FileTree) -> History {
+        let mut history = History::default();
+        for child in &self.unnumbered_directories {
+            let origin = tree.origin(&child.path);
+            let notice = format!("`{origin}` has no version number, and is left out");
+            history.notices.push(notice);
+        }
+        for child in &self.others {
+            let reason = "hidden, or neither a schema file nor a numbered directory";
+            history.skip(tree.origin(&child.path), reason);
+        }
+        history
+    }
+
+    fn ensure_clear_order(&self, directory: &Origin) -> Result<()> {
+        let versions: Vec<&Child> = self.numbered.values().flatten().copied().collect();
+        let stems: Vec<&str> = versions.iter().copied().map(stem).collect();
+        if version_name::have_clear_order(&stems) {
+            return Ok(());
+        }
+        let message = format!("the order of {} is not clear", names(&versions));
+        Err(no_history(directory, message))
     }
 }
 
-/// The entries of a version like `7/`, in order, if it has only such as `0/` and `1/`. No package has such a name.
-fn minor_versions(tree: &FileTree, version: &Child) -> Result<Vec<(u64, Child)>> {
-    let children = if version.is_dir && !tree.is_link(&version.path)? {
-        tree.list(&version.path)?
-    } else {
-        Vec::new()
+/// Reads the entry of a `directory` that has a `version` in its name. It is an error if there are
+/// several.
+fn read_version(
+    tree: &FileTree,
+    directory: &Origin,
+    version: &[u64],
+    children: &[&Child],
+    read: ReadVersion<'_>,
+) -> Result<History> {
+    let [child] = children else {
+        let message = format!("several files for the same version: {}", names(children));
+        let error = InputError::new(ErrorKind::InvalidInput, directory, message);
+        return Ok(Input::unreadable(directory.clone(), error).into());
     };
-    let children = children
-        .into_iter()
-        .filter(|it| !is_hidden_or_document(&it.name));
-    let numbered = children.map(|it| Some((it.name.parse().ok().filter(|_| it.is_dir)?, it)));
-    Ok(numbered
-        .collect::<Option<Vec<_>>>()
-        .into_iter()
-        .flatten()
-        .sorted()
-        .collect())
+
+    let minor_versions = minor_versions(tree, child)?;
+    if minor_versions.is_empty() {
+        let number = match version {
+            [only] => Some(*only),
+            _ => None,
+        };
+        return Ok(read(number, &child.path, child.is_dir));
+    }
+
+    let mut history = History::default();
+    for path in minor_versions {
+        history.append(read(None, &path, true));
+    }
+    Ok(history)
+}
+
+/// Returns the entries of a version like `7/` in order, if it has only directories like `0/` and
+/// `1/`. No package has such a name.
+fn minor_versions(tree: &FileTree, version: &Child) -> Result<Vec<PathBuf>> {
+    if !version.is_dir || tree.is_link(&version.path)? {
+        return Ok(Vec::new());
+    }
+
+    let mut numbered = Vec::new();
+    for child in tree.list(&version.path)? {
+        if is_hidden_or_document(&child) {
+            continue;
+        }
+        match child.name.parse::<u64>() {
+            Ok(number) if child.is_dir => numbered.push((number, child.path)),
+            _ => return Ok(Vec::new()),
+        }
+    }
+    numbered.sort();
+    Ok(numbered.into_iter().map(|(_, path)| path).collect())
+}
+
+/// Returns the name of a directory, or that of a file without its extension.
+fn stem(child: &Child) -> &str {
+    match child.name.rsplit_once('.') {
+        Some((stem, _)) if !child.is_dir => stem,
+        _ => &child.name,
+    }
+}
+
+/// Whether a history without versions can contain this entry.
+fn is_hidden_or_document(child: &Child) -> bool {
+    let lower = child.name.to_ascii_lowercase();
+    let is_document = [".md", ".txt"].iter().any(|ending| lower.ends_with(ending));
+    lower.starts_with('.') || is_document || lower == "readme" || lower == "license"
 }
 
 /// Whether two files of a directory declare the same name, as versions of one schema would.
@@ -173,24 +238,10 @@ fn has_copies(input: &Input) -> bool {
             .pool()
             .messages
             .iter()
-            .filter(|it| files.is_own(it.file))
-            .map(|it| it.name.to_string())
+            .filter(|message| files.is_own(message.file))
+            .map(|message| message.name.to_string())
     });
     !messages.chain(avro).all_unique()
-}
-
-fn no_history(directory: &Origin, message: impl Into<String>) -> InputError {
-    let (examples, tree) = (
-        "`1.proto`, `order-2024-03-01.proto` or `v4/`",
-        directory.argument(),
-    );
-    let help =
-        format!("name versions like {examples}; if all of it is one version, use `tree:{tree}`");
-    InputError::new(ErrorKind::InvalidInput, directory, message).help(help)
-}
-
-fn names(children: &[&Child]) -> String {
-    wording::list(children.iter().map(|child| child.name.as_str()))
 }
 
 /// Whether an input is the directory of a package, such as `v1/` for `shop.v1`.
@@ -205,50 +256,115 @@ fn is_package(input: &Input) -> bool {
         .all(|file| files.pool()[*file].package.rsplit('.').next() == name)
 }
 
-/// A sentence about the first neighbors whose version numbers do not ascend.
+fn no_history(directory: &Origin, message: impl Into<String>) -> InputError {
+    let help = format!(
+        "name versions like `1.proto`, `order-2024-03-01.proto` or `v4/`; \
+         if all of it is one version, use `tree:{}`",
+        directory.argument()
+    );
+    InputError::new(ErrorKind::InvalidInput, directory, message).help(help)
+}
+
+fn names(children: &[&Child]) -> String {
+    wording::list(children.iter().map(|child| child.name.as_str()))
+}
+
+/// Returns a sentence about the first neighbors whose version numbers do not ascend, if any.
 pub fn out_of_order(inputs: &[Input]) -> Option<String> {
-    let readable = inputs.iter().filter(|input| input.content.is_ok());
-    let versions = readable.filter_map(|it| Some((it.version.number?, &it.version.origin)));
-    let pair = versions
-        .array_windows()
-        .find(|[one, other]| one.0 >= other.0)?;
-    let [before, after] = pair.map(|(number, origin)| format!("version {number} in `{origin}`"));
-    Some(format!(
-        "{after} comes after {before}: list each version of one topic once, the oldest first"
-    ))
+    let mut previous: Option<(u64, &Origin)> = None;
+    for input in inputs.iter().filter(|input| input.content.is_ok()) {
+        let Some(number) = input.version.number else {
+            continue;
+        };
+        let origin = &input.version.origin;
+
+        if let Some((previous_number, previous_origin)) = previous
+            && previous_number >= number
+        {
+            return Some(format!(
+                "version {number} in `{origin}` comes after version {previous_number} in \
+                 `{previous_origin}`: list each version of one topic once, the oldest first"
+            ));
+        }
+        previous = Some((number, origin));
+    }
+    None
 }
 
-/// Whether a history without versions can contain a file with this name.
-fn is_hidden_or_document(name: &str) -> bool {
-    let lower = name.to_ascii_lowercase();
-    let is_document = [".md", ".txt"].iter().any(|ending| lower.ends_with(ending));
-    lower.starts_with('.') || is_document || lower == "readme" || lower == "license"
+/// Lists the schema files in a directory that is one schema, sorted by their paths from there. In a
+/// repository, they are those that git knows.
+pub fn schema_files(
+    resolver: &ImportResolver<'_>,
+    tree: &FileTree,
+    directory: &Path,
+) -> Result<Vec<NamedFile>> {
+    let place = resolver.place_of(directory)?;
+    if let Some(known) = resolver.known_sources(&place)? {
+        return Ok(known);
+    }
+
+    let mut files = Vec::new();
+    for name in walk(tree, directory)? {
+        let place = place.join(&name);
+        files.push(NamedFile { name, place });
+    }
+    Ok(files)
 }
 
-/// The schema files of any type in a directory that is one schema, as sorted paths from there. Skips hidden files, and links to
-/// directories, which could form a cycle.
-pub fn schema_files(tree: &FileTree, directory: &Path) -> Result<Vec<String>> {
-    let origin = tree.origin(directory);
-    let (mut found, mut count) = (Vec::new(), 0);
-    let mut open = vec![(directory.to_owned(), String::new(), 0)];
-    while let Some((directory, prefix, depth)) = open.pop() {
-        let children = tree.list(&directory)?;
-        count += children.len();
-        if depth > MAX_DEPTH || count > MAX_NAMES {
+/// A directory that [`walk`] has yet to list.
+struct PendingDirectory {
+    path: PathBuf,
+    /// Its path from the start, with a `/` at its end. Empty for the start itself.
+    prefix: String,
+    depth: usize,
+}
+
+/// Returns the sorted paths from a directory to the schema files of any type below it. This skips
+/// hidden files, and links to directories, which could form a cycle.
+fn walk(tree: &FileTree, start: &Path) -> Result<Vec<String>> {
+    let mut found = Vec::new();
+    let mut name_count = 0;
+    let mut pending = vec![PendingDirectory {
+        path: start.to_owned(),
+        prefix: String::new(),
+        depth: 0,
+    }];
+
+    while let Some(directory) = pending.pop() {
+        let children = tree.list(&directory.path)?;
+        name_count += children.len();
+        if directory.depth > MAX_DEPTH || name_count > MAX_NAMES {
             let message = format!(
                 "contains more than {MAX_NAMES} names, or more than {MAX_DEPTH} nested directories"
             );
-            return Err(InputError::new(ErrorKind::TooLarge, &origin, message));
+            return Err(InputError::new(
+                ErrorKind::TooLarge,
+                &tree.origin(start),
+                message,
+            ));
         }
+
         for Child { name, path, is_dir } in children {
-            let import = format!("{prefix}{name}");
+            if name.starts_with('.') || (is_dir && tree.is_link(&path)?) {
+                continue;
+            }
+            let relative = format!("{}{name}", directory.prefix);
+            if is_dir {
+                let prefix = relative + "/";
+                let depth = directory.depth + 1;
+                pending.push(PendingDirectory {
+                    path,
+                    prefix,
+                    depth,
+                });
+                continue;
+            }
+
             match InputType::of_name(&path) {
-                _ if name.starts_with('.') || is_dir && tree.is_link(&path)? => {}
-                _ if is_dir => open.push((path, format!("{import}/"), depth + 1)),
-                Some(InputType::Proto) if !path.ends_with(&import) => {
+                Some(InputType::Proto) if !path.ends_with(&relative) => {
                     return Err(disk::not_utf8(&tree.origin(&path)));
                 }
-                Some(_) => found.push(import),
+                Some(_) => found.push(relative),
                 None => {}
             }
         }

@@ -9,4 +9,4 @@ pub mod directory;
 mod reader;
 pub mod proposed;
 
-pub use reader::Reader;
+pub use reader::{ChosenFiles, Reader};

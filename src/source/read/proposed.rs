@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use super::reader::Reader;
+use super::reader::{ChosenFiles, Reader};
 use crate::model::{Origin, Result, Strategy};
 use crate::source::history::{History, Input};
 use crate::source::imports::LoadContext;
@@ -13,7 +13,16 @@ use crate::source::tree::{LocatedPath, Repositories, TrackedPath};
 
 /// Reads a source in which a directory is one schema. Only a registry or its response has several versions.
 pub fn read(context: &LoadContext<'_>, source: &Source) -> History {
-    try_read(context, source)
+    read_chosen(context, source, None)
+}
+
+/// The same, but of a directory only the `chosen` sources are read, if there are any.
+pub fn read_chosen(
+    context: &LoadContext<'_>,
+    source: &Source,
+    chosen: Option<&ChosenFiles>,
+) -> History {
+    try_read(context, source, chosen)
         .unwrap_or_else(|error| Input::unreadable(source.origin(), error).into())
 }
 
@@ -22,8 +31,12 @@ pub fn read_one(context: &LoadContext<'_>, source: &Source) -> Input {
     read(context, source).into_only(&source.origin())
 }
 
-fn try_read(context: &LoadContext<'_>, source: &Source) -> Result<History> {
-    let on_disk = Reader::new(context, None);
+fn try_read(
+    context: &LoadContext<'_>,
+    source: &Source,
+    chosen: Option<&ChosenFiles>,
+) -> Result<History> {
+    let on_disk = Reader::new(context, None).only(chosen);
     Ok(match source {
         Source::Stdin => on_disk.text(Origin::Stdin, disk::read_stdin(context.inputs.max_size)?),
         Source::Text { bytes, .. } => on_disk.text(source.origin(), bytes.to_vec()),
@@ -42,7 +55,9 @@ fn try_read(context: &LoadContext<'_>, source: &Source) -> Result<History> {
                     Input::unreadable(snapshot.origin(&found.path), snapshot.missing(&found.path))
                         .into()
                 }
-                _ => Reader::new(context, found.snapshot.as_ref()).schema(&found.path, *is_tree),
+                _ => Reader::new(context, found.snapshot.as_ref())
+                    .only(chosen)
+                    .schema(&found.path, *is_tree),
             }
         }
     })

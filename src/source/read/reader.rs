@@ -5,15 +5,15 @@
     reason = "old style, to be replaced"
 )]
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 
 use super::directory;
 use crate::avro::{AvroDocument, AvroFile};
 use crate::model::{ErrorKind, InputError, Origin, Result, Version};
-use crate::protobuf::{SourceText, descriptor_set};
+use crate::protobuf::{Exclusions, FileSelection, SourceText, descriptor_set};
 use crate::pulsar::StoredSchema;
 use crate::source::history::{Content, History, Input};
 use crate::source::imports::{ImportResolver, InputSources, LoadContext, NamedFile};
@@ -26,6 +26,14 @@ use crate::wording;
 /// The versions in a file or directory, or all errors of its only version.
 type HistoryOrErrors = Result<History, Vec<InputError>>;
 
+/// The `.proto` files of a directory that a change can affect.
+pub struct ChosenFiles {
+    pub directory: PathBuf,
+    /// Their paths from the directory.
+    pub names: HashSet<String>,
+    pub selection: FileSelection,
+}
+
 /// Reads versions from one file tree. What cannot be read becomes an unreadable version.
 #[derive(Clone)]
 pub struct Reader<'a> {
@@ -34,7 +42,7 @@ pub struct Reader<'a> {
     /// The version number in the name of the file.
     number: Option<u64>,
     /// The sources of a directory that are read, with their imports. By default, all are.
-    only: Option<&'a [String]>,
+    only: Option<&'a ChosenFiles>,
 }
 
 impl<'a> Reader<'a> {
@@ -48,10 +56,10 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Reads only some sources of a directory.
-    pub fn only(self, names: &'a [String]) -> Self {
+    /// Reads only some sources of a directory, if any were chosen.
+    pub fn only(self, chosen: Option<&'a ChosenFiles>) -> Self {
         Self {
-            only: Some(names),
+            only: chosen,
             ..self
         }
     }
@@ -139,7 +147,9 @@ impl<'a> Reader<'a> {
                 Content::Stored(StoredSchema::from_native_data(Arc::clone(version), bytes))
             }
             InputType::DescriptorSet => {
-                Content::Files(Arc::new(descriptor_set::read(bytes, origin)?))
+                let files = descriptor_set::read(bytes, origin)?;
+                let exclusions = Exclusions(&self.context.inputs.exclude);
+                Content::Files(Arc::new(files.excluding(exclusions)))
             }
             InputType::Avro => {
                 let imports =
@@ -176,22 +186,7 @@ impl<'a> Reader<'a> {
     /// schemas are those that git knows.
     fn directory(&self, directory: &Path, version: &Arc<Version>) -> HistoryOrErrors {
         let resolver = ImportResolver::new(self.context, &self.tree, directory)?;
-        let place = resolver.place_of(directory)?;
-        let with_places = |names: Vec<String>| {
-            names
-                .into_iter()
-                .map(|name| NamedFile {
-                    place: place.join(&name),
-                    name,
-                })
-                .collect()
-        };
-        let walk = || directory::schema_files(&self.tree, directory).map(with_places);
-        let all = match self.only {
-            Some([]) => return Ok(Input::empty(version.origin.clone()).into()),
-            Some(names) => with_places(names.to_vec()),
-            None => resolver.known_sources(&place)?.map_or_else(walk, Ok)?,
-        };
+        let all = directory::schema_files(&resolver, &self.tree, directory)?;
         let (files, mut others): (Vec<_>, Vec<_>) =
             all.into_iter().partition(|file| is_proto(&file.name));
         others.retain(|file| self.context.reads_avro || !is_avro(&file.name));
@@ -213,14 +208,30 @@ impl<'a> Reader<'a> {
         let avro = avro
             .map(|NamedFile { name, .. }| (name.clone(), read(name).into_only(&version.origin)))
             .collect();
-        resolver.prepare_to_read(&files)?;
-        let content = imports::load(InputSources::Files(files), &resolver, &version.origin)
-            .map(Content::Files);
+        let sources = self.sources_to_parse(directory, files, &resolver)?;
+        let content = imports::load(sources, &resolver, &version.origin).map(Content::Files);
         Ok(Input {
             version: Arc::clone(version),
             content,
             avro,
         }
         .into())
+    }
+
+    /// Returns those of the `.proto` files of a directory that were chosen, or else all.
+    fn sources_to_parse(
+        &self,
+        directory: &Path,
+        mut files: Vec<NamedFile>,
+        resolver: &ImportResolver<'_>,
+    ) -> Result<InputSources> {
+        let chosen = self.only.filter(|chosen| chosen.directory == directory);
+        if let Some(chosen) = chosen {
+            files.retain(|file| chosen.names.contains(&file.name));
+        }
+        resolver.prepare_to_read(&files)?;
+
+        let selection = chosen.map(|chosen| chosen.selection);
+        Ok(InputSources::Files { files, selection })
     }
 }

@@ -10,77 +10,112 @@ use std::path::Path;
 
 use crate::wording::simple_name;
 
-/// The numbers of the version in a name without its extension, the most significant one first.
+/// Returns the numbers of the version in a name without its extension, the most significant one
+/// first.
 pub fn of(stem: &str) -> Option<Vec<u64>> {
-    let starts = || {
-        stem.match_indices(is_digit)
-            .map(|(at, _)| at)
-            .filter(|at| !stem[..*at].ends_with(is_digit))
-    };
-    let is_marked = |at: &usize| match run(&stem[*at..])[..] {
-        [year, _, ..] if is_year(year) => true,
-        [first, ..] => *at == 0 || follows_v(&stem[..*at]) || is_compact_date(first),
-        [] => false,
-    };
-    let is_trailing = |at: &usize| {
-        stem[*at..]
-            .chars()
-            .all(|c| is_digit(c) || SEPARATORS.contains(&c))
-    };
-    let numbers = run(&stem[starts()
-        .find(is_marked)
-        .or_else(|| starts().find(is_trailing))?..]);
-    let parts = numbers.into_iter().flat_map(|it| {
-        if is_compact_date(it) {
-            vec![&it[..4], &it[4..6], &it[6..8], &it[8..]]
+    let starts = number_starts(stem);
+    let marked = starts.iter().find(|start| is_marked(stem, **start));
+    let trailing = starts
+        .iter()
+        .find(|start| is_only_numbers(&stem[**start..]));
+    let start = *marked.or(trailing)?;
+
+    let mut parts = Vec::new();
+    for digits in run(&stem[start..]) {
+        if is_compact_date(digits) {
+            parts.extend([&digits[..4], &digits[4..6], &digits[6..8], &digits[8..]]);
         } else {
-            vec![it]
+            parts.push(digits);
         }
-    });
-    parts
-        .filter(|digits| !digits.is_empty())
-        .map(|digits| digits.parse().ok())
+    }
+    parts.retain(|digits| !digits.is_empty());
+    parts.iter().map(|digits| digits.parse().ok()).collect()
+}
+
+/// Returns the offset of each number in a name.
+fn number_starts(stem: &str) -> Vec<usize> {
+    let digits = stem.match_indices(is_digit).map(|(offset, _)| offset);
+    digits
+        .filter(|offset| !stem[..*offset].ends_with(is_digit))
         .collect()
 }
 
-/// The start of a name whose only digits end a word. They are a version in `order2` next to `order1`, but not in `oauth2` alone.
-pub fn numbered_word(stem: &str) -> Option<&str> {
-    let word = stem.trim_end_matches(is_digit);
-    (word.ends_with(char::is_alphabetic) && !word.contains(is_digit) && !follows_v(word))
-        .then_some(word)
+/// Whether the number at an offset is a version wherever it is: it starts the name or a date, or
+/// follows a `v`.
+fn is_marked(stem: &str, start: usize) -> bool {
+    match run(&stem[start..])[..] {
+        [year, _, ..] if is_year(year) => true,
+        [first, ..] => start == 0 || follows_v(&stem[..start]) || is_compact_date(first),
+        [] => false,
+    }
 }
 
-/// Whether all names look like dates, but not all start with the year and the number of the month: `11-02-12`, `01-03-2024`,
-/// `2024-jan-05`, `01032024`.
-pub fn are_unclear_dates<'s>(stems: impl Iterator<Item = &'s str>) -> bool {
-    let is_clear = |stem: &str| {
-        let numbers: Vec<&str> = stem
-            .split(|c| !is_digit(c))
-            .filter(|it| !it.is_empty())
-            .collect();
-        let has_v = stem
-            .match_indices(is_digit)
-            .any(|(at, _)| follows_v(&stem[..at]));
-        let is_short = |digits: &str| digits.len() == 2 || digits.len() == 1 && !stem.contains('.');
-        match numbers[..] {
-            [only] if only.len() == 8 && is_year(&only[4..]) => Some(is_compact_date(only)),
-            [.., day, month, year] if is_short(day) && is_short(month) && is_year(year) => {
-                Some(false)
-            }
-            [month, year] if is_short(month) && is_year(year) && !has_v => Some(false),
-            _ if numbers.iter().any(|it| is_year(it) || is_compact_date(it)) => {
-                Some(numbers.len() == 1 || of(stem).is_some_and(|it| it.len() > 1))
-            }
-            [.., one, two, three] if [one, two, three].into_iter().all(is_short) && !has_v => {
-                Some(false)
-            }
-            _ => None,
+fn is_only_numbers(text: &str) -> bool {
+    text.chars()
+        .all(|letter| is_digit(letter) || SEPARATORS.contains(&letter))
+}
+
+/// Returns the start of a name whose only digits end a word. They are a version in `order2` next to
+/// `order1`, but not in `oauth2` alone.
+pub fn numbered_word(stem: &str) -> Option<&str> {
+    let word = stem.trim_end_matches(is_digit);
+    let is_word = word.ends_with(char::is_alphabetic) && !word.contains(is_digit);
+    (is_word && !follows_v(word)).then_some(word)
+}
+
+/// How the version in a name is written.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Notation {
+    /// Like `7` or `v1.4`.
+    Number,
+    /// Like `2024`, which may be a year or a number.
+    Year,
+    /// A date that starts with the year and the number of the month.
+    Date,
+    /// Any other date: `11-02-12`, `01-03-2024`, `2024-jan-05`, `01032024`.
+    UnclearDate,
+}
+
+/// Whether the versions in some names sort in the order of time. They do not if dates and numbers
+/// are mixed, or if all are dates, but some do not start with the year.
+pub fn have_clear_order(stems: &[&str]) -> bool {
+    let notations: Vec<Notation> = stems.iter().map(|stem| notation(stem)).collect();
+    if notations.contains(&Notation::Number) {
+        // Among numbers, `10.11.12` is just another one.
+        return !notations.contains(&Notation::Date);
+    }
+    notations.len() < 2 || !notations.contains(&Notation::UnclearDate)
+}
+
+fn notation(stem: &str) -> Notation {
+    let parts = stem.split(|letter| !is_digit(letter));
+    let numbers: Vec<&str> = parts.filter(|digits| !digits.is_empty()).collect();
+    let starts = number_starts(stem);
+    let has_v = starts.iter().any(|start| follows_v(&stem[..*start]));
+    let has_year = numbers
+        .iter()
+        .any(|digits| is_year(digits) || is_compact_date(digits));
+    let is_short = |digits: &str| digits.len() == 2 || (digits.len() == 1 && !stem.contains('.'));
+
+    match numbers[..] {
+        [only] if is_compact_date(only) => Notation::Date,
+        [only] if only.len() == 8 && is_year(&only[4..]) => Notation::UnclearDate,
+        [_] if has_year => Notation::Year,
+        [.., day, month, year] if is_short(day) && is_short(month) && is_year(year) => {
+            Notation::UnclearDate
         }
-    };
-    stems
-        .map(is_clear)
-        .collect::<Option<Vec<_>>>()
-        .is_some_and(|all| all.len() > 1 && all.contains(&false))
+        [month, year] if is_short(month) && is_year(year) && !has_v => Notation::UnclearDate,
+        _ if has_year => match of(stem).unwrap_or_default()[..] {
+            [first, _, ..] if is_year(&first.to_string()) => Notation::Date,
+            // The version comes first, and the date only describes it: `v1.4-2024-03-01`.
+            [_, _, ..] => Notation::Number,
+            _ => Notation::UnclearDate,
+        },
+        [.., one, two, three] if [one, two, three].into_iter().all(is_short) && !has_v => {
+            Notation::UnclearDate
+        }
+        _ => Notation::Number,
+    }
 }
 
 /// The folders around a file without those that are only a version, such as `v7` or `7/1`, and the numbers of these.
@@ -193,7 +228,7 @@ mod tests {
 
     #[test]
     fn dates_start_with_the_year() {
-        let is_unclear = |stem| are_unclear_dates([stem, "2024-03-01"].into_iter());
+        let is_unclear = |stem| !have_clear_order(&[stem, "2024-03-01"]);
         for stem in [
             "11-02-12",
             "1-11-24",
@@ -204,16 +239,19 @@ mod tests {
         ] {
             assert!(is_unclear(stem), "{stem}");
         }
-        for stem in [
-            "2024-03-02",
-            "20240302",
-            "2024",
-            "v10.11.12",
-            "1.2.3",
-            "order-7",
-            "order",
-        ] {
+        for stem in ["2024-03-02", "20240302", "2024"] {
             assert!(!is_unclear(stem), "{stem}");
+        }
+    }
+
+    #[test]
+    fn dates_and_numbers_do_not_mix() {
+        for stem in ["v10.11.12", "1.2.3", "order-7"] {
+            assert!(!have_clear_order(&[stem, "2024-03-01"]), "{stem}");
+            assert!(
+                have_clear_order(&[stem, "v2", "10.11.12", "2024"]),
+                "{stem}"
+            );
         }
     }
 }

@@ -121,6 +121,19 @@ impl Source {
         }
     }
 
+    /// Whether a directory that it names as an existing version may contain several versions.
+    pub(crate) fn may_list_versions(&self) -> bool {
+        match self {
+            Self::Path(_) => true,
+            Self::Git {
+                revision,
+                path: Some(_),
+                is_tree,
+            } => !is_tree && !revision.is_list(),
+            _ => false,
+        }
+    }
+
     /// Whether it is a topic on a running broker.
     pub fn is_topic(&self) -> bool {
         matches!(self, Self::Registry(Locator::Topic(_)))

@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use super::argument::Source;
 use super::input_type::InputType;
 use super::locator::Locator;
+use crate::protobuf::Exclusions;
 use crate::source::http::Registries;
 use crate::source::system::{Environment, MaxSize};
 
@@ -42,9 +43,7 @@ impl Inputs {
 
     /// Whether a pattern in [`Self::exclude`] matches a path.
     pub(crate) fn excludes_path(&self, path: &str) -> bool {
-        self.exclude.iter().any(|pattern| {
-            pattern.contains('/') && crate::wording::exclusion_matcher(pattern)(path)
-        })
+        Exclusions(&self.exclude).has_path(path)
     }
 
     /// Whether the next commit is checked. Files that git does not track will not be in it.

@@ -6,7 +6,7 @@ use crate::model::{Description, InputError, Origin, Rule, StatedClaim, rule};
 pub static RULE: Rule = rule!(
     FILE_SKIPPED,
     Warning,
-    "a changed file had errors in its old version, or belongs to no subject"
+    "a changed file was skipped because of errors, or belongs to no subject"
 );
 
 /// Reports that a file, or all files of a version, were skipped because the old text has an error.
@@ -17,6 +17,18 @@ pub fn had_errors(name: &str, error: &InputError) -> StatedClaim {
     );
     let description = Description::new(message, "review its changes by hand");
     StatedClaim::stated(&RULE, name, description).located(error.location.clone())
+}
+
+/// Reports that a file in a directory for tests or third-party code was skipped, because its new
+/// text has an error.
+pub fn has_errors(name: &str, error: &InputError) -> StatedClaim {
+    let message = format!(
+        "`{name}` was not compared, because it has errors: {}",
+        error.message
+    );
+    let help = "correct it; if it is invalid on purpose, `exclude` it";
+    StatedClaim::stated(&RULE, name, Description::new(message, help))
+        .located(error.location.clone())
 }
 
 /// Reports that a file changed, but that no subject checks it.

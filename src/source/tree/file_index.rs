@@ -46,11 +46,6 @@ impl FileIndex {
         Some(&self.files[at])
     }
 
-    /// Whether some files have a second name.
-    pub fn has_links(&self) -> bool {
-        !self.links.is_empty()
-    }
-
     /// Whether a path is a source or a symbolic link to one.
     pub fn contains(&self, path: &str) -> bool {
         self.get(path).is_some()

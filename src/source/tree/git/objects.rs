@@ -62,6 +62,12 @@ impl ObjectReader {
         let mut header = String::new();
         self.output.read_line(&mut header)?;
 
+        if header.ends_with(" missing\n") {
+            return Err(io::Error::new(
+                io::ErrorKind::NotFound,
+                "it is missing or damaged",
+            ));
+        }
         let size = header.split_whitespace().nth(2);
         size.and_then(|size| size.parse().ok())
             .ok_or_else(|| io::Error::other("it is missing or damaged, or git stopped"))

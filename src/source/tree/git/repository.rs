@@ -202,10 +202,13 @@ impl Repository {
             None => ObjectReader::start(self.command(&["cat-file", "--batch"]))?,
         };
 
-        // After an error, the next object needs a new process, so the reader is not put back.
-        let content = reader.read(id, max_bytes)?;
-        self.object_reader.replace(Some(reader));
-        Ok(content)
+        // After any other error than a missing object, the next one needs a new process.
+        let content = reader.read(id, max_bytes);
+        let failure = content.as_ref().err().map(io::Error::kind);
+        if matches!(failure, None | Some(io::ErrorKind::NotFound)) {
+            self.object_reader.replace(Some(reader));
+        }
+        content
     }
 
     /// Returns the entries of the tree object with this id. After [`Self::load_index`], `id` can

@@ -1,0 +1,127 @@
+//! Chooses the `.proto` files that a change can affect, before any file is parsed.
+//!
+//! This is one way for all changes and all sizes, in git and on disk. The findings are the same as
+//! if every file were read, which a random test checks.
+//!
+//! `trees` finds the two directories, `survey` scans how their files depend on each other, and
+//! `reach` follows that from the changed files.
+
+mod trees;
+mod survey;
+mod reach;
+
+use std::path::PathBuf;
+
+use foldhash::HashSet;
+use survey::{Survey, SurveyedFile};
+use trees::TreeDirectory;
+
+use crate::model::{OldNew, Result, Unseen, UnseenPart};
+use crate::protobuf::{Exclusions, FileSelection};
+use crate::source::imports::LoadContext;
+use crate::source::read::ChosenFiles;
+use crate::source::request::Source;
+
+/// What has to be parsed of two directories.
+pub struct AffectedFiles {
+    /// The files of each version.
+    pub chosen: OldNew<ChosenFiles>,
+    /// The files that could not be scanned, because a partial clone lacks them.
+    pub unseen: Option<Unseen>,
+}
+
+/// Chooses the files to parse of a proposed schema and its existing version.
+///
+/// Returns `None` if all have to be read, because the two are not both directories of sources. It
+/// does so, too, if something fails: reading the version then reports that in its place.
+pub fn choose(
+    context: &LoadContext<'_>,
+    proposed: &Source,
+    against: &[Source],
+) -> Option<AffectedFiles> {
+    let [existing] = against else {
+        return None;
+    };
+    try_to_choose(context, proposed, existing).ok()?
+}
+
+fn try_to_choose(
+    context: &LoadContext<'_>,
+    proposed: &Source,
+    existing: &Source,
+) -> Result<Option<AffectedFiles>> {
+    let Some(directories) = trees::find(context, proposed, existing)? else {
+        return Ok(None);
+    };
+    let Some(Survey { files }) = Survey::new(context, &directories)? else {
+        return Ok(None);
+    };
+
+    // A file that cannot be scanned may use a changed one. So it is read, which reports the error.
+    // But a partial clone is expected to lack files.
+    let unscanned_count = files.iter().filter(|file| file.is_unscanned).count();
+    let has_changes = files.iter().any(|file| file.is_changed);
+    let mut unseen = None;
+    let mut needs_unscanned = false;
+    if has_changes && unscanned_count > 0 {
+        if let Some(repository) = directories.old.repository() {
+            unseen = repository.unseen_if_partial(UnseenPart::Files(unscanned_count))?;
+        }
+        needs_unscanned = unseen.is_none();
+    }
+
+    let mut is_chosen = reach::files_to_parse(&files);
+    for (file, is_chosen) in files.iter().zip(&mut is_chosen) {
+        *is_chosen |= needs_unscanned && file.is_unscanned;
+    }
+
+    let exclusions = Exclusions(&context.inputs.exclude);
+    let OldNew { old, new } = directories.map(|TreeDirectory { path, .. }| path);
+    let chosen = OldNew {
+        old: chosen_files(old, &files, &is_chosen, exclusions, |file| {
+            file.places.old.is_some()
+        }),
+        new: chosen_files(new, &files, &is_chosen, exclusions, |file| {
+            file.places.new.is_some()
+        }),
+    };
+    Ok(Some(AffectedFiles { chosen, unseen }))
+}
+
+/// Lists the chosen files of the version in a `directory`, and counts the others.
+fn chosen_files(
+    directory: PathBuf,
+    files: &[SurveyedFile],
+    is_chosen: &[bool],
+    exclusions: Exclusions<'_>,
+    is_in_version: fn(&SurveyedFile) -> bool,
+) -> ChosenFiles {
+    let mut names = HashSet::default();
+    let mut selection = FileSelection::default();
+    for (file, &is_chosen) in files.iter().zip(is_chosen) {
+        let Some(name) = &file.name else {
+            continue;
+        };
+        let is_excluded = file.is_excluded(exclusions);
+        if file.is_changed && !is_excluded {
+            selection.changed += 1;
+        }
+
+        if !is_in_version(file) {
+            continue;
+        }
+        if is_chosen {
+            names.insert(name.clone());
+        } else if is_excluded {
+            selection.unread_excluded += 1;
+        } else {
+            selection.unread += 1;
+        }
+    }
+
+    ChosenFiles {
+        directory,
+        names,
+        selection,
+    }
+}

@@ -1,0 +1,329 @@
+//! Scans all sources of two directories: which of them differ, and which import which.
+//!
+//! Imports are resolved by the same [`ImportResolver`] as when the files are loaded. A file that is
+//! the same in both versions is scanned once, and only read twice if git cannot vouch for it.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use foldhash::{HashMap, HashSet};
+
+use super::trees::{self, TreeDirectory};
+use crate::model::{OldNew, Result};
+use crate::parallel;
+use crate::protobuf::link::import_root;
+use crate::protobuf::syntax::{Extends, FileHeader};
+use crate::protobuf::{Exclusions, SourceText};
+use crate::source::imports::{ImportResolver, LoadContext, TreePlace};
+use crate::source::read::directory;
+use crate::source::system::is_proto;
+
+/// How many files are scanned before their imports are resolved, and their texts are dropped.
+const BATCH_SIZE: usize = 512;
+
+/// How many files one thread scans at a time.
+const FILES_PER_TASK: usize = 32;
+
+/// The sources of two directories, and all that they import.
+pub(super) struct Survey {
+    pub(super) files: Vec<SurveyedFile>,
+}
+
+/// A source, in each version that has it.
+#[derive(Default)]
+pub(super) struct SurveyedFile {
+    /// Its path from the directory. `None` if it is elsewhere, and only imported.
+    pub(super) name: Option<String>,
+    pub(super) places: OldNew<Option<TreePlace>>,
+    /// Whether it was edited, added or deleted.
+    pub(super) is_changed: bool,
+    /// Whether one of its imports means another file now.
+    pub(super) imports_other_files: bool,
+    /// Whether it has not changed, but cannot be read.
+    pub(super) is_unscanned: bool,
+    pub(super) packages: OldNew<Option<String>>,
+    /// The most that it extends in any version.
+    pub(super) extends: Extends,
+    /// What it imports in any version.
+    pub(super) imports: Vec<ImportedFile>,
+}
+
+/// The file that an import means.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) struct ImportedFile {
+    /// Its index in [`Survey::files`].
+    pub(super) index: usize,
+    pub(super) is_public: bool,
+}
+
+impl SurveyedFile {
+    /// Whether the user leaves out its latest version.
+    pub(super) fn is_excluded(&self, exclusions: Exclusions<'_>) -> bool {
+        let place = self.places.new.as_ref().or(self.places.old.as_ref());
+        let package = self.packages.new.as_ref().or(self.packages.old.as_ref());
+
+        self.name
+            .as_ref()
+            .is_some_and(|name| exclusions.has_path(name))
+            || place.is_some_and(|place| exclusions.has_path(&place.path))
+            || package.is_some_and(|package| exclusions.has_package(package))
+    }
+}
+
+impl Survey {
+    /// Scans two directories. Returns `None` if one of them has no sources.
+    ///
+    /// Fails if the files cannot be listed, or are larger than the limit for one input.
+    pub(super) fn new(
+        context: &LoadContext<'_>,
+        directories: &OldNew<TreeDirectory>,
+    ) -> Result<Option<Self>> {
+        let resolver =
+            |TreeDirectory { tree, path }: &TreeDirectory| ImportResolver::new(context, tree, path);
+        let mut surveyor = Surveyor {
+            resolvers: OldNew {
+                old: resolver(&directories.old)?,
+                new: resolver(&directories.new)?,
+            },
+            files: Vec::new(),
+            indices: OldNew::default(),
+        };
+        if !surveyor.add_own_files(directories)? {
+            return Ok(None);
+        }
+        let possibly_changed = trees::possibly_changed_paths(context, directories)?;
+        let origin = directories.new.tree.origin(&directories.new.path);
+
+        // Resolving imports can add further files to the end of the list.
+        let mut next = 0;
+        let mut total_size = 0;
+        while next < surveyor.files.len() {
+            let end = surveyor.files.len().min(next + BATCH_SIZE);
+            let texts = surveyor.files[next..end]
+                .iter()
+                .map(|file| surveyor.texts_of(file, possibly_changed.as_ref()));
+
+            for scan in parallel::map(texts.collect(), FILES_PER_TASK, FileTexts::scan) {
+                total_size += scan.size;
+                surveyor.record(next, scan)?;
+                next += 1;
+            }
+            context.inputs.max_size.check(total_size, &origin)?;
+        }
+
+        let files = surveyor.files;
+        Ok(Some(Self { files }))
+    }
+}
+
+/// The state of [`Survey::new`].
+struct Surveyor<'a> {
+    resolvers: OldNew<ImportResolver<'a>>,
+    files: Vec<SurveyedFile>,
+    /// The index in `files` for each place of each version.
+    indices: OldNew<HashMap<TreePlace, usize>>,
+}
+
+impl Surveyor<'_> {
+    /// Adds the sources of both directories, and pairs them by their names. Returns whether both
+    /// have some.
+    fn add_own_files(&mut self, directories: &OldNew<TreeDirectory>) -> Result<bool> {
+        let list = |resolver: &ImportResolver<'_>, directory: &TreeDirectory| -> Result<_> {
+            let mut files = directory::schema_files(resolver, &directory.tree, &directory.path)?;
+            files.retain(|file| is_proto(&file.name));
+            resolver.prepare_to_read(&files)?;
+            Ok(files)
+        };
+        let new_files = list(&self.resolvers.new, &directories.new)?;
+        let old_files = list(&self.resolvers.old, &directories.old)?;
+        if old_files.is_empty() || new_files.is_empty() {
+            return Ok(false);
+        }
+
+        let mut by_name: BTreeMap<String, OldNew<Option<TreePlace>>> = BTreeMap::new();
+        for file in old_files {
+            by_name.entry(file.name).or_default().old = Some(file.place);
+        }
+        for file in new_files {
+            by_name.entry(file.name).or_default().new = Some(file.place);
+        }
+        for (name, places) in by_name {
+            self.add_file(Some(name), places);
+        }
+        Ok(true)
+    }
+
+    /// Adds a file that is yet to be scanned, and returns its index.
+    fn add_file(&mut self, name: Option<String>, places: OldNew<Option<TreePlace>>) -> usize {
+        let index = self.files.len();
+        if let Some(place) = &places.old {
+            self.indices.old.entry(place.clone()).or_insert(index);
+        }
+        if let Some(place) = &places.new {
+            self.indices.new.entry(place.clone()).or_insert(index);
+        }
+        self.files.push(SurveyedFile {
+            name,
+            places,
+            ..SurveyedFile::default()
+        });
+        index
+    }
+
+    /// Returns what has to be read of a file. `possibly_changed` is what git says, if anything.
+    fn texts_of(
+        &self,
+        file: &SurveyedFile,
+        possibly_changed: Option<&HashSet<String>>,
+    ) -> FileTexts {
+        if let (Some(place), Some(changed)) = (&file.places.new, possibly_changed)
+            && file.places.old == file.places.new
+            && place.is_in_input_tree()
+            && !changed.contains(&*place.path)
+        {
+            return FileTexts::Same(self.resolvers.new.source_text(place).ok());
+        }
+
+        let sides = self.resolvers.as_ref().zip(file.places.as_ref());
+        FileTexts::Separate(
+            sides.map(|(resolver, place)| resolver.source_text(place.as_ref()?).ok()),
+        )
+    }
+
+    /// Notes what the scan of a file found, and resolves its imports.
+    fn record(&mut self, index: usize, scan: FileScan) -> Result<()> {
+        let places = self.files[index].places.clone();
+        let headers = scan.headers.as_ref().map(Option::as_deref);
+        let old_imports = self.resolve_imports(Age::Old, places.old.as_ref(), headers.old)?;
+        let new_imports = self.resolve_imports(Age::New, places.new.as_ref(), headers.new)?;
+
+        let file = &mut self.files[index];
+        file.is_changed = scan.is_changed;
+        file.is_unscanned = !scan.is_changed && headers.new.is_none();
+        file.packages = headers.map(|header| Some(header?.package.clone()));
+
+        let extends =
+            headers.map(|header| header.map_or(Extends::Nothing, |header| header.extends));
+        file.extends = extends.old.max(extends.new);
+
+        file.imports_other_files = old_imports != new_imports;
+        file.imports = new_imports;
+        if file.imports_other_files {
+            file.imports.extend(old_imports);
+        }
+        Ok(())
+    }
+
+    /// Returns the files that one version of a file imports. Missing and bundled ones are left out.
+    fn resolve_imports(
+        &mut self,
+        age: Age,
+        importer: Option<&TreePlace>,
+        header: Option<&FileHeader>,
+    ) -> Result<Vec<ImportedFile>> {
+        let (Some(importer), Some(header)) = (importer, header) else {
+            return Ok(Vec::new());
+        };
+        let root = import_root(&importer.path, &header.package);
+
+        let mut imported = Vec::with_capacity(header.imports.len());
+        for import in &header.imports {
+            let resolver = age.of(&self.resolvers);
+            let Some(place) = resolver.find(&import.path, Some(importer), root)? else {
+                continue;
+            };
+            let index = match age.of(&self.indices).get(&place) {
+                Some(&index) => index,
+                None => self.add_imported_file(&place)?,
+            };
+            let is_public = import.is_public;
+            imported.push(ImportedFile { index, is_public });
+        }
+        Ok(imported)
+    }
+
+    /// Adds a file outside of the directories. It is the same one in both versions if it has the
+    /// same place.
+    fn add_imported_file(&mut self, place: &TreePlace) -> Result<usize> {
+        let places = OldNew {
+            old: self.resolvers.old.existing_file(place)?,
+            new: self.resolvers.new.existing_file(place)?,
+        };
+        Ok(self.add_file(None, places))
+    }
+}
+
+/// One of the two versions.
+#[derive(Clone, Copy)]
+enum Age {
+    Old,
+    New,
+}
+
+impl Age {
+    fn of<T>(self, values: &OldNew<T>) -> &T {
+        match self {
+            Self::Old => &values.old,
+            Self::New => &values.new,
+        }
+    }
+}
+
+/// The texts of a file. One is `None` if it does not exist, or cannot be read.
+enum FileTexts {
+    /// Git says that both versions have the same text.
+    Same(Option<SourceText>),
+    /// They have to be compared.
+    Separate(OldNew<Option<SourceText>>),
+}
+
+/// What the texts of a file say.
+struct FileScan {
+    /// `None` for a version that lacks the file, or in which it cannot be read.
+    headers: OldNew<Option<Arc<FileHeader>>>,
+    is_changed: bool,
+    /// The size of the larger text in bytes.
+    size: u64,
+}
+
+impl FileTexts {
+    fn scan(self) -> FileScan {
+        match &self {
+            Self::Same(text) => {
+                let bytes = text.as_ref().and_then(|text| text.read().ok());
+                FileScan::unchanged(bytes.as_deref())
+            }
+            Self::Separate(texts) => {
+                let bytes = texts.as_ref().map(|text| text.as_ref()?.read().ok());
+                match bytes.as_ref().map(Option::as_deref) {
+                    OldNew { old, new } if old.is_some() && old == new => FileScan::unchanged(new),
+                    // If a text cannot be read, loading the file reports that.
+                    different => FileScan::changed(different),
+                }
+            }
+        }
+    }
+}
+
+impl FileScan {
+    fn unchanged(text: Option<&[u8]>) -> Self {
+        let header = text.map(|text| Arc::new(FileHeader::scan(text)));
+        Self {
+            headers: OldNew {
+                old: header.clone(),
+                new: header,
+            },
+            is_changed: false,
+            size: text.unwrap_or_default().len() as u64,
+        }
+    }
+
+    fn changed(texts: OldNew<Option<&[u8]>>) -> Self {
+        let sizes = texts.map(|text| text.unwrap_or_default().len() as u64);
+        Self {
+            headers: texts.map(|text| Some(Arc::new(FileHeader::scan(text?)))),
+            is_changed: true,
+            size: sizes.old.max(sizes.new),
+        }
+    }
+}

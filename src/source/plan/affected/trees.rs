@@ -1,0 +1,124 @@
+//! Finds the two directories of a check, if each of its sides is one.
+
+use std::path::{Path, PathBuf};
+use std::rc::Rc;
+
+use foldhash::HashSet;
+
+use crate::model::{OldNew, Result};
+use crate::source::imports::LoadContext;
+use crate::source::read::directory;
+use crate::source::request::Source;
+use crate::source::tree::{FileTree, Repository, TrackedPath};
+
+/// A directory on disk, in a commit or in the index.
+pub(super) struct TreeDirectory {
+    pub(super) tree: FileTree,
+    pub(super) path: PathBuf,
+}
+
+impl TreeDirectory {
+    /// Returns `None` if there is no directory at the path.
+    fn new(tree: FileTree, path: &Path) -> Result<Option<Self>> {
+        tree.refuse_escaping_links(path)?;
+        if !tree.is_dir(path)? {
+            return Ok(None);
+        }
+        let path = path.to_owned();
+        Ok(Some(Self { tree, path }))
+    }
+
+    /// Returns the repository of its commit or index, or `None` if it is on disk.
+    pub(super) fn repository(&self) -> Option<&Rc<Repository>> {
+        Some(&self.tree.snapshot()?.repository)
+    }
+}
+
+/// Returns the directories of both versions, or `None` if one is anything else, such as a file or a
+/// list of versions.
+pub(super) fn find(
+    context: &LoadContext<'_>,
+    proposed: &Source,
+    existing: &Source,
+) -> Result<Option<OldNew<TreeDirectory>>> {
+    let Some(new) = proposed_directory(context, proposed)? else {
+        return Ok(None);
+    };
+    let Some(old) = existing_directory(context, proposed, existing)? else {
+        return Ok(None);
+    };
+
+    if existing.may_list_versions() {
+        let children = new.tree.list(&new.path)?;
+        let names: Vec<String> = children.into_iter().map(|child| child.name).collect();
+        if !directory::mirrors(&old.tree.list(&old.path)?, &names) {
+            return Ok(None);
+        }
+    }
+    Ok(Some(OldNew { old, new }))
+}
+
+fn proposed_directory(context: &LoadContext<'_>, source: &Source) -> Result<Option<TreeDirectory>> {
+    match source {
+        Source::Path(path) | Source::Tree(path) => TreeDirectory::new(FileTree::DISK, path),
+        Source::Git { .. } => {
+            let tracked = TrackedPath::find(source, &context.repositories)?;
+            TreeDirectory::new(FileTree(tracked.snapshot), &tracked.path)
+        }
+        Source::Stdin | Source::Text { .. } | Source::Registry(_) => Ok(None),
+    }
+}
+
+fn existing_directory(
+    context: &LoadContext<'_>,
+    proposed: &Source,
+    source: &Source,
+) -> Result<Option<TreeDirectory>> {
+    let Source::Git { revision, path, .. } = source else {
+        return proposed_directory(context, source);
+    };
+
+    let repositories = &context.repositories;
+    let tracked = match path {
+        Some(path) => TrackedPath::in_work_tree(path, Some(proposed), repositories)?,
+        None => TrackedPath::find(proposed, repositories)?,
+    };
+    let snapshots = tracked.history(revision)?.snapshots;
+    let [snapshot] = &snapshots[..] else {
+        return Ok(None);
+    };
+    if proposed.path().is_some() {
+        snapshot.prefetch();
+    }
+
+    // Without a path of its own, a revision follows the proposed directory to where it was.
+    let old_paths = match path {
+        Some(_) => vec![tracked.path],
+        None => tracked.old_paths(&snapshots)?,
+    };
+    TreeDirectory::new(FileTree(Some(snapshot.clone())), &old_paths[0])
+}
+
+/// Returns the paths that may differ between two directories, from the top of their repository.
+/// `None` if git cannot tell.
+pub(super) fn possibly_changed_paths(
+    context: &LoadContext<'_>,
+    directories: &OldNew<TreeDirectory>,
+) -> Result<Option<HashSet<String>>> {
+    let OldNew { old, new } = directories;
+    let Some(old) = old.tree.snapshot() else {
+        return Ok(None);
+    };
+    let new_repository = match new.repository() {
+        Some(repository) => Some(Rc::clone(repository)),
+        None => {
+            let located = context.repositories.try_locate(&new.path)?;
+            located.map(|located| located.repository)
+        }
+    };
+
+    if !new_repository.is_some_and(|new| Rc::ptr_eq(&new, &old.repository)) {
+        return Ok(None);
+    }
+    old.changed_in(new.tree.snapshot()).map(Some)
+}
