@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Compares the speed and memory of `protoward check` with those of `buf breaking`, `protoc` and `git status`.
+"""Compares the speed and memory of `protoward check` with those of `buf breaking`, `protoc` and `git grep`.
 
     cargo build --release
     npm install --prefix benches/out @bufbuild/buf google-proto-files
@@ -22,6 +22,7 @@ import measure
 
 HEAD = ["work", "protoward", "other program", "time ratio", "memory ratio"]
 SAME, CHANGED = (0,), (100,)  # exit codes of buf
+GREP = "git grep -l import"  # reads every file once
 
 
 class Case(NamedTuple):
@@ -56,7 +57,14 @@ CASES = {
         CHANGED,
         big=True,
     ),
-    "git": Case("the same tree in git with four changed files", inputs.git_tree, (0,), ("buf breaking", "git status"), big=True),
+    "directories": Case(
+        "the same tree and a copy with a new field in four files", inputs.edited_copy, (0,), ("buf breaking",), big=True
+    ),
+    "git": Case(
+        "the same tree in git with a new field in four files", inputs.git_tree, (0,), ("buf breaking", GREP), big=True
+    ),
+    "git-type": Case("the same with a new type for a field", inputs.git_new_type, (1,), (GREP,), big=True),
+    "git-removal": Case("the same with a field that is removed and reserved", inputs.git_removal, (0,), (GREP,), big=True),
 }
 
 
@@ -77,8 +85,8 @@ def peer_command(name, pair, options):
     old, new = pair.peers
     if name == "buf breaking":
         return [measure.native_buf(), "breaking", new, "--against", old]
-    if name == "git status":
-        return ["git", "-C", new, "status", "--porcelain"]
+    if name == GREP:
+        return ["git", "-C", new, "grep", "-l", "import"]
     return ["sh", "-c", " && ".join(shlex.join(compile_all(folder)) for folder in dict.fromkeys(pair.peers))]
 
 
@@ -98,14 +106,15 @@ def compile_all(folder):
 def rows(case, options):
     """Runs all programs of a case alternately. Returns a row for each comparison."""
     tree = options.tree
-    program = {"buf breaking": measure.native_buf(), "protoc, both sides": measure.native_protoc(), "git status": "git"}
+    program = {"buf breaking": measure.native_buf(), "protoc, both sides": measure.native_protoc(), GREP: "git"}
     program["protoc, one side"] = program["protoc, both sides"]
     if case.big and not tree.is_dir():
         return absent(case, f"left out: {tree.name} is not installed")
     if case.pair is inputs.images and not program["buf breaking"]:
         return absent(case, "left out: buf, which builds the images, is not installed")
-    if case.pair is inputs.changed_tree and not (tree / inputs.WIDELY_USED[0]).is_file():
-        return absent(case, f"left out: the tree has no {inputs.WIDELY_USED[0]}")
+    needed = inputs.NEEDED_FILES.get(case.pair)
+    if needed and not (tree / needed).is_file():
+        return absent(case, f"left out: the tree has no {needed}")
     pair = case.pair(tree) if case.big else case.pair()
     if case.buf == CHANGED and program["buf breaking"]:
         # Sources that do not compile have the same exit code as a breaking change.

@@ -20,6 +20,8 @@ LEFT_OUT = (
 )
 # A field of a message that hundreds of files import, and its new type.
 WIDELY_USED = ("google/rpc/status.proto", "  int32 code = 1;", "  string code = 1;")
+# A field of an ordinary API, as a pattern.
+ORDINARY = ("google/pubsub/v1/pubsub.proto", r"  ExpirationPolicy expiration_policy = 11[^;]*;")
 
 
 class Pair(NamedTuple):
@@ -97,16 +99,52 @@ def changed_tree(source):
     return Pair(*arguments, [], (str(old), str(new)))
 
 
+def edited_copy(source):
+    """A directory and a copy in which four files have a new field."""
+    old, new = copied(source, "tree"), copied(source, "tree-changed")
+    grow_four_files(new)
+    return Pair(str(old), str(new), [], (str(old), str(new)))
+
+
 def git_tree(source):
     """The last commit of a repository, in which four files have a new field since then."""
+    return since_commit(source, grow_four_files)
+
+
+def git_new_type(source):
+    """The last commit of a repository, in which a field has another type since then."""
+    return since_commit(source, lambda folder: replace_field(folder, "  string expiration_policy = 11;"))
+
+
+def git_removal(source):
+    """The last commit of a repository, in which a field was removed and reserved since then."""
+    return since_commit(source, lambda folder: replace_field(folder, '  reserved 11;\n  reserved "expiration_policy";'))
+
+
+NEEDED_FILES = {changed_tree: WIDELY_USED[0], git_new_type: ORDINARY[0], git_removal: ORDINARY[0]}
+
+
+def since_commit(source, edit):
+    """Commits a copy of a directory, and then edits it."""
     folder = copied(source, "tree-git")
     # Otherwise, git would pack the objects in the background while the programs are measured.
     settings = ["-c", "user.name=a", "-c", "user.email=a@example.invalid", "-c", "gc.auto=0"]
     for args in (["init", "-q", "-b", "main"], ["add", "."], [*settings, "commit", "-q", "-m", "all"], ["gc", "-q"]):
         subprocess.run(["git", *args], cwd=folder, check=True, env=measure.environment())
+    edit(folder)
+    return Pair("git:HEAD", str(folder), [], (f"{folder}/.git#branch=main", str(folder)))
+
+
+def grow_four_files(folder):
     for path in sorted(folder.rglob("*.proto"))[:: len(sources(folder)) // 4][:4]:
         path.write_text(grown(path.read_text()))
-    return Pair("git:HEAD", str(folder), [], (f"{folder}/.git#branch=main", str(folder)))
+
+
+def replace_field(folder, replacement):
+    name, pattern = ORDINARY
+    text, count = re.subn(pattern, replacement, (folder / name).read_text(), count=1)
+    assert count == 1, f"{name} is not what it was"
+    (folder / name).write_text(text)
 
 
 def copied(source, name):

@@ -3,7 +3,6 @@
 //! Other tests with git are in `tests/scenarios`.
 
 mod base;
-mod random;
 
 use crate::support::scratch::Scratch;
 

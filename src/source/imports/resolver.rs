@@ -200,9 +200,9 @@ impl<'a> ImportResolver<'a> {
             return Ok(None);
         };
 
-        let files = files.into_iter().map(|(name, path)| NamedFile {
-            name,
-            place: TreePlace::in_input_tree(path),
+        let files = files.into_iter().map(|file| NamedFile {
+            name: file.name.to_owned(),
+            place: TreePlace::in_input_tree(file.path),
         });
         Ok(Some(files.collect()))
     }

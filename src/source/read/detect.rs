@@ -1,6 +1,5 @@
-//! Detects what a file contains. The content counts before the name, because downloads and pipes have arbitrary names.
-
-#![expect(clippy::type_complexity, reason = "old style, to be replaced")]
+//! Detects what a file contains. The content counts before the name, because downloads and pipes
+//! have arbitrary names.
 
 use std::path::Path;
 
@@ -33,82 +32,101 @@ impl InputType {
             .extension()
             .is_some_and(|extension| extension == "avdl")
         {
-            return Err(unsupported(
-                input,
-                "Avro IDL is not supported: convert it to `.avsc` files",
-            ));
+            let message = "Avro IDL is not supported: convert it to `.avsc` files";
+            return Err(unsupported(input, message));
         }
         let named = Self::of_name(path);
         if named == Some(Self::Avro) {
             return Ok(Self::Avro);
         }
-        // Skips white space, byte order marks and the zero bytes of UTF-16.
-        let is_skipped =
-            |byte: u8| byte.is_ascii_whitespace() || b"\0\xef\xbb\xbf\xfe\xff".contains(&byte);
-        let mut start = bytes.iter().filter(|byte| !is_skipped(**byte));
-        let first = start.next();
-        // A source with a syntax error can start with a brace, too, and a template with two.
-        let is_json =
-            |second| second == b'"' || first == Some(&b'[') && matches!(second, b'{' | b'[');
-        let may_be_json =
-            named != Some(Self::Proto) || start.clone().next().copied().is_some_and(is_json);
-        if matches!(first, Some(b'{' | b'[')) && may_be_json {
-            return if first == Some(&b'[') {
-                Ok(Self::Registry)
-            } else {
-                detect_object(bytes, input)
-            };
+
+        // A source with a syntax error can start with a brace, too, a template with two, and a merge
+        // conflict with `<<`.
+        let is_named_source = named == Some(Self::Proto);
+        let start = first_characters(bytes);
+        match start[..] {
+            [b'[', b'"' | b'{' | b'['] => return Ok(Self::Registry),
+            [b'[', ..] if !is_named_source => return Ok(Self::Registry),
+            [b'{', b'"'] => return detect_object(bytes, input),
+            [b'{', ..] if !is_named_source => return detect_object(bytes, input),
+            _ => {}
         }
         if is_truncated_set(bytes) {
             return Ok(Self::DescriptorSet);
         }
-        if named != Some(Self::Proto) && first == Some(&b'<') && start.next() != Some(&b'<') {
+        if !is_named_source && start.starts_with(b"<") && start != b"<<" {
             return Err(unsupported(input, "this is an HTML page, not a schema"));
         }
+
         match named {
             Some(Self::Native) => Err(no_schema(input)),
             Some(named) => Ok(named),
-            None if std::str::from_utf8(bytes).is_ok_and(|text| !text.contains('\0')) => {
-                Ok(Self::Proto)
+            None if str::from_utf8(bytes).is_ok_and(|text| !text.contains('\0')) => Ok(Self::Proto),
+            None => {
+                let message = "cannot detect what this file contains: set `--input-type`";
+                Err(unsupported(input, message))
             }
-            None => Err(unsupported(
-                input,
-                "cannot detect what this file contains: set `--input-type`",
-            )),
         }
     }
 }
 
-/// The type of a JSON object. If it is broken, native data is the default, because a broker may have stored it.
+/// Returns the first two bytes of a text, apart from white space, byte order marks and the zero bytes
+/// of UTF-16.
+fn first_characters(bytes: &[u8]) -> Vec<u8> {
+    const ENCODING_BYTES: &[u8] = b"\0\xef\xbb\xbf\xfe\xff";
+
+    let is_character = |byte: &u8| !byte.is_ascii_whitespace() && !ENCODING_BYTES.contains(byte);
+    bytes.iter().copied().filter(is_character).take(2).collect()
+}
+
+/// What a member of a JSON object says about it, from the weakest evidence to the strongest.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum JsonEvidence {
+    Nothing,
+    Response,
+    Unsupported,
+    Avro,
+    Native,
+}
+
+impl JsonEvidence {
+    fn of_member(key: &str) -> Self {
+        match key {
+            _ if envelope::KEYS.contains(&key) => Self::Native,
+            "fields" | "symbols" => Self::Avro,
+            "$schema" | "file" | "reason" | "error_code" => Self::Unsupported,
+            _ if RESPONSE_KEYS.contains(&key) => Self::Response,
+            _ => Self::Nothing,
+        }
+    }
+}
+
+/// Returns the type of a JSON object.
 fn detect_object(bytes: &[u8], input: &Origin) -> Result<InputType> {
-    // The first row that has a member of the object decides.
-    const TYPES: [(&[&str], Option<InputType>); 4] = [
-        (&envelope::KEYS, Some(InputType::Native)),
-        (&["fields", "symbols"], Some(InputType::Avro)),
-        (&["$schema", "file", "reason", "error_code"], None),
-        (&RESPONSE_KEYS, Some(InputType::Registry)),
-    ];
-    let (text, mut row) = (envelope::to_utf8(bytes), TYPES.len());
+    let text = envelope::to_utf8(bytes);
+    let mut evidence = JsonEvidence::Nothing;
     let read = envelope::for_each_member(&text, |key, _| {
-        row = TYPES[..row]
-            .iter()
-            .position(|(keys, _)| keys.contains(&key))
-            .unwrap_or(row);
+        evidence = evidence.max(JsonEvidence::of_member(key));
     });
+
+    // A broker may have stored broken data, but a list of versions is always a response.
     if read.is_err() {
-        // A list is always a response.
-        let is_list = text
-            .windows(ALL_VERSIONS.len())
-            .any(|part| part == ALL_VERSIONS.as_bytes());
-        return Ok(if is_list {
-            InputType::Registry
-        } else {
-            InputType::Native
+        return Ok(match memchr::memmem::find(&text, ALL_VERSIONS.as_bytes()) {
+            Some(_) => InputType::Registry,
+            None => InputType::Native,
         });
     }
-    let (_, found) = TYPES.get(row).ok_or_else(|| no_schema(input))?;
-    let message = "is a registry's error, JSON Schema or a descriptor set in JSON, none of which can be checked";
-    found.ok_or_else(|| unsupported(input, message))
+    match evidence {
+        JsonEvidence::Native => Ok(InputType::Native),
+        JsonEvidence::Avro => Ok(InputType::Avro),
+        JsonEvidence::Response => Ok(InputType::Registry),
+        JsonEvidence::Nothing => Err(no_schema(input)),
+        JsonEvidence::Unsupported => {
+            let message = "is a registry's error, JSON Schema or a descriptor set in JSON, \
+                           none of which can be checked";
+            Err(unsupported(input, message))
+        }
+    }
 }
 
 fn unsupported(input: &Origin, message: &str) -> InputError {

@@ -1,9 +1,7 @@
 //! The version in the name of a file or directory.
 //!
-//! It is at the start of a name, or after a `v`, or a date, or at the end: `1.proto`, `0003-add-note.binpb`, `order-v10.json`,
-//! `v1.4/`, `order-2024-03-01.proto`, `order-7.avsc`.
-
-#![expect(clippy::disallowed_names, reason = "old style, to be replaced")]
+//! It is at the start of a name, or after a `v`, or a date, or at the end: `1.proto`,
+//! `0003-add-note.binpb`, `order-v10.json`, `v1.4/`, `order-2024-03-01.proto`, `order-7.avsc`.
 
 use std::collections::BTreeMap;
 use std::path::Path;

@@ -1,10 +1,8 @@
 //! Runs each git command once, however many schemas and threads need its answer.
 
-#![expect(clippy::type_complexity, reason = "old style, to be replaced")]
-
 use std::ffi::OsString;
 use std::io::{self, Read};
-use std::process::{Command, ExitStatus, Stdio};
+use std::process::{Command, ExitStatus, Output, Stdio};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::thread;
 
@@ -26,9 +24,12 @@ pub struct Reply {
 /// Empty while the command runs.
 type Slot = Arc<OnceLock<Result<Arc<Reply>>>>;
 
-/// The commands that were started, by their arguments and directory.
+/// The arguments of a command, followed by its directory.
+type CommandKey = Vec<OsString>;
+
+/// The commands that were started.
 #[derive(Debug, Default)]
-pub struct Commands(Mutex<HashMap<Vec<OsString>, Slot>>);
+pub struct Commands(Mutex<HashMap<CommandKey, Slot>>);
 
 impl Commands {
     /// Runs a command, or waits for the thread that already does.
@@ -46,30 +47,20 @@ impl Commands {
     }
 
     fn slot(&self, command: &Command) -> Slot {
-        let key = command
-            .get_args()
-            .map(Into::into)
-            .chain(command.get_current_dir().map(Into::into))
-            .collect();
-        Arc::clone(
-            self.0
-                .lock()
-                .unwrap_or_else(PoisonError::into_inner)
-                .entry(key)
-                .or_default(),
-        )
+        let mut key: CommandKey = command.get_args().map(OsString::from).collect();
+        key.extend(command.get_current_dir().map(OsString::from));
+
+        let mut slots = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        Arc::clone(slots.entry(key).or_default())
     }
 }
 
-/// No command outlives the check: this waits for those that run in the background, and keeps the others from starting.
+/// No command outlives the check: this waits for those that run in the background, and keeps the
+/// others from starting.
 impl Drop for Commands {
     fn drop(&mut self) {
-        for slot in self
-            .0
-            .get_mut()
-            .unwrap_or_else(PoisonError::into_inner)
-            .values()
-        {
+        let slots = self.0.get_mut().unwrap_or_else(PoisonError::into_inner);
+        for slot in slots.values() {
             slot.get_or_init(|| Err(error(ErrorKind::Git, "no longer needed")));
         }
     }
@@ -80,45 +71,50 @@ fn error(kind: ErrorKind, message: impl Into<String>) -> InputError {
 }
 
 fn run(mut command: Command) -> Result<Arc<Reply>> {
-    let (status, [stdout, stderr]) = capture(&mut command).map_err(|why| match why.kind() {
+    let output = capture(&mut command).map_err(|why| match why.kind() {
         io::ErrorKind::NotFound => error(ErrorKind::NoRepository, "git is not installed"),
         _ => error(ErrorKind::Git, format!("cannot run `git`: {why}")),
     })?;
-    if stdout.len() as u64 == MAX_OUTPUT {
+    if output.stdout.len() as u64 == MAX_OUTPUT {
         let message = format!("git lists more than {} MiB of names", MAX_OUTPUT >> 20);
         return Err(error(ErrorKind::TooLarge, message));
     }
-    let [stdout, stderr] = [&stdout, &stderr].map(|bytes| String::from_utf8_lossy(bytes));
+
     Ok(Arc::new(Reply {
-        status,
-        stdout: stdout.into(),
-        stderr: stderr.into(),
+        status: output.status,
+        stdout: String::from_utf8_lossy(&output.stdout).into(),
+        stderr: String::from_utf8_lossy(&output.stderr).into(),
     }))
 }
 
 /// Like [`Command::output`], but stops at [`MAX_OUTPUT`]. Closing the pipe ends the command.
-fn capture(command: &mut Command) -> io::Result<(ExitStatus, [Vec<u8>; 2])> {
-    fn read(pipe: Option<impl Read>) -> io::Result<Vec<u8>> {
-        let mut bytes = Vec::new();
-        pipe.ok_or(io::ErrorKind::BrokenPipe)?
-            .take(MAX_OUTPUT)
-            .read_to_end(&mut bytes)?;
-        Ok(bytes)
-    }
+fn capture(command: &mut Command) -> io::Result<Output> {
     let mut child = command
         .stdin(Stdio::null())
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())
         .spawn()?;
+
     // Git would block if nobody read its warnings in the meantime.
-    let stderr = child.stderr.take();
-    let stderr = thread::Builder::new()
+    let stderr_pipe = child.stderr.take();
+    let stderr_reader = thread::Builder::new()
         .stack_size(128 << 10)
-        .spawn(|| read(stderr));
-    let stdout = read(child.stdout.take());
+        .spawn(|| read_pipe(stderr_pipe));
+    let stdout = read_pipe(child.stdout.take());
+
+    // The process is waited for even if reading has failed.
     let status = child.wait()?;
-    Ok((
+    let stderr = stderr_reader?.join().map_err(|_| io::ErrorKind::Other)?;
+    Ok(Output {
         status,
-        [stdout?, stderr?.join().map_err(|_| io::ErrorKind::Other)??],
-    ))
+        stdout: stdout?,
+        stderr: stderr?,
+    })
+}
+
+fn read_pipe(pipe: Option<impl Read>) -> io::Result<Vec<u8>> {
+    let pipe = pipe.ok_or(io::ErrorKind::BrokenPipe)?;
+    let mut bytes = Vec::new();
+    pipe.take(MAX_OUTPUT).read_to_end(&mut bytes)?;
+    Ok(bytes)
 }

@@ -1,7 +1,5 @@
 //! Converts paths between the working directory and the repository around it.
 
-#![expect(clippy::disallowed_names, reason = "old style, to be replaced")]
-
 use std::env;
 use std::path::{Component, Path, PathBuf};
 
@@ -27,42 +25,47 @@ pub struct RepoPaths {
 }
 
 impl RepoPaths {
-    /// Finds the repository around the working directory. Does not run git, which refuses repositories of other users.
+    /// Finds the repository around the working directory. This does not run git, which refuses the
+    /// repositories of other users.
     pub fn here(environment: &Environment) -> Self {
-        let get = |name| environment.get(name);
-        let github = || {
-            Some([
-                get("GITHUB_SERVER_URL")?,
-                get("GITHUB_REPOSITORY")?,
-                "blob",
-                get("GITHUB_SHA")?,
-            ])
-        };
-        let gitlab = || Some([get("CI_PROJECT_URL")?, "-", "blob", get("CI_COMMIT_SHA")?]);
-        let address = github().or_else(gitlab).map(|parts| parts.join("/") + "/");
         Self {
             top: repository_top(Path::new("")),
-            address,
+            address: github_address(environment).or_else(|| gitlab_address(environment)),
         }
     }
 
-    /// The path from the top of the repository, with `/` as the separator. A path outside of the repository stays the same.
-    /// `None` for standard input.
+    /// Returns the path from the top of the repository, with `/` as the separator. A path outside of
+    /// the repository stays the same. `None` for standard input.
     pub fn path(&self, origin: &Origin) -> Option<String> {
+        if origin.is_in_git() {
+            return Some(origin.path().to_owned());
+        }
         let Origin::Path(path) = origin else {
-            return origin.is_in_git().then(|| origin.path().into());
+            return None;
         };
-        let absolute = absolute_path(Path::new(path));
-        let inside = absolute
-            .as_ref()
-            .zip(self.top.as_ref())
-            .and_then(|(it, top)| it.strip_prefix(top).ok());
-        Some(
-            with_slashes(inside.unwrap_or(Path::new(path)))
-                .trim_start_matches("./")
-                .to_owned(),
-        )
+
+        let path = Path::new(path);
+        if let Some(top) = &self.top
+            && let Some(absolute) = absolute_path(path)
+            && let Ok(inside) = absolute.strip_prefix(top)
+        {
+            return Some(with_slashes(inside));
+        }
+        Some(with_slashes(path).trim_start_matches("./").to_owned())
     }
+}
+
+fn github_address(environment: &Environment) -> Option<String> {
+    let server = environment.get("GITHUB_SERVER_URL")?;
+    let repository = environment.get("GITHUB_REPOSITORY")?;
+    let commit = environment.get("GITHUB_SHA")?;
+    Some(format!("{server}/{repository}/blob/{commit}/"))
+}
+
+fn gitlab_address(environment: &Environment) -> Option<String> {
+    let project = environment.get("CI_PROJECT_URL")?;
+    let commit = environment.get("CI_COMMIT_SHA")?;
+    Some(format!("{project}/-/blob/{commit}/"))
 }
 
 /// A path as git and code hosts write it.
@@ -84,7 +87,7 @@ fn ends_with<const N: usize>(path: &Path, ending: &[u8; N]) -> bool {
     path.as_os_str()
         .as_encoded_bytes()
         .last_chunk::<N>()
-        .is_some_and(|it| it.eq_ignore_ascii_case(ending))
+        .is_some_and(|end| end.eq_ignore_ascii_case(ending))
 }
 
 /// Whether a file is a Protobuf or Avro source, by its name.
@@ -100,18 +103,19 @@ pub fn is_in_git_directory(path: &Path) -> bool {
 
 /// An absolute path without `.` and `..`. Symbolic links are not resolved.
 pub fn absolute_path(path: &Path) -> Option<PathBuf> {
-    let mut out = PathBuf::new();
-    for part in std::path::absolute(Path::new(".").join(path))
-        .ok()?
-        .components()
-    {
+    let with_dots = std::path::absolute(Path::new(".").join(path)).ok()?;
+
+    let mut absolute = PathBuf::new();
+    for part in with_dots.components() {
         match part {
-            Component::ParentDir => drop(out.pop()),
+            Component::ParentDir => {
+                absolute.pop();
+            }
             Component::CurDir => {}
-            part => out.push(part),
+            part => absolute.push(part),
         }
     }
-    Some(out)
+    Some(absolute)
 }
 
 /// An absolute path relative to the working directory.

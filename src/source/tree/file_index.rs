@@ -1,34 +1,51 @@
 //! The schema files of a repository, and which of them an import means.
 
-#![expect(clippy::disallowed_names, reason = "old style, to be replaced")]
-
 use std::cell::RefCell;
+use std::cmp::Ordering;
 
 use foldhash::{HashMap, HashSet};
-use itertools::Itertools;
 
 /// The sources of a repository. All paths start at its top.
 #[derive(Debug)]
 pub struct FileIndex {
-    /// Ordered by their ends: files with the same name are next to each other.
+    /// Ordered by their ends, so that files with the same name are next to each other.
     files: Vec<String>,
-    /// Sorted.
-    links: Vec<Link>,
+    /// Sorted by their paths.
+    links: Vec<IndexedLink>,
     /// The files that are only in the git index, because this is a sparse checkout.
     pub left_out: HashSet<String>,
-    /// The result of [`Self::nearest`] for each import that was searched for.
-    nearest: RefCell<HashMap<String, Nearest>>,
+    /// The result of [`Self::nearest_files`] for each import that was searched for.
+    nearest: RefCell<HashMap<String, NearestFiles>>,
 }
 
-/// A symbolic link and the file that it leads to, unless that is outside of the repository.
-type Link = (String, Option<String>);
+/// A symbolic link that is named like a source.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct IndexedLink {
+    pub path: String,
+    /// The file that it leads to, unless that is outside of the repository.
+    pub target: Option<String>,
+}
 
-/// For each directory, the two best files in it and below it. The second one is for a file that imports its own name.
-type Nearest = HashMap<String, Vec<usize>>;
+/// A file in a directory.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+pub struct IndexedFile<'i> {
+    /// Its path from the directory.
+    pub name: &'i str,
+    /// Where it really is. For a link, that is the target.
+    pub path: &'i str,
+}
+
+/// For each directory, the indices of the two best files in it and below it. The second one is for a
+/// file that imports its own name.
+type NearestFiles = HashMap<String, Vec<usize>>;
 
 impl FileIndex {
-    pub fn new(mut files: Vec<String>, mut links: Vec<Link>, left_out: HashSet<String>) -> Self {
-        files.sort_unstable_by(|one, other| one.bytes().rev().cmp(other.bytes().rev()));
+    pub fn new(
+        mut files: Vec<String>,
+        mut links: Vec<IndexedLink>,
+        left_out: HashSet<String>,
+    ) -> Self {
+        files.sort_unstable_by(|one, other| compare_ends(one, other));
         links.sort_unstable();
         Self {
             files,
@@ -38,107 +55,135 @@ impl FileIndex {
         }
     }
 
-    fn get(&self, path: &str) -> Option<&str> {
-        let at = self
-            .files
-            .binary_search_by(|known| known.bytes().rev().cmp(path.bytes().rev()))
-            .ok()?;
-        Some(&self.files[at])
-    }
-
     /// Whether a path is a source or a symbolic link to one.
     pub fn contains(&self, path: &str) -> bool {
-        self.get(path).is_some()
-            || self
-                .links
-                .binary_search_by(|(link, _)| (**link).cmp(path))
-                .is_ok()
+        let link = self.links.binary_search_by(|link| (*link.path).cmp(path));
+        self.file(path).is_some() || link.is_ok()
     }
 
-    /// The files in a directory and below it. Each has its path from the directory, and the path where it really is. A file behind a
-    /// symbolic link is left out if it is in the list already. `None` if there is neither a file nor a link.
-    pub fn below(&self, directory: &str) -> Option<Vec<(String, &str)>> {
-        let inside = |path: &str| match directory {
-            "" => Some(path.to_owned()),
-            _ => Some(path.strip_prefix(directory)?.strip_prefix('/')?.to_owned()),
-        };
-        let mut found = self
-            .files
-            .iter()
-            .filter_map(|path| Some((inside(path)?, &**path)))
-            .collect_vec();
-        let links: Vec<_> = self
-            .links
-            .iter()
-            .filter_map(|(link, to)| Some((inside(link)?, to)))
-            .collect();
-        if found.is_empty() && links.is_empty() {
+    /// Returns the files in a directory and below it, sorted by name. A file behind a symbolic link
+    /// is left out if it is in the list already. `None` if there is neither a file nor a link.
+    pub fn below(&self, directory: &str) -> Option<Vec<IndexedFile<'_>>> {
+        let mut found = Vec::new();
+        for path in &self.files {
+            if let Some(name) = path_from(directory, path) {
+                found.push(IndexedFile { name, path });
+            }
+        }
+
+        let mut has_links = false;
+        let mut targets = HashSet::default();
+        for link in &self.links {
+            let Some(name) = path_from(directory, &link.path) else {
+                continue;
+            };
+            has_links = true;
+
+            let Some(path) = link.target.as_deref() else {
+                continue;
+            };
+            let is_listed = path_from(directory, path).is_some() && self.file(path).is_some();
+            if !is_listed && targets.insert(path) {
+                found.push(IndexedFile { name, path });
+            }
+        }
+
+        if found.is_empty() && !has_links {
             return None;
         }
-        let links = links
-            .into_iter()
-            .filter_map(|(link, to)| Some((link, to.as_deref()?)));
-        let is_listed = |file: &str| inside(file).is_some() && self.get(file).is_some();
-        found.extend(
-            links
-                .filter(|(_, to)| !is_listed(to))
-                .unique_by(|(_, to)| *to),
-        );
         found.sort_unstable();
         Some(found)
     }
 
-    /// The file that an import in the file `from` means: the one whose path ends with the import. If there are several, the one
-    /// that shares the most directories with `from`, then the one in the fewest directories, then the first by name. If there
-    /// is none, the import may start with the name of a directory above the repository.
-    pub fn find(&self, import: &str, from: &str) -> Option<&str> {
+    /// Returns the file that an import in the file `importer` means: one whose path ends with the
+    /// import.
+    ///
+    /// If there are several, it is the one that shares the most directories with the importer, then
+    /// the one in the fewest directories, and then the first by name.
+    pub fn find(&self, import: &str, importer: &str) -> Option<&str> {
         let mut known = self.nearest.borrow_mut();
         if !known.contains_key(import) {
-            known.insert(import.to_owned(), self.nearest(import));
+            known.insert(import.to_owned(), self.nearest_files(import));
         }
-        let nearest = &known[import];
-        let best = directories(from)
-            .filter_map(|it| nearest.get(it))
-            .flatten()
-            .map(|at| &*self.files[*at]);
-        let shorter =
-            std::iter::successors(Some(import), |rest| Some(rest.split_once('/')?.1)).skip(1);
-        best.chain(shorter.filter_map(|path| self.get(path)))
-            .find(|path| *path != from)
+        for directory in directories(importer) {
+            for &index in known[import].get(directory).into_iter().flatten() {
+                if self.files[index] != importer {
+                    return Some(&self.files[index]);
+                }
+            }
+        }
+
+        // The import may start with the names of directories above the repository.
+        let shorter = import
+            .match_indices('/')
+            .map(|(slash, _)| &import[slash + 1..]);
+        shorter
+            .filter_map(|path| self.file(path))
+            .find(|path| *path != importer)
     }
 
-    /// Many directories may have a file with the same name, so these are compared once, not for each file that imports them.
-    fn nearest(&self, import: &str) -> Nearest {
+    /// Many directories may have a file with the same name, so these are compared once, and not for
+    /// each file that imports them.
+    fn nearest_files(&self, import: &str) -> NearestFiles {
         let first = self
             .files
-            .partition_point(|path| path.bytes().rev().lt(import.bytes().rev()));
-        let alike = (first..self.files.len())
-            .map_while(|at| Some((at, self.files[at].strip_suffix(import)?)));
-        let is_it = |rest: &str| rest.is_empty() || rest.ends_with('/');
-        let found = alike.filter(|(_, rest)| is_it(rest)).map(|(at, _)| at);
-        let mut nearest = Nearest::default();
-        for at in
-            found.sorted_by_key(|at| (directories(&self.files[*at]).count(), &self.files[*at]))
-        {
-            for directory in directories(&self.files[at]) {
+            .partition_point(|path| compare_ends(path, import).is_lt());
+
+        let mut candidates = Vec::new();
+        for (index, path) in self.files.iter().enumerate().skip(first) {
+            let Some(start) = path.strip_suffix(import) else {
+                break;
+            };
+            if start.is_empty() || start.ends_with('/') {
+                candidates.push(index);
+            }
+        }
+        candidates.sort_by_key(|&index| {
+            let path = &self.files[index];
+            (directories(path).count(), path)
+        });
+
+        let mut nearest = NearestFiles::default();
+        for index in candidates {
+            for directory in directories(&self.files[index]) {
                 let best = nearest.entry(directory.to_owned()).or_default();
-                best.extend((best.len() < 2).then_some(at));
+                if best.len() < 2 {
+                    best.push(index);
+                }
             }
         }
         nearest
     }
+
+    fn file(&self, path: &str) -> Option<&str> {
+        let index = self
+            .files
+            .binary_search_by(|known| compare_ends(known, path));
+        Some(&self.files[index.ok()?])
+    }
 }
 
-/// The directories around a file, from the innermost to the top.
+fn compare_ends(one: &str, other: &str) -> Ordering {
+    one.bytes().rev().cmp(other.bytes().rev())
+}
+
+/// Returns the path from a directory to a file, or `None` if the file is not below it.
+fn path_from<'p>(directory: &str, file: &'p str) -> Option<&'p str> {
+    if directory.is_empty() {
+        return Some(file);
+    }
+    file.strip_prefix(directory)?.strip_prefix('/')
+}
+
+/// Returns the directories around a file, from the innermost to the top.
 pub fn directories(path: &str) -> impl Iterator<Item = &str> {
-    path.rmatch_indices('/')
-        .map(|(at, _)| &path[..at])
-        .chain([""])
+    let slashes = path.rmatch_indices('/');
+    slashes.map(|(slash, _)| &path[..slash]).chain([""])
 }
 
 #[cfg(test)]
 mod tests {
-    use super::FileIndex;
+    use super::{FileIndex, IndexedLink};
 
     fn index() -> FileIndex {
         let paths = [
@@ -156,10 +201,13 @@ mod tests {
             ("api/same.proto", Some("api/shop/order.proto")),
             ("out/out.proto", None),
         ];
-        let links = links.map(|(link, to)| (link.to_owned(), to.map(str::to_owned)));
+        let links = links.map(|(path, target)| IndexedLink {
+            path: path.to_owned(),
+            target: target.map(str::to_owned),
+        });
         FileIndex::new(
             paths.map(str::to_owned).to_vec(),
-            links.to_vec(),
+            links.into(),
             foldhash::HashSet::default(),
         )
     }
@@ -210,7 +258,7 @@ mod tests {
         let index = index();
         let below = |directory| {
             let files = index.below(directory)?;
-            Some(files.into_iter().map(|(name, _)| name).collect::<Vec<_>>())
+            Some(files.into_iter().map(|file| file.name).collect::<Vec<_>>())
         };
         assert_eq!(
             below("api").expect("files"),

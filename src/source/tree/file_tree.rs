@@ -1,10 +1,7 @@
-//! Gives the disk, a commit and the git index one interface, so that all formats can be read from all of them.
-
-#![expect(clippy::disallowed_names, reason = "old style, to be replaced")]
+//! Gives the disk, a commit and the git index one interface, so that all formats can be read from
+//! all of them.
 
 use std::path::{Path, PathBuf};
-
-use itertools::Itertools;
 
 use super::confinement;
 use super::git::Snapshot;
@@ -31,44 +28,53 @@ impl FileTree {
         self.0.as_ref()
     }
 
+    /// Whether a path leads to anything.
     pub fn exists(&self, path: &Path) -> Result<bool> {
-        self.snapshot()
-            .map_or_else(|| disk::exists(path), |snapshot| snapshot.exists(path))
+        match self.snapshot() {
+            Some(snapshot) => snapshot.exists(path),
+            None => disk::exists(path),
+        }
     }
 
+    /// Whether a path leads to a directory.
     pub fn is_dir(&self, path: &Path) -> Result<bool> {
-        self.snapshot()
-            .map_or_else(|| disk::is_dir(path), |snapshot| snapshot.is_dir(path))
+        match self.snapshot() {
+            Some(snapshot) => snapshot.is_dir(path),
+            None => disk::is_dir(path),
+        }
     }
 
+    /// Whether the last part of a path is a symbolic link.
     pub fn is_link(&self, path: &Path) -> Result<bool> {
-        let on_disk = || Ok(disk::file_type(path)?.is_some_and(|it| it.is_symlink()));
-        self.snapshot()
-            .map_or_else(on_disk, |snapshot| snapshot.is_link(path))
+        match self.snapshot() {
+            Some(snapshot) => snapshot.is_link(path),
+            None => Ok(disk::file_type(path)?.is_some_and(|found| found.is_symlink())),
+        }
     }
 
-    /// What a directory contains, sorted by name.
+    /// Returns what a directory contains, sorted by name.
     pub fn list(&self, directory: &Path) -> Result<Vec<Child>> {
-        let paths = self.snapshot().map_or_else(
-            || disk::list(directory),
-            |snapshot| snapshot.list(directory),
-        )?;
-        let child = |(path, is_dir): (PathBuf, bool)| {
-            let name = path
-                .file_name()
-                .unwrap_or_default()
-                .to_string_lossy()
-                .into_owned();
-            Child { name, path, is_dir }
+        let paths = match self.snapshot() {
+            Some(snapshot) => snapshot.list(directory)?,
+            None => disk::list(directory)?,
         };
-        Ok(paths.into_iter().map(child).sorted_unstable().collect())
+
+        let mut children = Vec::with_capacity(paths.len());
+        for (path, is_dir) in paths {
+            let name = path.file_name().unwrap_or_default();
+            let name = name.to_string_lossy().into_owned();
+            children.push(Child { name, path, is_dir });
+        }
+        children.sort_unstable();
+        Ok(children)
     }
 
+    /// Reads a regular file. Fails if it is too large.
     pub fn read(&self, path: &Path, max_size: MaxSize) -> Result<Vec<u8>> {
-        self.snapshot().map_or_else(
-            || disk::read(path, max_size),
-            |snapshot| snapshot.read(path, max_size),
-        )
+        match self.snapshot() {
+            Some(snapshot) => snapshot.read(path, max_size),
+            None => disk::read(path, max_size),
+        }
     }
 
     /// Fails if a path passes a link that must not be followed. In a snapshot, no link leads out.
@@ -87,17 +93,23 @@ impl FileTree {
         }
     }
 
+    /// Returns a file as reports name it.
     pub fn origin(&self, path: &Path) -> Origin {
-        self.snapshot()
-            .map_or_else(|| path.into(), |snapshot| snapshot.origin(path))
+        match self.snapshot() {
+            Some(snapshot) => snapshot.origin(path),
+            None => Origin::from(path),
+        }
     }
 
-    /// The file that positions point to. For a staged file, this is the one in the work tree, which users can edit.
+    /// Returns the file that positions point to. For a staged file, this is the one in the work tree,
+    /// which users can edit.
     pub fn editable(&self, path: &Path) -> Origin {
-        let in_work_tree = self
-            .snapshot()
-            .filter(|it| it.is_index())
-            .and_then(|it| it.repository.display_path(path));
-        in_work_tree.map_or_else(|| self.origin(path), |path| Origin::from(&*path))
+        if let Some(snapshot) = self.snapshot()
+            && snapshot.is_index()
+            && let Some(in_work_tree) = snapshot.repository.display_path(path)
+        {
+            return Origin::from(&*in_work_tree);
+        }
+        self.origin(path)
     }
 }

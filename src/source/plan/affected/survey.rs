@@ -6,9 +6,9 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use foldhash::{HashMap, HashSet};
+use foldhash::HashMap;
 
-use super::trees::{self, TreeDirectory};
+use super::trees::{GitChanges, TreeDirectory};
 use crate::model::{OldNew, Result};
 use crate::parallel;
 use crate::protobuf::link::import_root;
@@ -71,7 +71,7 @@ impl SurveyedFile {
 }
 
 impl Survey {
-    /// Scans two directories. Returns `None` if one of them has no sources.
+    /// Scans two directories. Returns `None` if one of them has no sources, or a submodule has changed.
     ///
     /// Fails if the files cannot be listed, or are larger than the limit for one input.
     pub(super) fn new(
@@ -91,7 +91,10 @@ impl Survey {
         if !surveyor.add_own_files(directories)? {
             return Ok(None);
         }
-        let possibly_changed = trees::possibly_changed_paths(context, directories)?;
+        let git_changes = GitChanges::new(context, directories)?;
+        if matches!(git_changes, GitChanges::Submodule) {
+            return Ok(None);
+        }
         let origin = directories.new.tree.origin(&directories.new.path);
 
         // Resolving imports can add further files to the end of the list.
@@ -101,7 +104,7 @@ impl Survey {
             let end = surveyor.files.len().min(next + BATCH_SIZE);
             let texts = surveyor.files[next..end]
                 .iter()
-                .map(|file| surveyor.texts_of(file, possibly_changed.as_ref()));
+                .map(|file| surveyor.texts_of(file, &git_changes));
 
             for scan in parallel::map(texts.collect(), FILES_PER_TASK, FileTexts::scan) {
                 total_size += scan.size;
@@ -170,16 +173,12 @@ impl Surveyor<'_> {
         index
     }
 
-    /// Returns what has to be read of a file. `possibly_changed` is what git says, if anything.
-    fn texts_of(
-        &self,
-        file: &SurveyedFile,
-        possibly_changed: Option<&HashSet<String>>,
-    ) -> FileTexts {
-        if let (Some(place), Some(changed)) = (&file.places.new, possibly_changed)
+    /// Returns what has to be read of a file.
+    fn texts_of(&self, file: &SurveyedFile, git_changes: &GitChanges) -> FileTexts {
+        if let Some(place) = &file.places.new
             && file.places.old == file.places.new
             && place.is_in_input_tree()
-            && !changed.contains(&*place.path)
+            && git_changes.vouch_for(&place.path)
         {
             return FileTexts::Same(self.resolvers.new.source_text(place).ok());
         }

@@ -9,7 +9,7 @@ use crate::model::{OldNew, Result};
 use crate::source::imports::LoadContext;
 use crate::source::read::directory;
 use crate::source::request::Source;
-use crate::source::tree::{FileTree, Repository, TrackedPath};
+use crate::source::tree::{ChangedPath, FileTree, Repository, TrackedPath};
 
 /// A directory on disk, in a commit or in the index.
 pub(super) struct TreeDirectory {
@@ -99,26 +99,44 @@ fn existing_directory(
     TreeDirectory::new(FileTree(Some(snapshot.clone())), &old_paths[0])
 }
 
-/// Returns the paths that may differ between two directories, from the top of their repository.
-/// `None` if git cannot tell.
-pub(super) fn possibly_changed_paths(
-    context: &LoadContext<'_>,
-    directories: &OldNew<TreeDirectory>,
-) -> Result<Option<HashSet<String>>> {
-    let OldNew { old, new } = directories;
-    let Some(old) = old.tree.snapshot() else {
-        return Ok(None);
-    };
-    let new_repository = match new.repository() {
-        Some(repository) => Some(Rc::clone(repository)),
-        None => {
+/// What git knows about the differences between two directories.
+pub(super) enum GitChanges {
+    /// Nothing, because they are not two states of one repository.
+    Unknown,
+    /// Only these paths may differ. They start at the top of the repository.
+    Paths(HashSet<String>),
+    /// A submodule has changed. Whether that matters depends on the imports of all files.
+    Submodule,
+}
+
+impl GitChanges {
+    pub(super) fn new(
+        context: &LoadContext<'_>,
+        directories: &OldNew<TreeDirectory>,
+    ) -> Result<Self> {
+        let OldNew { old, new } = directories;
+        let Some(old) = old.tree.snapshot() else {
+            return Ok(Self::Unknown);
+        };
+        let new_repository = if let Some(repository) = new.repository() {
+            Some(Rc::clone(repository))
+        } else {
             let located = context.repositories.try_locate(&new.path)?;
             located.map(|located| located.repository)
+        };
+        if !new_repository.is_some_and(|new| Rc::ptr_eq(&new, &old.repository)) {
+            return Ok(Self::Unknown);
         }
-    };
 
-    if !new_repository.is_some_and(|new| Rc::ptr_eq(&new, &old.repository)) {
-        return Ok(None);
+        let new = new.tree.snapshot();
+        if old.diff(new)?.iter().any(ChangedPath::was_submodule) {
+            return Ok(Self::Submodule);
+        }
+        old.changed_in(new).map(Self::Paths)
     }
-    old.changed_in(new.tree.snapshot()).map(Some)
+
+    /// Whether a path is known to have the same text in both versions.
+    pub(super) fn vouch_for(&self, path: &str) -> bool {
+        matches!(self, Self::Paths(changed) if !changed.contains(path))
+    }
 }

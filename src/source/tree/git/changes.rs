@@ -44,6 +44,11 @@ impl ChangedPath {
         })
     }
 
+    /// Whether the path was a submodule.
+    pub fn was_submodule(&self) -> bool {
+        self.kinds.old == Some(EntryKind::Submodule)
+    }
+
     /// Whether the path is a symbolic link or a submodule, or was one.
     pub fn involves_link_or_submodule(&self) -> bool {
         let is_special = |kind| !matches!(kind, None | Some(EntryKind::File));

@@ -13,7 +13,7 @@ use super::snapshot::Snapshot;
 use crate::model::Result;
 use crate::parallel;
 use crate::source::system::{cached, disk, is_in_git_directory, is_schema};
-use crate::source::tree::file_index::FileIndex;
+use crate::source::tree::file_index::{FileIndex, IndexedLink};
 
 /// The letter that `git ls-files -v` prints for an ordinary tracked file.
 const TRACKED: &str = "H";
@@ -163,7 +163,10 @@ impl Repository {
                     if file_type.is_file() {
                         files.push(path.to_owned());
                     } else if file_type.is_symlink() {
-                        links.push((path.to_owned(), link_target(top, path)?));
+                        links.push(IndexedLink {
+                            path: path.to_owned(),
+                            target: link_target(top, path)?,
+                        });
                     }
                 }
                 // A sparse checkout has left the file out, but it can be read from the index.
@@ -259,7 +262,10 @@ impl Snapshot {
             } else if file.details.starts_with(LINK_MODE_PREFIX) {
                 let target = self.real_file(Path::new(file.path))?;
                 let target = target.as_deref().and_then(Path::to_str);
-                links.push((file.path.to_owned(), target.map(str::to_owned)));
+                links.push(IndexedLink {
+                    path: file.path.to_owned(),
+                    target: target.map(str::to_owned),
+                });
             }
         }
         Ok(FileIndex::new(files, links, HashSet::default()))
