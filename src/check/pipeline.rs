@@ -116,7 +116,9 @@ fn check_latest(timeline: &Timeline<'_>) -> Outcome {
 
     let groups = merge(timeline, &pairs);
     let listed = within_limit(&groups, &mut gaps);
-    let findings = Describer::new(timeline).findings(question.proposed, &pairs, listed);
+    let mut describer = Describer::new(timeline);
+    let findings = describer.findings(question.proposed, &pairs, listed);
+    gaps.errors.extend(describer.into_errors());
 
     let remark = match Verdict::of(&findings, &gaps.errors) {
         Verdict::Compatible => remark::for_check(timeline, &pairs, &findings),

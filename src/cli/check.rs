@@ -43,9 +43,6 @@ pub fn fix(args: &CheckArgs, mut run: Run) -> anyhow::Result<Run> {
     if !args.proposed.is_empty() || args.comparison.config.is_some() {
         return Ok(run);
     }
-    let Some(settings_path) = &run.settings else {
-        return Ok(run);
-    };
 
     let mut obsolete = Vec::new();
     for unused in &run.unused {
@@ -53,7 +50,10 @@ pub fn fix(args: &CheckArgs, mut run: Run) -> anyhow::Result<Run> {
             obsolete.push(&unused.entry);
         }
     }
-    if edit::remove_entries(settings_path, &obsolete)? {
+    if let [settings_path] = run.settings.as_slice()
+        && !obsolete.is_empty()
+        && edit::remove_entries(settings_path, &obsolete)?
+    {
         run = run::check(args, Purpose::Edit)?;
     }
     Ok(run)

@@ -27,45 +27,61 @@ pub fn note(text: &str) {
 pub fn fix_schemas(report: &Report) -> anyhow::Result<bool> {
     // Subjects may share files, and name them differently.
     let mut by_file: BTreeMap<_, Vec<&Fix>> = BTreeMap::new();
-    for fix in report.findings().filter_map(|it| it.fix.as_deref()) {
+    for fix in report
+        .findings()
+        .filter_map(|finding| finding.fix.as_deref())
+    {
         let path = fix.location.file.path();
         let file = fs::canonicalize(path).with_context(|| format!("cannot find {path}"))?;
         by_file.entry(file).or_default().push(fix);
     }
+
     let mut has_edited = false;
     for fixes in by_file.into_values() {
-        let Fix {
-            original, location, ..
-        } = fixes[0];
-        let (path, edited) = (location.file.path(), apply(original, fixes));
-        if let Some(objection) = protobuf::objection(original, &edited) {
-            note(&format!(
-                "`{path}` was not fixed, because it would no longer compile: {objection}"
-            ));
-            continue;
-        }
-        files::update(Path::new(path), original, &edited)?;
-        note(&format!("added `reserved` statements to `{path}`"));
-        has_edited = true;
+        has_edited |= fix_file(fixes)?;
     }
     Ok(has_edited)
 }
 
-/// The text with the fixes.
+/// Applies fixes that all belong to one file.
+fn fix_file(fixes: Vec<&Fix>) -> anyhow::Result<bool> {
+    let Some(&first) = fixes.first() else {
+        return Ok(false);
+    };
+    let path = first.location.file.path();
+    let edited = apply(&first.original, fixes);
+
+    if let Some(objection) = protobuf::objection(&first.original, &edited) {
+        note(&format!(
+            "`{path}` was not fixed, because it would no longer compile: {objection}"
+        ));
+        return Ok(false);
+    }
+
+    files::update(Path::new(path), &first.original, &edited)?;
+    note(&format!("added `reserved` statements to `{path}`"));
+    Ok(true)
+}
+
+/// Returns a text with the fixes. If several have the same part at the same place, it is inserted
+/// once.
 pub fn apply(text: &[u8], mut fixes: Vec<&Fix>) -> Vec<u8> {
     fixes.sort_by_key(|fix| fix.offset);
-    let (mut edited, mut done, mut seen) = (Vec::new(), 0, HashSet::default());
-    for Fix { offset, parts, .. } in fixes {
-        edited.extend(text.get(done..*offset).unwrap_or_default());
-        edited.extend(
-            parts
-                .iter()
-                .filter(|part| seen.insert((offset, *part)))
-                .flat_map(|part| part.bytes()),
-        );
-        done = *offset;
+
+    let mut edited = Vec::new();
+    let mut copied = 0;
+    let mut inserted = HashSet::default();
+    for fix in fixes {
+        edited.extend(text.get(copied..fix.offset).unwrap_or_default());
+        copied = fix.offset;
+
+        for part in &fix.parts {
+            if inserted.insert((fix.offset, part)) {
+                edited.extend(part.as_bytes());
+            }
+        }
     }
-    edited.extend(text.get(done..).unwrap_or_default());
+    edited.extend(text.get(copied..).unwrap_or_default());
     edited
 }
 

@@ -11,7 +11,7 @@ use super::files;
 use crate::model::Origin;
 use crate::output::escape;
 use crate::settings::{FILE_NAME, NEW_FILE, Translation};
-use crate::source::{Environment, RepoPaths, SettingsFile};
+use crate::source::{Environment, Inputs, RepoPaths, SettingsFile};
 use crate::wording;
 
 /// The text of a new settings file, for `--print`.
@@ -30,8 +30,8 @@ fn settings_text(translation: Option<&Translation>) -> String {
 /// Writes a new settings file, and returns the text to print.
 pub fn run() -> anyhow::Result<String> {
     // A new file would also hide the settings in a parent directory.
-    if let Some(file) = SettingsFile::find(FILE_NAME, false, &Environment::default())? {
-        let path = file.path.display();
+    if let Some(path) = SettingsFile::nearest(FILE_NAME, Path::new("."), &Inputs::default())? {
+        let path = path.display();
         bail!(
             "`{path}` already applies to this directory; `protoward init --print` shows a new one"
         );

@@ -6,6 +6,7 @@ mod terminal;
 mod explain;
 mod args;
 mod files;
+mod projects;
 mod run;
 pub mod edit;
 mod check;

@@ -3,25 +3,31 @@
 use std::path::{Path, PathBuf};
 
 use anyhow::{Error, bail};
+use foldhash::HashSet;
 use indicatif::ProgressBar;
 use itertools::Itertools;
 
 use super::args::{AuditArgs, CheckArgs, ComparisonArgs, Denial};
+use super::projects;
 use crate::check::{self, Subject};
-use crate::model::{Broker, InputError, Report, StatedClaim};
+use crate::model::{Broker, InputError, Level, Report};
 use crate::output::{self, AuditFormat, Format, Verbosity};
 use crate::parallel;
 use crate::settings::{self, FILE_NAME, Selection, Settings, UnusedEntry};
-use crate::source::{self, Branch, BranchChanges, Inputs, Locator, SettingsFile, Source};
+use crate::source::rules::settings_changed;
+use crate::source::{
+    self, Branch, BranchChanges, BranchSearch, Inputs, Locator, SettingsFile, Source,
+};
 
 /// Fewer subjects than this are checked without starting threads.
 const MIN_PARALLEL_SUBJECTS: usize = 2;
 
 /// The result of a run.
+#[derive(Default)]
 pub struct Run {
     pub report: Report,
-    /// The settings file, if there is a valid one.
-    pub settings: Option<PathBuf>,
+    /// The valid settings files of the checked paths or, for paths without one, where it belongs.
+    pub settings: Vec<PathBuf>,
     /// The `[[allow]]` entries in the settings file that match no finding.
     pub unused: Vec<UnusedEntry>,
 }
@@ -40,9 +46,23 @@ impl From<Report> for Run {
     fn from(report: Report) -> Self {
         Self {
             report,
-            settings: None,
-            unused: Vec::new(),
+            ..Self::default()
         }
+    }
+}
+
+/// Joins the runs of several projects.
+impl FromIterator<Self> for Run {
+    fn from_iter<I: IntoIterator<Item = Self>>(runs: I) -> Self {
+        let mut joined = Self::default();
+        let mut reports = Vec::new();
+        for run in runs {
+            reports.push(run.report);
+            joined.settings.extend(run.settings);
+            joined.unused.extend(run.unused);
+        }
+        joined.report = reports.into_iter().collect();
+        joined
     }
 }
 
@@ -55,7 +75,7 @@ pub enum Purpose {
     Edit,
 }
 
-/// Checks the subjects that the arguments select.
+/// Checks the subjects that the arguments select. Each path is checked with its own settings.
 ///
 /// # Errors
 ///
@@ -80,12 +100,35 @@ pub fn check(args: &CheckArgs, purpose: Purpose) -> anyhow::Result<Run> {
         template.broker = Some(Broker::default());
     }
 
-    with_settings(
-        &args.comparison,
-        command_line,
-        template,
-        |selection, file| check_selection(args, purpose, selection, file),
-    )
+    template.denies_warnings = args.comparison.deny.contains(&Denial::Warnings);
+
+    let mut run = match projects::split(&args.proposed, &args.comparison, &template.inputs) {
+        Ok(projects) => {
+            let mut reported = HashSet::default();
+            let mut runs = Vec::new();
+            for project in projects {
+                let command_line = Settings {
+                    proposed: project.arguments,
+                    ..command_line.clone()
+                };
+                let path = project.settings.as_deref();
+                runs.push(with_settings(
+                    path,
+                    command_line,
+                    template.clone(),
+                    |selection, file| {
+                        check_selection(args, purpose, selection, file, &mut reported)
+                    },
+                )?);
+            }
+            runs.into_iter().collect()
+        }
+        Err(error) => Run::failed(error),
+    };
+
+    // No report may overwrite an input, even if the run ends before it reads that input.
+    run.report.files.extend(named_files(&command_line));
+    Ok(run)
 }
 
 /// Whether any of the reports shows additions one by one, instead of only counting them.
@@ -95,12 +138,14 @@ fn lists_harmless_changes(args: &CheckArgs) -> bool {
         || args.writes(Format::Markdown)
 }
 
-/// Checks the selected subjects, and what else the branch has changed.
+/// Checks the selected subjects, and what else the branch has changed. `reported` has the files
+/// whose changes were reported with an earlier project.
 fn check_selection(
     args: &CheckArgs,
     purpose: Purpose,
     selection: &Selection,
     settings_file: Option<&SettingsFile>,
+    reported: &mut HashSet<String>,
 ) -> anyhow::Result<Run> {
     let subjects = selection.to_check().map_err(Error::msg)?;
 
@@ -116,17 +161,14 @@ fn check_selection(
 
     // The branch may also have changed the settings, or schemas outside of all subjects. Such
     // changes have no subject of their own, so they are reported with the first one.
-    let (branch, branch_error) =
+    let (mut branch, branch_error) =
         match changes_of_branch(&args.comparison, selection, settings_file, &subjects) {
-            Ok(claims) => (
-                BranchChanges {
-                    claims,
-                    unseen: Vec::new(),
-                },
-                None,
-            ),
+            Ok(changes) => (changes, None),
             Err(error) => (BranchChanges::default(), Some(error)),
         };
+    branch
+        .claims
+        .retain(|claim| reported.insert(claim.element.clone()));
     let check_subject = |index, subject: &Subject| match index {
         0 => check::check_on_branch(subject, &branch),
         _ => check::check(subject),
@@ -137,9 +179,26 @@ fn check_selection(
 
     Ok(Run {
         unused: selection.unused_entries(&report),
-        settings: settings_file.map(|file| file.path.clone()),
+        settings: vec![settings_path(settings_file, selection)],
         report,
     })
+}
+
+/// Returns the path of the settings file. Without one, returns where a check of the same arguments
+/// would find a new one: at the top of their repository, or else in the working directory.
+fn settings_path(file: Option<&SettingsFile>, selection: &Selection) -> PathBuf {
+    if let Some(file) = file {
+        return file.path.clone();
+    }
+
+    let checked = selection
+        .command_line
+        .proposed
+        .iter()
+        .filter_map(source::place_of);
+    let mut places = checked.chain([PathBuf::from(".")]);
+    let top = places.find_map(|place| source::repository_top(&place));
+    source::relative_to_here(&top.unwrap_or_default().join(FILE_NAME))
 }
 
 /// Fails unless all proposed schemas are on disk.
@@ -166,41 +225,44 @@ fn is_pipe(path: &Path) -> bool {
     path.exists() && !path.is_file() && !path.is_dir()
 }
 
-/// Reports what the current branch has changed outside of the subjects: the settings file, and
+/// Reports what the current branch has changed outside of the subjects: settings files, and
 /// schemas that belong to no subject.
 fn changes_of_branch(
     args: &ComparisonArgs,
     selection: &Selection,
     settings_file: Option<&SettingsFile>,
     subjects: &[Subject],
-) -> Result<Vec<StatedClaim>, InputError> {
+) -> Result<BranchChanges, InputError> {
     let inputs = Inputs {
         proposed: selection.command_line.proposed.clone(),
         against: selection.command_line.against.clone(),
         ..selection.template.inputs.clone()
     };
 
-    // Where no settings file was found, the branch may have deleted it. That is only looked into if
-    // the check runs git anyway.
-    let looks_for_deletion = !args.no_config && compares_with_git(&inputs);
-    if settings_file.is_none() && !looks_for_deletion {
-        return Ok(Vec::new());
+    let mut changes = BranchChanges::default();
+
+    // Where no settings file was found, the branch may have deleted it, or added one elsewhere.
+    // Unless the user asks for it, that is only looked into if the check runs git anyway.
+    let is_denied = selection
+        .command_line
+        .rules
+        .contains(&(&settings_changed::RULE, Level::Error));
+    let settings_matter = settings_file.is_some() || is_denied;
+    if args.no_config || !(settings_matter || compares_with_git(&inputs)) {
+        return Ok(changes);
     }
-    let Some(branch) = Branch::find(&inputs)? else {
-        return Ok(Vec::new());
-    };
 
-    // Without `--config`, the settings were searched for by name. The branch may then have deleted
-    // a file with that name which would have been found first.
-    let searched_name = match args.config {
-        Some(_) => None,
-        None => Some(FILE_NAME),
-    };
-    let mut changes = branch.settings(settings_file, searched_name)?;
-
-    if may_miss_schemas(selection, subjects) {
-        let checked: Vec<&Inputs> = subjects.iter().map(|subject| &subject.inputs).collect();
-        changes.extend(branch.uncovered(&checked)?);
+    match Branch::find(&inputs, settings_file)? {
+        BranchSearch::Found(branch) => {
+            changes.claims = branch.changed_settings(FILE_NAME)?;
+            if may_miss_schemas(selection, subjects) {
+                let checked: Vec<&Inputs> =
+                    subjects.iter().map(|subject| &subject.inputs).collect();
+                changes.claims.extend(branch.uncovered(&checked)?);
+            }
+        }
+        BranchSearch::Hidden(unseen) if settings_matter => changes.unseen.push(unseen),
+        BranchSearch::Hidden(_) | BranchSearch::Nothing => {}
     }
     Ok(changes)
 }
@@ -245,13 +307,27 @@ pub fn audit(args: &AuditArgs) -> anyhow::Result<Run> {
         template.explained_versions = output::MAX_HTML_VERSIONS;
     }
 
-    with_settings(&args.comparison, command_line, template, |selection, _| {
-        if let Some(locators) = separate_histories(&args.history) {
-            return audit_each(&locators, selection, args.output.verbosity());
-        }
-        let subject = selection.to_audit(&args.history).map_err(Error::msg)?;
-        Ok(Run::from(check::audit(&subject)))
-    })
+    template.denies_warnings = args.comparison.deny.contains(&Denial::Warnings);
+
+    // No report may overwrite an input, even if the run ends before it reads that input.
+    let input_paths = named_files(&command_line);
+    let mut run = match projects::default_settings(&args.comparison, &template.inputs) {
+        Ok(path) => with_settings(path.as_deref(), command_line, template, |selection, _| {
+            audit_selection(args, selection)
+        })?,
+        Err(error) => Run::failed(error),
+    };
+    run.report.files.extend(input_paths);
+    Ok(run)
+}
+
+/// Audits the histories on the command line, with these settings.
+fn audit_selection(args: &AuditArgs, selection: &Selection) -> anyhow::Result<Run> {
+    if let Some(locators) = separate_histories(&args.history) {
+        return audit_each(&locators, selection, args.output.verbosity());
+    }
+    let subject = selection.to_audit(&args.history).map_err(Error::msg)?;
+    Ok(Run::from(check::audit(&subject)))
 }
 
 /// Returns the topics or subjects to audit one by one, if the sources are several of them or a
@@ -295,46 +371,30 @@ fn audit_each(
     Ok(Run::from(report))
 }
 
-/// Reads the settings file, and runs a `command` with it.
+/// Reads the settings file at `path`, if there is one, and runs a `command` with it.
 ///
 /// `command_line` and `template` become part of the [`Selection`] that the command gets. If the
 /// settings file is unreadable or invalid, the command does not run. The error is then returned in
 /// a report, so that every output format shows it.
 fn with_settings(
-    args: &ComparisonArgs,
+    path: Option<&Path>,
     command_line: Settings,
     mut template: Subject,
     command: impl FnOnce(&Selection, Option<&SettingsFile>) -> anyhow::Result<Run>,
 ) -> anyhow::Result<Run> {
-    // No report may overwrite an input, even if the run ends before it reads that input.
-    let input_paths = named_files(&command_line);
-    template.denies_warnings = args.deny.contains(&Denial::Warnings);
-
-    let mut run = match find_settings_file(args, &template.inputs) {
-        Ok(Some(file)) => with_settings_file(file, command_line, template, command)?,
-        Ok(None) => {
-            let selection = Selection {
-                command_line,
-                top_level: Settings::default(),
-                template,
-            };
-            command(&selection, None)?
-        }
-        Err(error) => Run::failed(error),
+    let Some(path) = path else {
+        let selection = Selection {
+            command_line,
+            top_level: Settings::default(),
+            template,
+        };
+        return command(&selection, None);
+    };
+    let file = match SettingsFile::read(path, &template.inputs) {
+        Ok(file) => file,
+        Err(error) => return Ok(Run::failed(error)),
     };
 
-    run.report.files.extend(input_paths);
-    Ok(run)
-}
-
-/// Parses a settings file, and runs a `command` with it. If the file is invalid, the run only
-/// reports that.
-fn with_settings_file(
-    file: SettingsFile,
-    command_line: Settings,
-    mut template: Subject,
-    command: impl FnOnce(&Selection, Option<&SettingsFile>) -> anyhow::Result<Run>,
-) -> anyhow::Result<Run> {
     // Paths in the file are relative to its directory.
     if let Some(directory) = file.path.parent() {
         template.inputs.base = PathBuf::from(directory);
@@ -356,20 +416,6 @@ fn with_settings_file(
     run.report.files.push(file.path);
     run.report.notices.extend(file.notice);
     Ok(run)
-}
-
-/// Reads the file that `--config` names, or else the nearest `protoward.toml`, if there is one.
-fn find_settings_file(
-    args: &ComparisonArgs,
-    inputs: &Inputs,
-) -> Result<Option<SettingsFile>, InputError> {
-    if let Some(path) = &args.config {
-        return SettingsFile::read(path, inputs.staged, &inputs.environment).map(Some);
-    }
-    if args.no_config {
-        return Ok(None);
-    }
-    SettingsFile::find(FILE_NAME, inputs.staged, &inputs.environment)
 }
 
 /// The files and directories on the command line.

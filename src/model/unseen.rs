@@ -36,6 +36,8 @@ pub enum UnseenCause {
     ShallowClone(String),
     /// The clone lacks the contents of files. This command gets them.
     PartialClone(String),
+    /// The clone has not fetched the target branch. This command gets it.
+    MissingBranch(String),
 }
 
 impl Unseen {
@@ -44,6 +46,7 @@ impl Unseen {
         let clone = match self.why {
             UnseenCause::ShallowClone(_) => "this shallow clone",
             UnseenCause::PartialClone(_) => "this partial clone",
+            UnseenCause::MissingBranch(_) => "this clone without the target branch",
         };
         match &self.what {
             UnseenPart::Commits(range) => format!("{clone} may lack commits of `git:{range}`"),
@@ -62,7 +65,9 @@ impl Unseen {
 
     /// Says how to get it.
     pub fn help(&self) -> String {
-        let (UnseenCause::ShallowClone(command) | UnseenCause::PartialClone(command)) = &self.why;
+        let (UnseenCause::ShallowClone(command)
+        | UnseenCause::PartialClone(command)
+        | UnseenCause::MissingBranch(command)) = &self.why;
         format!("fetch the rest with `{command}`")
     }
 }

@@ -1,4 +1,4 @@
-//! Turns the statements that a rule suggests into fixes, and checks with two compilers that the
+//! Turns the reservations that a rule suggests into fixes, and checks with two compilers that the
 //! fixed file is still valid.
 
 use foldhash::HashMap;
@@ -10,6 +10,7 @@ use prost_reflect::prost_types::{
 
 use super::FileSet;
 use super::descriptor::{EnumDescriptor, MessageDescriptor};
+use super::matching::Members;
 use super::schema::{ElementId, Reserved};
 use super::syntax::{self, Insertion, Span};
 use crate::model::Fix;
@@ -33,7 +34,7 @@ pub enum FixEffect {
 }
 
 impl Fixer {
-    /// Returns a fix that adds statements, such as `reserved 4;`, to the message or enum `owner`.
+    /// Returns a fix that reserves some numbers and names in the message or enum `owner`.
     ///
     /// Returns `None` unless `owner` is in a source that the user named. Imports may belong to
     /// others, and a descriptor set has no text to edit.
@@ -41,7 +42,7 @@ impl Fixer {
         &mut self,
         files: &FileSet,
         owner: ElementId,
-        statements: &[String],
+        reserved: &Reserved,
         effect: FixEffect,
     ) -> Option<Fix> {
         let pool = files.pool();
@@ -57,6 +58,10 @@ impl Fixer {
             .or_insert_with(|| text.insertion(&declaration.path))
             .as_ref()?;
 
+        let names: Vec<&str> = reserved.names().iter().map(|name| &**name).collect();
+        let statements =
+            Members::of(pool, pool.owner(owner))?.reserving(reserved.numbers(), &names);
+
         // Each statement is a part of its own, so that it is written once if two fixes add it.
         let Insertion {
             indentation,
@@ -64,7 +69,7 @@ impl Fixer {
             ..
         } = insertion;
         let mut parts = vec![insertion.leading_space.to_owned()];
-        for statement in statements {
+        for statement in &statements {
             parts.push(format!("{indentation}{statement}{terminator}"));
         }
 

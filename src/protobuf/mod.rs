@@ -35,6 +35,7 @@ pub mod read;
 mod comparison;
 mod users;
 mod fix;
+mod taken_members;
 
 pub use claim::{
     Claims, ComparisonRequest, FieldPair, FreeNumbers, MessagePair, ProtobufClaim, ProtobufSite,
@@ -53,4 +54,5 @@ pub use packages::PackageHistory;
 pub use paths::{is_test_or_third_party, shared_parts};
 pub use source_info::SourceInfo;
 pub use source_text::SourceText;
+pub use taken_members::TakenMembers;
 pub use users::{Usage, Users};

@@ -1,8 +1,8 @@
 //! Finds the subjects that a command line asks for, and combines the layers of their settings.
 //!
 //! An argument such as `orders` can be the name of a `[[subject]]`, a path that a subject checks,
-//! or a schema that the settings file does not mention. [`Selection`] decides which it is, and
-//! [`SubjectLayers`] which settings then apply.
+//! a part of that, or a schema that the settings file does not mention. [`Selection`] decides which
+//! it is, and [`SubjectLayers`] which settings then apply.
 
 use std::path::{Path, PathBuf};
 
@@ -11,7 +11,9 @@ use itertools::Itertools;
 use super::layer::{NonBlank, Settings};
 use crate::check::{AcceptedBreak, Subject};
 use crate::model::{Broker, Level, Operation, Outcome, Profile, Report, Rule, Status, Strategy};
-use crate::source::{Inputs, Source};
+use crate::source::{
+    Inputs, Source, absolute_path, is_schema, path_below, place_of, repository_top,
+};
 use crate::wording;
 
 const NEEDS_PULSAR: &str =
@@ -46,12 +48,36 @@ struct CheckArguments<'a> {
     revision: Option<&'a Source>,
 }
 
+/// How much of a `[[subject]]` an argument selects.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Selected {
+    /// All of it.
+    Whole,
+    /// Only the argument, which lies inside of it.
+    Part,
+    /// All of it, because it lies inside of the argument. The argument has other schemas, too.
+    Enclosed,
+}
+
+/// A `[[subject]]` that an argument selects.
+struct SubjectMatch<'a> {
+    subject: &'a Settings,
+    selected: Selected,
+}
+
+/// A subject that will be checked.
+struct ChosenSubject<'a> {
+    settings: &'a Settings,
+    /// If only some of its files or directories are checked, they are listed here.
+    parts: Option<Vec<Source>>,
+}
+
 impl Selection {
     /// Returns the subjects that `check` runs on. There is at least one.
     ///
-    /// An argument selects a `[[subject]]` by its name or by a path that it checks. Without
-    /// arguments, every `[[subject]]` is selected. Arguments that select nothing are schemas, and
-    /// together they form one more subject without a name.
+    /// An argument selects a `[[subject]]` by its name, or by a path that overlaps with what it
+    /// checks. Without arguments, every `[[subject]]` is selected. Arguments that lie in no subject
+    /// are schemas, and together they form one more subject without a name.
     ///
     /// # Errors
     ///
@@ -59,33 +85,41 @@ impl Selection {
     pub fn to_check(&self) -> Result<Vec<Subject>, String> {
         let arguments = self.split_arguments();
 
-        let mut chosen: Vec<&Settings> = Vec::new();
+        let mut chosen = Vec::new();
         if arguments.sources.is_empty() {
-            chosen.extend(self.configured_subjects());
+            chosen.extend(self.configured_subjects().map(ChosenSubject::whole));
         }
 
         let mut unnamed = Settings::default();
-        for argument in arguments.sources {
-            let subjects = self.subjects_for(argument)?;
-            if subjects.is_empty() && !unnamed.proposed.contains(argument) {
+        for argument in arguments.sources.into_iter().unique() {
+            let matches = self.subjects_for(argument)?;
+            if matches
+                .iter()
+                .all(|found| found.selected == Selected::Enclosed)
+            {
                 unnamed.proposed.push(argument.clone());
             }
-            chosen.extend(subjects);
+            for found in matches {
+                found.add_to(&mut chosen, argument);
+            }
         }
 
         // If nothing is chosen, there are neither arguments nor configured subjects. The unnamed
         // subject then has no paths, which means that it checks the whole repository.
         if !unnamed.proposed.is_empty() || chosen.is_empty() {
-            chosen.push(&unnamed);
+            chosen.push(ChosenSubject::whole(&unnamed));
         }
 
-        // Several arguments can mean the same subject.
-        let against = &self.command_line.against;
-        chosen
-            .into_iter()
-            .unique_by(|settings| &settings.name)
-            .map(|settings| self.build_subject(settings, arguments.revision, against))
-            .collect()
+        let mut subjects = Vec::new();
+        for ChosenSubject { settings, parts } in chosen {
+            let against = &self.command_line.against;
+            let mut subject = self.build_subject(settings, arguments.revision, against)?;
+            if let Some(parts) = parts {
+                subject.inputs.proposed = parts;
+            }
+            subjects.push(subject);
+        }
+        Ok(subjects)
     }
 
     /// Returns the subject that `audit` runs on: a `history`, with the settings of the first
@@ -139,7 +173,7 @@ impl Selection {
                 .filter(|outcome| outcome.name.as_deref() == name_of(subject))
                 .collect();
             let was_checked = !outcomes.is_empty();
-            if was_checked {
+            if was_checked && !self.selects_part_of(subject) {
                 unused.extend(unused_entries_of(subject, &outcomes));
             }
         }
@@ -173,7 +207,7 @@ impl Selection {
 
     /// Returns the `[[subject]]` tables of the file.
     fn configured_subjects(&self) -> impl Iterator<Item = &Settings> {
-        self.top_level.subject.iter().map(toml::Spanned::get_ref)
+        self.top_level.subjects()
     }
 
     fn has_configured_subjects(&self) -> bool {
@@ -192,7 +226,7 @@ impl Selection {
 
         let others_name_subjects = others
             .iter()
-            .all(|other| self.subject_named(other).is_some());
+            .all(|other| self.top_level.subject_named(other).is_some());
         if let [revision] = revisions[..]
             && self.has_configured_subjects()
             && others_name_subjects
@@ -208,32 +242,25 @@ impl Selection {
         }
     }
 
-    /// Returns the `[[subject]]` whose name is this argument. On the command line, a name looks
-    /// like a path.
-    fn subject_named(&self, argument: &Source) -> Option<&Settings> {
-        let Source::Path(path) = argument else {
-            return None;
-        };
-        self.configured_subjects()
-            .find(|subject| name_of(subject).is_some_and(|name| path == Path::new(name)))
-    }
-
     /// Returns the subjects of the file that an argument means: the one with this name, or else all
-    /// that check this path. There are none if the argument is some other schema.
+    /// that overlap with this path. There are none if the argument is some other schema.
     ///
     /// Fails if the argument looks like a misspelled name: the file has subjects, but the argument
     /// matches none of them, and is a path that does not exist.
-    fn subjects_for(&self, argument: &Source) -> Result<Vec<&Settings>, String> {
-        if let Some(subject) = self.subject_named(argument) {
-            return Ok(vec![subject]);
+    fn subjects_for(&self, argument: &Source) -> Result<Vec<SubjectMatch<'_>>, String> {
+        if let Some(subject) = self.top_level.subject_named(argument) {
+            let selected = Selected::Whole;
+            return Ok(vec![SubjectMatch { subject, selected }]);
         }
 
-        let subjects: Vec<&Settings> = self
-            .configured_subjects()
-            .filter(|subject| self.checks_source(subject, argument))
-            .collect();
-        if !subjects.is_empty() || !self.has_configured_subjects() {
-            return Ok(subjects);
+        let mut matches = Vec::new();
+        for subject in self.configured_subjects() {
+            if let Some(selected) = self.selected_by_path(subject, argument) {
+                matches.push(SubjectMatch { subject, selected });
+            }
+        }
+        if !matches.is_empty() || !self.has_configured_subjects() {
+            return Ok(matches);
         }
 
         // With `--against`, a missing path may be a schema that was deleted.
@@ -246,6 +273,68 @@ impl Selection {
         Ok(Vec::new())
     }
 
+    /// Returns how much of a subject an argument selects that is not a name.
+    fn selected_by_path(&self, subject: &Settings, argument: &Source) -> Option<Selected> {
+        if self.checks_source(subject, argument) {
+            return Some(Selected::Whole);
+        }
+        if looks_like_name(argument) {
+            return None;
+        }
+
+        let place = place_of(argument)?;
+        let is_inside = self.contains(subject, &place);
+        if is_inside && self.can_check_part_of(subject) {
+            return Some(Selected::Part);
+        }
+
+        // The whole subject is in the work tree, so it cannot stand for a path in a commit.
+        argument.path()?;
+        if is_inside {
+            return Some(Selected::Whole);
+        }
+
+        // A history such as `--against old/` fits the argument, but not a subject somewhere in it.
+        let mut paths = subject.proposed.iter().filter_map(Source::path);
+        if are_whole_commits(&self.command_line.against)
+            && paths.any(|path| is_within(path, &place))
+        {
+            return Some(Selected::Enclosed);
+        }
+        None
+    }
+
+    /// Whether a path is among the schemas of a subject. One without `proposed` has all of its
+    /// repository.
+    fn contains(&self, subject: &Settings, path: &Path) -> bool {
+        if !subject.proposed.is_empty() {
+            return subject.proposes_around(path);
+        }
+        let top = repository_top(&self.template.inputs.base);
+        top.is_some() && top == repository_top(path)
+    }
+
+    /// Whether a file or directory in a subject can be checked without the rest.
+    fn can_check_part_of(&self, subject: &Settings) -> bool {
+        // The user has named an earlier version of just this part.
+        let against = &self.command_line.against;
+        if !are_whole_commits(against) {
+            return true;
+        }
+
+        // A root message may be in another file, and only commits have a version of each path.
+        let needs_root = !subject.root.is_empty() && self.command_line.root.is_empty();
+        !needs_root && (!against.is_empty() || are_whole_commits(&subject.against))
+    }
+
+    /// Whether an argument asks for only a part of a subject.
+    fn selects_part_of(&self, subject: &Settings) -> bool {
+        self.command_line.proposed.iter().any(|argument| {
+            self.top_level.subject_named(argument).is_none()
+                && self.selected_by_path(subject, argument) == Some(Selected::Part)
+        })
+    }
+
     /// Whether `source` is one of the schemas that a subject proposes. A subject without `proposed`
     /// checks the directory of the settings file.
     fn checks_source(&self, subject: &Settings, source: &Source) -> bool {
@@ -255,7 +344,7 @@ impl Selection {
         }
 
         // A history such as `--against old/` may need a proposed path to compare with. This
-        // subject has none, so the argument is better checked as a schema of its own.
+        // subject has none, so the argument is checked as a part of it.
         if !self.command_line.against.is_empty() {
             return false;
         }
@@ -296,6 +385,61 @@ impl Selection {
                 Some(name) => format!("{error} (subject `{name}`)"),
                 None => error.to_owned(),
             })
+    }
+}
+
+impl Settings {
+    /// Returns the `[[subject]]` tables in the top level of a file.
+    pub fn subjects(&self) -> impl Iterator<Item = &Self> {
+        self.subject.iter().map(toml::Spanned::get_ref)
+    }
+
+    /// Returns the `[[subject]]` whose name is this argument. On the command line, a name looks
+    /// like a path.
+    pub fn subject_named(&self, argument: &Source) -> Option<&Self> {
+        let Source::Path(path) = argument else {
+            return None;
+        };
+        self.subjects()
+            .find(|subject| name_of(subject).is_some_and(|name| path == Path::new(name)))
+    }
+
+    /// Whether `proposed` names this path, or a directory above it.
+    pub fn proposes_around(&self, path: &Path) -> bool {
+        let mut proposed = self.proposed.iter().filter_map(Source::path);
+        proposed.any(|outer| is_within(path, outer))
+    }
+}
+
+impl<'a> ChosenSubject<'a> {
+    fn whole(settings: &'a Settings) -> Self {
+        Self {
+            settings,
+            parts: None,
+        }
+    }
+}
+
+impl<'a> SubjectMatch<'a> {
+    /// Adds what an argument selects. Several arguments can mean the same subject, which is still
+    /// checked once.
+    fn add_to(self, chosen: &mut Vec<ChosenSubject<'a>>, argument: &Source) {
+        let name = &self.subject.name;
+        let known = chosen.iter().position(|other| other.settings.name == *name);
+        let index = known.unwrap_or_else(|| {
+            chosen.push(ChosenSubject {
+                settings: self.subject,
+                parts: Some(Vec::new()),
+            });
+            chosen.len() - 1
+        });
+
+        let parts = &mut chosen[index].parts;
+        if self.selected != Selected::Part {
+            *parts = None;
+        } else if let Some(parts) = parts {
+            parts.push(argument.clone());
+        }
     }
 }
 
@@ -538,6 +682,26 @@ fn is_missing_path(source: &Source) -> bool {
         return false;
     };
     matches!(path.try_exists(), Ok(false))
+}
+
+/// Whether an argument is a single word that names no file, as a misspelled subject does.
+fn looks_like_name(argument: &Source) -> bool {
+    let Some(path) = argument.path() else {
+        return false;
+    };
+    path.components().count() == 1 && !is_schema(path) && is_missing_path(argument)
+}
+
+/// Whether all versions are revisions without a path, such as `git:main` or the default.
+fn are_whole_commits(against: &[Source]) -> bool {
+    against
+        .iter()
+        .all(|source| source.bare_revision().is_some())
+}
+
+/// Whether `path` is `outer`, or below it. Neither has to exist.
+fn is_within(path: &Path, outer: &Path) -> bool {
+    absolute_path(outer).is_some_and(|outer| path_below(&outer, path).is_some())
 }
 
 /// Whether two lists have the same sources in the same order.

@@ -17,7 +17,7 @@
 //! | `read` | reads a file or directory in any format |
 //! | `plan` | decides what is checked, against what, and which files have to be parsed |
 //! | `load` | puts these steps together |
-//! | `branch` | the settings, and the changes of a branch that no subject sees |
+//! | `branch` | the settings, what a branch changes outside of all subjects, and what it removed itself |
 //!
 //! A failed git command or an unreadable directory never looks like a missing file or an empty
 //! list, because a check of nothing passes. So even the question whether a file exists returns a
@@ -36,11 +36,14 @@ mod plan;
 mod load;
 mod branch;
 
-pub use branch::{Branch, SettingsFile};
+pub use branch::{Branch, BranchSearch, ForkPoints, SettingsFile, VersionedDeclaration, place_of};
 pub use history::{BranchChanges, Content, History, Input};
 pub use http::Registries;
 pub use load::{Extent, Loaded, load, load_all, load_history};
 pub use registry::expand;
 pub use request::{InputType, Inputs, Locator, Source};
-pub use system::{Environment, MaxSize, RepoPaths, is_schema, relative_to_here};
+pub use system::{
+    Environment, MaxSize, RepoPaths, absolute_path, is_schema, path_below, relative_to_here,
+    repository_top,
+};
 pub use tree::refuse_escaping_links;

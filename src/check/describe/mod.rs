@@ -18,7 +18,7 @@ use super::advice::Advice;
 use super::merge::{ClaimGroup, JudgedClaim, ShownClaim};
 use super::pair::{AnySite, Pair};
 use super::timeline::{Mode, Timeline};
-use crate::model::{Description, Finding, Fix, Level, Occurrence, Status, UsedBy};
+use crate::model::{Description, Finding, Fix, InputError, Level, Occurrence, Status, UsedBy};
 use crate::protobuf::{FixEffect, Usage};
 
 /// Makes the findings of a timeline.
@@ -74,6 +74,11 @@ impl<'a> Describer<'a> {
             findings.sort_by(|left, right| position(left).cmp(&position(right)));
         }
         findings
+    }
+
+    /// Returns the errors of git that kept findings from having a fix.
+    pub fn into_errors(self) -> Vec<InputError> {
+        self.protobuf.errors
     }
 
     /// Makes one finding. `alternative` is another way out than the one that the rule suggests.
@@ -201,15 +206,14 @@ impl<'a> Describer<'a> {
             return None;
         }
 
-        let fixable = group
-            .claims()
-            .find(|judged| protobuf::has_fix(judged.claim))?;
-        let effect = if fixable.claim.rule == group.main().claim.rule {
-            FixEffect::RemovesFinding
-        } else {
-            FixEffect::LeavesFinding
-        };
-        let fix = self.protobuf.fix(fixable, effect)?;
+        let fix = group.claims().find_map(|judged| {
+            let effect = if judged.claim.rule == group.main().claim.rule {
+                FixEffect::RemovesFinding
+            } else {
+                FixEffect::LeavesFinding
+            };
+            self.protobuf.fix(judged, effect)
+        })?;
 
         // What is accepted as it is needs no correction.
         if fix.is_complete && *status != Status::Open {

@@ -6,10 +6,12 @@ use std::sync::Arc;
 use super::super::merge::JudgedClaim;
 use super::super::pair::{AnyClaim, AnySite, Pair};
 use super::super::timeline::Timeline;
-use crate::model::{Component, Description, Evidence, Fix, Levels, Location, Occurrence, OldNew};
-use crate::protobuf::schema::{ElementId, Pool};
+use crate::model::{
+    Component, Description, Evidence, Fix, InputError, Levels, Location, Occurrence, OldNew,
+};
+use crate::protobuf::schema::{ElementId, Pool, Reserved};
 use crate::protobuf::{FixEffect, Fixer, FreeNumbers, ProtobufSite, Usage, Users};
-use crate::source::{History, Input};
+use crate::source::{ForkPoints, History, Input, VersionedDeclaration};
 
 /// Describes and fixes the claims about Protobuf in one timeline.
 pub struct ProtobufDescriber<'a> {
@@ -17,6 +19,9 @@ pub struct ProtobufDescriber<'a> {
     /// The numbers that the help can suggest for new fields.
     numbers: FreeNumbers<'a>,
     fixer: Fixer,
+    forks: ForkPoints<'a>,
+    /// Why git could not tell whether a fix is right.
+    pub errors: Vec<InputError>,
 }
 
 impl<'a> ProtobufDescriber<'a> {
@@ -26,6 +31,8 @@ impl<'a> ProtobufDescriber<'a> {
             timeline,
             numbers: FreeNumbers::new(|| known_pools(timeline.history)),
             fixer: Fixer::default(),
+            forks: ForkPoints::new(timeline.history, &timeline.subject.inputs),
+            errors: Vec::new(),
         }
     }
 
@@ -43,15 +50,52 @@ impl<'a> ProtobufDescriber<'a> {
         site.describe(claim, pools, &places, &mut self.numbers)
     }
 
-    /// Returns the edit that adds the statements of a claim to the proposed file, if that can be
-    /// done.
-    pub fn fix(&mut self, judged: JudgedClaim<'_>, effect: FixEffect) -> Option<Fix> {
+    /// Returns the edit that reserves what a claim asks for, as far as the branch itself has
+    /// removed it. Returns `None` if there is nothing to reserve, or no text to edit.
+    pub fn fix(&mut self, judged: JudgedClaim<'_>, mut effect: FixEffect) -> Option<Fix> {
         let AnySite::Protobuf(site) = &judged.claim.site else {
             return None;
         };
+        if site.fix.is_empty() {
+            return None;
+        }
         let files = self.timeline.history.versions[judged.pair.proposed].files()?;
+
+        let removed = self.removed_by_branch(judged.pair, site)?;
+        if removed.is_empty() {
+            return None;
+        }
+        if removed != site.fix {
+            effect = FixEffect::LeavesFinding;
+        }
         self.fixer
-            .add(files, declarations(site).new?, &site.fix, effect)
+            .add(files, declarations(site).new?, &removed, effect)
+    }
+
+    /// Returns the part of a fix that no other branch has added. Returns `None` if that is unknown.
+    fn removed_by_branch(&mut self, pair: &Pair, site: &ProtobufSite) -> Option<Reserved> {
+        let indices = pair.indices()?;
+        let pools = pools(self.timeline, pair)?;
+        let ids = declarations(site).both()?;
+
+        let versions = &self.timeline.history.versions;
+        let sides = indices.zip(pools.as_ref()).zip(ids);
+        let declarations = sides.map(|((index, pool), id)| VersionedDeclaration {
+            input: &versions[index],
+            pool,
+            id,
+        });
+
+        match self
+            .forks
+            .removed_by_branch(indices.old, declarations, &site.fix)
+        {
+            Ok(removed) => Some(removed),
+            Err(error) => {
+                self.errors.push(error);
+                None
+            }
+        }
     }
 }
 
@@ -112,11 +156,6 @@ pub fn locate(
 /// Returns what it takes to make an example for a claim, if there can be one.
 pub fn evidence(site: &ProtobufSite) -> Option<Box<dyn Evidence>> {
     Some(site.evidence.clone()?)
-}
-
-/// Whether a claim comes with statements that correct it.
-pub fn has_fix(claim: &AnyClaim) -> bool {
-    matches!(&claim.site, AnySite::Protobuf(site) if !site.fix.is_empty())
 }
 
 fn pools(timeline: &Timeline<'_>, pair: &Pair) -> Option<OldNew<Arc<Pool>>> {

@@ -6,6 +6,7 @@ use crate::model::{Change, Claim, Concern, Description, Direction, Impact, Level
 use crate::protobuf::diff::{Diff, Edit, Site};
 use crate::protobuf::example::ProtobufEvidence;
 use crate::protobuf::schema::Pool;
+use crate::protobuf::schema::Reserved;
 
 /// What a rule says about a declaration of Protobuf.
 pub type ProtobufClaim = Claim<ProtobufSite>;
@@ -19,8 +20,8 @@ pub struct ProtobufSite {
     pub location: Site,
     /// What an example needs, if a field can show the impact.
     pub evidence: Option<Box<ProtobufEvidence>>,
-    /// Statements that correct it, if they are added to the new message or enum.
-    pub fix: Box<[String]>,
+    /// What the new message or enum has to reserve to correct it.
+    pub fix: Reserved,
     describe: Describe,
 }
 
@@ -37,7 +38,7 @@ impl ProtobufClaim {
         let site = ProtobufSite {
             location: site,
             evidence: None,
-            fix: Box::default(),
+            fix: Reserved::default(),
             describe: Box::new(describe),
         };
         Self::new(rule, element, changes, site)
@@ -55,10 +56,11 @@ impl ProtobufClaim {
         Self { concern, ..self }
     }
 
-    /// Adds the statements that correct it.
+    /// Adds the inclusive ranges and the names that have to be reserved to correct it.
     #[must_use]
-    pub fn with_fix(mut self, statements: Vec<String>) -> Self {
-        self.site.fix = statements.into();
+    pub fn with_fix(mut self, ranges: &[(i32, i32)], names: &[&str]) -> Self {
+        let names: Vec<_> = names.iter().map(|&name| name.into()).collect();
+        self.site.fix = Reserved::new(ranges.iter().copied(), &names);
         self
     }
 

@@ -66,7 +66,7 @@ fn check_removed(
         Description::new(message, &help).labels("", context.without() + " now")
     };
     let claim = Claim::about(&RULE, diff.pools, edit.site, edit.changes.clone(), describe);
-    Some(claim.with_fix(statements))
+    Some(claim.with_fix(free_range.as_slice(), free_name.as_slice()))
 }
 
 /// What was reserved should stay reserved. If a member has it now, other rules say so.
@@ -94,6 +94,6 @@ fn check_reservations(
     };
     Some(
         diff.claim(&RULE, edit, change, describe)
-            .with_fix(statements),
+            .with_fix(&free_ranges, &free_names),
     )
 }

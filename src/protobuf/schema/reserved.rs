@@ -98,6 +98,25 @@ impl Reserved {
         gaps
     }
 
+    /// Whether there is neither a number nor a name.
+    pub fn is_empty(&self) -> bool {
+        self.0.is_none()
+    }
+
+    /// Returns the numbers and names that `other` has, too.
+    #[must_use]
+    pub fn shared_with(&self, other: &Self) -> Self {
+        let mut ranges = Vec::new();
+        for &range in self.numbers() {
+            let lacking = Self::from_ranges(other.gaps(range).into_iter());
+            ranges.extend(lacking.gaps(range));
+        }
+
+        let shared_names = self.names().iter().filter(|name| other.has_name(name));
+        let names: Vec<Cow<'_, str>> = shared_names.map(|name| Cow::from(&**name)).collect();
+        Self::new(ranges.into_iter(), &names)
+    }
+
     /// Returns a range as it is written in a source: `4`, or `4 to 9`.
     pub fn range_text((first, last): (i32, i32)) -> String {
         if first == last {

@@ -1,175 +1,294 @@
-//! Finds the changes of a branch that no subject can see: to the settings, and to schemas that belong to no subject. Without them, a
-//! branch could turn its own check off, and a new directory could break anything.
+//! Finds the changes of a branch that no subject can see: to the settings, and to schemas that
+//! belong to no subject.
+//!
+//! Without them, a branch could turn its own check off, and a new directory could break anything.
 
-#![expect(clippy::disallowed_names, reason = "old style, to be replaced")]
-
-use std::iter::repeat;
 use std::path::{Path, PathBuf};
 
-use super::settings_file::SettingsFile;
-use crate::model::{ErrorKind, Result, StatedClaim};
+use super::settings_file::{SettingsFile, place_of};
+use crate::model::{ErrorKind, OldNew, Result, StatedClaim, Unseen, UnseenPart};
 use crate::protobuf::syntax;
-use crate::source::history::Input;
-use crate::source::imports::LoadContext;
-use crate::source::read::proposed;
 use crate::source::request::{GitPath, Inputs, Revision, Source};
-use crate::source::rules::{file_skipped, settings_changed};
-use crate::source::system::{is_proto, is_schema, repository_top};
-use crate::source::tree::{CheckedRevision, ComparisonBase, Snapshot, TrackedPath};
+use crate::source::rules::file_skipped;
+use crate::source::rules::settings_changed::{self, SettingsRole};
+use crate::source::system::{MaxSize, disk, is_proto, is_schema, repository_top, with_slashes};
+use crate::source::tree::{
+    CheckedRevision, ComparisonBase, Repositories, Repository, Snapshot, TrackedPath,
+};
 use crate::wording;
 
 /// The work tree or the index, and the commit that it is compared with.
 pub struct Branch<'a> {
-    context: LoadContext<'a>,
-    /// The directory of the settings.
+    inputs: &'a Inputs,
+    /// The settings that the check follows.
+    settings: Option<&'a SettingsFile>,
+    repositories: Repositories,
     new: TrackedPath,
     old: Snapshot,
 }
 
+/// The result of [`Branch::find`].
+pub enum BranchSearch<'a> {
+    /// The clone has the commit that the branch builds on.
+    Found(Box<Branch<'a>>),
+    /// The clone lacks that commit.
+    Hidden(Unseen),
+    /// There is no repository, or nothing in it to compare with.
+    Nothing,
+}
+
 impl<'a> Branch<'a> {
-    /// The branch that the settings are on. `inputs` must come from the command line, because the branch may have edited those in
-    /// the settings. `None` if there is no such branch, or no commit to compare it with.
-    pub fn find(inputs: &'a Inputs) -> Result<Option<Self>> {
-        let directory = Path::new(".").join(&inputs.base);
-        // Settings that several repositories share are on none of their branches.
-        let (top, here) = (repository_top(&directory), repository_top(Path::new(".")));
-        if top.is_none() || here.is_some() && here != top {
+    /// Finds the branch that is checked.
+    ///
+    /// `inputs` must come from the command line, because the branch may have edited those in the
+    /// settings.
+    pub fn find(
+        inputs: &'a Inputs,
+        settings: Option<&'a SettingsFile>,
+    ) -> Result<BranchSearch<'a>> {
+        let Some(place) = place_in_repository(inputs, settings) else {
+            return Ok(BranchSearch::Nothing);
+        };
+
+        let repositories = Repositories::new(&inputs.environment);
+        let mut new = match TrackedPath::in_work_tree(&GitPath::OnDisk(place), None, &repositories)
+        {
+            Err(error) if error.kind == ErrorKind::NoRepository => {
+                return Ok(BranchSearch::Nothing);
+            }
+            found => found?,
+        };
+        if inputs.staged {
+            new.snapshot = Some(Snapshot::of_index(&new.repository)?);
+        }
+
+        let revision = match named_base(inputs, &new.repository)? {
+            Some(revision) => revision.clone(),
+            None => match ComparisonBase::find(&new.repository, CheckedRevision::WorkTree) {
+                Ok(ComparisonBase {
+                    commit: Some(commit),
+                    ..
+                }) => Revision::Commit(commit),
+                Ok(_) => return Ok(BranchSearch::Nothing),
+                Err(error) if error.kind == ErrorKind::NoRevision => {
+                    let unseen = ComparisonBase::unseen(&new.repository, UnseenPart::Settings)?;
+                    return Ok(unseen.map_or(BranchSearch::Nothing, BranchSearch::Hidden));
+                }
+                Err(error) => return Err(error),
+            },
+        };
+
+        let old = match new.history(&revision) {
+            // The user named this revision, so the subjects report that it is missing.
+            Err(error) if error.kind == ErrorKind::NoRevision => None,
+            commits => commits?.snapshots.pop(),
+        };
+        let Some(old) = old else {
+            return Ok(BranchSearch::Nothing);
+        };
+
+        old.prefetch();
+        Ok(BranchSearch::Found(Box::new(Self {
+            inputs,
+            settings,
+            repositories,
+            new,
+            old,
+        })))
+    }
+}
+
+/// Returns a path in the repository whose branch is checked, if there is one.
+fn place_in_repository(inputs: &Inputs, settings: Option<&SettingsFile>) -> Option<PathBuf> {
+    let here = PathBuf::from(".");
+    let beside_settings = here.join(&inputs.base);
+
+    // The settings of this repository also apply to its submodules.
+    let top = repository_top(&here);
+    if settings.is_some() && top.is_some() && top == repository_top(&beside_settings) {
+        return Some(beside_settings);
+    }
+
+    // Several repositories may share settings, so the checked files come first.
+    let checked = inputs.proposed.iter().filter_map(place_of);
+    let mut places = checked.chain([here, beside_settings]);
+    places.find(|place| repository_top(place).is_some())
+}
+
+/// Returns the branch or commit after `--against`, if the work of this branch starts there.
+fn named_base<'i>(inputs: &'i Inputs, repository: &Repository) -> Result<Option<&'i Revision>> {
+    let Some(revision) = inputs.against.last().and_then(Source::bare_revision) else {
+        return Ok(None);
+    };
+    // What has changed since a release is not the work of this branch.
+    if revision.is_list() || repository.is_tag(&revision.to_string())? {
+        return Ok(None);
+    }
+    Ok(Some(revision))
+}
+
+/// Changes to settings.
+impl Branch<'_> {
+    /// Reports the changes to the settings that the check follows, and to all other files with this
+    /// `name` in the repository. A file that git does not track is not part of the branch.
+    pub fn changed_settings(&self, name: &str) -> Result<Vec<StatedClaim>> {
+        let repository = &self.new.repository;
+        let has_name = |path: &Path| path.ends_with(name);
+        let mut paths = self
+            .new
+            .differing_files(&self.old, MaxSize::default(), has_name)?;
+
+        // This file may have any name, or be a link to the file that changed.
+        let followed = self
+            .settings
+            .and_then(|file| repository.path_from_top(&file.path));
+        paths.extend(followed.clone());
+
+        let mut claims = Vec::new();
+        let mut tracked = None;
+        for path in &paths {
+            let (role, new) = match self.settings {
+                Some(file) if followed.as_ref() == Some(path) => {
+                    (SettingsRole::Followed, Some(file.bytes.clone()))
+                }
+                _ => (SettingsRole::Other, self.read_other_settings(path)?),
+            };
+            let old = read_if_present(&self.old, path)?;
+
+            if old.is_none() {
+                let tracked = match &tracked {
+                    Some(paths) => paths,
+                    None => tracked.insert(repository.tracked_paths()?),
+                };
+                if !tracked.contains(&with_slashes(path)) {
+                    continue;
+                }
+            }
+
+            let file = repository.origin_on_disk(path);
+            let texts = OldNew {
+                old: old.as_deref(),
+                new: new.as_deref(),
+            };
+            claims.extend(settings_changed::compare(
+                &file,
+                role,
+                &self.old.name,
+                texts,
+            ));
+        }
+        Ok(claims)
+    }
+
+    /// Reads the new version of settings that the check does not follow, if there is one.
+    fn read_other_settings(&self, path: &Path) -> Result<Option<Vec<u8>>> {
+        if let Some(index) = &self.new.snapshot {
+            return read_if_present(index, path);
+        }
+
+        // A sparse checkout leaves files in the index only.
+        let repository = &self.new.repository;
+        let on_disk = repository.directory().join(path);
+        if !disk::exists(&on_disk)? && repository.left_out_files()?.contains(&with_slashes(path)) {
+            return read_if_present(&Snapshot::of_index(repository)?, path);
+        }
+
+        // The finding quotes a line, so no link is followed. As for git, its target is its text.
+        if let Some(target) = disk::link_target(&on_disk)? {
+            return Ok(Some(with_slashes(&target).into_bytes()));
+        }
+        if disk::real(&on_disk)?.as_ref() != Some(&on_disk) || disk::is_dir(&on_disk)? {
             return Ok(None);
         }
-        match Self::open(inputs, directory) {
-            Err(error) if matches!(error.kind, ErrorKind::NoRepository | ErrorKind::NoRevision) => {
-                Ok(None)
-            }
-            found => found,
-        }
+        disk::read(&on_disk, MaxSize::default()).map(Some)
     }
+}
 
-    fn open(inputs: &'a Inputs, directory: PathBuf) -> Result<Option<Self>> {
-        let context = LoadContext::new(inputs);
-        let mut new =
-            TrackedPath::in_work_tree(&GitPath::OnDisk(directory), None, &context.repositories)?;
-        new.snapshot = inputs
-            .staged
-            .then(|| Snapshot::of_index(&new.repository))
-            .transpose()?;
-        // What has changed since a release is not the work of this branch.
-        let revision = match inputs.against.last().and_then(Source::bare_revision) {
-            Some(it) if !it.is_list() && !new.repository.is_tag(&it.to_string())? => {
-                Some(it.clone())
-            }
-            _ => ComparisonBase::find(&new.repository, CheckedRevision::WorkTree)?
-                .commit
-                .map(Revision::Commit),
+fn read_if_present(snapshot: &Snapshot, path: &Path) -> Result<Option<Vec<u8>>> {
+    if snapshot.real_file(path)?.is_none() {
+        return Ok(None);
+    }
+    snapshot.read(path, MaxSize::default()).map(Some)
+}
+
+/// Changes to schemas outside of all subjects.
+impl Branch<'_> {
+    /// Reports the changed schemas below the settings that none of these subjects contains or
+    /// excludes. To import a file is not enough: only the types that are used are compared then.
+    pub fn uncovered(&self, subjects: &[&Inputs]) -> Result<Vec<StatedClaim>> {
+        let repository = &self.new.repository;
+
+        // Settings that several repositories share say nothing about all schemas of this one.
+        let Some(path) = repository.path_from_top(&Path::new(".").join(&self.inputs.base)) else {
+            return Ok(Vec::new());
         };
-        let old = revision
-            .map(|it| new.history(&it))
-            .transpose()?
-            .and_then(|mut it| it.snapshots.pop());
-        Ok(old.map(|old| Self { context, new, old }))
-    }
+        let mut directory = self.new.clone();
+        directory.path = path;
 
-    /// The changes to the settings. If they were searched for by a `name`, a nearer file with that name may have been deleted. A file
-    /// that git does not track is not part of the branch.
-    pub fn settings(
-        &self,
-        file: Option<&SettingsFile>,
-        name: Option<&str>,
-    ) -> Result<Vec<StatedClaim>> {
-        let Self {
-            new: TrackedPath { repository, .. },
-            old,
-            context,
-        } = self;
-        let own = file.and_then(|file| repository.path_from_top(&file.path));
-        let here = repository.path_from_top(Path::new(".")).unwrap_or_default();
-        let searched = name
-            .into_iter()
-            .flat_map(|name| here.ancestors().map(move |above| above.join(name)));
-        let mut changes = Vec::new();
-        for path in searched
-            .take_while(|path| Some(path) != own.as_ref())
-            .chain(own.clone())
-        {
-            let is = file
-                .filter(|_| Some(&path) == own.as_ref())
-                .map(|file| &*file.bytes);
-            let was = old
-                .exists(&path)?
-                .then(|| old.read(&path, context.inputs.max_size))
-                .transpose()?;
-            if was.is_some() || is.is_some() && repository.is_tracked(&path)? {
-                let file = repository.origin_on_disk(&path);
-                changes.extend(settings_changed::compare(
-                    &file,
-                    &old.name,
-                    was.as_deref(),
-                    is,
+        let covered = self.covered_paths(subjects)?;
+        let is_uncovered = |file: &Path| {
+            is_schema(file)
+                && file.starts_with(&directory.path)
+                && !covered.iter().any(|path| file.starts_with(path))
+        };
+
+        let mut claims = Vec::new();
+        for file in directory.differing_files(&self.old, self.inputs.max_size, is_uncovered)? {
+            if !self.is_excluded(&file, &directory, subjects) {
+                claims.push(file_skipped::has_no_subject(
+                    &repository.origin_on_disk(&file),
                 ));
             }
         }
-        Ok(changes)
+        Ok(claims)
     }
 
-    /// The changed schemas below the settings that none of these subjects contains, imports or excludes.
-    pub fn uncovered(&self, subjects: &[&Inputs]) -> Result<Vec<StatedClaim>> {
-        let Self { new, old, context } = self;
-        let inside = |path: &Path| new.repository.path_from_top(path);
-        let mut named = Vec::new();
-        for source in subjects
-            .iter()
-            .flat_map(|it| it.proposed.iter().chain(&it.against))
-        {
-            named.extend(match source {
-                Source::Git {
+    /// Returns the files and directories that subjects name, as proposed or as existing versions.
+    /// The paths start at the top of the repository.
+    fn covered_paths(&self, subjects: &[&Inputs]) -> Result<Vec<PathBuf>> {
+        let repository = &self.new.repository;
+
+        let mut paths = Vec::new();
+        for inputs in subjects {
+            for source in inputs.proposed.iter().chain(&inputs.against) {
+                if let Source::Git {
                     path: Some(path), ..
-                } => Some(context.repositories.locate(path)?.path),
-                _ => source.path().and_then(inside),
-            });
-        }
-        let is_open = |file: &Path| {
-            file.starts_with(&new.path) && !named.iter().any(|it| file.starts_with(it))
-        };
-        let mut files = new.differing_files(old, context.inputs.max_size, |file| {
-            is_schema(file) && is_open(file)
-        })?;
-        files.retain(|file| !self.is_excluded(file, subjects));
-        for (inputs, source) in subjects.iter().flat_map(|it| repeat(it).zip(&it.proposed)) {
-            if !files.is_empty() {
-                let versions = proposed::read(&LoadContext::new(inputs), source).versions;
-                files = &files
-                    - &versions
-                        .iter()
-                        .flat_map(Input::paths)
-                        .filter_map(|it| inside(&it))
-                        .collect();
+                } = source
+                {
+                    paths.push(self.repositories.locate(path)?.path);
+                } else if let Some(path) = source.path() {
+                    paths.extend(repository.path_from_top(path));
+
+                    // If the path is a link, git reports the changes where it leads.
+                    let real = disk::real(path)?;
+                    paths.extend(real.and_then(|real| repository.path_from_top(&real)));
+                }
             }
         }
-        let origins = files.iter().map(|file| new.repository.origin_on_disk(file));
-        Ok(origins
-            .map(|it| file_skipped::has_no_subject(&it))
-            .collect())
+        Ok(paths)
     }
 
-    /// Only the text of a file tells its package.
-    fn is_excluded(&self, file: &Path, subjects: &[&Inputs]) -> bool {
-        let max_size = self.context.inputs.max_size;
-        let package = std::cell::LazyCell::new(|| {
-            let text = self
-                .new
-                .read(file, max_size)
-                .or_else(|_| self.old.read(file, max_size));
-            syntax::parse("", &text.unwrap_or_default())
-                .file
-                .package
-                .into_owned()
-        });
-        let mut packages = subjects
+    /// Whether any subject excludes a file. `directory` is that of the settings.
+    fn is_excluded(&self, file: &Path, directory: &TrackedPath, subjects: &[&Inputs]) -> bool {
+        if subjects
             .iter()
-            .flat_map(|it| &it.exclude)
-            .filter(|_| is_proto(file));
-        subjects
-            .iter()
-            .any(|inputs| self.new.is_excluded(file, inputs))
-            || packages.any(|pattern| wording::exclusion_matcher(pattern)(&package))
+            .any(|inputs| directory.is_excluded(file, inputs))
+        {
+            return true;
+        }
+        if !is_proto(file) || subjects.iter().all(|inputs| inputs.exclude.is_empty()) {
+            return false;
+        }
+
+        // Only the text tells the package. A deleted file only has an old one.
+        let max_size = self.inputs.max_size;
+        let new_text = self.new.read(file, max_size);
+        let Ok(text) = new_text.or_else(|_| self.old.read(file, max_size)) else {
+            return false;
+        };
+        let package = syntax::parse("", &text).file.package;
+
+        let mut patterns = subjects.iter().flat_map(|inputs| &inputs.exclude);
+        patterns.any(|pattern| wording::exclusion_matcher(pattern)(&package))
     }
 }

@@ -1,7 +1,12 @@
-//! The settings file, and the changes of a branch that no subject sees.
+//! What concerns a whole branch, and not one of its schemas.
+//!
+//! `settings_file` finds and reads the settings, and `changes` reports what the branch has changed
+//! where no subject looks. `fork` tells the removals of a branch from the additions of others.
 
 mod settings_file;
 mod changes;
+mod fork;
 
-pub use changes::Branch;
-pub use settings_file::SettingsFile;
+pub use changes::{Branch, BranchSearch};
+pub use fork::{ForkPoints, VersionedDeclaration};
+pub use settings_file::{SettingsFile, place_of};

@@ -1,25 +1,22 @@
-//! Finds and reads the settings file. With `--staged`, the staged settings count, because they apply to the next commit.
+//! Finds and reads files with settings: ours, and those of buf.
+//!
+//! Settings go with the files that they are about, so the search starts at the checked path. With
+//! `--staged`, the staged settings count, because they apply to the next commit.
 
-#![expect(
-    clippy::disallowed_names,
-    clippy::fn_params_excessive_bools,
-    reason = "old style, to be replaced"
-)]
-
-use std::env;
 use std::path::{Path, PathBuf};
-
-use itertools::Itertools;
 
 use crate::model::Result;
 use crate::protobuf::is_test_or_third_party;
-use crate::source::system::{Environment, MaxSize, disk, repository_top};
-use crate::source::tree::{FileTree, LocatedPath, Repositories, Snapshot};
+use crate::source::request::{GitPath, Inputs, Source};
+use crate::source::system::{MaxSize, absolute_path, disk, relative_to_here, repository_top};
+use crate::source::tree::{
+    FileTree, LocatedPath, Repositories, Snapshot, refuse_escaping_links, refuse_links_to_secrets,
+};
 
 /// The settings of a project, not parsed yet.
 #[derive(Clone, Debug)]
 pub struct SettingsFile {
-    /// Relative to the working directory, unless the user named an absolute path.
+    /// Where the file is. A relative path starts at the working directory.
     pub path: PathBuf,
     /// The content.
     pub bytes: Vec<u8>,
@@ -28,69 +25,73 @@ pub struct SettingsFile {
 }
 
 impl SettingsFile {
-    /// Finds the file with this name in the working directory or in the nearest directory above it.
-    pub fn find(name: &str, staged: bool, environment: &Environment) -> Result<Option<Self>> {
-        let mut path = PathBuf::from(name);
-        for _ in 0..env::current_dir().map_or(1, |working| working.ancestors().count()) {
+    /// Returns the path of the nearest file with this name at or above `place`, which is a file or
+    /// directory that need not exist.
+    pub fn nearest(name: &str, place: &Path, inputs: &Inputs) -> Result<Option<PathBuf>> {
+        let Some(start) = real_directory_around(place)? else {
+            return Ok(None);
+        };
+
+        for directory in start.ancestors() {
+            let path = relative_to_here(&directory.join(name));
+
+            // A broken link counts, so that it leads to an error and not to other settings.
             let is_on_disk = disk::file_type(&path)?.is_some_and(|found| !found.is_dir());
-            if is_on_disk || (staged && read_staged(&path, environment)?.is_some()) {
-                return Self::read(&path, staged, environment).map(Some);
+            if is_on_disk || (inputs.staged && read_staged(&path, inputs)?.is_some()) {
+                return Ok(Some(path));
             }
-            path = Path::new("..").join(path);
         }
         Ok(None)
     }
 
-    /// Reads the first file with one of these names in a directory. If there is none, does the same in its subdirectories, down to
-    /// some depth. Hidden ones and those with other people's code are left out.
+    /// Reads the first file with one of these names in a directory. If there is none, does the same
+    /// in its subdirectories, down to some depth.
     pub fn below(directory: &Path, names: &[&str], depth: u32) -> Result<Vec<Self>> {
-        for path in names.iter().map(|name| directory.join(name)) {
+        for name in names {
+            let path = directory.join(name);
             if disk::exists(&path)? {
-                return Ok(vec![Self::read(&path, false, &Environment::default())?]);
+                return Ok(vec![Self::read(&path, &Inputs::default())?]);
             }
         }
-        let entries = if depth == 0 {
-            Vec::new()
-        } else {
-            FileTree::DISK.list(&Path::new(".").join(directory))?
-        };
-        let is_foreign = |name: &str| {
-            name.starts_with('.')
-                || name == "node_modules"
-                || is_test_or_third_party(&format!("{name}/"), "")
-        };
-        let own = entries
-            .iter()
-            .filter(|it| it.is_dir && !it.path.is_symlink() && !is_foreign(&it.name));
-        own.map(|it| Self::below(&directory.join(&it.name), names, depth - 1))
-            .flatten_ok()
-            .collect()
+        if depth == 0 {
+            return Ok(Vec::new());
+        }
+
+        let mut files = Vec::new();
+        for child in FileTree::DISK.list(&Path::new(".").join(directory))? {
+            if child.is_dir && !child.path.is_symlink() && !is_foreign_directory(&child.name) {
+                files.extend(Self::below(&directory.join(&child.name), names, depth - 1)?);
+            }
+        }
+        Ok(files)
     }
 
     /// Reads the file at this path.
-    pub fn read(path: &Path, staged: bool, environment: &Environment) -> Result<Self> {
-        let (on_disk, name) = (disk::read(path, MaxSize::default()), path.display());
-        let is_in_repository = staged && repository_top(path).is_some();
-        let Some(bytes) = staged
-            .then(|| read_staged(path, environment))
-            .transpose()?
-            .flatten()
-        else {
-            let notice = is_in_repository.then(|| {
-                format!("`{name}` is used, but will not be committed: run `git add {name}`")
-            });
-            return Ok(Self {
-                path: path.to_owned(),
-                bytes: on_disk?,
-                notice,
-            });
+    pub fn read(path: &Path, inputs: &Inputs) -> Result<Self> {
+        // Errors and findings quote lines of the file.
+        refuse_escaping_links(path)?;
+        refuse_links_to_secrets(path)?;
+
+        let name = path.display();
+        let on_disk = disk::read(path, MaxSize::default());
+        let mut notice = None;
+
+        let bytes = if !inputs.staged || repository_top(path).is_none() {
+            on_disk?
+        } else if let Some(staged) = read_staged(path, inputs)? {
+            if !on_disk.is_ok_and(|text| have_same_lines(&text, &staged)) {
+                notice = Some(format!(
+                    "the changes to `{name}` do not count yet: run `git add {name}`"
+                ));
+            }
+            staged
+        } else {
+            notice = Some(format!(
+                "`{name}` is used, but will not be committed: run `git add {name}`"
+            ));
+            on_disk?
         };
-        // Git may convert line endings.
-        let staged = String::from_utf8_lossy(&bytes);
-        let is_same =
-            on_disk.is_ok_and(|it| String::from_utf8_lossy(&it).lines().eq(staged.lines()));
-        let notice = (!is_same)
-            .then(|| format!("the changes to `{name}` do not count yet: run `git add {name}`"));
+
         Ok(Self {
             path: path.to_owned(),
             bytes,
@@ -99,18 +100,57 @@ impl SettingsFile {
     }
 }
 
-/// The content of a file in the index, if it is there.
-fn read_staged(path: &Path, environment: &Environment) -> Result<Option<Vec<u8>>> {
-    let Some(LocatedPath {
-        repository,
-        path: inside,
-    }) = Repositories::new(environment).try_locate(path)?
-    else {
+/// Returns where a source is on disk or, if it is read from git, where it would be checked out.
+/// Returns `None` if it has no path.
+pub fn place_of(source: &Source) -> Option<PathBuf> {
+    let Source::Git { path, .. } = source else {
+        return source.path().map(Path::to_owned);
+    };
+    match path.as_ref()? {
+        GitPath::OnDisk(path) => Some(path.clone()),
+        GitPath::FromTop(path) => Some(repository_top(Path::new("."))?.join(path)),
+    }
+}
+
+/// Returns the nearest existing directory at or above a path. Its links are resolved, so that all
+/// ways to a directory lead to the same settings.
+fn real_directory_around(place: &Path) -> Result<Option<PathBuf>> {
+    let Some(absolute) = absolute_path(place) else {
         return Ok(None);
     };
+    for ancestor in absolute.ancestors() {
+        if disk::is_dir(ancestor)? {
+            refuse_escaping_links(ancestor)?;
+            return disk::real(ancestor);
+        }
+    }
+    Ok(None)
+}
+
+/// Whether a directory is hidden, or has tests or other people's code.
+fn is_foreign_directory(name: &str) -> bool {
+    name.starts_with('.')
+        || name == "node_modules"
+        || is_test_or_third_party(&format!("{name}/"), "")
+}
+
+/// Returns the content of a file in the index, if it is there.
+fn read_staged(on_disk: &Path, inputs: &Inputs) -> Result<Option<Vec<u8>>> {
+    let repositories = Repositories::new(&inputs.environment);
+    let Some(LocatedPath { repository, path }) = repositories.try_locate(on_disk)? else {
+        return Ok(None);
+    };
+
     let index = Snapshot::of_index(&repository)?;
-    index
-        .exists(&inside)?
-        .then(|| index.read(&inside, MaxSize::default()))
-        .transpose()
+    if !index.exists(&path)? {
+        return Ok(None);
+    }
+    index.read(&path, MaxSize::default()).map(Some)
+}
+
+/// Whether two texts differ at most in their line endings, which git may convert.
+fn have_same_lines(one: &[u8], other: &[u8]) -> bool {
+    let one = String::from_utf8_lossy(one);
+    let other = String::from_utf8_lossy(other);
+    one.lines().eq(other.lines())
 }

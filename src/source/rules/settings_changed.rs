@@ -2,34 +2,45 @@
 
 use std::ops::Range;
 
-use crate::model::{Description, Location, Origin, Rule, StatedClaim, rule};
+use crate::model::{Description, Location, OldNew, Origin, Rule, StatedClaim, rule};
 
 /// The rule.
 pub static RULE: Rule = rule!(SETTINGS_CHANGED, Warning, "the branch edits the settings");
 
-/// Reports that a settings file differs between a commit and now. `old` and `new` are its texts,
-/// or `None` where it does not exist.
+/// What a settings file means for the running check.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum SettingsRole {
+    /// The check follows it.
+    Followed,
+    /// It was deleted, or applies to other paths.
+    Other,
+}
+
+/// Reports that a settings file differs between a commit and now. A text is `None` where the file
+/// does not exist.
 ///
 /// Returns `None` if both have the same lines. Line endings do not count, as git may convert them.
 pub fn compare(
     file: &Origin,
+    role: SettingsRole,
     commit: &str,
-    old: Option<&[u8]>,
-    new: Option<&[u8]>,
+    texts: OldNew<Option<&[u8]>>,
 ) -> Option<StatedClaim> {
-    let old_text = String::from_utf8_lossy(old.unwrap_or_default());
-    let new_text = String::from_utf8_lossy(new.unwrap_or_default());
-    if old_text.lines().eq(new_text.lines()) {
-        return None;
-    }
+    let old_text = String::from_utf8_lossy(texts.old.unwrap_or_default());
+    let new_text = String::from_utf8_lossy(texts.new.unwrap_or_default());
 
-    let verb = match (old, new) {
-        (None, _) => "added",
-        (Some(_), Some(_)) => "edited",
+    // Even an empty file matters, because it hides the settings above it.
+    let verb = match (texts.old, texts.new) {
+        (None, None) => return None,
+        (None, Some(_)) => "added",
         (Some(_), None) => "deleted",
+        (Some(_), Some(_)) if old_text.lines().eq(new_text.lines()) => return None,
+        (Some(_), Some(_)) => "edited",
     };
-    let message =
-        format!("`{file}` was {verb} since {commit}, and this check already follows that");
+    let mut message = format!("`{file}` was {verb} since {commit}");
+    if role == SettingsRole::Followed {
+        message.push_str(", and this check already follows that");
+    }
     let help = "review it together with the schemas: settings can hide a break";
     let mut claim =
         StatedClaim::stated(&RULE, file.path(), Description::new(message, help)).in_file(file);

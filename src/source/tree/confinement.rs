@@ -48,6 +48,25 @@ fn escaping_link(link: &Origin) -> InputError {
     InputError::new(ErrorKind::Unreadable, link, message).help(help)
 }
 
+/// Fails if a link that git tracks leads to a [confidential](is_confidential) file, such as `.env`.
+///
+/// This only runs git if the path passes a link in a repository.
+pub fn refuse_links_to_secrets(path: &Path) -> Result<()> {
+    for link in ResolvedPath::new(path)?.links {
+        let is_in_repository = link.parent().and_then(repository_top).is_some();
+        if is_in_repository && is_tracked(&link)? != Some(false) && is_confidential(path)? {
+            let link = Origin::from(&*relative_to_here(&link));
+            let message = format!(
+                "git tracks the symbolic link `{}`, but not the file that it leads to",
+                link.path()
+            );
+            let help = "replace the link with a file, or add that file to git";
+            return Err(InputError::new(ErrorKind::Unreadable, &link, message).help(help));
+        }
+    }
+    Ok(())
+}
+
 /// Whether errors must not show the text of a file on disk: it is not named like a schema, and git
 /// does not track it. What counts is the file that links lead to.
 pub fn is_confidential(path: &Path) -> Result<bool> {

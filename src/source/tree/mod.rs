@@ -8,7 +8,7 @@ mod git;
 mod confinement;
 mod file_tree;
 
-pub use confinement::{conceal, refuse_escaping_links};
+pub use confinement::{conceal, refuse_escaping_links, refuse_links_to_secrets};
 pub use file_index::{FileIndex, directories};
 pub use file_tree::{Child, FileTree};
 pub use git::{

@@ -13,7 +13,7 @@ use super::objects::short_id;
 use super::release::Release;
 use super::repository::Repository;
 use super::tags::{CheckedTag, NAME_FORMAT};
-use crate::model::{InputError, Result};
+use crate::model::{InputError, Result, Unseen, UnseenCause, UnseenPart};
 use crate::source::system::disk;
 
 /// What the proposed schemas are compared with.
@@ -84,6 +84,36 @@ impl ComparisonBase {
             head,
         };
         branch.base()
+    }
+
+    /// After [`Self::find`] has failed for the work tree, says that `what` cannot be seen without
+    /// the base. Returns `None` unless the clone lacks the target branch or its history.
+    pub fn unseen(repository: &Repository, what: UnseenPart) -> Result<Option<Unseen>> {
+        let Some(remote) = remote_with_commits(repository)? else {
+            return repository.unseen_if_shallow(what);
+        };
+        let branch = CheckedBranch {
+            repository,
+            remote: Some(remote.clone()),
+            build: CiBuild::new(&repository.environment),
+            revision: CheckedRevision::WorkTree,
+            head: repository.require_commit("HEAD", FetchDepth::OneCommit)?,
+        };
+
+        // In a clone of a single branch, `--unshallow` alone does not get the target branch.
+        let command = match branch.target_branch()? {
+            Some(target) if branch.find_tip(&branch.with_remote(&target))?.is_some() => {
+                return repository.unseen_if_shallow(what);
+            }
+            Some(target) => fetch_branch_command(&remote, &target),
+            None => find_default_branch_command(&remote),
+        };
+        let why = if repository.is_shallow()? {
+            UnseenCause::ShallowClone(command)
+        } else {
+            UnseenCause::MissingBranch(command)
+        };
+        Ok(Some(Unseen { what, why }))
     }
 
     fn at_commit(commit: &str, reason: &str) -> Self {
@@ -188,6 +218,15 @@ fn may_have_used_remote(repository: &Repository) -> Result<bool> {
 
     let remote_branch = repository.output(&["for-each-ref", "--count=1", "refs/remotes"])?;
     Ok(!remote_branch.is_empty() || repository.is_shallow()?)
+}
+
+/// Returns the command line that fetches all branches, and records which is the default one.
+fn find_default_branch_command(remote: &str) -> String {
+    let fetch = fetch_branch_command(remote, "*");
+    format!(
+        "{fetch} && git remote set-head {} --auto",
+        shell_quote(remote)
+    )
 }
 
 /// The branch that is checked.
@@ -443,11 +482,7 @@ impl CheckedBranch<'_> {
 
     fn no_default_branch_error(&self) -> InputError {
         let help = match &self.remote {
-            Some(remote) => format!(
-                "find it with `{} && git remote set-head {} --auto`",
-                fetch_branch_command(remote, "*"),
-                shell_quote(remote)
-            ),
+            Some(remote) => format!("find it with `{}`", find_default_branch_command(remote)),
             None => "name the branch to compare with: `--against git:BRANCH...`".to_owned(),
         };
         let message = "cannot find the default branch";

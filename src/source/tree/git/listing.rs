@@ -121,6 +121,15 @@ impl Repository {
         args
     }
 
+    /// Returns the paths in the index.
+    pub fn tracked_paths(&self) -> Result<HashSet<String>> {
+        let listing = Listing {
+            text: self.output(LIST_INDEX)?,
+            separator: '\t',
+        };
+        Ok(listing.paths().map(str::to_owned).collect())
+    }
+
     /// Returns the files that a sparse checkout leaves out of the work tree.
     pub fn left_out_files(&self) -> Result<HashSet<String>> {
         if !disk::exists(&self.git_dir.join("info/sparse-checkout"))? {

@@ -17,6 +17,7 @@
 //! | `submodules_and_links` | the submodules and symbolic links that changed |
 //! | `log` | the earlier texts of files |
 //! | `base`, `ci` | find the commit to compare with if the user names none |
+//! | `fork` | finds where the checked branch left another one |
 //! | `fetch` | the commands that get what a clone lacks |
 
 mod command;
@@ -29,6 +30,7 @@ mod changes;
 mod fetch;
 mod release;
 mod ci;
+mod fork;
 mod tags;
 mod revision;
 mod tracked;

@@ -1,0 +1,94 @@
+//! The numbers and names that the types of a source use or reserve.
+//!
+//! That is all that a fix has to know about an earlier text of a file. So the text is not linked,
+//! and its imports are not read.
+
+use std::borrow::Cow;
+
+use foldhash::HashMap;
+
+use super::descriptor::{EnumDescriptor, MessageDescriptor};
+use super::schema::{ElementId, Pool, Reserved};
+use super::syntax;
+
+/// A file, message or enum, with the numbers and names that it and the types in it have taken.
+#[derive(Default)]
+pub struct TakenMembers {
+    taken: Reserved,
+    /// The types that are declared directly in it, by their simple names.
+    nested: HashMap<String, Self>,
+}
+
+impl TakenMembers {
+    /// Reads a source, as far as its errors allow.
+    pub fn parse(source: &[u8]) -> Self {
+        let file = syntax::parse("", source).file;
+        Self {
+            taken: Reserved::default(),
+            nested: by_name(&file.messages, &file.enums),
+        }
+    }
+
+    /// Returns what the namesake of a message or enum in another version has taken, whatever their
+    /// packages are. A member stands for its type.
+    pub fn of_type(&self, pool: &Pool, declaration: ElementId) -> Option<&Reserved> {
+        let full_name = pool.target_name(pool.owner(declaration))?;
+        let package = &*pool[pool.file(declaration)].package;
+        let name_in_file = full_name.strip_prefix(package)?.trim_start_matches('.');
+
+        let mut scope = self;
+        for part in name_in_file.split('.') {
+            scope = scope.nested.get(part)?;
+        }
+        Some(&scope.taken)
+    }
+
+    fn of_message(message: &MessageDescriptor<'_>) -> Self {
+        let mut names: Vec<Cow<'_, str>> = message.reserved_names.clone();
+        let mut ranges = Vec::new();
+        for &(first, end) in &message.reserved_ranges {
+            // The ranges of a message exclude their end.
+            ranges.push((first, end.saturating_sub(1)));
+        }
+        for field in &message.fields {
+            names.push(field.name.clone());
+            ranges.push((field.number, field.number));
+        }
+
+        Self {
+            taken: Reserved::new(ranges.into_iter(), &names),
+            nested: by_name(&message.messages, &message.enums),
+        }
+    }
+
+    fn of_enum(enumeration: &EnumDescriptor<'_>) -> Self {
+        let mut names = enumeration.reserved_names.clone();
+        let mut ranges = enumeration.reserved_ranges.clone();
+        for value in &enumeration.values {
+            names.push(value.name.clone());
+            ranges.push((value.number, value.number));
+        }
+
+        Self {
+            taken: Reserved::new(ranges.into_iter(), &names),
+            nested: HashMap::default(),
+        }
+    }
+}
+
+fn by_name(
+    messages: &[MessageDescriptor<'_>],
+    enums: &[EnumDescriptor<'_>],
+) -> HashMap<String, TakenMembers> {
+    let mut types = HashMap::default();
+    for message in messages {
+        types.insert(message.name.to_string(), TakenMembers::of_message(message));
+    }
+    for enumeration in enums {
+        types.insert(
+            enumeration.name.to_string(),
+            TakenMembers::of_enum(enumeration),
+        );
+    }
+    types
+}
