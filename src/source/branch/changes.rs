@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use super::settings_file::{SettingsFile, place_of};
 use crate::model::{ErrorKind, OldNew, Result, StatedClaim, Unseen, UnseenPart};
-use crate::protobuf::syntax;
+use crate::protobuf::{Exclusions, syntax};
 use crate::source::request::{GitPath, Inputs, Revision, Source};
 use crate::source::rules::file_skipped;
 use crate::source::rules::settings_changed::{self, SettingsRole};
@@ -15,7 +15,6 @@ use crate::source::system::{MaxSize, disk, is_proto, is_schema, repository_top, 
 use crate::source::tree::{
     CheckedRevision, ComparisonBase, Repositories, Repository, Snapshot, TrackedPath,
 };
-use crate::wording;
 
 /// The work tree or the index, and the commit that it is compared with.
 pub struct Branch<'a> {
@@ -288,7 +287,8 @@ impl Branch<'_> {
         };
         let package = syntax::parse("", &text).file.package;
 
-        let mut patterns = subjects.iter().flat_map(|inputs| &inputs.exclude);
-        patterns.any(|pattern| wording::exclusion_matcher(pattern)(&package))
+        subjects
+            .iter()
+            .any(|inputs| Exclusions(&inputs.exclude).has_package(&package))
     }
 }

@@ -156,6 +156,10 @@ impl Loaded {
         if let Some(history) = self.histories.iter_mut().find(|it| is_for_all(it)) {
             history.changes.extend(changes);
         }
+        // What was not seen is said even if no schema changed.
+        if self.histories.is_empty() && self.errors.is_empty() && !branch.unseen.is_empty() {
+            self.histories.push(without_schemas(&plan));
+        }
         if let Some(first) = self.histories.first_mut() {
             first.unseen.extend_from_slice(&branch.unseen);
         }
