@@ -42,7 +42,7 @@ pub use claim::{
     Reading, Renames,
 };
 pub use comparison::Compared;
-pub use diff::{Diff, Earlier, Edit, Site};
+pub use diff::{Diff, Earlier, Edit, Occasion, Site, TypeAddress};
 #[cfg(test)]
 pub use example::{MatchBy, PooledMessage, ProtobufEvidence};
 pub use exclusions::Exclusions;

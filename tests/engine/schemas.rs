@@ -90,7 +90,7 @@ pub(crate) fn worst_impact(writer: &Schema, reader: &Schema) -> Option<Impact> {
     let request = ComparisonRequest {
         directions: &[Direction::Backward],
         is_wanted: &|_| false,
-        earlier: &Vec::new,
+        earlier: &|_| Vec::new(),
     };
 
     let mut worst = Impact::None;

@@ -5,6 +5,7 @@ use super::super::timeline::Timeline;
 use super::job::ComparisonJob;
 use crate::model::{Calls, Checker, Level, OldNew, Profile, Rule};
 use crate::protobuf::rules::added;
+use crate::protobuf::schema::Target;
 use crate::protobuf::{Compared, ComparisonRequest, Earlier, FileSet, Matching, MatchingGap};
 use crate::pulsar::native_checker::{self, BrokerComparison};
 
@@ -75,7 +76,7 @@ fn run_engine(job: &ComparisonJob<'_>) -> Option<BrokerComparison> {
     let request = ComparisonRequest {
         directions: job.directions(),
         is_wanted: &is_wanted,
-        earlier: &|| earlier_versions(job),
+        earlier: &|types| earlier_versions(job, types),
     };
     let asks_broker =
         timeline.profile == Profile::Pulsar && job.question.broker.checker == Checker::Advanced;
@@ -113,9 +114,9 @@ fn counts_additions(timeline: &Timeline<'_>) -> bool {
     timeline.subject.is_brief && timeline.highest_level(&added::RULE) == Level::Info
 }
 
-/// Returns the versions before the existing one, newest first. They show which numbers and names
-/// were used once.
-fn earlier_versions(job: &ComparisonJob<'_>) -> Vec<Earlier> {
+/// Returns the other versions of some types of the existing one. They show which numbers and names
+/// are not free.
+fn earlier_versions(job: &ComparisonJob<'_>, types: &[Target]) -> Vec<Earlier> {
     let timeline = job.timeline;
     let mut earlier = Vec::new();
 
@@ -123,12 +124,7 @@ fn earlier_versions(job: &ComparisonJob<'_>) -> Vec<Earlier> {
     if job.is_latest() {
         earlier.extend(timeline.history.memory.iter().flatten().cloned());
     }
-    for index in (0..job.indices.old).rev() {
-        if let Some(pool) = timeline.pool(index, job.component) {
-            let when = format!("in {}", timeline.version(index).name()).into();
-            earlier.push(Earlier { pool, when });
-        }
-    }
+    earlier.extend(timeline.earlier_versions_of(types, job.indices.old, job.component));
     earlier
 }
 

@@ -5,9 +5,11 @@
 //! that once, so that later steps can ask for a version by its index.
 
 mod topic;
+mod lineage;
 
 use std::sync::Arc;
 
+use self::lineage::Lineage;
 use super::subject::Subject;
 use crate::avro::{AvroDocument, AvroEncoding, AvroSchema};
 use crate::model::{Component, ErrorKind, InputError, Location, Profile, Strategy, Version};
@@ -38,6 +40,7 @@ pub struct Timeline<'a> {
     pub packages: PackageHistory,
     /// Which versions count as proposed.
     pub mode: Mode,
+    lineage: Lineage,
 }
 
 /// Which versions of a timeline count as proposed.
@@ -114,6 +117,7 @@ impl<'a> Timeline<'a> {
             schemas,
             packages: PackageHistory::default(),
             mode,
+            lineage: Lineage::default(),
         };
         timeline.packages = PackageHistory::new(timeline.all_files());
         timeline

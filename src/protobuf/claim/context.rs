@@ -69,7 +69,13 @@ impl<'c> Context<'c, '_> {
 
     /// Returns `, for example 7` with a number that a new member can have, or else nothing.
     pub fn example_number(&mut self) -> String {
-        match self.numbers.next(self.pools, self.site) {
+        self.example_number_above(0)
+    }
+
+    /// Like [`Self::example_number`], if those up to `taken` were used under another name of the
+    /// type.
+    pub fn example_number_above(&mut self, taken: i32) -> String {
+        match self.numbers.next_above(self.pools, self.site, taken) {
             Some(number) => format!(", for example {number}"),
             None => String::new(),
         }

@@ -6,7 +6,7 @@ use itertools::Itertools;
 use super::site::ProtobufClaim;
 use crate::model::{Change, Direction, Levels, OldNew, Property, Rule};
 use crate::protobuf::diff::{Earlier, Site, SitedChange};
-use crate::protobuf::schema::ElementId;
+use crate::protobuf::schema::{ElementId, Target};
 
 /// What a comparison is asked.
 #[derive(Clone, Copy)]
@@ -16,9 +16,9 @@ pub struct ComparisonRequest<'r> {
     pub directions: &'r [Direction],
     /// Whether a rule about JSON or about an edit is reported. Breaks in binary data always are.
     pub is_wanted: &'r dyn Fn(&Rule) -> bool,
-    /// Returns the versions before the old one, newest first. It is only called if there are new
-    /// members.
-    pub earlier: &'r dyn Fn() -> Vec<Earlier>,
+    /// Returns the other versions of some old types, those of the past newest first. It is only
+    /// called if there are new members.
+    pub earlier: &'r dyn Fn(&[Target]) -> Vec<Earlier>,
 }
 
 impl ComparisonRequest<'_> {

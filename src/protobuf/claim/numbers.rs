@@ -36,6 +36,16 @@ impl<'h> FreeNumbers<'h> {
     /// Returns a number for a new member next to the one at a site. `None` if there is none left,
     /// or if an extension range may contain it.
     pub(super) fn next(&mut self, pools: OldNew<&Pool>, site: Site) -> Option<i32> {
+        self.next_above(pools, site, 0)
+    }
+
+    /// Like [`Self::next`], but the number is also higher than `taken`.
+    pub(super) fn next_above(
+        &mut self,
+        pools: OldNew<&Pool>,
+        site: Site,
+        taken: i32,
+    ) -> Option<i32> {
         let sides = pools.zip(site.positions());
         let owners = sides.map(|(pool, element)| owner_name(pool, element?));
         let new_owner = owners.new?;
@@ -45,7 +55,8 @@ impl<'h> FreeNumbers<'h> {
             self.used.get(new_owner),
             self.suggested.get(new_owner),
         ];
-        let mut number = highest.into_iter().flatten().max()?.checked_add(1)?;
+        let highest = highest.into_iter().flatten().max()?;
+        let mut number = taken.max(*highest).checked_add(1)?;
         if IMPLEMENTATION_NUMBERS.contains(&number) {
             number = IMPLEMENTATION_NUMBERS.end;
         }

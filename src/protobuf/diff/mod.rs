@@ -17,11 +17,13 @@ mod fields;
 mod types;
 mod files;
 mod build;
+mod addresses;
 mod memory;
 
+pub use addresses::TypeAddress;
 pub use edit::{Edit, Site, SitedChange};
 pub use fields::field_changes;
-pub use memory::{Earlier, Memory};
+pub use memory::{BranchPrecedent, Earlier, FormerMember, Memory, Occasion};
 pub use types::oneof_membership;
 pub use values::{default_texts, enum_default_texts, enum_type};
 

@@ -1,9 +1,10 @@
-//! A field or enum value has the name of a removed one, but a different number.
+//! A field or enum value has the name of a removed one, or of one on another branch, but a
+//! different number.
 //!
 //! `NAME_REUSED.md` explains it to users.
 
 use super::prelude::*;
-use crate::protobuf::diff::Memory;
+use crate::protobuf::diff::{BranchPrecedent, Memory};
 
 /// The rule.
 pub static RULE: Rule = rule!(
@@ -12,20 +13,33 @@ pub static RULE: Rule = rule!(
     "a removed name is back, with another number"
 );
 
+/// Why a new member cannot have its name.
+struct NameConflict {
+    /// Completes "but its name …".
+    reason: String,
+    help: String,
+}
+
 pub(super) fn check(diff: &Diff<'_>, memory: &Memory, claims: &mut Claims<'_>) {
     for types in &diff.types {
         for (edit, member) in diff.newcomers(types) {
-            let Some(past) = past_of_name(&types.members.old, member, memory) else {
+            // If the old version still has the name, it has a new number. Readers are affected by
+            // that.
+            if types.members.old.named(member.name).is_some() {
+                continue;
+            }
+            let conflict = conflict_with_past(&types.members, member, memory)
+                .or_else(|| conflict_with_branch(&types.members, member, memory));
+            let Some(NameConflict { reason, help }) = conflict else {
                 continue;
             };
 
             let number = member.number;
-            let statement = types.members.new.reserving(&[], &[member.name]).concat();
             let describe = move |context: &mut Context<'_, '_>| {
                 let subject = context.subject();
                 Description::new(
-                    format!("{subject} has number {number}, but its name {past}"),
-                    format!("use a new name, and add `{statement}`"),
+                    format!("{subject} has number {number}, but its name {reason}"),
+                    help.clone(),
                 )
             };
             let changes = edit.changes_among(&[Property::Number, Property::Name]);
@@ -36,18 +50,50 @@ pub(super) fn check(diff: &Diff<'_>, memory: &Memory, claims: &mut Claims<'_>) {
     }
 }
 
-/// Says what was the matter with the name of a new member, if anything: `was reserved`.
-fn past_of_name(old: &Members<'_>, member: Member<'_>, memory: &Memory) -> Option<String> {
-    let past = match memory.of_name(&member) {
-        Some(former) if former.number == member.number => return None,
-        Some(former) => format!("had number {} {}", former.number, former.when),
-        None if old.reserved.has_name(member.name) => "was reserved".to_owned(),
+/// Finds out whether the name of a new member was reserved, or had another number.
+fn conflict_with_past(
+    members: &OldNew<Members<'_>>,
+    member: Member<'_>,
+    memory: &Memory,
+) -> Option<NameConflict> {
+    let reason = match memory.of_name(&member) {
+        Some(past) if past.member.number == member.number => return None,
+        Some(past) => format!("had number {} {}", past.member.number, past.when),
+        None if members.old.reserved.has_name(member.name) => "was reserved".to_owned(),
         None => return None,
     };
 
-    // If the old version still has the name, it has a new number. Readers are affected by that.
-    if old.named(member.name).is_some() {
-        return None;
+    let statement = members.new.reserving(&[], &[member.name]).concat();
+    let help = format!("use a new name, and add `{statement}`");
+    Some(NameConflict { reason, help })
+}
+
+/// Finds out whether another branch has reserved the name of a new member, or has given it another
+/// number.
+fn conflict_with_branch(
+    members: &OldNew<Members<'_>>,
+    member: Member<'_>,
+    memory: &Memory,
+) -> Option<NameConflict> {
+    // A removed member may come back, although the other branches still reserve its name.
+    let was_reserved = members.old.reserved.has_name(member.name);
+
+    for BranchPrecedent { branch, precedent } in memory.on_branches(&member) {
+        if let Some(other) = &precedent.with_name
+            && other.number != member.number
+        {
+            let number = other.number;
+            return Some(NameConflict {
+                reason: format!("has number {number} on {branch}"),
+                help: format!("if both mean the same, use number {number}; if not, use a new name"),
+            });
+        }
+        if precedent.reserves_name && !was_reserved {
+            return Some(NameConflict {
+                reason: format!("is reserved on {branch}"),
+                help: "use a new name".to_owned(),
+            });
+        }
     }
-    Some(past)
+    None
 }

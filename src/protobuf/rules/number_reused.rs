@@ -1,9 +1,9 @@
-//! A new field or enum value has the number of a removed one.
+//! A new field or enum value has the number of a removed one, or of one on another branch.
 //!
 //! `NUMBER_REUSED.md` explains it to users.
 
 use super::prelude::*;
-use crate::protobuf::diff::Memory;
+use crate::protobuf::diff::{BranchPrecedent, FormerMember, Memory};
 
 /// The rule.
 pub static RULE: Rule = rule!(
@@ -12,27 +12,36 @@ pub static RULE: Rule = rule!(
     "a new field or enum value has the number of a removed one"
 );
 
+/// Why a new member cannot have its number.
+struct NumberConflict {
+    /// Completes "uses number 3, which …".
+    reason: String,
+    /// What to do besides choosing another number: nothing, or ``, and add `reserved 3;` ``.
+    further_help: String,
+}
+
 pub(super) fn check(diff: &Diff<'_>, memory: &Memory, claims: &mut Claims<'_>) {
     for types in &diff.types {
-        let OldNew { old, new } = &types.members;
         for (edit, member) in diff.newcomers(types) {
-            let Some(past) = past_of_number(diff.pools.new, old, member, memory) else {
+            // If the old version still has the number, the two members are compared with each
+            // other.
+            if types.members.old.numbered(member.number).is_some() {
+                continue;
+            }
+            let conflict = conflict_with_past(diff.pools.new, &types.members, member, memory)
+                .or_else(|| conflict_with_branch(diff.pools.new, &types.members, member, memory));
+            let Some(conflict) = conflict else {
                 continue;
             };
 
             let number = member.number;
-            let former_name = memory.of_number(&member).map(|former| &*former.name);
-            let free_name = former_name.filter(|name| new.is_free_name(name));
-            let lines = new
-                .reserving(&[(number, number)], free_name.as_slice())
-                .join(" ");
-
+            let highest = memory.highest_number(types);
             let describe = move |context: &mut Context<'_, '_>| {
-                let example = context.example_number();
+                let example = context.example_number_above(highest);
                 let subject = context.subject();
                 Description::new(
-                    format!("{subject} uses number {number}, which was {past}"),
-                    format!("use a new number{example}, and add `{lines}`"),
+                    format!("{subject} uses number {number}, which {}", conflict.reason),
+                    format!("use a new number{example}{}", conflict.further_help),
                 )
             };
             let changes = edit.changes_among(&[Property::Number]);
@@ -43,34 +52,73 @@ pub(super) fn check(diff: &Diff<'_>, memory: &Memory, claims: &mut Claims<'_>) {
     }
 }
 
-/// Says what the number of a new member was before, if anything: `reserved`, or `` `note` in v1 ``.
-fn past_of_number(
+/// Finds out whether the number of a new member was reserved, or that of a removed one.
+fn conflict_with_past(
     new_pool: &Pool,
-    old: &Members<'_>,
+    members: &OldNew<Members<'_>>,
     member: Member<'_>,
     memory: &Memory,
-) -> Option<String> {
-    let former = memory.of_number(&member);
-    if former.is_none() && !old.reserved.has_number(member.number) {
-        return None;
-    }
-    // If the old version still has the number, the two members are compared with each other.
-    if old.numbered(member.number).is_some() {
-        return None;
-    }
-
-    let Some(former) = former else {
-        return Some("reserved".to_owned());
+) -> Option<NumberConflict> {
+    let number = member.number;
+    let past = memory.of_number(&member);
+    let reason = match past {
+        Some(past) => {
+            let other = tell_apart(&past.member, member, new_pool)?;
+            format!("was {other} {}", past.when)
+        }
+        None if members.old.reserved.has_number(number) => "was reserved".to_owned(),
+        None => return None,
     };
+
+    let former_name = past.map(|past| &*past.member.name);
+    let free_name = former_name.filter(|name| members.new.is_free_name(name));
+    let statements = members
+        .new
+        .reserving(&[(number, number)], free_name.as_slice());
+    Some(NumberConflict {
+        reason,
+        further_help: format!(", and add `{}`", statements.join(" ")),
+    })
+}
+
+/// Finds out whether another branch has given the number of a new member away. Reserving it would
+/// not help then: after the merge, the file would not compile.
+fn conflict_with_branch(
+    new_pool: &Pool,
+    members: &OldNew<Members<'_>>,
+    member: Member<'_>,
+    memory: &Memory,
+) -> Option<NumberConflict> {
+    // A removed member may come back, although the other branches still reserve its number.
+    let was_reserved = members.old.reserved.has_number(member.number);
+
+    for BranchPrecedent { branch, precedent } in memory.on_branches(&member) {
+        let reason = if let Some(former) = &precedent.with_number
+            && let Some(other) = tell_apart(former, member, new_pool)
+        {
+            format!("is {other} on {branch}")
+        } else if precedent.reserves_number && !was_reserved {
+            format!("is reserved on {branch}")
+        } else {
+            continue;
+        };
+
+        return Some(NumberConflict {
+            reason,
+            further_help: String::new(),
+        });
+    }
+    None
+}
+
+/// Names a member that has the number of a new one, with its type if only that differs. Returns
+/// `None` if it is the same member, which has come back or was cherry-picked.
+fn tell_apart(former: &FormerMember, member: Member<'_>, new_pool: &Pool) -> Option<String> {
     if former.name != member.name {
-        return Some(format!("`{}` {}", former.name, former.when));
+        return Some(format!("`{}`", former.name));
     }
-    // A member may come back as it was.
-    if former.simple_type == member.simple_type(new_pool) {
-        return None;
+    if former.simple_type != member.simple_type(new_pool) {
+        return Some(format!("`{} {}`", former.simple_type, former.name));
     }
-    Some(format!(
-        "`{} {}` {}",
-        former.simple_type, former.name, former.when
-    ))
+    None
 }

@@ -12,6 +12,6 @@ pub use confinement::{conceal, refuse_escaping_links, refuse_links_to_secrets};
 pub use file_index::{FileIndex, directories};
 pub use file_tree::{Child, FileTree};
 pub use git::{
-    ChangedPath, CheckedRevision, ComparisonBase, LocatedPath, Repositories, Repository, Snapshot,
-    TrackedPath,
+    BranchTip, ChangedFile, ChangedPath, CheckedRevision, ComparisonBase, LocatedPath,
+    LoggedCommit, OtherBranches, Repositories, Repository, Snapshot, TrackedPath,
 };

@@ -4,6 +4,9 @@
 //! which is the target of a pull request or else the default branch. If CI builds a push to the
 //! target branch itself, the base is the commit before the push. The base of a tag is the previous
 //! release.
+//!
+//! Whatever the base is, the target branch and the default branch may have moved on since. They are
+//! found here, too.
 
 use itertools::Itertools;
 
@@ -131,6 +134,45 @@ impl ComparisonBase {
     }
 }
 
+/// The branches that a change is going to meet, and that have changed in the meantime.
+pub struct OtherBranches {
+    /// The id of the commit that the change is compared with.
+    pub base: String,
+    /// The target branch and the default branch, if the clone has them and they have diverged.
+    pub tips: Vec<BranchTip>,
+}
+
+impl OtherBranches {
+    /// Finds the branches for a revision that is compared with the one called `base`.
+    pub fn find(repository: &Repository, checked: CheckedRevision<'_>, base: &str) -> Result<Self> {
+        let base = repository.require_commit(base, FetchDepth::OneCommit)?;
+        let mut tips: Vec<BranchTip> = Vec::new();
+
+        // The proposed schemas may be from another repository.
+        let Some(head) = repository.commit_id(checked.name())? else {
+            return Ok(Self { base, tips });
+        };
+        let branch = CheckedBranch {
+            repository,
+            remote: remote_with_commits(repository)?,
+            build: CiBuild::new(&repository.environment),
+            revision: checked,
+            head,
+        };
+
+        let target = branch.build.target_branch.clone();
+        for name in target.into_iter().chain(branch.default_branch()?) {
+            if let Some(tip) = branch.find_tip(&branch.with_remote(&name))?
+                && tips.iter().all(|known| known.id != tip.id)
+                && branch.has_diverged_from(&tip, &base)?
+            {
+                tips.push(tip);
+            }
+        }
+        Ok(Self { base, tips })
+    }
+}
+
 /// Finds the base of a tag, whose commit has the id `head`.
 ///
 /// A tag is usually a release, so its base is the previous release. The version numbers decide
@@ -138,7 +180,7 @@ impl ComparisonBase {
 fn base_of_tag(repository: &Repository, tag: &str, head: &str) -> Result<ComparisonBase> {
     // A commit without a parent is not always the first one: some projects publish each release as
     // such a commit. The tags of their other releases give them away.
-    if is_root_commit(repository, head)? {
+    if repository.is_root_commit(head)? {
         let unrelated_tags = repository.output(&["tag", "--no-contains", head])?;
         if unrelated_tags.is_empty() {
             return Ok(ComparisonBase::nothing("this is the first commit"));
@@ -187,19 +229,6 @@ fn previous_release(
     Ok(previous.map(|previous| previous.tag.to_owned()))
 }
 
-/// Whether a commit has no parent, not even one that a shallow clone lacks.
-fn is_root_commit(repository: &Repository, commit: &str) -> Result<bool> {
-    // The object itself names its parents even in a shallow clone. Its headers end at the first
-    // empty line:
-    //
-    //     tree 4b825dc…
-    //     parent 3c1f9d2…
-    //     author …
-    let object = repository.output(&["cat-file", "commit", commit])?;
-    let mut headers = object.lines().take_while(|line| !line.is_empty());
-    Ok(!headers.any(|header| header.starts_with("parent ")))
-}
-
 /// Returns the main remote, unless nothing was ever pushed to it or fetched from it.
 fn remote_with_commits(repository: &Repository) -> Result<Option<String>> {
     if !may_have_used_remote(repository)? {
@@ -240,11 +269,11 @@ struct CheckedBranch<'r> {
     head: String,
 }
 
-/// The commit that the checked branch will be merged with.
-struct TargetTip {
+/// The last commit of a branch, such as the one that the checked branch will be merged with.
+pub struct BranchTip {
     /// What messages call it, such as `origin/main`.
-    name: String,
-    id: String,
+    pub name: String,
+    pub id: String,
 }
 
 impl CheckedBranch<'_> {
@@ -276,7 +305,7 @@ impl CheckedBranch<'_> {
 
     /// Returns the id of the last commit that this branch has in common with `tip`. Returns `None`
     /// if there is none, or if a shallow clone cannot be sure of it.
-    fn fork_point(&self, tip: &TargetTip) -> Result<Option<String>> {
+    fn fork_point(&self, tip: &BranchTip) -> Result<Option<String>> {
         let repository = self.repository;
 
         let mut args = vec!["merge-base", "--end-of-options", &tip.id, &self.head];
@@ -299,6 +328,25 @@ impl CheckedBranch<'_> {
             return Ok(None);
         }
         Ok(Some(commit))
+    }
+
+    /// Whether a branch has commits that neither the checked one nor the commit `base` has, and
+    /// lacks the checked changes.
+    fn has_diverged_from(&self, tip: &BranchTip, base: &str) -> Result<bool> {
+        if tip.id == base || tip.id == self.head {
+            return Ok(false);
+        }
+
+        let args = ["merge-base", "--end-of-options", &tip.id, &self.head];
+        let Some(common) = self.repository.query(&args)? else {
+            // A shallow clone lacks the commits that connect them.
+            return self.repository.is_shallow();
+        };
+        if common == self.head {
+            // The branch contains the checked commit, but not what is yet to be committed.
+            return Ok(self.revision == CheckedRevision::WorkTree && base == self.head);
+        }
+        Ok(common != tip.id)
     }
 
     /// Whether the checked commit is the one that a CI system has checked out.
@@ -331,7 +379,7 @@ impl CheckedBranch<'_> {
         let repository = self.repository;
 
         let Some(before) = &self.build.commit_before else {
-            if is_root_commit(repository, &self.head)? {
+            if repository.is_root_commit(&self.head)? {
                 return Ok(ComparisonBase::nothing("this is the first commit"));
             }
             let message = "cannot tell which commits are new in this build";
@@ -364,6 +412,11 @@ impl CheckedBranch<'_> {
         if let Some(branch) = &self.build.target_branch {
             return Ok(Some(branch.clone()));
         }
+        self.default_branch()
+    }
+
+    /// Returns the default branch without the name of the remote, if it is known.
+    fn default_branch(&self) -> Result<Option<String>> {
         if let Some(branch) = self.default_branch_of_remote()? {
             return Ok(Some(branch));
         }
@@ -413,7 +466,7 @@ impl CheckedBranch<'_> {
 
     /// Finds the commit that this branch will be merged with: the last one of `target_branch`, or
     /// `REF` during `pre-commit run --from-ref REF`. Fails if it is unknown, or not in this clone.
-    fn target_tip(&self, target_branch: Option<&str>) -> Result<TargetTip> {
+    fn target_tip(&self, target_branch: Option<&str>) -> Result<BranchTip> {
         if let Some(start) = self.start_of_pre_commit_range() {
             return self
                 .find_tip(start)?
@@ -449,7 +502,7 @@ impl CheckedBranch<'_> {
     }
 
     /// Looks up a commit by its name. Returns `None` if the clone lacks it.
-    fn find_tip(&self, name: &str) -> Result<Option<TargetTip>> {
+    fn find_tip(&self, name: &str) -> Result<Option<BranchTip>> {
         // A tag may have the same name as a branch, so try the full name of the branch first.
         let as_branch = if self.remote.is_some() {
             format!("refs/remotes/{name}")
@@ -460,7 +513,7 @@ impl CheckedBranch<'_> {
         for candidate in [as_branch.as_str(), name] {
             if let Some(id) = self.repository.commit_id(candidate)? {
                 let name = name.to_owned();
-                return Ok(Some(TargetTip { name, id }));
+                return Ok(Some(BranchTip { name, id }));
             }
         }
         Ok(None)

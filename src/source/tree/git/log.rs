@@ -1,104 +1,57 @@
-//! Reads the earlier texts of files, which show whether a number or a name was used before.
+//! Looks into the commits around the compared one, which show whether a number or a name was used
+//! before.
 //!
-//! The search goes back along the first parents of a commit. One `git log` serves many files. If
-//! one of them turns out to have been renamed, another `git log` continues with its old path.
+//! A check may look at hundreds of commits. So only the log itself starts a process, and all else
+//! is read from git's objects.
 
-use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 use std::path::Path;
 use std::rc::Rc;
-use std::sync::Arc;
-
-use itertools::Itertools;
 
 use super::changes::ChangedPath;
-use super::objects::EntryKind;
+use super::objects::{EntryKind, Folder, TreeEntry};
 use super::repository::Repository;
-use crate::model::{ErrorKind, Result};
+use super::snapshot::Snapshot;
+use crate::model::{OldNew, Result};
 use crate::source::system::MaxSize;
 
-/// How many earlier versions of one file are read.
-const MAX_VERSIONS_PER_FILE: usize = 200;
+/// How many bytes of paths are looked at to compare two commits. A hostile tree can contain
+/// billions of files.
+const MAX_PATH_BYTES: usize = 16 << 20;
 
-/// How many bytes of earlier versions are read for all files together.
-const MAX_BYTES: usize = 64 << 20;
+/// A commit that has changed some of the files that were asked for.
+pub struct LoggedCommit {
+    pub id: String,
+    /// The id of its first parent. The oldest commits of a shallow clone seem to have none.
+    pub parent: Option<String>,
+    /// How these files differ from those of the first parent.
+    pub files: Vec<ChangedFile>,
+}
 
-/// How many paths one git command gets.
-const MAX_PATHS: usize = 200;
+/// A path that differs between two commits.
+pub struct ChangedFile {
+    pub path: String,
+    /// The ids of its contents, on each side where it is a regular file.
+    pub ids: OldNew<Option<Rc<str>>>,
+}
 
-/// The text of a file before a commit changed it.
-pub struct EarlierText {
-    /// The path that the file has today.
-    pub file: Rc<str>,
-    /// The start of the id of the commit that replaced this text.
-    pub commit: String,
-    pub text: Vec<u8>,
+impl From<ChangedPath> for ChangedFile {
+    fn from(changed: ChangedPath) -> Self {
+        let sides = changed.kinds.zip(changed.ids);
+        let ids = sides.map(|(kind, id)| match kind {
+            Some(EntryKind::File) => Some(id.into()),
+            _ => None,
+        });
+        Self {
+            path: changed.path,
+            ids,
+        }
+    }
 }
 
 impl Repository {
-    /// Reads the versions that some files had before a commit, the newest of each file first. Files
-    /// are followed to their old paths. A shallow or partial clone has fewer versions.
-    pub fn earlier_versions(
-        self: &Rc<Self>,
-        commit: &str,
-        paths: &[&str],
-    ) -> Result<Vec<EarlierText>> {
-        let queries = paths
-            .chunks(MAX_PATHS)
-            .map(|paths| LogQuery::new(commit, paths));
-        let mut search = LogSearch {
-            repository: self,
-            pending: queries.collect(),
-            texts: Vec::new(),
-            bytes_read: 0,
-        };
-
-        while let Some(query) = search.pending.pop() {
-            if let Err(error) = search.run(query) {
-                // Older versions may be too large to read, or missing from a partial clone. That
-                // is no error: the versions that were read so far are all that is known.
-                let is_end_of_history = error.kind == ErrorKind::TooLarge || self.is_partial()?;
-                if !is_end_of_history {
-                    return Err(error);
-                }
-            }
-        }
-        Ok(search.texts)
-    }
-}
-
-/// What one run of `git log` looks for.
-struct LogQuery {
-    /// The commit to go back from.
-    start: String,
-    /// The files that are still followed, by their paths in that commit.
-    files: BTreeMap<String, FollowedFile>,
-}
-
-/// A file whose earlier versions are wanted.
-struct FollowedFile {
-    path_today: Rc<str>,
-    versions_read: usize,
-}
-
-impl LogQuery {
-    /// Creates the query for files of which no version was read yet.
-    fn new(start: &str, paths: &[&str]) -> Self {
-        let mut files = BTreeMap::new();
-        for &path in paths {
-            let file = FollowedFile {
-                path_today: path.into(),
-                versions_read: 0,
-            };
-            files.insert(path.to_owned(), file);
-        }
-        Self {
-            start: start.to_owned(),
-            files,
-        }
-    }
-
-    /// Asks git for the commits that changed these files, newest first.
-    fn git_log(&self, repository: &Repository) -> Result<Arc<str>> {
+    /// Lists the commits that changed some files, from `start` back along the first parents.
+    pub fn log_of_files(&self, start: &str, paths: &[&str]) -> Result<Vec<LoggedCommit>> {
         let mut args = vec![
             "log",
             // A merge counts as one change to its first parent. Without `-m`, older versions of git
@@ -108,7 +61,8 @@ impl LogQuery {
             // Print the modes and whole ids of the changed files.
             "--raw",
             "--no-abbrev",
-            // The user's settings may turn these on, which would change the output.
+            // The user's settings may say the opposite, which would change the output.
+            "--root",
             "--no-renames",
             "--no-follow",
             "--no-show-signature",
@@ -116,169 +70,145 @@ impl LogQuery {
             // Print the ids of each commit and of its parents.
             "--format=%H %P",
             "--end-of-options",
-            &self.start,
+            start,
             "--",
         ];
-        args.extend(self.files.keys().map(String::as_str));
-        repository.output(&args)
-    }
-}
-
-/// A commit that `git log` has listed.
-#[derive(Clone, Copy)]
-struct LoggedCommit<'o> {
-    id: &'o str,
-    /// The id of its first parent.
-    parent: &'o str,
-}
-
-impl<'o> LoggedCommit<'o> {
-    /// Decodes `COMMIT PARENT…`. Returns `None` for a commit without a parent.
-    fn parse(header: &'o str) -> Option<Self> {
-        let [id, parent] = header.split_whitespace().next_array()?;
-        Some(Self { id, parent })
-    }
-}
-
-/// The state of a search for earlier versions.
-struct LogSearch<'r> {
-    repository: &'r Rc<Repository>,
-    /// The queries that have not run yet.
-    pending: Vec<LogQuery>,
-    texts: Vec<EarlierText>,
-    /// The length of all `texts` together.
-    bytes_read: usize,
-}
-
-impl LogSearch<'_> {
-    /// Runs `git log` for a query, and reads the text that each listed change has replaced.
-    fn run(&mut self, mut query: LogQuery) -> Result<()> {
-        let output = query.git_log(self.repository)?;
-
-        // Each commit has a header with its id and those of its parents, and then two fields for
-        // each changed file:
-        //
-        //     71aa48a… 3c1f9d2…\0
-        //     :100644 100644 8ab686e… 5716ca5… M\0shop/order.proto\0
-        let mut fields = output.split('\0');
-        let mut current_commit = None;
-        while let Some(field) = fields.next() {
-            if query.files.is_empty() || self.bytes_read >= MAX_BYTES {
-                break;
-            }
-
-            let is_header = !field.trim_start().starts_with(':');
-            if is_header {
-                current_commit = LoggedCommit::parse(field);
-                continue;
-            }
-
-            let Some(path) = fields.next() else {
-                break;
-            };
-            // There is no `current_commit` for the first commit, which has replaced nothing.
-            if let Some(commit) = current_commit
-                && let Some(change) = ChangedPath::parse(field, path)
-            {
-                self.follow_change(change, commit, &mut query)?;
-            }
-        }
-        Ok(())
+        args.extend(paths);
+        Ok(parse_log(&self.output(&args)?))
     }
 
-    /// Reads the version that a file had before `commit` changed it. Removes the file from `query`
-    /// if no older version is to be read from the same path.
-    fn follow_change(
-        &mut self,
-        change: ChangedPath,
-        commit: LoggedCommit<'_>,
-        query: &mut LogQuery,
-    ) -> Result<()> {
-        // The file is put back below if the search goes on at this path.
-        let Some(mut file) = query.files.remove(&change.path) else {
-            return Ok(());
+    /// Returns the files that differ between two commits, which are named by their ids. After
+    /// [`MAX_PATH_BYTES`], the rest is left out.
+    pub fn files_changed_between(&self, commits: OldNew<&str>) -> Result<Vec<ChangedFile>> {
+        let top = OldNew {
+            old: Some(self.tree_of(commits.old)?),
+            new: Some(self.tree_of(commits.new)?),
         };
+        let mut pending = vec![(String::new(), top)];
+        let mut changed = Vec::new();
+        let mut path_bytes = 0;
 
-        match change.kinds.old {
-            Some(EntryKind::File) => {
-                self.record_version(&mut file, &change.ids.old, commit.id)?;
-                if file.versions_read < MAX_VERSIONS_PER_FILE {
-                    query.files.insert(change.path, file);
+        while let Some((prefix, trees)) = pending.pop() {
+            let old = self.folder_or_empty(trees.old.as_ref())?;
+            let new = self.folder_or_empty(trees.new.as_ref())?;
+
+            for name in old.keys().chain(new.keys()).collect::<BTreeSet<_>>() {
+                path_bytes += prefix.len() + name.len() + 1;
+                if path_bytes > MAX_PATH_BYTES {
+                    return Ok(changed);
+                }
+
+                let entries = OldNew {
+                    old: old.get(name),
+                    new: new.get(name),
+                };
+                if let Some(trees) = differing_ids(entries, EntryKind::Folder) {
+                    pending.push((format!("{prefix}{name}/"), trees));
+                }
+                if let Some(ids) = differing_ids(entries, EntryKind::File) {
+                    let path = format!("{prefix}{name}");
+                    changed.push(ChangedFile { path, ids });
                 }
             }
-            None => self.follow_added_file(change.path, file, commit, query)?,
-            // The path was a symbolic link or a submodule, so the file's history ends here.
-            Some(_) => {}
         }
-        Ok(())
+        Ok(changed)
     }
 
-    /// Continues the search for a file that `commit` has added at `path`.
-    ///
-    /// If the commit moved the file there, this reads the version at the old path, and queues a new
-    /// query for that path. Otherwise, the file is put back into `query`.
-    fn follow_added_file(
-        &mut self,
-        path: String,
-        mut file: FollowedFile,
-        commit: LoggedCommit<'_>,
-        query: &mut LogQuery,
-    ) -> Result<()> {
-        let before = self.repository.snapshot(commit.parent)?;
-        let after = self.repository.snapshot(commit.id)?;
-
-        let renames = before.renames(Some(&after))?;
-        let Some(rename) = renames.iter().find(|rename| rename.to == Path::new(&path)) else {
-            // The file may have been deleted earlier, and restored here.
-            query.files.insert(path, file);
-            return Ok(());
-        };
-        let Some(object_id) = before.object_id(&rename.from)? else {
-            return Ok(());
-        };
-
-        self.record_version(&mut file, &object_id, commit.id)?;
-        if file.versions_read < MAX_VERSIONS_PER_FILE {
-            let old_path = rename.from.to_string_lossy().into_owned();
-            self.queue_file(commit.parent, old_path, file);
+    /// Returns the id of what is at a path in the commit with this id, unless that is a folder.
+    pub fn file_id(self: &Rc<Self>, commit: &str, path: &str) -> Result<Option<Rc<str>>> {
+        let snapshot = Snapshot::of_tree(self, commit, &self.tree_of(commit)?);
+        let path = Path::new(path);
+        if snapshot.is_dir(path)? || snapshot.enclosing_submodule(path)?.is_some() {
+            return Ok(None);
         }
-        Ok(())
+        snapshot.object_id(path)
     }
 
-    /// Reads an object, and adds it to the results as the version of `file` that `commit` has
-    /// replaced. This counts toward the limits on bytes and on the versions of `file`.
-    fn record_version(
-        &mut self,
-        file: &mut FollowedFile,
-        object_id: &str,
-        commit: &str,
-    ) -> Result<()> {
-        let repository = self.repository;
-        let text = repository.read_object(object_id, || repository.origin(), MaxSize::default())?;
-
-        self.bytes_read += text.len();
-        file.versions_read += 1;
-        self.texts.push(EarlierText {
-            file: Rc::clone(&file.path_today),
-            commit: format!("{commit:.7}"),
-            text,
-        });
-        Ok(())
+    /// Reads the object with this id.
+    pub fn content(&self, id: &str) -> Result<Vec<u8>> {
+        self.read_object(id, || self.origin(), MaxSize::default())
     }
 
-    /// Adds a file to the pending queries, to be followed from the commit `start` on. Files that
-    /// were moved together share a query while it has room.
-    fn queue_file(&mut self, start: &str, path: String, file: FollowedFile) {
-        if let Some(query) = self.pending.iter_mut().find(|query| query.start == start)
-            && query.files.len() < MAX_PATHS
-        {
-            query.files.insert(path, file);
-            return;
+    /// Whether the commit with this id has no parent, not even one that a shallow clone lacks.
+    pub fn is_root_commit(&self, commit: &str) -> Result<bool> {
+        Ok(self.commit_header(commit, "parent ")?.is_none())
+    }
+
+    /// Returns the id of the top folder of the commit with this id.
+    fn tree_of(&self, commit: &str) -> Result<Rc<str>> {
+        match self.commit_header(commit, "tree ")? {
+            Some(tree) => Ok(tree.into()),
+            None => Err(self.revision_error(format!("the commit {commit} is corrupt"))),
+        }
+    }
+
+    /// Returns the rest of the first header of a commit that starts with `prefix`.
+    fn commit_header(&self, commit: &str, prefix: &str) -> Result<Option<String>> {
+        // The object itself names its parents even in a shallow clone. Its headers end at the first
+        // empty line:
+        //
+        //     tree 4b825dc…
+        //     parent 3c1f9d2…
+        //     author …
+        let object = self.content(commit)?;
+        let object = String::from_utf8_lossy(&object);
+        let mut headers = object.lines().take_while(|line| !line.is_empty());
+        let value = headers.find_map(|header| header.strip_prefix(prefix));
+        Ok(value.map(str::to_owned))
+    }
+
+    fn folder_or_empty(&self, tree: Option<&Rc<str>>) -> Result<Rc<Folder>> {
+        match tree {
+            Some(id) => self.folder(id, || self.origin()),
+            None => Ok(Rc::default()),
+        }
+    }
+}
+
+/// Returns the ids of those of two entries that are of one kind, unless they are the same.
+fn differing_ids(
+    entries: OldNew<Option<&TreeEntry>>,
+    kind: EntryKind,
+) -> Option<OldNew<Option<Rc<str>>>> {
+    let ids = entries.map(|entry| match entry {
+        Some(entry) if entry.kind == kind => Some(Rc::clone(&entry.id)),
+        _ => None,
+    });
+    if ids.old == ids.new {
+        return None;
+    }
+    Some(ids)
+}
+
+/// Decodes a log. Each commit has a header with its id and those of its parents, and then two
+/// fields for each changed file:
+///
+/// ```text
+/// 71aa48a… 3c1f9d2…\0
+/// :100644 100644 8ab686e… 5716ca5… M\0shop/order.proto\0
+/// ```
+fn parse_log(output: &str) -> Vec<LoggedCommit> {
+    let mut commits: Vec<LoggedCommit> = Vec::new();
+    let mut fields = output.split('\0');
+    while let Some(field) = fields.next() {
+        if field.trim_start().starts_with(':') {
+            let path = fields.next().unwrap_or_default();
+            if let Some(commit) = commits.last_mut()
+                && let Some(changed) = ChangedPath::parse(field, path)
+            {
+                commit.files.push(changed.into());
+            }
+            continue;
         }
 
-        self.pending.push(LogQuery {
-            start: start.to_owned(),
-            files: BTreeMap::from([(path, file)]),
-        });
+        let mut ids = field.split_whitespace().map(str::to_owned);
+        if let Some(id) = ids.next() {
+            commits.push(LoggedCommit {
+                id,
+                parent: ids.next(),
+                files: Vec::new(),
+            });
+        }
     }
+    commits
 }

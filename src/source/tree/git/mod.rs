@@ -15,7 +15,7 @@
 //! | `revision`, `tags`, `release` | find the commits that a revision names |
 //! | `tracked` | follows a proposed schema through these commits |
 //! | `submodules_and_links` | the submodules and symbolic links that changed |
-//! | `log` | the earlier texts of files |
+//! | `log` | the commits that changed some files, and what else they changed |
 //! | `base`, `ci` | find the commit to compare with if the user names none |
 //! | `fork` | finds where the checked branch left another one |
 //! | `fetch` | the commands that get what a clone lacks |
@@ -38,9 +38,10 @@ mod submodules_and_links;
 mod log;
 mod base;
 
-pub use base::{CheckedRevision, ComparisonBase};
+pub use base::{BranchTip, CheckedRevision, ComparisonBase, OtherBranches};
 pub use changes::ChangedPath;
 pub use discovery::{LocatedPath, Repositories};
+pub use log::{ChangedFile, LoggedCommit};
 pub use repository::Repository;
 pub use snapshot::Snapshot;
 pub use tracked::TrackedPath;

@@ -1,0 +1,169 @@
+//! Follows messages and enums back through the versions of a timeline.
+//!
+//! Each version is matched with the one before it, so a type keeps its past if it is moved or
+//! renamed. An audit asks about the same versions many times, so these matches are kept.
+
+use std::cell::LazyCell;
+use std::sync::{Arc, Mutex, PoisonError};
+
+use foldhash::HashMap;
+
+use super::Timeline;
+use crate::model::{Component, OldNew};
+use crate::protobuf::schema::{Pool, Target};
+use crate::protobuf::{Earlier, Matching, Occasion, TypeAddress};
+
+/// For the types of a version, their versions in the one before.
+type Predecessors = HashMap<Target, Target>;
+
+/// The predecessors that were needed so far.
+#[derive(Default)]
+pub(super) struct Lineage(Mutex<HashMap<LineageStep, Arc<Predecessors>>>);
+
+/// Two versions that follow each other, or the same component of both.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+struct LineageStep {
+    indices: OldNew<usize>,
+    component: Option<Component>,
+}
+
+/// A type on its way back through the versions.
+struct Ancestor {
+    /// Where it is in the version that the search has started from.
+    start: TypeAddress,
+    /// Where it is in the oldest version so far that has it.
+    last_seen: TypeAddress,
+    /// What it is in the version that the search has reached, if that has it.
+    current: Option<Target>,
+}
+
+impl Timeline<'_> {
+    /// Returns what some types of the version `index` were in those before it, newest first.
+    pub fn earlier_versions_of(
+        &self,
+        types: &[Target],
+        index: usize,
+        component: Option<Component>,
+    ) -> Vec<Earlier> {
+        let Some(start) = self.pool(index, component) else {
+            return Vec::new();
+        };
+        let mut ancestors: Vec<Ancestor> = types
+            .iter()
+            .filter_map(|target| Ancestor::new(&start, *target))
+            .collect();
+
+        let mut earlier = Vec::new();
+        let mut new = index;
+        for old in (0..index).rev() {
+            let Some(pool) = self.pool(old, component) else {
+                continue;
+            };
+            let indices = OldNew { old, new };
+            let types = self.step_back(&mut ancestors, LineageStep { indices, component }, &pool);
+            let when = format!("in {}", self.version(old).name());
+            earlier.push(Earlier {
+                pool,
+                types,
+                occasion: Occasion::Past(when.into()),
+            });
+            new = old;
+        }
+        earlier
+    }
+
+    /// Moves all ancestors to the older version of a step, whose declarations are `pool`. Returns
+    /// those that it has.
+    fn step_back(
+        &self,
+        ancestors: &mut [Ancestor],
+        step: LineageStep,
+        pool: &Pool,
+    ) -> Vec<(TypeAddress, Target)> {
+        let predecessors = self.predecessors(step);
+
+        // A type may have been removed, and restored later. Then only its name tells.
+        let is_tree = self
+            .files(step.indices.old)
+            .is_some_and(|files| files.is_tree);
+        let by_address = LazyCell::new(|| pool.types_by_address());
+        let by_name = LazyCell::new(|| types_by_name(pool));
+        let find_restored = |address: &TypeAddress| {
+            if is_tree {
+                by_address.get(address).copied()
+            } else {
+                // A single file may have any name.
+                by_name.get(&*address.name).copied()
+            }
+        };
+
+        let mut found = Vec::new();
+        for ancestor in ancestors {
+            let matched = ancestor.current.and_then(|later| predecessors.get(&later));
+            ancestor.current = matched
+                .copied()
+                .or_else(|| find_restored(&ancestor.last_seen));
+
+            if let Some(target) = ancestor.current
+                && let Some(address) = TypeAddress::of(pool, target)
+            {
+                ancestor.last_seen = address;
+                found.push((ancestor.start.clone(), target));
+            }
+        }
+        found
+    }
+
+    fn predecessors(&self, step: LineageStep) -> Arc<Predecessors> {
+        let lock = || {
+            self.lineage
+                .0
+                .lock()
+                .unwrap_or_else(PoisonError::into_inner)
+        };
+        if let Some(known) = lock().get(&step) {
+            return Arc::clone(known);
+        }
+
+        // The lock is not held meanwhile, so that other threads can match other versions.
+        let matched = Arc::new(self.match_types(step).unwrap_or_default());
+        lock().insert(step, Arc::clone(&matched));
+        matched
+    }
+
+    /// Matches two versions as a comparison does. Returns `None` if one is not Protobuf.
+    fn match_types(&self, step: LineageStep) -> Option<Predecessors> {
+        if let Some(files) = step.indices.map(|index| self.files(index)).both() {
+            return Some(predecessors_in(&Matching::of_files(files, &self.packages)));
+        }
+
+        let roots = step.indices.map(|index| {
+            let stored = self.stored(index, step.component)?;
+            stored.protobuf(self.profile).ok()
+        });
+        let roots = roots.both()?;
+        Some(predecessors_in(&Matching::of_roots(roots.as_ref())))
+    }
+}
+
+impl Ancestor {
+    fn new(pool: &Pool, target: Target) -> Option<Self> {
+        let start = TypeAddress::of(pool, target)?;
+        Some(Self {
+            last_seen: start.clone(),
+            start,
+            current: Some(target),
+        })
+    }
+}
+
+fn predecessors_in(matching: &Matching<'_>) -> Predecessors {
+    let pairs = matching.compared_types();
+    pairs.map(|types| (types.new, types.old)).collect()
+}
+
+fn types_by_name(pool: &Pool) -> HashMap<&str, Target> {
+    pool.types()
+        .filter_map(|target| Some((pool.target_name(target)?, target)))
+        .collect()
+}
