@@ -50,4 +50,4 @@ pub use model::{
     Broker, Change, Checker, Finding, InnerProperty, InputError, Level, Location, Occurrence,
     Operation, Outcome, Profile, Property, Report, Rule, Status, Strategy, Verdict,
 };
-pub use source::{Inputs, Source};
+pub use source::{Inputs, MemoryFiles, Source};

@@ -16,8 +16,8 @@ const TOKEN_ENDS: &[u8] = b",:]}\n";
 /// The text of an Avro schema, and the texts that define the types it uses. It may be invalid.
 #[derive(Debug)]
 pub struct AvroDocument {
-    main: AvroFile,
-    imports: Vec<AvroFile>,
+    /// The main text, and then the others.
+    files: Arc<[AvroFile]>,
     /// The result of [`Self::schema`].
     schema: OnceLock<Result<Arc<AvroSchema>, ParseError>>,
 }
@@ -26,10 +26,19 @@ impl AvroDocument {
     /// Wraps the schema in `main`, which may use the types in `imports`, without parsing it.
     pub fn new(main: AvroFile, imports: Vec<AvroFile>) -> Self {
         Self {
-            main,
-            imports,
+            files: std::iter::once(main).chain(imports).collect(),
             schema: OnceLock::new(),
         }
+    }
+
+    /// Returns a document with the same texts, whose schema is the named type `name` in them.
+    /// `None` if they are invalid, or have no such type.
+    pub fn with_root(&self, name: &str) -> Option<Self> {
+        let schema = self.schema().ok()?.extract(name)?;
+        Some(Self {
+            files: Arc::clone(&self.files),
+            schema: OnceLock::from(Ok(Arc::new(schema))),
+        })
     }
 
     /// Parses the schema, without checking the default values of its fields. The result is kept
@@ -49,8 +58,7 @@ impl AvroDocument {
 
     /// Says which default value does not fit its field, if the schema is valid apart from that.
     pub fn invalid_default(&self) -> Option<String> {
-        self.schema().ok()?;
-        let error = AvroSchema::parse_all_strictly(&self.texts()).err()?;
+        let error = self.schema().ok()?.check_defaults().err()?;
         Some(wording::shorten(self.explain(&error)))
     }
 
@@ -105,7 +113,7 @@ impl AvroDocument {
     }
 
     fn files(&self) -> impl Iterator<Item = &AvroFile> {
-        std::iter::once(&self.main).chain(&self.imports)
+        self.files.iter()
     }
 }
 

@@ -31,6 +31,6 @@ pub use claim::AvroSite;
 pub use compare::{AvroRequest, compare};
 pub use document::{AvroDocument, AvroFile};
 pub use error::ParseError;
-pub use parse::AvroNames;
+pub use parse::{AvroNames, AvroOutline, AvroShape};
 pub use resolve::AvroEncoding;
 pub use schema::AvroSchema;

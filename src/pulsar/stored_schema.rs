@@ -286,7 +286,7 @@ impl StoredSchema {
             (
                 SchemaDefinition::AvroFiles(document),
                 SchemaDefinition::AvroFiles(other_document),
-            ) => document.texts() == other_document.texts(),
+            ) => document.name() == other_document.name() && document.texts() == other_document.texts(),
             _ => self.has_same_data(other),
         }
     }
@@ -374,10 +374,17 @@ impl StoredSchema {
 
     /// Parses the Avro schema and checks the default values of its fields, as registration does.
     pub fn parse_avro_strictly(&self) -> Result<AvroSchema, Unreadable> {
+        // The schema of a document may be only one of the types in its texts.
+        if let Some(document) = self.avro_document() {
+            let schema = self.avro()?;
+            let unreadable = |error| Unreadable::invalid(document.explain(&error));
+            schema.check_defaults().map_err(unreadable)?;
+            return Ok(Arc::unwrap_or_clone(schema));
+        }
         self.parse_avro(DefaultValues::Check)
     }
 
-    /// Parses the Avro schema anew. The error includes the line and the column.
+    /// Parses the Avro schema in the data of a registry. The error includes the line and the column.
     fn parse_avro(&self, defaults: DefaultValues) -> Result<AvroSchema, Unreadable> {
         let texts = self.avro_texts();
         let Some(main_text) = texts.first() else {
@@ -391,9 +398,7 @@ impl StoredSchema {
         let schema = parsed.map_err(|error| self.unreadable_avro(&error, main_text))?;
 
         // Other registries allow hyphens in names, but what Pulsar stores cannot have any.
-        if !self.is_from_files()
-            && let Some(error) = &schema.hyphen_error
-        {
+        if let Some(error) = &schema.hyphen_error {
             return Err(self.unreadable_avro(error, main_text));
         }
         Ok(schema)
@@ -403,9 +408,6 @@ impl StoredSchema {
     ///
     /// A schema from a registry has no files, so its lines are counted in `main_text`.
     fn unreadable_avro(&self, error: &ParseError, main_text: &[u8]) -> Unreadable {
-        if let Some(document) = self.avro_document() {
-            return Unreadable::invalid(document.explain(error));
-        }
         let position = error.offset..error.offset;
         let location = Location::in_text(&self.version.origin, main_text, position);
         Unreadable::invalid(error.with_position(&location))

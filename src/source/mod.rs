@@ -10,8 +10,8 @@
 //! | `system` | the disk, processes and environment variables |
 //! | `http` | the connections to live registries |
 //! | `request` | what to read, as the user wrote it |
+//! | `tree` | the files on disk, in memory, in a commit or in the index, behind one interface |
 //! | `history` | what was read |
-//! | `tree` | the files on disk, in a commit or in the index, behind one interface |
 //! | `imports` | which other files a schema needs |
 //! | `registry` | the answers of registries, live or saved |
 //! | `read` | reads a file or directory in any format |
@@ -27,8 +27,8 @@ pub mod rules;
 mod system;
 mod http;
 mod request;
-mod history;
 mod tree;
+mod history;
 mod imports;
 mod registry;
 mod read;
@@ -43,7 +43,7 @@ pub use load::{Extent, Loaded, load, load_all, load_history};
 pub use registry::expand;
 pub use request::{InputType, Inputs, Locator, Source};
 pub use system::{
-    Environment, MaxSize, RepoPaths, absolute_path, is_schema, path_below, relative_to_here,
+    Environment, MaxSize, MemoryFiles, RepoPaths, absolute_path, is_schema, path_below, relative_to_here,
     repository_top,
 };
 pub use tree::refuse_escaping_links;

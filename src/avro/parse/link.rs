@@ -20,24 +20,7 @@ impl UnlinkedSchema {
     pub(super) fn link(self) -> Result<AvroSchema, ParseError> {
         let targets = self.targets()?;
         let mut schema = self.schema;
-
-        schema.root = targets[schema.root];
-        for avro_type in &mut schema.types {
-            match &mut avro_type.kind {
-                AvroKind::Array(part) | AvroKind::Map(part) => *part = targets[*part],
-                AvroKind::Union(members) => {
-                    for member in members {
-                        *member = targets[*member];
-                    }
-                }
-                AvroKind::Record(fields) => {
-                    for field in fields {
-                        field.type_id = targets[field.type_id];
-                    }
-                }
-                _ => {}
-            }
-        }
+        schema.replace_ids(|id| targets[id]);
         Ok(schema)
     }
 
@@ -89,5 +72,28 @@ impl UnlinkedSchema {
         // A long namespace would make all full names look similar.
         let nearest = wording::nearest(short_name, full_names.clone().map(simple_name))?;
         full_names.filter(|name| simple_name(name) == nearest).min()
+    }
+}
+
+impl AvroSchema {
+    /// Replaces the root and each part of a type with the id that `new_id` returns for it.
+    pub(super) fn replace_ids(&mut self, new_id: impl Fn(TypeId) -> TypeId) {
+        self.root = new_id(self.root);
+        for avro_type in &mut self.types {
+            match &mut avro_type.kind {
+                AvroKind::Array(part) | AvroKind::Map(part) => *part = new_id(*part),
+                AvroKind::Union(members) => {
+                    for member in members {
+                        *member = new_id(*member);
+                    }
+                }
+                AvroKind::Record(fields) => {
+                    for field in fields {
+                        field.type_id = new_id(field.type_id);
+                    }
+                }
+                _ => {}
+            }
+        }
     }
 }

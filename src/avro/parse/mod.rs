@@ -8,8 +8,12 @@ mod java;
 mod object;
 mod link;
 mod parser;
+mod outline;
+mod extract;
 
 use itertools::Itertools;
+use link::UnlinkedSchema;
+pub use outline::{AvroOutline, AvroShape};
 
 use super::defaults::{DefaultChecker, DefaultCriterion};
 use super::error::ParseError;
@@ -48,7 +52,7 @@ impl AvroSchema {
     }
 
     /// Fails if the default value of a field is not strictly of the field's type.
-    fn check_defaults(&self) -> Result<(), ParseError> {
+    pub fn check_defaults(&self) -> Result<(), ParseError> {
         let mut checker = DefaultChecker::new(self, DefaultCriterion::Strict);
         for avro_type in &self.types {
             for field in avro_type.kind.fields() {
@@ -82,6 +86,10 @@ impl AvroNames {
     /// Finds the names that a text defines and lacks. Returns `None` if it is not a schema.
     pub fn parse(text: &[u8]) -> Option<Self> {
         let unlinked = parser::parse_unlinked(&[text]).ok()?;
+        Some(Self::of(&unlinked))
+    }
+
+    fn of(unlinked: &UnlinkedSchema) -> Self {
         let schema = &unlinked.schema;
         let mut names = Self::default();
 
@@ -103,6 +111,6 @@ impl AvroNames {
                 names.missing.push(name.to_string());
             }
         }
-        Some(names)
+        names
     }
 }

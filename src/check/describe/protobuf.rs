@@ -167,7 +167,7 @@ fn pools(timeline: &Timeline<'_>, pair: &Pair) -> Option<OldNew<Arc<Pool>>> {
 /// Returns the declarations of all versions, including those that only git remembers.
 fn known_pools(history: &History) -> Vec<Arc<Pool>> {
     let mut pools: Vec<_> = history.versions.iter().flat_map(Input::pools).collect();
-    for earlier in history.memory.iter().flatten() {
+    for earlier in &history.memory {
         pools.push(Arc::clone(&earlier.pool));
     }
     pools

@@ -58,7 +58,7 @@ impl SettingsFile {
         }
 
         let mut files = Vec::new();
-        for child in FileTree::DISK.list(&Path::new(".").join(directory))? {
+        for child in FileTree::Disk.list(&Path::new(".").join(directory))? {
             if child.is_dir && !child.path.is_symlink() && !is_foreign_directory(&child.name) {
                 files.extend(Self::below(&directory.join(&child.name), names, depth - 1)?);
             }

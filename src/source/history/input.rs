@@ -1,7 +1,5 @@
 //! One version of a schema, which may be unreadable.
 
-#![expect(clippy::disallowed_names, reason = "old style, to be replaced")]
-
 use std::path::PathBuf;
 use std::sync::Arc;
 
@@ -10,16 +8,18 @@ use crate::model::{ErrorKind, InputError, Origin, Version};
 use crate::protobuf::FileSet;
 use crate::protobuf::schema::Pool;
 use crate::pulsar::StoredSchema;
+use crate::source::tree::FileTreeId;
 
 /// One version of a schema. Cheap to clone.
 #[derive(Clone, Debug)]
 pub struct Input {
     /// Which version it is.
     pub version: Arc<Version>,
-    /// The schema, or at least one error. An unreadable version keeps its place, so that an older one never becomes the latest.
+    /// The schema, or at least one error. An unreadable version keeps its place, so that an older
+    /// one never becomes the latest.
     pub content: Result<Content, Vec<InputError>>,
-    /// If it is a directory, the Avro schemas in it, each with its path from there. They have histories of their own.
-    pub avro: Vec<(String, Input)>,
+    /// If it is a directory, the Avro schemas in it. They get histories of their own.
+    pub avro: Option<Arc<AvroDirectory>>,
 }
 
 /// A schema that was read.
@@ -33,68 +33,102 @@ pub enum Content {
     Stored(StoredSchema),
 }
 
+/// The `.avsc` files of a directory. They are only read once it is known which types are compared.
+#[derive(Debug)]
+pub struct AvroDirectory {
+    /// The tree that has the directory.
+    pub tree: FileTreeId,
+    /// Its path there.
+    pub path: PathBuf,
+    /// The paths from it to the files. There is at least one.
+    pub names: Vec<String>,
+}
+
 impl Input {
+    /// Makes a version that is no directory with Avro schemas.
     pub fn new(version: Arc<Version>, content: Result<Content, Vec<InputError>>) -> Self {
         Self {
             version,
             content,
-            avro: Vec::new(),
+            avro: None,
         }
     }
 
-    /// A version without a number that cannot be read.
+    /// Makes a version without a number that cannot be read.
     pub fn unreadable(origin: Origin, error: InputError) -> Self {
-        Self::new(
-            Arc::new(Version {
-                origin,
-                number: None,
-            }),
-            Err(vec![error]),
-        )
+        Self::unnumbered(origin, Err(vec![error]))
     }
 
-    /// Stands for a place that has no schema.
+    /// Makes a version for a place that has no schema.
     pub fn empty(origin: Origin) -> Self {
-        Self::new(
-            Arc::new(Version {
-                origin,
-                number: None,
-            }),
-            Ok(Content::Files(Arc::default())),
-        )
+        Self::unnumbered(origin, Ok(Content::nothing()))
     }
 
-    /// Whether it cannot be read for this reason.
-    pub fn fails_with(&self, kind: ErrorKind) -> bool {
-        self.errors()
-            .first()
-            .is_some_and(|error| error.kind == kind)
+    fn unnumbered(origin: Origin, content: Result<Content, Vec<InputError>>) -> Self {
+        let number = None;
+        Self::new(Arc::new(Version { origin, number }), content)
     }
 
-    /// Makes it a schema whose files were deleted.
-    pub fn clear(&mut self) {
-        self.content = Ok(Content::Files(Arc::default()));
+    /// Returns the same version, as if all of its files were deleted.
+    #[must_use]
+    pub fn emptied(&self) -> Self {
+        Self::new(Arc::clone(&self.version), Ok(Content::nothing()))
     }
 
-    /// The linked files, if it consists of sources or descriptors.
+    /// Whether it stands for a place without any schema, apart from those in [`Self::avro`].
+    pub fn is_empty(&self) -> bool {
+        self.files()
+            .is_some_and(|files| files.pool().files.is_empty() && !files.is_partial())
+    }
+
+    /// Whether it is a directory whose only schemas are `.avsc` files.
+    pub fn has_only_avro_files(&self) -> bool {
+        self.avro.is_some() && self.is_empty()
+    }
+
+    /// Returns why it cannot be read. Empty if it can, even if [`FileSet::errors`] is not.
+    pub fn errors(&self) -> &[InputError] {
+        match &self.content {
+            Ok(_) => &[],
+            Err(errors) => errors,
+        }
+    }
+
+    /// Returns the first reason why it cannot be read, if that is of this kind.
+    pub fn error_of_kind(&self, kind: ErrorKind) -> Option<&InputError> {
+        self.errors().first().filter(|error| error.kind == kind)
+    }
+
+    /// If nothing is at its path, or a directory without `.proto` files, returns the error that
+    /// says so.
+    pub fn why_no_sources(&self) -> Option<InputError> {
+        if self.is_empty() {
+            return Some(no_sources(&self.version.origin));
+        }
+        let error = self.errors().first()?;
+        match error.kind {
+            ErrorKind::NotFound | ErrorKind::NoSchema => Some(error.clone()),
+            _ => None,
+        }
+    }
+
+    /// Returns the linked files, if it consists of sources or descriptors.
     pub fn files(&self) -> Option<&Arc<FileSet>> {
-        if let Ok(Content::Files(files)) = &self.content {
-            Some(files)
-        } else {
-            None
+        match &self.content {
+            Ok(Content::Files(files)) => Some(files),
+            _ => None,
         }
     }
 
-    /// The schema, if it is data from Pulsar's registry.
+    /// Returns the schema, if it is data from Pulsar's registry.
     pub fn stored(&self) -> Option<&StoredSchema> {
-        if let Ok(Content::Stored(schema)) = &self.content {
-            Some(schema)
-        } else {
-            None
+        match &self.content {
+            Ok(Content::Stored(schema)) => Some(schema),
+            _ => None,
         }
     }
 
-    /// The schema, if it is an Avro schema that is not from Pulsar's registry.
+    /// Returns the schema, if it is an Avro schema that is not from Pulsar's registry.
     pub fn avro_document(&self) -> Option<&AvroDocument> {
         match &self.content {
             Ok(Content::Avro(document)) => Some(document),
@@ -109,86 +143,114 @@ impl Input {
 
     /// Whether it is an Avro schema, wherever it is from.
     pub fn is_avro(&self) -> bool {
-        self.avro_document().is_some() || self.stored().is_some_and(|it| it.schema_type().is_avro())
+        match &self.content {
+            Ok(Content::Avro(_)) => true,
+            Ok(Content::Stored(schema)) => schema.schema_type().is_avro(),
+            Ok(Content::Files(_)) | Err(_) => false,
+        }
     }
 
-    /// Why it cannot be read. Empty if it can, even if [`FileSet::errors`] is not.
-    pub fn errors(&self) -> &[InputError] {
-        self.content.as_ref().err().map_or(&[], Vec::as_slice)
-    }
-
-    /// The full names of possible root messages. Registry data has one, which is that of the value if there is also a key; files have the top-level messages of all files that no
-    /// other file imports.
+    /// Returns the full names of the possible root messages.
+    ///
+    /// Registry data has one, which is that of the value if there is also a key. Files have the
+    /// top-level messages of all files that no other file imports.
     pub fn roots(&self) -> Vec<String> {
         match &self.content {
-            Ok(Content::Files(files)) => files
-                .roots()
-                .into_iter()
-                .map(|id| files.pool()[id].name.to_string())
-                .collect(),
+            Ok(Content::Files(files)) => {
+                let roots = files.roots().into_iter();
+                roots.map(|id| files.pool()[id].name.to_string()).collect()
+            }
             Ok(Content::Avro(document)) => Vec::from_iter(document.name().map(str::to_owned)),
             Ok(Content::Stored(schema)) => Vec::from_iter(schema.value().root_name()),
             Err(_) => Vec::new(),
         }
     }
 
-    /// The Protobuf declarations. A pair of a key and a value may have two sets, and an Avro schema has none.
+    /// Returns the Protobuf declarations. A pair of a key and a value may have two sets, and an
+    /// Avro schema has none.
     pub fn pools(&self) -> Vec<Arc<Pool>> {
-        let parts = self.stored().into_iter().flat_map(StoredSchema::parts);
-        let stored =
-            parts.filter_map(|part| Some(Arc::clone(part.schema.reconstruct().ok()?.pool())));
-        stored
-            .chain(self.files().map(|files| Arc::clone(files.pool())))
-            .collect()
-    }
+        if let Some(files) = self.files() {
+            return vec![Arc::clone(files.pool())];
+        }
 
-    /// The files, or those in the registry data of a message or a value.
-    pub fn declarations(&self) -> Option<Arc<FileSet>> {
-        self.files()
-            .cloned()
-            .or_else(|| Some(Arc::new(FileSet::new(self.pools().pop()?, &[]))))
-    }
-
-    /// The schema of a topic with this root message. Registry data and Avro schemas ignore `root`. Other inputs need it unless they have only
-    /// one top-level message.
-    ///
-    /// Fails if a source has errors, or if the root message cannot be chosen. The broker may accept errors in descriptors, so
-    /// those are left to [`StoredSchema::reconstruct`].
-    pub fn topic(&self, root: Option<&str>) -> Result<StoredSchema, Vec<InputError>> {
-        let files = match self.content.as_ref().map_err(Vec::clone)? {
-            Content::Stored(schema) => return Ok(schema.clone()),
-            Content::Avro(document) => {
-                return Ok(StoredSchema::from_avro(Arc::clone(&self.version), document));
+        let mut pools = Vec::new();
+        for part in self.stored().into_iter().flat_map(StoredSchema::parts) {
+            if let Ok(schema) = part.schema.reconstruct() {
+                pools.push(Arc::clone(schema.pool()));
             }
-            Content::Files(files) => files,
+        }
+        pools
+    }
+
+    /// Returns the files, or those in the registry data of a message or a value.
+    pub fn declarations(&self) -> Option<Arc<FileSet>> {
+        if let Some(files) = self.files() {
+            return Some(Arc::clone(files));
+        }
+        let pool = self.pools().pop()?;
+        Some(Arc::new(FileSet::new(pool, &[])))
+    }
+
+    /// Returns the schema of a topic with this root message. Registry data and Avro schemas ignore
+    /// `root`. Other inputs need it, unless they have only one top-level message.
+    ///
+    /// Fails if a source has errors, or if the root message cannot be chosen. The broker may accept
+    /// errors in descriptors, so those are left to [`StoredSchema::reconstruct`].
+    pub fn topic(&self, root: Option<&str>) -> Result<StoredSchema, Vec<InputError>> {
+        let version = Arc::clone(&self.version);
+        let files = match &self.content {
+            Ok(Content::Files(files)) => files,
+            Ok(Content::Stored(schema)) => return Ok(schema.clone()),
+            Ok(Content::Avro(document)) => return Ok(StoredSchema::from_avro(version, document)),
+            Err(errors) => return Err(errors.clone()),
         };
-        let root = files.root(root, &self.version.origin)?;
+
+        let root = files.root(root, &version.origin)?;
         if files.has_sources() && !files.broken().is_empty() {
             return Err(files.errors());
         }
-        Ok(StoredSchema::from_files(
-            Arc::clone(&self.version),
-            files,
-            root,
-        ))
+        Ok(StoredSchema::from_files(version, files, root))
     }
 
-    /// All files on disk that were read or tried for it, including imports.
-    pub fn paths(&self) -> impl Iterator<Item = PathBuf> {
-        let sources = self.files().into_iter().flat_map(|files| files.origins());
-        let avro = self
-            .avro_document()
-            .into_iter()
-            .flat_map(AvroDocument::origins);
-        let tried = self
-            .errors()
-            .iter()
-            .map(|it| it.location.as_ref().map_or(&it.input, |at| &at.file));
-        let all = sources
-            .chain(avro)
-            .chain(tried)
-            .chain([&self.version.origin]);
-        all.filter(|origin| matches!(origin, Origin::Path(_)))
-            .map(|origin| origin.path().into())
+    /// Returns all files on disk that were read or tried for it, including imports.
+    pub fn paths(&self) -> Vec<PathBuf> {
+        let mut origins = vec![&self.version.origin];
+        if let Some(files) = self.files() {
+            origins.extend(files.origins());
+        }
+        if let Some(document) = self.avro_document() {
+            origins.extend(document.origins());
+        }
+        for error in self.errors() {
+            origins.push(match &error.location {
+                Some(location) => &location.file,
+                None => &error.input,
+            });
+        }
+
+        let mut paths = Vec::new();
+        for origin in origins {
+            if let Origin::Path(path) = origin {
+                paths.push(PathBuf::from(path));
+            }
+        }
+        if let Some(avro) = &self.avro
+            && avro.tree == FileTreeId::Disk
+        {
+            paths.extend(avro.names.iter().map(|name| avro.path.join(name)));
+        }
+        paths
     }
+}
+
+impl Content {
+    /// Returns what a place without schemas contains.
+    pub fn nothing() -> Self {
+        Self::Files(Arc::default())
+    }
+}
+
+/// Returns the error for a directory without `.proto` files.
+pub fn no_sources(directory: &Origin) -> InputError {
+    InputError::new(ErrorKind::NoSchema, directory, "contains no `.proto` files")
 }

@@ -3,5 +3,5 @@
 mod input;
 mod versions;
 
-pub use input::{Content, Input};
+pub use input::{AvroDirectory, Content, Input, no_sources};
 pub use versions::{BranchChanges, History};

@@ -36,8 +36,8 @@ pub struct History {
     pub strategy: Option<Strategy>,
     /// A live registry's refusal of the proposed schema.
     pub refusal: Option<StatedClaim>,
-    /// What git remembers from before the latest existing version, once it was asked.
-    pub memory: Option<Vec<Earlier>>,
+    /// What git remembers from other commits about the types that have new members.
+    pub memory: Vec<Earlier>,
     /// The repository of the latest version from git.
     pub repository: Option<PathBuf>,
     /// What was read and skipped, for `--verbose`.
@@ -52,8 +52,7 @@ impl History {
         let [only] = &self.versions[..] else {
             return false;
         };
-        only.files()
-            .is_some_and(|files| files.pool().files.is_empty())
+        only.is_empty()
     }
 
     /// Records in the log why something is not a version.

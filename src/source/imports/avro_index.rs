@@ -1,104 +1,179 @@
-//! Which `.avsc` file defines which type.
+//! Knows which `.avsc` file defines which type.
+//!
+//! Avro has no import statements, so finding one type means looking at all files. They are only
+//! outlined for that, once, and all schemas of a repository or directory share the result.
 
 use std::cell::Cell;
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
+use std::rc::Rc;
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 
-use crate::avro::AvroNames;
+use crate::avro::AvroOutline;
 use crate::model::{ErrorKind, InputError, Origin, Result};
 use crate::source::system::{MaxSize, is_avro, relative_to_here};
-use crate::source::tree::FileTree;
+use crate::source::tree::{FileTree, Repository, Snapshot};
 
-/// How often the files of one index may be imported. Each schema is parsed with its imports, so long chains take quadratic time.
+/// How often the files of one index may be imported. Each schema is parsed with its imports, so
+/// long chains take quadratic time.
 const MAX_IMPORTS: usize = 100_000;
 
 /// Smaller files take longer to read than to parse, so their texts are kept.
-const SMALL: usize = 4096;
+const SMALL_FILE_BYTES: usize = 4096;
 
 /// The Avro schemas of a repository or directory. All paths start there.
 #[derive(Debug)]
 pub struct AvroIndex {
+    /// The outline of each file. One that has errors or cannot be read defines no type.
+    pub files: BTreeMap<PathBuf, AvroOutline>,
     tree: FileTree,
-    /// The directory on disk. Empty for files in git.
+    /// The path of the repository or directory in `tree`.
     top: PathBuf,
-    /// Files with errors have no names.
-    pub files: BTreeMap<PathBuf, AvroNames>,
+    /// The files that a sparse checkout leaves out, with the index of git, which has them.
+    left_out: HashMap<PathBuf, FileTree>,
+    /// The files that define each type at their top level.
     by_name: HashMap<String, Vec<PathBuf>>,
     small_texts: HashMap<PathBuf, Vec<u8>>,
-    imports: Cell<usize>,
+    import_count: Cell<usize>,
+    max_size: MaxSize,
 }
 
 impl AvroIndex {
-    pub fn new(
-        tree: FileTree,
-        top: PathBuf,
-        paths: Vec<PathBuf>,
+    /// Outlines some `files` of a directory.
+    pub fn of_directory(
+        tree: &FileTree,
+        directory: &Path,
+        files: &[String],
         max_size: MaxSize,
     ) -> Result<Self> {
-        let (mut files, mut small_texts) = (BTreeMap::new(), HashMap::default());
-        let mut by_name: HashMap<String, Vec<PathBuf>> = HashMap::default();
-        for file in paths.into_iter().filter(|file| is_avro(file)) {
-            let path = top.join(&file);
-            // A link may lead out of the repository.
-            if !tree.exists(&path)? || tree.is_link(&path)? {
-                continue;
-            }
-            let text = match tree.read(&path, max_size) {
-                // Like a syntax error, this is reported if the file is checked.
-                Err(error) if error.kind == ErrorKind::TooLarge => Vec::new(),
-                text => text?,
-            };
-            let names = AvroNames::parse(&text).unwrap_or_default();
-            small_texts.extend((text.len() < SMALL).then(|| (file.clone(), text)));
-            for name in &names.defined {
-                by_name.entry(name.clone()).or_default().push(file.clone());
-            }
-            files.insert(file, names);
+        let mut index = Self::empty(tree.clone(), directory.to_owned(), max_size);
+        for file in files {
+            index.add(Path::new(file))?;
         }
-        Ok(Self {
+        Ok(index)
+    }
+
+    /// Outlines the `.avsc` files that git knows in a snapshot, or else in the work tree. Symbolic
+    /// links are left out, because their files count where they really are.
+    pub fn of_repository(
+        repository: &Rc<Repository>,
+        snapshot: Option<&Snapshot>,
+        max_size: MaxSize,
+    ) -> Result<Self> {
+        let (top, left_out) = match snapshot {
+            Some(_) => (PathBuf::new(), HashSet::default()),
+            None => (
+                repository.directory().to_owned(),
+                repository.left_out_files()?,
+            ),
+        };
+        let mut index = Self::empty(FileTree::of_snapshot(snapshot), top, max_size);
+
+        let listing = repository.files(snapshot)?;
+        for name in listing.paths().filter(|name| is_avro(name)) {
+            let file = Path::new(name);
+            let path = index.top.join(file);
+            if index.tree.exists(&path)? {
+                if !index.tree.is_link(&path)? {
+                    index.add(file)?;
+                }
+            } else if left_out.contains(name) {
+                let staged = FileTree::Git(Snapshot::of_index(repository)?);
+                index.left_out.insert(file.to_owned(), staged);
+                index.add(file)?;
+            }
+        }
+        Ok(index)
+    }
+
+    fn empty(tree: FileTree, top: PathBuf, max_size: MaxSize) -> Self {
+        Self {
+            files: BTreeMap::new(),
             tree,
             top,
-            files,
-            by_name,
-            small_texts,
-            imports: Cell::new(0),
-        })
+            left_out: HashMap::default(),
+            by_name: HashMap::default(),
+            small_texts: HashMap::default(),
+            import_count: Cell::new(0),
+            max_size,
+        }
     }
 
-    /// The files that define a type at their top level.
-    pub fn defining(&self, name: &str) -> impl Iterator<Item = &PathBuf> {
-        self.by_name.get(name).into_iter().flatten()
+    fn add(&mut self, file: &Path) -> Result<()> {
+        let text = match self.read(file) {
+            Ok(text) => text,
+            // Like a syntax error, this is reported if the file is checked. It may have changed, so
+            // its name stands in for its text, which gives each version another digest.
+            Err(error) if error.kind == ErrorKind::TooLarge => {
+                let outline = AvroOutline::new(error.input.argument().as_bytes());
+                self.files.insert(file.to_owned(), outline);
+                return Ok(());
+            }
+            Err(error) => return Err(error),
+        };
+
+        let outline = AvroOutline::new(&text);
+        for name in &outline.names.defined {
+            let files = self.by_name.entry(name.clone()).or_default();
+            files.push(file.to_owned());
+        }
+        self.files.insert(file.to_owned(), outline);
+        if text.len() < SMALL_FILE_BYTES {
+            self.small_texts.insert(file.to_owned(), text);
+        }
+        Ok(())
     }
 
-    /// The types that a file defines at its top level.
-    pub fn defined_by(&self, file: &Path) -> &[String] {
-        self.files.get(file).map_or(&[], |names| &names.defined)
+    /// Returns the files that define a type at their top level.
+    pub fn defining(&self, name: &str) -> &[PathBuf] {
+        self.by_name.get(name).map_or(&[], Vec::as_slice)
+    }
+
+    /// Returns the file from which the file `user` gets a type: the one that shares the most
+    /// directories with it, and then the one with the shortest path.
+    pub fn nearest(&self, name: &str, user: &Path) -> Option<&Path> {
+        let nearest = self.defining(name).iter().min_by_key(|file| {
+            let parts = file.iter().zip(user);
+            let shared_count = parts.take_while(|(one, other)| one == other).count();
+            (Reverse(shared_count), file.iter().count())
+        });
+        nearest.map(PathBuf::as_path)
+    }
+
+    /// Returns the tree that has a file, and its path there.
+    pub fn locate(&self, file: &Path) -> (&FileTree, PathBuf) {
+        if let Some(staged) = self.left_out.get(file) {
+            return (staged, file.to_owned());
+        }
+        let path = self.top.join(file);
+        if self.tree.is_disk() {
+            return (&self.tree, relative_to_here(&path));
+        }
+        (&self.tree, path)
     }
 
     /// Reads a file for the schema `user`.
-    pub fn import(
-        &self,
-        file: &Path,
-        user: &Origin,
-        max_size: MaxSize,
-    ) -> Result<(Origin, Vec<u8>)> {
-        if self.imports.replace(self.imports.get() + 1) >= MAX_IMPORTS {
+    pub fn import(&self, file: &Path, user: &Origin) -> Result<(Origin, Vec<u8>)> {
+        if self.import_count.get() >= MAX_IMPORTS {
             let message = format!("the Avro schemas use other files more than {MAX_IMPORTS} times");
-            return Err(
-                InputError::new(ErrorKind::TooLarge, user, message).help("check fewer at a time")
-            );
+            let error = InputError::new(ErrorKind::TooLarge, user, message);
+            return Err(error.help("check fewer at a time"));
         }
-        let path = self.tree.snapshot().map_or_else(
-            || relative_to_here(&self.top.join(file)),
-            |_| file.to_owned(),
-        );
-        let bytes = self
-            .small_texts
-            .get(file)
-            .cloned()
-            .map_or_else(|| self.tree.read(&path, max_size), Ok)?;
-        Ok((self.tree.editable(&path), bytes))
+        self.import_count.update(|count| count + 1);
+
+        let (tree, path) = self.locate(file);
+        Ok((tree.editable(&path), self.read(file)?))
+    }
+
+    /// Reads a file.
+    pub fn read(&self, file: &Path) -> Result<Vec<u8>> {
+        if let Some(text) = self.small_texts.get(file) {
+            return Ok(text.clone());
+        }
+        let (tree, path) = self.locate(file);
+        tree.refuse_escaping_links(&path)?;
+        tree.read(&path, self.max_size)
     }
 }

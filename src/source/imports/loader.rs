@@ -16,6 +16,7 @@ use crate::protobuf::link::{Declarations, import_root, link};
 use crate::protobuf::syntax::{self, Diagnostic, Span};
 use crate::protobuf::{BrokenFile, Exclusions, FileSelection, FileSet, MAX_ERRORS, SourceText};
 use crate::pulsar::base_64;
+use crate::source::history::no_sources;
 use crate::source::tree::conceal;
 use crate::{parallel, wording};
 
@@ -82,8 +83,7 @@ pub fn load(
         return Ok(Arc::new(files.excluding(exclusions)));
     }
     if files.broken().is_empty() {
-        let error = InputError::new(ErrorKind::NoSchema, input, "contains no `.proto` files");
-        return Err(error.into());
+        return Err(no_sources(input).into());
     }
     Err(files.errors())
 }

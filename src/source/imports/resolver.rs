@@ -57,8 +57,8 @@ pub struct NamedFile {
 /// Where the text of a file is read from.
 enum FileLocation<'a> {
     Disk(PathBuf),
-    /// A commit or the git index.
-    Git(Cow<'a, Snapshot>),
+    /// A tree that only this thread can read.
+    Tree(Cow<'a, FileTree>),
 }
 
 impl<'a> ImportResolver<'a> {
@@ -67,11 +67,11 @@ impl<'a> ImportResolver<'a> {
     ///
     /// Fails if an `-I` directory does not exist.
     pub fn new(context: &'a LoadContext<'a>, files: &FileTree, directory: &Path) -> Result<Self> {
-        let input_tree = if files.snapshot().is_some() {
-            ImportTree::in_git(files.clone())
-        } else {
+        let input_tree = if files.is_disk() {
             let top = highest_importable_directory(directory, context.inputs);
             ImportTree::on_disk(top, directory)
+        } else {
+            ImportTree::whole(files.clone())
         };
 
         let mut resolver = Self {
@@ -130,7 +130,7 @@ impl<'a> ImportResolver<'a> {
     /// Returns the text of a file, or a way to get it.
     ///
     /// Whenever the right text is on disk, it is only read later, so that many files can be read in
-    /// parallel. A text that only git has is read at once.
+    /// parallel. Any other text is read at once.
     pub fn source_text(&self, file: &TreePlace) -> Result<SourceText> {
         let max_size = self.context.inputs.max_size;
         let tree = &self.trees[file.tree];
@@ -142,8 +142,8 @@ impl<'a> ImportResolver<'a> {
                 let read_later = move || disk::read(&path, max_size);
                 Ok(SourceText::on_demand(origin, read_later))
             }
-            FileLocation::Git(snapshot) => {
-                let bytes = snapshot.read(Path::new(&*file.path), max_size)?;
+            FileLocation::Tree(files) => {
+                let bytes = files.read(Path::new(&*file.path), max_size)?;
                 Ok(SourceText::new(origin, bytes))
             }
         }
@@ -258,21 +258,21 @@ impl<'a> ImportResolver<'a> {
     /// has no such directory.
     fn directory_in_input_tree(&self, path: &Path) -> Result<Option<TreePlace>> {
         let tree = self.input_tree();
-        if let Some(snapshot) = self.snapshot() {
-            let Some(tracked) = snapshot.tracked_directory(path)? else {
-                return Ok(None);
-            };
-            return Ok(tree.path_from_top(&tracked).map(TreePlace::in_input_tree));
-        }
-
-        // A symbolic link may lead out of the tree, so the real path must be inside, too.
-        let Some(real_path) = disk::real(path)? else {
-            return Ok(None);
+        let from_top = match &tree.files {
+            FileTree::Disk => match disk::real(path)? {
+                // A symbolic link may lead out of the tree, so the real path must be inside, too.
+                Some(real) if real.is_dir() && tree.path_from_top(&real).is_some() => {
+                    tree.path_from_top(path)
+                }
+                _ => None,
+            },
+            FileTree::Git(snapshot) => {
+                let tracked = snapshot.tracked_directory(path)?;
+                tracked.and_then(|tracked| tree.path_from_top(&tracked))
+            }
+            FileTree::Memory(_) => None,
         };
-        if !real_path.is_dir() || tree.path_from_top(&real_path).is_none() {
-            return Ok(None);
-        }
-        Ok(tree.path_from_top(path).map(TreePlace::in_input_tree))
+        Ok(from_top.map(TreePlace::in_input_tree))
     }
 
     /// Looks for an import without the `-I` directories: in the `import_root`, then in the
@@ -358,17 +358,19 @@ impl<'a> ImportResolver<'a> {
     fn file_at(&self, place: &TreePlace) -> Result<Option<TreePlace>> {
         let tree = &self.trees[place.tree];
         let path = tree.top.join(&*place.path);
-        let real_path = match tree.files.snapshot() {
-            Some(snapshot) => snapshot.real_file(&path)?,
-            None => self.real_file_on_disk(&path)?,
+        let real_path = match &tree.files {
+            FileTree::Disk => self.real_file_on_disk(&path)?,
+            FileTree::Git(snapshot) => snapshot.real_file(&path)?,
+            FileTree::Memory(files) if files.is_file(&path) => Some(path),
+            FileTree::Memory(_) => None,
         };
         let Some(real_path) = real_path else {
             return Ok(None);
         };
 
-        // A link may lead into another tree, but not from git to the disk or back.
+        // A link may lead into another tree, but only on disk.
         for (index, other_tree) in self.trees.iter().enumerate() {
-            if other_tree.is_in_git() != tree.is_in_git() {
+            if other_tree.files.is_disk() != tree.files.is_disk() {
                 continue;
             }
             let Some(path) = other_tree.path_from_top(&real_path) else {
@@ -415,36 +417,38 @@ impl<'a> ImportResolver<'a> {
         }
 
         let repositories = &self.context.repositories;
-        let index = if let Some(snapshot) = self.snapshot() {
-            Some(snapshot.sources()?)
-        } else if let Some(repository) = repositories.open_at_top(&self.input_tree().top)? {
-            Some(repository.sources()?)
-        } else {
-            None
+        let index = match &self.input_tree().files {
+            FileTree::Git(snapshot) => Some(snapshot.sources()?),
+            FileTree::Disk => match repositories.open_at_top(&self.input_tree().top)? {
+                Some(repository) => Some(repository.sources()?),
+                None => None,
+            },
+            FileTree::Memory(_) => None,
         };
         Ok(self.file_index.get_or_init(|| index).as_deref())
     }
 
-    /// Decides whether the text of a file is read from disk or from git. `path` is the result of
+    /// Decides whether the text of a file is read from disk or from its tree. `path` is the result of
     /// [`ImportTree::path_to_read`] for the file.
     fn storage_of(&self, file: &TreePlace, path: PathBuf) -> Result<FileLocation<'_>> {
         let tree = &self.trees[file.tree];
 
         // A file in a commit is faster to read from the work tree, if it is unchanged there.
-        if let Some(snapshot) = tree.files.snapshot() {
-            if self.is_same_on_disk(file)
-                && let Some(in_work_tree) = snapshot.repository.path_on_disk(&path)
-            {
-                return Ok(FileLocation::Disk(in_work_tree));
-            }
-            return Ok(FileLocation::Git(Cow::Borrowed(snapshot)));
+        if let Some(snapshot) = tree.files.snapshot()
+            && self.is_same_on_disk(file)
+            && let Some(in_work_tree) = snapshot.repository.path_on_disk(&path)
+        {
+            return Ok(FileLocation::Disk(in_work_tree));
+        }
+        if !tree.files.is_disk() {
+            return Ok(FileLocation::Tree(Cow::Borrowed(&tree.files)));
         }
 
         // A file of the work tree is not on disk if a sparse checkout leaves it out.
         if self.is_outside_sparse_checkout(file) {
             let repository = self.context.repositories.open(&tree.top)?;
             let git_index = Snapshot::of_index(&repository)?;
-            return Ok(FileLocation::Git(Cow::Owned(git_index)));
+            return Ok(FileLocation::Tree(Cow::Owned(FileTree::Git(git_index))));
         }
         Ok(FileLocation::Disk(path))
     }
@@ -469,7 +473,7 @@ impl<'a> ImportResolver<'a> {
         &self.trees[INPUT_TREE]
     }
 
-    /// Returns the commit or index that the input is read from, or `None` if it is on disk.
+    /// Returns the commit or index that the input is read from, if it is in git.
     fn snapshot(&self) -> Option<&Snapshot> {
         self.input_tree().files.snapshot()
     }

@@ -71,18 +71,18 @@ impl TreePlace {
     }
 }
 
-/// All files below a directory, on disk or in git.
+/// All files below a directory, in any tree.
 pub(super) struct ImportTree {
     pub(super) files: FileTree,
-    /// The directory. On disk, this is an absolute path. In git, it is empty.
+    /// The directory. On disk, this is an absolute path. Elsewhere, it is empty.
     pub(super) top: PathBuf,
     /// The working directory, if paths are shown relative to it.
     working_directory: Option<PathBuf>,
 }
 
 impl ImportTree {
-    /// Returns the tree of all files in a commit or in the git index.
-    pub(super) fn in_git(files: FileTree) -> Self {
+    /// Returns the tree of all files in memory, in a commit or in the git index.
+    pub(super) fn whole(files: FileTree) -> Self {
         Self {
             files,
             top: PathBuf::new(),
@@ -99,15 +99,10 @@ impl ImportTree {
             env::current_dir().ok()
         };
         Self {
-            files: FileTree::DISK,
+            files: FileTree::Disk,
             top,
             working_directory,
         }
-    }
-
-    /// Whether the files are read from a commit or from the git index.
-    pub(super) fn is_in_git(&self) -> bool {
-        self.files.snapshot().is_some()
     }
 
     /// Turns a path from the top into the path with which the file is read and shown.
@@ -123,10 +118,10 @@ impl ImportTree {
     /// Returns the path from the top to a file or directory, with `/` as the separator. Returns
     /// `None` if it is outside of the tree, or if its path is not UTF-8.
     pub(super) fn path_from_top(&self, path: &Path) -> Option<Arc<str>> {
-        let relative = if self.is_in_git() {
-            path.to_owned()
-        } else {
+        let relative = if self.files.is_disk() {
             path_below(&self.top, path)?
+        } else {
+            path.to_owned()
         };
         let parts: Option<Vec<&str>> = relative.iter().map(|part| part.to_str()).collect();
         Some(parts?.join("/").into())

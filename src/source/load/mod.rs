@@ -1,9 +1,24 @@
-//! Loads all versions that a command compares. Start at `steps`.
+//! Loads all versions that a command compares. Start at `check`.
 //!
-//! `existing` reads the versions to compare with, and `memory` what git knows from before them.
+//! Errors are part of the result, because one unreadable version must not hide the breaks in the
+//! others.
+//!
+//! | file | job |
+//! |---|---|
+//! | `loaded` | the result |
+//! | `commits`, `existing` | read the versions to compare with |
+//! | `avro` | makes a history of each Avro type |
+//! | `memory` | finds what git knows from other commits |
+//! | `check`, `audit` | put these together for each command |
 
+mod loaded;
+mod commits;
 mod existing;
+mod avro;
 mod memory;
-mod steps;
+mod check;
+mod audit;
 
-pub use steps::{Extent, Loaded, load, load_all, load_history};
+pub use audit::{load_all, load_history};
+pub use check::{Extent, load};
+pub use loaded::Loaded;

@@ -11,8 +11,8 @@ use itertools::Itertools;
 use super::version_name;
 use crate::model::{ErrorKind, InputError, Origin, Result};
 use crate::source::history::{History, Input};
-use crate::source::imports::{ImportResolver, NamedFile};
-use crate::source::request::InputType;
+use crate::source::imports::{ImportResolver, IndexedPath, LoadContext, NamedFile};
+use crate::source::request::{InputType, Source};
 use crate::source::system::disk;
 use crate::source::tree::{Child, FileTree};
 use crate::wording;
@@ -23,20 +23,38 @@ const MAX_DEPTH: usize = 64;
 /// How many files and directories are looked at to find the files of one schema.
 const MAX_NAMES: usize = 1_000_000;
 
-/// Reads a file or a directory that is one version. It gets the number in its name, its path, and
-/// whether it must be a directory.
-type ReadVersion<'r> = &'r dyn Fn(Option<u64>, &Path, bool) -> History;
+/// Reads a file or a directory that is one version, and may have a version number in its name.
+type ReadVersion<'r> = &'r dyn Fn(&Path, PathKind, Option<u64>) -> History;
+
+/// What the path of one version may lead to.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum PathKind {
+    /// A file or a directory.
+    Any,
+    /// Only a directory, as after `tree:`.
+    Directory,
+}
+
+impl PathKind {
+    pub fn of(source: &Source) -> Self {
+        match source {
+            Source::Tree(_) | Source::Git { is_tree: true, .. } => Self::Directory,
+            _ => Self::Any,
+        }
+    }
+}
 
 /// Reads the versions in a directory in the order of their names, or the directory itself if it is
 /// no list of versions. `proposed` are the names in the proposed directory.
 pub fn versions(
+    context: &LoadContext<'_>,
     tree: &FileTree,
     directory: &Path,
     proposed: &[String],
     read: ReadVersion<'_>,
 ) -> Result<History> {
     let children = tree.list(directory)?;
-    let read_whole = || read(None, directory, true);
+    let read_whole = || read(directory, PathKind::Directory, None);
     if mirrors(&children, proposed) {
         return Ok(read_whole());
     }
@@ -53,7 +71,7 @@ pub fn versions(
     // Unlike the parts of a schema, its versions declare the same names.
     if entries.numbered.is_empty() || has_shared_name(&children, proposed) {
         let whole = read_whole();
-        if !whole.versions.iter().any(has_copies) {
+        if !has_copies(context, &whole)? {
             return Ok(whole);
         }
         if entries.numbered.is_empty() {
@@ -184,12 +202,12 @@ fn read_version(
             [only] => Some(*only),
             _ => None,
         };
-        return Ok(read(number, &child.path, child.is_dir));
+        return Ok(read(&child.path, PathKind::Any, number));
     }
 
     let mut history = History::default();
     for path in minor_versions {
-        history.append(read(None, &path, true));
+        history.append(read(&path, PathKind::Directory, None));
     }
     Ok(history)
 }
@@ -231,17 +249,26 @@ fn is_hidden_or_document(child: &Child) -> bool {
 }
 
 /// Whether two files of a directory declare the same name, as versions of one schema would.
-fn has_copies(input: &Input) -> bool {
-    let avro = input.avro.iter().flat_map(|(_, schema)| schema.roots());
-    let messages = input.files().into_iter().flat_map(|files| {
-        files
-            .pool()
-            .messages
-            .iter()
-            .filter(|message| files.is_own(message.file))
-            .map(|message| message.name.to_string())
-    });
-    !messages.chain(avro).all_unique()
+fn has_copies(context: &LoadContext<'_>, directory: &History) -> Result<bool> {
+    let [input] = &directory.versions[..] else {
+        return Ok(false);
+    };
+
+    let mut names = Vec::new();
+    if let Some(files) = input.files() {
+        for message in &files.pool().messages {
+            if files.is_own(message.file) {
+                names.push(message.name.to_string());
+            }
+        }
+    }
+    if let Some(avro) = &input.avro {
+        let IndexedPath { index, path } = context.avro_around(avro)?;
+        for name in &avro.names {
+            names.extend_from_slice(&index.files[&path.join(name)].names.defined);
+        }
+    }
+    Ok(!names.iter().all_unique())
 }
 
 /// Whether an input is the directory of a package, such as `v1/` for `shop.v1`.
@@ -250,6 +277,9 @@ fn is_package(input: &Input) -> bool {
     let Some(files) = input.files() else {
         return false;
     };
+    if input.is_empty() {
+        return false;
+    }
     files
         .own_files()
         .iter()

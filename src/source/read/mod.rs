@@ -4,9 +4,9 @@
 //! list of versions.
 
 mod detect;
-pub mod version_name;
+mod version_name;
 pub mod directory;
 mod reader;
 pub mod proposed;
 
-pub use reader::{ChosenFiles, Reader};
+pub use reader::{ChosenFiles, Reader, indexed_avro_file};

@@ -1,34 +1,43 @@
-//! Reads a proposed schema.
+//! Reads a source as a proposed schema. Then a directory is always one schema.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
+use super::directory::PathKind;
 use super::reader::{ChosenFiles, Reader};
-use crate::model::{Origin, Result, Strategy};
+use crate::model::{Result, Strategy};
 use crate::source::history::{History, Input};
 use crate::source::imports::LoadContext;
 use crate::source::registry;
 use crate::source::request::{Revision, Source};
 use crate::source::system::disk;
-use crate::source::tree::{LocatedPath, Repositories, TrackedPath};
+use crate::source::tree::{FileTree, LocatedPath, Repositories, TrackedPath};
 
-/// Reads a source in which a directory is one schema. Only a registry or its response has several versions.
-pub fn read(context: &LoadContext<'_>, source: &Source) -> History {
-    read_chosen(context, source, None)
-}
-
-/// The same, but of a directory only the `chosen` sources are read, if there are any.
-pub fn read_chosen(
-    context: &LoadContext<'_>,
-    source: &Source,
-    chosen: Option<&ChosenFiles>,
-) -> History {
+/// Reads a source. Only a registry or its response has several versions.
+///
+/// Of a directory, only the `chosen` sources are read, if there are any.
+pub fn read(context: &LoadContext<'_>, source: &Source, chosen: Option<&ChosenFiles>) -> History {
     try_read(context, source, chosen)
         .unwrap_or_else(|error| Input::unreadable(source.origin(), error).into())
 }
 
-/// The same, for a source that must have one version.
-pub fn read_one(context: &LoadContext<'_>, source: &Source) -> Input {
-    read(context, source).into_only(&source.origin())
+/// Does the same as [`read`], for a source that must have one version.
+pub fn read_one(context: &LoadContext<'_>, source: &Source, chosen: Option<&ChosenFiles>) -> Input {
+    read(context, source, chosen).into_only(&source.origin())
+}
+
+/// Returns the tree that has the file or directory of a source, and its path there. Standard input
+/// and registries have none.
+pub fn locate(context: &LoadContext<'_>, source: &Source) -> Result<Option<(FileTree, PathBuf)>> {
+    Ok(match source {
+        Source::Path(path) | Source::Tree(path) => Some((FileTree::Disk, path.clone())),
+        Source::Memory { files, path } => Some((FileTree::Memory(files.clone()), path.clone())),
+        Source::Git { .. } => {
+            let TrackedPath { path, snapshot, .. } =
+                TrackedPath::find(source, &context.repositories)?;
+            Some((FileTree::of_snapshot(snapshot.as_ref()), path))
+        }
+        Source::Stdin | Source::Registry(_) => None,
+    })
 }
 
 fn try_read(
@@ -36,45 +45,34 @@ fn try_read(
     source: &Source,
     chosen: Option<&ChosenFiles>,
 ) -> Result<History> {
-    let on_disk = Reader::new(context, None).only(chosen);
-    Ok(match source {
-        Source::Stdin => on_disk.text(Origin::Stdin, disk::read_stdin(context.inputs.max_size)?),
-        Source::Text { bytes, .. } => on_disk.text(source.origin(), bytes.to_vec()),
-        Source::Path(path) | Source::Tree(path) if is_left_out(path, &context.repositories)? => {
-            read(context, &source.at_revision(&Revision::Index))
-        }
-        Source::Path(path) => on_disk.schema(path, false),
-        Source::Tree(path) => on_disk.schema(path, true),
-        Source::Registry(locator) => {
-            registry::fetch(context, locator, Some(Strategy::FullTransitive), None)?
-        }
-        Source::Git { is_tree, .. } => {
-            let found = TrackedPath::find(source, &context.repositories)?;
-            match &found.snapshot {
-                Some(snapshot) if !snapshot.contains(&found.path)? => {
-                    Input::unreadable(snapshot.origin(&found.path), snapshot.missing(&found.path))
-                        .into()
-                }
-                _ => Reader::new(context, found.snapshot.as_ref())
-                    .only(chosen)
-                    .schema(&found.path, *is_tree),
-            }
-        }
-    })
+    if let Source::Registry(locator) = source {
+        // With this strategy, the registry is asked for all versions.
+        return registry::fetch(context, locator, Some(Strategy::FullTransitive), None);
+    }
+    let Some((tree, path)) = locate(context, source)? else {
+        let bytes = disk::read_stdin(context.inputs.max_size)?;
+        return Ok(Reader::new(context, FileTree::Disk, None).piped(bytes));
+    };
+
+    if tree.is_disk() && is_left_out(&path, &context.repositories)? {
+        return Ok(read(context, &source.at_revision(&Revision::Index), None));
+    }
+    if let Some(snapshot) = tree.snapshot()
+        && !snapshot.contains(&path)?
+    {
+        return Ok(Input::unreadable(snapshot.origin(&path), snapshot.missing(&path)).into());
+    }
+    Ok(Reader::new(context, tree, chosen).schema(&path, PathKind::of(source)))
 }
 
 /// Whether a file or directory is missing only because a sparse checkout leaves it out.
 fn is_left_out(path: &Path, repositories: &Repositories) -> Result<bool> {
-    let found = if disk::exists(path)? {
-        None
-    } else {
-        repositories.try_locate(path)?
-    };
-    let Some(LocatedPath { repository, path }) = found else {
+    if disk::exists(path)? {
+        return Ok(false);
+    }
+    let Some(LocatedPath { repository, path }) = repositories.try_locate(path)? else {
         return Ok(false);
     };
-    Ok(repository
-        .left_out_files()?
-        .iter()
-        .any(|file| Path::new(file).starts_with(&path)))
+    let left_out = repository.left_out_files()?;
+    Ok(left_out.iter().any(|file| Path::new(file).starts_with(&path)))
 }

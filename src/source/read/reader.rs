@@ -1,30 +1,28 @@
-//! Reads a file or directory in any format, from disk or from git.
-
-#![expect(
-    clippy::fn_params_excessive_bools,
-    reason = "old style, to be replaced"
-)]
+//! Reads a file or directory in any format, from any tree.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use foldhash::{HashMap, HashSet};
 
-use super::directory;
-use crate::avro::{AvroDocument, AvroFile};
+use super::directory::{self, PathKind};
+use crate::avro::{AvroDocument, AvroFile, AvroNames};
 use crate::model::{ErrorKind, InputError, Origin, Result, Version};
 use crate::protobuf::{Exclusions, FileSelection, SourceText, descriptor_set};
 use crate::pulsar::StoredSchema;
-use crate::source::history::{Content, History, Input};
-use crate::source::imports::{ImportResolver, InputSources, LoadContext, NamedFile};
+use crate::source::history::{AvroDirectory, Content, History, Input};
+use crate::source::imports::{ImportResolver, IndexedPath, InputSources, LoadContext, NamedFile};
 use crate::source::request::InputType;
 use crate::source::system::{is_avro, is_proto};
-use crate::source::tree::{FileTree, Snapshot, conceal};
+use crate::source::tree::{FileTree, conceal};
 use crate::source::{imports, registry};
 use crate::wording;
 
 /// The versions in a file or directory, or all errors of its only version.
 type HistoryOrErrors = Result<History, Vec<InputError>>;
+
+/// A schema, or all of its errors.
+type ContentOrErrors = Result<Content, Vec<InputError>>;
 
 /// The `.proto` files of a directory that a change can affect.
 pub struct ChosenFiles {
@@ -35,72 +33,75 @@ pub struct ChosenFiles {
 }
 
 /// Reads versions from one file tree. What cannot be read becomes an unreadable version.
-#[derive(Clone)]
 pub struct Reader<'a> {
     context: &'a LoadContext<'a>,
-    pub tree: FileTree,
-    /// The version number in the name of the file.
-    number: Option<u64>,
+    tree: FileTree,
     /// The sources of a directory that are read, with their imports. By default, all are.
-    only: Option<&'a ChosenFiles>,
+    chosen: Option<&'a ChosenFiles>,
 }
 
 impl<'a> Reader<'a> {
-    /// Reads from a snapshot, or else from disk.
-    pub fn new(context: &'a LoadContext<'a>, snapshot: Option<&Snapshot>) -> Self {
+    /// Makes a reader that reads only the `chosen` sources of their directory, if there are any.
+    pub fn new(
+        context: &'a LoadContext<'a>,
+        tree: FileTree,
+        chosen: Option<&'a ChosenFiles>,
+    ) -> Self {
         Self {
             context,
-            tree: FileTree(snapshot.cloned()),
-            number: None,
-            only: None,
+            tree,
+            chosen,
         }
     }
 
-    /// Reads only some sources of a directory, if any were chosen.
-    pub fn only(self, chosen: Option<&'a ChosenFiles>) -> Self {
-        Self {
-            only: chosen,
-            ..self
-        }
-    }
-
-    /// Reads a directory with one version per numbered name, or else as one version. `proposed` are the names in the proposed
-    /// directory.
+    /// Reads a directory with one version per numbered name, or else as one version. `proposed` are
+    /// the names in the proposed directory.
     pub fn history(&self, directory: &Path, proposed: &[String]) -> Result<History> {
         self.tree.refuse_escaping_links(directory)?;
-        directory::versions(&self.tree, directory, proposed, &|number, path, is_dir| {
-            Self {
-                number,
-                ..self.clone()
-            }
-            .schema(path, is_dir)
-        })
+        let read = |path: &Path, kind, number| self.numbered_schema(path, kind, number);
+        directory::versions(self.context, &self.tree, directory, proposed, &read)
     }
 
-    /// Reads a file, or a directory that is one version. With `is_tree`, it must be a directory.
-    pub fn schema(&self, path: &Path, is_tree: bool) -> History {
+    /// Reads a file, or a directory that is one version. Only the response of a registry can have
+    /// another number of versions than one.
+    pub fn schema(&self, path: &Path, kind: PathKind) -> History {
+        self.numbered_schema(path, kind, None)
+    }
+
+    /// Reads the text from standard input. It imports files from this tree.
+    pub fn piped(&self, bytes: Vec<u8>) -> History {
         let version = Arc::new(Version {
-            origin: self.tree.origin(path),
-            number: self.number,
+            origin: Origin::Stdin,
+            number: None,
         });
-        self.file_or_directory(path, is_tree, &version)
+        let read = match self.input_type(&bytes, &version.origin) {
+            Ok(input_type) => self.file(bytes, input_type, None, &version),
+            Err(error) => Err(error.into()),
+        };
+        read.unwrap_or_else(|errors| Input::new(version, Err(errors)).into())
+    }
+
+    /// Does the same as [`Self::schema`], for a path with this version number in its name.
+    fn numbered_schema(&self, path: &Path, kind: PathKind, number: Option<u64>) -> History {
+        let origin = self.tree.origin(path);
+        let version = Arc::new(Version { origin, number });
+        self.file_or_directory(path, kind, &version)
             .unwrap_or_else(|errors| Input::new(version, Err(errors)).into())
     }
 
     fn file_or_directory(
         &self,
         path: &Path,
-        is_tree: bool,
+        kind: PathKind,
         version: &Arc<Version>,
     ) -> HistoryOrErrors {
         self.tree.refuse_escaping_links(path)?;
         if self.tree.is_dir(path)? {
             return self.directory(path, version);
         }
-        if is_tree {
-            return Err(
-                InputError::new(ErrorKind::Usage, &version.origin, "no such directory").into(),
-            );
+        if kind == PathKind::Directory {
+            let error = InputError::new(ErrorKind::Usage, &version.origin, "no such directory");
+            return Err(error.into());
         }
 
         let bytes = self.tree.read(path, self.context.inputs.max_size)?;
@@ -117,19 +118,10 @@ impl<'a> Reader<'a> {
             None => InputType::detect(bytes, origin),
         }
     }
+}
 
-    /// Reads a file that has no path.
-    pub fn text(&self, origin: Origin, bytes: Vec<u8>) -> History {
-        let version = Arc::new(Version {
-            origin,
-            number: None,
-        });
-        self.input_type(&bytes, &version.origin)
-            .map_err(Vec::from)
-            .and_then(|input_type| self.file(bytes, input_type, None, &version))
-            .unwrap_or_else(|errors| Input::new(version, Err(errors)).into())
-    }
-
+/// Single files. One from standard input has no `path`.
+impl Reader<'_> {
     fn file(
         &self,
         bytes: Vec<u8>,
@@ -137,85 +129,115 @@ impl<'a> Reader<'a> {
         path: Option<&Path>,
         version: &Arc<Version>,
     ) -> HistoryOrErrors {
-        let origin = &version.origin;
-        let editable = path.map_or_else(|| origin.clone(), |path| self.tree.editable(path));
-        let directory = path.and_then(Path::parent).unwrap_or(Path::new(""));
-        let resolver = || ImportResolver::new(self.context, &self.tree, directory);
         let content = match input_type {
-            InputType::Registry => return Ok(registry::read(&bytes, version, resolver)?),
+            InputType::Registry => {
+                return Ok(registry::read(&bytes, version, || self.resolver_for(path))?);
+            }
             InputType::Native => {
                 Content::Stored(StoredSchema::from_native_data(Arc::clone(version), bytes))
             }
             InputType::DescriptorSet => {
-                let files = descriptor_set::read(bytes, origin)?;
+                let files = descriptor_set::read(bytes, &version.origin)?;
                 let exclusions = Exclusions(&self.context.inputs.exclude);
                 Content::Files(Arc::new(files.excluding(exclusions)))
             }
-            InputType::Avro => {
-                let imports =
-                    path.map(|path| imports::avro_files(self.context, &self.tree, path, &bytes));
-                let imports = imports.transpose()?.unwrap_or_default();
-                let document = AvroDocument::new(AvroFile::new(editable, bytes), imports);
-                document.validate(version)?;
-                Content::Avro(Arc::new(document))
-            }
-            InputType::Proto => {
-                let resolver = resolver()?;
-                let place = path.map(|path| resolver.place_of(path)).transpose()?;
-                let unplaced = if *origin == Origin::Stdin {
-                    "stdin.proto"
-                } else {
-                    origin.path()
-                };
-                let name = place
-                    .as_ref()
-                    .map_or(unplaced, |place| resolver.import_name(place))
-                    .to_owned();
-                let texts = HashMap::from_iter([(name.clone(), SourceText::new(editable, bytes))]);
-                Content::Files(imports::load(
-                    InputSources::Text { name, place, texts },
-                    &resolver,
-                    origin,
-                )?)
-            }
+            InputType::Avro => self.avro_schema(bytes, path, version)?,
+            InputType::Proto => self.proto_source(bytes, path, &version.origin)?,
         };
         Ok(Input::new(Arc::clone(version), Ok(content)).into())
     }
 
-    /// Reads a directory of sources and Avro schemas, or a directory with one schema file of another type. In a repository, its
-    /// schemas are those that git knows.
+    fn avro_schema(
+        &self,
+        bytes: Vec<u8>,
+        path: Option<&Path>,
+        version: &Version,
+    ) -> ContentOrErrors {
+        let Some(path) = path else {
+            return avro_content(AvroFile::new(Origin::Stdin, bytes), Vec::new(), version);
+        };
+
+        // Most schemas need no other files, and then nobody has to look at these.
+        let names = AvroNames::parse(&bytes).unwrap_or_default();
+        let mut imports = Vec::new();
+        if !names.missing.is_empty() {
+            let schema = self.context.avro_around_file(&self.tree, path)?;
+            imports = imports::avro_files(self.context, &schema, &names, &version.origin)?;
+        }
+        let main = AvroFile::new(self.tree.editable(path), bytes);
+        avro_content(main, imports, version)
+    }
+
+    fn proto_source(&self, bytes: Vec<u8>, path: Option<&Path>, origin: &Origin) -> ContentOrErrors {
+        let resolver = self.resolver_for(path)?;
+        let (name, place, editable) = match path {
+            Some(path) => {
+                let place = resolver.place_of(path)?;
+                let name = resolver.import_name(&place).to_owned();
+                (name, Some(place), self.tree.editable(path))
+            }
+            None => ("stdin.proto".to_owned(), None, Origin::Stdin),
+        };
+
+        let texts = HashMap::from_iter([(name.clone(), SourceText::new(editable, bytes))]);
+        let sources = InputSources::Text { name, place, texts };
+        imports::load(sources, &resolver, origin).map(Content::Files)
+    }
+
+    fn resolver_for(&self, file: Option<&Path>) -> Result<ImportResolver<'_>> {
+        let directory = file.and_then(Path::parent).unwrap_or(Path::new(""));
+        ImportResolver::new(self.context, &self.tree, directory)
+    }
+}
+
+/// Directories that are one version.
+impl Reader<'_> {
+    /// Reads a directory of sources and Avro schemas, or a directory with one schema file of
+    /// another type. In a repository, its schemas are those that git knows.
     fn directory(&self, directory: &Path, version: &Arc<Version>) -> HistoryOrErrors {
         let resolver = ImportResolver::new(self.context, &self.tree, directory)?;
-        let all = directory::schema_files(&resolver, &self.tree, directory)?;
-        let (files, mut others): (Vec<_>, Vec<_>) =
-            all.into_iter().partition(|file| is_proto(&file.name));
-        others.retain(|file| self.context.reads_avro || !is_avro(&file.name));
-        let read = |name: &str| self.schema(&directory.join(name), false);
-        let avro = others.iter().filter(|file| is_avro(&file.name));
-        match &others[..] {
-            [NamedFile { name: only, .. }] if files.is_empty() && !is_avro(only) => {
-                return Ok(read(only));
+
+        let mut sources = Vec::new();
+        let mut avro_names = Vec::new();
+        let mut other_names = Vec::new();
+        for file in directory::schema_files(&resolver, &self.tree, directory)? {
+            if is_proto(&file.name) {
+                sources.push(file);
+            } else if is_avro(&file.name) {
+                avro_names.push(file.name);
+            } else {
+                other_names.push(file.name);
             }
-            [_, ..] if files.is_empty() && avro.clone().next().is_none() => {
-                let names = wording::list(others.iter().map(|file| &file.name));
-                let message = format!("name one of its schemas: {names}");
-                return Err(
-                    InputError::new(ErrorKind::InvalidInput, &version.origin, message).into(),
-                );
-            }
-            _ => {}
         }
-        let avro = avro
-            .map(|NamedFile { name, .. }| (name.clone(), read(name).into_only(&version.origin)))
-            .collect();
-        let sources = self.sources_to_parse(directory, files, &resolver)?;
-        let content = imports::load(sources, &resolver, &version.origin).map(Content::Files);
-        Ok(Input {
-            version: Arc::clone(version),
-            content,
-            avro,
+        if sources.is_empty() && avro_names.is_empty() && !other_names.is_empty() {
+            return self.only_file(directory, &other_names, version);
         }
-        .into())
+
+        let content = if sources.is_empty() && !avro_names.is_empty() {
+            Ok(Content::nothing())
+        } else {
+            let sources = self.sources_to_parse(directory, sources, &resolver)?;
+            imports::load(sources, &resolver, &version.origin).map(Content::Files)
+        };
+        let mut input = Input::new(Arc::clone(version), content);
+        if !avro_names.is_empty() {
+            input.avro = Some(Arc::new(AvroDirectory {
+                tree: self.tree.id(),
+                path: directory.to_owned(),
+                names: avro_names,
+            }));
+        }
+        Ok(input.into())
+    }
+
+    /// Reads the one schema file in a directory. Fails if there are several `names`.
+    fn only_file(&self, directory: &Path, names: &[String], version: &Version) -> HistoryOrErrors {
+        if let [name] = names {
+            let path = directory.join(name);
+            return Ok(self.numbered_schema(&path, PathKind::Any, version.number));
+        }
+        let message = format!("name one of its schemas: {}", wording::list(names));
+        Err(InputError::new(ErrorKind::InvalidInput, &version.origin, message).into())
     }
 
     /// Returns those of the `.proto` files of a directory that were chosen, or else all.
@@ -225,7 +247,7 @@ impl<'a> Reader<'a> {
         mut files: Vec<NamedFile>,
         resolver: &ImportResolver<'_>,
     ) -> Result<InputSources> {
-        let chosen = self.only.filter(|chosen| chosen.directory == directory);
+        let chosen = self.chosen.filter(|chosen| chosen.directory == directory);
         if let Some(chosen) = chosen {
             files.retain(|file| chosen.names.contains(&file.name));
         }
@@ -234,4 +256,31 @@ impl<'a> Reader<'a> {
         let selection = chosen.map(|chosen| chosen.selection);
         Ok(InputSources::Files { files, selection })
     }
+}
+
+/// Reads a file of an index as the version with this `number`.
+pub fn indexed_avro_file(
+    context: &LoadContext<'_>,
+    file: &IndexedPath,
+    number: Option<u64>,
+) -> Input {
+    let (tree, path) = file.index.locate(&file.path);
+    let origin = tree.origin(&path);
+    let version = Arc::new(Version { origin, number });
+
+    let read = || {
+        let main = AvroFile::new(tree.editable(&path), file.index.read(&file.path)?);
+        let names = &file.index.files[&file.path].names;
+        let imports = imports::avro_files(context, file, names, &version.origin)?;
+        avro_content(main, imports, &version)
+    };
+    let content = read();
+    Input::new(version, content)
+}
+
+/// Parses an Avro schema, which may use the types in `imports`.
+fn avro_content(main: AvroFile, imports: Vec<AvroFile>, version: &Version) -> ContentOrErrors {
+    let document = AvroDocument::new(main, imports);
+    document.validate(version)?;
+    Ok(Content::Avro(Arc::new(document)))
 }

@@ -3,11 +3,6 @@
 //! It is at the start of a name, or after a `v`, or a date, or at the end: `1.proto`,
 //! `0003-add-note.binpb`, `order-v10.json`, `v1.4/`, `order-2024-03-01.proto`, `order-7.avsc`.
 
-use std::collections::BTreeMap;
-use std::path::Path;
-
-use crate::wording::simple_name;
-
 /// Returns the numbers of the version in a name without its extension, the most significant one
 /// first.
 pub fn of(stem: &str) -> Option<Vec<u64>> {
@@ -114,53 +109,6 @@ fn notation(stem: &str) -> Notation {
         }
         _ => Notation::Number,
     }
-}
-
-/// The folders around a file without those that are only a version, such as `v7` or `7/1`, and the numbers of these.
-fn of_folders(file: &Path) -> (Vec<&str>, Vec<u64>) {
-    let (mut layout, mut version) = (Vec::new(), Vec::new());
-    for name in file
-        .parent()
-        .into_iter()
-        .flatten()
-        .filter_map(|name| name.to_str())
-    {
-        let parts = name
-            .strip_prefix(['v', 'V'])
-            .unwrap_or(name)
-            .split(SEPARATORS);
-        match parts.map(str::parse::<u64>).collect::<Result<Vec<_>, _>>() {
-            Ok(numbers) => version.extend(numbers),
-            Err(_) => layout.push(name),
-        }
-    }
-    (layout, version)
-}
-
-/// The path of an Avro schema, and its full name.
-type NamedAvroPath<'f> = (&'f Path, Option<&'f str>);
-
-/// The same Avro schema in lower version folders, oldest first: `v7/order.avsc` for `v8/order.avsc`, or `7/0/…` for `7/1/…`.
-/// Folders often have their version in the namespace, too, so in the same place, the simple name
-/// or the name of the file is enough.
-pub fn lower_versions<'f, T>(
-    (path, name): NamedAvroPath<'_>,
-    files: impl Iterator<Item = (NamedAvroPath<'f>, T)>,
-) -> Vec<T> {
-    let ((layout, own), mut best) = (of_folders(path), BTreeMap::new());
-    for ((file, other), found) in files.take_while(|_| !own.is_empty()) {
-        let ((other_layout, version), names) = (of_folders(file), name.zip(other));
-        let is_beside = other_layout == layout;
-        let likeness = [
-            names.is_some_and(|(one, other)| one == other && (is_beside || !version.is_empty())),
-            is_beside && names.is_some_and(|(one, other)| simple_name(one) == simple_name(other)),
-            is_beside && file.file_name() == path.file_name(),
-        ];
-        if version < own && likeness > best.get(&version).map_or([false; 3], |(known, _)| *known) {
-            best.insert(version, (likeness, found));
-        }
-    }
-    best.into_values().map(|(_, found)| found).collect()
 }
 
 /// What is between the numbers of a version, or between a date and its time.

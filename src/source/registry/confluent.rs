@@ -333,7 +333,7 @@ impl ConfluentSubject<'_> {
         proposed: Option<&Input>,
     ) -> Result<History> {
         let working_directory = Path::new("");
-        let resolver = ImportResolver::new(self.context, &FileTree::DISK, working_directory)?;
+        let resolver = ImportResolver::new(self.context, &FileTree::Disk, working_directory)?;
         let built_in = proposed.map(built_in_files).unwrap_or_default();
         history::of_subject(versions, responses, &built_in, self.origin, &resolver)
     }

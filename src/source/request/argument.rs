@@ -4,24 +4,24 @@
 use std::fmt;
 use std::path::{Component, Path, PathBuf};
 use std::str::FromStr;
-use std::sync::Arc;
 
 use itertools::Itertools;
 
 use super::locator::Locator;
 use crate::model::Origin;
+use crate::source::system::MemoryFiles;
 
 /// Where to read a schema, or several versions of one.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Source {
     /// Standard input, which can be read once: `-`.
     Stdin,
-    /// A file in memory.
-    Text {
-        /// What messages call it. Its extension helps to detect the type.
-        name: String,
-        /// Its content.
-        bytes: Arc<[u8]>,
+    /// A file or directory in memory. See [`Self::text`] and [`Self::directory`].
+    Memory {
+        /// All files that it consists of, or can import.
+        files: MemoryFiles,
+        /// Its path among them.
+        path: PathBuf,
     },
     /// A file or directory. A directory is one schema if it is proposed. Otherwise, it contains numbered versions.
     Path(PathBuf),
@@ -68,12 +68,31 @@ pub enum GitPath {
 }
 
 impl Source {
-    /// A file in memory.
-    pub fn text(name: impl Into<String>, bytes: impl Into<Vec<u8>>) -> Self {
-        Self::Text {
-            name: name.into(),
-            bytes: bytes.into().into(),
-        }
+    /// A file in memory. Messages call it `name`, whose extension helps to detect the type.
+    ///
+    /// It can only import the well-known files, and those in [`Inputs::proto_paths`].
+    ///
+    /// [`Inputs::proto_paths`]: super::Inputs::proto_paths
+    pub fn text(name: impl Into<PathBuf>, bytes: impl Into<Vec<u8>>) -> Self {
+        let path = name.into();
+        let files = MemoryFiles::new([(path.clone(), bytes.into())]);
+        Self::Memory { files, path }
+    }
+
+    /// A directory in memory that is one version. Messages call it `name`.
+    ///
+    /// `files` has the path from the directory to each file, and its content. They can import each
+    /// other, the well-known files, and those in [`Inputs::proto_paths`].
+    ///
+    /// [`Inputs::proto_paths`]: super::Inputs::proto_paths
+    pub fn directory<P: AsRef<Path>, B: Into<Vec<u8>>>(
+        name: impl Into<PathBuf>,
+        files: impl IntoIterator<Item = (P, B)>,
+    ) -> Self {
+        let path = name.into();
+        let files = files.into_iter();
+        let files = MemoryFiles::new(files.map(|(file, bytes)| (path.join(file), bytes.into())));
+        Self::Memory { files, path }
     }
 
     /// The file or directory, if it is read from disk.
@@ -178,8 +197,7 @@ impl Source {
     pub(crate) fn origin(&self) -> Origin {
         match self {
             Self::Stdin => Origin::Stdin,
-            Self::Text { name, .. } => Origin::Path(name.clone()),
-            Self::Path(path) | Self::Tree(path) => Origin::from(&**path),
+            Self::Path(path) | Self::Tree(path) | Self::Memory { path, .. } => Origin::from(&**path),
             Self::Git { revision, path, .. } => revision.origin(path.iter().join("")),
             Self::Registry(locator) => locator.origin(),
         }

@@ -1,4 +1,5 @@
-//! The files on disk, in a commit or in the git index. [`FileTree`] gives them one interface.
+//! The files on disk, in memory, in a commit or in the git index. [`FileTree`] gives them one
+//! interface.
 //!
 //! `git` has all that runs git, and `confinement` keeps a pull request from reaching the files
 //! around its repository.
@@ -10,7 +11,7 @@ mod file_tree;
 
 pub use confinement::{conceal, refuse_escaping_links, refuse_links_to_secrets};
 pub use file_index::{FileIndex, directories};
-pub use file_tree::{Child, FileTree};
+pub use file_tree::{Child, FileTree, FileTreeId};
 pub use git::{
     BranchTip, ChangedFile, ChangedPath, CheckedRevision, ComparisonBase, LocatedPath,
     LoggedCommit, OtherBranches, Repositories, Repository, Snapshot, TrackedPath,

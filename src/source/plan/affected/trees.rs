@@ -7,11 +7,11 @@ use foldhash::HashSet;
 
 use crate::model::{OldNew, Result};
 use crate::source::imports::LoadContext;
-use crate::source::read::directory;
+use crate::source::read::{directory, proposed};
 use crate::source::request::Source;
 use crate::source::tree::{ChangedPath, FileTree, Repository, TrackedPath};
 
-/// A directory on disk, in a commit or in the index.
+/// A directory in any tree.
 pub(super) struct TreeDirectory {
     pub(super) tree: FileTree,
     pub(super) path: PathBuf,
@@ -28,7 +28,7 @@ impl TreeDirectory {
         Ok(Some(Self { tree, path }))
     }
 
-    /// Returns the repository of its commit or index, or `None` if it is on disk.
+    /// Returns the repository of its commit or index, if it is in git.
     pub(super) fn repository(&self) -> Option<&Rc<Repository>> {
         Some(&self.tree.snapshot()?.repository)
     }
@@ -59,13 +59,9 @@ pub(super) fn find(
 }
 
 fn proposed_directory(context: &LoadContext<'_>, source: &Source) -> Result<Option<TreeDirectory>> {
-    match source {
-        Source::Path(path) | Source::Tree(path) => TreeDirectory::new(FileTree::DISK, path),
-        Source::Git { .. } => {
-            let tracked = TrackedPath::find(source, &context.repositories)?;
-            TreeDirectory::new(FileTree(tracked.snapshot), &tracked.path)
-        }
-        Source::Stdin | Source::Text { .. } | Source::Registry(_) => Ok(None),
+    match proposed::locate(context, source)? {
+        Some((tree, path)) => TreeDirectory::new(tree, &path),
+        None => Ok(None),
     }
 }
 
@@ -96,7 +92,7 @@ fn existing_directory(
         Some(_) => vec![tracked.path],
         None => tracked.old_paths(&snapshots)?,
     };
-    TreeDirectory::new(FileTree(Some(snapshot.clone())), &old_paths[0])
+    TreeDirectory::new(FileTree::Git(snapshot.clone()), &old_paths[0])
 }
 
 /// What git knows about the differences between two directories.
@@ -118,11 +114,13 @@ impl GitChanges {
         let Some(old) = old.tree.snapshot() else {
             return Ok(Self::Unknown);
         };
-        let new_repository = if let Some(repository) = new.repository() {
-            Some(Rc::clone(repository))
-        } else {
-            let located = context.repositories.try_locate(&new.path)?;
-            located.map(|located| located.repository)
+        let new_repository = match &new.tree {
+            FileTree::Git(snapshot) => Some(Rc::clone(&snapshot.repository)),
+            FileTree::Disk => {
+                let located = context.repositories.try_locate(&new.path)?;
+                located.map(|located| located.repository)
+            }
+            FileTree::Memory(_) => None,
         };
         if !new_repository.is_some_and(|new| Rc::ptr_eq(&new, &old.repository)) {
             return Ok(Self::Unknown);

@@ -43,5 +43,5 @@ pub use changes::ChangedPath;
 pub use discovery::{LocatedPath, Repositories};
 pub use log::{ChangedFile, LoggedCommit};
 pub use repository::Repository;
-pub use snapshot::Snapshot;
+pub use snapshot::{Snapshot, SnapshotId};
 pub use tracked::TrackedPath;

@@ -7,6 +7,7 @@ use std::mem;
 use std::path::{Component, Path, PathBuf};
 use std::rc::Rc;
 
+use super::discovery::Repositories;
 use super::objects::{EntryKind, Folder, INDEX_ID, TreeEntry};
 use super::repository::Repository;
 use crate::model::{ErrorKind, InputError, Origin, Result};
@@ -26,6 +27,26 @@ pub struct Snapshot {
     pub name: Rc<str>,
     /// The id of the top folder.
     root: Rc<str>,
+}
+
+/// Names a [`Snapshot`] without keeping its repository open, so that it can pass between threads.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct SnapshotId {
+    /// The directory of the repository.
+    directory: PathBuf,
+    name: String,
+    root: String,
+}
+
+impl SnapshotId {
+    /// Opens the snapshot again.
+    pub fn open(&self, repositories: &Repositories) -> Result<Snapshot> {
+        let repository = repositories.open(&self.directory)?;
+        if self.root == INDEX_ID {
+            return Snapshot::of_index(&repository);
+        }
+        Ok(Snapshot::of_tree(&repository, &self.name, &self.root))
+    }
 }
 
 /// What a path leads to after all symbolic links were followed.
@@ -49,6 +70,15 @@ impl Snapshot {
     pub fn of_index(repository: &Rc<Repository>) -> Result<Self> {
         repository.load_index()?;
         Ok(Self::of_tree(repository, "the index", INDEX_ID))
+    }
+
+    /// Returns what another thread needs to open this snapshot.
+    pub fn id(&self) -> SnapshotId {
+        SnapshotId {
+            directory: self.repository.directory().to_owned(),
+            name: self.name.to_string(),
+            root: self.root.to_string(),
+        }
     }
 
     pub fn is_index(&self) -> bool {

@@ -1,0 +1,177 @@
+//! Summarizes the text of a schema, without the other texts that it needs.
+//!
+//! A repository can have thousands of schemas, of which few change. Their outlines are enough to
+//! tell which types did, wherever these are defined and however they are formatted.
+
+use std::collections::BTreeMap;
+use std::hash::{BuildHasher, DefaultHasher, Hash, Hasher, RandomState};
+use std::mem;
+use std::sync::LazyLock;
+
+use itertools::Itertools;
+
+use super::link::UnlinkedSchema;
+use super::{AvroNames, parser};
+use crate::avro::json::JsonMember;
+use crate::avro::schema::{AvroField, AvroKind, AvroSchema, AvroType, TypeId};
+
+/// The key of all digests. It is random, so that nobody can craft a change that keeps its digest.
+static DIGEST_KEY: LazyLock<RandomState> = LazyLock::new(RandomState::new);
+
+/// What the text of a schema defines and uses.
+#[derive(Debug)]
+pub struct AvroOutline {
+    /// The names that connect it with other texts.
+    pub names: AvroNames,
+    /// Whether its top level only defines named types: one, or a union of them.
+    pub is_named: bool,
+    /// Its top level.
+    pub whole: AvroShape,
+    /// All named types that it defines, including nested ones, by their full names.
+    pub types: BTreeMap<String, AvroShape>,
+}
+
+/// A type, down to the names of the named types in it.
+#[derive(Debug)]
+pub struct AvroShape {
+    /// Differs if anything about the type does. It only has a meaning within this process.
+    pub digest: u64,
+    /// The full names of the types in it, whether it defines them or refers to them.
+    pub uses: Vec<String>,
+}
+
+impl AvroOutline {
+    /// Outlines a text. One that is no schema has no names, and the digest of its bytes.
+    pub fn new(text: &[u8]) -> Self {
+        let Ok(unlinked) = parser::parse_unlinked(&[text]) else {
+            return Self {
+                names: AvroNames::default(),
+                is_named: false,
+                whole: AvroShape {
+                    digest: DIGEST_KEY.hash_one(text),
+                    uses: Vec::new(),
+                },
+                types: BTreeMap::new(),
+            };
+        };
+        let UnlinkedSchema {
+            schema,
+            definitions,
+        } = &unlinked;
+
+        let mut types = BTreeMap::new();
+        for (name, &id) in definitions {
+            let mut builder = ShapeBuilder::new(schema);
+            builder.add_definition(id);
+            types.insert(name.to_string(), builder.finish());
+        }
+        let mut whole = ShapeBuilder::new(schema);
+        whole.add_use(schema.root);
+
+        let names = AvroNames::of(&unlinked);
+        let top_level_count = schema.types[schema.root].kind.members().len().max(1);
+        Self {
+            is_named: names.defined.iter().unique().count() == top_level_count,
+            names,
+            whole: whole.finish(),
+            types,
+        }
+    }
+}
+
+/// Collects an [`AvroShape`]. It recurses no deeper than the JSON is nested, which is limited.
+struct ShapeBuilder<'a> {
+    schema: &'a AvroSchema,
+    hasher: DefaultHasher,
+    uses: Vec<&'a str>,
+}
+
+impl<'a> ShapeBuilder<'a> {
+    fn new(schema: &'a AvroSchema) -> Self {
+        Self {
+            schema,
+            hasher: DIGEST_KEY.build_hasher(),
+            uses: Vec::new(),
+        }
+    }
+
+    fn finish(self) -> AvroShape {
+        AvroShape {
+            digest: self.hasher.finish(),
+            uses: self.uses.into_iter().unique().map(str::to_owned).collect(),
+        }
+    }
+
+    /// Adds the name of a type or, if it has none, its definition.
+    fn add_use(&mut self, id: TypeId) {
+        let avro_type = &self.schema.types[id];
+        let name = match &avro_type.kind {
+            AvroKind::Reference(name) => Some(&**name),
+            _ => avro_type.full_name(),
+        };
+
+        self.add(name);
+        match name {
+            Some(name) => self.uses.push(name),
+            None => self.add_definition(id),
+        }
+    }
+
+    fn add_definition(&mut self, id: TypeId) {
+        // There is no `..`, so that a new attribute does not compile until it is part of the digest.
+        let AvroType {
+            offset: _,
+            properties,
+            remarks,
+            is_error,
+            name,
+            kind,
+        } = &self.schema.types[id];
+
+        self.add(name.as_ref().map(|name| (&name.full, &name.aliases)));
+        self.add(is_error);
+        self.add_members(properties);
+        self.add_members(remarks);
+
+        self.add(kind.keyword());
+        self.add(kind.fixed_size());
+        self.add(kind.symbols());
+        self.add(kind.default_symbol());
+        self.add(kind.parts().count());
+        for field in kind.fields() {
+            self.add_field(field);
+        }
+        for part in kind.parts() {
+            self.add_use(part);
+        }
+    }
+
+    /// Adds all of a field but its type, which is one of the parts of its record.
+    fn add_field(&mut self, field: &AvroField) {
+        let AvroField {
+            offset: _,
+            type_id: _,
+            name,
+            aliases,
+            default,
+            order,
+            properties,
+            remarks,
+        } = field;
+
+        self.add(name);
+        self.add(aliases);
+        self.add(default.as_ref().map(|default| default.value.to_string()));
+        self.add(mem::discriminant(order));
+        self.add_members(properties);
+        self.add_members(remarks);
+    }
+
+    fn add_members(&mut self, members: &[JsonMember]) {
+        self.add(members.iter().join(","));
+    }
+
+    fn add(&mut self, value: impl Hash) {
+        value.hash(&mut self.hasher);
+    }
+}

@@ -1,0 +1,79 @@
+//! Loads versions of which none is proposed, for `audit` and `inspect`.
+
+use std::mem;
+
+use super::avro;
+use super::existing::ExistingReader;
+use super::loaded::Loaded;
+use crate::model::{ErrorKind, InputError, Origin, Result, Strategy};
+use crate::source::history::{History, Input};
+use crate::source::imports::LoadContext;
+use crate::source::plan::avro::AvroInterest;
+use crate::source::read::proposed;
+use crate::source::request::{Inputs, Source};
+
+/// Loads the versions in [`Inputs::against`] for an audit. There, `git:REF` means the whole
+/// repository. Without a `strategy`, a live registry is asked for its own.
+pub fn load_history(inputs: &Inputs, strategy: Option<Strategy>) -> Loaded {
+    let context = LoadContext::new(inputs);
+    let mut history = ExistingReader::without_proposed(&context, strategy).read(&inputs.against);
+
+    // A topic without a schema is no mistake, and its audit says so.
+    if let [only @ Source::Registry(_)] = &inputs.against[..]
+        && history.versions.is_empty()
+    {
+        history.versions.push(Input::empty(only.origin()));
+    }
+
+    let mut loaded = Loaded::new(inputs);
+    loaded.log = mem::take(&mut history.log);
+    loaded.record_files(&history);
+    if history.versions.is_empty() {
+        loaded.errors = why_no_versions(inputs, history);
+        return loaded;
+    }
+
+    let histories = refuse_several_topics(&history.versions)
+        .and_then(|()| avro::split(&context, history, AvroInterest::History));
+    match histories {
+        Ok(histories) => loaded.histories = histories,
+        Err(error) => loaded.errors.push(error),
+    }
+    loaded
+}
+
+/// Loads one schema, or all versions in the response of a registry. Returns at least one.
+pub fn load_all(source: &Source, inputs: &Inputs) -> Vec<Input> {
+    let history = proposed::read(&LoadContext::new(inputs), source, None);
+    if history.versions.is_empty() {
+        return vec![history.into_only(&source.origin())];
+    }
+    history.versions
+}
+
+/// Returns the errors of a history without versions. There is at least one.
+fn why_no_versions(inputs: &Inputs, history: History) -> Vec<InputError> {
+    if !history.errors.is_empty() {
+        return history.errors;
+    }
+
+    let origin = inputs.against.first().map_or(Origin::Stdin, Source::origin);
+    let message = "there is no version to audit";
+    let mut error = InputError::new(ErrorKind::NothingToCompare, &origin, message);
+    error.help = history.notices.into_iter().next();
+    vec![error]
+}
+
+/// Fails if the versions are from several topics, each of which starts with version 0.
+fn refuse_several_topics(versions: &[Input]) -> Result<()> {
+    let mut firsts = versions
+        .iter()
+        .filter(|input| input.names_root() && input.version.number == Some(0))
+        .map(|input| &input.version.origin);
+    let (Some(one), Some(other)) = (firsts.next(), firsts.next()) else {
+        return Ok(());
+    };
+
+    let message = format!("`{one}` and `{other}` both contain a version 0");
+    Err(InputError::new(ErrorKind::Usage, other, message).help("name one topic at a time"))
+}

@@ -1,0 +1,378 @@
+//! Reads the Avro types that the plan chooses, and makes a history of each.
+//!
+//! [`split`] starts from versions that were read, of which some are directories. [`in_git`] starts
+//! from a path and its commits, so that it also finds the types that were moved there.
+
+use std::path::{Path, PathBuf};
+use std::rc::Rc;
+use std::sync::Arc;
+
+use foldhash::{HashMap, HashSet};
+
+use crate::model::{ErrorKind, InputError, Origin, Result, StatedClaim, Version};
+use crate::protobuf::is_test_or_third_party;
+use crate::protobuf::rules::{added, message_removed};
+use crate::source::history::{Content, History, Input};
+use crate::source::imports::{IndexedPath, LoadContext};
+use crate::source::plan::FollowedPath;
+use crate::source::plan::avro::{
+    self, AvroContents, AvroDefinition, AvroInterest, AvroScope, AvroUnit,
+};
+use crate::source::read::indexed_avro_file;
+use crate::source::rules::file_skipped;
+use crate::source::system::{is_avro, with_slashes};
+
+/// How many types and members may be copied out of the files that define several types. Each type
+/// gets those that it uses, which takes quadratic memory for a long chain.
+const MAX_EXTRACTED_SIZE: usize = 5_000_000;
+
+/// The result of pairing.
+#[derive(Default)]
+pub struct AvroHistories {
+    /// One for each type that is compared, or is new.
+    pub histories: Vec<History>,
+    /// The changes that belong to none of them, such as a removed type.
+    pub claims: Vec<StatedClaim>,
+}
+
+/// Pairs the types at a path in git with those in its commits, wherever they were.
+pub fn in_git(
+    context: &LoadContext<'_>,
+    followed: &FollowedPath,
+    interest: AvroInterest,
+) -> Result<AvroHistories> {
+    let FollowedPath { new, snapshots, .. } = followed;
+    if interest == AvroInterest::Changes && !has_changed_files(context, followed)? {
+        return Ok(AvroHistories::default());
+    }
+
+    let mut contents = Vec::new();
+    let mut versions = Vec::new();
+    for snapshot in snapshots.iter().map(Some).chain([new.snapshot.as_ref()]) {
+        contents.push(AvroContents::Files(AvroScope {
+            index: context.avro_in_git(&new.repository, snapshot)?,
+            paired: PathBuf::new(),
+            checked: Some(new.path.clone()),
+        }));
+        versions.push(Input::empty(match snapshot {
+            Some(snapshot) => snapshot.origin(&new.path),
+            None => new.repository.origin_on_disk(&new.path),
+        }));
+    }
+
+    let mut found = AvroLoader::new(context, &versions, &contents, interest).load()?;
+    // The commits are no versions of the history that gets these claims.
+    for claim in &mut found.claims {
+        claim.site.existing = None;
+    }
+    Ok(found)
+}
+
+/// Whether any `.avsc` file of the repository differs from that in one of the commits.
+fn has_changed_files(context: &LoadContext<'_>, followed: &FollowedPath) -> Result<bool> {
+    let max_size = context.inputs.max_size;
+    for old in &followed.snapshots {
+        let differing = followed.new.differing_files(old, max_size, |file| is_avro(file))?;
+        if !differing.is_empty() {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
+/// Splits a history with directories into one for their Protobuf sources, and one for each type.
+pub fn split(
+    context: &LoadContext<'_>,
+    mut history: History,
+    interest: AvroInterest,
+) -> Result<Vec<History>> {
+    if history.versions.iter().all(|input| input.avro.is_none()) {
+        return Ok(vec![history]);
+    }
+    let is_one_file =
+        interest == AvroInterest::Changes && history.versions.last().is_some_and(Input::names_root);
+    let interest = if is_one_file {
+        AvroInterest::NamedFile
+    } else {
+        interest
+    };
+
+    let mut contents = Vec::new();
+    for input in &history.versions {
+        contents.push(contents_of(context, input, interest)?);
+    }
+    if let Some(versions) = read_as_one_schema(context, &history.versions, &contents) {
+        return Ok(vec![History {
+            versions,
+            ..history
+        }]);
+    }
+
+    let AvroHistories {
+        mut histories,
+        claims,
+    } = AvroLoader::new(context, &history.versions, &contents, interest).load()?;
+    for of_type in &mut histories {
+        of_type.compared_with.clone_from(&history.compared_with);
+    }
+
+    history.changes.extend(claims);
+    for input in &mut history.versions {
+        if input.has_only_avro_files() || input.is_avro() {
+            *input = input.emptied();
+        }
+    }
+    if histories.is_empty() || has_more_than_avro(&history, interest) {
+        histories.insert(0, history);
+    }
+    Ok(histories)
+}
+
+fn contents_of(
+    context: &LoadContext<'_>,
+    input: &Input,
+    interest: AvroInterest,
+) -> Result<AvroContents> {
+    if input.is_avro() {
+        let name = input.roots().pop();
+        return Ok(AvroContents::Schema { name });
+    }
+    let Some(directory) = &input.avro else {
+        return Ok(AvroContents::Nothing);
+    };
+
+    let IndexedPath { index, path: paired } = context.avro_around(directory)?;
+    let checked = match interest {
+        AvroInterest::NamedFile => None,
+        AvroInterest::Changes | AvroInterest::History => Some(paired.clone()),
+    };
+    Ok(AvroContents::Files(AvroScope {
+        index,
+        paired,
+        checked,
+    }))
+}
+
+/// If each directory has only one schema, returns these as the versions, whatever their names are.
+fn read_as_one_schema(
+    context: &LoadContext<'_>,
+    inputs: &[Input],
+    contents: &[AvroContents],
+) -> Option<Vec<Input>> {
+    let has_named_file = inputs.iter().any(Input::is_avro);
+
+    let mut only_files = Vec::new();
+    for (input, contents) in inputs.iter().zip(contents) {
+        let (Some(directory), AvroContents::Files(scope)) = (&input.avro, contents) else {
+            only_files.push(None);
+            continue;
+        };
+        let [name] = &directory.names[..] else {
+            return None;
+        };
+        let file = scope.paired.join(name);
+        let is_list = scope.index.files.get(&file)?.names.defined.len() > 1;
+        let is_one_schema = input.has_only_avro_files() && (has_named_file || !is_list);
+        if !is_one_schema || context.inputs.excludes_path(name) {
+            return None;
+        }
+        let index = Rc::clone(&scope.index);
+        only_files.push(Some(IndexedPath { index, path: file }));
+    }
+
+    let mut versions = Vec::new();
+    for (input, only_file) in inputs.iter().zip(only_files) {
+        versions.push(match only_file {
+            Some(file) => indexed_avro_file(context, &file, input.version.number),
+            None => input.clone(),
+        });
+    }
+    Some(versions)
+}
+
+/// Whether there is anything to say about a history from which the Avro schemas were taken.
+fn has_more_than_avro(history: &History, interest: AvroInterest) -> bool {
+    if !history.changes.is_empty() || !history.errors.is_empty() {
+        return true;
+    }
+    history.versions.iter().any(|input| match input.files() {
+        Some(files) => interest != AvroInterest::NamedFile && !files.own_files().is_empty(),
+        None => true,
+    })
+}
+
+/// Reads the types that are compared.
+struct AvroLoader<'a> {
+    context: &'a LoadContext<'a>,
+    /// The versions that have the types. There is at least one.
+    versions: &'a [Input],
+    contents: &'a [AvroContents],
+    interest: AvroInterest,
+    /// The files that were read, by the position of their version and their path in its index.
+    files: HashMap<(usize, PathBuf), Input>,
+    /// The total size of the types that were copied out of those.
+    extracted_size: usize,
+    found: AvroHistories,
+}
+
+impl<'a> AvroLoader<'a> {
+    fn new(
+        context: &'a LoadContext<'a>,
+        versions: &'a [Input],
+        contents: &'a [AvroContents],
+        interest: AvroInterest,
+    ) -> Self {
+        Self {
+            context,
+            versions,
+            contents,
+            interest,
+            files: HashMap::default(),
+            extracted_size: 0,
+            found: AvroHistories::default(),
+        }
+    }
+
+    fn load(mut self) -> Result<AvroHistories> {
+        let last = self.versions.len() - 1;
+        let units = avro::list_units(self.contents, self.context.inputs);
+        let plan = avro::plan(&units, last, self.interest, &self.versions[last].version.origin)?;
+
+        for unit in plan.removed {
+            let name = unit.element();
+            let description = message_removed::describe_removed("schema", &name);
+            let claim = StatedClaim::stated(&message_removed::RULE, name, description);
+            let claim = claim.in_file(&self.origin(unit));
+            self.found.claims.push(claim.against(self.version(unit.version)));
+        }
+
+        // In a check, a new type has a history of its own, which says that it is new.
+        let mut new_ids = HashSet::default();
+        for unit in plan.added {
+            if self.interest == AvroInterest::History {
+                let claim = self.added(unit).against(self.version(unit.version - 1));
+                self.found.claims.push(claim);
+            } else {
+                new_ids.insert(unit.id);
+            }
+        }
+
+        for chain in &plan.chains {
+            let mut history = History::default();
+            if new_ids.contains(&chain[0].id) {
+                history.changes.push(self.added(chain[0]));
+                history.may_be_first = true;
+            }
+            self.add_chain(chain, history)?;
+        }
+        Ok(self.found)
+    }
+
+    /// Reads the versions of a type into its `history`, and adds that if it has something to say.
+    fn add_chain(&mut self, chain: &[&AvroUnit<'_>], mut history: History) -> Result<()> {
+        let Some((newest, older)) = chain.split_last() else {
+            return Ok(());
+        };
+        let file = with_slashes(newest.path);
+
+        let proposed = self.read(newest)?;
+        if let Some(error) = proposed.error_of_kind(ErrorKind::InvalidSchema)
+            && self.is_test_or_third_party(newest)
+        {
+            // One file may have many types.
+            let is_reported = |claim: &StatedClaim| claim.element == file;
+            if !self.found.claims.last().is_some_and(is_reported) {
+                self.found.claims.push(file_skipped::has_errors(&file, error));
+            }
+            return Ok(());
+        }
+
+        for unit in older {
+            let input = self.read(unit)?;
+            match input.error_of_kind(ErrorKind::InvalidSchema) {
+                // An old version cannot be corrected any more.
+                Some(error) if self.interest != AvroInterest::History => {
+                    history.changes.push(file_skipped::had_errors(&file, error));
+                    history.may_be_first = true;
+                }
+                _ => history.versions.push(input),
+            }
+        }
+
+        let is_asked = self.interest == AvroInterest::NamedFile || !history.changes.is_empty();
+        if is_asked || !older.is_empty() || proposed.content.is_err() {
+            history.versions.push(proposed);
+            self.found.histories.push(history);
+        }
+        Ok(())
+    }
+
+    /// Reads the schema that has a unit at its top level.
+    fn read(&mut self, unit: &AvroUnit<'_>) -> Result<Input> {
+        let Some(AvroDefinition { index, file, .. }) = unit.definition else {
+            return Ok(self.versions[unit.version].clone());
+        };
+        let number = self.versions[unit.version].version.number;
+        let indexed = IndexedPath {
+            index: Rc::clone(index),
+            path: file.to_owned(),
+        };
+        let whole_file = self
+            .files
+            .entry((unit.version, file.to_owned()))
+            .or_insert_with(|| indexed_avro_file(self.context, &indexed, number));
+
+        let (Some(name), Some(document)) = (unit.name, whole_file.avro_document()) else {
+            return Ok(whole_file.clone());
+        };
+        if document.name() == Some(name) {
+            return Ok(whole_file.clone());
+        }
+        let Some(extracted) = document.with_root(name) else {
+            return Ok(whole_file.clone());
+        };
+
+        // Finding the type takes time, too, however small it is.
+        self.extracted_size += extracted.schema().map_or(0, |schema| schema.size());
+        self.extracted_size += index.files[file].types.len() / 100;
+        if self.extracted_size > MAX_EXTRACTED_SIZE {
+            let message = "too many Avro types in one file use each other";
+            let error = InputError::new(ErrorKind::TooLarge, &whole_file.version.origin, message);
+            return Err(error.help("name the file, to compare it as one schema"));
+        }
+        let content = Content::Avro(Arc::new(extracted));
+        Ok(Input::new(Arc::clone(&whole_file.version), Ok(content)))
+    }
+
+    /// Whether a unit is in such a directory below the one that the user asks about.
+    fn is_test_or_third_party(&self, unit: &AvroUnit<'_>) -> bool {
+        let (AvroContents::Files(scope), Some(definition)) =
+            (&self.contents[unit.version], unit.definition)
+        else {
+            return false;
+        };
+        let checked = scope.checked.as_deref().unwrap_or(Path::new(""));
+        let path = definition.file.strip_prefix(checked).unwrap_or(unit.path);
+        is_test_or_third_party(&with_slashes(path), unit.name.unwrap_or_default())
+    }
+
+    fn added(&self, unit: &AvroUnit<'_>) -> StatedClaim {
+        let name = unit.element();
+        let description = added::describe("schema", &name);
+        StatedClaim::stated(&added::RULE, name, description).in_file(&self.origin(unit))
+    }
+
+    /// Returns the file that findings about a unit point to.
+    fn origin(&self, unit: &AvroUnit<'_>) -> Origin {
+        let Some(AvroDefinition { index, file, .. }) = unit.definition else {
+            return self.versions[unit.version].version.origin.clone();
+        };
+        let (tree, path) = index.locate(file);
+        tree.editable(&path)
+    }
+
+    fn version(&self, position: usize) -> Option<Arc<Version>> {
+        let input = self.versions.get(position)?;
+        Some(Arc::clone(&input.version))
+    }
+}

@@ -1,0 +1,230 @@
+//! Reads one version from each commit of a revision.
+//!
+//! Old commits cannot be corrected any more. So it is no error if they lack the schema, or have an
+//! invalid one, unless the user asked for exactly that version.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use crate::model::{ErrorKind, InputError, OldNew, Result};
+use crate::source::history::{History, Input};
+use crate::source::imports::LoadContext;
+use crate::source::read::directory::PathKind;
+use crate::source::read::{ChosenFiles, Reader};
+use crate::source::request::Revision;
+use crate::source::rules::file_skipped;
+use crate::source::tree::{FileTree, Snapshot, TrackedPath};
+use crate::wording;
+
+/// Reads a path from several commits.
+pub(super) struct CommitReader<'a> {
+    pub(super) context: &'a LoadContext<'a>,
+    /// What names the commits.
+    pub(super) revision: &'a Revision,
+    pub(super) tracked: &'a TrackedPath,
+    pub(super) choice: PathChoice,
+    pub(super) kind: PathKind,
+    /// The sources that have to be read, unless all have to.
+    pub(super) chosen: Option<&'a ChosenFiles>,
+    /// What was read so far.
+    pub(super) history: History,
+}
+
+/// Who chose the path that is read.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum PathChoice {
+    /// The user, with `git:REF:PATH`.
+    Named,
+    /// It is that of the proposed schema, which may have been moved, or may be new.
+    Followed,
+}
+
+/// Where a commit is among those of its revision.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum CommitAge {
+    Earlier,
+    Latest,
+}
+
+impl CommitReader<'_> {
+    /// Reads the commits, oldest first. Those that lack the path are skipped.
+    pub(super) fn read(mut self, snapshots: &[Snapshot]) -> Result<History> {
+        let paths = match self.choice {
+            PathChoice::Named => vec![self.tracked.path.clone(); snapshots.len()],
+            PathChoice::Followed => self.tracked.old_paths(snapshots)?,
+        };
+        match snapshots.last() {
+            Some(latest) if self.choice == PathChoice::Followed => self.note_surprises(latest)?,
+            Some(_) => {}
+            None => self.history.may_be_first = true,
+        }
+
+        let mut lacking = Vec::new();
+        for (index, (snapshot, path)) in snapshots.iter().zip(&paths).enumerate() {
+            let origin = snapshot.origin(path);
+            match snapshot.contains(path) {
+                Ok(true) => {
+                    if !self.may_have_outdated_path() {
+                        lacking.clear();
+                    }
+                    self.read_commit(snapshots, index, path)?;
+                }
+                Ok(false) => {
+                    self.history.skip(origin.argument(), "does not exist there");
+                    lacking.push(snapshot);
+                }
+                Err(error) => self.history.versions.push(Input::unreadable(origin, error)),
+            }
+        }
+
+        self.note_lacking(&lacking)?;
+        Ok(self.history)
+    }
+
+    /// Notes why a comparison with the `latest` commit may not be what the user wants.
+    fn note_surprises(&mut self, latest: &Snapshot) -> Result<()> {
+        let tracked = self.tracked;
+        let notices = &mut self.history.notices;
+        notices.extend(tracked.notice_if_compared_with_itself(self.revision, latest)?);
+        notices.extend(tracked.notice_if_moved_into(latest)?);
+        Ok(())
+    }
+
+    /// Whether it is worth a notice that early commits lack the path. Before a schema was added,
+    /// that is normal. But a path that the user named may be wrong for old releases.
+    fn may_have_outdated_path(&self) -> bool {
+        self.choice == PathChoice::Named && matches!(self.revision, Revision::Tags { .. })
+    }
+
+    /// Reads the commit with this `index`, which has the schema at `path`.
+    fn read_commit(&mut self, snapshots: &[Snapshot], index: usize, path: &Path) -> Result<()> {
+        let snapshot = &snapshots[index];
+        if path != self.tracked.path {
+            self.history.notices.push(format!(
+                "`{}` was moved: comparing with `{}`",
+                self.tracked.path.display(),
+                snapshot.origin(path).argument()
+            ));
+        }
+        if let Some(old) = snapshots[..index].last() {
+            self.add_changed_submodules(OldNew { old, new: snapshot }, path)?;
+        }
+
+        let age = if index + 1 == snapshots.len() {
+            CommitAge::Latest
+        } else {
+            CommitAge::Earlier
+        };
+        let reader = Reader::new(self.context, FileTree::Git(snapshot.clone()), self.chosen);
+        self.add(reader.schema(path, self.kind), age);
+        Ok(())
+    }
+
+    /// Adds the submodules that changed between the last version that was read and the next commit.
+    fn add_changed_submodules(&mut self, commits: OldNew<&Snapshot>, path: &Path) -> Result<()> {
+        let Some(last) = self.history.versions.last() else {
+            return Ok(());
+        };
+        if !commits.old.exists(Path::new(".gitmodules"))? {
+            return Ok(());
+        }
+
+        let mut next = self.tracked.clone();
+        next.path = path.to_owned();
+        next.snapshot = Some(commits.new.clone());
+        let files = last.files().cloned().unwrap_or_default();
+        let LoadContext {
+            inputs,
+            repositories,
+            ..
+        } = self.context;
+
+        for claim in next.changed_submodules_and_links(commits.old, &files, inputs, repositories)? {
+            let existing = Some(Arc::clone(&last.version));
+            self.history.changes.push(claim.against(existing));
+        }
+        Ok(())
+    }
+
+    /// Adds what was read from one commit.
+    fn add(&mut self, read: History, age: CommitAge) {
+        let is_followed = self.choice == PathChoice::Followed;
+        let [input] = &read.versions[..] else {
+            return self.history.append(read);
+        };
+
+        if input.error_of_kind(ErrorKind::NoSchema).is_some() {
+            if !self.history.versions.is_empty() {
+                return self.history.versions.push(input.emptied());
+            }
+            if is_followed {
+                return self.skip_before_first_schema(input, age);
+            }
+        }
+        if let Some(error) = input.error_of_kind(ErrorKind::InvalidSchema)
+            && (is_followed || age == CommitAge::Earlier)
+        {
+            return self.skip_invalid(input, error, age);
+        }
+        self.history.append(read);
+    }
+
+    /// Leaves out a commit from before the first schema was added.
+    fn skip_before_first_schema(&mut self, input: &Input, age: CommitAge) {
+        self.history.may_be_first = true;
+        let name = input.version.origin.argument();
+        self.history.skip(name, "has no schemas");
+
+        if age == CommitAge::Latest {
+            let revision = self.revision;
+            let notice = format!("all schemas are new: there are none in `git:{revision}`");
+            self.history.notices.push(notice);
+        }
+    }
+
+    /// Leaves out a version that has an `error`, and reports that.
+    fn skip_invalid(&mut self, input: &Input, error: &InputError, age: CommitAge) {
+        let file = match &error.location {
+            Some(location) => &location.file,
+            None => &input.version.origin,
+        };
+        let claim = file_skipped::had_errors(file.path(), error);
+
+        match age {
+            CommitAge::Earlier => {
+                let existing = Some(Arc::clone(&input.version));
+                self.history.changes.push(claim.against(existing));
+            }
+            CommitAge::Latest => {
+                self.history.may_be_first = true;
+                self.history.changes.push(claim);
+            }
+        }
+    }
+
+    /// Says which commits lack the path. Fails if the user named it, and no commit has it.
+    fn note_lacking(&mut self, lacking: &[&Snapshot]) -> Result<()> {
+        let Some(last) = lacking.last() else {
+            return Ok(());
+        };
+        let path = self.tracked.path.display();
+
+        if !self.history.versions.is_empty() {
+            let names = wording::list(lacking.iter().map(|snapshot| &snapshot.name));
+            let notice = format!("not compared with {names}, where `{path}` does not exist");
+            self.history.notices.push(notice);
+            return Ok(());
+        }
+        if self.choice == PathChoice::Named {
+            return Err(last.missing(&self.tracked.path));
+        }
+
+        self.history.may_be_first = true;
+        self.history.notices.push(format!(
+            "`{path}` is new: it does not exist in {}; \
+             if it was moved, name its old path: `--against git:{}:OLD-PATH`",
+            last.name, self.revision
+        ));
+        Ok(())
+    }
+}

@@ -1,0 +1,40 @@
+//! Everything that was read for one subject.
+
+use std::path::{Path, PathBuf};
+
+use crate::model::InputError;
+use crate::source::history::History;
+use crate::source::request::{Inputs, Source};
+
+/// Everything that was read for one subject.
+#[derive(Debug, Default)]
+pub struct Loaded {
+    /// One for each proposed schema. There may be none without an error: if no Avro schema was
+    /// edited, or if a hook runs in a repository without schemas.
+    pub histories: Vec<History>,
+    /// Errors that belong to no history.
+    pub errors: Vec<InputError>,
+    /// What was read and skipped, for `--verbose`.
+    pub log: Vec<String>,
+    /// The files and directories on disk that were read or tried, including imports.
+    pub files: Vec<PathBuf>,
+}
+
+impl Loaded {
+    /// Starts with nothing read. The files that the user named already count as inputs.
+    pub(super) fn new(inputs: &Inputs) -> Self {
+        let sources = inputs.proposed.iter().chain(&inputs.against);
+        let paths = sources.filter_map(Source::path).map(Path::to_owned);
+        Self {
+            files: paths.collect(),
+            ..Self::default()
+        }
+    }
+
+    /// Notes which files were read for a history.
+    pub(super) fn record_files(&mut self, history: &History) {
+        for input in &history.versions {
+            self.files.extend(input.paths());
+        }
+    }
+}

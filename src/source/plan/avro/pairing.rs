@@ -1,0 +1,230 @@
+//! Decides which units are versions of each other.
+//!
+//! The best evidence comes first, and each step only pairs what the earlier ones have left over.
+
+use std::cmp::Reverse;
+use std::hash::Hash;
+
+use foldhash::{HashMap, HashSet};
+use itertools::Itertools;
+
+use super::folders::{FolderLikeness, FolderVersions};
+use super::units::AvroUnit;
+use crate::model::OldNew;
+use crate::protobuf::shared_parts;
+
+/// How many possible pairs of copies are ranked by their paths. More are paired in order.
+const MAX_RANKED_PAIRS: usize = 10_000;
+
+/// The versions of one type, oldest first. It is never empty.
+pub type AvroChain<'a> = Vec<&'a AvroUnit<'a>>;
+
+/// An old and a new unit.
+type UnitPair<'a> = OldNew<&'a AvroUnit<'a>>;
+
+/// Puts each unit into one chain. The units are ordered by version.
+pub fn chains<'a>(units: &'a [AvroUnit<'a>]) -> Vec<AvroChain<'a>> {
+    let mut chains: Vec<AvroChain<'a>> = Vec::new();
+    let mut chain_of = vec![0; units.len()];
+    let mut latest: Vec<&AvroUnit<'_>> = Vec::new();
+    let mut removed = Vec::new();
+
+    for version in units.chunk_by(|one, other| one.version == other.version) {
+        let with_latest = AvroPairing::new(latest, version.iter().collect());
+        // A type that was removed may come back, and its old values may still be around.
+        let with_removed = AvroPairing::new(removed, with_latest.left.new);
+
+        for OldNew { old, new } in with_latest.pairs.into_iter().chain(with_removed.pairs) {
+            chain_of[new.id] = chain_of[old.id];
+            chains[chain_of[new.id]].push(new);
+        }
+        for unit in with_removed.left.new {
+            chain_of[unit.id] = chains.len();
+            chains.push(vec![unit]);
+        }
+
+        latest = version.iter().collect();
+        removed = with_latest.left.old;
+        removed.extend(with_removed.left.old);
+        removed.retain(|unit| !unit.is_nested);
+    }
+    chains
+}
+
+/// The pairs between two sets of units.
+struct AvroPairing<'a> {
+    pairs: Vec<UnitPair<'a>>,
+    /// The units that have no partner.
+    left: OldNew<Vec<&'a AvroUnit<'a>>>,
+    /// The ids of the units that have one.
+    paired: HashSet<usize>,
+    /// The ids of the new units whose next lower version folder is still there. They continue that,
+    /// so no copy elsewhere is their old version.
+    successors: HashSet<usize>,
+}
+
+impl<'a> AvroPairing<'a> {
+    fn new(old: Vec<&'a AvroUnit<'a>>, new: Vec<&'a AvroUnit<'a>>) -> Self {
+        let mut pairing = Self {
+            pairs: Vec::new(),
+            left: OldNew {
+                old: old.clone(),
+                new,
+            },
+            paired: HashSet::default(),
+            successors: HashSet::default(),
+        };
+        pairing.pair_by_full_name(&old);
+        pairing.pair_renamed(&old);
+        pairing
+    }
+
+    fn pair_by_full_name(&mut self, old: &[&'a AvroUnit<'a>]) {
+        self.pair_in_file(|unit| Some((unit.name, unit.is_nested)));
+        self.pair_anywhere(|unit| Some((top_level(unit)?.name?, &unit.folder.numbers)));
+        self.pair_with_lower_folder(old, FolderLikeness::FullName);
+        self.pair_anywhere(|unit| top_level(unit)?.name);
+
+        // From `Order` to `["null", Order]`, the schema changes, although its type is still there.
+        for pair in self.sole_pairs_in_files() {
+            if pair.old.name.is_none() || pair.new.name.is_none() {
+                self.add(pair);
+            }
+        }
+
+        // What remains is nested on at least one side. Schemas often have their own copies of
+        // nested types, which have nothing to do with each other.
+        self.pair_in_file(|unit| unit.name);
+        for group in self.groups(|unit| unit.name) {
+            for pair in ranked_pairs(&group) {
+                let is_nested = pair.old.is_nested && pair.new.is_nested;
+                let has_copies = pair.old.has_copies || pair.new.has_copies;
+                if !(is_nested && has_copies) {
+                    self.add_unless_successor(pair);
+                }
+            }
+        }
+    }
+
+    fn pair_renamed(&mut self, old: &[&'a AvroUnit<'a>]) {
+        self.pair_in_file(|unit| top_level(unit)?.simple_name());
+        for pair in self.sole_pairs_in_files() {
+            self.add(pair);
+        }
+        self.pair_with_lower_folder(old, FolderLikeness::AnyName);
+        self.pair_anywhere(|unit| top_level(unit)?.simple_name());
+        self.drop_paired();
+    }
+
+    /// Pairs the units that have the same path and the same key.
+    fn pair_in_file<K: Eq + Hash>(&mut self, key: impl Fn(&'a AvroUnit<'a>) -> Option<K>) {
+        for group in self.groups(|unit| Some((unit.path, key(unit)?))) {
+            for pair in ranked_pairs(&group) {
+                self.add(pair);
+            }
+        }
+    }
+
+    /// Pairs the units that have the same key.
+    fn pair_anywhere<K: Eq + Hash>(&mut self, key: impl Fn(&'a AvroUnit<'a>) -> Option<K>) {
+        for group in self.groups(key) {
+            for pair in ranked_pairs(&group) {
+                self.add_unless_successor(pair);
+            }
+        }
+    }
+
+    /// Pairs each new unit with the one in its next lower version folder, if that one is gone.
+    fn pair_with_lower_folder(&mut self, old: &[&'a AvroUnit<'a>], likeness: FolderLikeness) {
+        self.drop_paired();
+        let mut versioned = self.left.new.clone();
+        versioned.retain(|unit| !unit.folder.numbers.is_empty());
+        if versioned.is_empty() {
+            return;
+        }
+        versioned.sort_by_key(|unit| &unit.folder.numbers);
+
+        let folders = FolderVersions::new(old.iter().copied(), likeness);
+        for new in versioned {
+            let Some(old) = folders.next_lower(new) else {
+                continue;
+            };
+            if self.paired.contains(&old.id) {
+                self.successors.insert(new.id);
+            } else {
+                self.add_unless_successor(OldNew { old, new });
+            }
+        }
+    }
+
+    /// Returns the units that are the only ones left at the top level of both versions of a file.
+    fn sole_pairs_in_files(&mut self) -> Vec<UnitPair<'a>> {
+        let mut pairs = Vec::new();
+        for group in self.groups(|unit| Some(top_level(unit)?.path)) {
+            if let (&[old], &[new]) = (&group.old[..], &group.new[..]) {
+                pairs.push(OldNew { old, new });
+            }
+        }
+        pairs
+    }
+
+    /// Groups the units that are left by a key. Each group has new units, and may have old ones.
+    fn groups<K: Eq + Hash>(
+        &mut self,
+        key: impl Fn(&'a AvroUnit<'a>) -> Option<K>,
+    ) -> Vec<OldNew<Vec<&'a AvroUnit<'a>>>> {
+        self.drop_paired();
+
+        let mut groups: HashMap<K, OldNew<Vec<_>>> = HashMap::default();
+        for &unit in &self.left.new {
+            if let Some(key) = key(unit) {
+                groups.entry(key).or_default().new.push(unit);
+            }
+        }
+        for &unit in &self.left.old {
+            if let Some(group) = key(unit).and_then(|key| groups.get_mut(&key)) {
+                group.old.push(unit);
+            }
+        }
+        groups.into_values().collect()
+    }
+
+    fn add_unless_successor(&mut self, pair: UnitPair<'a>) {
+        if !self.successors.contains(&pair.new.id) {
+            self.add(pair);
+        }
+    }
+
+    /// Pairs two units, unless one of them already has a partner.
+    fn add(&mut self, pair: UnitPair<'a>) {
+        if self.paired.contains(&pair.old.id) || self.paired.contains(&pair.new.id) {
+            return;
+        }
+        self.paired.insert(pair.old.id);
+        self.paired.insert(pair.new.id);
+        self.pairs.push(pair);
+    }
+
+    fn drop_paired(&mut self) {
+        self.left.old.retain(|unit| !self.paired.contains(&unit.id));
+        self.left.new.retain(|unit| !self.paired.contains(&unit.id));
+    }
+}
+
+/// Returns a unit unless it is nested.
+fn top_level<'a>(unit: &'a AvroUnit<'a>) -> Option<&'a AvroUnit<'a>> {
+    if unit.is_nested { None } else { Some(unit) }
+}
+
+/// Returns the possible pairs in a group, starting with those whose paths are the most similar.
+fn ranked_pairs<'a>(group: &OldNew<Vec<&'a AvroUnit<'a>>>) -> Vec<UnitPair<'a>> {
+    let OldNew { old, new } = group.as_ref().map(|units| units.iter().copied());
+    let to_pair = |(old, new)| OldNew { old, new };
+    if old.len().saturating_mul(new.len()) > MAX_RANKED_PAIRS {
+        return old.zip(new).map(to_pair).collect();
+    }
+
+    let mut pairs: Vec<_> = old.cartesian_product(new).map(to_pair).collect();
+    pairs.sort_by_cached_key(|pair| Reverse(shared_parts(pair.old.path, pair.new.path)));
+    pairs
+}

@@ -1,0 +1,221 @@
+//! Lists what is paired: the named types of each version, and the schemas that have no name.
+
+use std::path::{Path, PathBuf};
+use std::rc::Rc;
+
+use foldhash::HashSet;
+use itertools::Itertools;
+
+use super::folders::VersionFolder;
+use crate::avro::{AvroOutline, AvroShape};
+use crate::source::imports::AvroIndex;
+use crate::source::request::Inputs;
+use crate::source::system::with_slashes;
+use crate::wording::simple_name;
+
+/// The Avro schemas of one version.
+pub enum AvroContents {
+    /// The version has none, or cannot be read.
+    Nothing,
+    /// The version is itself one schema, such as a file that the user named.
+    Schema {
+        /// Its full name, if it has one.
+        name: Option<String>,
+    },
+    /// The version is a directory.
+    Files(AvroScope),
+}
+
+/// The `.avsc` files of a directory, among those around it. All paths are those of the index.
+pub struct AvroScope {
+    /// All files from which types can be used.
+    pub index: Rc<AvroIndex>,
+    /// The directory whose types are paired with those of other versions.
+    pub paired: PathBuf,
+    /// The directory or file in `paired` that the user asks about, if any.
+    pub checked: Option<PathBuf>,
+}
+
+/// One version of a named type, or of a schema without a name.
+pub struct AvroUnit<'a> {
+    /// Its position among the units of all versions.
+    pub id: usize,
+    /// The position of its version.
+    pub version: usize,
+    /// Its full name. A file has none if it has errors, or is more than a list of named types.
+    pub name: Option<&'a str>,
+    /// Its file, from the paired directory. Empty if the version is one schema.
+    pub path: &'a Path,
+    /// Where it is defined. `None` if the version is one schema.
+    pub definition: Option<AvroDefinition<'a>>,
+    /// What its path says about its version.
+    pub(super) folder: Rc<VersionFolder<'a>>,
+    /// Whether it is defined inside of another unit.
+    pub(super) is_nested: bool,
+    /// Whether its version defines its name more than once.
+    pub(super) has_copies: bool,
+    /// Whether the user asks about its file.
+    pub(super) is_checked: bool,
+}
+
+/// The definition of a type, or the top level of a file.
+#[derive(Clone, Copy)]
+pub struct AvroDefinition<'a> {
+    /// The index that has its file.
+    pub index: &'a Rc<AvroIndex>,
+    /// The path of its file in that index.
+    pub file: &'a Path,
+    pub(super) shape: &'a AvroShape,
+}
+
+impl<'a> AvroUnit<'a> {
+    /// Returns what findings call it: its full name, or else its path.
+    pub fn element(&self) -> String {
+        match self.name {
+            Some(name) => name.to_owned(),
+            None => with_slashes(self.path),
+        }
+    }
+
+    pub(super) fn simple_name(&self) -> Option<&'a str> {
+        self.name.map(simple_name)
+    }
+
+    /// Whether it is all that its file has at the top level.
+    pub(super) fn fills_file(&self) -> bool {
+        let Some(AvroDefinition { index, file, .. }) = self.definition else {
+            return false;
+        };
+        !self.is_nested && (self.name.is_none() || index.files[file].names.defined.len() == 1)
+    }
+}
+
+/// A file whose types are paired.
+struct PairedFile<'a> {
+    index: &'a Rc<AvroIndex>,
+    /// Its path in the index.
+    file: &'a Path,
+    /// Its path from the paired directory.
+    path: &'a Path,
+    outline: &'a AvroOutline,
+    is_checked: bool,
+    is_named_by_user: bool,
+}
+
+impl AvroScope {
+    /// Returns the files of the paired directory that the user has not excluded.
+    fn paired_files(&self, inputs: &Inputs) -> Vec<PairedFile<'_>> {
+        let mut files = Vec::new();
+        for (file, outline) in &self.index.files {
+            let Ok(path) = file.strip_prefix(&self.paired) else {
+                continue;
+            };
+            let checked = self.checked.as_ref();
+            let from_checked = checked.and_then(|checked| file.strip_prefix(checked).ok());
+
+            let is_excluded = |path: &Path| inputs.excludes_path(&with_slashes(path));
+            let is_named_by_user = checked == Some(file);
+            if !is_named_by_user && (is_excluded(path) || from_checked.is_some_and(is_excluded)) {
+                continue;
+            }
+            files.push(PairedFile {
+                index: &self.index,
+                file,
+                path,
+                outline,
+                is_checked: from_checked.is_some(),
+                is_named_by_user,
+            });
+        }
+        files
+    }
+}
+
+/// Lists the units of all versions, ordered by version and then by path.
+pub fn list<'a>(versions: &'a [AvroContents], inputs: &Inputs) -> Vec<AvroUnit<'a>> {
+    let mut files_by_version = Vec::new();
+    for contents in versions {
+        files_by_version.push(match contents {
+            AvroContents::Files(scope) => scope.paired_files(inputs),
+            AvroContents::Nothing | AvroContents::Schema { .. } => Vec::new(),
+        });
+    }
+    let all_files = files_by_version.iter().flatten();
+    let whole_paths: HashSet<&Path> = all_files
+        .filter(|file| file.is_named_by_user || !file.outline.is_named)
+        .map(|file| file.path)
+        .collect();
+
+    let mut units = Vec::new();
+    for (version, files) in files_by_version.iter().enumerate() {
+        let start = units.len();
+        if let AvroContents::Schema { name } = &versions[version] {
+            units.push(whole_version(start, version, name.as_deref()));
+        }
+        for file in files {
+            add_file(&mut units, version, file, &whole_paths);
+        }
+
+        let counts = units[start..].iter().map(|unit| unit.name).counts();
+        for unit in &mut units[start..] {
+            unit.has_copies = counts[&unit.name] > 1;
+        }
+    }
+    units
+}
+
+fn whole_version(id: usize, version: usize, name: Option<&str>) -> AvroUnit<'_> {
+    AvroUnit {
+        id,
+        version,
+        name,
+        path: Path::new(""),
+        definition: None,
+        folder: Rc::default(),
+        is_nested: false,
+        has_copies: false,
+        is_checked: true,
+    }
+}
+
+/// Adds the units of a file. `whole_paths` are the files whose union is a schema, and not just a
+/// list of types: the user has named them, or they have a member such as `null` in some version.
+fn add_file<'a>(
+    units: &mut Vec<AvroUnit<'a>>,
+    version: usize,
+    file: &PairedFile<'a>,
+    whole_paths: &HashSet<&Path>,
+) {
+    let outline = file.outline;
+    let folder = Rc::new(VersionFolder::around(file.path));
+    let unit = |id, name, shape| AvroUnit {
+        id,
+        version,
+        name,
+        path: file.path,
+        definition: Some(AvroDefinition {
+            index: file.index,
+            file: file.file,
+            shape,
+        }),
+        folder: Rc::clone(&folder),
+        is_nested: false,
+        has_copies: false,
+        is_checked: file.is_checked,
+    };
+
+    let is_union = outline.names.defined.len() > 1;
+    let mut top_level: HashSet<&String> = HashSet::default();
+    if !outline.is_named || (is_union && whole_paths.contains(file.path)) {
+        units.push(unit(units.len(), None, &outline.whole));
+    } else {
+        top_level.extend(&outline.names.defined);
+    }
+
+    for (name, shape) in &outline.types {
+        units.push(AvroUnit {
+            is_nested: !top_level.contains(name),
+            ..unit(units.len(), Some(name), shape)
+        });
+    }
+}
