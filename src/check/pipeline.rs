@@ -70,7 +70,7 @@ fn report(subject: &Subject, loaded: Loaded, mode: Mode) -> Report {
 
     let mut notices = Vec::new();
     if histories.is_empty() && errors.is_empty() {
-        let notice = "nothing to check: there is no schema, or no Avro schema was edited";
+        let notice = "nothing to check: there is no schema, or no Avro type has changed";
         notices.push(notice.to_owned());
     }
 

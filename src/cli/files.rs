@@ -11,9 +11,11 @@ use tempfile::NamedTempFile;
 use super::terminal::print;
 use crate::source::{is_schema, refuse_escaping_links};
 
-/// Fails if two outputs are the same file, or if one of them is an input.
+/// Fails if two outputs are the same file, or if one of them is an input or must not be written.
+/// That is checked before the first one is written.
 pub fn refuse_overwrite(outputs: &[&Path], inputs: &[PathBuf]) -> anyhow::Result<()> {
     for (index, output) in outputs.iter().enumerate() {
+        ensure_confined(output)?;
         let mut earlier_outputs = outputs.iter().take(index);
         if earlier_outputs.any(|earlier| is_same_output(earlier, output)) {
             bail!("two reports would be written to `{}`", output.display());

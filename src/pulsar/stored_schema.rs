@@ -286,7 +286,10 @@ impl StoredSchema {
             (
                 SchemaDefinition::AvroFiles(document),
                 SchemaDefinition::AvroFiles(other_document),
-            ) => document.name() == other_document.name() && document.texts() == other_document.texts(),
+            ) => {
+                document.name() == other_document.name()
+                    && document.texts() == other_document.texts()
+            }
             _ => self.has_same_data(other),
         }
     }

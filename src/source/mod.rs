@@ -43,7 +43,7 @@ pub use load::{Extent, Loaded, load, load_all, load_history};
 pub use registry::expand;
 pub use request::{InputType, Inputs, Locator, Source};
 pub use system::{
-    Environment, MaxSize, MemoryFiles, RepoPaths, absolute_path, is_schema, path_below, relative_to_here,
-    repository_top,
+    Environment, MaxSize, MemoryFiles, RepoPaths, absolute_path, is_schema, path_below,
+    relative_to_here, repository_top,
 };
 pub use tree::refuse_escaping_links;

@@ -141,8 +141,8 @@ impl<'a> Describer<'a> {
     }
 
     /// Says what to do. A rule says how to correct the proposed version, which does not help if the
-    /// fault is in the past.
-    fn help(&self, group: &ClaimGroup<'_>, help_of_rule: &str) -> String {
+    /// fault is in the past, or if the branch is only behind.
+    fn help(&mut self, group: &ClaimGroup<'_>, help_of_rule: &str) -> String {
         let blames_existing = group
             .shown_claims()
             .all(|judged| judged.claim.blames_existing);
@@ -159,8 +159,19 @@ impl<'a> Describer<'a> {
             return help.to_owned();
         }
 
-        // What is stated beside the comparisons comes with help for its own version.
         let main = group.main();
+        let mut claims = group.claims();
+        if let Some(existing) = main.pair.existing
+            && claims.any(|judged| self.protobuf.may_be_from_other_branch(judged))
+        {
+            let other = self.timeline.version(existing).name();
+            return format!(
+                "if {other} added this after the branch left it, merge or rebase; otherwise, \
+                 {help_of_rule}"
+            );
+        }
+
+        // What is stated beside the comparisons comes with help for its own version.
         let is_stated = matches!(main.claim.site, AnySite::Stated(_));
         if affects_latest || is_stated {
             return help_of_rule.to_owned();

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use super::super::merge::JudgedClaim;
 use super::super::pair::{AnyClaim, AnySite, Pair};
-use super::super::timeline::Timeline;
+use super::super::timeline::{Mode, Timeline};
 use crate::model::{
     Component, Description, Evidence, Fix, InputError, Levels, Location, Occurrence, OldNew,
 };
@@ -70,6 +70,18 @@ impl<'a> ProtobufDescriber<'a> {
         }
         self.fixer
             .add(files, declarations(site).new?, &removed, effect)
+    }
+
+    /// Whether a claim asks to reserve something that the branch is not known to have ever had.
+    pub fn may_be_from_other_branch(&mut self, judged: JudgedClaim<'_>) -> bool {
+        let AnySite::Protobuf(site) = &judged.claim.site else {
+            return false;
+        };
+        if site.fix.is_empty() || self.timeline.mode == Mode::Audit {
+            return false;
+        }
+        self.removed_by_branch(judged.pair, site)
+            .is_some_and(|removed| removed.is_empty())
     }
 
     /// Returns the part of a fix that no other branch has added. Returns `None` if that is unknown.

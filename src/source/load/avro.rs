@@ -72,7 +72,9 @@ pub fn in_git(
 fn has_changed_files(context: &LoadContext<'_>, followed: &FollowedPath) -> Result<bool> {
     let max_size = context.inputs.max_size;
     for old in &followed.snapshots {
-        let differing = followed.new.differing_files(old, max_size, |file| is_avro(file))?;
+        let differing = followed
+            .new
+            .differing_files(old, max_size, |file| is_avro(file))?;
         if !differing.is_empty() {
             return Ok(true);
         }
@@ -141,7 +143,10 @@ fn contents_of(
         return Ok(AvroContents::Nothing);
     };
 
-    let IndexedPath { index, path: paired } = context.avro_around(directory)?;
+    let IndexedPath {
+        index,
+        path: paired,
+    } = context.avro_around(directory)?;
     let checked = match interest {
         AvroInterest::NamedFile => None,
         AvroInterest::Changes | AvroInterest::History => Some(paired.clone()),
@@ -236,14 +241,21 @@ impl<'a> AvroLoader<'a> {
     fn load(mut self) -> Result<AvroHistories> {
         let last = self.versions.len() - 1;
         let units = avro::list_units(self.contents, self.context.inputs);
-        let plan = avro::plan(&units, last, self.interest, &self.versions[last].version.origin)?;
+        let plan = avro::plan(
+            &units,
+            last,
+            self.interest,
+            &self.versions[last].version.origin,
+        )?;
 
         for unit in plan.removed {
             let name = unit.element();
             let description = message_removed::describe_removed("schema", &name);
             let claim = StatedClaim::stated(&message_removed::RULE, name, description);
             let claim = claim.in_file(&self.origin(unit));
-            self.found.claims.push(claim.against(self.version(unit.version)));
+            self.found
+                .claims
+                .push(claim.against(self.version(unit.version)));
         }
 
         // In a check, a new type has a history of its own, which says that it is new.
@@ -282,7 +294,9 @@ impl<'a> AvroLoader<'a> {
             // One file may have many types.
             let is_reported = |claim: &StatedClaim| claim.element == file;
             if !self.found.claims.last().is_some_and(is_reported) {
-                self.found.claims.push(file_skipped::has_errors(&file, error));
+                self.found
+                    .claims
+                    .push(file_skipped::has_errors(&file, error));
             }
             return Ok(());
         }

@@ -280,7 +280,9 @@ impl CheckLoader<'_> {
         };
 
         let existing = &mut sides.existing;
-        existing.unseen.extend(affected.and_then(|affected| affected.unseen));
+        existing
+            .unseen
+            .extend(affected.and_then(|affected| affected.unseen));
         self.loaded.log.append(&mut existing.log);
         self.loaded.record_files(existing);
         if is_shared {

@@ -72,7 +72,9 @@ impl<'a> ExistingReader<'a> {
             Source::Registry(locator) => {
                 registry::fetch(self.context, locator, self.strategy, self.proposed_input)
             }
-            Source::Tree(path) => Ok(self.reader(FileTree::Disk).schema(path, PathKind::Directory)),
+            Source::Tree(path) => Ok(self
+                .reader(FileTree::Disk)
+                .schema(path, PathKind::Directory)),
             Source::Stdin | Source::Memory { .. } => {
                 Ok(proposed::read(self.context, source, self.chosen))
             }

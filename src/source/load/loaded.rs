@@ -9,8 +9,8 @@ use crate::source::request::{Inputs, Source};
 /// Everything that was read for one subject.
 #[derive(Debug, Default)]
 pub struct Loaded {
-    /// One for each proposed schema. There may be none without an error: if no Avro schema was
-    /// edited, or if a hook runs in a repository without schemas.
+    /// One for each proposed schema. There may be none without an error: if no Avro type has
+    /// changed, or if a hook runs in a repository without schemas.
     pub histories: Vec<History>,
     /// Errors that belong to no history.
     pub errors: Vec<InputError>,

@@ -74,5 +74,7 @@ fn is_left_out(path: &Path, repositories: &Repositories) -> Result<bool> {
         return Ok(false);
     };
     let left_out = repository.left_out_files()?;
-    Ok(left_out.iter().any(|file| Path::new(file).starts_with(&path)))
+    Ok(left_out
+        .iter()
+        .any(|file| Path::new(file).starts_with(&path)))
 }

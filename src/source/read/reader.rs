@@ -168,7 +168,12 @@ impl Reader<'_> {
         avro_content(main, imports, version)
     }
 
-    fn proto_source(&self, bytes: Vec<u8>, path: Option<&Path>, origin: &Origin) -> ContentOrErrors {
+    fn proto_source(
+        &self,
+        bytes: Vec<u8>,
+        path: Option<&Path>,
+        origin: &Origin,
+    ) -> ContentOrErrors {
         let resolver = self.resolver_for(path)?;
         let (name, place, editable) = match path {
             Some(path) => {

@@ -197,7 +197,9 @@ impl Source {
     pub(crate) fn origin(&self) -> Origin {
         match self {
             Self::Stdin => Origin::Stdin,
-            Self::Path(path) | Self::Tree(path) | Self::Memory { path, .. } => Origin::from(&**path),
+            Self::Path(path) | Self::Tree(path) | Self::Memory { path, .. } => {
+                Origin::from(&**path)
+            }
             Self::Git { revision, path, .. } => revision.origin(path.iter().join("")),
             Self::Registry(locator) => locator.origin(),
         }

@@ -44,7 +44,11 @@ impl MemoryFiles {
     pub(crate) fn read(&self, path: &Path, max_size: MaxSize) -> Result<Vec<u8>> {
         let origin = Origin::from(path);
         let Some(bytes) = self.0.get(path) else {
-            return Err(InputError::new(ErrorKind::NotFound, &origin, "no such file"));
+            return Err(InputError::new(
+                ErrorKind::NotFound,
+                &origin,
+                "no such file",
+            ));
         };
         max_size.check(bytes.len() as u64, &origin)?;
         Ok(bytes.clone())

@@ -133,10 +133,11 @@ impl<'a> AvroChanges<'a> {
 }
 
 /// Returns the definitions of all neighbors in a chain, or `None` where one has no definition.
-fn links<'u>(
-    chain: &[&AvroUnit<'u>],
-) -> impl Iterator<Item = Option<OldNew<AvroDefinition<'u>>>> {
-    let neighbors = chain.iter().tuple_windows().map(|(old, new)| OldNew { old, new });
+fn links<'u>(chain: &[&AvroUnit<'u>]) -> impl Iterator<Item = Option<OldNew<AvroDefinition<'u>>>> {
+    let neighbors = chain
+        .iter()
+        .tuple_windows()
+        .map(|(old, new)| OldNew { old, new });
     neighbors.map(|units| units.map(|unit| unit.definition).both())
 }
 

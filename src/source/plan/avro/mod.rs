@@ -10,8 +10,8 @@ mod pairing;
 mod changes;
 
 use changes::AvroChanges;
-use foldhash::{HashMap, HashSet};
 use folders::{FolderLikeness, FolderVersions};
+use foldhash::{HashMap, HashSet};
 pub use pairing::AvroChain;
 pub use units::{AvroContents, AvroDefinition, AvroScope, AvroUnit, list as list_units};
 
@@ -83,7 +83,8 @@ pub fn plan<'a>(
     }
 
     let mut plan = planner.plan;
-    plan.chains.sort_by_key(|chain| chain.last().map(|unit| unit.id));
+    plan.chains
+        .sort_by_key(|chain| chain.last().map(|unit| unit.id));
     Ok(plan)
 }
 
@@ -159,7 +160,10 @@ impl<'a> AvroPlanner<'a> {
             return Ok(Vec::new());
         }
         let folders = self.folders.entry(unit.version).or_insert_with(|| {
-            let beside = self.units.iter().filter(|other| other.version == unit.version);
+            let beside = self
+                .units
+                .iter()
+                .filter(|other| other.version == unit.version);
             FolderVersions::new(beside, FolderLikeness::AnyName)
         });
 
