@@ -17,6 +17,7 @@ mod hostile;
 mod laws;
 mod limits;
 mod man;
+mod memory;
 mod modules;
 mod registries;
 mod report;

@@ -92,6 +92,7 @@ fn check_order_in(parent: &str) {
         .skip(1)
         .filter_map(|rest| rest.split(';').next()?.split_once("::"))
         .flat_map(|(module, names)| names.split(|c| !is_word(c)).map(move |name| (name, module)))
+        .filter(|(name, _)| !name.is_empty())
         .collect();
     let place = |name: &str| {
         let module = exports

@@ -206,7 +206,9 @@ fn file_names_that_are_not_utf8() {
     scratch
         .check("repo", &["."])
         .exits_with(2, &[error, "rename it"]);
+    // It cannot be read, so it may use any changed file.
     scratch.commit(&[]);
+    scratch.write("repo/o.proto", &format!("{SMALL} message Other {{}}"));
     scratch.check("repo", &["."]).exits_with(2, &[error]);
     std::fs::remove_file(odd).expect("a file");
     scratch.check("repo", &["."]).lacks(error);

@@ -1,8 +1,9 @@
-//! Laws that hold for all Protobuf schemas, tested with random ones through the public API.
+//! Laws that hold for all schemas, tested with random ones through the public API.
 //!
 //! A random `schema` is `generate`d with some `options`, and changed by an `edit`. `spell` writes
 //! it down, each time in another way. A `version` is the result on disk, and what `protoc` makes of
-//! it. `differences` and `moves` each test one law. So does `reading`, with schemas of its own.
+//! it. `differences` and `moves` each test one law. So do `reading` and `avro_files`, with
+//! schemas of their own.
 
 mod schema;
 mod options;
@@ -13,3 +14,4 @@ mod version;
 mod differences;
 mod moves;
 mod reading;
+mod avro_files;

@@ -58,7 +58,7 @@ pub fn numbered_word(stem: &str) -> Option<&str> {
 
 /// How the version in a name is written.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Notation {
+enum VersionNotation {
     /// Like `7` or `v1.4`.
     Number,
     /// Like `2024`, which may be a year or a number.
@@ -72,15 +72,15 @@ enum Notation {
 /// Whether the versions in some names sort in the order of time. They do not if dates and numbers
 /// are mixed, or if all are dates, but some do not start with the year.
 pub fn have_clear_order(stems: &[&str]) -> bool {
-    let notations: Vec<Notation> = stems.iter().map(|stem| notation(stem)).collect();
-    if notations.contains(&Notation::Number) {
+    let notations: Vec<VersionNotation> = stems.iter().map(|stem| notation(stem)).collect();
+    if notations.contains(&VersionNotation::Number) {
         // Among numbers, `10.11.12` is just another one.
-        return !notations.contains(&Notation::Date);
+        return !notations.contains(&VersionNotation::Date);
     }
-    notations.len() < 2 || !notations.contains(&Notation::UnclearDate)
+    notations.len() < 2 || !notations.contains(&VersionNotation::UnclearDate)
 }
 
-fn notation(stem: &str) -> Notation {
+fn notation(stem: &str) -> VersionNotation {
     let parts = stem.split(|letter| !is_digit(letter));
     let numbers: Vec<&str> = parts.filter(|digits| !digits.is_empty()).collect();
     let starts = number_starts(stem);
@@ -91,23 +91,23 @@ fn notation(stem: &str) -> Notation {
     let is_short = |digits: &str| digits.len() == 2 || (digits.len() == 1 && !stem.contains('.'));
 
     match numbers[..] {
-        [only] if is_compact_date(only) => Notation::Date,
-        [only] if only.len() == 8 && is_year(&only[4..]) => Notation::UnclearDate,
-        [_] if has_year => Notation::Year,
+        [only] if is_compact_date(only) => VersionNotation::Date,
+        [only] if only.len() == 8 && is_year(&only[4..]) => VersionNotation::UnclearDate,
+        [_] if has_year => VersionNotation::Year,
         [.., day, month, year] if is_short(day) && is_short(month) && is_year(year) => {
-            Notation::UnclearDate
+            VersionNotation::UnclearDate
         }
-        [month, year] if is_short(month) && is_year(year) && !has_v => Notation::UnclearDate,
+        [month, year] if is_short(month) && is_year(year) && !has_v => VersionNotation::UnclearDate,
         _ if has_year => match of(stem).unwrap_or_default()[..] {
-            [first, _, ..] if is_year(&first.to_string()) => Notation::Date,
+            [first, _, ..] if is_year(&first.to_string()) => VersionNotation::Date,
             // The version comes first, and the date only describes it: `v1.4-2024-03-01`.
-            [_, _, ..] => Notation::Number,
-            _ => Notation::UnclearDate,
+            [_, _, ..] => VersionNotation::Number,
+            _ => VersionNotation::UnclearDate,
         },
         [.., one, two, three] if [one, two, three].into_iter().all(is_short) && !has_v => {
-            Notation::UnclearDate
+            VersionNotation::UnclearDate
         }
-        _ => Notation::Number,
+        _ => VersionNotation::Number,
     }
 }
 

@@ -20,7 +20,7 @@ use crate::protobuf::{Earlier, Occasion, TypeAddress};
 use crate::source::tree::{ChangedFile, LoggedCommit};
 
 /// How many earlier versions of the file that declares a type are read.
-const MAX_VERSIONS: usize = 200;
+const MAX_VERSIONS: usize = 1_000;
 
 /// How many paths one `git log` gets.
 const MAX_PATHS: usize = 200;
