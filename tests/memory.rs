@@ -3,7 +3,8 @@
 use protoward::{Report, Source, Subject, Verdict, check};
 
 fn shop(name: &str, amount_type: &str) -> Source {
-    let money = format!("syntax = 'proto3'; package base; message Money {{ {amount_type} n = 1; }}");
+    let money =
+        format!("syntax = 'proto3'; package base; message Money {{ {amount_type} n = 1; }}");
     let order = "syntax = 'proto3'; package shop; import 'base/money.proto';
                  message Order { base.Money total = 1; }";
     let unrelated = "syntax = 'proto3'; package other; message Note {}";

@@ -127,11 +127,12 @@ fn files_with_used_files(pool: &Pool) -> HashSet<(&str, &str)> {
         }
     }
     for id in pool.method_ids() {
-        let used = pool
-            .method(id)
-            .into_iter()
-            .flat_map(|method| [method.request, method.response]);
-        uses.extend(used.map(|used| (file_name(id), file_name(ElementId::Message(used)))));
+        let Some(method) = pool.method(id) else {
+            continue;
+        };
+        for message in [method.request, method.response] {
+            uses.insert((file_name(id), file_name(ElementId::Message(message))));
+        }
     }
     uses
 }

@@ -18,8 +18,11 @@ pub struct ComparisonRequest<'r> {
     pub is_wanted: &'r dyn Fn(&Rule) -> bool,
     /// Returns the other versions of some old types, those of the past newest first. It is only
     /// called if there are new members.
-    pub earlier: &'r dyn Fn(&[Target]) -> Vec<Earlier>,
+    pub earlier: RecallTypes<'r>,
 }
+
+/// See [`ComparisonRequest::earlier`].
+type RecallTypes<'r> = &'r dyn Fn(&[Target]) -> Vec<Earlier>;
 
 impl ComparisonRequest<'_> {
     /// Returns both directions, starting with those that are asked about.

@@ -95,6 +95,10 @@ impl Memory {
         if old_types.is_empty() {
             return memory;
         }
+        let versions = earlier(&old_types);
+        if versions.is_empty() {
+            return memory;
+        }
 
         // A type has several new versions if its file was moved and also copied.
         let mut edited: HashMap<TypeAddress, Vec<&TypeDiff<'_>>> = HashMap::default();
@@ -104,7 +108,7 @@ impl Memory {
             }
         }
 
-        for version in earlier(&old_types) {
+        for version in versions {
             for (address, former) in &version.types {
                 for types in edited.get(address).into_iter().flatten() {
                     memory.recall_type(diff, types, *former, &version);

@@ -23,16 +23,16 @@ struct NameConflict {
 pub(super) fn check(diff: &Diff<'_>, memory: &Memory, claims: &mut Claims<'_>) {
     for types in &diff.types {
         for (edit, member) in diff.newcomers(types) {
-            // If the old version still has the name, it has a new number. Readers are affected by
-            // that.
-            if types.members.old.named(member.name).is_some() {
-                continue;
-            }
             let conflict = conflict_with_past(&types.members, member, memory)
                 .or_else(|| conflict_with_branch(&types.members, member, memory));
             let Some(NameConflict { reason, help }) = conflict else {
                 continue;
             };
+            // If the old version still has the name, it has a new number. Readers are affected by
+            // that.
+            if types.members.old.named(member.name).is_some() {
+                continue;
+            }
 
             let number = member.number;
             let describe = move |context: &mut Context<'_, '_>| {

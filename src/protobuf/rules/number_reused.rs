@@ -23,16 +23,16 @@ struct NumberConflict {
 pub(super) fn check(diff: &Diff<'_>, memory: &Memory, claims: &mut Claims<'_>) {
     for types in &diff.types {
         for (edit, member) in diff.newcomers(types) {
-            // If the old version still has the number, the two members are compared with each
-            // other.
-            if types.members.old.numbered(member.number).is_some() {
-                continue;
-            }
             let conflict = conflict_with_past(diff.pools.new, &types.members, member, memory)
                 .or_else(|| conflict_with_branch(diff.pools.new, &types.members, member, memory));
             let Some(conflict) = conflict else {
                 continue;
             };
+            // If the old version still has the number, the two members are compared with each
+            // other.
+            if types.members.old.numbered(member.number).is_some() {
+                continue;
+            }
 
             let number = member.number;
             let highest = memory.highest_number(types);

@@ -15,5 +15,5 @@ pub(super) use avro::avro_files;
 pub(super) use avro_index::AvroIndex;
 pub(super) use context::{IndexedPath, LoadContext};
 pub(super) use loader::{InputSources, load};
-pub(super) use resolver::{ImportResolver, MANY_FILES, NamedFile, is_import_path};
+pub(super) use resolver::{ImportResolver, NamedFile, is_import_path};
 pub(super) use tree::TreePlace;

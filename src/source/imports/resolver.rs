@@ -27,7 +27,7 @@ use crate::source::tree::{FileIndex, FileTree, Snapshot, directories, refuse_esc
 
 /// From this number of files on, it pays to ask git which ones have changed. For fewer files, that
 /// takes longer than reading them all from git.
-pub const MANY_FILES: usize = 200;
+const MANY_FILES: usize = 200;
 
 /// Finds the imports of one input.
 pub struct ImportResolver<'a> {
@@ -48,6 +48,7 @@ pub struct ImportResolver<'a> {
 }
 
 /// A file of a directory that is read as one input.
+#[derive(Clone)]
 pub struct NamedFile {
     /// The path from that directory.
     pub name: String,
@@ -212,6 +213,11 @@ impl<'a> ImportResolver<'a> {
     /// If there are many and they are in a commit, this also asks git which files differ in the
     /// work tree. All other files can then be read from disk, which is faster.
     pub fn prepare_to_read(&self, files: &[NamedFile]) -> Result<()> {
+        // The index says which of them a sparse checkout leaves out.
+        if self.input_tree().files.is_disk() {
+            self.file_index()?;
+        }
+
         // A bare repository has no `top`, and no work tree.
         if files.len() >= MANY_FILES
             && let Some(snapshot) = self.snapshot()

@@ -11,7 +11,7 @@ use crate::model::{ErrorKind, OldNew, Origin, Result, StatedClaim, Strategy, Uns
 use crate::parallel;
 use crate::protobuf::FileSet;
 use crate::source::history::{BranchChanges, History, Input};
-use crate::source::imports::{LoadContext, MANY_FILES};
+use crate::source::imports::LoadContext;
 use crate::source::plan::avro::AvroInterest;
 use crate::source::plan::{FollowedPath, Plan, Proposal, affected};
 use crate::source::read::{ChosenFiles, proposed};
@@ -20,6 +20,9 @@ use crate::source::tree::TrackedPath;
 
 /// From this size on, it pays to read a file and its existing versions at the same time.
 const LARGE_FILE_BYTES: u64 = 100_000;
+
+/// The same for the files of a directory. It is more, because a second thread has to list them again.
+const LARGE_DIRECTORY_BYTES: u64 = 800_000;
 
 /// What a check compares. That decides which files have to be read.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -38,12 +41,13 @@ pub fn load(
     branch: &BranchChanges,
 ) -> Loaded {
     let context = LoadContext::new(inputs);
-    let mut loaded = Loaded::new(inputs);
     let plan = match Plan::new(&context) {
         Ok(plan) => plan,
         Err(error) => {
-            loaded.errors.push(error);
-            return loaded;
+            return Loaded {
+                errors: vec![error],
+                ..Loaded::new(inputs)
+            };
         }
     };
 
@@ -55,7 +59,7 @@ pub fn load(
         shared_existing: None,
         claims: Vec::new(),
         unseen: branch.unseen.clone(),
-        loaded,
+        loaded: Loaded::new(inputs),
     };
     for source in &plan.proposed {
         if let Err(error) = loader.add(source) {
@@ -383,7 +387,7 @@ impl CheckLoader<'_> {
 /// Whether it pays to read a proposed schema and its existing versions at the same time.
 fn is_large(source: &Source, chosen: Option<&OldNew<ChosenFiles>>) -> bool {
     if let Some(chosen) = chosen {
-        return chosen.new.names.len() >= MANY_FILES;
+        return chosen.new.size > LARGE_DIRECTORY_BYTES;
     }
     let metadata = source.path().and_then(|path| path.metadata().ok());
     metadata.is_some_and(|metadata| metadata.is_dir() || metadata.len() > LARGE_FILE_BYTES)

@@ -130,7 +130,7 @@ impl CommitReader<'_> {
         }
 
         let mut next = self.tracked.clone();
-        next.path = path.to_owned();
+        path.clone_into(&mut next.path);
         next.snapshot = Some(commits.new.clone());
         let files = last.files().cloned().unwrap_or_default();
         let LoadContext {

@@ -50,11 +50,7 @@ impl FollowedPath {
     /// Whether there are `.avsc` files below it, or were in one of the commits.
     pub(super) fn has_avro_files(&self) -> Result<bool> {
         let directory = &self.new.path;
-        if self.new.all_files()?.below(directory).any(is_avro) {
-            return Ok(true);
-        }
-
-        // Any that a commit had were deleted since, and the differences are needed anyway.
+        // The differences come first, because git is meanwhile listing the files.
         for old in &self.snapshots {
             for change in old.diff(self.new.snapshot.as_ref())? {
                 if is_avro(&change.path) && Path::new(&change.path).starts_with(directory) {
@@ -62,7 +58,7 @@ impl FollowedPath {
                 }
             }
         }
-        Ok(false)
+        Ok(self.new.all_files()?.below(directory).any(is_avro))
     }
 
     /// Whether there are `.proto` files below it, or were in one of the commits.

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use foldhash::{HashMap, HashSet};
+use foldhash::HashMap;
 
 use super::directory::{self, PathKind};
 use crate::avro::{AvroDocument, AvroFile, AvroNames};
@@ -24,11 +24,12 @@ type HistoryOrErrors = Result<History, Vec<InputError>>;
 /// A schema, or all of its errors.
 type ContentOrErrors = Result<Content, Vec<InputError>>;
 
-/// The `.proto` files of a directory that a change can affect.
+/// The schema files of a directory, without the `.proto` files that no change can affect.
 pub struct ChosenFiles {
     pub directory: PathBuf,
-    /// Their paths from the directory.
-    pub names: HashSet<String>,
+    pub files: Vec<NamedFile>,
+    /// The total size of the `.proto` files in bytes, roughly.
+    pub size: u64,
     pub selection: FileSelection,
 }
 
@@ -201,11 +202,16 @@ impl Reader<'_> {
     /// another type. In a repository, its schemas are those that git knows.
     fn directory(&self, directory: &Path, version: &Arc<Version>) -> HistoryOrErrors {
         let resolver = ImportResolver::new(self.context, &self.tree, directory)?;
+        let chosen = self.chosen.filter(|chosen| chosen.directory == directory);
+        let files = match chosen {
+            Some(chosen) => chosen.files.clone(),
+            None => directory::schema_files(&resolver, &self.tree, directory)?,
+        };
 
         let mut sources = Vec::new();
         let mut avro_names = Vec::new();
         let mut other_names = Vec::new();
-        for file in directory::schema_files(&resolver, &self.tree, directory)? {
+        for file in files {
             if is_proto(&file.name) {
                 sources.push(file);
             } else if is_avro(&file.name) {
@@ -214,14 +220,21 @@ impl Reader<'_> {
                 other_names.push(file.name);
             }
         }
-        if sources.is_empty() && avro_names.is_empty() && !other_names.is_empty() {
+
+        // Files are only chosen among sources, even if none of these has to be read.
+        let has_sources = chosen.is_some() || !sources.is_empty();
+        if !has_sources && avro_names.is_empty() && !other_names.is_empty() {
             return self.only_file(directory, &other_names, version);
         }
 
-        let content = if sources.is_empty() && !avro_names.is_empty() {
+        let content = if !has_sources && !avro_names.is_empty() {
             Ok(Content::nothing())
         } else {
-            let sources = self.sources_to_parse(directory, sources, &resolver)?;
+            resolver.prepare_to_read(&sources)?;
+            let sources = InputSources::Files {
+                files: sources,
+                selection: chosen.map(|chosen| chosen.selection),
+            };
             imports::load(sources, &resolver, &version.origin).map(Content::Files)
         };
         let mut input = Input::new(Arc::clone(version), content);
@@ -244,23 +257,6 @@ impl Reader<'_> {
         let message = format!("name one of its schemas: {}", wording::list(names));
         Err(InputError::new(ErrorKind::InvalidInput, &version.origin, message).into())
     }
-
-    /// Returns those of the `.proto` files of a directory that were chosen, or else all.
-    fn sources_to_parse(
-        &self,
-        directory: &Path,
-        mut files: Vec<NamedFile>,
-        resolver: &ImportResolver<'_>,
-    ) -> Result<InputSources> {
-        let chosen = self.chosen.filter(|chosen| chosen.directory == directory);
-        if let Some(chosen) = chosen {
-            files.retain(|file| chosen.names.contains(&file.name));
-        }
-        resolver.prepare_to_read(&files)?;
-
-        let selection = chosen.map(|chosen| chosen.selection);
-        Ok(InputSources::Files { files, selection })
-    }
 }
 
 /// Reads a file of an index as the version with this `number`.
@@ -279,8 +275,7 @@ pub fn indexed_avro_file(
         let imports = imports::avro_files(context, file, names, &version.origin)?;
         avro_content(main, imports, &version)
     };
-    let content = read();
-    Input::new(version, content)
+    Input::new(Arc::clone(&version), read())
 }
 
 /// Parses an Avro schema, which may use the types in `imports`.

@@ -12,13 +12,12 @@ mod reach;
 
 use std::path::PathBuf;
 
-use foldhash::HashSet;
-use survey::{Survey, SurveyedFile};
+use survey::{Age, Survey};
 use trees::TreeDirectory;
 
 use crate::model::{OldNew, Result, Unseen, UnseenPart};
 use crate::protobuf::{Exclusions, FileSelection};
-use crate::source::imports::LoadContext;
+use crate::source::imports::{LoadContext, NamedFile};
 use crate::source::read::ChosenFiles;
 use crate::source::request::Source;
 
@@ -53,9 +52,10 @@ fn try_to_choose(
     let Some(directories) = trees::find(context, proposed, existing)? else {
         return Ok(None);
     };
-    let Some(Survey { files }) = Survey::new(context, &directories)? else {
+    let Some(survey) = Survey::new(context, &directories)? else {
         return Ok(None);
     };
+    let files = &survey.files;
 
     // A file that cannot be scanned may use a changed one. So it is read, which reports the error.
     // But a partial clone is expected to lack files.
@@ -70,7 +70,7 @@ fn try_to_choose(
         needs_unscanned = unseen.is_none();
     }
 
-    let mut is_chosen = reach::files_to_parse(&files);
+    let mut is_chosen = reach::files_to_parse(files);
     for (file, is_chosen) in files.iter().zip(&mut is_chosen) {
         *is_chosen |= needs_unscanned && file.is_unscanned;
     }
@@ -78,50 +78,50 @@ fn try_to_choose(
     let exclusions = Exclusions(&context.inputs.exclude);
     let OldNew { old, new } = directories.map(|TreeDirectory { path, .. }| path);
     let chosen = OldNew {
-        old: chosen_files(old, &files, &is_chosen, exclusions, |file| {
-            file.places.old.is_some()
-        }),
-        new: chosen_files(new, &files, &is_chosen, exclusions, |file| {
-            file.places.new.is_some()
-        }),
+        old: chosen_files(Age::Old, old, &survey, &is_chosen, exclusions),
+        new: chosen_files(Age::New, new, &survey, &is_chosen, exclusions),
     };
     Ok(Some(AffectedFiles { chosen, unseen }))
 }
 
 /// Lists the chosen files of the version in a `directory`, and counts the others.
 fn chosen_files(
+    age: Age,
     directory: PathBuf,
-    files: &[SurveyedFile],
+    survey: &Survey,
     is_chosen: &[bool],
     exclusions: Exclusions<'_>,
-    is_in_version: fn(&SurveyedFile) -> bool,
 ) -> ChosenFiles {
-    let mut names = HashSet::default();
-    let mut selection = FileSelection::default();
-    for (file, &is_chosen) in files.iter().zip(is_chosen) {
+    let mut chosen = ChosenFiles {
+        directory,
+        files: age.of(&survey.other_files).clone(),
+        size: 0,
+        selection: FileSelection::default(),
+    };
+
+    for (file, &is_chosen) in survey.files.iter().zip(is_chosen) {
         let Some(name) = &file.name else {
             continue;
         };
         let is_excluded = file.is_excluded(exclusions);
         if file.is_changed && !is_excluded {
-            selection.changed += 1;
+            chosen.selection.changed += 1;
         }
 
-        if !is_in_version(file) {
+        let Some(place) = age.of(&file.places) else {
             continue;
-        }
+        };
         if is_chosen {
-            names.insert(name.clone());
+            chosen.size += file.size;
+            chosen.files.push(NamedFile {
+                name: name.clone(),
+                place: place.clone(),
+            });
         } else if is_excluded {
-            selection.unread_excluded += 1;
+            chosen.selection.unread_excluded += 1;
         } else {
-            selection.unread += 1;
+            chosen.selection.unread += 1;
         }
     }
-
-    ChosenFiles {
-        directory,
-        names,
-        selection,
-    }
+    chosen
 }

@@ -14,7 +14,7 @@ use crate::parallel;
 use crate::protobuf::link::import_root;
 use crate::protobuf::syntax::{Extends, FileHeader};
 use crate::protobuf::{Exclusions, SourceText};
-use crate::source::imports::{ImportResolver, LoadContext, TreePlace};
+use crate::source::imports::{ImportResolver, LoadContext, NamedFile, TreePlace};
 use crate::source::read::directory;
 use crate::source::system::is_proto;
 
@@ -27,6 +27,8 @@ const FILES_PER_TASK: usize = 32;
 /// The sources of two directories, and all that they import.
 pub(super) struct Survey {
     pub(super) files: Vec<SurveyedFile>,
+    /// The schema files of other types in each directory.
+    pub(super) other_files: OldNew<Vec<NamedFile>>,
 }
 
 /// A source, in each version that has it.
@@ -41,6 +43,8 @@ pub(super) struct SurveyedFile {
     pub(super) imports_other_files: bool,
     /// Whether it has not changed, but cannot be read.
     pub(super) is_unscanned: bool,
+    /// The size of its larger text in bytes.
+    pub(super) size: u64,
     pub(super) packages: OldNew<Option<String>>,
     /// The most that it extends in any version.
     pub(super) extends: Extends,
@@ -87,6 +91,7 @@ impl Survey {
             },
             files: Vec::new(),
             indices: OldNew::default(),
+            other_files: OldNew::default(),
         };
         if !surveyor.add_own_files(directories)? {
             return Ok(None);
@@ -108,14 +113,16 @@ impl Survey {
 
             for scan in parallel::map(texts.collect(), FILES_PER_TASK, FileTexts::scan) {
                 total_size += scan.size;
-                surveyor.record(next, scan)?;
+                surveyor.record(next, &scan)?;
                 next += 1;
             }
             context.inputs.max_size.check(total_size, &origin)?;
         }
 
-        let files = surveyor.files;
-        Ok(Some(Self { files }))
+        Ok(Some(Self {
+            files: surveyor.files,
+            other_files: surveyor.other_files,
+        }))
     }
 }
 
@@ -125,6 +132,7 @@ struct Surveyor<'a> {
     files: Vec<SurveyedFile>,
     /// The index in `files` for each place of each version.
     indices: OldNew<HashMap<TreePlace, usize>>,
+    other_files: OldNew<Vec<NamedFile>>,
 }
 
 impl Surveyor<'_> {
@@ -132,13 +140,18 @@ impl Surveyor<'_> {
     /// have some.
     fn add_own_files(&mut self, directories: &OldNew<TreeDirectory>) -> Result<bool> {
         let list = |resolver: &ImportResolver<'_>, directory: &TreeDirectory| -> Result<_> {
-            let mut files = directory::schema_files(resolver, &directory.tree, &directory.path)?;
-            files.retain(|file| is_proto(&file.name));
+            let files = directory::schema_files(resolver, &directory.tree, &directory.path)?;
             resolver.prepare_to_read(&files)?;
             Ok(files)
         };
-        let new_files = list(&self.resolvers.new, &directories.new)?;
-        let old_files = list(&self.resolvers.old, &directories.old)?;
+        let mut new_files = list(&self.resolvers.new, &directories.new)?;
+        let mut old_files = list(&self.resolvers.old, &directories.old)?;
+
+        let is_other = |file: &mut NamedFile| !is_proto(&file.name);
+        self.other_files = OldNew {
+            old: old_files.extract_if(.., is_other).collect(),
+            new: new_files.extract_if(.., is_other).collect(),
+        };
         if old_files.is_empty() || new_files.is_empty() {
             return Ok(false);
         }
@@ -190,13 +203,14 @@ impl Surveyor<'_> {
     }
 
     /// Notes what the scan of a file found, and resolves its imports.
-    fn record(&mut self, index: usize, scan: FileScan) -> Result<()> {
+    fn record(&mut self, index: usize, scan: &FileScan) -> Result<()> {
         let places = self.files[index].places.clone();
         let headers = scan.headers.as_ref().map(Option::as_deref);
         let old_imports = self.resolve_imports(Age::Old, places.old.as_ref(), headers.old)?;
         let new_imports = self.resolve_imports(Age::New, places.new.as_ref(), headers.new)?;
 
         let file = &mut self.files[index];
+        file.size = scan.size;
         file.is_changed = scan.is_changed;
         file.is_unscanned = !scan.is_changed && headers.new.is_none();
         file.packages = headers.map(|header| Some(header?.package.clone()));
@@ -225,7 +239,7 @@ impl Surveyor<'_> {
         };
         let root = import_root(&importer.path, &header.package);
 
-        let mut imported = Vec::with_capacity(header.imports.len());
+        let mut files = Vec::with_capacity(header.imports.len());
         for import in &header.imports {
             let resolver = age.of(&self.resolvers);
             let Some(place) = resolver.find(&import.path, Some(importer), root)? else {
@@ -236,9 +250,9 @@ impl Surveyor<'_> {
                 None => self.add_imported_file(&place)?,
             };
             let is_public = import.is_public;
-            imported.push(ImportedFile { index, is_public });
+            files.push(ImportedFile { index, is_public });
         }
-        Ok(imported)
+        Ok(files)
     }
 
     /// Adds a file outside of the directories. It is the same one in both versions if it has the
@@ -254,13 +268,13 @@ impl Surveyor<'_> {
 
 /// One of the two versions.
 #[derive(Clone, Copy)]
-enum Age {
+pub(super) enum Age {
     Old,
     New,
 }
 
 impl Age {
-    fn of<T>(self, values: &OldNew<T>) -> &T {
+    pub(super) fn of<T>(self, values: &OldNew<T>) -> &T {
         match self {
             Self::Old => &values.old,
             Self::New => &values.new,

@@ -60,8 +60,11 @@ enum FolderKey<'a> {
 /// Some units, sorted into their version folders.
 pub struct FolderVersions<'a> {
     likeness: FolderLikeness,
-    by_key: HashMap<FolderKey<'a>, BTreeMap<&'a [u64], &'a AvroUnit<'a>>>,
+    by_key: HashMap<FolderKey<'a>, UnitsByVersion<'a>>,
 }
+
+/// The versions of one type, by the numbers of their folders.
+type UnitsByVersion<'a> = BTreeMap<&'a [u64], &'a AvroUnit<'a>>;
 
 impl<'a> FolderVersions<'a> {
     /// Sorts those of the units that are not nested.

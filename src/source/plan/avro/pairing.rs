@@ -30,9 +30,9 @@ pub fn chains<'a>(units: &'a [AvroUnit<'a>]) -> Vec<AvroChain<'a>> {
     let mut removed = Vec::new();
 
     for version in units.chunk_by(|one, other| one.version == other.version) {
-        let with_latest = AvroPairing::new(latest, version.iter().collect());
+        let with_latest = AvroPairing::new(&latest, version.iter().collect());
         // A type that was removed may come back, and its old values may still be around.
-        let with_removed = AvroPairing::new(removed, with_latest.left.new);
+        let with_removed = AvroPairing::new(&removed, with_latest.left.new);
 
         for OldNew { old, new } in with_latest.pairs.into_iter().chain(with_removed.pairs) {
             chain_of[new.id] = chain_of[old.id];
@@ -64,18 +64,18 @@ struct AvroPairing<'a> {
 }
 
 impl<'a> AvroPairing<'a> {
-    fn new(old: Vec<&'a AvroUnit<'a>>, new: Vec<&'a AvroUnit<'a>>) -> Self {
+    fn new(old: &[&'a AvroUnit<'a>], new: Vec<&'a AvroUnit<'a>>) -> Self {
         let mut pairing = Self {
             pairs: Vec::new(),
             left: OldNew {
-                old: old.clone(),
+                old: old.to_vec(),
                 new,
             },
             paired: HashSet::default(),
             successors: HashSet::default(),
         };
-        pairing.pair_by_full_name(&old);
-        pairing.pair_renamed(&old);
+        pairing.pair_by_full_name(old);
+        pairing.pair_renamed(old);
         pairing
     }
 
