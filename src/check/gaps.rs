@@ -5,6 +5,8 @@
 
 use std::sync::Arc;
 
+use foldhash::{HashMap, HashSet};
+
 use super::missing_types;
 use super::pair::{Gap, Omission, Pair};
 use super::select::Question;
@@ -13,6 +15,7 @@ use crate::model::{
     ErrorKind, InputError, Level, OldNew, Rule, StatedClaim, Unseen, UnseenPart, Version,
 };
 use crate::protobuf::rules::{name_reused, number_reused};
+use crate::protobuf::schema::File;
 use crate::protobuf::syntax::FileHeader;
 use crate::protobuf::{BrokenFile, FileSet, is_test_or_third_party};
 use crate::pulsar::notices;
@@ -165,9 +168,10 @@ impl Gaps<'_> {
     /// version has not changed, so it is left out.
     ///
     /// Tests often need invalid files, and those of third parties cannot be corrected. For each of
-    /// these, a pair is returned instead.
+    /// these that nothing else uses, a pair is returned instead.
     fn add_broken_proposed_files(&mut self, question: &Question, new: &FileSet) -> Vec<Pair> {
         let timeline = self.timeline;
+        let skippable = skippable_files(new);
         let mut skipped = Vec::new();
         for file in new.broken() {
             let was_equally_broken = question
@@ -178,7 +182,7 @@ impl Gaps<'_> {
                 continue;
             }
 
-            if is_test_source(file, new) {
+            if skippable.contains(&*file.name) {
                 let claim = file_skipped::has_errors(&file.name, &file.errors[0]);
                 skipped.push(Pair::stated(None, question.proposed, claim));
             } else {
@@ -270,12 +274,34 @@ fn excludes_everything(timeline: &Timeline<'_>) -> bool {
         && timeline.all_files().any(|files| files.excluded_count() > 0)
 }
 
-/// Whether a file is a source in a directory for tests or third-party code.
-fn is_test_source(file: &BrokenFile, files: &FileSet) -> bool {
-    let Some(text) = files.text(&file.name) else {
-        return false;
-    };
-    is_test_or_third_party(&file.name, &FileHeader::scan(&text).package)
+/// Returns the names of the broken sources that nothing depends on: they are in a directory for
+/// tests or third-party code, and no other file imports them, directly or not.
+pub fn skippable_files(files: &FileSet) -> HashSet<&str> {
+    let mut skippable = HashSet::default();
+    for file in files.broken() {
+        if let Some(text) = files.text(&file.name)
+            && is_test_or_third_party(&file.name, &FileHeader::scan(&text).package)
+        {
+            skippable.insert(&*file.name);
+        }
+    }
+    if skippable.is_empty() {
+        return skippable;
+    }
+
+    let pool = files.pool();
+    let mut unreached: HashMap<&str, &File> =
+        pool.files.iter().map(|file| (&*file.name, file)).collect();
+    let own_files = files.own_files().iter().map(|&id| &pool[id]);
+    let mut pending: Vec<&File> = own_files.filter(|file| !file.is_test()).collect();
+
+    while let Some(file) = pending.pop() {
+        for import in &file.imports {
+            skippable.remove(&*import.path);
+            pending.extend(unreached.remove(&*import.path));
+        }
+    }
+    skippable
 }
 
 fn has_same_text(file: &BrokenFile, files: OldNew<&FileSet>) -> bool {

@@ -12,7 +12,7 @@ use super::admission::{admission, with_other_bytes};
 use super::audit::Audit;
 use super::compare::compare;
 use super::describe::Describer;
-use super::gaps::Gaps;
+use super::gaps::{Gaps, skippable_files};
 use super::merge::{ClaimGroup, merge};
 use super::pair::Pair;
 use super::remark;
@@ -175,7 +175,11 @@ fn gaps_of_audit<'a>(timeline: &'a Timeline<'a>, audit: &Audit) -> Gaps<'a> {
 
     // Each version is an existing and a proposed one, so the errors of all of them count.
     for files in (0..count).filter_map(|index| timeline.files(index)) {
-        gaps.errors.extend(files.errors());
+        let skippable = skippable_files(files);
+        let mut broken = files.broken().iter();
+        if broken.any(|file| !skippable.contains(&*file.name)) {
+            gaps.errors.extend(files.errors());
+        }
     }
 
     if count < 2 && !timeline.history.has_no_schema() && gaps.errors.is_empty() {

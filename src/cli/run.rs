@@ -8,7 +8,7 @@ use indicatif::ProgressBar;
 use itertools::Itertools;
 
 use super::args::{AuditArgs, CheckArgs, ComparisonArgs, Denial};
-use super::projects;
+use super::projects::{self, Project};
 use crate::check::{self, Subject};
 use crate::model::{Broker, InputError, Level, Report};
 use crate::output::{self, AuditFormat, Format, Verbosity};
@@ -103,32 +103,37 @@ pub fn check(args: &CheckArgs, purpose: Purpose) -> anyhow::Result<Run> {
     template.denies_warnings = args.comparison.deny.contains(&Denial::Warnings);
 
     let mut run = match projects::split(&args.proposed, &args.comparison, &template.inputs) {
-        Ok(projects) => {
-            let mut reported = HashSet::default();
-            let mut runs = Vec::new();
-            for project in projects {
-                let command_line = Settings {
-                    proposed: project.arguments,
-                    ..command_line.clone()
-                };
-                let path = project.settings.as_deref();
-                runs.push(with_settings(
-                    path,
-                    command_line,
-                    template.clone(),
-                    |selection, file| {
-                        check_selection(args, purpose, selection, file, &mut reported)
-                    },
-                )?);
-            }
-            runs.into_iter().collect()
-        }
+        Ok(projects) => check_projects(args, purpose, projects, &command_line, &template)?,
         Err(error) => Run::failed(error),
     };
 
     // No report may overwrite an input, even if the run ends before it reads that input.
     run.report.files.extend(named_files(&command_line));
     Ok(run)
+}
+
+/// Checks the arguments of each project with its settings, and joins the runs.
+fn check_projects(
+    args: &CheckArgs,
+    purpose: Purpose,
+    projects: Vec<Project>,
+    command_line: &Settings,
+    template: &Subject,
+) -> anyhow::Result<Run> {
+    let mut reported = HashSet::default();
+    let mut runs = Vec::new();
+    for project in projects {
+        let command_line = Settings {
+            proposed: project.arguments,
+            ..command_line.clone()
+        };
+        let check = |selection: &Selection, file: Option<&SettingsFile>| {
+            check_selection(args, purpose, selection, file, &mut reported)
+        };
+        let path = project.settings.as_deref();
+        runs.push(with_settings(path, command_line, template.clone(), check)?);
+    }
+    Ok(runs.into_iter().collect())
 }
 
 /// Whether any of the reports shows additions one by one, instead of only counting them.
@@ -248,7 +253,7 @@ fn changes_of_branch(
         .rules
         .contains(&(&settings_changed::RULE, Level::Error));
     let settings_matter = settings_file.is_some() || is_denied;
-    if args.no_config || !(settings_matter || compares_with_git(&inputs)) {
+    if args.no_config || !(settings_matter || Source::are_bare_revisions(&inputs.against)) {
         return Ok(changes);
     }
 
@@ -265,14 +270,6 @@ fn changes_of_branch(
         BranchSearch::Hidden(_) | BranchSearch::Nothing => {}
     }
     Ok(changes)
-}
-
-/// Whether all old versions are revisions of this repository, such as `git:main` or the default.
-fn compares_with_git(inputs: &Inputs) -> bool {
-    inputs
-        .against
-        .iter()
-        .all(|source| source.bare_revision().is_some())
 }
 
 /// Whether a changed schema could lie outside of all subjects without the user meaning it to.

@@ -51,7 +51,7 @@ pub use fix::{FixEffect, Fixer, objection};
 pub use impact::{ImpactDepth, UnreadableValue, set_with_another, unreadable_values};
 pub use matching::{Coverage, Matching, MatchingGap, former_root};
 pub use packages::PackageHistory;
-pub use paths::{is_test_or_third_party, shared_parts};
+pub use paths::{is_for_tests, is_test_or_third_party, shared_parts};
 pub use source_info::SourceInfo;
 pub use source_text::SourceText;
 pub use taken_members::TakenMembers;

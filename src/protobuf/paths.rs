@@ -8,9 +8,11 @@ use std::path::Path;
 
 use super::schema::File;
 
-/// The usual names of directories for tests and third-party code.
-const TEST_OR_THIRD_PARTY_DIRECTORIES: [&str; 5] =
-    ["test", "tests", "testdata", "vendor", "third_party"];
+/// The usual names of directories for tests.
+const TEST_DIRECTORIES: [&str; 3] = ["test", "tests", "testdata"];
+
+/// The usual names of directories for third-party code.
+const THIRD_PARTY_DIRECTORIES: [&str; 2] = ["vendor", "third_party"];
 
 /// How many parts at the end of two paths are compared. It keeps very deep paths from taking long.
 const MAX_COMPARED_PARTS: usize = 16;
@@ -22,8 +24,15 @@ const MAX_COMPARED_PARTS: usize = 16;
 pub fn is_test_or_third_party(path: &str, package: &str) -> bool {
     let directories = path.rsplit('/').skip(1);
     directories
-        .filter(|directory| TEST_OR_THIRD_PARTY_DIRECTORIES.contains(directory))
+        .filter(|name| TEST_DIRECTORIES.contains(name) || THIRD_PARTY_DIRECTORIES.contains(name))
         .any(|directory| !package.split('.').any(|part| part == directory))
+}
+
+/// Whether a path leads into a directory for tests. Such a file is often a copy of a real one, and
+/// must not take its place for those outside.
+pub fn is_for_tests(path: impl AsRef<Path>) -> bool {
+    let mut names = path.as_ref().iter().filter_map(OsStr::to_str);
+    names.any(|name| TEST_DIRECTORIES.contains(&name))
 }
 
 impl File {

@@ -119,10 +119,7 @@ impl SettingsText<'_> {
 
             // A subject without `proposed` checks the whole repository. It can only be compared
             // with whole commits, such as `git:main`, and not with a single file or topic.
-            let is_against_whole_commits = subject
-                .against
-                .iter()
-                .all(|source| source.bare_revision().is_some());
+            let is_against_whole_commits = Source::are_bare_revisions(&subject.against);
             if subject.proposed.is_empty() && !is_against_whole_commits {
                 return Err(self.error(span, NEEDS_PROPOSED));
             }

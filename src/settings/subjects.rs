@@ -296,7 +296,7 @@ impl Selection {
 
         // A history such as `--against old/` fits the argument, but not a subject somewhere in it.
         let mut paths = subject.proposed.iter().filter_map(Source::path);
-        if are_whole_commits(&self.command_line.against)
+        if Source::are_bare_revisions(&self.command_line.against)
             && paths.any(|path| is_within(path, &place))
         {
             return Some(Selected::Enclosed);
@@ -318,13 +318,13 @@ impl Selection {
     fn can_check_part_of(&self, subject: &Settings) -> bool {
         // The user has named an earlier version of just this part.
         let against = &self.command_line.against;
-        if !are_whole_commits(against) {
+        if !Source::are_bare_revisions(against) {
             return true;
         }
 
         // A root message may be in another file, and only commits have a version of each path.
         let needs_root = !subject.root.is_empty() && self.command_line.root.is_empty();
-        !needs_root && (!against.is_empty() || are_whole_commits(&subject.against))
+        !needs_root && (!against.is_empty() || Source::are_bare_revisions(&subject.against))
     }
 
     /// Whether an argument asks for only a part of a subject.
@@ -690,13 +690,6 @@ fn looks_like_name(argument: &Source) -> bool {
         return false;
     };
     path.components().count() == 1 && !is_schema(path) && is_missing_path(argument)
-}
-
-/// Whether all versions are revisions without a path, such as `git:main` or the default.
-fn are_whole_commits(against: &[Source]) -> bool {
-    against
-        .iter()
-        .all(|source| source.bare_revision().is_some())
 }
 
 /// Whether `path` is `outer`, or below it. Neither has to exist.

@@ -44,15 +44,7 @@ impl AvroOutline {
     /// Outlines a text. One that is no schema has no names, and the digest of its bytes.
     pub fn new(text: &[u8]) -> Self {
         let Ok(unlinked) = parser::parse_unlinked(&[text]) else {
-            return Self {
-                names: AvroNames::default(),
-                is_named: false,
-                whole: AvroShape {
-                    digest: DIGEST_KEY.hash_one(text),
-                    uses: Vec::new(),
-                },
-                types: BTreeMap::new(),
-            };
+            return Self::without_names(DIGEST_KEY.hash_one(text));
         };
         let UnlinkedSchema {
             schema,
@@ -75,6 +67,21 @@ impl AvroOutline {
             names,
             whole: whole.finish(),
             types,
+        }
+    }
+
+    /// Stands for a text that cannot be read. It may have changed, so it is like no other.
+    pub fn unreadable() -> Self {
+        Self::without_names(RandomState::new().hash_one(()))
+    }
+
+    fn without_names(digest: u64) -> Self {
+        let uses = Vec::new();
+        Self {
+            names: AvroNames::default(),
+            is_named: false,
+            whole: AvroShape { digest, uses },
+            types: BTreeMap::new(),
         }
     }
 }

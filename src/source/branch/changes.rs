@@ -7,7 +7,8 @@ use std::path::{Path, PathBuf};
 
 use super::settings_file::{SettingsFile, place_of};
 use crate::model::{ErrorKind, OldNew, Result, StatedClaim, Unseen, UnseenPart};
-use crate::protobuf::{Exclusions, syntax};
+use crate::protobuf::Exclusions;
+use crate::protobuf::syntax::FileHeader;
 use crate::source::request::{GitPath, Inputs, Revision, Source};
 use crate::source::rules::file_skipped;
 use crate::source::rules::settings_changed::{self, SettingsRole};
@@ -285,7 +286,7 @@ impl Branch<'_> {
         let Ok(text) = new_text.or_else(|_| self.old.read(file, max_size)) else {
             return false;
         };
-        let package = syntax::parse("", &text).file.package;
+        let package = FileHeader::scan(&text).package;
 
         subjects
             .iter()

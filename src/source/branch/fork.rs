@@ -6,6 +6,7 @@
 
 use std::collections::hash_map::Entry;
 use std::path::{Path, PathBuf};
+use std::rc::Rc;
 
 use foldhash::HashMap;
 
@@ -69,13 +70,12 @@ impl<'a> ForkPoints<'a> {
         };
 
         // Either side may have moved or renamed the type since.
-        for place in [declarations.new, declarations.old] {
-            let Some(path) = place.path_in(&fork.snapshot.repository) else {
-                continue;
-            };
+        let sides = [declarations.new, declarations.old];
+        let repository = Rc::clone(&fork.snapshot.repository);
+        for path in sides.iter().filter_map(|side| side.path_in(&repository)) {
             let file = fork.file(path, max_size)?;
-            for name in [declarations.new, declarations.old] {
-                if let Some(taken) = file.of_type(name.pool, name.id) {
+            for declaration in sides {
+                if let Some(taken) = file.of_type(declaration.pool, declaration.id) {
                     return Ok(missing.shared_with(taken));
                 }
             }

@@ -9,10 +9,12 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use foldhash::{HashMap, HashSet};
+use foldhash::HashMap;
+use itertools::Itertools;
 
 use crate::avro::AvroOutline;
 use crate::model::{ErrorKind, InputError, Origin, Result};
+use crate::protobuf::is_for_tests;
 use crate::source::system::{MaxSize, is_avro, relative_to_here};
 use crate::source::tree::{FileTree, Repository, Snapshot};
 
@@ -28,6 +30,8 @@ const SMALL_FILE_BYTES: usize = 4096;
 pub struct AvroIndex {
     /// The outline of each file. One that has errors or cannot be read defines no type.
     pub files: BTreeMap<PathBuf, AvroOutline>,
+    /// For those of the files that are symbolic links, where they lead.
+    pub link_targets: HashMap<PathBuf, PathBuf>,
     tree: FileTree,
     /// The path of the repository or directory in `tree`.
     top: PathBuf,
@@ -56,32 +60,29 @@ impl AvroIndex {
     }
 
     /// Outlines the `.avsc` files that git knows in a snapshot, or else in the work tree. Symbolic
-    /// links are left out, because their files count where they really are.
+    /// links count if they lead to a file in the repository.
     pub fn of_repository(
         repository: &Rc<Repository>,
         snapshot: Option<&Snapshot>,
         max_size: MaxSize,
     ) -> Result<Self> {
-        let (top, left_out) = match snapshot {
-            Some(_) => (PathBuf::new(), HashSet::default()),
-            None => (
-                repository.directory().to_owned(),
-                repository.left_out_files()?,
-            ),
+        let (top, sources) = match snapshot {
+            Some(snapshot) => (PathBuf::new(), snapshot.sources()?),
+            None => (repository.directory().to_owned(), repository.sources()?),
         };
         let mut index = Self::empty(FileTree::of_snapshot(snapshot), top, max_size);
 
-        let listing = repository.files(snapshot)?;
-        for name in listing.paths().filter(|name| is_avro(name)) {
-            let file = Path::new(name);
-            let path = index.top.join(file);
-            if index.tree.exists(&path)? {
-                if !index.tree.is_link(&path)? {
-                    index.add(file)?;
-                }
-            } else if left_out.contains(name) {
+        for file in sources.files().iter().filter(|file| is_avro(file)).sorted() {
+            if sources.left_out.contains(file) {
                 let staged = FileTree::Git(Snapshot::of_index(repository)?);
-                index.left_out.insert(file.to_owned(), staged);
+                index.left_out.insert(file.into(), staged);
+            }
+            index.add(Path::new(file))?;
+        }
+        for link in sources.links().iter().filter(|link| is_avro(&link.path)) {
+            if let Some(target) = &link.target {
+                let file = Path::new(&link.path);
+                index.link_targets.insert(file.to_owned(), target.into());
                 index.add(file)?;
             }
         }
@@ -91,6 +92,7 @@ impl AvroIndex {
     fn empty(tree: FileTree, top: PathBuf, max_size: MaxSize) -> Self {
         Self {
             files: BTreeMap::new(),
+            link_targets: HashMap::default(),
             tree,
             top,
             left_out: HashMap::default(),
@@ -104,10 +106,9 @@ impl AvroIndex {
     fn add(&mut self, file: &Path) -> Result<()> {
         let text = match self.read(file) {
             Ok(text) => text,
-            // Like a syntax error, this is reported if the file is checked. It may have changed, so
-            // its name stands in for its text, which gives each version another digest.
-            Err(error) if error.kind == ErrorKind::TooLarge => {
-                let outline = AvroOutline::new(error.input.argument().as_bytes());
+            // Like a syntax error, this is reported if the file is checked.
+            Err(error) if matches!(error.kind, ErrorKind::TooLarge | ErrorKind::Unreadable) => {
+                let outline = AvroOutline::unreadable();
                 self.files.insert(file.to_owned(), outline);
                 return Ok(());
             }
@@ -132,12 +133,20 @@ impl AvroIndex {
     }
 
     /// Returns the file from which the file `user` gets a type: the one that shares the most
-    /// directories with it, and then the one with the shortest path.
+    /// directories with it, and then the one with the shortest path. A copy for tests is only the
+    /// last resort, unless the user is in the same directory for tests.
     pub fn nearest(&self, name: &str, user: &Path) -> Option<&Path> {
-        let nearest = self.defining(name).iter().min_by_key(|file| {
-            let parts = file.iter().zip(user);
-            let shared_count = parts.take_while(|(one, other)| one == other).count();
-            (Reverse(shared_count), file.iter().count())
+        let candidates = self.defining(name);
+        if let [only] = candidates {
+            return Some(only);
+        }
+
+        let nearest = candidates.iter().min_by_key(|file| {
+            let shared = file.ancestors().find(|around| user.starts_with(around));
+            let shared = shared.unwrap_or(Path::new(""));
+            let is_foreign_fixture = is_for_tests(file) && !is_for_tests(shared);
+            let closeness = shared.iter().count();
+            (is_foreign_fixture, Reverse(closeness), file.iter().count())
         });
         nearest.map(PathBuf::as_path)
     }

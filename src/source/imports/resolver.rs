@@ -19,7 +19,7 @@ use super::context::LoadContext;
 use super::tree::{INPUT_TREE, ImportTree, TreePlace};
 use crate::model::{ErrorKind, InputError, Result};
 use crate::protobuf::{SourceText, syntax};
-use crate::source::request::Inputs;
+use crate::source::request::{InputType, Inputs};
 use crate::source::system::{
     Cache, absolute_path, cached, disk, is_in_git_directory, path_below, repository_top,
 };
@@ -163,7 +163,8 @@ impl<'a> ImportResolver<'a> {
     /// Whether errors must not show the text of a file.
     pub fn is_confidential(&self, file: &TreePlace) -> Result<bool> {
         let tree = &self.trees[file.tree];
-        tree.files.is_confidential(&tree.path_to_read(&file.path))
+        let path = tree.path_to_read(&file.path);
+        tree.files.is_confidential(&path, InputType::Proto)
     }
 
     /// Returns the place of a file or directory of the input. Fails if its path is not UTF-8.
@@ -189,13 +190,21 @@ impl<'a> ImportResolver<'a> {
     /// Lists the schemas that git knows in a directory and below it.
     ///
     /// Returns `None` if git cannot tell, because the directory is ignored or in no repository.
-    pub fn known_sources(&self, directory: &TreePlace) -> Result<Option<Vec<NamedFile>>> {
+    pub fn known_sources(&self, directory: &Path) -> Result<Option<Vec<NamedFile>>> {
         let Some(index) = self.file_index()? else {
             return Ok(None);
         };
-        let Some(files) = index.below(&directory.path) else {
+
+        // Git only knows the files behind a link, and their changes, by their real paths.
+        let tree = self.input_tree();
+        let real_directory = tree.files.real_path(directory)?;
+        let Some(directory) = real_directory.and_then(|real| tree.path_from_top(&real)) else {
+            return Ok(None);
+        };
+
+        let Some(files) = index.below(&directory) else {
             // The top of a repository is never ignored, so it really has no schemas.
-            if directory.path.is_empty() {
+            if directory.is_empty() {
                 return Ok(Some(Vec::new()));
             }
             return Ok(None);

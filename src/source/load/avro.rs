@@ -42,7 +42,7 @@ pub fn in_git(
     interest: AvroInterest,
 ) -> Result<AvroHistories> {
     let FollowedPath { new, snapshots, .. } = followed;
-    if interest == AvroInterest::Changes && !has_changed_files(context, followed)? {
+    if interest == AvroInterest::Changes && !may_have_changed(context, followed)? {
         return Ok(AvroHistories::default());
     }
 
@@ -68,8 +68,17 @@ pub fn in_git(
     Ok(found)
 }
 
-/// Whether any `.avsc` file of the repository differs from that in one of the commits.
-fn has_changed_files(context: &LoadContext<'_>, followed: &FollowedPath) -> Result<bool> {
+/// Whether any `.avsc` file of the repository may differ from that in one of the commits.
+fn may_have_changed(context: &LoadContext<'_>, followed: &FollowedPath) -> Result<bool> {
+    // A link changes with the file that it leads to, whatever that is called.
+    let sources = match &followed.new.snapshot {
+        Some(snapshot) => snapshot.sources()?,
+        None => followed.new.repository.sources()?,
+    };
+    if sources.links().iter().any(|link| is_avro(&link.path)) {
+        return Ok(true);
+    }
+
     let max_size = context.inputs.max_size;
     for old in &followed.snapshots {
         let differing = followed
@@ -287,7 +296,7 @@ impl<'a> AvroLoader<'a> {
         };
         let file = with_slashes(newest.path);
 
-        let proposed = self.read(newest)?;
+        let proposed = self.read_in_chain(newest, chain)?;
         if let Some(error) = proposed.error_of_kind(ErrorKind::InvalidSchema)
             && self.is_test_or_third_party(newest)
         {
@@ -302,7 +311,7 @@ impl<'a> AvroLoader<'a> {
         }
 
         for unit in older {
-            let input = self.read(unit)?;
+            let input = self.read_in_chain(unit, chain)?;
             match input.error_of_kind(ErrorKind::InvalidSchema) {
                 // An old version cannot be corrected any more.
                 Some(error) if self.interest != AvroInterest::History => {
@@ -319,6 +328,20 @@ impl<'a> AvroLoader<'a> {
             self.found.histories.push(history);
         }
         Ok(())
+    }
+
+    /// Reads one of the versions of a type. If a commit has several of them, its name alone would
+    /// not tell them apart, so they get the numbers of their version folders.
+    fn read_in_chain(&mut self, unit: &AvroUnit<'_>, chain: &[&AvroUnit<'_>]) -> Result<Input> {
+        let mut input = self.read(unit)?;
+        let has_folders = matches!(chain, [first, second, ..] if first.version == second.version);
+        if has_folders && input.version.origin.is_in_git() {
+            input.version = Arc::new(Version {
+                origin: input.version.origin.clone(),
+                number: unit.folder_number(),
+            });
+        }
+        Ok(input)
     }
 
     /// Reads the schema that has a unit at its top level.

@@ -150,23 +150,22 @@ impl CommitReader<'_> {
     fn add(&mut self, read: History, age: CommitAge) {
         let is_followed = self.choice == PathChoice::Followed;
         let [input] = &read.versions[..] else {
-            return self.history.append(read);
+            self.history.append(read);
+            return;
         };
 
-        if input.error_of_kind(ErrorKind::NoSchema).is_some() {
-            if !self.history.versions.is_empty() {
-                return self.history.versions.push(input.emptied());
-            }
-            if is_followed {
-                return self.skip_before_first_schema(input, age);
-            }
-        }
-        if let Some(error) = input.error_of_kind(ErrorKind::InvalidSchema)
+        let has_no_schema = input.error_of_kind(ErrorKind::NoSchema).is_some();
+        if has_no_schema && !self.history.versions.is_empty() {
+            self.history.versions.push(input.emptied());
+        } else if has_no_schema && is_followed {
+            self.skip_before_first_schema(input, age);
+        } else if let Some(error) = input.error_of_kind(ErrorKind::InvalidSchema)
             && (is_followed || age == CommitAge::Earlier)
         {
-            return self.skip_invalid(input, error, age);
+            self.skip_invalid(input, error, age);
+        } else {
+            self.history.append(read);
         }
-        self.history.append(read);
     }
 
     /// Leaves out a commit from before the first schema was added.

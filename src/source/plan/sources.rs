@@ -61,8 +61,7 @@ impl Plan {
 
     /// Whether each proposed schema is compared with its own earlier versions in git.
     pub fn follows_paths(&self) -> bool {
-        let mut against = self.against.iter();
-        against.all(|source| source.bare_revision().is_some())
+        Source::are_bare_revisions(&self.against)
     }
 
     /// Whether several proposed schemas have the same existing versions. They do not if `git:REF`

@@ -328,11 +328,11 @@ pub fn schema_files(
     tree: &FileTree,
     directory: &Path,
 ) -> Result<Vec<NamedFile>> {
-    let place = resolver.place_of(directory)?;
-    if let Some(known) = resolver.known_sources(&place)? {
+    if let Some(known) = resolver.known_sources(directory)? {
         return Ok(known);
     }
 
+    let place = resolver.place_of(directory)?;
     let mut files = Vec::new();
     for name in walk(tree, directory)? {
         let place = place.join(&name);

@@ -108,7 +108,9 @@ impl<'a> Reader<'a> {
         let bytes = self.tree.read(path, self.context.inputs.max_size)?;
         let input_type = self.input_type(&bytes, &version.origin)?;
         match self.file(bytes, input_type, Some(path), version) {
-            Err(_) if self.tree.is_confidential(path)? => Err(conceal(&version.origin).into()),
+            Err(_) if self.tree.is_confidential(path, input_type)? => {
+                Err(conceal(&version.origin).into())
+            }
             read => read,
         }
     }
@@ -273,7 +275,12 @@ pub fn indexed_avro_file(
         let main = AvroFile::new(tree.editable(&path), file.index.read(&file.path)?);
         let names = &file.index.files[&file.path].names;
         let imports = imports::avro_files(context, file, names, &version.origin)?;
-        avro_content(main, imports, &version)
+        match avro_content(main, imports, &version) {
+            Err(_) if tree.is_confidential(&path, InputType::Avro)? => {
+                Err(conceal(&version.origin).into())
+            }
+            read => read,
+        }
     };
     Input::new(Arc::clone(&version), read())
 }

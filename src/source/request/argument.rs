@@ -118,6 +118,14 @@ impl Source {
         }
     }
 
+    /// Whether all sources are revisions without a path, such as `git:main`. Without any, the
+    /// default is such a revision.
+    pub(crate) fn are_bare_revisions(sources: &[Self]) -> bool {
+        sources
+            .iter()
+            .all(|source| source.bare_revision().is_some())
+    }
+
     /// The name of the branch, tag or commit, if it is read from one.
     pub fn commit(&self) -> Option<&str> {
         if let Self::Git {

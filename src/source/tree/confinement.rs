@@ -11,7 +11,7 @@ use super::git::Repositories;
 use crate::model::{ErrorKind, InputError, Origin, Result};
 use crate::source::request::InputType;
 use crate::source::system::{
-    Environment, disk, is_in_git_directory, relative_to_here, repository_top,
+    Environment, disk, is_in_git_directory, is_schema, relative_to_here, repository_top,
 };
 
 /// The maximum number of symbolic links in a path, as on Linux.
@@ -48,13 +48,14 @@ fn escaping_link(link: &Origin) -> InputError {
     InputError::new(ErrorKind::Unreadable, link, message).help(help)
 }
 
-/// Fails if a link that git tracks leads to a [confidential](is_confidential) file, such as `.env`.
+/// Fails if a link that git tracks leads to a file that it does not track, such as `.env`.
 ///
 /// This only runs git if the path passes a link in a repository.
 pub fn refuse_links_to_secrets(path: &Path) -> Result<()> {
-    for link in ResolvedPath::new(path)?.links {
+    let ResolvedPath { real, links } = ResolvedPath::new(path)?;
+    for link in links {
         let is_in_repository = link.parent().and_then(repository_top).is_some();
-        if is_in_repository && is_tracked(&link)? != Some(false) && is_confidential(path)? {
+        if is_in_repository && is_tracked(&link)? != Some(false) && is_untracked_file(&real)? {
             let link = Origin::from(&*relative_to_here(&link));
             let message = format!(
                 "git tracks the symbolic link `{}`, but not the file that it leads to",
@@ -67,17 +68,26 @@ pub fn refuse_links_to_secrets(path: &Path) -> Result<()> {
     Ok(())
 }
 
-/// Whether errors must not show the text of a file on disk: it is not named like a schema, and git
-/// does not track it. What counts is the file that links lead to.
-pub fn is_confidential(path: &Path) -> Result<bool> {
+/// Whether errors must not show the text of a file on disk that was read as some type: it is not
+/// named like such a schema, and git does not track it. What counts is the file that links lead to.
+pub fn is_confidential(path: &Path, read_as: InputType) -> Result<bool> {
     let Some(real) = disk::real(path)? else {
         return Ok(false);
     };
-    // A pipe comes from the user's own shell.
-    if !real.is_file() || InputType::of_name(&real).is_some() {
-        return Ok(false);
-    }
-    Ok(is_tracked(&real)? != Some(true))
+    let is_named_like_schema = match read_as {
+        // Their errors quote whole lines, and many secrets are named like a response: `key.json`.
+        InputType::Proto | InputType::Avro => is_schema(&real),
+        InputType::DescriptorSet | InputType::Registry | InputType::Native => {
+            InputType::of_name(&real).is_some()
+        }
+    };
+    Ok(!is_named_like_schema && is_untracked_file(&real)?)
+}
+
+/// Whether a path without links is a file that git does not track. A pipe is none: it comes from
+/// the user's own shell.
+fn is_untracked_file(real: &Path) -> Result<bool> {
+    Ok(real.is_file() && is_tracked(real)? != Some(true))
 }
 
 /// Returns what is said instead of the errors of a [confidential](is_confidential) file.

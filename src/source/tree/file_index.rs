@@ -5,6 +5,8 @@ use std::cmp::Ordering;
 
 use foldhash::{HashMap, HashSet};
 
+use crate::protobuf::is_for_tests;
+
 /// The sources of a repository. All paths start at its top.
 #[derive(Debug)]
 pub struct FileIndex {
@@ -55,6 +57,15 @@ impl FileIndex {
         }
     }
 
+    /// Returns the paths of the regular files, in no useful order.
+    pub fn files(&self) -> &[String] {
+        &self.files
+    }
+
+    pub fn links(&self) -> &[IndexedLink] {
+        &self.links
+    }
+
     /// Whether a path is a source or a symbolic link to one.
     pub fn contains(&self, path: &str) -> bool {
         let link = self.links.binary_search_by(|link| (*link.path).cmp(path));
@@ -99,7 +110,8 @@ impl FileIndex {
     /// import.
     ///
     /// If there are several, it is the one that shares the most directories with the importer, then
-    /// the one in the fewest directories, and then the first by name.
+    /// the one in the fewest directories, and then the first by name. A copy for tests is only the
+    /// last resort, unless the importer is in the same directory for tests.
     pub fn find(&self, import: &str, importer: &str) -> Option<&str> {
         let mut known = self.nearest.borrow_mut();
         if !known.contains_key(import) {
@@ -138,14 +150,19 @@ impl FileIndex {
                 candidates.push(index);
             }
         }
+        let is_fixture = |path: &str| path.strip_suffix(import).is_some_and(is_for_tests);
         candidates.sort_by_key(|&index| {
             let path = &self.files[index];
-            (directories(path).count(), path)
+            (is_fixture(path), directories(path).count(), path)
         });
 
         let mut nearest = NearestFiles::default();
         for index in candidates {
-            for directory in directories(&self.files[index]) {
+            let path = &self.files[index];
+            for directory in directories(path) {
+                if is_fixture(path) && !is_for_tests(directory) && !directory.is_empty() {
+                    continue;
+                }
                 let best = nearest.entry(directory.to_owned()).or_default();
                 if best.len() < 2 {
                     best.push(index);

@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use super::confinement;
 use super::git::{Repositories, Snapshot, SnapshotId};
 use crate::model::{Origin, Result};
+use crate::source::request::InputType;
 use crate::source::system::{MaxSize, MemoryFiles, disk};
 
 /// Where files are read from.
@@ -66,12 +67,12 @@ impl FileTree {
         }
     }
 
-    /// Whether a path leads to anything.
-    pub fn exists(&self, path: &Path) -> Result<bool> {
+    /// Returns a path without symbolic links. `None` if it is known to lead nowhere.
+    pub fn real_path(&self, path: &Path) -> Result<Option<PathBuf>> {
         match self {
-            Self::Disk => disk::exists(path),
-            Self::Memory(files) => Ok(files.is_file(path) || files.is_dir(path)),
-            Self::Git(snapshot) => snapshot.exists(path),
+            Self::Disk => disk::real(path),
+            Self::Memory(_) => Ok(Some(path.to_owned())),
+            Self::Git(snapshot) => snapshot.real_path(path),
         }
     }
 
@@ -129,9 +130,9 @@ impl FileTree {
     }
 
     /// Whether errors must not show the text of a file. All files of a snapshot are tracked.
-    pub fn is_confidential(&self, path: &Path) -> Result<bool> {
+    pub fn is_confidential(&self, path: &Path, read_as: InputType) -> Result<bool> {
         match self {
-            Self::Disk => confinement::is_confidential(path),
+            Self::Disk => confinement::is_confidential(path, read_as),
             Self::Memory(_) | Self::Git(_) => Ok(false),
         }
     }

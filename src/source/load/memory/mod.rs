@@ -65,10 +65,9 @@ pub fn recall(context: &LoadContext<'_>, existing: &History, proposed: &Input) -
     }
     earlier.extend(past::recall(&mut archive, &branches.base, trails)?);
 
-    Ok(Recalled {
-        earlier,
-        unseen: archive.unseen,
-    })
+    // The command that fetches a missing branch also gets the rest of the history.
+    let unseen = branches.unseen.or(archive.unseen);
+    Ok(Recalled { earlier, unseen })
 }
 
 /// Returns the types that have new members, if their old files are from git.

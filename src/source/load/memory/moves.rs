@@ -18,7 +18,7 @@ use crate::source::tree::ChangedFile;
 
 /// How many of the files that a commit added are read, and how many of those that it changed or
 /// deleted, besides one for each file that a type is missing from.
-const MAX_FILES: usize = 100;
+const MAX_FILES: usize = 1_000;
 
 /// What a comparison of two commits counts as, even if it reads no file. That limits their number.
 const BYTES_PER_SEARCH: usize = 64 << 10;

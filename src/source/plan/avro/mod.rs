@@ -136,7 +136,8 @@ impl<'a> AvroPlanner<'a> {
 
         if is_new {
             let lower = self.lower_versions(first)?;
-            if lower.is_empty() && !first.is_nested {
+            // A schema that is a whole version was named by the user, who expects a comparison.
+            if lower.is_empty() && !first.is_nested && first.definition.is_some() {
                 self.plan.added.push(first);
             }
             chain.splice(..0, lower);

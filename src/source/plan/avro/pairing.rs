@@ -11,7 +11,7 @@ use itertools::Itertools;
 use super::folders::{FolderLikeness, FolderVersions};
 use super::units::AvroUnit;
 use crate::model::OldNew;
-use crate::protobuf::shared_parts;
+use crate::protobuf::{is_for_tests, shared_parts};
 
 /// How many possible pairs of copies are ranked by their paths. More are paired in order.
 const MAX_RANKED_PAIRS: usize = 10_000;
@@ -112,7 +112,9 @@ impl<'a> AvroPairing<'a> {
             self.add(pair);
         }
         self.pair_with_lower_folder(old, FolderLikeness::AnyName);
-        self.pair_anywhere(|unit| top_level(unit)?.simple_name());
+
+        // A file has moved with its namespace, or has no name but its own.
+        self.pair_anywhere(|unit| Some((top_level(unit)?.simple_name(), unit.path.file_name()?)));
         self.drop_paired();
     }
 
@@ -217,6 +219,7 @@ fn top_level<'a>(unit: &'a AvroUnit<'a>) -> Option<&'a AvroUnit<'a>> {
 }
 
 /// Returns the possible pairs in a group, starting with those whose paths are the most similar.
+/// A copy for tests does not take the place of a real schema.
 fn ranked_pairs<'a>(group: &OldNew<Vec<&'a AvroUnit<'a>>>) -> Vec<UnitPair<'a>> {
     let OldNew { old, new } = group.as_ref().map(|units| units.iter().copied());
     let to_pair = |(old, new)| OldNew { old, new };
@@ -225,6 +228,10 @@ fn ranked_pairs<'a>(group: &OldNew<Vec<&'a AvroUnit<'a>>>) -> Vec<UnitPair<'a>> 
     }
 
     let mut pairs: Vec<_> = old.cartesian_product(new).map(to_pair).collect();
-    pairs.sort_by_cached_key(|pair| Reverse(shared_parts(pair.old.path, pair.new.path)));
+    pairs.sort_by_cached_key(|pair| {
+        let OldNew { old, new } = pair.map(|unit| unit.path);
+        let has_one_fixture = is_for_tests(old) != is_for_tests(new);
+        (has_one_fixture, Reverse(shared_parts(old, new)))
+    });
     pairs
 }

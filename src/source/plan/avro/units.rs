@@ -77,6 +77,11 @@ impl<'a> AvroUnit<'a> {
         }
     }
 
+    /// Returns the number of its version folder, if it is in one with a single number.
+    pub fn folder_number(&self) -> Option<u64> {
+        self.folder.numbers.iter().copied().exactly_one().ok()
+    }
+
     pub(super) fn simple_name(&self) -> Option<&'a str> {
         self.name.map(simple_name)
     }
@@ -110,6 +115,9 @@ impl AvroScope {
             let Ok(path) = file.strip_prefix(&self.paired) else {
                 continue;
             };
+            if self.is_link_to_checked_file(file) {
+                continue;
+            }
             let checked = self.checked.as_ref();
             let from_checked = checked.and_then(|checked| file.strip_prefix(checked).ok());
 
@@ -128,6 +136,15 @@ impl AvroScope {
             });
         }
         files
+    }
+
+    /// Whether a file is only another name of one that is compared anyway.
+    fn is_link_to_checked_file(&self, file: &Path) -> bool {
+        let Some(target) = self.index.link_targets.get(file) else {
+            return false;
+        };
+        let directory = self.checked.as_ref().unwrap_or(&self.paired);
+        target.starts_with(directory) && self.index.files.contains_key(target)
     }
 }
 

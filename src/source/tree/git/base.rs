@@ -92,31 +92,17 @@ impl ComparisonBase {
     /// After [`Self::find`] has failed for the work tree, says that `what` cannot be seen without
     /// the base. Returns `None` unless the clone lacks the target branch or its history.
     pub fn unseen(repository: &Repository, what: UnseenPart) -> Result<Option<Unseen>> {
-        let Some(remote) = remote_with_commits(repository)? else {
-            return repository.unseen_if_shallow(what);
-        };
         let branch = CheckedBranch {
             repository,
-            remote: Some(remote.clone()),
+            remote: remote_with_commits(repository)?,
             build: CiBuild::new(&repository.environment),
             revision: CheckedRevision::WorkTree,
             head: repository.require_commit("HEAD", FetchDepth::OneCommit)?,
         };
-
-        // In a clone of a single branch, `--unshallow` alone does not get the target branch.
-        let command = match branch.target_branch()? {
-            Some(target) if branch.find_tip(&branch.with_remote(&target))?.is_some() => {
-                return repository.unseen_if_shallow(what);
-            }
-            Some(target) => fetch_branch_command(&remote, &target),
-            None => find_default_branch_command(&remote),
-        };
-        let why = if repository.is_shallow()? {
-            UnseenCause::ShallowClone(command)
-        } else {
-            UnseenCause::MissingBranch(command)
-        };
-        Ok(Some(Unseen { what, why }))
+        match branch.unseen_without_target(what.clone())? {
+            Some(unseen) => Ok(Some(unseen)),
+            None => repository.unseen_if_shallow(what),
+        }
     }
 
     fn at_commit(commit: &str, reason: &str) -> Self {
@@ -140,17 +126,22 @@ pub struct OtherBranches {
     pub base: String,
     /// The target branch and the default branch, if the clone has them and they have diverged.
     pub tips: Vec<BranchTip>,
+    /// That the clone lacks the target branch, if it does.
+    pub unseen: Option<Unseen>,
 }
 
 impl OtherBranches {
     /// Finds the branches for a revision that is compared with the one called `base`.
     pub fn find(repository: &Repository, checked: CheckedRevision<'_>, base: &str) -> Result<Self> {
-        let base = repository.require_commit(base, FetchDepth::OneCommit)?;
-        let mut tips: Vec<BranchTip> = Vec::new();
+        let mut found = Self {
+            base: repository.require_commit(base, FetchDepth::OneCommit)?,
+            tips: Vec::new(),
+            unseen: None,
+        };
 
         // The proposed schemas may be from another repository.
         let Some(head) = repository.commit_id(checked.name())? else {
-            return Ok(Self { base, tips });
+            return Ok(found);
         };
         let branch = CheckedBranch {
             repository,
@@ -162,14 +153,21 @@ impl OtherBranches {
 
         let target = branch.build.target_branch.clone();
         for name in target.into_iter().chain(branch.default_branch()?) {
-            if let Some(tip) = branch.find_tip(&branch.with_remote(&name))?
-                && tips.iter().all(|known| known.id != tip.id)
-                && branch.has_diverged_from(&tip, &base)?
-            {
-                tips.push(tip);
+            if let Some(tip) = branch.find_tip(&branch.with_remote(&name))? {
+                found.add(tip, &branch)?;
             }
         }
-        Ok(Self { base, tips })
+        found.unseen = branch.unseen_without_target(UnseenPart::EarlierVersions)?;
+        Ok(found)
+    }
+
+    /// Adds a tip, unless it is known or has nothing new for the checked `branch`.
+    fn add(&mut self, tip: BranchTip, branch: &CheckedBranch<'_>) -> Result<()> {
+        let is_known = self.tips.iter().any(|known| known.id == tip.id);
+        if !is_known && branch.has_diverged_from(&tip, &self.base)? {
+            self.tips.push(tip);
+        }
+        Ok(())
     }
 }
 
@@ -413,6 +411,28 @@ impl CheckedBranch<'_> {
             return Ok(Some(branch.clone()));
         }
         self.default_branch()
+    }
+
+    /// If the clone has not fetched the target branch, says that `what` cannot be seen without it.
+    fn unseen_without_target(&self, what: UnseenPart) -> Result<Option<Unseen>> {
+        let Some(remote) = &self.remote else {
+            return Ok(None);
+        };
+
+        // In a clone of a single branch, `--unshallow` alone does not get the target branch.
+        let command = match self.target_branch()? {
+            Some(target) if self.find_tip(&self.with_remote(&target))?.is_some() => {
+                return Ok(None);
+            }
+            Some(target) => fetch_branch_command(remote, &target),
+            None => find_default_branch_command(remote),
+        };
+        let why = if self.repository.is_shallow()? {
+            UnseenCause::ShallowClone(command)
+        } else {
+            UnseenCause::MissingBranch(command)
+        };
+        Ok(Some(Unseen { what, why }))
     }
 
     /// Returns the default branch without the name of the remote, if it is known.

@@ -179,7 +179,7 @@ impl Snapshot {
     }
 
     /// Returns the path of a file or folder without symbolic links, if it exists.
-    pub(super) fn real_path(&self, path: &Path) -> Result<Option<PathBuf>> {
+    pub fn real_path(&self, path: &Path) -> Result<Option<PathBuf>> {
         Ok(self.resolve(path)?.map(|resolved| resolved.real_path))
     }
 
