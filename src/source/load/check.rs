@@ -230,7 +230,11 @@ impl CheckLoader<'_> {
             }
             self.loaded.record_files(&history);
 
-            history.compared_with.clone_from(&compared_with);
+            // A type in a new version folder is compared with the one beside it, not with a commit.
+            let mut existing = history.versions.iter().rev().skip(1);
+            if existing.all(|input| input.version.origin.is_in_git()) {
+                history.compared_with.clone_from(&compared_with);
+            }
             history.notices.extend_from_slice(&followed.notices);
             self.loaded.histories.push(history);
         }

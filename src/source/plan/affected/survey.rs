@@ -9,14 +9,14 @@ use std::sync::Arc;
 use foldhash::HashMap;
 
 use super::trees::{GitChanges, TreeDirectory};
-use crate::model::{OldNew, Result};
+use crate::model::{OldNew, Origin, Result};
 use crate::parallel;
 use crate::protobuf::link::import_root;
 use crate::protobuf::syntax::{Extends, FileHeader};
 use crate::protobuf::{Exclusions, SourceText};
 use crate::source::imports::{ImportResolver, LoadContext, NamedFile, TreePlace};
 use crate::source::read::directory;
-use crate::source::system::is_proto;
+use crate::source::system::{MaxSize, is_proto};
 
 /// How many files are scanned before their imports are resolved, and their texts are dropped.
 const BATCH_SIZE: usize = 512;
@@ -101,23 +101,7 @@ impl Survey {
             return Ok(None);
         }
         let origin = directories.new.tree.origin(&directories.new.path);
-
-        // Resolving imports can add further files to the end of the list.
-        let mut next = 0;
-        let mut total_size = 0;
-        while next < surveyor.files.len() {
-            let end = surveyor.files.len().min(next + BATCH_SIZE);
-            let texts = surveyor.files[next..end]
-                .iter()
-                .map(|file| surveyor.texts_of(file, &git_changes));
-
-            for scan in parallel::map(texts.collect(), FILES_PER_TASK, FileTexts::scan) {
-                total_size += scan.size;
-                surveyor.record(next, &scan)?;
-                next += 1;
-            }
-            context.inputs.max_size.check(total_size, &origin)?;
-        }
+        surveyor.scan_all(&git_changes, context.inputs.max_size, &origin)?;
 
         Ok(Some(Self {
             files: surveyor.files,
@@ -184,6 +168,37 @@ impl Surveyor<'_> {
             ..SurveyedFile::default()
         });
         index
+    }
+
+    /// Scans all files, and those that they import. `origin` is what an error about their total size
+    /// names.
+    fn scan_all(&mut self, changes: &GitChanges, max_size: MaxSize, origin: &Origin) -> Result<()> {
+        let mut scans: Vec<FileScan> = Vec::new();
+        let mut batch = 0..0;
+        let mut total_size = 0;
+
+        // Recording the scans can add further files to the end of the list.
+        while batch.start < self.files.len() {
+            let next_batch = batch.end..self.files.len().min(batch.end + BATCH_SIZE);
+            let files = self.files[next_batch.clone()].iter();
+            let texts: Vec<_> = files.map(|file| self.texts_of(file, changes)).collect();
+
+            // Only this thread can resolve imports, so the others already scan the next batch.
+            let is_large = texts.len() >= FILES_PER_TASK;
+            let scan_next = || parallel::map(texts, FILES_PER_TASK, FileTexts::scan);
+            let record = || {
+                let mut scanned = batch.zip(&scans);
+                scanned.try_for_each(|(index, scan)| self.record(index, scan))
+            };
+            let (next_scans, recorded) = parallel::join_if(is_large, scan_next, record);
+            recorded?;
+
+            total_size += next_scans.iter().map(|scan| scan.size).sum::<u64>();
+            max_size.check(total_size, origin)?;
+            scans = next_scans;
+            batch = next_batch;
+        }
+        Ok(())
     }
 
     /// Returns what has to be read of a file.
